@@ -128,7 +128,7 @@ export class ValidatorMetrics {
         return handles.evidence.inc()
       case 'signedElsewhere':
         return logger.error(
-          'a certificate shows a signature of this validator that its log lacks: it votes no more',
+          'a signature of this validator is missing in its log (is the folder an old copy, or the key in use elsewhere?): it votes no more',
         )
       case 'vote':
         return handles.votes.inc({ vote: note.vote })

@@ -7,6 +7,7 @@ import { Replica } from './replica.ts'
 import { adoptCertificate } from './rules/certificate.ts'
 import { connectCommitted, deliverCommitted } from './rules/finalize.ts'
 import { addLoggedImport } from './rules/imports.ts'
+import { noticeOwnSignature } from './rules/sign.ts'
 import { entryOf } from './state/block-tree.ts'
 
 /**
@@ -116,6 +117,7 @@ export class Recovery {
   #certificate(certificate: Extract<LogRecord, { kind: 'certificate' }>['certificate']): void {
     const { replica } = this
     if (certificate.view > replica.committedView) return adoptCertificate(replica, certificate)
+    noticeOwnSignature(replica, certificate)
     const block = replica.blocks.get(certificate.value)
     if (certificate.kind === 'commit' && block !== undefined && block.height > replica.tip.height) {
       block.certify(certificate)
@@ -126,7 +128,7 @@ export class Recovery {
   #vote(vote: Extract<LogRecord, { kind: 'vote' }>['vote']): void {
     const { replica } = this
     if (vote.view <= replica.committedView) return
-    // mutant: forgotten-vote-1, forgotten-skip
+    // mutant: forgotten-vote-1, forgotten-skip, forgotten-commit
     replica.own.open(vote.view).restore(vote)
   }
 }

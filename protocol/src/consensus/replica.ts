@@ -111,6 +111,7 @@ export class Replica {
    * faulty.
    */
   halt(reason: string, certificates: readonly Certificate[]): void {
+    // mutant: no-alarm
     if (this.#isHalted) return
     this.#isHalted = true
     this.emit({ kind: 'halt', reason, certificates })

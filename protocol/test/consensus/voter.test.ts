@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Recovery } from '../../src/consensus/recovery.ts'
 import { step } from '../../src/consensus/step.ts'
+import type { Hash } from '../../src/primitives/hash.ts'
+import { blockHashOf } from '../../src/wire/block.ts'
 import type { Certificate } from '../../src/wire/certificate.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
@@ -67,4 +69,24 @@ test('a forged copy of a certificate that we hold does not get into our log', ()
   const proposal = logged.find((record) => record.kind === 'proposal')
   assert(proposal?.kind === 'proposal')
   assert.deepEqual(proposal.proposal.skipCertificates, [skip])
+})
+
+test('a block gets a PREPARE only if its parent is the block that was certified in its view', () => {
+  const cluster = new Cluster(4, 34)
+  const forge = new Forge(cluster)
+  const parent = forge.proposal(1)
+  const parentHash = blockHashOf(parent.header)
+  const votesWith = (certified: Hash, isCarried: boolean): string[] => {
+    const certificate = forge.certificate([1, 2, 3], 'prepare', 1, certified)
+    const { feed } = voter(cluster, 0)
+    feed({ kind: 'proposal', proposal: parent }, 1)
+    feed({ kind: 'certificate', certificate }, 1)
+    const carried = { parentCertificate: isCarried ? certificate : null }
+    const proposal = forge.proposal(2, { height: 2, parentView: 1, parentHash }, carried)
+    return votesIn(feed({ kind: 'proposal', proposal }, 2))
+  }
+  const sibling = blockHashOf(forge.proposal(1, { timeMs: 1_800_000_000_002 }).header)
+  assert.deepEqual(votesWith(parentHash, true), ['prepare 2'])
+  assert.deepEqual(votesWith(sibling, true), [])
+  assert.deepEqual(votesWith(sibling, false), [])
 })

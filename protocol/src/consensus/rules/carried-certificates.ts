@@ -2,6 +2,7 @@ import type { Certificate } from '../../wire/certificate.ts'
 import type { Proposal } from '../../wire/proposal.ts'
 import type { Replica } from '../replica.ts'
 import { isCertificateValid } from './check-signature.ts'
+import { noticeOwnSignature } from './sign.ts'
 
 /** Why the certificates of a proposal are not those that its header needs. Checks no signature. */
 export function carriedFault(proposal: Proposal): string | null {
@@ -14,6 +15,7 @@ export function carriedFault(proposal: Proposal): string | null {
     !names(commitCertificate, lastCommitted.view, lastCommitted.hash)
   )
     return 'wrongCommitCertificate'
+  // mutant: uncertified-parent-1
   if (parentCertificate === null) {
     if (parentView !== 0) return 'noParentCertificate'
   } else if (parentCertificate.kind === 'skip' || !names(parentCertificate, parentView, parentHash))
@@ -36,7 +38,9 @@ export function withSettledCertificates(replica: Replica, proposal: Proposal): P
   const settle = (certificate: Certificate): Certificate | null => {
     const own = replica.certificates.of(certificate.kind).get(certificate.view)
     if (own?.value === certificate.value) return own
-    return isCertificateValid(replica, certificate) ? certificate : null
+    if (!isCertificateValid(replica, certificate)) return null
+    if (noticeOwnSignature(replica, certificate)) replica.log({ kind: 'certificate', certificate })
+    return certificate
   }
   const { parentCertificate, commitCertificate, skipCertificates } = proposal
   const settled = new Map<Certificate | null, Certificate | null>([[null, null]])

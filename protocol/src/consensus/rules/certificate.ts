@@ -18,6 +18,7 @@ export function acceptCertificate(replica: Replica, certificate: Certificate): b
   if (known !== undefined && known.value === certificate.value) return true
   // mutant: old-vote-1
   if (certificate.view <= replica.committedView) return acceptOldCertificate(replica, certificate)
+  // mutant: unchecked-certificate
   if (!isCertificateValid(replica, certificate)) return false
   if (known !== undefined)
     replica.halt(`two ${certificate.kind} certificates in view ${certificate.view}`, [
@@ -117,7 +118,6 @@ function onCommitted(replica: Replica, certificate: Certificate): void {
   // Votes at or below the committed view are useless.
   replica.tree.closeViewsThrough(certificate.view)
   replica.votes.closeThrough(certificate.view)
-  replica.own.closeThrough(certificate.view)
 }
 
 /**

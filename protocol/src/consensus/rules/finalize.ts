@@ -31,6 +31,7 @@ export function connectCommitted(
     entry.certify(certificateFor(replica, entry))
     replica.final.extend({ hash: entry.hash, view: entry.view, height: entry.height })
   }
+  replica.own.forgetThrough(replica.tip.view)
 }
 
 function certificateFor(replica: Replica, entry: BlockEntry): Certificate | null {

@@ -17,6 +17,7 @@ import { castVote } from './sign.ts'
 export function tryPrepare(replica: Replica): void {
   const { view } = replica
   if (!replica.canVote || view <= replica.committedView) return
+  // mutant: block-of-other-view
   const hash = replica.tree.ofView.get(view)
   const entry = hash === undefined ? undefined : replica.blocks.get(hash)
   if (!entry?.proposal) return
@@ -25,7 +26,9 @@ export function tryPrepare(replica: Replica): void {
   const verdict = judgeBlock(replica, entry, entry.proposal)
   if (verdict === 'wait') return
   if (verdict !== 'valid') return refuseOnce(replica, entry, verdict)
+  // mutant: unlogged-block
   replica.logBlock(entry)
+  // mutant: unprepared-commit
   castVote(replica, 'prepare', view, entry.hash)
 }
 
@@ -57,6 +60,7 @@ function judgeBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): st
     replica.fetches.want('proposal', entry.parentHash, holdersOfParent(replica, proposal))
     return 'wait'
   }
+  // mutant: any-height
   if (entry.height !== parent.height + 1) return 'wrongHeight'
   if (!isTimeAllowed(replica, entry, parent)) return 'badTime'
   if (
@@ -75,9 +79,11 @@ function judgeBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): st
  */
 function judgeParent(replica: Replica, entry: BlockEntry, proposal: Proposal): string {
   const { parentView, parentHash, proposer } = proposal.header
+  // mutant: parent-below-committed
   if (parentView < replica.committedView) return 'parentBelowCommitted'
   if (parentView === replica.committedView && parentHash !== replica.certificates.committedHash)
     return 'wrongParent'
+  // mutant: uncertified-parent-2
   if (parentView > 0 && replica.certificates.forParent(parentView)?.value !== parentHash)
     return 'wrongParent'
   const gap = missingSkips(replica, parentView, entry.view)

@@ -10,6 +10,7 @@ import { carriedFault, withSettledCertificates } from './carried-certificates.ts
 import { adoptCertificate } from './certificate.ts'
 import { isCertificateValid, isPeerSignatureValid } from './check-signature.ts'
 import { connectCommitted } from './finalize.ts'
+import { noticeOwnSignature } from './sign.ts'
 
 /**
  * Takes a range of final blocks that starts right above our tip. Its commit certificate proves the
@@ -25,13 +26,19 @@ export function onBlocks(
   if (replica.catchUp.range !== null) return null
   const [first, last] = [proposals[0]?.header, proposals.at(-1)?.header]
   if (first === undefined || last === undefined) return 'emptyRange'
-  if (first.parentHash !== replica.tip.hash) return 'notAboveTip'
+  if (first.height !== replica.tip.height + 1) return 'notAboveTip'
   const { kind, value, view } = certificate
   if (kind !== 'commit' || value !== blockHashOf(last) || view !== last.view)
     return 'wrongCertificate'
   // mutant: unchecked-range
   if (!isCertificateValid(replica, certificate)) return 'badCertificate'
   if (!isLinked(proposals, value)) return 'notLinked'
+  if (first.parentHash !== replica.tip.hash) {
+    // Another block is final at the height of our tip: more than f members are faulty.
+    const own = replica.blocks.get(replica.tip.hash)?.certificate
+    replica.halt(`a second chain is certified at view ${view}`, [own ?? [], certificate].flat())
+    return null
+  }
   replica.catchUp.beginRange({ from, certificate, left: proposals })
   checkRange(replica)
   return null
@@ -79,6 +86,7 @@ function finishRange(replica: Replica, certificate: Certificate): void {
   const last = replica.blocks.get(certificate.value)
   // Others may have brought us past it meanwhile.
   if (last === undefined || last.height <= replica.tip.height) return
+  noticeOwnSignature(replica, certificate)
   last.certify(certificate)
   connectCommitted(replica, last.hash)
   replica.log({ kind: 'certificate', certificate })

@@ -26,19 +26,17 @@ export function castVote(
 }
 
 /**
- * A certificate with our signature under a vote that we have no record of: the log lost its end, or
- * another process has our key. What else was signed is not known here, so this replica signs
- * nothing any more, also after a restart, which reads the certificate again.
+ * A verified certificate with our signature under a vote that we have no record of: the log lost
+ * its end, the folder is an old copy, or another process has our key. What else was signed is not
+ * known here, so this replica signs nothing any more.
+ * @returns true for the first such certificate, which has to be in the log for the next start.
  */
-export function noticeOwnSignature(
-  replica: Replica,
-  { kind, view, value, signers }: Certificate,
-): void {
+export function noticeOwnSignature(replica: Replica, certificate: Certificate): boolean {
   const { self } = replica.parameters
-  if ((((signers[self >> 3] ?? 0) >> (self & 7)) & 1) === 0) return
-  const own = replica.own.of(view)
-  const isKnown = kind === 'skip' ? own?.skip === true : own?.[kind] === value
-  if (!isKnown) stopSigning(replica)
+  const isSigner = (((certificate.signers[self >> 3] ?? 0) >> (self & 7)) & 1) === 1
+  if (!isSigner || !replica.own.isFirstUnknown(certificate)) return false
+  stopSigning(replica)
+  return true
 }
 
 /**

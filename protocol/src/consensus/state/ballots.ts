@@ -76,9 +76,16 @@ class OwnBallot {
   }
 }
 
-/** What this validator signed in the views that are still open, and whether it may sign more. */
+/**
+ * What this validator signed in the views above its final chain's tip, and whether it may sign
+ * more. Views up to the committed one take no votes; they are kept while their blocks are fetched,
+ * whose certificates show what this key signed there.
+ */
 export class OwnBallots {
   readonly #ofView = new Map<number, OwnBallot>()
+  #forgottenView = 0
+  #hasUnknownVote = false
+  // mutant: no-birth-record
   #canVote = false
 
   /**
@@ -117,7 +124,16 @@ export class OwnBallots {
     return this.#ofView
   }
 
-  closeThrough(view: number): void {
+  /** True once: for the first vote of our key that would have to be here, and is not. */
+  isFirstUnknown({ kind, view, value }: Pick<Vote, 'kind' | 'view' | 'value'>): boolean {
+    if (this.#hasUnknownVote || view <= this.#forgottenView) return false
+    const own = this.of(view)
+    this.#hasUnknownVote = kind === 'skip' ? own?.skip !== true : own?.[kind] !== value
+    return this.#hasUnknownVote
+  }
+
+  forgetThrough(view: number): void {
+    this.#forgottenView = view
     for (const at of this.#ofView.keys()) if (at <= view) this.#ofView.delete(at)
   }
 }
