@@ -5,7 +5,7 @@ import { committedChain, type Chain } from './chain.ts'
 import { checkImports, checkSupply, type ReplayedShard } from './cross-shard.ts'
 import { executeChain, type Execution } from './execution.ts'
 import { FindingLog } from './finding-log.ts'
-import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
+import { checkLawful, readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
 import { shardRulesOf, type NetworkFacts } from './network.ts'
 import { checkWritten } from './own-signatures.ts'
 import { orderChain } from './ordering.ts'
@@ -136,7 +136,9 @@ function auditShard(
     findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
   const replay = new Replay(book.rules, tools.onExecuted)
   const genesisRoots = replay.roots()
-  const chain = committedChain(book, genesisBlockHashOf(context, genesisRoots), findings)
+  const genesisHash = genesisBlockHashOf(context, genesisRoots)
+  for (const one of facts) checkLawful(one, book, genesisHash, findings)
+  const chain = committedChain(book, genesisHash, findings)
   checkBlocks(book, chain, findings)
   const ordered = orderChain(book, chain, findings)
   const execution = executeChain(replay, chain, ordered, { findings, reader, genesisRoots })

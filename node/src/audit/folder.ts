@@ -1,7 +1,9 @@
+import { basename } from 'node:path'
 import { decodeWith, type Hash } from '@shardnet/protocol/primitives'
 import { type Certificate, readLogRecord, type LogRecord, type Vote } from '@shardnet/protocol/wire'
 import { evidenceProblem } from './evidence.ts'
 import type { FindingLog } from './finding-log.ts'
+import { describeBroken, LawfulLog, type RuleRecord } from './lawful-log.ts'
 import { readLog, type RecordPlace } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
 import type { ShardBook, SignatureWork } from './shard-book.ts'
@@ -28,7 +30,11 @@ export interface FolderFacts {
   readonly imports: ReadonlySet<Hash>
   /** Blocks that it voted PREPARE for: it must have held all their ancestors. */
   readonly prepared: ReadonlySet<Hash>
+  /** Its blocks, certificates and votes, in the order of the log. */
+  readonly history: readonly Placed[]
 }
+
+type Placed = RuleRecord & { readonly place: RecordPlace }
 
 /** Where a folder's records go beside the facts. */
 interface FolderSinks {
@@ -58,6 +64,32 @@ export async function readFolder(
   return reading.facts()
 }
 
+/**
+ * Holds a folder's votes against the rules of the safety proof. It needs the headers of all folders
+ * of the shard, so it comes after they are read.
+ */
+export function checkLawful(
+  { validator, history }: FolderFacts,
+  book: ShardBook,
+  genesisHash: Hash,
+  findings: FindingLog,
+): void {
+  const headerOf = (hash: Hash) => book.blocks.get(hash)?.header
+  const log = new LawfulLog(genesisHash, headerOf)
+  for (const next of history) {
+    const rules = log.take(next)
+    if (next.record !== 'vote' || rules.length === 0) continue
+    // A parent that only a missing folder holds has no height to compare with.
+    const parent = headerOf(next.value)?.parentHash
+    const hasParent = parent !== undefined && (parent === genesisHash || book.blocks.has(parent))
+    const broken = rules.filter((rule) => hasParent || rule !== 'R2_height')
+    if (broken.length === 0) continue
+    const { file, offset } = next.place
+    const message = `log/${basename(file)}, byte ${offset}: ${describeBroken(next, broken)}`
+    findings.add({ code: 'voteUnlawful', shard: book.rules.shard, validator, message })
+  }
+}
+
 class FolderReading {
   readonly #folder: ValidatorFolder
   readonly #book: ShardBook
@@ -68,9 +100,7 @@ class FolderReading {
   readonly #prepared = new Set<Hash>()
   /** Own votes: kind and view to value. */
   readonly #votes = new Map<string, Hash>()
-  /** (view, value) of the prepare and commit certificates so far. */
-  readonly #certified = new Set<string>()
-  #committedView = 0
+  readonly #history: Placed[] = []
   #votesSeen = 0
   #records = 0
   #isObserver = true
@@ -93,6 +123,7 @@ class FolderReading {
       batches: this.#batches,
       imports: this.#imports,
       prepared: this.#prepared,
+      history: this.#history,
     }
   }
 
@@ -136,14 +167,17 @@ class FolderReading {
           this.#book.addImport(record.bundle, { place, validator }, this.#sinks.books),
         )
         return undefined
-      case 'proposal':
-        this.#blocks.add(this.#book.addProposal(record.proposal, bytes, validator))
+      case 'proposal': {
+        const value = this.#book.addProposal(record.proposal, bytes, validator)
+        this.#blocks.add(value)
+        this.#history.push({ record: 'block', value, place })
         return undefined
+      }
       case 'certificate':
-        this.#takeCertificate(record.certificate)
+        this.#takeCertificate(record.certificate, place)
         return undefined
       case 'vote':
-        this.#takeVote(record.vote)
+        this.#takeVote(record.vote, place)
         return undefined
       case 'evidence':
         this.#takeEvidence(record)
@@ -165,20 +199,19 @@ class FolderReading {
     this.#isObserver = false
   }
 
-  #takeCertificate(certificate: Certificate): void {
+  #takeCertificate(certificate: Certificate, place: RecordPlace): void {
     const { kind, view, value } = certificate
-    const isPlausible = this.#book.ballots.addCertificate(certificate, this.#folder.validator)
-    if (!isPlausible || kind === 'skip') return
-    this.#certified.add(`${view} ${value}`)
-    if (kind === 'commit') this.#committedView = Math.max(this.#committedView, view)
+    if (this.#book.ballots.addCertificate(certificate, this.#folder.validator))
+      this.#history.push({ record: 'certificate', kind, view, value, place })
   }
 
   /**
-   * I9: one value per kind and view, COMMIT and SKIP never both, nothing at or below the committed
-   * view, nothing unsupported.
+   * I9 over the whole log, which `checkLawful` forgets as a replica does: one value per kind and
+   * view, COMMIT and SKIP never both. The bodies of blocks are outside of the proof as well.
    */
-  #takeVote(vote: Vote): void {
+  #takeVote(vote: Vote, place: RecordPlace): void {
     const { kind, view, value } = vote
+    this.#history.push({ record: 'vote', kind, view, value, place })
     this.#votesSeen += 1
     if (this.#isObserver)
       this.report('voteByObserver', `${kind} in view ${view} without a birth record`)
@@ -191,12 +224,6 @@ class FolderReading {
     if (kind !== 'prepare' && this.#votes.has(`${excluded} ${view}`)) {
       this.report('commitAndSkipVote', `COMMIT and SKIP in view ${view}`)
     }
-    if (view <= this.#committedView) {
-      this.report(
-        'voteBelowCommitted',
-        `${kind} in view ${view} after a commit certificate of view ${this.#committedView}`,
-      )
-    }
     if (kind === 'prepare') this.#prepared.add(value)
     const missing = kind === 'skip' ? null : this.#missingFor(vote)
     if (missing !== null)
@@ -204,17 +231,14 @@ class FolderReading {
     this.#book.ballots.addVote(vote, this.#folder.validator)
   }
 
-  /** What a PREPARE or COMMIT rests on must come before it in the log. */
+  /** What a block names must come before a PREPARE or COMMIT for it in the log. */
   #missingFor(vote: Vote): string | null {
     const block = this.#book.blocks.get(vote.value)
-    if (block === undefined || !this.#blocks.has(vote.value)) return `block ${vote.value}`
-    if (block.header.view !== vote.view) return `a block of its view (${block.header.view})`
+    if (block === undefined) return null
     const batch = block.body.batches.find(({ digest }) => !this.#batches.has(digest))
     if (batch !== undefined) return `batch ${batch.sequence} of author ${batch.author}`
     const bundle = block.body.imports.find(({ digest }) => !this.#imports.has(digest))
     if (bundle !== undefined) return `import ${bundle.first} of shard ${bundle.source}`
-    if (vote.kind === 'commit' && !this.#certified.has(`${vote.view} ${vote.value}`))
-      return 'its prepare certificate'
     return null
   }
 

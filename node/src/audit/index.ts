@@ -18,6 +18,13 @@ export {
   type SafetySummary,
   type ShardReport,
 } from './report.ts'
+export {
+  describeBroken,
+  LawfulLog,
+  VOTE_RULES,
+  type Lineage,
+  type RuleRecord,
+} from './lawful-log.ts'
 export { messageLeafOf } from './message-tree.ts'
 export { checkBatchForm, type FormFacts } from './transaction-form.ts'
 export { Replay, type ReplayBlock } from './replay.ts'

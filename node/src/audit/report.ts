@@ -37,9 +37,10 @@ type VoteCode =
   | 'commitAndSkipVote'
   | 'voteByObserver'
   | 'voteForged'
-  /** Block, batch, import or prepare certificate was not durable before the vote. */
+  /** A batch or an import of the block was not durable before the vote. */
   | 'voteUnsupported'
-  | 'voteBelowCommitted'
+  /** The vote breaks a rule of the safety proof; the message names it. */
+  | 'voteUnlawful'
   /**
    * Others hold a signature of this validator on what its own log, which is whole, does not have.
    */

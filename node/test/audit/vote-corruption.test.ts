@@ -109,7 +109,7 @@ testCorruptions({
   },
   'a log that has SKIP where its owner signed a COMMIT certificate': {
     code: 'signatureUnwritten',
-    only: ['signatureUnwritten'],
+    only: ['signatureUnwritten', 'voteUnlawful'],
     where: { shard: 0, validator: 1 },
     bend: (network) => changeVote(network, { validator: 1, kind: 'commit', view: 2 }, 'skip'),
   },
@@ -137,16 +137,18 @@ testCorruptions({
       }),
   },
   'a vote at the committed view': {
-    code: 'voteBelowCommitted',
-    only: ['voteBelowCommitted'],
+    code: 'voteUnlawful',
+    message: /R6_above_committed/,
+    only: ['voteUnlawful'],
     bend: (network) => {
       const shard = network.shard(0)
       shard.log(1, { kind: 'vote', vote: shard.vote(1, 'commit', shard.view, shard.tip.hash) })
     },
   },
   'a vote below the committed view': {
-    code: 'voteBelowCommitted',
-    only: ['voteBelowCommitted'],
+    code: 'voteUnlawful',
+    message: /R6_above_committed/,
+    only: ['voteUnlawful'],
     bend: (network) => {
       const shard = network.shard(0)
       shard.log(1, { kind: 'vote', vote: shard.vote(1, 'skip', 3, ZERO_HASH) })
@@ -178,8 +180,9 @@ testCorruptions({
       }),
   },
   'a vote before the block was durable': {
-    code: 'voteUnsupported',
-    only: ['voteUnsupported'],
+    code: 'voteUnlawful',
+    message: /R2_block_held/,
+    only: ['voteUnsupported', 'voteUnlawful'],
     bend: (network) => {
       const { logs } = network.shard(0)
       logs[2] = must(logs[2], 'a log').map((group) =>
@@ -188,8 +191,10 @@ testCorruptions({
     },
   },
   'a COMMIT without a prepare certificate': {
-    code: 'voteUnsupported',
-    only: ['voteUnsupported'],
+    code: 'voteUnlawful',
+    only: ['voteUnlawful'],
+    where: { shard: 0, validator: 1 },
+    message: /^log\/00000001\.log, byte \d+: commit in view \d+ breaks R3_prepared /,
     bend: (network) =>
       rewrite(network, 0, (record, validator) => {
         return validator === 1 &&

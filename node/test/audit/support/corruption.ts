@@ -20,6 +20,7 @@ export const OTHER = 'ee'.repeat(32) as Hash
 /** A way to break a network, and how the audit must name it. */
 export interface Corruption {
   readonly code: FindingCode
+  readonly message?: RegExp
   readonly story?: Story
   readonly bend?: (network: FixtureNetwork) => void
   readonly damage?: (written: WrittenNetwork) => Promise<WrittenNetwork | void>
@@ -149,6 +150,7 @@ export function testCorruptions(corruptions: Readonly<Record<string, Corruption>
         Object.entries(where).every(([key, value]) => finding[key as keyof typeof where] === value),
       )
       assert.ok(isThere, `found ${JSON.stringify(found)}`)
+      assert.match(found[0]?.message ?? '', corruption.message ?? /./)
       if (only !== undefined) assert.deepEqual(codesOf(report), only.toSorted())
     })
   }
