@@ -28,6 +28,7 @@ import { Crowd } from './crowd.ts'
 import { drawFlood } from './flood.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { Spoiler, type BatchMessage } from './spoiler.ts'
+import { onUncertifiedParent } from './uncertified-parent.ts'
 import { UNWATCHED } from './unwatched.ts'
 
 /** Of each kind. */
@@ -173,8 +174,21 @@ export class Forger implements Actor {
       const spoiled = this.#spoiler.spoil(to, asked, this.#random)
       return this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(spoiled)))
     }
-    const message = this.#isCrowding ? this.#crowd.overfull(asked) : asked
+    const message = this.#isCrowding ? this.#crowd.overfull(asked) : this.#reparented(asked)
     this.#say(to, message, message === asked ? frame : this.#frameOf(encodePeerMessage(message)))
+  }
+
+  /** In two turns of three it builds on a block without a certificate, if it knows one. */
+  #reparented(message: PeerMessage): PeerMessage {
+    const replica = this.#machine.process?.replica
+    if (message.kind !== 'proposal' || replica === undefined) return message
+    const { proposer, view } = message.proposal.header
+    const turn = Math.floor(view / this.#world.plan.size)
+    if (proposer !== this.seat.validator || turn % 3 === 2) return message
+    const proposal = onUncertifiedParent(replica, message.proposal)
+    if (proposal === null) return message
+    this.#world.counts.add('liar: uncertified parent')
+    return this.#signed({ kind: 'proposal', proposal })
   }
 
   #isOwn({ signed }: BatchMessage): boolean {

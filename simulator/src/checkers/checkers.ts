@@ -37,7 +37,7 @@ export class Checkers implements MachineWatch {
   readonly clients: ClientLedger
   readonly #facts: readonly CommitteeFacts[]
   readonly #tap: SignatureTap
-  readonly #logs: LogOrder
+  readonly logs: LogOrder
   readonly #isHonest: (seat: Seat) => boolean
   /** Honest machines whose disk was made to rot: they may find out and stop. */
   readonly rotten = new Set<Machine>()
@@ -55,7 +55,7 @@ export class Checkers implements MachineWatch {
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientLedger(verdict, shards)
     this.#tap = new SignatureTap(verdict, this.#facts, isHonest)
-    this.#logs = new LogOrder(verdict, this.#facts, (machine, validator) =>
+    this.logs = new LogOrder(verdict, this.#facts, (machine, validator) =>
       this.#onAccused(machine, validator),
     )
   }
@@ -64,7 +64,7 @@ export class Checkers implements MachineWatch {
     const { records } = restored
     this.agreement.onBoot(machine)
     this.#tap.onDurable(machine, records)
-    this.#logs.onRecovered(machine, records)
+    this.logs.onRecovered(machine, records)
     this.blame.onDurable(machine.seat.shard, records)
     this.reExecution.onRestored(machine, restored)
   }
@@ -109,7 +109,7 @@ export class Checkers implements MachineWatch {
 
   onDurable(machine: Machine, records: readonly LogRecord[]): void {
     this.#tap.onDurable(machine, records)
-    this.#logs.onDurable(machine, records)
+    this.logs.onDurable(machine, records)
     this.blame.onDurable(machine.seat.shard, records)
   }
 

@@ -6,15 +6,16 @@ import {
   type Certificate,
   type LogRecord,
   type Proposal,
+  type Vote,
 } from '@shardnet/protocol/wire'
 import type { Machine } from '../world/machine.ts'
 import type { CommitteeFacts } from './committee-facts.ts'
+import { LawfulVotes } from './lawful-votes.ts'
 import type { Verdict } from './verdict.ts'
 
 /** What a log holds so far. */
 class Shelf {
   count = 0
-  highestView = 0
   readonly blocks = new Map<Hash, Proposal>()
   readonly names = new Set<Hash>()
   /** Bundles that the blocks here name. */
@@ -30,6 +31,8 @@ class Shelf {
  * and every certificate there proves what it says.
  */
 export class LogOrder {
+  /** By shard. */
+  readonly votes: readonly LawfulVotes[]
   readonly #verdict: Verdict
   readonly #facts: readonly CommitteeFacts[]
   readonly #accused: (machine: Machine, validator: number) => void
@@ -42,6 +45,7 @@ export class LogOrder {
   ) {
     this.#verdict = verdict
     this.#facts = facts
+    this.votes = facts.map(({ genesisHash }) => new LawfulVotes(verdict, genesisHash))
     this.#accused = accused
   }
 
@@ -59,6 +63,7 @@ export class LogOrder {
   onDurable(machine: Machine, records: readonly LogRecord[]): void {
     const shelf = this.#shelfOf(machine)
     shelf.count += records.length
+    this.votes[machine.seat.shard]?.onDurable(machine.name, records)
     for (const record of records) this.#take(machine, shelf, record)
     for (const record of records) {
       if (record.kind !== 'import') continue
@@ -80,7 +85,7 @@ export class LogOrder {
       case 'certificate':
         return this.#takeCertificate(machine, shelf, record.certificate)
       case 'vote':
-        return this.#takeVote(machine, shelf, record.vote)
+        return this.#mustHoldBody(machine, shelf, record.vote)
       case 'evidence':
         return this.#accused(machine, record.validator)
       case 'birth':
@@ -99,7 +104,7 @@ export class LogOrder {
     for (const { digest } of proposal.body.imports) shelf.imports.add(digest)
     shelf.blocks.set(blockHashOf(proposal.header), proposal)
     if (proposal.header.proposer === machine.seat.validator)
-      this.#mustBeJustified(machine, shelf, proposal, 'proposal')
+      this.#mustBeJustified(machine, shelf, proposal)
   }
 
   #takeCertificate(machine: Machine, shelf: Shelf, certificate: Certificate): void {
@@ -108,38 +113,15 @@ export class LogOrder {
     this.#verdict.check(fault === null, 'I3 certified', () => {
       return `${machine.name} takes a ${kind} certificate of view ${view} with ${fault}`
     })
-    shelf.highestView = Math.max(shelf.highestView, view)
     if (kind === 'prepare') shelf.prepared.set(view, value)
     if (kind === 'commit') shelf.committed.set(view, value)
     if (kind === 'skip') shelf.skipped.add(view)
   }
 
-  #takeVote(
-    machine: Machine,
-    shelf: Shelf,
-    vote: Extract<LogRecord, { kind: 'vote' }>['vote'],
-  ): void {
-    const { kind, view, value } = vote
-    if (kind === 'skip') {
-      const isEntered = view <= shelf.highestView + 1
-      return this.#verdict.check(isEntered, 'I4 what votes rest on', () => {
-        return `${machine.name}: SKIP of view ${view} lies before any certificate that leads there`
-      })
-    }
+  #mustHoldBody(machine: Machine, shelf: Shelf, { kind, value }: Vote): void {
     const proposal = shelf.blocks.get(value)
-    if (proposal === undefined) {
-      const message = `${machine.name}: ${kind} of view ${view} lies before its block`
-      return this.#verdict.report('I4 what votes rest on', message)
-    }
-    this.#mustHoldBody(machine, shelf, proposal, kind)
-    if (kind === 'prepare') return this.#mustBeJustified(machine, shelf, proposal, kind)
-    const isPrepared = shelf.prepared.get(view) === value || shelf.committed.get(view) === value
-    this.#verdict.check(isPrepared, 'I4 what votes rest on', () => {
-      return `${machine.name}: COMMIT of view ${view} lies before its prepare certificate`
-    })
-  }
-
-  #mustHoldBody(machine: Machine, shelf: Shelf, { header, body }: Proposal, kind: string): void {
+    if (proposal === undefined) return
+    const { header, body } = proposal
     for (const { digest } of [...body.batches, ...body.imports]) {
       this.#verdict.check(shelf.names.has(digest), 'I4 what votes rest on', () => {
         return `${machine.name}: ${kind} of view ${header.view} lies before ${digest}, which its block names`
@@ -148,18 +130,18 @@ export class LogOrder {
   }
 
   /** The parent is certified, and every view between is skipped. */
-  #mustBeJustified(machine: Machine, shelf: Shelf, { header }: Proposal, what: string): void {
+  #mustBeJustified(machine: Machine, shelf: Shelf, { header }: Proposal): void {
     const { parentView, parentHash, view } = header
     const isCertified =
       parentView === 0 ||
       shelf.prepared.get(parentView) === parentHash ||
       shelf.committed.get(parentView) === parentHash
     this.#verdict.check(isCertified, 'I4 what votes rest on', () => {
-      return `${machine.name}: ${what} of view ${view} lies before the certificate of its parent (view ${parentView})`
+      return `${machine.name}: proposal of view ${view} lies before the certificate of its parent (view ${parentView})`
     })
     for (let at = parentView + 1; at < view; at++) {
       this.#verdict.check(shelf.skipped.has(at), 'I4 what votes rest on', () => {
-        return `${machine.name}: ${what} of view ${view} on view ${parentView} lies before a skip certificate of view ${at}`
+        return `${machine.name}: proposal of view ${view} on view ${parentView} lies before a skip certificate of view ${at}`
       })
     }
   }

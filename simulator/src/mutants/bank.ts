@@ -3,6 +3,7 @@ import { EXECUTION_MUTANTS } from './execution-mutants.ts'
 import { HOST_MUTANTS } from './host-mutants.ts'
 import { LIE_MUTANTS } from './lie-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { RULE_MUTANTS } from './rule-mutants.ts'
 import { STANDSTILL_MUTANTS } from './standstill-mutants.ts'
 
 /** All seeded bugs. */
@@ -11,5 +12,6 @@ export const MUTANTS: readonly Mutant[] = [
   ...EXECUTION_MUTANTS,
   ...HOST_MUTANTS,
   ...LIE_MUTANTS,
+  ...RULE_MUTANTS,
   ...STANDSTILL_MUTANTS,
 ]

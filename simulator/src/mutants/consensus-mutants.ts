@@ -76,6 +76,10 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     },
   },
   {
+    name: 'PREPARE on a parent that nobody certified',
+    edits: { 'uncertified-parent-1': '', 'uncertified-parent-2': '' },
+  },
+  {
     name: 'parent rule without the skip certificates',
     isRare: true,
     edits: {

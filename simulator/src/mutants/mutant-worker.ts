@@ -13,6 +13,7 @@ const { drawWorldPlan } = await import('../world/world-plan.ts')
 const { createWorld } = await import('../adversary/lying-world.ts')
 const { drawTwinsPlan } = await import('../twins/twins-plan.ts')
 const { TwinsWorld } = await import('../twins/twins-world.ts')
+const { LoneVoter } = await import('../adversary/lone-voter.ts')
 
 /** Scenarios beside a seed: together they cost less than it does. */
 const TWINS_PER_SEED = 4
@@ -30,13 +31,21 @@ function inTwins(seed: number): Violation | null {
   return null
 }
 
+function inTestnets(seed: number): Violation | null {
+  return createWorld(drawWorldPlan(seed)).run().violation ?? inTwins(seed)
+}
+
+function inLoneVoter(seed: number, rule: string): Violation | null {
+  const { violations } = new LoneVoter(seed).run().verdict
+  return violations.find(({ message }) => message.includes(rule)) ?? null
+}
+
 function hunt(): Omit<MutantResult, 'seconds'> {
   const [first] = missed()
   if (first !== undefined) throw new RangeError(`no module that was loaded has the mark ${first}`)
-  const { name } = mutant
+  const { name, rule } = mutant
   for (let seed = 1; seed <= seedsMax; seed++) {
-    const { violation } = createWorld(drawWorldPlan(seed)).run()
-    const found = violation ?? inTwins(seed)
+    const found = rule === undefined ? inTestnets(seed) : inLoneVoter(seed, rule)
     report({ kind: 'seed', seed })
     if (found === null) continue
     const { invariant: catcher, message } = found

@@ -9,6 +9,8 @@ export interface Mutant {
   readonly name: string
   /** By mark: `// mutant: small-quorum` in the sources. */
   readonly edits: Readonly<Record<string, Edit>>
+  /** The rule of the safety proof that it breaks: a lone voter hunts it, and has to name that. */
+  readonly rule?: string
   /** Takes more seeds than a gate has: hunted at night. */
   readonly isRare?: boolean
 }

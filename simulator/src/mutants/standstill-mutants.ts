@@ -2,7 +2,7 @@ import type { Mutant } from './mutant.ts'
 
 /**
  * Bugs with which a stranger, one member or f of them stop a shard or fill its disks, one for each
- * kind.
+ * kind. Those of shared bounds and of cost before proof need a liar, and are in lie-mutants.ts.
  */
 export const STANDSTILL_MUTANTS: readonly Mutant[] = [
   {

@@ -18,7 +18,9 @@ export function seedsPage({ commit, fingerprint, totals }: Counter<Totals>): str
       `${number(totals.livenessRuns)} liveness and ${number(totals.safetyRuns)} safety runs, ${number(totals.forksCaught)} forks caught, ` +
       `${number(totals.repeated)} run twice with the same trace; ${number(totals.heights)} blocks, ${number(totals.events)} events, ` +
       `${number(totals.simulatedMs / 3_600_000)} hours of simulated time; ${number(totals.submitted)} transactions, of which ` +
-      `${number(totals.acknowledged)} were acknowledged and ${number(totals.committed)} took effect.`,
+      `${number(totals.acknowledged)} were acknowledged and ${number(totals.committed)} took effect.` +
+      // Counters that are older than the proof have no votes.
+      (totals.votes > 0 ? ` All ${number(totals.votes)} votes obey the proved rules.` : ''),
     `Processes died at ${edges.length} different edges, ${number(sumOf(edges))} times in all (${rarest(edges)}). ` +
       `${number(sumOf(forged))} messages had one of ${forged.length} fields forged (${rarest(forged)}). What else happened:`,
     table('Fault', others),

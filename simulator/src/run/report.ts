@@ -16,6 +16,7 @@ export function totalsText(totals: Totals, seconds: number): string {
     row('blocks', number(totals.heights)),
     row('  least height of a liveness run', number(totals.livenessHeightMin ?? 0)),
     row('events', number(totals.events)),
+    row('votes held against the proved rules', number(totals.votes)),
     row('simulated time', `${number(simulatedSeconds / 3_600)} hours`),
     row(
       'transfers',

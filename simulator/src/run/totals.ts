@@ -16,6 +16,8 @@ export interface Totals {
   heights: number
   /** Least height of a shard in a liveness run; null before the first. */
   livenessHeightMin: number | null
+  /** Votes that were held against the proved rules. */
+  votes: number
   submitted: number
   acknowledged: number
   committed: number
@@ -33,6 +35,7 @@ export function emptyTotals(): Totals {
     simulatedMs: 0,
     heights: 0,
     livenessHeightMin: null,
+    votes: 0,
     submitted: 0,
     acknowledged: 0,
     committed: 0,
@@ -50,6 +53,7 @@ export function addRun(totals: Totals, result: RunResult): void {
   totals.events += result.events
   totals.simulatedMs += result.simulatedMs
   totals.heights += result.heights
+  totals.votes += result.votes
   totals.submitted += result.submitted
   totals.acknowledged += result.acknowledged
   totals.committed += result.committed
@@ -66,6 +70,7 @@ export function mergeTotals(totals: Totals, more: Totals): void {
   totals.simulatedMs += more.simulatedMs
   totals.heights += more.heights
   totals.livenessHeightMin = lesser(totals.livenessHeightMin, more.livenessHeightMin)
+  totals.votes += more.votes
   totals.submitted += more.submitted
   totals.acknowledged += more.acknowledged
   totals.committed += more.committed

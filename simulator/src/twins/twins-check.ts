@@ -8,6 +8,7 @@ import {
 import { type CommitEffect } from '@shardnet/node/parts'
 import { Agreement } from '../checkers/agreement.ts'
 import { CommitteeFacts } from '../checkers/committee-facts.ts'
+import { LawfulVotes } from '../checkers/lawful-votes.ts'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { Verdict } from '../checkers/verdict.ts'
 import type { SimulatedGenesis } from '../world/genesis.ts'
@@ -44,6 +45,7 @@ export class TwinsCheck {
   readonly #verdict: Verdict
   readonly #facts: CommitteeFacts
   readonly #agreement: Agreement
+  readonly #votes: LawfulVotes
   readonly #counts: FaultCounts
   readonly #isTwin: (validator: number) => boolean
   /** What each node has in its log, and so may show. */
@@ -64,6 +66,7 @@ export class TwinsCheck {
     this.#verdict = verdict
     this.#facts = new CommitteeFacts(genesis, 0)
     this.#agreement = new Agreement(verdict, 1)
+    this.#votes = new LawfulVotes(verdict, this.#facts.genesisHash)
     this.#isTwin = isTwin
     this.#counts = counts
   }
@@ -79,6 +82,7 @@ export class TwinsCheck {
   }
 
   onDurable(node: WatchedNode, records: readonly LogRecord[]): void {
+    if (!node.isTwin) this.#votes.onDurable(node.name, records)
     for (const record of records) {
       if (record.kind !== 'vote' && record.kind !== 'proposal') continue
       const own = ownSayingOf(record, node)

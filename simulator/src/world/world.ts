@@ -33,6 +33,8 @@ export interface RunResult {
   /** Least and greatest committed height over the shards. */
   readonly heightMin: number
   readonly heights: number
+  /** Votes that were held against the proved rules. */
+  readonly votes: number
   readonly submitted: number
   readonly acknowledged: number
   readonly committed: number
@@ -315,6 +317,7 @@ export class World {
       simulatedMs: queue.nowMs,
       heightMin: Math.min(...heights),
       heights: heights.reduce((sum, height) => sum + height, 0),
+      votes: checkers.logs.votes.reduce((sum, { count }) => sum + count, 0),
       submitted: this.#load.submitted,
       acknowledged: checkers.clients.acknowledged,
       committed: checkers.clients.committed,
