@@ -51,6 +51,7 @@ var programs = {
   'test:infra': { needs: EVERYTHING, file: 'tools/test-infra.ts' },
   bench: { testnets: true, needs: RUN_TIME, file: 'cli/bench/main.ts' },
   sim: { needs: RUN_TIME, file: 'simulator/src/run/main.ts' },
+  prove: { needs: RUN_TIME, file: 'proof/main.ts' },
   chaos: { testnets: true, needs: RUN_TIME, file: 'e2e/chaos/main.ts' },
   e2e: { testnets: true, needs: EVERYTHING, file: 'e2e/main.ts' },
   image: { needs: EVERYTHING, file: 'tools/image.ts' },

@@ -39,7 +39,7 @@ const ROOMS = [
     'dashboards',
     'charts',
   ],
-  ...['cli', 'infra', 'e2e', 'tools'],
+  ...['proof', 'cli', 'infra', 'e2e', 'tools'],
 ] as const
 
 /** Ignores all rooms but these, and the unit tests of these but for those of `tested`. */
@@ -153,6 +153,11 @@ export const suites: readonly Suite[] = [
     name: 'seeded bugs that are found soon',
     command: ['npm', 'run', 'sim', '--', '--mutants', '--quick', '--within', '300'],
     ignores: [...allBut('native protocol node simulator'), COUNTED],
+  },
+  {
+    name: 'safety proof',
+    command: ['npm', 'run', 'prove', '--', '--install'],
+    ignores: [...allBut('protocol node simulator proof'), COUNTED],
   },
   {
     name: 'chaos on real processes, short form',

@@ -11,6 +11,7 @@ export const roomsInOrder = [
   'node',
   'load-generator',
   'simulator',
+  'proof',
   'operator',
   'dashboards',
   'charts',
