@@ -3,7 +3,8 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { AdmissionLimit } from '../../src/host/batches/admission-limit.ts'
 
-const client = {}
+const connectionOf = (owner: string) => ({ isOpen: true, owner })
+const client = connectionOf('client')
 
 /** The limit after some seconds at a pace per second, packed ten times a second. */
 function after(pace: number, seconds: number, limit = new AdmissionLimit(8_192)): AdmissionLimit {
@@ -78,10 +79,69 @@ test('whatever leaves when: the limit stays within its bounds', () => {
 
 test('what one client sends in vain makes another one wait for its own part of the pace', () => {
   const limit = after(1_000, 30)
-  for (let i = 0; i < 100; i++) limit.turnAway({ stranger: i }, 5_000, 2_048, 30_000)
+  for (let i = 0; i < 100; i++) limit.turnAway(connectionOf(`stranger ${i}`), 5_000, 2_048, 30_000)
   for (let i = 0; i < 100; i++) limit.turnAway(client, 5_000, 2_048, 30_000)
   assert.equal(limit.turnAway(client, 1, 2_048, 30_000), 30_000)
-  const other = {}
+  const other = connectionOf('other')
   const waits = [10, 10].map((count) => limit.turnAway(other, count, 2_048, 30_000))
   assert.ok((waits[0] ?? 0) < 520 && (waits[1] ?? 0) < 520 + 10 * 102, waits.join())
+})
+
+/** How long a new connection waits when 100 of its transactions are turned away a second time. */
+function secondWaitMs(limit: AdmissionLimit, owner: string, nowMs: number): number {
+  const honest = connectionOf(owner)
+  limit.turnAway(honest, 100, 2_048, nowMs)
+  return limit.turnAway(honest, 100, 2_048, nowMs)
+}
+
+/** A limit that turned 2,000 connections away at time 0. */
+function flooded(ownerAt: (index: number) => string, staysOpen: boolean) {
+  const limit = new AdmissionLimit(8_192)
+  const connections = Array.from({ length: 2_000 }, (_, index) => connectionOf(ownerAt(index)))
+  for (const connection of connections) {
+    limit.turnAway(connection, 5_000, 2_048, 0)
+    connection.isOpen = staysOpen
+  }
+  return { limit, connections }
+}
+
+const ALONE_MS = secondWaitMs(new AdmissionLimit(8_192), 'host', 0)
+
+test('short connections delay nobody, not even a client of their own host', () => {
+  const { limit } = flooded(() => 'host', false)
+  assert.equal(secondWaitMs(limit, 'host', 0), ALONE_MS)
+})
+
+test('connections that close together are forgotten a moment later', () => {
+  const { limit, connections } = flooded(() => 'host', true)
+  for (const connection of connections) connection.isOpen = false
+  assert.equal(secondWaitMs(limit, 'host', 50), ALONE_MS)
+})
+
+test('all connections of an address delay another address as much as one does', () => {
+  const single = new AdmissionLimit(8_192)
+  single.turnAway(connectionOf('hostile'), 5_000, 2_048, 0)
+  const { limit } = flooded(() => 'hostile', true)
+  assert.equal(secondWaitMs(limit, 'host', 0), secondWaitMs(single, 'host', 0))
+})
+
+test('no promise lasts longer than half a minute', () => {
+  const { limit } = flooded(String, true)
+  assert.equal(secondWaitMs(limit, 'host', 30_000), ALONE_MS)
+})
+
+test('promises are bounded in number, and the address with most of them loses its oldest', () => {
+  const { limit, connections } = flooded((index) => (index === 0 ? 'host' : 'hostile'), true)
+  const [honest, hostile] = connections.slice(0, 2).map((one) => limit.turnAway(one, 1, 2_048, 0))
+  assert.deepEqual({ honest, hostile }, { honest: 4_037, hostile: 375 })
+})
+
+test('several connections of one host are together promised no more than the pace', () => {
+  const limit = new AdmissionLimit(8_192)
+  const connections = Array.from({ length: 4 }, () => connectionOf('host'))
+  const round = () => connections.map((one) => limit.turnAway(one, 512, 2_048, 0))
+  round()
+  // 2,048 transactions are a second and a half of work.
+  const expected = round().map((waitMs) => waitMs + 1_500)
+  assert.deepEqual(round(), expected)
 })

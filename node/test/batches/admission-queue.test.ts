@@ -89,7 +89,7 @@ function submit(queue: AdmissionQueue, transactions: readonly Uint8Array[]): Pro
       if (--left === 0) resolve(fates)
     }
     const answer = queue.submit({
-      client: { isOpen: true },
+      client: { isOpen: true, owner: 'host' },
       bytes: joinBytes(transactions),
       count: transactions.length,
       firstReference: 0,

@@ -10,7 +10,7 @@ interface Client extends ClientConnection {
 }
 
 function client(): Client {
-  return { isOpen: true }
+  return { isOpen: true, owner: 'host' }
 }
 
 function transactionOf(client: ClientConnection, bytes = 200): Unchecked {

@@ -1,3 +1,6 @@
+import type { ClientConnection } from '../rpc/validator-api.ts'
+import { RetryPromises } from './retry-promises.ts'
+
 /**
  * The capacity of the admission queue, in milliseconds of its own work: less than clients wait
  * before they try another validator.
@@ -32,11 +35,7 @@ export class AdmissionLimit {
   #atMs: number | null = null
   #left = 0
   #hasTurnedAway = false
-  /**
-   * By client that was turned away: when the turns end that it was promised. Each has the same part
-   * of the pace, so that what one sends in vain makes nobody wait much longer.
-   */
-  readonly #promisedMs = new Map<object, number>()
+  readonly #promises = new RetryPromises()
 
   constructor(countMax: number) {
     this.#countMax = countMax
@@ -70,17 +69,16 @@ export class AdmissionLimit {
    * earlier of this client has had its turn. So each finds capacity, and retries do not make an
    * overload worse.
    */
-  turnAway(client: object, count: number, pending: number, nowMs: number): number {
+  turnAway(client: ClientConnection, count: number, pending: number, nowMs: number): number {
     this.#hasTurnedAway = true
     const perMs = this.#capacity ?? Math.max(this.#pace, CAPACITY_GUESSED)
     const capacityMs =
       nowMs + Math.max(RETRY_MS_MIN, perMs > 0 ? pending / perMs / 4 : RETRY_MS_MAX)
-    const promisedMs = this.#promisedMs.get(client) ?? 0
-    for (const [other, endMs] of this.#promisedMs)
-      if (endMs <= nowMs) this.#promisedMs.delete(other)
-    const turnMs = Math.min(nowMs + RETRY_MS_MAX, Math.max(capacityMs, promisedMs))
-    const clients = this.#promisedMs.size + (this.#promisedMs.has(client) ? 0 : 1)
-    this.#promisedMs.set(client, perMs > 0 ? turnMs + (count * clients) / perMs : turnMs)
+    const { endMs, parts } = this.#promises.enter(client, nowMs)
+    const latestMs = nowMs + RETRY_MS_MAX
+    const turnMs = Math.min(latestMs, Math.max(capacityMs, endMs))
+    const workMs = perMs > 0 ? (count * parts) / perMs : 0
+    this.#promises.promise(client, Math.min(latestMs, turnMs + workMs))
     return Math.round(turnMs - nowMs)
   }
 }

@@ -34,6 +34,7 @@ export type Outgoing = string | Uint8Array | readonly (string | Uint8Array)[]
 
 /** What a guard needs to know. */
 export interface ClientGuardOptions {
+  readonly owner: string
   readonly bufferBytesMax: number
   readonly pingIntervalMs: number
   /** Where its messages wait for their turn. */
@@ -71,6 +72,10 @@ export class ClientGuard {
     socket.on('close', () => this.#end())
     // What the client did wrong is answered by ws with the right close code; 'close' follows.
     socket.on('error', () => socket.terminate())
+  }
+
+  get owner(): string {
+    return this.#options.owner
   }
 
   get isOpen(): boolean {

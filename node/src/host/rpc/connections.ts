@@ -7,6 +7,7 @@ import type { ClientConnection } from './validator-api.ts'
 /** One connection that speaks HTTP. */
 export class HttpClient implements ClientConnection {
   readonly socket: Socket
+  readonly owner: string
   /** To its latest request. */
   response: ServerResponse | null = null
   /** Bytes of it that are dealt with. */
@@ -14,15 +15,11 @@ export class HttpClient implements ClientConnection {
 
   constructor(socket: Socket) {
     this.socket = socket
+    this.owner = ownerOf(socket.remoteAddress)
   }
 
   get isOpen(): boolean {
     return !this.socket.destroyed
-  }
-
-  /** Who is behind it. */
-  get owner(): string {
-    return ownerOf(this.socket.remoteAddress)
   }
 
   /** Bytes that are here for it: of a message that is not complete, or waits; and of answers. */

@@ -66,6 +66,8 @@ export interface SubmitListener {
 /** Whoever asks: one object for each connection. */
 export interface ClientConnection {
   readonly isOpen: boolean
+  /** The address that pays for it (`ownerOf`). */
+  readonly owner: string
 }
 
 /**

@@ -83,6 +83,7 @@ export class WebSockets {
   #guard(socket: WebSocket, { places }: Endpoint, connection: HttpClient): ClientGuard {
     const { limits, messages, meter, onError } = this.#parts
     const guard: ClientGuard = new ClientGuard(socket, {
+      owner: connection.owner,
       bufferBytesMax: limits.clientBufferBytesMax,
       pingIntervalMs: limits.pingIntervalMs,
       messages,

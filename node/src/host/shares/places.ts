@@ -20,6 +20,15 @@ export class Places<Holder extends object> {
     return this.#owners.size
   }
 
+  /** Owners that have a place. */
+  get ownerCount(): number {
+    return this.#counts.size
+  }
+
+  countOf(owner: string): number {
+    return this.#counts.get(owner) ?? 0
+  }
+
   holders(): readonly Holder[] {
     return [...this.#owners.keys()]
   }

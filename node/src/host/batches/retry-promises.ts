@@ -1,0 +1,46 @@
+import type { ClientConnection } from '../rpc/validator-api.ts'
+import { Places } from '../shares/places.ts'
+
+/** As many as the RPC port has connections by default. */
+const PROMISES_MAX = 1_024
+/** How long a promise may still count after it ended, or after its connection closed. */
+const SWEEP_MS = 50
+
+/**
+ * By connection that was turned away: when the turns end that it was promised. Each address has the
+ * same part of the pace and divides it among its connections. Pure: time comes from outside.
+ */
+export class RetryPromises {
+  readonly #endsMs = new Map<ClientConnection, number>()
+  readonly #places = new Places<ClientConnection>(PROMISES_MAX, (lost) => this.#endsMs.delete(lost))
+  #swept = { atMs: -Infinity, size: 0 }
+
+  /**
+   * Gives a connection a place. Returns when its earlier turns end, and its part of the pace as one
+   * in so many `parts`.
+   */
+  enter(client: ClientConnection, nowMs: number): { endMs: number; parts: number } {
+    this.#sweep(nowMs)
+    const endMs = this.#endsMs.get(client) ?? nowMs
+    this.#places.leave(client)
+    this.#places.take(client, client.owner)
+    return { endMs, parts: this.#places.ownerCount * this.#places.countOf(client.owner) }
+  }
+
+  /** Records when the turns end of the connection that has just entered. */
+  promise(client: ClientConnection, endMs: number): void {
+    this.#endsMs.set(client, endMs)
+  }
+
+  /** Also runs whenever the table has doubled, so that short connections never pile up. */
+  #sweep(nowMs: number): void {
+    const { atMs, size } = this.#swept
+    if (nowMs - atMs < SWEEP_MS && this.#endsMs.size <= 2 * size) return
+    for (const [client, endMs] of this.#endsMs) {
+      if (client.isOpen && endMs > nowMs) continue
+      this.#endsMs.delete(client)
+      this.#places.leave(client)
+    }
+    this.#swept = { atMs: nowMs, size: this.#endsMs.size }
+  }
+}
