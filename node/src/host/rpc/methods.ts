@@ -70,6 +70,7 @@ function lookup<M extends LookupMethod>(
 ): Promise<RpcResult> {
   return withParams(rpcMethods[name].params, raw, (params) =>
     reads.run(client, async () => {
+      if (!client.isOpen) return fault(rpcErrorCode.internal, 'the connection is closed')
       const found = find(params)
       if (!(found instanceof Promise)) return ok(found)
       const write = await found

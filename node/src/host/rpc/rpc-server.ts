@@ -153,6 +153,8 @@ export class RpcServer {
   }
 
   #onUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    // Node has removed its own listener, and ws adds one only when it is the client's turn.
+    socket.on('error', () => socket.destroy())
     const client = this.#connections.onUpgrade(request.socket)
     this.#own(client, socket, () => this.#webSockets.open(request, socket, head, client))
   }

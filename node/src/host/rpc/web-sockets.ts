@@ -116,7 +116,6 @@ function isOtherOrigin({ headers }: IncomingMessage): boolean {
 }
 
 function refuseUpgrade(socket: Duplex, status: string): void {
-  socket.on('error', () => socket.destroy())
   const text = `HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`
   // Nobody reads from it any more, so it would never see the client's end.
   socket.end(text, () => socket.destroy())

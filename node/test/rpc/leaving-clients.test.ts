@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createConnection } from 'node:net'
+import { test } from 'node:test'
+import { WebSocket } from 'ws'
+import { RpcClient } from '../../src/client/rpc-client.ts'
+import { startServer, valueOf, type Running } from './fixture.ts'
+
+async function untilConnections({ metrics }: Running, kind: string, count: number): Promise<void> {
+  while ((await valueOf(metrics, `shardnet_rpc_connections{kind="${kind}"}`)) !== count)
+    await new Promise(setImmediate)
+}
+
+test('a connection that is reset while its upgrade waits for a turn ends nothing else', async () => {
+  const running = await startServer()
+  const status = running.api.status()
+  // Each probe takes a whole turn of the event loop, so that the upgrade waits behind them.
+  running.api.status = () => {
+    const before = process.threadCpuUsage()
+    while (process.threadCpuUsage(before).user < 10_000);
+    return status
+  }
+  const connect = () => createConnection({ host: '127.0.0.1', port: running.port })
+  const probes = Array.from({ length: 20 }, connect)
+  const socket = connect()
+  await untilConnections(running, 'http', probes.length + 1)
+  for (const probe of probes) probe.resume().write('GET /readyz HTTP/1.1\r\nHost: a\r\n\r\n')
+  socket.write('GET / HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
+  await untilConnections(running, 'http', probes.length)
+  socket.resetAndDestroy()
+  assert.equal((await new RpcClient(running.address).get('/livez')).ok, true)
+  assert.deepEqual(running.errors, [])
+})
+
+test('lookups that still wait when their client leaves are not carried out', async () => {
+  const running = await startServer()
+  const disk = Promise.withResolvers<() => null>()
+  const full = Promise.withResolvers<void>()
+  let begun = 0
+  running.api.lookups.shardnet_getBlock = () => {
+    if (++begun === 8) full.resolve()
+    return disk.promise
+  }
+  const socket = new WebSocket(`ws://${running.address}/`)
+  await once(socket, 'open')
+  const call = { jsonrpc: '2.0', method: 'shardnet_getBlock', params: { height: 1 } }
+  socket.send(JSON.stringify(Array.from({ length: 10 }, (_, id) => ({ ...call, id }))))
+  await full.promise
+  socket.terminate()
+  await untilConnections(running, 'subscribe', 0)
+  disk.resolve(() => null)
+  await new RpcClient(running.address).status()
+  assert.equal(begun, 8)
+})
