@@ -271,3 +271,12 @@ test('JSON that is nested a thousand times deeper than any request is refused, w
   await answered
   assert.deepEqual(running.errors, [])
 })
+
+test('a ping does not hide a message that nobody ends', async () => {
+  const running = await startServer({ bufferBytesMax: 500_000 })
+  const socket = await open(`ws://${running.address}/`)
+  const ended = closing(socket)
+  socket.send(Buffer.alloc(900_000, ' '), { fin: false })
+  socket.ping()
+  await ended
+})

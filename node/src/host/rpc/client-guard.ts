@@ -40,7 +40,7 @@ export interface ClientGuardOptions {
   /** Where its messages wait for their turn. */
   readonly messages: ClientTurns
   readonly onMessage: () => void
-  /** All that it sent had its turn. */
+  /** All its messages had their turn. Pings do not count: they may come inside a message. */
   readonly onDone: () => void
   readonly onDisconnect: (reason: DisconnectReason) => void
   /** A handler failed, which is a mistake of ours. */
@@ -55,7 +55,7 @@ export class ClientGuard {
   readonly socket: WebSocket
   readonly #options: ClientGuardOptions
   readonly #pings: NodeJS.Timeout
-  /** Messages that came and did not have their turn. */
+  /** Messages and pings that came and did not have their turn. */
   #waiting = 0
   /** Things to send to it that did not have theirs. */
   #readsWaiting = 0
@@ -89,10 +89,16 @@ export class ClientGuard {
 
   /** Sets the handler of the messages, which gets one after the other. */
   onMessage(take: MessageHandler): void {
+    let messagesWaiting = 0
     this.socket.on('message', (data, isBinary) => {
       this.#options.onMessage()
       // By default a socket gives each message as one piece.
-      if (data instanceof Uint8Array) this.#takeTurn(() => take(data, isBinary))
+      if (!(data instanceof Uint8Array)) return
+      messagesWaiting++
+      this.#takeTurn(() => {
+        if (--messagesWaiting === 0) this.#options.onDone()
+        return take(data, isBinary)
+      })
     })
   }
 
@@ -151,10 +157,7 @@ export class ClientGuard {
   #takeTurn(work: () => void | Promise<void>): void {
     this.#waiting++
     this.#inTurn(this.#options.messages, () => {
-      if (--this.#waiting === 0) {
-        this.socket.resume()
-        this.#options.onDone()
-      }
+      if (--this.#waiting === 0) this.socket.resume()
       return work()
     })
     if (this.#waiting > 0) this.socket.pause()
