@@ -51,3 +51,16 @@ test('all together get their part of the time and no more, also after a long res
   assert.ok(served.length * 5 <= 0.25 * 10_000 + 50 + 5, `${served.length} pieces of 5 ms in 10 s`)
   assert.ok(served.length * 5 >= 0.25 * 10_000 - 5, `${served.length} pieces of 5 ms in 10 s`)
 })
+
+test('newcomers without end do not starve a client that was served before', () => {
+  const queue = new TurnQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
+  const steady = { name: 'steady' }
+  for (let piece = 0; piece < 1_000; piece++) queue.add(steady, 1)
+  serve(queue, 0, 100)
+  let turns = 0
+  for (let nowMs = 100; nowMs < 1_100; nowMs++) {
+    queue.add({ name: 'newcomer' }, 1)
+    if (serve(queue, nowMs, nowMs + 1).includes(steady)) turns++
+  }
+  assert.ok(turns >= 20, `${turns} of 1,000 turns`)
+})

@@ -25,6 +25,11 @@ export type NextTurn<Work> =
  * caught up with that.
  */
 const AHEAD_MS = 20
+/**
+ * After so many newcomers the client that waited longest has a turn: a new connection for each
+ * request would otherwise always come first.
+ */
+const NEWCOMERS_MAX = 8
 
 /**
  * Work that clients wait for, in a fair order: next is who had the least time so far (start-time
@@ -39,6 +44,7 @@ export class TurnQueue<Work> {
   readonly #had = new WeakMap<object, number>()
   /** What the last one in turn had: newcomers start near it, and a long rest saves nothing up. */
   #level = 0
+  #newcomers = 0
   #creditMs: number
   #creditAtMs = 0
 
@@ -62,10 +68,13 @@ export class TurnQueue<Work> {
     this.#creditMs = Math.min(burstMs, this.#creditMs + earnedMs)
     this.#creditAtMs = nowMs
     if (this.#creditMs <= 0) return { kind: 'wait', forMs: Math.max(1, -this.#creditMs / share) }
-    return this.#takeLeast()
+    if (this.#newcomers < NEWCOMERS_MAX) return this.#takeLeast()
+    this.#newcomers = 0
+    return this.#take(this.#waiting.keys().next().value ?? null)
   }
 
   charge(client: object, { elapsedMs, processorMs }: Spent): void {
+    if (!this.#had.has(client)) this.#newcomers++
     this.#had.set(client, this.#hadBy(client) + elapsedMs)
     // One long piece must not silence everybody for long.
     this.#creditMs = Math.max(-this.#rules.burstMs, this.#creditMs - processorMs)
@@ -80,14 +89,18 @@ export class TurnQueue<Work> {
       least = client
       leastMs = hadMs
     }
-    const queue = least === null ? undefined : this.#waiting.get(least)
+    if (least !== null) this.#level = Math.max(this.#level, leastMs)
+    return this.#take(least)
+  }
+
+  #take(client: object | null): NextTurn<Work> | null {
+    const queue = client === null ? undefined : this.#waiting.get(client)
     const work = queue?.shift()
-    if (least === null || queue === undefined || work === undefined) return null
-    this.#level = Math.max(this.#level, leastMs)
+    if (client === null || queue === undefined || work === undefined) return null
     // Who still waits goes behind its equals.
-    this.#waiting.delete(least)
-    if (queue.length > 0) this.#waiting.set(least, queue)
-    return { kind: 'turn', client: least, work }
+    this.#waiting.delete(client)
+    if (queue.length > 0) this.#waiting.set(client, queue)
+    return { kind: 'turn', client, work }
   }
 
   #hadBy(client: object): number {
