@@ -102,3 +102,26 @@ test('what strangers left behind is forgotten when they hung up', () => {
   queue.takeStrange(0, 0)
   assert.equal(queue.waiting, 0)
 })
+
+/** A new connection sends all that fits, and becomes known by its first transaction. */
+function fillAndProve(queue: CheckQueue, nowMs: number): Client {
+  const newcomer = client()
+  fill(queue, newcomer, 10_000)
+  for (const first of queue.takeStrange(1, nowMs)) queue.settle(first, true)
+  return newcomer
+}
+
+test('connections that become known one after the other do not each get the whole capacity', () => {
+  const queue = new CheckQueue()
+  for (let nowMs = 0; nowMs < 50; nowMs++) fillAndProve(queue, nowMs)
+  assert.ok(queue.waiting < 4 * CAPACITY.placesMax, `${queue.waiting} transactions wait`)
+  assert.equal(fill(queue, client(), 4), 4, 'a newcomer still gets in')
+})
+
+test('what known clients left behind is kept, but not in a queue that overflows', () => {
+  const queue = new CheckQueue()
+  for (let nowMs = 0; nowMs < 2; nowMs++) fillAndProve(queue, nowMs).isOpen = false
+  assert.equal(queue.waiting, 2 * (CAPACITY.placesMax - 1))
+  for (let nowMs = 2; nowMs < 50; nowMs++) fillAndProve(queue, nowMs).isOpen = false
+  assert.ok(queue.waiting <= 3 * CAPACITY.placesMax, `${queue.waiting} transactions wait`)
+})

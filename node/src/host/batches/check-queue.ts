@@ -49,6 +49,8 @@ export class CheckQueue {
   readonly #trust = new WeakMap<ClientConnection, number>()
   #waiting = 0
   #checking = 0
+  /** At the latest submission the queue held more than both sides may have together. */
+  #isOverflowing = false
   #trials = TRIALS_MAX
   #trialsAtMs = 0
 
@@ -66,17 +68,23 @@ export class CheckQueue {
     return (this.#trust.get(client) ?? 0) > 0
   }
 
-  /** Places that a client may take now. Known clients and strangers have as many each. */
+  /**
+   * Places that a client may take now. Known clients and strangers have as many each. A client
+   * takes its places along when it changes sides, so the sum is checked too: when the queue
+   * overflows, all clients count as one side.
+   */
   capacityFor(
     client: ClientConnection,
     { places, placesMax, placesChecked }: CheckCapacity,
   ): number {
+    const all = this.#parts.values().reduce((sum, part) => sum + part.places, 0)
+    this.#isOverflowing = all > 2 * placesMax
     const isKnown = this.isKnown(client)
     const own = this.#parts.get(client)?.places ?? 0
     let taken = own + (isKnown ? placesChecked : 0)
     let clients = 1
     for (const [other, part] of this.#parts) {
-      if (other === client || this.isKnown(other) !== isKnown) continue
+      if (other === client || (this.isKnown(other) !== isKnown && !this.#isOverflowing)) continue
       taken += part.places
       clients++
     }
@@ -99,11 +107,11 @@ export class CheckQueue {
 
   /**
    * The next transactions of strangers, as many as may be checked by now. Clients that disconnected
-   * are forgotten.
+   * are forgotten, known ones only when the queue overflows.
    */
   takeStrange(countMax: number, nowMs: number): Unchecked[] {
     for (const [client, { waiting }] of this.#parts) {
-      if (client.isOpen || this.isKnown(client)) continue
+      if (client.isOpen || (this.isKnown(client) && !this.#isOverflowing)) continue
       this.#parts.delete(client)
       this.#waiting -= waiting.length
     }

@@ -87,7 +87,9 @@ export class SignatureCheck {
 
   async #checkStrange(): Promise<void> {
     this.#isCheckingStrange = true
-    await this.#check(this.queue.takeStrange(STRANGE_ROWS_PER_JOB_MAX, performance.now()))
+    // One job beyond the capacity: known clients cannot keep strangers out, and memory is bounded.
+    const countMax = STRANGE_ROWS_PER_JOB_MAX + Math.min(0, this.#ports.capacity())
+    await this.#check(this.queue.takeStrange(countMax, performance.now()))
     this.#isCheckingStrange = false
   }
 
