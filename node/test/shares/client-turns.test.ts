@@ -15,3 +15,18 @@ test('what a piece of work asks for begins after it, so that its time is charged
   await read
   assert.deepEqual(order, ['message', 'read'])
 })
+
+test('the work of closed connections does not wait for a turn, and so holds no memory', async () => {
+  const turns = new ClientTurns({ share: { least: 0.3, most: 0.3 }, burstMs: 50 }, 1)
+  const disk = Promise.withResolvers<void>()
+  const first = turns.run({}, () => disk.promise)
+  let left = 0
+  for (let count = 0; count < 1_000; count++) {
+    const client = { isOpen: true }
+    void turns.run(client, () => left++)
+    client.isOpen = false
+  }
+  assert(left >= 900, `${left} of 1,000 left the queue`)
+  disk.resolve()
+  await first
+})

@@ -54,5 +54,7 @@ test('a host of IPv6 has a whole network of addresses, and one owner', () => {
   assert.equal(ownerOf('::ffff:10.1.2.3'), '10.1.2.3')
   assert.equal(ownerOf('10.1.2.3'), '10.1.2.3')
   assert.equal(ownerOf('2001:db8:1:2:3:4:5:6'), ownerOf('2001:db8:1:2:ffff::1'))
+  assert.equal(ownerOf('2001:db8::1'), ownerOf('2001:db8:0:0:1::'))
+  assert.notEqual(ownerOf('2001::1:5:6:7:8'), ownerOf('2001::2:5:6:7:8'))
   assert.notEqual(ownerOf('2001:db8:1:2::1'), ownerOf('2001:db8:1:3::1'))
 })

@@ -146,7 +146,9 @@ export class RpcServer {
       renderMetrics: () => this.#scrape.get(),
       answer: (body: Uint8Array) =>
         this.#messages.run(client, () =>
-          answerRpc(body, this.#limits.batchCallsMax, this.#dispatchFor(client)),
+          client.isOpen
+            ? answerRpc(body, this.#limits.batchCallsMax, this.#dispatchFor(client))
+            : { body: null, retryAfterMs: null },
         ),
     }
     this.#own(client, socket, () => serveHttp(parts, request, response))

@@ -16,6 +16,8 @@ export interface TurnBounds {
 const STRETCH_MS = 5
 /** What Node does around a piece of work, and no clock of ours sees. */
 const UNSEEN_MS = 0.1
+/** After so many new pieces, those of closed connections leave the queue. */
+const SWEEP_EVERY = 32
 
 /** Whether a piece of some client's work runs on this thread. */
 let isInTurn = false
@@ -33,6 +35,7 @@ export class ClientTurns {
   #underWay = 0
   /** Milliseconds that clients had in this turn of the event loop. */
   #stretchMs = 0
+  #added = 0
   #isRunning = false
   #rest: NodeJS.Timeout | null = null
 
@@ -46,7 +49,8 @@ export class ClientTurns {
   /**
    * Does the work when it is the client's turn, and ends as the work does. Pieces of one client
    * begin in order; one that another piece asks for begins after it, or both would be charged for
-   * its time.
+   * its time. Once a client's `isOpen` is false, its work may be called out of turn, and has to end
+   * at once: closed connections count in no other bound, and their requests would pile up here.
    * @param unseenMs what it costs beside the time that it takes before it first waits.
    */
   run<T>(client: object, work: () => T | Promise<T>, unseenMs = UNSEEN_MS): Promise<T> {
@@ -60,6 +64,7 @@ export class ClientTurns {
         reject(error)
       }
     })
+    this.#added++
     if (isInTurn) queueMicrotask(() => this.#next())
     else this.#next()
     return promise
@@ -85,7 +90,9 @@ export class ClientTurns {
   }
 
   #next(): void {
-    if (this.#isRunning || this.#rest !== null) return
+    if (this.#isRunning) return
+    if (this.#added >= SWEEP_EVERY) this.#sweep()
+    if (this.#rest !== null) return
     this.#isRunning = true
     while (this.#underWay < this.#atOnceMax && this.#stretchMs < STRETCH_MS) {
       const next = this.#queue.next(performance.now())
@@ -96,6 +103,12 @@ export class ClientTurns {
       next.work()
     }
     this.#isRunning = false
+  }
+
+  #sweep(): void {
+    this.#added = 0
+    const isClosed = (client: object) => 'isOpen' in client && client.isOpen === false
+    for (const work of this.#queue.takeAll(isClosed)) work()
   }
 
   #nextStretch(): void {

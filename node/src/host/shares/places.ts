@@ -76,5 +76,8 @@ export class Places<Holder extends object> {
 /** Who stands behind an address: a host has one of IPv4, but a whole network of IPv6. */
 export function ownerOf(address = ''): string {
   const plain = address.replace(/^::ffff:/, '')
-  return plain.split('::', 1)[0]?.split(':').slice(0, 4).join(':') ?? plain
+  if (!plain.includes(':')) return plain
+  const [head = [], tail = []] = plain.split('::').map((part) => part.split(':').filter(Boolean))
+  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => '0')
+  return [...head, ...zeros, ...tail].slice(0, 4).join(':')
 }

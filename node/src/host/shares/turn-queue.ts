@@ -59,6 +59,14 @@ export class TurnQueue<Work> {
     else queue.push(work)
   }
 
+  /** Takes out all work of the clients that match, whoever's turn it is. */
+  takeAll(isMeant: (client: object) => boolean): Work[] {
+    const taken: Work[][] = []
+    for (const [client, queue] of this.#waiting)
+      if (isMeant(client) && this.#waiting.delete(client)) taken.push(queue)
+    return taken.flat()
+  }
+
   /** Takes the next piece of work out; null when nobody waits. */
   next(nowMs: number): NextTurn<Work> | null {
     if (this.#waiting.size === 0) return null
