@@ -83,7 +83,7 @@ describe('start', () => {
       '--json',
       '-',
     ])
-    await until(async () => {
+    await waitUntil(async () => {
       const { validators } = await statusIfThere(place)
       return validators.length > 0 && validators.every(({ height }) => (height ?? 0) >= 8)
     })
@@ -106,7 +106,7 @@ describe('start', () => {
     await run.says('First block')
     const processes = await processesOf(place, 'local')
     run.child.kill('SIGKILL')
-    await until(() => Promise.resolve(!processes.some(isAlive)))
+    await waitUntil(() => Promise.resolve(!processes.some(isAlive)))
     const { code, output } = await place.run(['start', ...GENTLE])
     assert.equal(code, 0, output)
     assert.match(output, /Testnet local:/)
@@ -148,7 +148,7 @@ describe('in steps', () => {
 
     const victim = (await statusOf(place, 'steps')).validators[2]
     process.kill(victim?.pid ?? 0, 'SIGKILL')
-    await until(async () => (await statusOf(place, 'steps')).validators[2]?.restarts === 1)
+    await waitUntil(async () => (await statusOf(place, 'steps')).validators[2]?.restarts === 1)
     const load = await place.run(['load', '--rate', '40', '--duration', '4s', '--out', 'out'])
     assert.equal(load.code, 0, load.errors + load.output)
     assert.equal(resultIn(join(place.home, 'out')).safety.kind, 'notChecked')
@@ -199,8 +199,8 @@ async function statusIfThere(place: Workplace): Promise<z.infer<typeof Status>> 
     : { state: 'none', supervisor: null, validators: [] }
 }
 
-/** Looks until it is so. The bound is for a test that fails. */
-async function until(isSo: () => Promise<boolean>): Promise<void> {
+/** Polls until a condition holds. The limit only ends a test that fails. */
+async function waitUntil(isSo: () => Promise<boolean>): Promise<void> {
   for (const signal = AbortSignal.timeout(600_000); !(await isSo());) {
     signal.throwIfAborted()
     await delay(50)

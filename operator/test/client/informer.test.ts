@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiClient } from '../../src/client/api-client.ts'
 import type { ApiError } from '../../src/client/api-error.ts'
 import { Informer, type InformerTiming } from '../../src/client/informer.ts'
@@ -8,6 +7,7 @@ import { RESOURCES } from '../../src/client/resource.ts'
 import { WatchedList } from '../../src/client/watched-list.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from './fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const COLLECTION = '/apis/shardnet.dev/v1alpha1/namespaces/default/shards'
 const QUICK: InformerTiming = {
@@ -40,25 +40,16 @@ async function follow(context: TestContext, timing: Partial<InformerTiming> = {}
   return { server, informer, changes, errors }
 }
 
-/** Waits until something holds, which it does unless the code is wrong. */
-async function until(holds: () => boolean, what: string): Promise<void> {
-  for (let turn = 0; turn < 2_000; turn++) {
-    if (holds()) return
-    await delay(10)
-  }
-  assert.fail(`never came: ${what}`)
-}
-
 test('a copy follows what others do', async (context) => {
   const { server, informer, changes } = await follow(context)
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
   await informer.synced()
   assert.deepEqual(changes, ['default/one'])
-  await until(() => server.watches === 1, 'a watch')
+  await waitUntil(() => server.watches === 1, 'a watch')
   server.put(`${COLLECTION}/two`, shard('two'))
   server.remove(`${COLLECTION}/one`)
-  await until(() => informer.get('default/one') === undefined, 'the deletion')
+  await waitUntil(() => informer.get('default/one') === undefined, 'the deletion')
   assert.deepEqual(
     informer.all().map(({ metadata }) => metadata.name),
     ['two'],
@@ -82,11 +73,11 @@ test('a watch that is cut loses nothing: what was missed comes out of the next l
   const { server, informer, changes } = await follow(context)
   server.put(`${COLLECTION}/gone`, shard('gone'))
   informer.start()
-  await until(() => server.watches === 1, 'a watch')
+  await waitUntil(() => server.watches === 1, 'a watch')
   server.put(`${COLLECTION}/missed`, shard('missed'), false)
   server.remove(`${COLLECTION}/gone`, false)
   server.cutWatches()
-  await until(() => changes.includes('default/missed'), 'what the watch did not tell')
+  await waitUntil(() => changes.includes('default/missed'), 'what the watch did not tell')
   assert.equal(informer.get('default/gone'), undefined)
   assert.equal(changes.filter((key) => key === 'default/gone').length, 2, 'it came, and it went')
 })
@@ -95,11 +86,14 @@ test('a version that is too old is followed by a list at once', async (context) 
   const { server, informer, errors } = await follow(context)
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
-  await until(() => server.watches === 1, 'a watch')
+  await waitUntil(() => server.watches === 1, 'a watch')
   server.put(`${COLLECTION}/two`, shard('two'), false)
   server.forgottenBelow = 3
   server.endWatches()
-  await until(() => informer.get('default/two') !== undefined, 'what was told while nobody watched')
+  await waitUntil(
+    () => informer.get('default/two') !== undefined,
+    'what was told while nobody watched',
+  )
   assert.deepEqual(
     errors.map(({ status }) => status),
     [410],
@@ -113,7 +107,7 @@ test('a watch that says nothing, not even a bookmark, is cut', async (context) =
   informer.start()
   await informer.synced()
   server.put(`${COLLECTION}/two`, shard('two'))
-  await until(
+  await waitUntil(
     () => informer.get('default/two') !== undefined,
     'what the silent watch kept to itself',
   )
@@ -123,7 +117,7 @@ test('everything is told again from time to time, in case somebody overlooked it
   const { server, informer, changes } = await follow(context, { resyncMs: 30 })
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
-  await until(() => changes.length >= 4, 'the same object again')
+  await waitUntil(() => changes.length >= 4, 'the same object again')
 })
 
 test('an answer to a write of ours counts until the watch tells something newer', async (context) => {
@@ -145,13 +139,13 @@ test('an answer to a write of ours counts until the watch tells something newer'
 test('what we wrote ourselves is told at once, and not again by its event', async (context) => {
   const { server, informer, changes } = await follow(context)
   informer.start()
-  await until(() => server.watches === 1, 'a watch')
+  await waitUntil(() => server.watches === 1, 'a watch')
   const written = { ...shard('one'), metadata: { ...shard('one').metadata, resourceVersion: '2' } }
   informer.note(written)
   assert.deepEqual(changes, ['default/one'])
   server.put(`${COLLECTION}/one`, shard('one'))
   server.put(`${COLLECTION}/two`, shard('two'))
-  await until(() => informer.get('default/two') !== undefined, 'the second one')
+  await waitUntil(() => informer.get('default/two') !== undefined, 'the second one')
   assert.deepEqual(changes, ['default/one', 'default/two'])
 })
 
@@ -160,7 +154,7 @@ test('what a watch did not tell of is known after one object was read anew', asy
   for (const name of ['one', 'two', 'three']) server.put(`${COLLECTION}/${name}`, shard(name))
   informer.start()
   await informer.synced()
-  await until(() => server.watches === 1, 'a watch')
+  await waitUntil(() => server.watches === 1, 'a watch')
   server.put(`${COLLECTION}/one`, shard('one', 2), false)
   server.remove(`${COLLECTION}/two`, false)
   changes.length = 0

@@ -7,6 +7,7 @@ import { RESOURCES } from '../../src/client/resource.ts'
 import { DeposedError, Writer } from '../../src/client/writer.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from './fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const PATH = '/apis/coordination.k8s.io/v1/namespaces/default/leases/operator'
 /** Whole seconds, as a Lease has them. */
@@ -46,7 +47,7 @@ test('of two that want it at once, one holds it; released, the other has it soon
   assert.ok(!other.isHeld)
   await first.release()
   assert.ok(!first.isHeld)
-  await waitFor(() => other.isHeld)
+  await waitUntil(() => other.isHeld, 'the other holds the lease')
   await other.release()
 })
 
@@ -68,14 +69,14 @@ test('a renewal reads only after somebody else wrote the lease, and makes it ane
   const reads = () => server.requests.filter((request) => request.startsWith('GET')).length
   const writes = () => server.requests.length - reads()
   const [readsBefore, writesBefore] = [reads(), writes()]
-  await waitFor(() => writes() >= writesBefore + 3)
+  await waitUntil(() => writes() >= writesBefore + 3, 'three more writes')
   assert.equal(reads(), readsBefore)
   const found = server.get(PATH)
   assert.ok(found !== undefined)
   server.put(PATH, { ...found, metadata: { ...found.metadata, labels: { by: 'another' } } })
-  await waitFor(() => reads() > readsBefore)
+  await waitUntil(() => reads() > readsBefore, 'another read')
   server.remove(PATH)
-  await waitFor(() => holderOf(server) === 'one')
+  await waitUntil(() => holderOf(server) === 'one', 'the first holds the lease')
   assert.ok(lease.isHeld)
   await lease.release()
 })
@@ -87,7 +88,7 @@ test('a holder that is cut off stops before another begins', async (context) => 
   const lost = new Promise<void>((resolve) => {
     void old.acquire(() => resolve())
   })
-  await waitFor(() => old.isHeld)
+  await waitUntil(() => old.isHeld, 'the old one holds the lease')
   // Only the old one's updates fail; both may read.
   server.interfere = (method) =>
     isCut && method === 'PUT' && holderOf(server) === 'old' ? { status: 500 } : null
@@ -136,11 +137,3 @@ test('a deposed leader writes nothing, and a decision on an old state changes no
   for (const write of writes) await assert.rejects(write, DeposedError)
   assert.equal(server.requests.length, before, 'not even a request')
 })
-
-async function waitFor(holds: () => boolean): Promise<void> {
-  for (let turn = 0; turn < 2_000; turn++) {
-    if (holds()) return
-    await delay(10)
-  }
-  assert.fail('it never came')
-}

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { exponential, WorkQueue } from '../../src/client/work-queue.ts'
+import { waitUntil } from '../wait-until.ts'
 
 /** Work whose end the test decides about. */
 class Bench {
@@ -67,7 +68,7 @@ test('a key that fails comes back after longer and longer waits of its own, othe
   queue.add('good')
   assert.deepEqual(bench.begun, ['bad', 'good'])
   await bench.end('good')
-  await waitFor(() => bench.begun.length === 3)
+  await waitUntil(() => bench.begun.length === 3, 'the third run')
   await bench.end('bad', new Error('no'))
   assert.deepEqual(
     errors.map(({ retryMs }) => retryMs),
@@ -98,7 +99,7 @@ test('events do not hurry a key that is refused again and again, and none is los
   await bench.end('a', new RangeError('refused'))
   for (let count = 0; count < 5; count++) queue.add('a')
   assert.equal(bench.begun.length, 2)
-  await waitFor(() => bench.begun.length === 3)
+  await waitUntil(() => bench.begun.length === 3, 'the third run')
   await bench.end('a')
   queue.add('a')
   assert.equal(bench.begun.length, 4, 'all is well again')
@@ -110,9 +111,9 @@ test('a result asks for another look later; the earliest of several waits counts
   queue.addAfter('a', 60_000)
   queue.addAfter('a', 5)
   queue.addAfter('a', 60_000)
-  await waitFor(() => bench.begun.length === 1)
+  await waitUntil(() => bench.begun.length === 1, 'the first run')
   await bench.end('a', 5)
-  await waitFor(() => bench.begun.length === 2)
+  await waitUntil(() => bench.begun.length === 2, 'the second run')
 })
 
 test('a queue that stops waits for what is under way and begins nothing more', async () => {
@@ -138,11 +139,3 @@ test('waits double up to five minutes', () => {
   assert.ok(at(4) >= 1_500 && at(4) <= 2_500)
   assert.ok(at(60) <= 375_000 && at(60) >= 225_000)
 })
-
-async function waitFor(holds: () => boolean): Promise<void> {
-  for (let turn = 0; turn < 1_000; turn++) {
-    if (holds()) return
-    await delay(5)
-  }
-  assert.fail('it never came')
-}

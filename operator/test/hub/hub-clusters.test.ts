@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, startHub, TESTNET, until } from './hub-stage.ts'
+import { OWN, startHub, TESTNET } from './hub-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const EAST = `${OWN}/clusters/east`
 const WEST = `${OWN}/clusters/west`
@@ -22,18 +23,18 @@ const statusOf = (server: FakeApiServer, path: string): string =>
 
 test('a Cluster that is deleted stays, and says for whom, until no testnet has anything there', async (context) => {
   const { hub, west } = await startHub(context)
-  await until(() => hub.get(WEST)?.metadata.finalizers?.length === 1, 'its finalizer')
+  await waitUntil(() => hub.get(WEST)?.metadata.finalizers?.length === 1, 'its finalizer')
   askToGo(hub, WEST)
-  await until(() => statusOf(hub, WEST).includes('InUse'), 'why it stays')
+  await waitUntil(() => statusOf(hub, WEST).includes('InUse'), 'why it stays')
   assert.match(
     statusOf(hub, WEST),
     /testnet demo.*placement\.clusters.*shardnet\.dev\/abandon=true/,
   )
   askToGo(hub, TESTNET)
-  await until(() => isReleased(hub, TESTNET), 'the end of the testnet')
+  await waitUntil(() => isReleased(hub, TESTNET), 'the end of the testnet')
   assert.equal(west.get(SHARD_OF_WEST), undefined, 'nothing is left behind')
   hub.remove(TESTNET)
-  await until(() => isReleased(hub, WEST), 'the end of the cluster')
+  await waitUntil(() => isReleased(hub, WEST), 'the end of the cluster')
   assert.notEqual(hub.get(EAST)?.metadata.finalizers?.length, 0, 'the other one stays')
 })
 
@@ -43,10 +44,10 @@ test('a Cluster goes at once when nothing is there, or when what is there is to 
     only: 'west',
   })
   for (const path of [EAST, WEST])
-    await until(() => hub.get(path)?.metadata.finalizers?.length === 1, 'its finalizer')
+    await waitUntil(() => hub.get(path)?.metadata.finalizers?.length === 1, 'its finalizer')
   askToGo(hub, EAST)
-  await until(() => isReleased(hub, EAST), 'the end of the unused one')
+  await waitUntil(() => isReleased(hub, EAST), 'the end of the unused one')
   askToGo(hub, WEST, { 'shardnet.dev/abandon': 'true' })
-  await until(() => isReleased(hub, WEST), 'the end of the other one')
+  await waitUntil(() => isReleased(hub, WEST), 'the end of the other one')
   assert.notEqual(west.get(SHARD_OF_WEST), undefined, 'what is there stays')
 })

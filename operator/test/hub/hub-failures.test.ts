@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CLUSTERS, type HubServers, OWN, startHub, TESTNET, until } from './hub-stage.ts'
+import { CLUSTERS, type HubServers, OWN, startHub, TESTNET } from './hub-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const SHARDS = `${OWN}/shards/`
 const FORBIDDEN = {
@@ -31,7 +32,7 @@ test('a step that one cluster refuses keeps nothing back in another one, and the
     only: 'west',
     onlyShards: [1],
   })
-  await until(() => degradedOf(servers).startsWith('True StepFailed'), 'what failed')
+  await waitUntil(() => degradedOf(servers).startsWith('True StepFailed'), 'what failed')
   assert.match(
     degradedOf(servers),
     /Cluster "east" refused a step: .*no right to patch\. Upgrade the chart there/,
@@ -39,8 +40,11 @@ test('a step that one cluster refuses keeps nothing back in another one, and the
   assert.equal(servers.east.get(`${SHARDS}demo-g1-shard-0`), undefined)
   mend()
   servers.hub.put(`${OWN}/clusters/east`, servers.hub.get(`${OWN}/clusters/east`) as never)
-  await until(() => servers.east.get(`${SHARDS}demo-g1-shard-0`) !== undefined, 'the other shard')
-  await until(() => !degradedOf(servers).startsWith('True StepFailed'), 'the end of the word')
+  await waitUntil(
+    () => servers.east.get(`${SHARDS}demo-g1-shard-0`) !== undefined,
+    'the other shard',
+  )
+  await waitUntil(() => !degradedOf(servers).startsWith('True StepFailed'), 'the end of the word')
 })
 
 test('what cannot be kept right in one cluster is told, and kept right in the other one', async (context) => {
@@ -49,6 +53,6 @@ test('what cannot be kept right in one cluster is told, and kept right in the ot
   const policies = '/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/demo-g1'
   refuse(servers, policies, { status: 404, body: { reason: 'NotFound', message } })
   for (const name of CLUSTERS) servers[name].remove(policies)
-  await until(() => servers.west.get(policies) !== undefined, 'the policy in the west')
-  await until(() => degradedOf(servers).includes('namespace has to be there'), 'what failed')
+  await waitUntil(() => servers.west.get(policies) !== undefined, 'the policy in the west')
+  await waitUntil(() => degradedOf(servers).includes('namespace has to be there'), 'what failed')
 })

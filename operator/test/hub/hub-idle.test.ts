@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { OWN, startHub, setStatus, TESTNET, until } from './hub-stage.ts'
+import { OWN, startHub, setStatus, TESTNET } from './hub-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const SHARDS = { east: `${OWN}/shards/demo-g1-shard-0`, west: `${OWN}/shards/demo-g1-shard-1` }
 const LONG_AGO = '2020-01-01T00:00:00Z'
@@ -31,7 +32,7 @@ test('a hub that was away for longer than idleAfter takes nothing down for it', 
 test('a testnet of which all shards told that they were idle is taken down, says so, and is not made anew', async (context) => {
   const { hub, east, west } = await startHub(context, { spec: { idleAfter: '100ms' } })
   let height = 0
-  await until(() => {
+  await waitUntil(() => {
     height += 1
     for (const [server, path] of [
       [east, SHARDS.east],
@@ -44,7 +45,7 @@ test('a testnet of which all shards told that they were idle is taken down, says
   }, 'the end of both shards')
   const said = (): string => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
   // The last word comes from a look that found nothing any more.
-  await until(() => said().includes('"state":"Ended"'), 'its end')
+  await waitUntil(() => said().includes('"state":"Ended"'), 'its end')
   assert.match(said(), /"ended":"it committed nothing for its idleAfter of 100ms"/)
   assert.equal(east.get(SHARDS.east), undefined)
 })

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mergeConditions } from '../../src/plan/conditions.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, POLICY, setStatus, startHub, until } from './hub-stage.ts'
+import { OWN, POLICY, setStatus, startHub } from './hub-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const SHARD = `${OWN}/shards/demo-g1-shard-0`
 const KEYS = '/api/v1/namespaces/default/secrets/demo-g1-shard-0-keys'
@@ -18,7 +19,7 @@ test('keys that came late are not written again because their member has not rea
   reportMissingKeys(east)
   for (let look = 0; look < 2; look++) {
     east.remove(POLICY)
-    await until(() => east.get(POLICY) !== undefined, 'another look of the hub')
+    await waitUntil(() => east.get(POLICY) !== undefined, 'another look of the hub')
   }
   assert.equal(east.requests.filter((request) => request === `PATCH ${KEYS}`).length, 1)
 })
@@ -37,8 +38,8 @@ test('keys are put back by a manager of their own, which takes nothing away from
       }
     },
   })
-  await until(() => managers.length === 1, 'the first write, which fails')
+  await waitUntil(() => managers.length === 1, 'the first write, which fails')
   reportMissingKeys(east)
-  await until(() => east.get(KEYS) !== undefined, 'the keys')
+  await waitUntil(() => east.get(KEYS) !== undefined, 'the keys')
   assert.deepEqual(managers, ['shardnet-hub', 'shardnet-hub-keys'])
 })

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestnetStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { GENESIS, OWN, startHub, TESTNET, until } from './hub-stage.ts'
+import { GENESIS, OWN, startHub, TESTNET } from './hub-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const EAST = `${OWN}/shards/demo-g1-shard-0`
 const WEST = `${OWN}/shards/demo-g1-shard-1`
@@ -16,15 +17,15 @@ test('a testnet whose ttl is taken away while its end is half done gets a new ge
   const spec = testnet['spec'] as Readonly<Record<string, unknown>>
   const creationTimestamp = '2020-01-01T00:00:00Z'
   hub.put(TESTNET, { ...testnet, metadata: { ...testnet.metadata, creationTimestamp } })
-  await until(() => west.get(WEST) === undefined, 'the end of one shard')
+  await waitUntil(() => west.get(WEST) === undefined, 'the end of one shard')
   assert.notEqual(east.get(EAST), undefined, 'the other one is there still')
 
   const seen = west.requests.length
   const { ttl: _ttl, ...immortal } = spec
   hub.put(TESTNET, { ...(hub.get(TESTNET) as KubernetesObject), spec: immortal })
-  await until(() => west.get(`${OWN}/shards/demo-g2-shard-1`) !== undefined, 'a new generation')
+  await waitUntil(() => west.get(`${OWN}/shards/demo-g2-shard-1`) !== undefined, 'a new generation')
   east.interfere = interfere
-  await until(() => hub.get(GENESIS) === undefined, 'the end of the old one')
+  await waitUntil(() => hub.get(GENESIS) === undefined, 'the end of the old one')
   assert.equal(east.get(EAST), undefined)
   const written = west.requests.slice(seen).filter((request) => request === `PATCH ${WEST}`)
   assert.deepEqual(written, [], 'what was removed is not made anew')
@@ -43,6 +44,6 @@ test('an edit is told of before anything is done about it, because keys of a lar
   const spec = { ...(object['spec'] as object), shards: 3 }
   hub.put(TESTNET, { ...object, metadata: { ...metadata, generation: 2 }, spec })
   const said = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
-  await until(() => said().observedGeneration === 2, 'that it is known')
+  await waitUntil(() => said().observedGeneration === 2, 'that it is known')
   assert.partialDeepStrictEqual(said(), { state: 'Replacing 0/12', generation: 1, shards: 2 })
 })

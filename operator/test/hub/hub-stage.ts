@@ -3,7 +3,6 @@ import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { pino } from 'pino'
 import { stringify } from 'yaml'
 import { ClusterSession, OURS } from '../../src/client/cluster-session.ts'
@@ -13,6 +12,7 @@ import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
 
 export const OWN = '/apis/shardnet.dev/v1alpha1/namespaces/default'
 export const TESTNET = `${OWN}/testnets/demo`
@@ -84,7 +84,7 @@ export async function startHub(context: TestContext, settings: HubSettings = {})
             servers[settings.only ?? 'east'].get(`${OWN}/shards/demo-g1-shard-${shard}`) !==
             undefined,
         )
-  await until(isThere, 'the network')
+  await waitUntil(isThere, 'the network')
   return servers
 }
 
@@ -123,15 +123,6 @@ function joinCluster(hub: FakeApiServer, name: string, { access }: FakeApiServer
     metadata: { name, namespace: 'default', uid: name, generation: 1 },
     spec: { kubeconfigSecret: { name } },
   })
-}
-
-/** Waits until something holds, which it does unless the code is wrong. */
-export async function until(holds: () => boolean, what: string): Promise<void> {
-  for (let turn = 0; turn < 2_000; turn++) {
-    if (holds()) return
-    await delay(10)
-  }
-  assert.fail(`never came: ${what}`)
 }
 
 /** What somebody else, such as a member, says of an object. */

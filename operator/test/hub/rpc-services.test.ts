@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, setStatus, startHub, TESTNET, until } from './hub-stage.ts'
+import { OWN, setStatus, startHub, TESTNET } from './hub-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const SERVICE = '/api/v1/namespaces/default/services/demo'
 
@@ -25,23 +26,23 @@ test('the Service of a testnet leads to the network that serves, and to the next
   const { hub } = await startHub(context, OWN_CLUSTER)
   const ready = async (generation: number): Promise<void> => {
     const shards = [0, 1].map((shard) => `${OWN}/shards/demo-g${generation}-shard-${shard}`)
-    await until(() => shards.every((path) => hub.get(path) !== undefined), 'the network')
+    await waitUntil(() => shards.every((path) => hub.get(path) !== undefined), 'the network')
     for (const path of shards) setStatus(hub, path, { readyValidators: 4, validators: 4 })
   }
   await ready(1)
-  await until(() => endpointsOf(hub) !== undefined, 'the endpoints')
+  await waitUntil(() => endpointsOf(hub) !== undefined, 'the endpoints')
   assert.deepEqual(endpointsOf(hub), {
     rpc: 'http://demo.default.svc:8080',
     validators: 'http://demo-g1-shard-{shard}-{validator}.demo-g1-shard-{shard}.default.svc:8080',
   })
   hub.remove(SERVICE)
-  await until(() => generationBehind(hub) === '1', 'the Service again')
+  await waitUntil(() => generationBehind(hub) === '1', 'the Service again')
 
   const testnet = hub.get(TESTNET) as KubernetesObject
   const spec = { ...(testnet['spec'] as object), protocol: { viewTimeoutMs: 9_000 } }
   hub.put(TESTNET, { ...testnet, spec })
   const next = `${OWN}/shards/demo-g2-shard-1`
-  await until(() => hub.get(next) !== undefined, 'another network')
+  await waitUntil(() => hub.get(next) !== undefined, 'another network')
   assert.equal(generationBehind(hub), '1', 'nobody is ready there')
   const led: (string | undefined)[] = []
   const { interfere } = hub
@@ -50,7 +51,7 @@ test('the Service of a testnet leads to the network that serves, and to the next
     return interfere(method, path, query)
   }
   await ready(2)
-  await until(() => led.length > 0, 'the end of the first network')
+  await waitUntil(() => led.length > 0, 'the end of the first network')
   assert.equal(led[0], '2', 'clients went over before')
 })
 
@@ -65,8 +66,8 @@ test('a Service of that name which is not ours stays, and the testnet runs witho
           : interfere(method, path, query)
     },
   })
-  await until(() => hub.requests.includes(`PATCH ${SERVICE}`), 'that it was tried')
-  await until(() => hub.get(TESTNET)?.['status'] !== undefined, 'a status')
+  await waitUntil(() => hub.requests.includes(`PATCH ${SERVICE}`), 'that it was tried')
+  await waitUntil(() => hub.get(TESTNET)?.['status'] !== undefined, 'a status')
   assert.equal(hub.get(SERVICE), undefined)
   assert.equal(endpointsOf(hub), undefined)
 })

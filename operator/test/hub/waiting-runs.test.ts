@@ -6,8 +6,9 @@ import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { testnetLabels } from '../../src/objects/labels.ts'
 import { momentText } from '../../src/plan/conditions.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
-import { MAPS, OWN, setStatus, startHub, until } from './hub-stage.ts'
+import { MAPS, OWN, setStatus, startHub } from './hub-stage.ts'
 import { startRole } from '../run/role-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const FAULT = `${OWN}/faults/cut`
 const LOAD = `${OWN}/loadtests/load`
@@ -36,21 +37,24 @@ test('a Fault that no member takes says what to do, waits for validators beside 
   const spec = { testnet: 'demo', action: 'pause', for: '1h', selector: { validators: [0] } }
   server.put(FAULT, madeAMinuteAgo('Fault', 'cut', spec))
   const stopHub = await startRole(server, 'hub')
-  await until(() => saidOf(server, FAULT)?.reason === 'NoMember', 'that nobody is there')
+  await waitUntil(() => saidOf(server, FAULT)?.reason === 'NoMember', 'that nobody is there')
   assert.match(saidOf(server, FAULT)?.message ?? '', /--set role=both/)
-  await until(() => server.requests.includes(EVENTS), 'an event')
+  await waitUntil(() => server.requests.includes(EVENTS), 'an event')
   await stopHub()
 
   const stopMember = await startRole(server, 'member')
   try {
-    await until(() => saidOf(server, FAULT)?.reason === 'NoValidatorsHere', 'that there are none')
+    await waitUntil(
+      () => saidOf(server, FAULT)?.reason === 'NoValidatorsHere',
+      'that there are none',
+    )
     const shard = madeAMinuteAgo('Shard', 'demo-g1-shard-0', shardSpec({}))
     const labels = testnetLabels('demo')
     server.put(`${OWN}/shards/demo-g1-shard-0`, {
       ...shard,
       metadata: { ...shard.metadata, labels },
     })
-    await until(() => saidOf(server, FAULT)?.reason === 'Active', 'its begin')
+    await waitUntil(() => saidOf(server, FAULT)?.reason === 'Active', 'its begin')
   } finally {
     await stopMember()
   }
@@ -67,17 +71,17 @@ test('a LoadTest whose testnet is in other clusters alone waits until its genera
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, status)
   const isReady = () =>
     JSON.stringify(hub.get(`${OWN}/testnets/demo`)).includes('AllValidatorsReady')
-  await until(isReady, 'the testnet')
+  await waitUntil(isReady, 'the testnet')
   const arrivals = { schedule: [{ rate: 10, for: '1s' }] }
   hub.put(LOAD, madeAMinuteAgo('LoadTest', 'load', { testnet: 'demo', arrivals }))
-  await until(() => saidOf(hub, LOAD)?.reason === 'OutOfReach', 'why it does not start')
+  await waitUntil(() => saidOf(hub, LOAD)?.reason === 'OutOfReach', 'why it does not start')
   const gateways = [0, 1].map((validator) => {
     return { validator, address: '192.0.2.7:31000', http: `192.0.2.7:${31_001 + validator}` }
   })
   setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { ...status, gateways })
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, { ...status, gateways })
   const job = '/apis/batch/v1/namespaces/default/jobs/load-load'
-  await until(() => hub.get(job) !== undefined, 'its Job, once there is a way')
+  await waitUntil(() => hub.get(job) !== undefined, 'its Job, once there is a way')
   const book = JSON.stringify(hub.get(`${MAPS}/load-load-validators-0`))
   assert.match(book, /192\.0\.2\.7:31002/)
   assert.doesNotMatch(book, /31000/, 'the port of validators')

@@ -15,6 +15,7 @@ import {
 } from '../../src/local/index.ts'
 import { FaultBoard } from '../../src/local/fault-board.ts'
 import { smallTestnet, workshop } from './workshop.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
 
@@ -24,11 +25,6 @@ async function launched(context: TestContext, name: string) {
   const testnet = launchTestnet(place, options)
   await testnet.waitUntilReady(soon())
   return { place, testnet }
-}
-
-async function until(what: string, isSo: () => boolean | Promise<boolean>): Promise<void> {
-  for (const signal = soon(); !(await isSo()); await delay(20))
-    assert(!signal.aborted, `not in time: ${what}`)
 }
 
 /** State letter of a process: T while it is stopped. */
@@ -51,14 +47,20 @@ test('a kill is restarted at once, one with a length stays down so long, and nei
   const before = await validatorOf(place, 'killing', 1)
   const [fault] = await putFaults(place, 'killing', [on(1, { action: 'kill' })])
   assert.deepEqual(fault?.targets, [before.name])
-  await until('it is back', async () => {
+  await waitUntil(async () => {
     const now = await validatorOf(place, 'killing', 1)
     return now.state === 'ready' && now.pid !== before.pid
-  })
+  }, 'it is back')
   const [long] = await putFaults(place, 'killing', [on(1, { action: 'kill', for: '10m' })])
-  await until('it is down', async () => (await validatorOf(place, 'killing', 1)).state === 'down')
+  await waitUntil(
+    async () => (await validatorOf(place, 'killing', 1)).state === 'down',
+    'it is down',
+  )
   await clearFaults(place, 'killing', long?.id ?? '')
-  await until('it is back', async () => (await validatorOf(place, 'killing', 1)).state === 'ready')
+  await waitUntil(
+    async () => (await validatorOf(place, 'killing', 1)).state === 'ready',
+    'it is back',
+  )
   const states = (await faultsOf(place, 'killing')).map(({ state }) => state)
   assert.deepEqual(states, ['over', 'cleared'])
 })
@@ -72,13 +74,13 @@ test('a pause stops the process where it stands and ends by itself; overlapping 
   const [longer] = await pause('10m')
   assert.equal(letterOf(pid)[0], 'T')
   assert.equal((await validatorOf(place, 'pausing', 2)).state, 'paused')
-  await until(
-    'the first is over',
+  await waitUntil(
     async () => (await faultsOf(place, 'pausing'))[0]?.state === 'over',
+    'the first is over',
   )
   assert.equal(letterOf(pid)[0], 'T')
   await clearFaults(place, 'pausing', longer?.id ?? '')
-  await until('it goes on', () => letterOf(pid)[0] !== 'T')
+  await waitUntil(() => letterOf(pid)[0] !== 'T', 'it goes on')
   assert.equal((await validatorOf(place, 'pausing', 2)).pid, pid)
 })
 
@@ -91,7 +93,7 @@ test('a scheduled fault begins at its time without whoever asked for it, and can
   ])
   assert.equal(soonest?.state, 'scheduled')
   await clearFaults(place, 'later', never?.id ?? '')
-  await until('it was killed', async () => (await validatorOf(place, 'later', 0)).pid !== pid)
+  await waitUntil(async () => (await validatorOf(place, 'later', 0)).pid !== pid, 'it was killed')
   const [, cleared] = await faultsOf(place, 'later')
   assert.deepEqual([cleared?.state, cleared?.targets], ['cleared', []])
 })
@@ -101,7 +103,7 @@ test('a validator that is paused when its supervisor is killed is continued, see
   const { pid } = await validatorOf(place, 'orphan', 0)
   await putFaults(place, 'orphan', [on(0, { action: 'pause', for: '1s' })])
   process.kill(testnet.supervisor.pid, 'SIGKILL')
-  await until('it ended', () => letterOf(pid) === '' || letterOf(pid).startsWith('Z'))
+  await waitUntil(() => letterOf(pid) === '' || letterOf(pid).startsWith('Z'), 'it ended')
 })
 
 test('a fault on links that nobody takes is tried until its end and then told as failed', async (context) => {
@@ -109,7 +111,7 @@ test('a fault on links that nobody takes is tried until its end and then told as
   const [fault] = await putFaults(place, 'deaf', [
     on(0, { action: 'loss', share: '5%', for: '800ms' }),
   ])
-  await until('it is over', async () => (await faultsOf(place, 'deaf'))[0]?.state === 'failed')
+  await waitUntil(async () => (await faultsOf(place, 'deaf'))[0]?.state === 'failed', 'it is over')
   const [status] = await faultsOf(place, 'deaf')
   assert.equal(status?.id, fault?.id)
   assert.match(status?.notes.join() ?? '', /could not be reached/)

@@ -5,7 +5,6 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import {
   applyTo,
@@ -24,6 +23,7 @@ import {
   waitForEnd,
 } from '../../src/local/process-identity.ts'
 import { smallTestnet, workshop } from './workshop.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
 
@@ -36,14 +36,6 @@ function identitiesOf(status: TestnetStatus): ProcessIdentity[] {
     const identity = pid === null ? null : identityOf(pid)
     return identity === null ? [] : [identity]
   })
-}
-
-/** Looks until it is so. The bound is for a test that fails. */
-async function until(what: string, isSo: () => Promise<boolean> | boolean): Promise<void> {
-  for (const signal = soon(); !(await isSo());) {
-    if (signal.aborted) assert.fail(`not in time: ${what}`)
-    await delay(20)
-  }
 }
 
 test('a testnet comes up, is told by status, and goes down to the last process', async (context) => {
@@ -76,11 +68,11 @@ test('a validator that is killed comes back, later each time, on the same ports 
     assert.ok(pid)
     process.kill(pid, 'SIGKILL')
     const killedAt = performance.now()
-    await until('restarted', async () => {
+    await waitUntil(async () => {
       status = await statusOf(place, 'back')
       const now = status.validators[2]
       return now?.state === 'ready' && now.pid !== pid
-    })
+    }, 'restarted')
     down.push(performance.now() - killedAt)
     assert.equal(status.validators[2]?.restarts, death)
     assert.match(status.validators[2]?.lastEnd ?? '', /SIGKILL/)
@@ -251,7 +243,7 @@ test('more shards are refused, or a new generation where that is asked for: the 
     message: /spec.shards: expected 1: .*set spec.reshard to Recreate, got 2\n.*up --recreate/,
   })
   await applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Recreate' }))
-  await until('the old generation is gone', () => !old.some(isRunning))
+  await waitUntil(() => !old.some(isRunning), 'the old generation is gone')
   const after = await launched.waitUntilReady(soon())
   assert.equal(after.network?.generation, 2)
   assert.equal(after.validators.length, 8)

@@ -3,7 +3,8 @@ import { test } from 'node:test'
 import type { FaultStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { momentText } from '../../src/plan/conditions.ts'
-import { NAME, startMember, until } from './member-stage.ts'
+import { NAME, startMember } from './member-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const FAULT = '/apis/shardnet.dev/v1alpha1/namespaces/default/faults/strike'
 const PODS = '/api/v1/namespaces/default/pods'
@@ -18,9 +19,9 @@ test('a kill is written down before its pod goes, and is over once it went', asy
   const spec = { testnet: 'demo', action: 'kill', selector: { validators: [1, 2] } }
   server.put(FAULT, { apiVersion, kind, metadata: { ...metadata, name: 'strike' }, spec })
   const status = (): Partial<FaultStatus> => server.get(FAULT)?.['status'] ?? {}
-  await until(() => status().state === 'Undone', 'its end')
+  await waitUntil(() => status().state === 'Undone', 'its end')
   const isReleased = (): boolean => server.get(FAULT)?.metadata.finalizers?.length === 0
-  await until(isReleased, 'its release, so that nobody has to be there when it is deleted')
+  await waitUntil(isReleased, 'its release, so that nobody has to be there when it is deleted')
   assert.deepEqual(status().targets, ['0/1', '0/2'])
   assert.equal(status().conditions?.[0]?.message, '1 validator was killed; 1 had no pod to kill.')
   const writes = server.requests.filter((request) =>
@@ -45,9 +46,9 @@ test('a Fault that is deleted before its time is released', async (context) => {
   }
   server.put(FAULT, { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Fault', metadata, spec })
   const state = (): unknown => (server.get(FAULT)?.['status'] as Partial<FaultStatus>)?.state
-  await until(() => state() === 'Active', 'its begin')
+  await waitUntil(() => state() === 'Active', 'its begin')
   const fault = server.get(FAULT) as KubernetesObject
   const deletionTimestamp = new Date().toISOString()
   server.put(FAULT, { ...fault, metadata: { ...fault.metadata, deletionTimestamp } })
-  await until(() => server.get(FAULT)?.metadata.finalizers?.length === 0, 'its release')
+  await waitUntil(() => server.get(FAULT)?.metadata.finalizers?.length === 0, 'its release')
 })

@@ -1,6 +1,4 @@
-import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { pino } from 'pino'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
@@ -59,13 +57,4 @@ export async function startMember(context: TestContext, more: object = {}) {
   await session.synced()
   for (const role of roles) role.begin()
   return server
-}
-
-/** Waits until something holds, which it does unless the code is wrong. */
-export async function until(holds: () => boolean, what: string): Promise<void> {
-  for (let turn = 0; turn < 6_000; turn++) {
-    if (holds()) return
-    await delay(10)
-  }
-  assert.fail(`never came: ${what}`)
 }

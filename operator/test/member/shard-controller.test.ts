@@ -4,7 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { base64, NAME, SECRET, SHARD, startMember, until } from './member-stage.ts'
+import { base64, NAME, SECRET, SHARD, startMember } from './member-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const SET = `/apis/apps/v1/namespaces/default/statefulsets/${NAME}`
 const BUDGET = `/apis/policy/v1/namespaces/default/poddisruptionbudgets/${NAME}`
@@ -38,17 +39,17 @@ function birthsIn(server: FakeApiServer): string {
 
 test('a set whose validators come one by one costs two statuses, no list of pods and no event', async (context) => {
   const server = await startMember(context)
-  await until(() => server.get(SET) !== undefined, 'the set')
-  await until(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
   for (let ready = 1; ready < VALIDATORS; ready++) {
     assert.equal(server.get(BUDGET), undefined, 'it would allow nothing yet')
     becomeReady(server, ready)
     await delay(50)
   }
-  await until(() => server.get(BUDGET) !== undefined, 'the budget: one may be away')
+  await waitUntil(() => server.get(BUDGET) !== undefined, 'the budget: one may be away')
   assert.equal(birthsIn(server), 'open')
   becomeReady(server, VALIDATORS)
-  await until(() => isTrue(server, 'Ready'), 'Ready')
+  await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
   const calls = (what: string) => server.requests.filter((request) => request === what).length
   assert.equal(calls(`PATCH ${SHARD}/status`), 2)
   assert.equal(calls(PODS), 0)
@@ -60,7 +61,7 @@ test('a set whose validators come one by one costs two statuses, no list of pods
 
 test('births are closed and the budget is there before it is said that a shard was born, whenever its last validator came', async (context) => {
   const server = await startMember(context)
-  await until(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
   const set = server.get(SET) as KubernetesObject
   server.interfere = (method, path) => {
     if (method !== 'PATCH' || path !== SET) return null
@@ -71,7 +72,7 @@ test('births are closed and the budget is there before it is said that a shard w
     return { status: 200, body: server.get(SET) ?? {} }
   }
   server.remove(SET)
-  await until(() => statusOf(server).born === true, 'its birth')
+  await waitUntil(() => statusOf(server).born === true, 'its birth')
   assert.equal(birthsIn(server), 'closed')
   const reported = server.requests.lastIndexOf(`PATCH ${SHARD}/status`)
   for (const path of [BUDGET, SECRET]) {
@@ -82,7 +83,7 @@ test('births are closed and the budget is there before it is said that a shard w
 
 test('while one validator never comes up, those that were ready are not born again', async (context) => {
   const server = await startMember(context)
-  await until(() => server.get(SET) !== undefined, 'the set')
+  await waitUntil(() => server.get(SET) !== undefined, 'the set')
   const columnDefinitions = ['Name', 'Ready', 'Status', 'Node'].map((name) => ({ name }))
   let ready = [0, 1, 2]
   server.interfere = (method, path) => {
@@ -96,50 +97,53 @@ test('while one validator never comes up, those that were ready are not born aga
     return { status: 200, body: { columnDefinitions, rows } }
   }
   becomeReady(server, 3)
-  await until(() => birthsIn(server) !== 'open', 'an end of their births')
+  await waitUntil(() => birthsIn(server) !== 'open', 'an end of their births')
   assert.equal(birthsIn(server), '3')
   // A disk is lost, and the one that was missing comes: whoever was ready stays out for ever.
   ready = [1, 2, 3]
-  await until(() => birthsIn(server) !== '3', 'the end of the last birth')
+  await waitUntil(() => birthsIn(server) !== '3', 'the end of the last birth')
   assert.equal(birthsIn(server), 'closed')
 })
 
 test('the set of a Shard that changed is applied once, also where nothing is wanted that it lacks: a field may be gone', async (context) => {
   const server = await startMember(context)
-  await until(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
   const applied = () => server.requests.filter((request) => request === `PATCH ${SET}`).length
   assert.equal(applied(), 1)
   const shard = server.get(SHARD) as KubernetesObject
   const generation = (shard.metadata.generation ?? 0) + 1
   server.put(SHARD, { ...shard, metadata: { ...shard.metadata, generation } })
-  await until(() => statusOf(server).observedGeneration === generation, 'a status of the change')
+  await waitUntil(
+    () => statusOf(server).observedGeneration === generation,
+    'a status of the change',
+  )
   assert.equal(applied(), 2)
 })
 
 test('keys that are lost after the birth are missed once a validator waits for them, and are known to be back without a birth', async (context) => {
   const server = await startMember(context)
-  await until(() => server.get(SET) !== undefined, 'the set')
+  await waitUntil(() => server.get(SET) !== undefined, 'the set')
   becomeReady(server, VALIDATORS)
-  await until(() => isTrue(server, 'Ready') && birthsIn(server) === 'closed', 'its birth')
+  await waitUntil(() => isTrue(server, 'Ready') && birthsIn(server) === 'closed', 'its birth')
   const secret = server.get(SECRET) as KubernetesObject
   server.remove(SECRET)
   becomeReady(server, VALIDATORS - 1)
-  await until(() => isTrue(server, 'Degraded'), 'what lacks')
+  await waitUntil(() => isTrue(server, 'Degraded'), 'what lacks')
   const degraded = statusOf(server).conditions?.find(({ type }) => type === 'Degraded')
   assert.equal(degraded?.reason, 'KeysMissing')
   // The hub applies what it knows, which says nothing of births.
   server.put(SECRET, { ...secret, data: { secret: base64('secret') } })
-  await until(() => !isTrue(server, 'Degraded'), 'that nothing lacks any more')
+  await waitUntil(() => !isTrue(server, 'Degraded'), 'that nothing lacks any more')
   assert.equal(birthsIn(server), 'closed', 'a disk that was lost is not born again')
   becomeReady(server, VALIDATORS)
-  await until(() => isTrue(server, 'Ready'), 'Ready')
+  await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
 })
 
 test('a rollout carries out an eviction that was granted and then cut off: no other one is granted meanwhile', async (context) => {
   const server = await startMember(context)
-  await until(() => server.get(SET) !== undefined, 'the set')
+  await waitUntil(() => server.get(SET) !== undefined, 'the set')
   becomeReady(server, VALIDATORS)
-  await until(() => isTrue(server, 'Ready'), 'Ready')
+  await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
   const pods = PODS.replace('GET ', '')
   const status = { conditions: [{ type: 'Ready', status: 'True' }] }
   const labels = { 'controller-revision-hash': 'old' }
@@ -158,7 +162,7 @@ test('a rollout carries out an eviction that was granted and then cut off: no ot
     path.endsWith('/eviction') ? { status: 429, body: { reason: 'TooManyRequests' } } : null
   const set = server.get(SET) as KubernetesObject
   server.put(SET, { ...set, status: { ...ALL_READY, updatedReplicas: 0, updateRevision: 'new' } })
-  await until(() => server.get(`${pods}/${NAME}-2`) === undefined, 'the end of the one let go')
+  await waitUntil(() => server.get(`${pods}/${NAME}-2`) === undefined, 'the end of the one let go')
   const isReplacement = (request: string) => /^(DELETE|POST) .*\/pods\//.test(request)
   assert.deepEqual(server.requests.filter(isReplacement), [`DELETE ${pods}/${NAME}-2`])
 })
@@ -173,10 +177,10 @@ test('a part without a budget of its own says that its machine is being drained,
   const rows = [{ cells: [`${NAME}-3`, 'Running', 'machine'] }]
   server.interfere = (method, path) =>
     `${method} ${path}` === PODS ? { status: 200, body: { columnDefinitions, rows } } : null
-  await until(() => server.get(SET) !== undefined, 'the set')
+  await waitUntil(() => server.get(SET) !== undefined, 'the set')
   const set = server.get(SET) as KubernetesObject
   server.put(SET, { ...set, status: { replicas: 1, updatedReplicas: 1, readyReplicas: 1 } })
-  await until(() => statusOf(server).draining === true, 'that it is to be emptied')
+  await waitUntil(() => statusOf(server).draining === true, 'that it is to be emptied')
   // With the budget that it is lent it still says so: else it would be taken back at once.
   const lend = (maxUnavailable: number) => {
     const shard = server.get(SHARD) as KubernetesObject
@@ -186,18 +190,18 @@ test('a part without a budget of its own says that its machine is being drained,
   const looks = () => server.requests.filter((request) => request === `GET ${machine}`).length
   const before = looks()
   lend(1)
-  await until(() => looks() > before, 'another look')
+  await waitUntil(() => looks() > before, 'another look')
   assert.equal(statusOf(server).draining, true)
   server.put(machine, { ...node, spec: {} })
   lend(1)
-  await until(() => statusOf(server).draining === undefined, 'the end of the drain')
+  await waitUntil(() => statusOf(server).draining === undefined, 'the end of the drain')
 })
 
 const CLAIMS = '/api/v1/namespaces/default/persistentvolumeclaims'
 
 /** A set whose disks are there, and a Shard that wants them larger. */
 async function withLargerDisks(server: FakeApiServer): Promise<readonly string[]> {
-  await until(() => isTrue(server, 'Progressing'), 'that it is on its way')
+  await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
   const claims = [0, 1, 2, 3].map((ordinal) => `${CLAIMS}/data-${NAME}-${ordinal}`)
   // Of an earlier testnet, whose disks were kept.
   for (const path of [...claims, `${CLAIMS}/data-old-${NAME}-0`]) {
@@ -220,7 +224,7 @@ function budgetIn(server: FakeApiServer): number {
 test('disks grow before their validators count on it, and the template of their set stays as it was', async (context) => {
   const server = await startMember(context)
   const claims = await withLargerDisks(server)
-  await until(() => budgetIn(server) === 16, 'the larger budget')
+  await waitUntil(() => budgetIn(server) === 16, 'the larger budget')
   const written = server.requests.filter((request) =>
     /^PATCH .*(claims|statefulsets)/.test(request),
   )
@@ -242,7 +246,7 @@ test('where disks may not grow it is said why, and validators keep the budget th
         }
       : null
   await withLargerDisks(server)
-  await until(() => isTrue(server, 'Degraded'), 'the problem')
+  await waitUntil(() => isTrue(server, 'Degraded'), 'the problem')
   const { reason, message = '' } =
     statusOf(server).conditions?.find(({ type }) => type === 'Degraded') ?? {}
   assert.equal(reason, 'DisksCannotGrow')
@@ -259,7 +263,7 @@ test('a set that an API server refuses for what its pods are to be is told of, i
       : null
   // Applied anew, whether or not the first one was faster.
   server.remove(SET)
-  await until(() => isTrue(server, 'Degraded'), 'the problem')
+  await waitUntil(() => isTrue(server, 'Degraded'), 'the problem')
   const degraded = statusOf(server).conditions?.find(({ type }) => type === 'Degraded')
   assert.equal(degraded?.reason, 'PodsRefused')
   assert.ok(degraded?.message.includes(message))

@@ -9,8 +9,9 @@ import { OperatorConfig } from '../../src/operator-config.ts'
 import { printPlan } from '../../src/run/dry-run.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
-import { setStatus, TESTNET, until } from '../hub/hub-stage.ts'
+import { setStatus, TESTNET } from '../hub/hub-stage.ts'
 import { startRole } from './role-stage.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const OWN = '/apis/shardnet.dev/v1alpha1/namespaces/default'
 const SHARD = `${OWN}/shards/demo-g1-shard-0`
@@ -110,10 +111,10 @@ test('after an edit of a running testnet a dry run prints what was edited, and n
   const stop = await startRole(hub, 'both')
   const set = '/apis/apps/v1/namespaces/default/statefulsets/demo-g1-shard-0'
   const status = { replicas: 4, updatedReplicas: 4, readyReplicas: 4 }
-  await until(() => hub.get(set) !== undefined, 'the set')
+  await waitUntil(() => hub.get(set) !== undefined, 'the set')
   setStatus(hub, set, status)
   const isReady = () => JSON.stringify(hub.get(TESTNET)).includes('AllValidatorsReady')
-  await until(isReady, 'a ready testnet')
+  await waitUntil(isReady, 'a ready testnet')
   await stop()
   assert.equal(await planOf(context, hub, 'both'), 'Nothing to do.\n')
 
