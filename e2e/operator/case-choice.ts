@@ -1,3 +1,5 @@
+import { Random } from '@shardnet/protocol/primitives'
+
 /**
  * How many cases of a long list a run takes when nobody says: enough to see that the list is alive.
  */
@@ -29,23 +31,11 @@ export function inOrder<T extends { readonly name: string }>(
   all: readonly T[],
   { seed, only }: CaseChoice,
 ): readonly T[] {
-  return shuffled(all, seed).filter(({ name }) => only === null || name.includes(only))
+  const shuffled = new Random(seed, 'cases').sample(all, all.length)
+  return shuffled.filter(({ name }) => only === null || name.includes(only))
 }
 
 /** How many of a list a choice takes, where that one takes a part of what the longest one does. */
 export function countOf(all: readonly unknown[], { count }: CaseChoice, part = 1): number {
   return Math.min(all.length, Math.max(1, Math.ceil(count * part)))
-}
-
-/** All of them, in an order that a seed chooses. */
-function shuffled<T>(all: readonly T[], seed: number): readonly T[] {
-  const pool = [...all]
-  const picked: T[] = []
-  let state = seed >>> 0
-  while (pool.length > 0) {
-    // A linear congruential generator (Numerical Recipes): spreads, no more.
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0
-    picked.push(...pool.splice(state % pool.length, 1))
-  }
-  return picked
 }
