@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { AccountSigner } from '@shardnet/node/client'
+import { AccountSigner, slotOf } from '@shardnet/node/client'
 import { ACCOUNT_ROW_BYTES, accountSeed, accountsOfShard } from '@shardnet/node/config'
 import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
 import { type Hash, hexOf } from '@shardnet/protocol/primitives'
@@ -59,10 +59,6 @@ export class Payer {
     const terms = { nonce: this.#nonce++, validUntil, fee: CELL_CREATION_FEE }
     return signed(this.#signer.cellTransaction(terms, operation))
   }
-}
-
-function slotOf(address: Uint8Array): number {
-  return ((address[0] ?? 0) << 8) | (address[1] ?? 0)
 }
 
 function signed(bytes: Uint8Array): SignedTransaction {

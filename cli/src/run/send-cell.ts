@@ -1,4 +1,4 @@
-import { awaitOutcome } from '@shardnet/node/client'
+import { awaitOutcome, slotOf } from '@shardnet/node/client'
 import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import {
@@ -126,7 +126,7 @@ function cellOf(
   if (!/^[0-9a-fA-F]{64}$/.test(text)) return { name: text }
   const key = bytesOfHex(text)
   const { first, end } = slotRangeOf(from.shard, upNetworkOf(status).network.shards)
-  const slot = ((key[0] ?? 0) << 8) | (key[1] ?? 0)
+  const slot = slotOf(key)
   if (slot >= first && slot < end) return { key }
   problems.push(`--cell: expected a key of the payer's shard (slots ${first} to ${end - 1})`)
   return null

@@ -1,4 +1,4 @@
-import { awaitOutcome } from '@shardnet/node/client'
+import { awaitOutcome, slotOf } from '@shardnet/node/client'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { slotRangeOf } from '@shardnet/protocol/wire'
 import type { TestnetStatus } from '@shardnet/operator/local'
@@ -121,7 +121,7 @@ async function addressOf(
 
 function shardOfAddress(status: TestnetStatus, address: Uint8Array): number {
   const { shards } = upNetworkOf(status).network
-  const slot = ((address[0] ?? 0) << 8) | (address[1] ?? 0)
+  const slot = slotOf(address)
   for (let shard = 0; shard < shards; shard++) {
     const { first, end } = slotRangeOf(shard, shards)
     if (slot >= first && slot < end) return shard

@@ -3,6 +3,7 @@ import {
   RpcCallError,
   RpcClient,
   type TransactionTerms,
+  slotOf,
 } from '@shardnet/node/client'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { NONCE_WINDOW } from '@shardnet/protocol/wire'
@@ -75,7 +76,7 @@ export async function readyPayer(
 ): Promise<ReadyPayer> {
   const account = await fundedAccount(status, shard, index)
   const networkId = hashOfBytes(bytesOfHex(upNetworkOf(status).networkId))
-  const slot = ((account.address[0] ?? 0) << 8) | (account.address[1] ?? 0)
+  const slot = slotOf(account.address)
   const { executedHeight } = await client.status()
   const state = await client.account(Buffer.from(account.address).toString('hex'))
   const nonce = freeNonce(state?.nonceBase ?? 0, state?.nonceBitmap ?? 0n)

@@ -1,6 +1,6 @@
 // Clients that want to stop a testnet, as a process of its own. The folder of its order is its
 // argument.
-import { encodeClientFrame, RpcClient } from '@shardnet/node/client'
+import { encodeClientFrame, RpcClient, slotOf } from '@shardnet/node/client'
 import { ACCOUNT_ROW_BYTES, accountsOfShard } from '@shardnet/node/config'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { encodeTransfer, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
@@ -68,7 +68,7 @@ class Forger {
     const transfers = Array.from({ length: NONCES }, (_, index) => {
       const transfer = encodeTransfer({
         networkId: this.#network.networkId,
-        payerSlot: ((address[0] ?? 0) << 8) | (address[1] ?? 0),
+        payerSlot: slotOf(address),
         payerKey: key,
         nonce: first + index,
         validUntil: VALID_UNTIL,

@@ -23,6 +23,11 @@ export interface TransactionTerms {
   readonly payload?: Uint8Array
 }
 
+/** The slot of an address or of a cell's key: its first two bytes. */
+export function slotOf(address: Uint8Array): number {
+  return ((address[0] ?? 0) << 8) | (address[1] ?? 0)
+}
+
 /**
  * Makes signed transactions of one account: bytes for `RpcClient.sendTransaction` or a stream's
  * `submit`.

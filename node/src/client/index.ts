@@ -5,7 +5,7 @@
 export { AdminCallError, AdminClient } from './admin-client.ts'
 export { LINK_RULE_MS_MAX, type LinkRule, type LinkRuleOrder } from './link-rule.ts'
 export { verifyCellProof, type CellProof, type CellVerdict } from '@shardnet/protocol/ledger'
-export { AccountSigner, type TransactionTerms } from './account-signer.ts'
+export { AccountSigner, slotOf, type TransactionTerms } from './account-signer.ts'
 export { decodeCellProof } from './cell-proof.ts'
 export {
   agreedOutcome,
