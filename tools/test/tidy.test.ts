@@ -23,6 +23,7 @@ import { linkProblems } from '../tidy/links.ts'
 import { lockProblems, type Lock } from '../tidy/lock.ts'
 import { replicaPartProblems } from '../tidy/replica-parts.ts'
 import { readSourceFiles, type SourceFile } from '../tidy/source-file.ts'
+import { versionProblems } from '../tidy/version.ts'
 import { wordProblems } from '../tidy/words.ts'
 
 const file = (path: string, text = ''): SourceFile => ({ path, text })
@@ -48,6 +49,7 @@ describe('the project is tidy', () => {
     'every room says what lives there': () => roomProblems(files, roomsInOrder),
     'the lock installs everywhere': () => lockProblems(lock),
     'the launcher brings the Node of the lock': () => launcherProblems(files, lock),
+    'packages and charts have the version of the root': () => versionProblems(files),
   }
   for (const [name, problems] of Object.entries(rules)) {
     test(name, () => assert.deepEqual(problems(), []))
@@ -66,6 +68,18 @@ function launcherProblems(files: readonly SourceFile[], lock: Lock): readonly st
 }
 
 describe('the rules fire on planted sources', () => {
+  test('a package or a chart that a release forgot', () => {
+    const planted = [
+      file('package.json', '  "version": "2.0.0",'),
+      file('node/package.json', '  "version": "1.0.0",'),
+      file('charts/a/Chart.yaml', 'apiVersion: v2\nversion: 2.0.0\nappVersion: 1.0.0'),
+    ]
+    assert.deepEqual(versionProblems(planted), [
+      'node/package.json: version 1.0.0 differs from 2.0.0 in package.json',
+      'charts/a/Chart.yaml: version 1.0.0 differs from 2.0.0 in package.json',
+    ])
+  })
+
   test('an import of a room below, or of one that is not in the table', () => {
     const planted = [
       file('node/src/host/a.ts', "import { up } from '@shardnet/operator/local'"),

@@ -1,4 +1,5 @@
 import type { Logger } from 'pino'
+import manifest from '../../package.json' with { type: 'json' }
 import { committeesOf } from '../config/genesis.ts'
 import type { NodeSetup } from '../config/node-setup.ts'
 import { decodeWith } from '@shardnet/protocol/primitives'
@@ -39,7 +40,6 @@ import { RpcServer } from './rpc/rpc-server.ts'
 import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
 
-const SOFTWARE_VERSION = '0.1.0'
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
 const RING_NOTICES_MAX = 4_096
@@ -363,7 +363,7 @@ export class Validator {
         validator,
         shards,
         validatorsPerShard,
-        softwareVersion: SOFTWARE_VERSION,
+        softwareVersion: manifest.version,
       },
       replica: this.#chain.replica,
       ledger: this.#chain.ledger,
