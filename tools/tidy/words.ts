@@ -16,6 +16,7 @@ const RETIRED: readonly RetiredWord[] = [
   { name: 'RoomBook', instead: 'CapacityTracker' },
   { name: 'ShardLook', instead: 'PodPolling' },
   { name: '^lack|Lack|^trouble|Trouble', instead: 'problem or fault' },
+  { name: '^strays$|Strays', instead: 'orphans' },
   { name: '^tell$|^told|Told', instead: 'report or reported' },
 ]
 

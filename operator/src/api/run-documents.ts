@@ -118,11 +118,11 @@ export function parseLoadTest(text: string, source: string): LoadTest {
     each.document.kind === 'LoadTest' ? [each.document] : [],
   )
   const [loadTest] = loadTests
-  const strangers = documents.filter(
+  const unrelated = documents.filter(
     ({ document }) => document.kind === 'Fault' && document.spec.testnet !== loadTest?.spec.testnet,
   )
   if (loadTest !== undefined && loadTests.length === 1) {
-    const problems = strangers.flatMap((each) => problemsAmong(each, loadTest.spec.testnet))
+    const problems = unrelated.flatMap((each) => problemsAmong(each, loadTest.spec.testnet))
     if (problems.length > 0) throw new DocumentError(problems)
     return withFaultsOf(loadTest, documents)
   }

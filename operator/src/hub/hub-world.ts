@@ -53,7 +53,7 @@ export interface TestnetWorld {
   readonly clusters: readonly KnownCluster[]
   readonly shards: readonly FoundShard[]
   /** Shards of an earlier testnet of the same name. */
-  readonly strangers: readonly FoundShard[]
+  readonly orphans: readonly FoundShard[]
   readonly hub: HubWorld
 }
 
@@ -92,7 +92,7 @@ export function worldOf(
     before,
     clusters,
     shards,
-    strangers: all.filter((each) => uidOf(each.object) !== uid),
+    orphans: all.filter((each) => uidOf(each.object) !== uid),
     hub: { observed, clusters, progress: shards.map(progressOf), placed },
   }
 }

@@ -220,12 +220,12 @@ export class NetworkKeeper {
     for (const member of members) {
       if (this.#isOwn(member) || !member.isReachable) continue
       const { configMaps, networkPolicies } = member.networks
-      const strays = [...configMaps.all(), ...networkPolicies.all()]
+      const orphans = [...configMaps.all(), ...networkPolicies.all()]
         .filter(({ metadata }) => metadata.namespace === namespace)
         .filter(({ metadata }) => metadata.labels?.[LABEL.testnet] === name)
         .filter(({ metadata }) => metadata.annotations?.[TESTNET_UID] !== undefined)
         .filter(isOrphan)
-      for (const stray of strays) await member.writer.remove(stray)
+      for (const orphan of orphans) await member.writer.remove(orphan)
     }
   }
 

@@ -77,7 +77,7 @@ export class TestnetController {
     if (!this.#areClustersKnown(object)) return SOON_MS
     const world = worldOf(object, desired, { copies, members, idle: this.#idle }, Date.now())
     if (!isDeleted && (await this.#setFinalizer(world)) && !writer.isDry) return SOON_MS
-    if (world.strangers.length > 0) return this.#removeStrangers(world)
+    if (world.orphans.length > 0) return this.#removeOrphans(world)
     if (await hasOlderValidators(members.own.session.client, world)) return SOON_MS
     const attempts = new Attempts()
     await this.#networks.removeOrphans(world, attempts)
@@ -193,8 +193,8 @@ export class TestnetController {
    * An earlier testnet of this name left Shards where its owner could not be reached. They go
    * before ours come.
    */
-  async #removeStrangers({ strangers }: TestnetWorld): Promise<number> {
-    for (const { object, member } of strangers) {
+  async #removeOrphans({ orphans }: TestnetWorld): Promise<number> {
+    for (const { object, member } of orphans) {
       if (object.metadata.deletionTimestamp === undefined && member.isReachable) {
         await member.writer.remove(object, true)
       }
