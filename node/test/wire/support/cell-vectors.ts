@@ -174,7 +174,7 @@ function proofs(): Vector[] {
     must(ledger.proveCell(cell), 'a proof'),
   )
   const body = joinBytes(
-    [0, 2].map((at) => encodeSignedCellTransaction(must(transactions[at], 'it')[1])),
+    [0, 2].map((at) => encodeSignedCellTransaction(must(transactions[at], 'a transaction')[1])),
   )
   const batch = { author: 0, sequence: 1, digest: hashOfBytes(fixedBytes('batch')), body }
   ledger.executeBlock({
