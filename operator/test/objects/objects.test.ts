@@ -21,10 +21,12 @@ import { networkPolicy } from '../../src/objects/network-policy.ts'
 import { podMetadata as templateMetadata } from '../../src/objects/pod-fields.ts'
 import { shardChildren } from '../../src/objects/shard-children.ts'
 import { operatorConfig } from '../../src/operator-config.ts'
+import { problemsOfChange } from '../../src/plan/change.ts'
 import { networkPlanOf } from '../../src/plan/network-plan.ts'
 import { NOTHING_OBSERVED } from '../../src/plan/observed.ts'
 import { planTestnet } from '../../src/plan/plan-testnet.ts'
 import { shardObjects } from '../../src/plan/shard-object.ts'
+import { carriedOut } from '../plan/model.ts'
 
 interface SetSpec {
   readonly replicas: number
@@ -118,6 +120,7 @@ function leavesOf(schema: StructuralSchema, path: readonly string[]): readonly L
   })
   if (children.length > 0)
     return children.flatMap(([name, child]) => leavesOf(child, [...path, name]))
+  if (schema.type === 'boolean') return [{ path, values: [false, true] }]
   const texts = ['1', '2', 'one', 'two'].filter((text) =>
     new RegExp(schema.pattern ?? '').test(text),
   )
@@ -136,20 +139,36 @@ function fieldAt(
   return { ...(exampleOf(schema) as object), [name]: fieldAt(child, rest, value) }
 }
 
-function childrenWith({ path }: Leaf, value: unknown): string {
+function testnetWith({ path }: Leaf, value: unknown): Testnet {
   const field = fieldAt(SPEC, path, value)
   const { spec, ...rest } = goldenTestnet()
-  const testnet = Testnet.parse({ ...rest, spec: { ...spec, ...(field as object) } })
-  const [shard] = shardObjects(planTestnet(testnet, NOTHING_OBSERVED))
+  return Testnet.parse({ ...rest, spec: { ...spec, ...(field as object) } })
+}
+
+function childrenWith(leaf: Leaf, value: unknown): string {
+  const [shard] = shardObjects(planTestnet(testnetWith(leaf, value), NOTHING_OBSERVED))
   assert.ok(shard !== undefined)
   return JSON.stringify(shardChildren(shard, '', { namespace: 'default', owner: null }))
 }
 
+const podLeaves = Object.keys(ValidatorPod.shape).flatMap((name) =>
+  leavesOf(SPEC.properties?.[name] ?? {}, [name]),
+)
+
+test('an edit of a pod’s field begins no other network and needs no reshard', () => {
+  for (const leaf of podLeaves) {
+    const name = leaf.path.join('.')
+    const before = testnetWith(leaf, leaf.values[0])
+    const after = testnetWith(leaf, leaf.values[1])
+    const running = carriedOut(planTestnet(before, NOTHING_OBSERVED), NOTHING_OBSERVED)
+    assert.equal(running.generations.length, 1)
+    assert.equal(planTestnet(after, running).network.generation, 1, name)
+    assert.deepEqual(problemsOfChange(before, after), [], name)
+  }
+})
+
 test('every field that a Testnet has for its validators’ pods reaches them', () => {
-  const leaves = Object.keys(ValidatorPod.shape).flatMap((name) =>
-    leavesOf(SPEC.properties?.[name] ?? {}, [name]),
-  )
-  for (const leaf of leaves) {
+  for (const leaf of podLeaves) {
     const made = new Set(leaf.values.map((value) => childrenWith(leaf, value)))
     assert.ok(made.size > 1 && made.size === leaf.values.length, leaf.path.join('.'))
   }

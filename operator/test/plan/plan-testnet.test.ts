@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Testnet } from '../../src/api/index.ts'
+import type { ValidatorPod } from '../../src/api/testnet.ts'
 import {
   faultyMax,
   NOTHING_OBSERVED,
@@ -136,7 +137,8 @@ test('more shards: the old generation serves until the new one is ready', () => 
 
 test('an edit is refused exactly where it would begin another network', () => {
   // One change of each field: a new field needs a line here, and with it an answer.
-  const changes: Readonly<Record<keyof Testnet['spec'], unknown>> = {
+  // Fields of pods are tested from their schema, in objects.test.ts.
+  const changes: Readonly<Record<Exclude<keyof Testnet['spec'], keyof ValidatorPod>, unknown>> = {
     shards: 3,
     validatorsPerShard: 7,
     protocol: { batchAgeMs: 77 },
@@ -144,15 +146,6 @@ test('an edit is refused exactly where it would begin another network', () => {
     placement: { clusters: [{ name: 'west' }] },
     network: { links: 'none' },
     reshard: 'Recreate',
-    image: 'other',
-    resources: { requests: { cpu: '2' } },
-    storage: { retention: 'Retain' },
-    priorityClassName: 'high',
-    imagePullSecrets: [{ name: 'registry' }],
-    nodeSelector: { pool: 'validators' },
-    tolerations: [{ key: 'dedicated', operator: 'Exists' }],
-    affinity: { nodeAffinity: {} },
-    podMetadata: { labels: { team: 'chain' } },
     paused: true,
     ttl: '1h',
     idleAfter: '1h',
