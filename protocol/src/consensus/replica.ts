@@ -107,8 +107,8 @@ export class Replica {
   }
 
   /**
-   * Stops for good: a promise of the protocol is broken although at most f members were assumed
-   * faulty.
+   * Stops this process: a promise of the protocol is broken although at most f members were assumed
+   * faulty. After a restart it halts again when it meets the proof again.
    */
   halt(reason: string, certificates: readonly Certificate[]): void {
     // mutant: no-alarm

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { blockHashOf } from '../../src/wire/block.ts'
+import type { PeerMessage } from '../../src/wire/peer-message.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
 import { voter } from './voter.ts'
@@ -99,3 +100,22 @@ test('a range on another chain halts a validator only with a true certificate th
   feed(rangeOf([1, 2, 3], child(other)), 3)
   assert(replica.isHalted)
 })
+
+for (const kind of ['certificate', 'blocks'] as const)
+  test(`a forgotten vote counts in a second certificate of a view too (${kind}), and after a restart`, () => {
+    const cluster = new Cluster(4, 8)
+    cutOff(cluster, 0)
+    const forge = new Forge(cluster)
+    const proposal = forge.proposal(1)
+    const signedBy = (...signers: number[]) =>
+      forge.certificate(signers, 'commit', 1, blockHashOf(proposal.header))
+    const feed = (message: PeerMessage) => cluster.feed(0, { kind: 'message', from: 1, message })
+    const [others, own] = [signedBy(1, 2, 3), signedBy(0, 1, 2)]
+    feed({ kind: 'certificate', certificate: others })
+    feed({ kind, proposals: [proposal], certificate: { ...own, signature: others.signature } })
+    assert(cluster.machine(0).replica.canVote, 'a forgery silences nobody')
+    feed({ kind, proposals: [proposal], certificate: own })
+    cluster.run(100)
+    cluster.boot(0)
+    assert(!cluster.machine(0).replica.canVote)
+  })

@@ -39,7 +39,7 @@ export function withSettledCertificates(replica: Replica, proposal: Proposal): P
     const own = replica.certificates.of(certificate.kind).get(certificate.view)
     if (own?.value === certificate.value) return own
     if (!isCertificateValid(replica, certificate)) return null
-    if (noticeOwnSignature(replica, certificate)) replica.log({ kind: 'certificate', certificate })
+    noticeOwnSignature(replica, certificate)
     return certificate
   }
   const { parentCertificate, commitCertificate, skipCertificates } = proposal

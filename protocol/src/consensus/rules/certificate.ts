@@ -6,7 +6,7 @@ import { ALL_TO_ALL_SIZE_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import { isCertificateValid, isSumValid } from './check-signature.ts'
 import { endTurn, enterView } from './enter-view.ts'
-import { noticeOwnSignature } from './sign.ts'
+import { namesUnknownVote, noticeOwnSignature } from './sign.ts'
 
 /**
  * Takes a certificate from a peer. Returns true when it is valid (or already known), false when it
@@ -14,6 +14,11 @@ import { noticeOwnSignature } from './sign.ts'
  * members lied.
  */
 export function acceptCertificate(replica: Replica, certificate: Certificate): boolean {
+  // Also where we hold the same statement by other signers, or need it no more.
+  if (namesUnknownVote(replica, certificate)) {
+    if (!isCertificateValid(replica, certificate)) return false
+    noticeOwnSignature(replica, certificate)
+  }
   const known = replica.certificates.of(certificate.kind).get(certificate.view)
   if (known !== undefined && known.value === certificate.value) return true
   // mutant: old-vote-1

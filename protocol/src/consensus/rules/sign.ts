@@ -29,14 +29,20 @@ export function castVote(
  * A verified certificate with our signature under a vote that we have no record of: the log lost
  * its end, the folder is an old copy, or another process has our key. What else was signed is not
  * known here, so this replica signs nothing any more.
- * @returns true for the first such certificate, which has to be in the log for the next start.
+ * The first one is logged at once, so that a restart meets it before it forgets that view.
  */
-export function noticeOwnSignature(replica: Replica, certificate: Certificate): boolean {
-  const { self } = replica.parameters
-  const isSigner = (((certificate.signers[self >> 3] ?? 0) >> (self & 7)) & 1) === 1
-  if (!isSigner || !replica.own.isFirstUnknown(certificate)) return false
+export function noticeOwnSignature(replica: Replica, certificate: Certificate): void {
+  if (!namesUnknownVote(replica, certificate)) return
+  replica.own.onUnknownVote()
+  replica.log({ kind: 'certificate', certificate })
   stopSigning(replica)
-  return true
+}
+
+/** True when the certificate, if it is valid, is news for `noticeOwnSignature`. */
+export function namesUnknownVote({ parameters, own }: Replica, certificate: Certificate): boolean {
+  const { self } = parameters
+  const isSigner = (((certificate.signers[self >> 3] ?? 0) >> (self & 7)) & 1) === 1
+  return isSigner && own.isFirstUnknown(certificate)
 }
 
 /**

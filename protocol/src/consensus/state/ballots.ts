@@ -124,12 +124,15 @@ export class OwnBallots {
     return this.#ofView
   }
 
-  /** True once: for the first vote of our key that would have to be here, and is not. */
+  /** True for a vote that would have to be here and is not, until one such vote was proved. */
   isFirstUnknown({ kind, view, value }: Pick<Vote, 'kind' | 'view' | 'value'>): boolean {
     if (this.#hasUnknownVote || view <= this.#forgottenView) return false
     const own = this.of(view)
-    this.#hasUnknownVote = kind === 'skip' ? own?.skip !== true : own?.[kind] !== value
-    return this.#hasUnknownVote
+    return kind === 'skip' ? own?.skip !== true : own?.[kind] !== value
+  }
+
+  onUnknownVote(): void {
+    this.#hasUnknownVote = true
   }
 
   forgetThrough(view: number): void {
