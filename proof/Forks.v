@@ -171,7 +171,7 @@ Proof.
     votes 2 (COMMIT 2 2); votes 3 (COMMIT 2 2) ] 1 1 0 2 2 0.
 Qed.
 
-(** ** Rules that others cover: only together off they let a shard fork *)
+(** ** Rules for which a fork is known only when others are off too *)
 
 Theorem without_R2_one_prepare : Fork (blocksOf twins) (without [R2_one_prepare; R5_alarm]) 4 3 [0].
 Proof.

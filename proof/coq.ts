@@ -15,6 +15,17 @@ function sourceOf(module: string): string {
   return readFileSync(join(import.meta.dirname, `${module}.v`), 'utf8')
 }
 
+/**
+ * The names of what a file of Coq claims.
+ * @throws ProofError when it assumes something instead of proving it.
+ */
+export function theoremsOf(source: string): readonly string[] {
+  const [word] = /\b(?:Admitted|Abort|Axioms?|Parameters?|Conjectures?)\b/.exec(source) ?? []
+  if (word !== undefined) throw new ProofError(`the proof must not use ${word}`)
+  const claim = /\b(?:Theorem|Lemma|Corollary|Proposition|Property|Fact|Remark|Example)\s+([\w']+)/g
+  return [...source.matchAll(claim)].map(([, name = '']) => name)
+}
+
 /** The names of the rules, in the order of their type in Rules.v. */
 export function provedRules(): readonly string[] {
   const [type = ''] = /^Inductive rule :=.*?\n\n/ms.exec(sourceOf('Rules')) ?? []
@@ -62,15 +73,17 @@ export class Workspace implements Disposable {
     const files = readdirSync(this.#folder).filter((name) => name.endsWith('.v'))
     const stray = files.find((name) => !MODULES.includes(name.slice(0, -2)))
     if (stray !== undefined) throw new ProofError(`${stray} is missing in MODULES of coq.ts`)
-    for (const module of MODULES) this.#compile(module)
     const names = MODULES.flatMap((module) =>
-      [...sourceOf(module).matchAll(/^ *(?:Theorem|Lemma|Corollary|Example) ([\w']+)/gm)].map(
-        ([, name]) => `@${module}.${name}`,
-      ),
+      theoremsOf(sourceOf(module)).map((name) => `@${module}.${name}`),
     )
+    for (const module of MODULES) this.#compile(module)
     const assumptions = this.#compile(
       'Assumptions',
       `From Shardnet Require ${MODULES.join(' ')}.
+       (* The main theorem takes no hypothesis but the two on the committee's size. *)
+       Definition main p n f faulty (a : 3 * f + 1 <= n) (b : length faulty <= f)
+         s t x y toS toT finalX finalY sameHeight : x = y :=
+         Theorems.a_shard_never_forks p n f faulty a b s t x y toS toT finalX finalY sameHeight.
        Definition everything := (${names.join(', ')}).
        Print Assumptions everything.`,
     )

@@ -6,7 +6,7 @@ import { ProofError, weakenings, Workspace } from './coq.ts'
 const USAGE = `usage: npm run prove [-- --install] [--seed N]
 
 Checks the proof that a shard never forks (proof/README.md), compares its reader of logs with that
-of the safety check on damaged logs, and shows that the proof fails without any one of its rules.
+of the safety check on damaged logs, and shows that no rule can leave the model unnoticed.
 
   --install  installs Coq first if it is missing (Debian or Ubuntu, as root)
   --seed N   chooses the logs and their damage (default 1)
