@@ -5,6 +5,7 @@ import { Agent, type RequestOptions } from 'node:https'
 import { parse } from 'yaml'
 import { refusalOfKubeconfig } from '../plan/kubeconfig-refusal.ts'
 import { errorMessage } from '../error-message.ts'
+import { loadKubeconfigs } from './kubeconfig-files.ts'
 
 /** Options of one request, with certificates and tokens as they are now. */
 export type AccessOptions = Omit<RequestOptions, 'headers'> & {
@@ -58,14 +59,21 @@ export function accessOfKubeconfig(text: string): ClusterAccess {
  * @throws {AccessError}
  */
 export function defaultAccess(): ClusterAccess {
-  const config = new KubeConfig()
+  const prefersPod = process.env['KUBECONFIG'] === undefined && isInCluster()
+  return accessOf(loadOwnConfig({ prefersPod }))
+}
+
+function loadOwnConfig({ prefersPod }: { readonly prefersPod: boolean }): KubeConfig {
+  const files = process.env['KUBECONFIG'] ?? ''
   try {
-    if (process.env['KUBECONFIG'] === undefined && isInCluster()) config.loadFromCluster()
+    if (files !== '') return loadKubeconfigs(files)
+    const config = new KubeConfig()
+    if (prefersPod) config.loadFromCluster()
     else config.loadFromDefault()
+    return config
   } catch (error) {
     throw new AccessError(`No kubeconfig can be read: ${errorMessage(error)}`, { cause: error })
   }
-  return accessOf(config)
 }
 
 /**
@@ -85,12 +93,7 @@ export interface ContextAccess {
  * @throws {AccessError}
  */
 export function contextAccess(context: string | null): ContextAccess {
-  const config = new KubeConfig()
-  try {
-    config.loadFromDefault()
-  } catch (error) {
-    throw new AccessError(`No kubeconfig can be read: ${errorMessage(error)}`, { cause: error })
-  }
+  const config = loadOwnConfig({ prefersPod: false })
   const names = config.getContexts().map(({ name }) => name)
   if (context !== null) {
     if (!names.includes(context)) {
