@@ -113,3 +113,30 @@ groups:
 authorization: {credentials_file: {{ printf "/etc/prometheus/secrets/%s/token" .secret | quote }}}
 tls_config: {ca_file: {{ printf "/etc/prometheus/secrets/%s/ca.crt" .secret | quote }}}
 {{- end }}
+
+{{- /* Helm reads `--set name=4711` as a number. Each template begins by turning such values into text, in place. */}}
+{{- define "shardnet-monitoring.digitsAsText" -}}
+{{- include "shardnet-monitoring.convert" (dict "value" .Values "path" "") }}
+{{- end }}
+
+{{- /* Replaces the whole numbers in .value by text, except at the paths that take numbers. */}}
+{{- define "shardnet-monitoring.convert" -}}
+{{- if regexMatch `^\.(global|scrape|price\.(perHour|budget)|prometheus\.(remoteWrite|tolerations\.tolerationSeconds))$` .path }}
+{{- else if kindIs "map" .value }}
+  {{- range $key, $value := .value }}
+    {{- $field := dict "value" $value "path" (print $.path "." $key) }}
+    {{- include "shardnet-monitoring.convert" $field }}
+    {{- $_ := set $.value $key $field.value }}
+  {{- end }}
+{{- else if kindIs "slice" .value }}
+  {{- $items := list }}
+  {{- range .value }}
+    {{- $item := dict "value" . "path" $.path }}
+    {{- include "shardnet-monitoring.convert" $item }}
+    {{- $items = append $items $item.value }}
+  {{- end }}
+  {{- $_ := set . "value" $items }}
+{{- else if regexMatch `^-?[0-9]+$` (toJson .value) }}
+  {{- $_ := set . "value" (toJson .value) }}
+{{- end }}
+{{- end }}

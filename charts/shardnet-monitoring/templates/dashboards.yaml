@@ -1,3 +1,4 @@
+{{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- if .Values.dashboards.enabled }}
 {{- $root := . }}
 {{- range $path, $bytes := .Files.Glob "generated/dashboards/*.json" }}

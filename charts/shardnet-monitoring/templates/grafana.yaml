@@ -1,3 +1,4 @@
+{{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- if .Values.grafana.enabled }}
 {{- $name := include "shardnet-monitoring.name" (dict "root" . "part" "grafana") }}
 {{- $prometheus := include "shardnet-monitoring.name" (dict "root" . "part" "prometheus") }}

@@ -1,3 +1,4 @@
+{{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- $root := . }}
 {{- if eq (include "shardnet-monitoring.uses" (dict "root" . "enabled" .Values.podMonitor.enabled "kind" "PodMonitor")) "true" }}
 {{- $scrape := .Files.Get "generated/scrape.yaml" | fromYaml }}

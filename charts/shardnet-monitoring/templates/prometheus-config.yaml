@@ -1,3 +1,4 @@
+{{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- if .Values.prometheus.enabled }}
 {{- $root := . }}
 {{- $isServer := eq .Values.prometheus.mode "server" }}

@@ -1,3 +1,4 @@
+{{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- if eq (include "shardnet-monitoring.uses" (dict "root" . "enabled" .Values.rules.enabled "kind" "PrometheusRule")) "true" }}
 {{- $root := . }}
 {{- $files := dict "recording" (.Files.Get "generated/recording-rules.yaml") "alerts" (include "shardnet-monitoring.alerts" .) "given" (include "shardnet-monitoring.given" .) }}

@@ -1,3 +1,4 @@
+{{- include "shardnet-monitoring.digitsAsText" . -}}
 {{- if .Values.prometheus.enabled }}
 {{- $name := include "shardnet-monitoring.name" (dict "root" . "part" "prometheus") }}
 {{- $isServer := eq .Values.prometheus.mode "server" }}

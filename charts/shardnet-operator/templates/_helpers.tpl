@@ -53,3 +53,30 @@ roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $nam
 subjects:
   - { kind: ServiceAccount, name: {{ .account | quote }}, namespace: {{ .root.Release.Namespace | quote }} }
 {{- end }}
+
+{{- /* Helm reads `--set name=4711` as a number. Each template begins by turning such values into text, in place. */}}
+{{- define "shardnet.digitsAsText" -}}
+{{- include "shardnet.convert" (dict "value" .Values "path" "") }}
+{{- end }}
+
+{{- /* Replaces the whole numbers in .value by text, except at the paths that take numbers. */}}
+{{- define "shardnet.convert" -}}
+{{- if regexMatch `^\.(global|replicas|leaseSeconds|workers|resources|tolerations\.tolerationSeconds|affinity\..*Execution\.weight)$` .path }}
+{{- else if kindIs "map" .value }}
+  {{- range $key, $value := .value }}
+    {{- $field := dict "value" $value "path" (print $.path "." $key) }}
+    {{- include "shardnet.convert" $field }}
+    {{- $_ := set $.value $key $field.value }}
+  {{- end }}
+{{- else if kindIs "slice" .value }}
+  {{- $items := list }}
+  {{- range .value }}
+    {{- $item := dict "value" . "path" $.path }}
+    {{- include "shardnet.convert" $item }}
+    {{- $items = append $items $item.value }}
+  {{- end }}
+  {{- $_ := set . "value" $items }}
+{{- else if regexMatch `^-?[0-9]+$` (toJson .value) }}
+  {{- $_ := set . "value" (toJson .value) }}
+{{- end }}
+{{- end }}

@@ -1,3 +1,4 @@
+{{- include "shardnet.digitsAsText" . -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,3 +1,4 @@
+{{- include "shardnet.digitsAsText" . -}}
 {{- if and .Values.podDisruptionBudget (gt (int .Values.replicas) 1) }}
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,3 +1,4 @@
+{{- include "shardnet.digitsAsText" . -}}
 {{- if .Values.hubAccess }}
 {{- if eq .Values.role "hub" }}
 {{- fail "hubAccess is for a member: a hub reaches its own cluster by itself" }}

@@ -1,3 +1,4 @@
+{{- include "shardnet.digitsAsText" . -}}
 {{- $name := include "shardnet.name" . }}
 {{- range splitList "," (include "shardnet.namespaces" .) }}
 {{- include "shardnet.grant" (dict "root" $ "namespace" . "name" $name "rules" $.Values.role "account" $name) }}

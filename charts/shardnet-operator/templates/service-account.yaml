@@ -1,3 +1,4 @@
+{{- include "shardnet.digitsAsText" . -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

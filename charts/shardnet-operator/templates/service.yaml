@@ -1,3 +1,4 @@
+{{- include "shardnet.digitsAsText" . -}}
 {{- if .Values.metricsService }}
 apiVersion: v1
 kind: Service

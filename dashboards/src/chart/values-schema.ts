@@ -104,5 +104,11 @@ export const ChartValues = z.strictObject({
 
 /** The schema that Helm checks values against. */
 export function chartValuesJsonSchema(): object {
-  return z.toJSONSchema(ChartValues, { target: 'draft-7', io: 'input' })
+  return z.toJSONSchema(ChartValues, { target: 'draft-7', io: 'input', override: allowDigits })
+}
+
+/** Helm reads digits as a number, so free text may be one; the templates turn it back. */
+function allowDigits({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseSchema }): void {
+  if (jsonSchema.type !== 'string' || 'enum' in jsonSchema || 'pattern' in jsonSchema) return
+  Object.assign(jsonSchema, { type: ['string', 'integer'], maximum: Number.MAX_SAFE_INTEGER })
 }

@@ -18,9 +18,14 @@ const HOSTILE = { text: `4711: it's "so" #1 {$1 \\d}`, name: '4711' }
 /** As Kubernetes and Prometheus read it, for which `on` is true. */
 const READ_AS = { version: '1.1' } as const
 
+interface Words {
+  readonly text: string | number
+  readonly name: string
+}
+
 interface Schema {
   readonly anyOf?: readonly unknown[]
-  readonly type?: string
+  readonly type?: string | readonly string[]
   readonly enum?: readonly string[]
   readonly pattern?: string
   readonly examples?: readonly unknown[]
@@ -32,7 +37,7 @@ interface Schema {
  * The values of a chart with everything turned on, and the text wherever its schema lets any text
  * in.
  */
-function filled(schema: Schema, value: unknown, text: string): unknown {
+function filled(schema: Schema, value: unknown, text: string | number): unknown {
   const { type, enum: choices, pattern, examples, properties, items, anyOf } = schema
   // A quantity: text of a form of its own, or a number.
   if (anyOf !== undefined) return value ?? 1
@@ -45,13 +50,15 @@ function filled(schema: Schema, value: unknown, text: string): unknown {
   const fields = Object.entries(properties).filter(([name]) => name !== 'global')
   return Object.fromEntries(
     fields.map(([name, field]) => {
-      return [name, filled(field, Reflect.get(Object(value), name), text)]
+      // Passed on to Prometheus as it is, with its numbers.
+      const given = name === 'remoteWrite' ? String(text) : text
+      return [name, filled(field, Reflect.get(Object(value), name), given)]
     }),
   )
 }
 
 /** All objects of a chart, files of YAML in them read as well. */
-async function render(chart: string, { text, name }: typeof PLAIN): Promise<unknown> {
+async function render(chart: string, { text, name }: Words): Promise<unknown> {
   const fileOf = (name: string) => readFile(join(CHARTS, chart, name), 'utf8')
   const schema = await fileOf('values.schema.json').then(JSON.parse, () => ({ type: 'object' }))
   const values = schema.properties && filled(schema, parse(await fileOf('values.yaml')), text)
@@ -88,5 +95,16 @@ describe('text that Helm puts into a chart stays the text that it is', () => {
         each.replaceAll(PLAIN.text, () => HOSTILE.text).replaceAll(PLAIN.name, HOSTILE.name),
       )
       assert.deepEqual(await render(chart, HOSTILE), wanted)
+    })
+})
+
+describe('digits that Helm reads as a number are text in every field for text', () => {
+  for (const chart of ['shardnet-operator', 'shardnet-monitoring'])
+    test(chart, async () => {
+      // Templates print a large number with an exponent, and take zero for "not set".
+      for (const text of [20_261_221, 0]) {
+        const wanted = await render(chart, { ...PLAIN, text: String(text) })
+        assert.deepEqual(await render(chart, { ...PLAIN, text }), wanted)
+      }
     })
 })

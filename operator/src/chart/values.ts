@@ -56,5 +56,11 @@ const OperatorValues = z.strictObject({
 
 /** The schema that Helm checks values with. */
 export function valuesSchema(): object {
-  return z.toJSONSchema(OperatorValues, { io: 'input', target: 'draft-7' })
+  return z.toJSONSchema(OperatorValues, { io: 'input', target: 'draft-7', override: allowDigits })
+}
+
+/** Helm reads digits as a number, so free text may be one; the templates turn it back. */
+function allowDigits({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseSchema }): void {
+  if (jsonSchema.type !== 'string' || 'enum' in jsonSchema || 'pattern' in jsonSchema) return
+  Object.assign(jsonSchema, { type: ['string', 'integer'], maximum: Number.MAX_SAFE_INTEGER })
 }
