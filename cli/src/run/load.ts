@@ -69,7 +69,10 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
     })
     meter?.onVerdict(result.verdict)
     await meter?.shown(VERDICT_SHOWN_WITHIN_MS)
-    return withMarks(result, [...((await faults?.marks()) ?? []), ...(restarts?.close() ?? [])])
+    return withMarks(result, [
+      ...((await faults?.marks()) ?? []),
+      ...((await restarts?.marks()) ?? []),
+    ])
   } finally {
     restarts?.close()
     await withdraw?.()

@@ -8,11 +8,12 @@ export class RestartWatch {
   readonly #marks: ResultMark[] = []
   readonly #timer: NodeJS.Timeout
   #elapsedMs = 0
+  #polling: Promise<void> | null = null
 
   constructor(first: TestnetStatus, look: () => Promise<TestnetStatus | null>) {
     this.#look = look
     this.#note(first)
-    this.#timer = setInterval(() => void this.#turn(), LOOK_EVERY_MS)
+    this.#timer = setInterval(() => void this.#poll(), LOOK_EVERY_MS)
   }
 
   /** Tells where the run stands on its own clock. */
@@ -20,10 +21,21 @@ export class RestartWatch {
     this.#elapsedMs = elapsedMs
   }
 
-  /** Ends watching. Returns what happened. */
-  close(): readonly ResultMark[] {
-    clearInterval(this.#timer)
+  /** The restarts until now, however late the supervisor reports them. */
+  async marks(): Promise<readonly ResultMark[]> {
+    await this.#poll()
     return this.#marks
+  }
+
+  /** Ends watching. */
+  close(): void {
+    clearInterval(this.#timer)
+  }
+
+  /** One request at a time: more would only queue up at a busy supervisor. */
+  #poll(): Promise<void> {
+    this.#polling ??= this.#turn().finally(() => (this.#polling = null))
+    return this.#polling
   }
 
   async #turn(): Promise<void> {

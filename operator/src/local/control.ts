@@ -36,7 +36,12 @@ const ControlAnswer = z.discriminatedUnion('kind', [
 export type ControlAnswer = z.infer<typeof ControlAnswer>
 
 const LINE_CHARACTERS_MAX = 4_000_000
-const ANSWER_TIMEOUT_MS = 15_000
+/**
+ * For a supervisor that hangs: one that died closes its socket at once. One that starts validators
+ * answers only after it has spawned all of them and synced its state, on the cores and the disk
+ * that their recovery fills.
+ */
+const ANSWER_TIMEOUT_MS = 120_000
 
 /** Listens for commands. Only the owner of the folder reaches the socket. */
 export function serveControl(
