@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { LoadResult } from '@shardnet/load-generator'
 import { z } from 'zod'
-import { Workplace } from './shardnet.ts'
+import { runMeasured, Workplace } from './shardnet.ts'
 
 const Faults = z.array(
   z.looseObject({ id: z.string(), state: z.string(), targets: z.array(z.string()) }),
@@ -52,7 +52,7 @@ test('a partition of all stops the chain, frames are counted, and clearing it le
 
 test('a load test with faults passes, and its result tells when each began and ended', async (context) => {
   const place = await Workplace.create(context)
-  const file = `
+  const fileOf = (seconds: number) => `
 apiVersion: shardnet.dev/v1alpha1
 kind: Testnet
 metadata: {name: broken}
@@ -63,7 +63,7 @@ kind: LoadTest
 metadata: {name: load}
 spec:
   testnet: broken
-  arrivals: {schedule: [{rate: 40, for: 8s}]}
+  arrivals: {schedule: [{rate: 40, for: ${seconds}s}]}
   faults:
     - {action: delay, latency: 30ms, at: 1s, for: 1m, selector: {role: FaultyMinority}}
     - {action: pause, at: 2s, for: 2s, selector: {shards: [0], validators: [3]}}
@@ -73,8 +73,10 @@ kind: Fault
 metadata: {name: kill}
 spec: {testnet: broken, action: kill, at: 3s, selector: {shards: [1], validators: [1, 2, 3], role: Proposer}}
 `
-  writeFileSync(join(place.home, 'run.yaml'), file)
-  const { code, output, errors } = await place.run(['start', 'run.yaml', '--out', 'out'])
+  const { code, output, errors } = await runMeasured(8, (seconds) => {
+    writeFileSync(join(place.home, 'run.yaml'), fileOf(seconds))
+    return place.run(['start', 'run.yaml', '--out', 'out'])
+  })
   assert.equal(code, 0, errors + output)
   const text = readFileSync(join(place.home, 'out', 'result.json'), 'utf8')
   const { marks, counts, safety } = LoadResult.parse(JSON.parse(text))

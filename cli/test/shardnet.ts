@@ -20,8 +20,8 @@ export interface Outcome {
 export interface Running {
   readonly child: ChildProcess
   readonly ended: Promise<Outcome>
-  /** Resolves when standard output holds that text. */
-  readonly says: (text: string) => Promise<void>
+  /** Resolves when standard output or standard error holds that text. */
+  readonly says: (text: RegExp) => Promise<void>
 }
 
 /** A home of its own for the testnets of one test; whatever is left at its end is taken down. */
@@ -50,23 +50,24 @@ export class Workplace {
     })
     let output = ''
     let errors = ''
-    const waiting: { readonly text: string; readonly resolve: () => void }[] = []
-    child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      output += text
-      for (const { text: wanted, resolve } of waiting) if (output.includes(wanted)) resolve()
-    })
+    child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text))
     child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text))
     const ended = once(child, 'close').then(([code]: (number | null)[]) => ({
       code: code ?? null,
       output,
       errors,
     }))
-    const says = (text: string) => {
-      if (output.includes(text)) return Promise.resolve()
+    const says = (text: RegExp) => {
+      const { promise, resolve } = Promise.withResolvers<void>()
+      const check = (): void => {
+        if (text.test(output) || text.test(errors)) resolve()
+      }
+      for (const stream of [child.stdout, child.stderr]) stream.on('data', check)
+      check()
       const early = ended.then((outcome) => {
-        throw new Error(`ended without saying ${JSON.stringify(text)}: ${JSON.stringify(outcome)}`)
+        throw new Error(`ended without saying ${text}: ${JSON.stringify(outcome)}`)
       })
-      return Promise.race([new Promise<void>((resolve) => waiting.push({ text, resolve })), early])
+      return Promise.race([promise, early])
     }
     return { child, ended, says }
   }
@@ -75,4 +76,17 @@ export class Workplace {
   run(words: readonly string[]): Promise<Outcome> {
     return this.start(words).ended
   }
+}
+
+/**
+ * Runs a short load. On a busy machine its first commit can come after its end, which rightly
+ * decides nothing: only then is it repeated, four times as long.
+ */
+export async function runMeasured(
+  seconds: number,
+  run: (seconds: number) => Promise<Outcome>,
+): Promise<Outcome> {
+  const first = await run(seconds)
+  const isTooShort = first.code === 3 && first.output.includes('Nothing was measured')
+  return isTooShort ? run(4 * seconds) : first
 }

@@ -6,8 +6,10 @@ import { describe, test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { LoadResult } from '@shardnet/load-generator'
 import { networkIdOf, parseGenesis } from '@shardnet/node/config'
+import { statusOf as supervisorStatusOf } from '@shardnet/operator/local'
 import { z } from 'zod'
-import { Workplace } from './shardnet.ts'
+import { localPlace } from '../src/place.ts'
+import { runMeasured, Workplace } from './shardnet.ts'
 
 const Status = z.object({
   state: z.string(),
@@ -26,9 +28,14 @@ async function statusOf(place: Workplace, name: string) {
   return Status.parse(JSON.parse((await place.run(['status', name, '--json', '-'])).output))
 }
 
+/** Without a command, whose start can take a busy machine longer than a short run lasts. */
+function askSupervisor({ home }: Workplace, name: string) {
+  return supervisorStatusOf({ ...localPlace(), home: join(home, 'testnets') }, name)
+}
+
 /** Every process of a testnet that is there now. */
 async function processesOf(place: Workplace, name: string): Promise<readonly number[]> {
-  const { validators, supervisor } = await statusOf(place, name)
+  const { validators, supervisor } = await askSupervisor(place, name)
   return [supervisor?.pid, ...validators.map(({ pid }) => pid)].filter(
     (pid) => typeof pid === 'number',
   )
@@ -45,16 +52,21 @@ function resultIn(folder: string): LoadResult {
 }
 
 /** Small and slow enough for any machine. */
-const GENTLE = ['--shards', '2', '--rate', '40', '--duration', '4s', '--out', 'out']
+function gentle(seconds: number): readonly string[] {
+  return ['--rate', '40', '--duration', `${seconds}s`, '--out', 'out']
+}
 
 describe('start', () => {
   test('runs a testnet, passes its own checks, and leaves a report and no process', async (context) => {
     const place = await Workplace.create(context)
-    const run = place.start(['start', ...GENTLE, '--json', 'copy.json'])
-    await run.says('First block')
-    const processes = await processesOf(place, 'local')
+    let processes: readonly number[] = []
+    const { code, output, errors } = await runMeasured(4, async (seconds) => {
+      const run = place.start(['start', '--shards', '2', ...gentle(seconds), '--json', 'copy.json'])
+      await run.says(/First block/)
+      processes = await processesOf(place, 'local')
+      return run.ended
+    })
     assert.equal(processes.length, 9)
-    const { code, output, errors } = await run.ended
     assert.equal(code, 0, errors + output)
     assert.match(output, /PASSED/)
     assert.match(output, /TEST KEY/)
@@ -83,10 +95,7 @@ describe('start', () => {
       '--json',
       '-',
     ])
-    await waitUntil(async () => {
-      const { validators } = await statusIfThere(place)
-      return validators.length > 0 && validators.every(({ height }) => (height ?? 0) >= 8)
-    })
+    await run.says(/ [1-9]\S* committed /)
     const processes = await processesOf(place, 'local')
     run.child.kill('SIGINT')
     const { code, output, errors } = await run.ended
@@ -103,11 +112,13 @@ describe('start', () => {
   test('killed, it takes all of its processes along, and the next run has the name again', async (context) => {
     const place = await Workplace.create(context)
     const run = place.start(['start', '--rate', '40', '--duration', '10m', '--out', 'out'])
-    await run.says('First block')
+    await run.says(/First block/)
     const processes = await processesOf(place, 'local')
     run.child.kill('SIGKILL')
     await waitUntil(() => Promise.resolve(!processes.some(isAlive)))
-    const { code, output } = await place.run(['start', ...GENTLE])
+    const { code, output } = await runMeasured(4, (seconds) =>
+      place.run(['start', '--shards', '1', ...gentle(seconds)]),
+    )
     assert.equal(code, 0, output)
     assert.match(output, /Testnet local:/)
   })
@@ -146,10 +157,12 @@ describe('in steps', () => {
     for (const flag of ['amount', 'fee', 'value', 'cell'])
       assert.match(mixed.errors, new RegExp(`--${flag}: expected`))
 
-    const victim = (await statusOf(place, 'steps')).validators[2]
-    process.kill(victim?.pid ?? 0, 'SIGKILL')
-    await waitUntil(async () => (await statusOf(place, 'steps')).validators[2]?.restarts === 1)
-    const load = await place.run(['load', '--rate', '40', '--duration', '4s', '--out', 'out'])
+    const { supervisor, validators } = await statusOf(place, 'steps')
+    assert.deepEqual([supervisor?.pid, ...validators.map(({ pid }) => pid)], processes)
+    process.kill(validators[2]?.pid ?? assert.fail('no process'), 'SIGKILL')
+    await waitUntil(async () => (await askSupervisor(place, 'steps')).validators[2]?.restarts === 1)
+    assert.equal((await statusOf(place, 'steps')).validators[2]?.restarts, 1)
+    const load = await runMeasured(4, (seconds) => place.run(['load', ...gentle(seconds)]))
     assert.equal(load.code, 0, load.errors + load.output)
     assert.equal(resultIn(join(place.home, 'out')).safety.kind, 'notChecked')
     assert.match(
@@ -190,13 +203,6 @@ function copyAsFromCluster(place: Workplace, generation: string): readonly strin
     cpSync(data, join(evidence, claim), { recursive: true })
     return join(evidence, claim)
   })
-}
-
-async function statusIfThere(place: Workplace): Promise<z.infer<typeof Status>> {
-  const { code, output } = await place.run(['status', 'local', '--json', '-'])
-  return code === 0
-    ? Status.parse(JSON.parse(output))
-    : { state: 'none', supervisor: null, validators: [] }
 }
 
 /** Polls until a condition holds. The limit only ends a test that fails. */

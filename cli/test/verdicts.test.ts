@@ -103,7 +103,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
     loadTest(`arrivals: {process: constant, schedule: ${STEADY}}, criteria: {p99Max: ${EASY}}`),
   )
   const slow = place.start(['load', 'slow.yaml', '--out', 'slow'])
-  await slow.says(' s of 24 s')
+  await slow.says(/ s of 24 s/)
   slow.child.kill('SIGSTOP')
   await delay(4_000)
   slow.child.kill('SIGCONT')

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { LoadResult } from '@shardnet/load-generator'
 import { z } from 'zod'
-import { Workplace } from './shardnet.ts'
+import { runMeasured, Workplace } from './shardnet.ts'
 
 const Status = z.looseObject({ validators: z.array(z.looseObject({ httpAddress: z.string() })) })
 const Comparison = z.looseObject({
@@ -16,17 +16,29 @@ function resultOf(place: Workplace, name: string): LoadResult {
 }
 
 /** A load that has to pass, with its result. */
-async function load(place: Workplace, name: string, words: string): Promise<LoadResult> {
-  const { code, output, errors } = await place.run(['load', ...words.split(' '), '--out', name])
+async function load(
+  place: Workplace,
+  name: string,
+  seconds: number,
+  wordsFor: (seconds: number) => string,
+): Promise<LoadResult> {
+  const { code, output, errors } = await runMeasured(seconds, (length) =>
+    place.run(['load', ...wordsFor(length).split(' '), '--out', name]),
+  )
   assert.equal(code, 0, errors + output)
   return resultOf(place, name)
 }
 
-/** The same run with every batch of its committed rate multiplied. */
-function slowed(result: LoadResult, factor: number): LoadResult {
+/**
+ * The same run at a multiple of its committed rate, with batches within 5 % of it: those of a busy
+ * machine scatter so widely that even half of the rate is no certain change.
+ */
+function scaled(result: LoadResult, factor: number): LoadResult {
   const { batches } = result.steadyState
   assert.ok(batches !== null, 'the run is long enough for batch means')
-  const committedPerSecond = batches.committedPerSecond.map((rate) => rate * factor)
+  const committedPerSecond = batches.committedPerSecond.map(
+    (_, i) => result.committedPerSecond * factor * (i % 2 === 0 ? 0.95 : 1.05),
+  )
   return {
     ...result,
     committedPerSecond: result.committedPerSecond * factor,
@@ -39,29 +51,31 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   const up = await place.run(['up', '--detach', '--name', 'w'])
   assert.equal(up.code, 0, up.errors)
 
-  const cells = await load(place, 'cells', '--profile cells --rate 60 --duration 6s')
+  const cells = await load(place, 'cells', 6, (s) => `--profile cells --rate 60 --duration ${s}s`)
   assert.ok(cells.counts.committed > 200, `${cells.counts.committed}`)
   assert.equal(cells.counts.lost, 0)
   assert.equal(cells.counts.committedCrossShard, 0, 'cells stay in the shard of their payer')
 
-  const blob = await load(place, 'blob', '--profile blob --rate 8 --duration 6s')
+  const blob = await load(place, 'blob', 6, (s) => `--profile blob --rate 8 --duration ${s}s`)
   assert.ok(blob.counts.committed > 20)
   const wire = (result: LoadResult) => result.counting.networkBytesPerTransaction ?? 0
   assert.ok(wire(blob) > 5 * wire(cells), `${wire(blob)} and ${wire(cells)} bytes on the wire`)
 
-  const rows = Array.from(
-    { length: 150 },
-    (_, i) => `${i * 30},${i % 3 === 0 ? 'cells' : 'payments'}`,
-  )
-  writeFileSync(join(place.home, 'times.csv'), `timeMs,kind\n${rows.join('\n')}\n`)
-  const trace = await load(place, 'trace', '--trace times.csv')
+  const trace = await load(place, 'trace', 4.5, (seconds) => {
+    const rows = Array.from(
+      { length: 150 },
+      (_, i) => `${(i * seconds * 1_000) / 150},${i % 3 === 0 ? 'cells' : 'payments'}`,
+    )
+    writeFileSync(join(place.home, 'times.csv'), `timeMs,kind\n${rows.join('\n')}\n`)
+    return '--trace times.csv'
+  })
   assert.equal(trace.counts.committed + trace.counts.failed, 150)
 
   const status = await place.run(['status', '--json', '-'])
   const { validators } = Status.parse(JSON.parse(status.output))
   const urls = validators.map(({ httpAddress }) => `http://${httpAddress}`)
-  const target = `--target ${urls.join(' ')} --profile hot-account --rate 60 --duration 12s`
-  const hot = await load(place, 'target', target)
+  const target = `--target ${urls.join(' ')} --profile hot-account --rate 60`
+  const hot = await load(place, 'target', 12, (s) => `${target} --duration ${s}s`)
   assert.equal(hot.counts.lost, 0)
   assert.ok(hot.counts.committed > 400)
 
@@ -73,7 +87,8 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
   assert.equal(cost?.budget?.endedTheRun, true)
   assert.ok(elapsedMs < 60_000, `ended before its schedule: ${elapsedMs} ms`)
 
-  writeFileSync(join(place.home, 'half.json'), JSON.stringify(slowed(hot, 0.5)))
+  writeFileSync(join(place.home, 'half.json'), JSON.stringify(scaled(hot, 0.5)))
+  writeFileSync(join(place.home, 'whole.json'), JSON.stringify(scaled(hot, 1)))
   /** Exit code, and what became of the committed rate. */
   const rateOf = async (a: string, b: string) => {
     const { code, output, errors } = await place.run(['report', 'diff', a, b, '--json', '-'])
@@ -81,12 +96,12 @@ test('every profile runs on a real testnet, by its name or by the addresses of i
     const { metrics } = Comparison.parse(JSON.parse(output))
     return [code, metrics.find(({ name }) => name === 'committedPerSecond')?.outcome]
   }
-  assert.deepEqual(await rateOf('target', 'half.json'), [1, 'worse'])
-  assert.deepEqual(await rateOf('half.json', 'target'), [0, 'better'])
+  assert.deepEqual(await rateOf('whole.json', 'half.json'), [1, 'worse'])
+  assert.deepEqual(await rateOf('half.json', 'whole.json'), [0, 'better'])
   mkdirSync(join(place.home, 'run [1]'))
   copyFileSync(join(place.home, 'half.json'), join(place.home, 'run [1]', 'result.json'))
-  assert.deepEqual(await rateOf('target', 'run [1]'), [1, 'worse'])
-  assert.deepEqual(await rateOf('target', 'run*'), [1, 'worse'])
+  assert.deepEqual(await rateOf('whole.json', 'run [1]'), [1, 'worse'])
+  assert.deepEqual(await rateOf('whole.json', 'run*'), [1, 'worse'])
   const [code, outcome] = await rateOf('target', 'target')
   assert.equal(code, 0)
   assert.ok(outcome === 'same' || outcome === 'cannotTell', `${outcome}`)
