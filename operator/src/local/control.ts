@@ -37,9 +37,9 @@ export type ControlAnswer = z.infer<typeof ControlAnswer>
 
 const LINE_CHARACTERS_MAX = 4_000_000
 /**
- * For a supervisor that hangs: one that died closes its socket at once. One that starts validators
- * answers only after it has spawned all of them and synced its state, on the cores and the disk
- * that their recovery fills.
+ * For a supervisor that hangs: one that died closes its socket at once. On a busy machine either
+ * side can stall for long: the supervisor while it spawns validators and syncs its state, and the
+ * caller while it generates load.
  */
 const ANSWER_TIMEOUT_MS = 120_000
 
