@@ -27,7 +27,7 @@ const PAGES = [
 /** Seconds with transactions that the page shows by then. */
 const BARS_MIN = 20
 const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome']
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 
 interface Picture {
   readonly path: string
@@ -109,7 +109,7 @@ async function pageAddress(): Promise<string> {
     const isServing =
       found !== undefined && (await fetch(`http://${found}/readyz`).then(isOk, () => false))
     if (isServing) return `http://${found}/`
-    await delay(LOOK_EVERY_MS)
+    await delay(POLL_EVERY_MS)
   }
 }
 

@@ -19,7 +19,7 @@ const PACE = { scrape: '250ms', evaluation: '1s' }
 /** Ten minutes at `up --monitor`'s five seconds. */
 const SAMPLES_IN_WINDOW = 120
 const EVALUATIONS = 15
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 const KIBIBYTE = 1_024
 
 /**
@@ -97,10 +97,10 @@ async function rulesOn({ status }: BenchTestnet, program: string, context: Bench
     say('monitoring: waiting for Prometheus to have as many samples as in ten minutes')
     const samples = `min(count_over_time(shardnet_consensus_committed_height[10m]))`
     while ((await valueOf(monitor.address, samples)) < SAMPLES_IN_WINDOW)
-      await delay(LOOK_EVERY_MS, undefined, { signal })
+      await delay(POLL_EVERY_MS, undefined, { signal })
     const byMoment = new Map<string, number>()
     while (byMoment.size < EVALUATIONS) {
-      await delay(LOOK_EVERY_MS, undefined, { signal })
+      await delay(POLL_EVERY_MS, undefined, { signal })
       const { lastEvaluation, evaluationTime } = await groupOf(monitor.address)
       byMoment.set(lastEvaluation, evaluationTime * 1_000)
     }

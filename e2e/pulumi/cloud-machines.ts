@@ -8,7 +8,7 @@ import {
 } from '../cluster/real-nodes/internet.ts'
 import type { Properties, RecordedClouds } from './recorded-clouds.ts'
 
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 /** Of a Pulumi place: `aws:eks/nodeGroup:NodeGroup::aws-us-east-1-floor`. */
 const POOL = /(?:NodeGroup|NodePool|AgentPool)::(.+)$/
 
@@ -64,7 +64,7 @@ export class CloudMachines {
             join(site, index, machine),
           )
       }
-      await delay(LOOK_EVERY_MS, undefined, { signal }).catch(() => undefined)
+      await delay(POLL_EVERY_MS, undefined, { signal }).catch(() => undefined)
     }
   }
 

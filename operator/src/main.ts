@@ -3,7 +3,7 @@ import { errorMessage } from './error-message.ts'
 import { startOperator } from './run/start-operator.ts'
 import { OperatorConfigError, OperatorConfig, operatorConfig } from './operator-config.ts'
 
-const exitCode = { ok: 0, failed: 1, badInput: 2, world: 3 } as const
+const exitCode = { ok: 0, failed: 1, badInput: 2, snapshot: 3 } as const
 
 const flagOf = (field: string): string =>
   field.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)

@@ -6,6 +6,8 @@ interface RetiredWord {
   /** A regular expression: of names as they are written, with their capitals. */
   readonly name: string
   readonly instead: string
+  /** Paths in which the word has its one meaning. */
+  readonly keptIn?: RegExp
 }
 
 const RETIRED: readonly RetiredWord[] = [
@@ -15,6 +17,13 @@ const RETIRED: readonly RetiredWord[] = [
   { name: 'NonceBook', instead: 'NonceTracker' },
   { name: 'RoomBook', instead: 'CapacityTracker' },
   { name: 'ShardLook', instead: 'PodPolling' },
+  { name: '^looks?$|^look(?!Up)[A-Z]|Look(?!up|Up)|^LOOKS?_', instead: 'poll' },
+  { name: '^room|[a-z]Room|^Room|ROOM', instead: 'capacity', keptIn: /^tools\// },
+  {
+    name: '^world|World',
+    instead: 'snapshot or platform; a world is simulated',
+    keptIn: /^(?:simulator|proof)\/|\/test\//,
+  },
   { name: '^lack|Lack|^trouble|Trouble', instead: 'problem or fault' },
   { name: '^strays$|Strays', instead: 'orphans' },
   { name: '^tell$|^told|Told', instead: 'report or reported' },
@@ -34,7 +43,7 @@ export function wordProblems(files: readonly SourceFile[]): readonly string[] {
         .filter((name) => any.test(name))
         .flatMap((name) => {
           const word = retired.find(({ pattern }) => pattern.test(name))
-          if (word === undefined) return []
+          if (word === undefined || word.keptIn?.test(file.path)) return []
           return [`${file.path}: ${name} has a retired word; say ${word.instead}`]
         }),
     )

@@ -126,7 +126,7 @@ async function keep(
   }
 }
 
-const LOOK_EVERY_MS = 5_000
+const POLL_EVERY_MS = 5_000
 
 /** Says how it goes until it is interrupted, or until the testnet ends by itself. */
 async function watch(
@@ -137,7 +137,7 @@ async function watch(
   const { setTimeout: delay } = await import('node:timers/promises')
   const { heightsOf } = await import('../run/heights.ts')
   for (let status: TestnetStatus | null = null; status?.state !== 'ending';) {
-    await delay(LOOK_EVERY_MS, undefined, { signal })
+    await delay(POLL_EVERY_MS, undefined, { signal })
     status = await launched.status()
     if (status === null) continue
     const heights = await heightsOf(status)

@@ -1,7 +1,7 @@
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { setTimeout as delay } from 'node:timers/promises'
 
-const LOOK_EVERY_MS = 50
+const POLL_EVERY_MS = 50
 
 /**
  * Waits until every shard has committed a block. The client is loaded here, while validators start.
@@ -20,7 +20,7 @@ export async function waitForFirstBlock(status: TestnetStatus, signal: AbortSign
           // It may be restarting, and answers the next time.
           if (!(error instanceof RpcCallError)) throw error
         }
-        await delay(LOOK_EVERY_MS, undefined, { signal })
+        await delay(POLL_EVERY_MS, undefined, { signal })
       }
     }),
   )

@@ -15,7 +15,7 @@ import {
 } from './monitor-files.ts'
 
 const RULES = join(PROJECT_ROOT, 'charts', 'shardnet-monitoring', 'generated')
-const LOOK_EVERY_MS = 200
+const POLL_EVERY_MS = 200
 const READY_WITHIN_MS = 60_000
 const STOP_WITHIN_MS = 10_000
 
@@ -99,7 +99,7 @@ async function waitUntilReady(
   while (!(await Promise.race([isReady(address), failure.promise]))) {
     if (performance.now() > until)
       throw new InputError([`Prometheus does not answer on ${address}`])
-    await delay(LOOK_EVERY_MS, undefined, { signal })
+    await delay(POLL_EVERY_MS, undefined, { signal })
   }
 }
 

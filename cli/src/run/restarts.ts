@@ -3,17 +3,17 @@ import type { TestnetStatus } from '@shardnet/operator/local'
 
 /** Watches a testnet for validators that die and come back while it takes load. */
 export class RestartWatch {
-  readonly #look: () => Promise<TestnetStatus | null>
+  readonly #readStatus: () => Promise<TestnetStatus | null>
   readonly #known = new Map<string, number>()
   readonly #marks: ResultMark[] = []
   readonly #timer: NodeJS.Timeout
   #elapsedMs = 0
   #polling: Promise<void> | null = null
 
-  constructor(first: TestnetStatus, look: () => Promise<TestnetStatus | null>) {
-    this.#look = look
+  constructor(first: TestnetStatus, readStatus: () => Promise<TestnetStatus | null>) {
+    this.#readStatus = readStatus
     this.#note(first)
-    this.#timer = setInterval(() => void this.#poll(), LOOK_EVERY_MS)
+    this.#timer = setInterval(() => void this.#poll(), POLL_EVERY_MS)
   }
 
   /** Tells where the run stands on its own clock. */
@@ -40,7 +40,7 @@ export class RestartWatch {
 
   async #turn(): Promise<void> {
     try {
-      const status = await this.#look()
+      const status = await this.#readStatus()
       if (status !== null) this.#note(status)
     } catch {
       // Busy, and it is asked again; or gone, and whoever needs the supervisor says so.
@@ -58,4 +58,4 @@ export class RestartWatch {
   }
 }
 
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500

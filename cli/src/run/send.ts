@@ -79,7 +79,7 @@ export function checkTransfer(status: TestnetStatus, typed: TypedTransfer): Tran
   return { from, to, amount, fee }
 }
 
-const LOOK_EVERY_MS = 100
+const POLL_EVERY_MS = 100
 
 /** Signs a transfer, sends it to a validator of the payer's shard, and follows it to its end. */
 export async function sendTransfer(
@@ -145,7 +145,7 @@ async function creditOf(
   for (;;) {
     const account = await client.account(Buffer.from(payee).toString('hex'), { signal })
     if (account !== null && account.balance > before) return account.height
-    await delay(LOOK_EVERY_MS, undefined, { signal })
+    await delay(POLL_EVERY_MS, undefined, { signal })
   }
 }
 

@@ -165,11 +165,11 @@ function notReconciling(window: string): string {
   const { isLeader, watchAge, reconcileErrors, reconcileSeconds } = operator
   const perCluster = 'by (cluster, job)'
   const failed = `sum ${perCluster} (rate(${reconcileErrors.name}[${window}]))`
-  const looks = `sum ${perCluster} (rate(${reconcileSeconds.name}_count[${window}]))`
+  const runs = `sum ${perCluster} (rate(${reconcileSeconds.name}_count[${window}]))`
   return [
     `max ${perCluster} (up{job="shardnet-operator"}) == 0`,
     `max ${perCluster} (${isLeader.name}) == 0`,
     `max ${perCluster} (${watchAge.name}) > 300`,
-    `${failed} > 0.5 * ${looks}`,
+    `${failed} > 0.5 * ${runs}`,
   ].join(' or ')
 }

@@ -16,7 +16,7 @@ import { NAMESPACE } from '../../operator/install.ts'
 import { caseChoice, countOf, inOrder } from '../../operator/case-choice.ts'
 
 const REFUSED_MAX_MS = 60_000
-const LOOK_EVERY_MS = 200
+const POLL_EVERY_MS = 200
 /** How long a refused operator is watched. */
 const OBSERVED_MS = 5_000
 /**
@@ -146,7 +146,7 @@ describe("the operators' rights", () => {
     const endMs = performance.now() + REFUSED_MAX_MS
     while (refusals().length === 0) {
       if (performance.now() > endMs) return false
-      await delay(LOOK_EVERY_MS)
+      await delay(POLL_EVERY_MS)
     }
     const before = refusals().length
     await delay(OBSERVED_MS)

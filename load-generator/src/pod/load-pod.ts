@@ -20,7 +20,7 @@ export const loadExitCode = {
   ok: 0,
   failed: 1,
   badInput: 2,
-  world: 3,
+  platform: 3,
   /** Another pod of the load ended, or this pod was stopped. */
   aborted: 4,
 } as const

@@ -189,6 +189,6 @@ function endOf(error: unknown): readonly [code: number, text: string] {
   if (error instanceof RunAborted) return [exitCode.aborted, error.message]
   if (error.name === 'AbortError') return [exitCode.aborted, 'stopped before the start']
   if (error instanceof ConfigError) return [exitCode.badInput, error.message]
-  if (error instanceof LoadError) return [exitCode.world, error.message]
+  if (error instanceof LoadError) return [exitCode.platform, error.message]
   return [exitCode.failed, error.stack ?? error.message]
 }

@@ -12,7 +12,7 @@ const USAGE = `usage: main.ts run CONFIG        run one validator until it is as
        main.ts pod               run the validator that this pod of a cluster is
        main.ts prepare           load everything and end: fills Node's compile cache
 `
-const exitCode = { ok: 0, failed: 1, badInput: 2, world: 3 } as const
+const exitCode = { ok: 0, failed: 1, badInput: 2, platform: 3 } as const
 
 /** How long the last words may take to leave. */
 const LAST_WORDS_MS = 500
@@ -20,10 +20,10 @@ const LAST_WORDS_MS = 500
 /** One clear sentence for what the world did; a defect of ours keeps its stack. */
 function sentenceOf(error: unknown): { readonly text: string; readonly code: number } {
   if (error instanceof ConfigError) return { text: error.message, code: exitCode.badInput }
-  const isWorld = [LogError, NetworkError, RpcError, AdminError, StateFolderError].some(
+  const isPlatform = [LogError, NetworkError, RpcError, AdminError, StateFolderError].some(
     (kind) => error instanceof kind,
   )
-  if (isWorld && error instanceof Error) return { text: error.message, code: exitCode.world }
+  if (isPlatform && error instanceof Error) return { text: error.message, code: exitCode.platform }
   if (error instanceof HaltError)
     return { text: `stopped for safety: ${error.message}`, code: exitCode.failed }
   if (error instanceof Defect) return { text: error.stack ?? error.message, code: exitCode.failed }

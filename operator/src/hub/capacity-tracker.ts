@@ -2,8 +2,8 @@ import { documentOf } from '../api/cluster-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import type { HubPlan, ObservedCluster } from '../plan/hub-plan.ts'
 import type { ObservedTestnet } from '../plan/observed.ts'
-import { roomTaken } from '../plan/room.ts'
-import type { KnownCluster } from './hub-world.ts'
+import { capacityTaken } from '../plan/capacity.ts'
+import type { KnownCluster } from './hub-snapshot.ts'
 
 /**
  * Which testnet has how much room in which cluster. Written in the same turn in which a plan is
@@ -39,7 +39,7 @@ export class CapacityTracker {
   take(key: string, { plan, holds }: HubPlan, observed: ObservedTestnet): void {
     const isHeld = holds.some(({ reason }) => reason === 'NoRoom')
     if (isHeld || plan.ending !== null) this.#taken.delete(key)
-    else this.#taken.set(key, roomTaken(plan, observed))
+    else this.#taken.set(key, capacityTaken(plan, observed))
   }
 
   forget(key: string): void {

@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { placedClusters, usedClusters } from '../plan/used-clusters.ts'
-import { abandonedBy, uidOf } from './hub-world.ts'
+import { abandonedBy, uidOf } from './hub-snapshot.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 
 /**

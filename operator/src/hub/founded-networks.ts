@@ -1,7 +1,7 @@
 import type { FoundedNetwork } from '../objects/genesis-config-map.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { foundNetwork, instanceOf } from './founding.ts'
-import type { TestnetWorld } from './hub-world.ts'
+import type { TestnetSnapshot } from './hub-snapshot.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import { ensureRoot } from './root-secret.ts'
 
@@ -19,15 +19,15 @@ export class FoundedNetworks {
     this.#cacheFolder = cacheFolder
   }
 
-  async of(network: NetworkPlan, world: TestnetWorld): Promise<FoundedNetwork> {
-    const key = keyOf(network, world)
+  async of(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<FoundedNetwork> {
+    const key = keyOf(network, snapshot)
     const known = this.#founded.get(key)
     if (known !== undefined) return known
-    const { secret } = await ensureRoot(this.#own.session.client, this.#own.writer, world.object)
+    const { secret } = await ensureRoot(this.#own.session.client, this.#own.writer, snapshot.object)
     const founded = await foundNetwork({
       network,
       rootSecret: Buffer.from(secret.reveal()).toString('hex'),
-      instance: instanceOf(world.object.metadata.uid ?? '', network.generation),
+      instance: instanceOf(snapshot.object.metadata.uid ?? '', network.generation),
       cacheFolder: this.#cacheFolder,
     })
     const [oldest] = this.#founded.keys()
@@ -36,12 +36,12 @@ export class FoundedNetworks {
     return founded
   }
 
-  forget(network: NetworkPlan, world: TestnetWorld): void {
-    this.#founded.delete(keyOf(network, world))
+  forget(network: NetworkPlan, snapshot: TestnetSnapshot): void {
+    this.#founded.delete(keyOf(network, snapshot))
   }
 }
 
-function keyOf(network: NetworkPlan, { object }: TestnetWorld): string {
+function keyOf(network: NetworkPlan, { object }: TestnetSnapshot): string {
   // With the plan: a generation that was never recorded may be planned anew under the same number.
   return `${object.metadata.uid}/${JSON.stringify(network)}`
 }

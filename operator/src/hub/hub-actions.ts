@@ -11,7 +11,7 @@ import { isApiError } from '../client/api-error.ts'
 import type { Attempts } from './attempts.ts'
 import type { FoundedNetworks } from './founded-networks.ts'
 import { adminTokenOf } from './founding.ts'
-import { type FoundShard, networkIdOf, type TestnetWorld } from './hub-world.ts'
+import { type FoundShard, networkIdOf, type TestnetSnapshot } from './hub-snapshot.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import type { NetworkKeeper } from './network-keeper.ts'
 import { ensureRoot, readRoot, retiredRoot, testnetOwner } from './root-secret.ts'
@@ -56,48 +56,55 @@ export class HubActions {
 
   async carryOut(
     action: Action,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
     parts: readonly ShardPlan[],
     attempts: Attempts,
   ): Promise<void> {
     switch (action.kind) {
       case 'createNetwork':
-        return this.#networks.record(action.network, world)
+        return this.#networks.record(action.network, snapshot)
       case 'applyShard':
-        return this.#applyShard(action, world, parts)
+        return this.#applyShard(action, snapshot, parts)
       case 'removeShard':
-        return this.#removeShard(action.shard, world)
+        return this.#removeShard(action.shard, snapshot)
       case 'removeNetwork':
-        return this.#removeNetwork(action.network, world, attempts)
+        return this.#removeNetwork(action.network, snapshot, attempts)
     }
   }
 
   /**
    * The network's objects in every cluster that has Shards of it, with addresses as they are now.
    */
-  async refresh(network: NetworkPlan, world: TestnetWorld, attempts: Attempts): Promise<void> {
-    const shards = world.shards.filter(({ plan }) => plan.network.generation === network.generation)
+  async refresh(
+    network: NetworkPlan,
+    snapshot: TestnetSnapshot,
+    attempts: Attempts,
+  ): Promise<void> {
+    const shards = snapshot.shards.filter(
+      ({ plan }) => plan.network.generation === network.generation,
+    )
     for (const member of new Set(shards.map((shard) => shard.member))) {
       if (!member.isReachable) continue
-      await attempts.make(member.name, () => this.#networks.keep(member, network, world))
+      await attempts.make(member.name, () => this.#networks.keep(member, network, snapshot))
     }
   }
 
   async #applyShard(
     { shard, maxUnavailable }: ApplyShard,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
     parts: readonly ShardPlan[],
   ): Promise<void> {
-    const member = memberOf(world, shard.cluster)
+    const member = memberOf(snapshot, shard.cluster)
     if (member === null) return
-    const found = foundShard(world, shard)
-    if (found === undefined) await this.#networks.keep(member, shard.network, world)
-    const { metadata } = world.object
+    const found = foundShard(snapshot, shard)
+    if (found === undefined) await this.#networks.keep(member, shard.network, snapshot)
+    const { metadata } = snapshot.object
     const { configMaps } = this.#options.own.networks
     // Recorded before any Shard is applied: founding takes minutes where there are many validators.
     const recorded = networkIdOf(shard.network, metadata.namespace ?? '', configMaps)
-    const networkId = recorded ?? (await this.#options.founded.of(shard.network, world)).networkId
-    const wanted = hubShard(shard, { testnet: world.desired, networkId, parts, maxUnavailable })
+    const networkId =
+      recorded ?? (await this.#options.founded.of(shard.network, snapshot)).networkId
+    const wanted = hubShard(shard, { testnet: snapshot.desired, networkId, parts, maxUnavailable })
     const object: KubernetesObject = {
       ...wanted,
       metadata: {
@@ -105,20 +112,23 @@ export class HubActions {
         labels: wanted.metadata.labels ?? {},
         namespace: metadata.namespace ?? '',
         annotations: { [TESTNET_UID]: metadata.uid ?? '' },
-        ...(this.#isOwn(member) ? { ownerReferences: [testnetOwner(world.object)] } : {}),
+        ...(this.#isOwn(member) ? { ownerReferences: [testnetOwner(snapshot.object)] } : {}),
       },
     }
     const applied = await member.writer.apply(object, found?.object.metadata ?? null)
     member.shards.note(applied)
-    if (found === undefined) await this.#giveKeys(shard, member, applied, world)
+    if (found === undefined) await this.#giveKeys(shard, member, applied, snapshot)
   }
 
   /** Gives a Shard its keys again, when its member reports that they are missing. */
-  async restoreKeys({ plan, member, object }: FoundShard, world: TestnetWorld): Promise<void> {
+  async restoreKeys(
+    { plan, member, object }: FoundShard,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
     const givenMs = this.#keysGivenMs.get(object.metadata.uid ?? '') ?? Number.NEGATIVE_INFINITY
     if (performance.now() - givenMs < KEYS_READ_WITHIN_MS) return
     const writer = member.session.writer(KEYS_MANAGER)
-    await writer.apply(await this.#keysOf(plan, object, world))
+    await writer.apply(await this.#keysOf(plan, object, snapshot))
     this.#noteKeys(object)
   }
 
@@ -135,9 +145,9 @@ export class HubActions {
     shard: ShardPlan,
     member: MemberCluster,
     owner: KubernetesObject,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
   ): Promise<void> {
-    const keys = await this.#keysOf(shard, owner, world)
+    const keys = await this.#keysOf(shard, owner, snapshot)
     try {
       await member.writer.apply(withBirths(keys, 'open'), null)
     } catch (error) {
@@ -151,12 +161,12 @@ export class HubActions {
   async #keysOf(
     shard: ShardPlan,
     owner: KubernetesObject,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
   ): Promise<KubernetesObject> {
     const { secret } = await ensureRoot(
       this.#options.own.session.client,
       this.#options.own.writer,
-      world.object,
+      snapshot.object,
     )
     const keys = {
       secret: shardSecretOf(secret, shard.shard),
@@ -168,11 +178,12 @@ export class HubActions {
     return shardSecret(shard, keys, context)
   }
 
-  async #removeShard(shard: ShardPlan, world: TestnetWorld): Promise<void> {
-    const found = foundShard(world, shard)
+  async #removeShard(shard: ShardPlan, snapshot: TestnetSnapshot): Promise<void> {
+    const found = foundShard(snapshot, shard)
     if (found === undefined) return
     // A testnet that was deleted does not come back.
-    if (world.hub.observed.isDeleted !== true) await this.#networks.noteEnding(shard.network, world)
+    if (snapshot.hub.observed.isDeleted !== true)
+      await this.#networks.noteEnding(shard.network, snapshot)
     if (found.object.metadata.deletionTimestamp !== undefined && !this.#isOverdue(found.object))
       return
     // What it owns goes first, so that a Shard that is gone leaves nothing behind.
@@ -193,15 +204,15 @@ export class HubActions {
 
   async #removeNetwork(
     network: NetworkPlan,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
     attempts: Attempts,
   ): Promise<void> {
     const { own } = this.#options
-    const root = await readRoot(own.session.client, world.object)
+    const root = await readRoot(own.session.client, snapshot.object)
     if (root !== null && root.retired < network.generation) {
-      await own.writer.apply(retiredRoot(world.object, network.generation), root.metadata)
+      await own.writer.apply(retiredRoot(snapshot.object, network.generation), root.metadata)
     }
-    await this.#networks.remove(network, world, attempts)
+    await this.#networks.remove(network, snapshot, attempts)
   }
 
   #isOwn(member: MemberCluster): boolean {
@@ -209,11 +220,11 @@ export class HubActions {
   }
 }
 
-function memberOf({ clusters }: TestnetWorld, name: string | null): MemberCluster | null {
+function memberOf({ clusters }: TestnetSnapshot, name: string | null): MemberCluster | null {
   return clusters.find((cluster) => cluster.name === name)?.member ?? null
 }
 
-function foundShard({ shards }: TestnetWorld, shard: ShardPlan): FoundShard | undefined {
+function foundShard({ shards }: TestnetSnapshot, shard: ShardPlan): FoundShard | undefined {
   return shards.find(({ plan }) => {
     return plan.cluster === shard.cluster && plan.name === shard.name
   })

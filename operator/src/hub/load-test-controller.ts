@@ -42,7 +42,7 @@ import type { ClusterSession } from '../client/cluster-session.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { hasEnded, isOwnedBy, jobOf, logOfLoad, podsOfLoad, problemOfLoad } from './load-pods.ts'
-import { type HubCopies, partsFrom, shardsEverywhere } from './hub-world.ts'
+import { type HubCopies, partsFrom, shardsEverywhere } from './hub-snapshot.ts'
 import type { MemberClusters } from './member-clusters.ts'
 import { Refusals } from '../client/refusals.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
@@ -59,9 +59,9 @@ export interface LoadTestControllerOptions {
 }
 
 const MANAGER = 'shardnet-load-test'
-const LOOK_MS = 10_000
+const POLL_MS = 10_000
 /** While its generators start or end, or are too busy to say that they go on. */
-const LOOK_CLOSELY_MS = 2_000
+const POLL_FAST_MS = 2_000
 
 /** Runs load tests: a Job each, its result kept beside the LoadTest when the pods are gone. */
 export class LoadTestController {
@@ -160,20 +160,20 @@ export class LoadTestController {
         return null
       case 'wait':
         await this.#report(test, test.status, unknown({ reason: step.reason, message: step.why }))
-        return LOOK_MS
+        return POLL_MS
       case 'start':
         return this.#start(test)
       case 'begin':
         return this.#begin(test)
       case 'await':
         await this.#report(test, test.status, unknown(step.cause))
-        return LOOK_CLOSELY_MS
+        return POLL_FAST_MS
       case 'watch':
         await this.#report(test, test.status, unknown(RUNNING))
-        return LOOK_MS
+        return POLL_MS
       case 'ask':
         return this.#ask(test, step.failure)
-      case 'look':
+      case 'poll':
       case 'collect':
         return this.#collect(test, step.kind)
       case 'end':
@@ -184,7 +184,7 @@ export class LoadTestController {
   async #start(test: RunningTest): Promise<number | null> {
     const { object, loadTest, testnet } = test
     const desired = testnet === undefined ? null : documentOf(testnet)
-    if (testnet === undefined || desired?.kind !== 'Testnet') return LOOK_MS
+    if (testnet === undefined || desired?.kind !== 'Testnet') return POLL_MS
     const network = networkPlanOf(desired, testnetOf(testnet).generation)
     const image = desired.spec.image ?? this.#options.defaultImage
     const { generators, search, arrivals } = loadTest.spec
@@ -200,7 +200,7 @@ export class LoadTestController {
     const rate = search?.rateMax ?? Math.round(peakRate(arrivalsOf(arrivals)))
     const started = { ...test.status, generators, rate }
     await this.#report(test, started, unknown(STARTING))
-    return LOOK_CLOSELY_MS
+    return POLL_FAST_MS
   }
 
   /** All generators have started the load together: the times of its faults count from here. */
@@ -208,7 +208,7 @@ export class LoadTestController {
     await this.#applyFaults(test)
     const begun = { ...test.status, startTime: momentText(Date.now()) }
     await this.#report(test, begun, unknown(RUNNING))
-    return LOOK_MS
+    return POLL_MS
   }
 
   /** Faults of a load test are Faults like others, which go with it. */
@@ -229,14 +229,14 @@ export class LoadTestController {
     }
   }
 
-  async #collect(test: RunningTest, step: 'look' | 'collect'): Promise<number | null> {
+  async #collect(test: RunningTest, step: 'poll' | 'collect'): Promise<number | null> {
     const { object, status, job } = test
     const { client } = this.#options.session
     const log =
       job === undefined ? null : await logOfLoad(client, object.metadata.name, job.metadata)
     const text = log === null ? null : resultOfLog(log)
     const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
-    if (text === null && step === 'look') return LOOK_CLOSELY_MS
+    if (text === null && step === 'poll') return POLL_FAST_MS
     if (text === null || parsed?.success !== true) {
       const why = 'The load generator ended without a whole result in its log.'
       return this.#end(test, { kind: 'end', verdict: 'Error', why })

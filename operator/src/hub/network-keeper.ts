@@ -16,7 +16,7 @@ import type { NetworkPlan } from '../plan/network-plan.ts'
 import { usedClusters } from '../plan/used-clusters.ts'
 import type { Attempts } from './attempts.ts'
 import type { FoundedNetworks } from './founded-networks.ts'
-import { isEnding, networkIdOf, partsFrom, type TestnetWorld } from './hub-world.ts'
+import { isEnding, networkIdOf, partsFrom, type TestnetSnapshot } from './hub-snapshot.ts'
 import { keyOf } from '../client/informer.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { MemberCluster } from './member-clusters.ts'
@@ -52,9 +52,12 @@ export class NetworkKeeper {
    * The first part of a genesis says that a generation exists: what is not recorded here is never
    * applied anywhere.
    */
-  async record(network: NetworkPlan, world: TestnetWorld): Promise<void> {
+  async record(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<void> {
     const { own, founded } = this.#options
-    const [first] = genesisConfigMaps(await founded.of(network, world), this.#contextIn(own, world))
+    const [first] = genesisConfigMaps(
+      await founded.of(network, snapshot),
+      this.#contextIn(own, snapshot),
+    )
     if (first !== undefined) await apply(own.networks.configMaps, own, first)
   }
 
@@ -62,11 +65,11 @@ export class NetworkKeeper {
    * Notes that the removal of a generation begins, before anything of it goes: from then on nothing
    * of it is made anew.
    */
-  async noteEnding(network: NetworkPlan, world: TestnetWorld): Promise<void> {
+  async noteEnding(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<void> {
     const { own } = this.#options
     const { configMaps } = own.networks
-    if (isEnding(network, world.object.metadata, configMaps)) return
-    const mark = endingMark(network, this.#contextIn(own, world))
+    if (isEnding(network, snapshot.object.metadata, configMaps)) return
+    const mark = endingMark(network, this.#contextIn(own, snapshot))
     const found = configMaps.get(keyOf(mark))
     const writer = own.session.writer(ENDING_MANAGER)
     configMaps.note(await writer.apply(mark, found?.metadata ?? null))
@@ -76,23 +79,27 @@ export class NetworkKeeper {
    * Puts right what lacks or differs of a network in a cluster. Where nothing does, nothing is
    * written.
    */
-  async keep(member: MemberCluster, network: NetworkPlan, world: TestnetWorld): Promise<void> {
-    await this.#keepPolicy(member, network, world)
-    await this.#keepGenesis(member, network, world)
-    await this.#keepAddresses(member, network, world)
+  async keep(
+    member: MemberCluster,
+    network: NetworkPlan,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
+    await this.#keepPolicy(member, network, snapshot)
+    await this.#keepGenesis(member, network, snapshot)
+    await this.#keepAddresses(member, network, snapshot)
   }
 
   async #keepPolicy(
     member: MemberCluster,
     network: NetworkPlan,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
   ): Promise<void> {
-    const clusters = new Set(world.desired.spec.placement.clusters.map(({ name }) => name))
+    const clusters = new Set(snapshot.desired.spec.placement.clusters.map(({ name }) => name))
     const nodePorts = clusters.size > 1 ? this.#options.nodePorts : null
     const policy = this.#marked(
       member,
-      networkPolicy(network, nodePorts, this.#contextIn(member, world)),
-      world,
+      networkPolicy(network, nodePorts, this.#contextIn(member, snapshot)),
+      snapshot,
     )
     const { networkPolicies } = member.networks
     const found = networkPolicies.get(keyOf(policy))
@@ -103,10 +110,10 @@ export class NetworkKeeper {
   async #keepGenesis(
     member: MemberCluster,
     network: NetworkPlan,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
   ): Promise<void> {
     const { own, founded } = this.#options
-    const { namespace = '' } = world.object.metadata
+    const { namespace = '' } = snapshot.object.metadata
     const { configMaps } = member.networks
     const networkId = networkIdOf(network, namespace, own.networks.configMaps)
     const isThere = (name: string): boolean => {
@@ -119,55 +126,58 @@ export class NetworkKeeper {
     )
     const missing = new Set(names.filter((name) => !isThere(name)))
     if (missing.size === 0) return
-    const maps = genesisConfigMaps(await founded.of(network, world), this.#contextIn(member, world))
+    const maps = genesisConfigMaps(
+      await founded.of(network, snapshot),
+      this.#contextIn(member, snapshot),
+    )
     for (const map of maps.filter(({ metadata }) => missing.has(metadata.name))) {
       // It cannot change: another one of this name is of another network, which is gone.
       const found = configMaps.get(keyOf(map))
       if (found !== undefined) await member.writer.remove(found)
-      configMaps.note(await member.writer.apply(this.#marked(member, map, world), null))
+      configMaps.note(await member.writer.apply(this.#marked(member, map, snapshot), null))
     }
   }
 
   async #keepAddresses(
     member: MemberCluster,
     network: NetworkPlan,
-    world: TestnetWorld,
+    snapshot: TestnetSnapshot,
   ): Promise<void> {
-    const book = addressBookOf(partsFrom(member, network.generation, world.shards), 'address')
-    const isAlone = new Set(world.shards.map(({ plan }) => plan.cluster)).size <= 1
+    const book = addressBookOf(partsFrom(member, network.generation, snapshot.shards), 'address')
+    const isAlone = new Set(snapshot.shards.map(({ plan }) => plan.cluster)).size <= 1
     if (isAlone && book.gateways.length === 0) return
     const { configMaps } = member.networks
-    for (const each of addressBookConfigMaps(network, book, this.#contextIn(member, world))) {
-      const map = this.#marked(member, each, world)
+    for (const each of addressBookConfigMaps(network, book, this.#contextIn(member, snapshot))) {
+      const map = this.#marked(member, each, snapshot)
       const found = configMaps.get(keyOf(map))
       if (found === undefined || !saysTheSame(map, found)) await apply(configMaps, member, map)
     }
   }
 
   /** Takes what is a network's out of all clusters, our own last: there it is recorded. */
-  async remove(network: NetworkPlan, world: TestnetWorld, attempts: Attempts): Promise<void> {
+  async remove(network: NetworkPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
     const { own, founded } = this.#options
-    const used = usedClusters(world.desired, world.hub.placed)
+    const used = usedClusters(snapshot.desired, snapshot.hub.placed)
     const members = new Map(
-      world.clusters
+      snapshot.clusters
         .filter(({ name }) => used.has(name))
         .flatMap(({ member }) => (member === null ? [] : [[member.session, member]])),
     )
     members.delete(own.session)
     let isGone = true
     for (const member of members.values()) {
-      const step = (): Promise<void> => this.#removeIn(member, network, world)
+      const step = (): Promise<void> => this.#removeIn(member, network, snapshot)
       if (!(await attempts.make(member.name, step))) isGone = false
     }
     if (!isGone) return
-    await this.#removeIn(own, network, world)
-    founded.forget(network, world)
+    await this.#removeIn(own, network, snapshot)
+    founded.forget(network, snapshot)
   }
 
   async #removeIn(
     { writer }: MemberCluster,
     network: NetworkPlan,
-    { object }: TestnetWorld,
+    { object }: TestnetSnapshot,
   ): Promise<void> {
     const { namespace = '' } = object.metadata
     await writer.removeNamed(RESOURCES.networkPolicies, namespace, networkName(network))
@@ -183,7 +193,10 @@ export class NetworkKeeper {
    * Takes out of other clusters what came there after its network was removed: a write that was on
    * its way when its operator was deposed. Owners do not reach there.
    */
-  async removeOrphans({ object, clusters, hub }: TestnetWorld, attempts: Attempts): Promise<void> {
+  async removeOrphans(
+    { object, clusters, hub }: TestnetSnapshot,
+    attempts: Attempts,
+  ): Promise<void> {
     const { metadata } = object
     const living = new Set(hub.observed.generations.map(({ network }) => network.generation))
     const isOrphan = (found: KubernetesObject): boolean =>
@@ -233,7 +246,7 @@ export class NetworkKeeper {
   #marked(
     member: MemberCluster,
     object: KubernetesObject,
-    { object: testnet }: TestnetWorld,
+    { object: testnet }: TestnetSnapshot,
   ): KubernetesObject {
     if (this.#isOwn(member)) return object
     const { annotations } = object.metadata
@@ -241,7 +254,7 @@ export class NetworkKeeper {
     return { ...object, metadata: { ...object.metadata, annotations: marks } }
   }
 
-  #contextIn(member: MemberCluster, { object }: TestnetWorld): BuildContext {
+  #contextIn(member: MemberCluster, { object }: TestnetSnapshot): BuildContext {
     const { namespace = '' } = object.metadata
     return { namespace, owner: this.#isOwn(member) ? testnetOwner(object) : null }
   }

@@ -1,7 +1,7 @@
 import type { ApiClient } from '../client/api-client.ts'
 import { collectionPath, RESOURCES } from '../client/resource.ts'
 import { LABEL } from '../objects/labels.ts'
-import type { TestnetWorld } from './hub-world.ts'
+import type { TestnetSnapshot } from './hub-snapshot.ts'
 
 /**
  * Whether validators of an earlier testnet of this name are still on their way out. Keys and disks
@@ -9,7 +9,7 @@ import type { TestnetWorld } from './hub-world.ts'
  */
 export async function hasOlderValidators(
   client: ApiClient,
-  { object, hub }: Pick<TestnetWorld, 'object' | 'hub'>,
+  { object, hub }: Pick<TestnetSnapshot, 'object' | 'hub'>,
 ): Promise<boolean> {
   const { generations, isDeleted } = hub.observed
   if (generations.length > 0 || isDeleted === true) return false

@@ -10,7 +10,7 @@ import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { endpointsOf, RPC_PART, rpcService } from '../objects/rpc-service.ts'
 import type { Plan } from '../plan/plan-testnet.ts'
-import type { HubSources, TestnetWorld } from './hub-world.ts'
+import type { HubSources, TestnetSnapshot } from './hub-snapshot.ts'
 import { testnetOwner } from './root-secret.ts'
 
 export function followRpcServices(session: ClusterSession): KindInformers {
@@ -53,7 +53,7 @@ export async function keepRpcService(
  * clusters.
  */
 export function endpointsIn(
-  { object: { metadata }, shards }: TestnetWorld,
+  { object: { metadata }, shards }: TestnetSnapshot,
   { serving, ending }: Plan,
   { copies, members }: Pick<HubSources, 'copies' | 'members'>,
 ): Pick<TestnetStatus, 'endpoints'> {

@@ -9,7 +9,7 @@ import type { ObservedTestnet } from '../plan/observed.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { testnetStatements } from '../plan/testnet-conditions.ts'
 import { noticesOf } from '../plan/testnet-notices.ts'
-import { imageOf, nextLookMs, testnetNews, testnetStatus } from '../plan/testnet-status.ts'
+import { imageOf, nextPollMs, testnetNews, testnetStatus } from '../plan/testnet-status.ts'
 import { usedClusters } from '../plan/used-clusters.ts'
 import { hasLeft } from './cluster-holders.ts'
 import { Attempts } from './attempts.ts'
@@ -17,7 +17,7 @@ import type { EventRecorder } from '../client/event-recorder.ts'
 import { FoundedNetworks } from './founded-networks.ts'
 import { HubActions } from './hub-actions.ts'
 import { hasOlderValidators } from './older-validators.ts'
-import { type HubCopies, networkIdOf, type TestnetWorld, worldOf } from './hub-world.ts'
+import { type HubCopies, networkIdOf, type TestnetSnapshot, snapshotOf } from './hub-snapshot.ts'
 import { IdleWatch } from './idle-watch.ts'
 import { keyOf } from '../client/informer.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
@@ -49,7 +49,7 @@ export class TestnetController {
   readonly #networks: NetworkKeeper
   readonly #pace = new StatusPace()
   readonly #idle = new IdleWatch()
-  readonly #room = new CapacityTracker()
+  readonly #capacity = new CapacityTracker()
 
   constructor(options: TestnetControllerOptions) {
     this.#options = options
@@ -65,7 +65,7 @@ export class TestnetController {
     const object = copies.testnets.get(key)
     if (object === undefined) {
       this.#pace.forget(key)
-      this.#room.forget(key)
+      this.#capacity.forget(key)
       await this.#networks.removeOrphansOfRemoved(this.#membersOf(key), nameOf(key))
       return null
     }
@@ -75,25 +75,25 @@ export class TestnetController {
     const desired = documentOf(object)
     if (desired?.kind !== 'Testnet') return null
     if (!this.#areClustersKnown(object)) return SOON_MS
-    const world = worldOf(object, desired, { copies, members, idle: this.#idle }, Date.now())
-    if (!isDeleted && (await this.#setFinalizer(world)) && !writer.isDry) return SOON_MS
-    if (world.orphans.length > 0) return this.#removeOrphans(world)
-    if (await hasOlderValidators(members.own.session.client, world)) return SOON_MS
+    const snapshot = snapshotOf(object, desired, { copies, members, idle: this.#idle }, Date.now())
+    if (!isDeleted && (await this.#setFinalizer(snapshot)) && !writer.isDry) return SOON_MS
+    if (snapshot.orphans.length > 0) return this.#removeOrphans(snapshot)
+    if (await hasOlderValidators(members.own.session.client, snapshot)) return SOON_MS
     const attempts = new Attempts()
-    await this.#networks.removeOrphans(world, attempts)
-    const hub = await this.#plan(world)
-    if (!isDeleted && hub.actions.length > 0 && isUnsaid(world, hub.plan)) {
-      await this.#report(object, world, hub)
+    await this.#networks.removeOrphans(snapshot, attempts)
+    const hub = await this.#plan(snapshot)
+    if (!isDeleted && hub.actions.length > 0 && isUnsaid(snapshot, hub.plan)) {
+      await this.#report(object, snapshot, hub)
     }
     // Clients go over to another network before the one that they use is removed.
     await attempts.make(null, () => keepRpcService(object, hub.plan, copies.rpcServices, writer))
-    await this.#carryOut(hub, world, attempts)
-    if (hub.plan.ending === null) await this.#keep(hub, world, attempts)
+    await this.#carryOut(hub, snapshot, attempts)
+    if (hub.plan.ending === null) await this.#keep(hub, snapshot, attempts)
     if (attempts.holds.length > 0) {
-      await this.#report(object, world, { ...hub, holds: [...attempts.holds, ...hub.holds] })
+      await this.#report(object, snapshot, { ...hub, holds: [...attempts.holds, ...hub.holds] })
     }
     attempts.throwFirst()
-    if (isDeleted && world.hub.observed.generations.length === 0) {
+    if (isDeleted && snapshot.hub.observed.generations.length === 0) {
       await writer.setFinalizers(
         object,
         finalizers.filter((each) => each !== FINALIZER),
@@ -101,9 +101,9 @@ export class TestnetController {
       this.#networks.noteRemoved(object)
       return null
     }
-    // What was done changes the world, which is told of after the next look.
+    // The next reconciliation observes what these actions changed, and reports it.
     if (hub.actions.length > 0) return SOON_MS
-    return this.#report(object, world, hub)
+    return this.#report(object, snapshot, hub)
   }
 
   /**
@@ -111,7 +111,7 @@ export class TestnetController {
    * home they do it alone, so that a namespace can go without an operator. Returns whether it
    * wrote.
    */
-  async #setFinalizer({ object, desired, hub }: TestnetWorld): Promise<boolean> {
+  async #setFinalizer({ object, desired, hub }: TestnetSnapshot): Promise<boolean> {
     const { finalizers = [] } = object.metadata
     const isSet = finalizers.includes(FINALIZER)
     const isAbroad = [...usedClusters(desired, hub.placed)].some((name) => name !== null)
@@ -122,15 +122,15 @@ export class TestnetController {
     return true
   }
 
-  async #carryOut(hub: HubPlan, world: TestnetWorld, attempts: Attempts): Promise<void> {
+  async #carryOut(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
     let isRecorded = true
     for (const action of hub.actions) {
       // What is not recorded is never applied anywhere.
       if (action.kind === 'applyShard' && !isRecorded) continue
-      await this.#announce(world.object, world, action.kind)
+      await this.#announce(snapshot.object, snapshot, action.kind)
       const cluster = 'shard' in action ? action.shard.cluster : null
       const step = (): Promise<void> =>
-        this.#actions.carryOut(action, world, hub.plan.shards, attempts)
+        this.#actions.carryOut(action, snapshot, hub.plan.shards, attempts)
       const isDone = await attempts.make(cluster, step)
       if (action.kind === 'createNetwork') isRecorded = isDone
     }
@@ -160,31 +160,31 @@ export class TestnetController {
    * A generation that is to be made takes a number that none had before, which only the root Secret
    * knows.
    */
-  async #plan(world: TestnetWorld): Promise<HubPlan> {
-    const key = keyOf(world.object)
+  async #plan(snapshot: TestnetSnapshot): Promise<HubPlan> {
+    const key = keyOf(snapshot.object)
     const planned = (observed: ObservedTestnet): HubPlan => {
-      const clusters = this.#room.clustersFor(key, world.clusters)
-      const hub = planHub(world.desired, { ...world.hub, clusters, observed })
-      this.#room.take(key, hub, observed)
+      const clusters = this.#capacity.clustersFor(key, snapshot.clusters)
+      const hub = planHub(snapshot.desired, { ...snapshot.hub, clusters, observed })
+      this.#capacity.take(key, hub, observed)
       return hub
     }
-    const hub = planned(world.hub.observed)
+    const hub = planned(snapshot.hub.observed)
     if (!hub.actions.some(({ kind }) => kind === 'createNetwork')) return hub
-    const root = await readRoot(this.#options.members.own.session.client, world.object)
-    return planned({ ...world.hub.observed, lastGeneration: root?.retired ?? 0 })
+    const root = await readRoot(this.#options.members.own.session.client, snapshot.object)
+    return planned({ ...snapshot.hub.observed, lastGeneration: root?.retired ?? 0 })
   }
 
   /** What was applied once and may have been lost since: keys, genesis, addresses. */
-  async #keep(hub: HubPlan, world: TestnetWorld, attempts: Attempts): Promise<void> {
+  async #keep(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
     const { network } = hub.plan
-    await this.#actions.refresh(network, world, attempts)
-    for (const shard of world.shards) {
+    await this.#actions.refresh(network, snapshot, attempts)
+    for (const shard of snapshot.shards) {
       const isMissing = shard.status.conditions?.some(
         ({ type, status, reason }) =>
           type === 'Degraded' && status === 'True' && reason === 'KeysMissing',
       )
       if (isMissing === true && shard.member.isReachable) {
-        await attempts.make(shard.member.name, () => this.#actions.restoreKeys(shard, world))
+        await attempts.make(shard.member.name, () => this.#actions.restoreKeys(shard, snapshot))
       }
     }
   }
@@ -193,7 +193,7 @@ export class TestnetController {
    * An earlier testnet of this name left Shards where its owner could not be reached. They go
    * before ours come.
    */
-  async #removeOrphans({ orphans }: TestnetWorld): Promise<number> {
+  async #removeOrphans({ orphans }: TestnetSnapshot): Promise<number> {
     for (const { object, member } of orphans) {
       if (object.metadata.deletionTimestamp === undefined && member.isReachable) {
         await member.writer.remove(object, true)
@@ -202,8 +202,12 @@ export class TestnetController {
     return SOON_MS
   }
 
-  async #announce(object: KubernetesObject, world: TestnetWorld, kind: string): Promise<void> {
-    const older = world.hub.observed.generations.at(-1)
+  async #announce(
+    object: KubernetesObject,
+    snapshot: TestnetSnapshot,
+    kind: string,
+  ): Promise<void> {
+    const older = snapshot.hub.observed.generations.at(-1)
     if (kind !== 'createNetwork' || older === undefined) return
     const { generation } = older.network
     await this.#options.events.report(object, {
@@ -218,26 +222,30 @@ export class TestnetController {
     })
   }
 
-  async #report(object: KubernetesObject, world: TestnetWorld, hub: HubPlan): Promise<number> {
+  async #report(
+    object: KubernetesObject,
+    snapshot: TestnetSnapshot,
+    hub: HubPlan,
+  ): Promise<number> {
     const { generation = 0, namespace = '' } = object.metadata
     const nowMs = Date.now()
     const { network } = hub.plan
-    const reports = world.shards.map(({ plan, status, object: { metadata } }) => {
+    const reports = snapshot.shards.map(({ plan, status, object: { metadata } }) => {
       const ageMs = nowMs - Date.parse(metadata.creationTimestamp ?? '')
       return { plan, status, isReported: status.observedGeneration === metadata.generation, ageMs }
     })
     const isWanted = ({ plan }: { readonly plan: ShardPlan }): boolean =>
       plan.network.generation === network.generation
     const seen = {
-      desired: world.desired,
+      desired: snapshot.desired,
       hub,
       shards: reports.filter(isWanted),
-      before: world.before,
+      before: snapshot.before,
     }
-    const statusWorld = {
+    const statusSnapshot = {
       ...seen,
       older: reports.filter((each) => !isWanted(each)),
-      clusters: world.clusters,
+      clusters: snapshot.clusters,
       networkId: networkIdOf(
         hub.plan.serving,
         namespace,
@@ -246,21 +254,21 @@ export class TestnetController {
       image: imageOf(seen, this.#options.defaultImage),
       nowMs,
     }
-    const statements = testnetStatements(statusWorld)
-    const old = world.before.conditions ?? []
+    const statements = testnetStatements(statusSnapshot)
+    const old = snapshot.before.conditions ?? []
     const conditions = mergeConditions(old, statements, generation, nowMs)
     const status: TestnetStatus = {
       observedGeneration: generation,
-      ...testnetStatus(statusWorld),
-      ...endpointsIn(world, hub.plan, this.#options),
+      ...testnetStatus(statusSnapshot),
+      ...endpointsIn(snapshot, hub.plan, this.#options),
       conditions: [...conditions],
     }
-    const waitMs = await this.#write(object, world.before, status)
+    const waitMs = await this.#write(object, snapshot.before, status)
     for (const news of newsAmong(old, statements)) await this.#reportNews(object, news)
-    const change = { before: world.before, after: status }
-    for (const notice of noticesOf(world.desired, world.hub.observed, change))
+    const change = { before: snapshot.before, after: status }
+    for (const notice of noticesOf(snapshot.desired, snapshot.hub.observed, change))
       await this.#options.events.report(object, notice)
-    return Math.min(nextLookMs(world.desired, conditions), waitMs)
+    return Math.min(nextPollMs(snapshot.desired, conditions), waitMs)
   }
 
   /** Writes a status that is news at once, and one of which only figures differ not too often. */
@@ -301,7 +309,10 @@ export class TestnetController {
  * anything is done: keys of a large network take minutes, and what is left of one that goes could
  * not say why.
  */
-function isUnsaid({ object, before }: TestnetWorld, { serving, ending }: HubPlan['plan']): boolean {
+function isUnsaid(
+  { object, before }: TestnetSnapshot,
+  { serving, ending }: HubPlan['plan'],
+): boolean {
   return (
     before.observedGeneration !== object.metadata.generation ||
     (before.ended ?? null) !== ending ||

@@ -3,8 +3,8 @@ import type { Testnet } from '../api/testnet.ts'
 import type { ValidatorStatus } from './testnet-status.ts'
 
 const ANSWER_MS = 2_000
-const LOOKS_PER_TIME = 5
-const LOOK_EVERY_MS_MAX = 30_000
+const POLLS_PER_TIME = 5
+const POLL_EVERY_MS_MAX = 30_000
 /** Counts results of executed transactions; a block of an idle shard adds none. */
 const RESULTS_METRIC = /^shardnet_ledger_results_total\{[^}]*\} ([0-9.e+]+)$/gm
 
@@ -22,7 +22,7 @@ export class IdleWatch {
   }
 
   /** Looks at one validator of each shard. Returns when to look again. */
-  async look({ spec }: Testnet, validators: readonly ValidatorStatus[]): Promise<number> {
+  async poll({ spec }: Testnet, validators: readonly ValidatorStatus[]): Promise<number> {
     if (spec.idleAfter === undefined) return Number.POSITIVE_INFINITY
     const ready = validators.filter(({ state }) => state === 'ready')
     const doors = new Map(ready.map(({ shard, httpAddress }) => [shard, httpAddress]))
@@ -32,7 +32,7 @@ export class IdleWatch {
     // news.
     if (results > this.#results) this.#busyAtMs = performance.now()
     this.#results = Math.max(results, this.#results)
-    return Math.min(LOOK_EVERY_MS_MAX, durationMs(spec.idleAfter) / LOOKS_PER_TIME)
+    return Math.min(POLL_EVERY_MS_MAX, durationMs(spec.idleAfter) / POLLS_PER_TIME)
   }
 }
 

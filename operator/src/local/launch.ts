@@ -29,7 +29,7 @@ export interface LaunchOptions {
 }
 
 const END_TIMEOUT_MS = 30_000
-const LOOK_EVERY_MS = 40
+const POLL_EVERY_MS = 40
 /** So many deaths of a validator that never came up are no accident. */
 const DEATHS_AT_LAUNCH_MAX = 3
 
@@ -132,7 +132,7 @@ export class LaunchedTestnet {
     if (this.#failure !== null) throw new LocalError('launchFailed', this.#failure)
     if (!isRunning(this.supervisor)) {
       // Its message may still be on the way.
-      await delay(LOOK_EVERY_MS)
+      await delay(POLL_EVERY_MS)
       const message = `The supervisor of ${this.name} ended. Its log: ${this.folder.supervisorLog}`
       throw new LocalError('launchFailed', this.#failure ?? message)
     }
@@ -161,7 +161,7 @@ export class LaunchedTestnet {
         first ??= status
         throwIfFailed(status, first)
       }
-      await delay(LOOK_EVERY_MS, undefined, { signal })
+      await delay(POLL_EVERY_MS, undefined, { signal })
     }
   }
 

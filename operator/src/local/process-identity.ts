@@ -88,7 +88,7 @@ export function signal(identity: ProcessIdentity, name: NodeJS.Signals): boolean
   }
 }
 
-const LOOK_EVERY_MS = 50
+const POLL_EVERY_MS = 50
 
 /** Waits until none of the processes runs; false when some still do after that time. */
 export async function waitForEnd(
@@ -98,7 +98,7 @@ export async function waitForEnd(
   const until = performance.now() + timeoutMs
   while (identities.some(isRunning)) {
     if (performance.now() >= until) return false
-    await delay(LOOK_EVERY_MS)
+    await delay(POLL_EVERY_MS)
   }
   return true
 }

@@ -152,11 +152,11 @@ export class Supervisor {
       this.#isAgain = true // The next turn sees what this one did.
     } else if (!this.#state.document.spec.paused) {
       const wakeAtMs = await this.#backend.driveValidators()
-      const lookAgainMs = await this.#idle.look(
+      const pollAgainMs = await this.#idle.poll(
         this.#state.document,
         this.#backend.status().validators,
       )
-      this.#wakeAfter(Math.min(wakeAtMs - performance.now(), this.#lifeLeftMs(), lookAgainMs))
+      this.#wakeAfter(Math.min(wakeAtMs - performance.now(), this.#lifeLeftMs(), pollAgainMs))
     }
   }
 

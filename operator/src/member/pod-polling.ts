@@ -1,5 +1,5 @@
 import type { ShardStatus } from '../api/testnet-status.ts'
-import { type Attention, attend, lookAtMs } from '../plan/attention.ts'
+import { type Attention, attend, pollAtMs } from '../plan/attention.ts'
 import type { PodProblem } from '../plan/pod-problem.ts'
 
 /** Where gateways were found. */
@@ -50,7 +50,7 @@ export class PodPolling {
   get dueInMs(): number {
     if (this.#attention === undefined) return 0
     const hasProblem = this.#podProblem !== null || !this.hasKeys
-    return lookAtMs(this.#attention, this.#validators, hasProblem) - performance.now()
+    return pollAtMs(this.#attention, this.#validators, hasProblem) - performance.now()
   }
 
   attend(ready: number): void {

@@ -20,7 +20,7 @@ import {
   shardNews,
   shardReport,
   shardStatements,
-  type ShardWorld,
+  type ShardSnapshot,
 } from '../plan/shard-status.ts'
 import {
   nextReconcileMs,
@@ -164,7 +164,7 @@ export class ShardController {
         await this.#births.close(object, shard)
         return null
       case 'report':
-        return this.#report(run, await this.#worldOf(run, observed, step.problem))
+        return this.#report(run, await this.#snapshotOf(run, observed, step.problem))
     }
   }
 
@@ -208,17 +208,17 @@ export class ShardController {
   }
 
   /** What is reported of a Shard, with what only its validators and machines know. */
-  async #worldOf(
+  async #snapshotOf(
     { object, shard, before, polling, survey, refused }: Run,
     { set, defaultImage }: ShardObservation,
     problem: PodProblem | null,
-  ): Promise<ShardWorld> {
+  ): Promise<ShardSnapshot> {
     if (set === null || isBorn({ shard, set })) polling.done()
     // Nobody would answer before the first one is ready.
     const isUp = before.born === true || (set?.ready ?? 0) > 0
     const { session, copies } = this.#options
     const { client } = session
-    const sources = { client, services: copies.services, look: polling, survey }
+    const sources = { client, services: copies.services, polling, survey }
     const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
     const { namespace = '' } = object.metadata
     return {
@@ -237,20 +237,20 @@ export class ShardController {
   }
 
   /** Writes the status where it is due, and an event for each condition that changed. */
-  async #report({ object, shard, before, polling }: Run, world: ShardWorld): Promise<number> {
+  async #report({ object, shard, before, polling }: Run, snapshot: ShardSnapshot): Promise<number> {
     const key = keyOf(object)
     const { generation = 0 } = object.metadata
     const budget = this.#children.budget(object)
     const budgetReport = budget === undefined ? null : budgetReportOf(budget, budgetIn(shard))
-    const status = shardReport(world, budgetReport, { generation, nowMs: Date.now() })
+    const status = shardReport(snapshot, budgetReport, { generation, nowMs: Date.now() })
     const due = { podsInMs: polling.dueInMs, gatewaysInMs: polling.gatewaysAgainMs }
-    const againMs = nextReconcileMs(world, due)
+    const againMs = nextReconcileMs(snapshot, due)
     const dueMs = this.#pace.dueInMs(key, { before, after: status, newsOf: shardNews })
     if (dueMs === null) return againMs
     if (dueMs > 0) return Math.min(againMs, dueMs)
     this.#options.copies.shards.note(await this.#writer.applyStatus(object, status))
     this.#pace.wrote(key)
-    for (const news of newsAmong(before.conditions ?? [], shardStatements(world))) {
+    for (const news of newsAmong(before.conditions ?? [], shardStatements(snapshot))) {
       // That it comes up for the first time, its Testnet reports.
       if (news.type !== 'Ready' || before.born === true) await this.#recordNews(object, news)
     }

@@ -13,7 +13,7 @@ import type { PodSurvey, Survey } from './pod-survey.ts'
 export interface GatewaySources {
   readonly client: ApiClient
   readonly services: KindInformers
-  readonly look: PodPolling
+  readonly polling: PodPolling
   readonly survey: Survey
 }
 
@@ -28,12 +28,13 @@ export async function gatewaysOfShard(
 ): Promise<ShardStatus['gateways'] | null> {
   const wanted = shard.spec.gateways ?? 0
   if (wanted === 0 || set === undefined) return []
-  const { look, survey } = sources
+  const { polling, survey } = sources
   const of = stateOf(shard, set, sources.services)
-  if (look.gateways !== null && look.gatewaysDueInMs(of) > 0) return look.gateways.addresses
+  if (polling.gateways !== null && polling.gatewaysDueInMs(of) > 0)
+    return polling.gateways.addresses
   const addresses = await ask(shard, await survey(), sources)
   const isPartial = (addresses?.length ?? 0) < wanted
-  look.gateways = { of, atMs: performance.now(), addresses, isPartial }
+  polling.gateways = { of, atMs: performance.now(), addresses, isPartial }
   return addresses
 }
 

@@ -9,8 +9,8 @@ const HASH_CHARACTERS = 6
  */
 export function faultName(loadTest: string, index: number): string {
   const end = `-fault-${index}`
-  const room = NAME_CHARACTERS_MAX - end.length
-  if (loadTest.length <= room) return `${loadTest}${end}`
+  const available = NAME_CHARACTERS_MAX - end.length
+  if (loadTest.length <= available) return `${loadTest}${end}`
   const hash = createHash('sha256').update(loadTest).digest('hex').slice(0, HASH_CHARACTERS)
-  return `${loadTest.slice(0, room - HASH_CHARACTERS - 1)}-${hash}${end}`
+  return `${loadTest.slice(0, available - HASH_CHARACTERS - 1)}-${hash}${end}`
 }

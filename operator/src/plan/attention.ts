@@ -40,7 +40,7 @@ export function attend(before: Attention | undefined, ready: number, nowMs: numb
 /**
  * When to look next at the pods of a set that is not done, for what may keep them from starting.
  */
-export function lookAtMs(
+export function pollAtMs(
   { seenMs, changedMs, grewMs, lookedMs }: Attention,
   validators: number,
   hasProblem: boolean,

@@ -81,7 +81,7 @@ function actionsOf(parts: readonly Part[]): readonly ApplyShard[] {
     const { shard, found, rest, reported, isOutdated } = part
     const loan = borrower === undefined ? 0 : part === borrower ? 1 : part === lender ? -1 : 0
     const budget = rest + loan
-    if (found === undefined) return [applied(shard, Math.min(budget, roomBeside(part, parts)))]
+    if (found === undefined) return [applied(shard, Math.min(budget, capacityBeside(part, parts)))]
     // What it runs changes in its own turn only.
     if (reported > budget) return [applied(found.plan, budget)]
     return isOutdated || reported < budget ? [applied(shard, budget)] : []
@@ -123,7 +123,7 @@ function drainedOf(parts: readonly Part[]): Part | undefined {
   return drained.find((part) => parts.every((each) => each === part || each.isSettled))
 }
 
-function roomBeside(part: Part, parts: readonly Part[]): number {
+function capacityBeside(part: Part, parts: readonly Part[]): number {
   const others = parts.filter((each) => each !== part)
   const f = faultyMax(part.shard.network.validatorsPerShard)
   return Math.max(0, f - others.reduce((sum, { reported }) => sum + reported, 0))

@@ -9,7 +9,7 @@ import {
 } from './budget-lending.ts'
 import type { ObservedTestnet } from './observed.ts'
 import { type Plan, planTestnet } from './plan-testnet.ts'
-import { type ClusterCapacity, roomHolds } from './room.ts'
+import { type ClusterCapacity, capacityHolds } from './capacity.ts'
 import { placeOf, type ShardPlan } from './shard-plan.ts'
 import { usedClusters } from './used-clusters.ts'
 
@@ -19,7 +19,7 @@ export interface ObservedCluster extends ClusterCapacity {
 }
 
 /** All that the hub decides from. */
-export interface HubWorld {
+export interface HubSnapshot {
   readonly observed: ObservedTestnet
   readonly clusters: readonly ObservedCluster[]
   readonly progress: readonly SetProgress[]
@@ -45,16 +45,16 @@ export interface HubPlan {
 /**
  * Decides the hub's next steps. Pure, like `planTestnet`, whose actions it lets through one by one.
  */
-export function planHub(desired: Testnet, world: HubWorld): HubPlan {
-  const plan = planTestnet(desired, world.observed)
-  const noRoom = plan.ending === null ? roomHolds(plan, world) : []
-  const holds: Hold[] = [...noRoom]
+export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
+  const plan = planTestnet(desired, snapshot.observed)
+  const noCapacity = plan.ending === null ? capacityHolds(plan, snapshot) : []
+  const holds: Hold[] = [...noCapacity]
   const started = new Set<string>()
   const isChanged = plan.ending === null && !desired.spec.paused
-  const wanted = isChanged ? withLending(plan, world.observed, world.progress) : plan.actions
+  const wanted = isChanged ? withLending(plan, snapshot.observed, snapshot.progress) : plan.actions
   const actions = wanted.filter((action) => {
-    const turn = { isFull: noRoom.length > 0, started, parts: plan.shards }
-    const hold = holdOf(action, desired, world, turn)
+    const turn = { isFull: noCapacity.length > 0, started, parts: plan.shards }
+    const hold = holdOf(action, desired, snapshot, turn)
     if (hold !== null && !holds.some(({ message }) => message === hold.message)) holds.push(hold)
     return hold === null
   })
@@ -69,17 +69,17 @@ interface Turn {
   readonly parts: readonly ShardPlan[]
 }
 
-function holdOf(action: Action, desired: Testnet, world: HubWorld, turn: Turn): Hold | null {
+function holdOf(action: Action, desired: Testnet, snapshot: HubSnapshot, turn: Turn): Hold | null {
   switch (action.kind) {
     case 'createNetwork':
-      return turn.isFull ? NO_ROOM : null
+      return turn.isFull ? NO_CAPACITY : null
     case 'applyShard':
-      return holdOfApply(action, world, turn)
+      return holdOfApply(action, snapshot, turn)
     case 'removeShard':
-      return holdOfRemoval(action.shard.cluster, desired, world)
+      return holdOfRemoval(action.shard.cluster, desired, snapshot)
     case 'removeNetwork': {
-      const used = [...usedClusters(desired, world.placed)]
-      const hold = used.map((name) => holdOfRemoval(name, desired, world)).find(Boolean)
+      const used = [...usedClusters(desired, snapshot.placed)]
+      const hold = used.map((name) => holdOfRemoval(name, desired, snapshot)).find(Boolean)
       // What it holds of the network could not be removed, and nobody would come back for it.
       return hold ?? null
     }
@@ -90,10 +90,11 @@ function holdOf(action: Action, desired: Testnet, world: HubWorld, turn: Turn): 
  * A cluster that was named and never there holds nothing; where something was seen, it has to be
  * looked for.
  */
-function holdOfRemoval(name: string | null, desired: Testnet, world: HubWorld): Hold | null {
-  const found = world.clusters.find((cluster) => cluster.name === name)
-  if (found?.isReachable === true || (found === undefined && !world.placed.has(name))) return null
-  if (world.observed.isDeleted !== true) return holdOfCluster(name, world)
+function holdOfRemoval(name: string | null, desired: Testnet, snapshot: HubSnapshot): Hold | null {
+  const found = snapshot.clusters.find((cluster) => cluster.name === name)
+  if (found?.isReachable === true || (found === undefined && !snapshot.placed.has(name)))
+    return null
+  if (snapshot.observed.isDeleted !== true) return holdOfCluster(name, snapshot)
   const reason = found === undefined ? 'ClusterUnknown' : 'ClusterUnreachable'
   const why = found === undefined ? 'There is no' : 'The end waits for what is there:'
   const away = found === undefined ? ' any more, and validators were there' : ' cannot be reached'
@@ -103,26 +104,29 @@ function holdOfRemoval(name: string | null, desired: Testnet, world: HubWorld): 
   return { reason, message }
 }
 
-const NO_ROOM: Hold = { reason: 'NoRoom', message: 'The clusters have no room for the network.' }
+const NO_CAPACITY: Hold = {
+  reason: 'NoRoom',
+  message: 'The clusters have no room for the network.',
+}
 
-function holdOfApply(action: ApplyShard, world: HubWorld, turn: Turn): Hold | null {
+function holdOfApply(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Hold | null {
   const { shard } = action
-  const hold = holdOfCluster(shard.cluster, world)
+  const hold = holdOfCluster(shard.cluster, snapshot)
   if (hold !== null) return hold
   const { generation } = shard.network
-  const isNew = !world.progress.some(
+  const isNew = !snapshot.progress.some(
     (each) => each.generation === generation && each.place === placeOf(shard),
   )
-  if (isNew) return turn.isFull ? NO_ROOM : null
-  if (isLowering(action, world.observed)) return null
+  if (isNew) return turn.isFull ? NO_CAPACITY : null
+  if (isLowering(action, snapshot.observed)) return null
   // A set that exists changes what it runs: one part of a shard at a time, because clusters cannot
   // ask each other.
   const key = `${generation}/${shard.shard}`
-  const isBusy = world.progress.some((each) => {
+  const isBusy = snapshot.progress.some((each) => {
     const isPart = each.generation === generation && each.place.startsWith(`${shard.shard}/`)
     return isPart && each.place !== placeOf(shard) && !each.isSettled
   })
-  const hasBudget = hasBudgetFor(action, turn.parts, world.observed)
+  const hasBudget = hasBudgetFor(action, turn.parts, snapshot.observed)
   if (isBusy || turn.started.has(key) || !hasBudget) {
     const message = `Shard ${shard.shard} is being rolled out in another cluster first.`
     return { reason: 'RollingOut', message }
@@ -131,7 +135,7 @@ function holdOfApply(action: ApplyShard, world: HubWorld, turn: Turn): Hold | nu
   return null
 }
 
-function holdOfCluster(name: string | null, { clusters }: HubWorld): Hold | null {
+function holdOfCluster(name: string | null, { clusters }: HubSnapshot): Hold | null {
   const found = clusters.find((cluster) => cluster.name === name)
   if (found === undefined) {
     const message = `There is no Cluster "${name ?? ''}": make one, or change placement.clusters.`

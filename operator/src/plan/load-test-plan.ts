@@ -5,7 +5,7 @@ import type { LoadTestStatus } from '../api/testnet-status.ts'
 import type { Cause, Statement } from './conditions.ts'
 
 /** What a load test is judged from. */
-export interface LoadTestWorld {
+export interface LoadTestSnapshot {
   readonly status: LoadTestStatus
   readonly testnet: {
     readonly isReady: boolean
@@ -68,14 +68,14 @@ export type LoadTestStep =
    * Its generators end: the result may be there before the cluster has noted the end of its Job,
    * which takes seconds.
    */
-  | { readonly kind: 'look' }
+  | { readonly kind: 'poll' }
   /** It ended without a result: the pods say why. */
   | { readonly kind: 'ask'; readonly failure: string }
   | { readonly kind: 'end'; readonly verdict: 'Aborted' | 'Error'; readonly why: string }
   | { readonly kind: 'done' }
 
 /** Decides it. Pure; a load test runs once, on one generation of its testnet. */
-export function planLoadTest({ status, testnet, job, ahead }: LoadTestWorld): LoadTestStep {
+export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot): LoadTestStep {
   if (status.verdict !== undefined) return { kind: 'done' }
   const wasStarted = status.generators !== undefined
   if (job === null || !job.isOurs) {
@@ -100,7 +100,7 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestWorld): Lo
   if (job.failure !== null) return { kind: 'ask', failure: job.failure }
   const hasBegun = status.startTime !== undefined
   if (job.isUnderWay) return { kind: hasBegun ? 'watch' : 'begin' }
-  return hasBegun ? { kind: 'look' } : awaited(job)
+  return hasBegun ? { kind: 'poll' } : awaited(job)
 }
 
 /** Machines may be on the way. Load tests behind this one wait as long. */

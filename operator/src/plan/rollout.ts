@@ -35,9 +35,9 @@ export function planRollout(
   const outdated = pods.filter((pod) => !pod.isUpdated && !pod.isLeaving)
   const down = outdated.filter((pod) => !pod.isReady)
   const away = wanted - pods.filter(isServing).length
-  const room = Math.max(0, unavailableMax - away)
+  const available = Math.max(0, unavailableMax - away)
   const serving = outdated.filter(isServing)
   const halfEvicted = serving.filter((pod) => pod.isHalfEvicted)
   const others = serving.filter((pod) => !pod.isHalfEvicted)
-  return [...down, ...[...halfEvicted, ...others].slice(0, room)]
+  return [...down, ...[...halfEvicted, ...others].slice(0, available)]
 }

@@ -33,7 +33,7 @@ export const NO_FIGURES: Figures = {
 }
 
 /** What a Shard's status is made from. */
-export interface ShardWorld {
+export interface ShardSnapshot {
   readonly shard: Shard
   /** Null while there is no StatefulSet. */
   readonly set: SetReport | null
@@ -51,7 +51,7 @@ export interface ShardWorld {
  * so that another version of the operator replaces none of them.
  */
 export function defaultImageOf(
-  { shard, set, before }: Pick<ShardWorld, 'shard' | 'set' | 'before'>,
+  { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
   operatorImage: string,
 ): string {
   if (before.born !== true) return operatorImage
@@ -61,8 +61,8 @@ export function defaultImageOf(
 }
 
 /** The status of a Shard without its conditions, rounded as it is shown. */
-export function shardStatus(world: ShardWorld): Omit<ShardStatus, 'conditions'> {
-  const { shard, set, figures, before } = world
+export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditions'> {
+  const { shard, set, figures, before } = snapshot
   const validators = shard.spec.ordinals.count
   const ready = set?.ready ?? 0
   const commit =
@@ -72,9 +72,9 @@ export function shardStatus(world: ShardWorld): Omit<ShardStatus, 'conditions'> 
     readyValidators: ready,
     updatedValidators: set?.isCurrent === true ? set.updated : 0,
     ready: `${ready}/${validators}`,
-    born: before.born === true || isBorn(world),
-    ...(world.defaultImage === '' ? {} : { defaultImage: world.defaultImage }),
-    ...(world.isDraining ? { draining: true } : {}),
+    born: before.born === true || isBorn(snapshot),
+    ...(snapshot.defaultImage === '' ? {} : { defaultImage: snapshot.defaultImage }),
+    ...(snapshot.isDraining ? { draining: true } : {}),
     ...(figures.height === null ? kept(before, 'height') : { height: figures.height }),
     ...(figures.lag === null ? {} : { lag: figures.lag }),
     ...(figures.committedPerSecond === null
@@ -82,14 +82,14 @@ export function shardStatus(world: ShardWorld): Omit<ShardStatus, 'conditions'> 
       : { committedPerSecond: twoDigits(figures.committedPerSecond) }),
     ...(figures.p99Ms === null ? {} : { p99: `${twoDigits(figures.p99Ms)}ms` }),
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
-    ...(world.gateways.length === 0 ? {} : { gateways: world.gateways }),
+    ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
   }
 }
 
 /**
  * All validators were ready at once: from then on each of them has votes that it must not forget.
  */
-export function isBorn({ shard, set }: Pick<ShardWorld, 'shard' | 'set'>): boolean {
+export function isBorn({ shard, set }: Pick<ShardSnapshot, 'shard' | 'set'>): boolean {
   return set !== null && set.isCurrent && set.ready >= shard.spec.ordinals.count
 }
 
@@ -98,7 +98,7 @@ export function isBorn({ shard, set }: Pick<ShardWorld, 'shard' | 'set'>): boole
  * cluster's own controller would count all pods of a set anew with each that comes.
  */
 export function needsBudget(
-  { shard, set, before }: Pick<ShardWorld, 'shard' | 'set' | 'before'>,
+  { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
   maxUnavailable: number,
 ): boolean {
   if (before.born === true) return true
@@ -119,7 +119,7 @@ export interface BudgetReport {
  * ready it counts until it ends, as healthy no longer.
  */
 export function isInForce(
-  { shard, set, before }: Pick<ShardWorld, 'shard' | 'set' | 'before'>,
+  { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
   budget: BudgetReport | null,
 ): boolean {
   const { ordinals, network } = shard.spec
@@ -133,15 +133,15 @@ export function isInForce(
  * what was applied.
  */
 export function shardReport(
-  world: ShardWorld,
+  snapshot: ShardSnapshot,
   budget: BudgetReport | null,
   { generation, nowMs }: { readonly generation: number; readonly nowMs: number },
 ): ShardStatus {
-  const { before } = world
-  const observedGeneration = isInForce(world, budget) ? generation : before.observedGeneration
-  const statements = shardStatements(world)
+  const { before } = snapshot
+  const observedGeneration = isInForce(snapshot, budget) ? generation : before.observedGeneration
+  const statements = shardStatements(snapshot)
   return {
-    ...shardStatus(world),
+    ...shardStatus(snapshot),
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
     conditions: [...mergeConditions(before.conditions ?? [], statements, generation, nowMs)],
   }
@@ -163,7 +163,7 @@ export function shardStatements({
   set,
   podProblem,
   before,
-}: ShardWorld): readonly Statement[] {
+}: ShardSnapshot): readonly Statement[] {
   const wanted = shard.spec.ordinals.count
   const ready = set?.ready ?? 0
   const isReady = set !== null && set.isCurrent && ready >= wanted

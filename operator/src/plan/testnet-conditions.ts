@@ -17,7 +17,7 @@ export interface ReportedShard {
 }
 
 /** What a status is made from. */
-export interface StatusWorld {
+export interface StatusSnapshot {
   readonly desired: Testnet
   readonly hub: HubPlan
   /** Shards of the wanted generation. */
@@ -50,7 +50,11 @@ const NEEDS_SOMEBODY: ReadonlySet<string> = new Set([
 ] satisfies (Hold['reason'] | PodProblem['reason'] | 'NoMember')[])
 
 /** All Shards of the generation that serves. */
-export function servingShards({ hub, shards, older = [] }: StatusWorld): readonly ReportedShard[] {
+export function servingShards({
+  hub,
+  shards,
+  older = [],
+}: StatusSnapshot): readonly ReportedShard[] {
   const { generation } = hub.plan.serving
   return [...shards, ...older].filter(({ plan }) => plan.network.generation === generation)
 }
@@ -59,20 +63,20 @@ export function servingShards({ hub, shards, older = [] }: StatusWorld): readonl
  * What the conditions say: Ready, Available, Progressing, Degraded, Steady, and the two that
  * kstatus knows.
  */
-export function testnetStatements(world: StatusWorld): readonly Statement[] {
-  const { hub } = world
-  if (hub.plan.ending !== null) return endedStatements(world, hub.plan.ending)
+export function testnetStatements(snapshot: StatusSnapshot): readonly Statement[] {
+  const { hub } = snapshot
+  if (hub.plan.ending !== null) return endedStatements(snapshot, hub.plan.ending)
   const ready = hub.plan.conditions.filter(({ type }) => type === 'Ready')
-  const progressing = progressStatement(world)
-  const obstacle = obstacleOf(world)
-  const degraded = degradedStatement(world, obstacle)
+  const progressing = progressStatement(snapshot)
+  const obstacle = obstacleOf(snapshot)
+  const degraded = degradedStatement(snapshot, obstacle)
   const isStuck = obstacle !== null && NEEDS_SOMEBODY.has(obstacle.reason)
   return [
     ...ready,
-    availableStatement(world),
+    availableStatement(snapshot),
     progressing,
     degraded,
-    steadyStatement(world, [...ready, progressing, degraded]),
+    steadyStatement(snapshot, [...ready, progressing, degraded]),
     ...kstatusStatements({
       moving: progressing.status === 'True' ? progressing : null,
       stuck: isStuck ? obstacle : null,
@@ -81,11 +85,11 @@ export function testnetStatements(world: StatusWorld): readonly Statement[] {
 }
 
 /** How a testnet is, in the few words that `kubectl get` has room for. */
-export function testnetState(world: StatusWorld): string {
-  const { hub, shards, desired } = world
+export function testnetState(snapshot: StatusSnapshot): string {
+  const { hub, shards, desired } = snapshot
   const { ending, network, serving, endsInMs } = hub.plan
-  if (ending !== null) return isGone(world) ? 'Ended' : 'Ending'
-  const obstacle = obstacleOf(world)
+  if (ending !== null) return isGone(snapshot) ? 'Ended' : 'Ending'
+  const obstacle = obstacleOf(snapshot)
   if (obstacle !== null) return `Degraded: ${obstacle.reason}`
   if (desired.spec.paused) return 'Paused'
   const wanted = network.shards * network.validatorsPerShard
@@ -94,22 +98,22 @@ export function testnetState(world: StatusWorld): string {
   if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
   const born = shards.filter(({ status }) => status.born === true)
   if (born.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
-  const available = availableStatement(world)
+  const available = availableStatement(snapshot)
   if (available.status === 'Unknown') return `Unknown: ${available.reason}`
   if (available.status === 'False') return 'Unavailable'
-  if (progressStatement(world).reason === 'RollingOut')
+  if (progressStatement(snapshot).reason === 'RollingOut')
     return `Updating ${countOf('updatedValidators')}`
   return endsInMs === null ? 'Available' : `Ends in ${Math.ceil(endsInMs / 60_000)}m`
 }
 
 /** Whether every shard of the network that serves can commit: what users of a testnet ask. */
-function availableStatement(world: StatusWorld): Statement {
-  const { shards, validatorsPerShard } = world.hub.plan.serving
+function availableStatement(snapshot: StatusSnapshot): Statement {
+  const { shards, validatorsPerShard } = snapshot.hub.plan.serving
   const quorum = quorumOf(validatorsPerShard)
-  const isAway = new Map(world.clusters.map(({ name, isReachable }) => [name, !isReachable]))
+  const isAway = new Map(snapshot.clusters.map(({ name, isReachable }) => [name, !isReachable]))
   const ready = Array.from({ length: shards }, () => 0)
   const unseen = Array.from({ length: shards }, () => 0)
-  for (const { plan, status } of servingShards(world)) {
+  for (const { plan, status } of servingShards(snapshot)) {
     const isUnseen = isAway.get(plan.cluster) ?? false
     const count = isUnseen ? plan.ordinals.count : (status.readyValidators ?? 0)
     const counts = isUnseen ? unseen : ready
@@ -132,7 +136,7 @@ function availableStatement(world: StatusWorld): Statement {
 }
 
 function steadyStatement(
-  { before, nowMs }: StatusWorld,
+  { before, nowMs }: StatusSnapshot,
   [ready, progressing, degraded]: readonly Statement[],
 ): Statement {
   const forMs = (type: string, status: string): number => {
@@ -153,7 +157,7 @@ function steadyStatement(
 }
 
 /** A rollout leaves all ready most of the time, and moves all the same. */
-function progressStatement({ hub, shards }: StatusWorld): Statement {
+function progressStatement({ hub, shards }: StatusSnapshot): Statement {
   const planned = hub.plan.conditions.find(({ type }) => type === 'Progressing')
   const founded = hub.actions.find((action) => action.kind === 'createNetwork')
   if (founded !== undefined) {
@@ -183,7 +187,7 @@ function progressStatement({ hub, shards }: StatusWorld): Statement {
 }
 
 /** What keeps the testnet from being as it is wanted; null where nothing does but time. */
-function obstacleOf({ hub, shards }: StatusWorld): Cause | null {
+function obstacleOf({ hub, shards }: StatusSnapshot): Cause | null {
   const hold = hub.holds.find(({ reason }) => reason !== 'RollingOut')
   if (hold !== undefined) return hold
   const broken = shards.flatMap((shard) => {
@@ -204,7 +208,7 @@ function obstacleOf({ hub, shards }: StatusWorld): Cause | null {
 /**
  * A placement that one cluster's loss would stop is told here as well, though nothing is wrong yet.
  */
-function degradedStatement({ hub }: StatusWorld, obstacle: Cause | null): Statement {
+function degradedStatement({ hub }: StatusSnapshot, obstacle: Cause | null): Statement {
   if (obstacle !== null) {
     const { reason, message } = obstacle
     return { type: 'Degraded', status: 'True', reason, message }
@@ -222,25 +226,25 @@ function noMember({ cluster }: ShardPlan): Cause {
 }
 
 /** Of a testnet that is taken down. */
-export function isGone({ hub, shards, older = [] }: StatusWorld): boolean {
+export function isGone({ hub, shards, older = [] }: StatusSnapshot): boolean {
   return hub.plan.ending !== null && shards.length + older.length === 0
 }
 
-function endedStatements(world: StatusWorld, ending: string): readonly Statement[] {
+function endedStatements(snapshot: StatusSnapshot, ending: string): readonly Statement[] {
   const message = `The testnet is taken down because ${ending}.`
-  const cause = { reason: isGone(world) ? 'TakenDown' : 'TakingDown', message }
-  const [hold] = world.hub.holds
+  const cause = { reason: isGone(snapshot) ? 'TakenDown' : 'TakingDown', message }
+  const [hold] = snapshot.hub.holds
   const said = { reason: 'TakenDown', message }
   return [
     { type: 'Ready', status: 'False', ...said },
     { type: 'Available', status: 'False', ...said },
-    { type: 'Progressing', status: isGone(world) ? 'False' : 'True', ...cause },
+    { type: 'Progressing', status: isGone(snapshot) ? 'False' : 'True', ...cause },
     hold === undefined
       ? { type: 'Degraded', status: 'False', ...said }
       : { type: 'Degraded', status: 'True', reason: hold.reason, message: hold.message },
     { type: 'Steady', status: 'False', ...said },
     ...kstatusStatements(
-      isGone(world) ? { moving: null, stuck: cause } : { moving: cause, stuck: null },
+      isGone(snapshot) ? { moving: null, stuck: cause } : { moving: cause, stuck: null },
     ),
   ]
 }

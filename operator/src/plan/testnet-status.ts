@@ -6,13 +6,13 @@ import {
   isGone,
   type ReportedShard,
   servingShards,
-  type StatusWorld,
+  type StatusSnapshot,
   testnetState,
 } from './testnet-conditions.ts'
 
 /** Image of the validators: the one that is named, else the one that they were born with. */
 export function imageOf(
-  { desired, hub, shards, before }: Pick<StatusWorld, 'desired' | 'hub' | 'shards' | 'before'>,
+  { desired, hub, shards, before }: Pick<StatusSnapshot, 'desired' | 'hub' | 'shards' | 'before'>,
   operatorImage: string,
 ): string {
   const known = before.generation === hub.plan.network.generation ? before.image : undefined
@@ -25,9 +25,9 @@ export function imageOf(
  * A status without its conditions, which `testnetStatements` has. Its figures are those of the
  * network that serves, as far as anybody measured them.
  */
-export function testnetStatus(world: StatusWorld): Omit<TestnetStatus, 'conditions'> {
-  const { hub, networkId, before } = world
-  const shards = servingShards(world)
+export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'conditions'> {
+  const { hub, networkId, before } = snapshot
+  const shards = servingShards(snapshot)
   const statuses = shards.map(({ status }) => status)
   const { testnet, generation, ...network } = hub.plan.serving
   const validators = network.shards * network.validatorsPerShard
@@ -36,20 +36,20 @@ export function testnetStatus(world: StatusWorld): Omit<TestnetStatus, 'conditio
   const commits = statuses.flatMap(({ lastCommitTime }) => lastCommitTime ?? [])
   const lastCommitTime = [...commits, before.lastCommitTime ?? ''].sort().at(-1) ?? ''
   return {
-    state: testnetState(world),
-    ...(isGone(world) ? {} : { generation, ready: `${ready}/${validators}` }),
+    state: testnetState(snapshot),
+    ...(isGone(snapshot) ? {} : { generation, ready: `${ready}/${validators}` }),
     ...(networkId === null ? {} : { networkId }),
-    image: world.image,
+    image: snapshot.image,
     shards: new Set(shards.map(({ plan }) => plan.shard)).size,
-    validators: isGone(world) ? 0 : validators,
+    validators: isGone(snapshot) ? 0 : validators,
     readyValidators: ready,
     selector,
     ...workOf(shards),
     ...p99Of(statuses),
-    ...costPerHour(world),
+    ...costPerHour(snapshot),
     ...(lastCommitTime === '' ? {} : { lastCommitTime }),
     ...(hub.plan.ending === null ? {} : { ended: hub.plan.ending }),
-    ...clusterParts(world),
+    ...clusterParts(snapshot),
     worstShards: worstOf(shards),
   }
 }
@@ -85,7 +85,7 @@ function p99Of(statuses: readonly ShardStatus[]): { p99?: string } {
 /**
  * Each cluster costs its price while it runs validators of this testnet, whether they serve or not.
  */
-function costPerHour({ clusters, shards, older = [] }: StatusWorld): { costPerHour?: string } {
+function costPerHour({ clusters, shards, older = [] }: StatusSnapshot): { costPerHour?: string } {
   const used = new Set([...shards, ...older].map(({ plan }) => plan.cluster))
   const prices = clusters
     .filter(({ name }) => used.has(name))
@@ -93,8 +93,8 @@ function costPerHour({ clusters, shards, older = [] }: StatusWorld): { costPerHo
   return prices.length === 0 ? {} : { costPerHour: sumOf(prices.map(Number)).toFixed(2) }
 }
 
-function clusterParts(world: StatusWorld): Pick<TestnetStatus, 'clusters'> {
-  const { clusters, shards, older = [], before } = world
+function clusterParts(snapshot: StatusSnapshot): Pick<TestnetStatus, 'clusters'> {
+  const { clusters, shards, older = [], before } = snapshot
   const parts = clusters.flatMap(({ name, isReachable }) => {
     const here = [...shards, ...older].filter(({ plan }) => plan.cluster === name)
     if (here.length === 0) return []
@@ -164,7 +164,7 @@ export function testnetNews(status: TestnetStatus): object {
  * When to look again although nothing happened: at the end of a testnet's time, or of a
  * condition's.
  */
-export function nextLookMs(desired: Testnet, conditions: readonly Condition[]): number {
+export function nextPollMs(desired: Testnet, conditions: readonly Condition[]): number {
   const isSteady = conditions.some(({ type, status }) => type === 'Steady' && status === 'True')
   const hasClock = desired.spec.ttl !== undefined || desired.spec.idleAfter !== undefined
   if (!isSteady) return 20_000

@@ -29,7 +29,7 @@ class JoinError extends Error {
   override readonly name = 'JoinError'
 }
 
-const LOOK_EVERY_MS = 500
+const POLL_EVERY_MS = 500
 /** Kubernetes fills a new Secret of an account within a moment. */
 const TOKEN_WITHIN_MS = 10_000
 const MANAGER = 'shardnet-join'
@@ -71,7 +71,7 @@ export async function joinCluster(
             ? `No hub has looked at it: is an operator with role hub or both at work in namespace ${namespace} of context ${hub.context}?`
             : ready.message,
       }
-    await delay(LOOK_EVERY_MS)
+    await delay(POLL_EVERY_MS)
   }
 }
 
@@ -97,7 +97,7 @@ async function hubAccessIn(
         `The Secret ${HUB_ACCOUNT} in namespace ${namespace} of context ${context} has no token: Kubernetes did not fill it in.`,
       )
     }
-    await delay(LOOK_EVERY_MS)
+    await delay(POLL_EVERY_MS)
   }
 }
 

@@ -17,7 +17,7 @@ function reportMissingKeys(east: FakeApiServer): void {
 test('keys that came late are not written again because their member has not read them yet', async (context) => {
   const { east } = await startHub(context)
   reportMissingKeys(east)
-  for (let look = 0; look < 2; look++) {
+  for (let poll = 0; poll < 2; poll++) {
     east.remove(POLICY)
     await waitUntil(() => east.get(POLICY) !== undefined, 'another look of the hub')
   }

@@ -131,10 +131,10 @@ test('a testnet begins when the last validator of an earlier one of its name is 
       hub.put(path, { apiVersion: 'v1', kind: 'Pod', metadata })
     },
   })
-  const looks = (): number =>
+  const polls = (): number =>
     server?.requests.filter((request) => request === 'GET /api/v1/namespaces/default/pods')
       .length ?? 0
-  await waitUntil(() => looks() > 1, 'a second look')
+  await waitUntil(() => polls() > 1, 'a second look')
   assert.equal(server?.get(GENESIS), undefined)
   server?.remove(path)
   await starting

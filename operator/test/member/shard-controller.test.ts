@@ -187,10 +187,10 @@ test('a part without a budget of its own says that its machine is being drained,
     const spec = { ...(shard['spec'] as object), maxUnavailable }
     server.put(SHARD, { ...shard, metadata: { ...shard.metadata, generation: 2 }, spec })
   }
-  const looks = () => server.requests.filter((request) => request === `GET ${machine}`).length
-  const before = looks()
+  const polls = () => server.requests.filter((request) => request === `GET ${machine}`).length
+  const before = polls()
   lend(1)
-  await waitUntil(() => looks() > before, 'another look')
+  await waitUntil(() => polls() > before, 'another look')
   assert.equal(statusOf(server).draining, true)
   server.put(machine, { ...node, spec: {} })
   lend(1)

@@ -3,10 +3,10 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Testnet } from '../../src/api/index.ts'
 import { hubShard } from '../../src/plan/hub-shard.ts'
-import { type HubWorld, planHub } from '../../src/plan/hub-plan.ts'
+import { type HubSnapshot, planHub } from '../../src/plan/hub-plan.ts'
 import { faultyMax, NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { placeOf, type ShardPlan } from '../../src/plan/shard-plan.ts'
-import { clustersOf } from './hub-world.ts'
+import { clustersOf } from './hub-snapshot.ts'
 
 function testnetOf(image: string, validatorsPerShard: number, clusters: number): Testnet {
   const names = Array.from({ length: clusters }, (_, index) => ({ name: `c${index}` }))
@@ -100,11 +100,11 @@ class SpreadShard {
   }
 
   get plannedActions(): number {
-    return planHub(this.#desired, this.#world()).actions.length
+    return planHub(this.#desired, this.#snapshot()).actions.length
   }
 
   #hub(): void {
-    const [action] = planHub(this.#desired, this.#world()).actions
+    const [action] = planHub(this.#desired, this.#snapshot()).actions
     if (action?.kind !== 'applyShard') return
     const { shard, maxUnavailable } = action
     const place = this.places.find(({ plan }) => placeOf(plan) === placeOf(shard)) as Place
@@ -114,7 +114,7 @@ class SpreadShard {
     place.isSeen = false
   }
 
-  #world(): HubWorld {
+  #snapshot(): HubSnapshot {
     const network = (this.places[0] as Place).plan.network
     const shards = this.places.map(({ plan, away, reported, isDraining }) => {
       const readyValidators = plan.ordinals.count - away
@@ -197,12 +197,12 @@ test('a drain reaches every part too, one after another, and a rollout goes on w
   fc.assert(
     // The hub looks again when it sees what it wrote itself, and that may be before a member has
     // heard of it.
-    fc.property(shape, fc.integer({ min: 1, max: 3 }), ({ size, clusters }, looks) => {
+    fc.property(shape, fc.integer({ min: 1, max: 3 }), ({ size, clusters }, polls) => {
       const shard = new SpreadShard(testnetOf('one', size, clusters))
       const rest = shard.places.map(({ budget }) => budget)
       const settle = (kinds: readonly Step[0][]) => {
         for (let turn = 0; turn < 8 * size; turn++) {
-          for (let look = 0; look < looks; look++) shard.take(['hub', 0])
+          for (let poll = 0; poll < polls; poll++) shard.take(['hub', 0])
           for (const kind of kinds) for (const at of shard.places.keys()) shard.take([kind, at])
           shard.check()
         }

@@ -11,7 +11,7 @@ import {
   type ObservedTestnet,
   planTestnet,
 } from '../../src/plan/index.ts'
-import { clustersOf, hubWorld } from './hub-world.ts'
+import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
 import { anyTestnet, carriedOut } from './model.ts'
 
 const TURNS_MAX = 200
@@ -40,12 +40,12 @@ function settleKilled(
   from: ObservedTestnet,
   clusters: readonly ObservedCluster[],
 ): ObservedTestnet {
-  let world = from
+  let snapshot = from
   for (let turn = 0; turn < TURNS_MAX; turn++) {
-    const { plan, actions } = planHub(desired, hubWorld(world, clusters))
+    const { plan, actions } = planHub(desired, hubSnapshot(snapshot, clusters))
     const [first] = actions
-    if (first === undefined) return world
-    world = carriedOut({ ...plan, actions: [first] }, world)
+    if (first === undefined) return snapshot
+    snapshot = carriedOut({ ...plan, actions: [first] }, snapshot)
   }
   return assert.fail('the plan does not settle')
 }
@@ -78,12 +78,12 @@ test('an edit in the midst of another converges too: to the last one', () => {
       const clusters = [...clustersOfBoth(first, second), ...clustersOf(third)].filter(
         ({ name }, index, all) => all.findIndex((each) => each.name === name) === index,
       )
-      let world = settleKilled(first, NOTHING_OBSERVED, clusters)
+      let snapshot = settleKilled(first, NOTHING_OBSERVED, clusters)
       for (let step = 0; step < steps; step++) {
-        const { plan, actions } = planHub(second, hubWorld(world, clusters))
-        world = carriedOut({ ...plan, actions: actions.slice(0, 1) }, world)
+        const { plan, actions } = planHub(second, hubSnapshot(snapshot, clusters))
+        snapshot = carriedOut({ ...plan, actions: actions.slice(0, 1) }, snapshot)
       }
-      const after = settleKilled(third, world, clusters)
+      const after = settleKilled(third, snapshot, clusters)
       assert.equal(after.generations.length, 1)
       const networks = new Set(after.generations[0]?.shards.map(({ plan }) => plan.network.shards))
       assert.deepEqual([...networks], [third.spec.shards])
@@ -95,22 +95,22 @@ test('deleted, nothing is left, whatever was under way; a cluster that is away h
   fc.assert(
     fc.property(anyTestnet, fc.nat(8), (testnet, steps) => {
       const clusters = clustersOf(testnet)
-      let world: ObservedTestnet = NOTHING_OBSERVED
+      let snapshot: ObservedTestnet = NOTHING_OBSERVED
       for (let step = 0; step < steps; step++) {
-        const { plan, actions } = planHub(testnet, hubWorld(world, clusters))
-        world = carriedOut({ ...plan, actions: actions.slice(0, 1) }, world)
+        const { plan, actions } = planHub(testnet, hubSnapshot(snapshot, clusters))
+        snapshot = carriedOut({ ...plan, actions: actions.slice(0, 1) }, snapshot)
       }
-      const deleted = { ...world, isDeleted: true }
+      const deleted = { ...snapshot, isDeleted: true }
       assert.deepEqual(settleKilled(testnet, deleted, clusters).generations, [])
       const [name] = testnet.spec.placement.clusters.map((cluster) => cluster.name)
-      const used = world.generations.some(({ shards }) =>
+      const used = snapshot.generations.some(({ shards }) =>
         shards.some(({ plan }) => plan.cluster === name),
       )
       if (name === undefined || !used) return
       const away = clustersOf(testnet, [name])
       const left = settleKilled(testnet, deleted, away)
-      assert.equal(left.generations.length, world.generations.length)
-      const { holds } = planHub(testnet, hubWorld(left, away))
+      assert.equal(left.generations.length, snapshot.generations.length)
+      const { holds } = planHub(testnet, hubSnapshot(left, away))
       assert.ok(holds.some(({ reason }) => reason === 'ClusterUnreachable'))
       assert.deepEqual(settleKilled(testnet, left, clusters).generations, [], 'and goes on later')
     }),
@@ -128,14 +128,14 @@ test('a cluster that the testnet does not use holds nothing of its end back', ()
     ...deleted,
     generations: deleted.generations.map((each) => ({ ...each, shards: [] })),
   }
-  const world = { ...hubWorld(bare, [...known, stranger]), placed: new Set(['stranger']) }
-  const { actions, holds } = planHub(moved, world)
+  const snapshot = { ...hubSnapshot(bare, [...known, stranger]), placed: new Set(['stranger']) }
+  const { actions, holds } = planHub(moved, snapshot)
   assert.deepEqual(actions, [], 'but one where some of it was')
   assert.match(
     holds[0]?.message ?? '',
     /"stranger" cannot be reached.*kubectl annotate testnet demo shardnet\.dev\/abandon-clusters=stranger/,
   )
-  const unknown = { ...hubWorld(bare, known), placed: new Set(['stranger']) }
+  const unknown = { ...hubSnapshot(bare, known), placed: new Set(['stranger']) }
   assert.equal(planHub(moved, unknown).holds[0]?.reason, 'ClusterUnknown', 'known or not')
 })
 
@@ -154,20 +154,20 @@ test('a rollout over clusters takes one part of a shard at a time', () => {
   const before = testnetWith({ shards: 2, validatorsPerShard, image: 'one', placement })
   const after = testnetWith({ shards: 2, validatorsPerShard, image: 'two', placement })
   const known = clustersOf(before)
-  let world = settleKilled(before, NOTHING_OBSERVED, known)
+  let snapshot = settleKilled(before, NOTHING_OBSERVED, known)
   for (let turn = 0; turn < 4; turn++) {
-    const { plan, actions, holds } = planHub(after, hubWorld(world, known))
+    const { plan, actions, holds } = planHub(after, hubSnapshot(snapshot, known))
     assert.deepEqual(shardsOf(actions), [0, 1], `turn ${turn}: one part of each shard`)
     assert.equal(
       holds.some(({ reason }) => reason === 'RollingOut'),
       turn < 3,
     )
-    const half = carriedOut({ ...plan, actions }, world, 0)
-    const waiting = planHub(after, hubWorld(half, known))
+    const half = carriedOut({ ...plan, actions }, snapshot, 0)
+    const waiting = planHub(after, hubSnapshot(half, known))
     assert.deepEqual(shardsOf(waiting.actions), [], 'the next waits until that one is ready')
-    world = carriedOut({ ...plan, actions }, world)
+    snapshot = carriedOut({ ...plan, actions }, snapshot)
   }
-  assert.deepEqual(planHub(after, hubWorld(world, known)).actions, [])
+  assert.deepEqual(planHub(after, hubSnapshot(snapshot, known)).actions, [])
 })
 
 function shardsOf(actions: readonly Action[]): readonly number[] {
@@ -178,14 +178,20 @@ test('without room for both generations nothing is begun, and the reason says wh
   const placement = { clusters: [{ name: 'a' }] }
   const two = testnetWith({ shards: 2, placement })
   const three = testnetWith({ shards: 3, placement })
-  const roomy = clustersOf(two)
-  const world = settleKilled(two, NOTHING_OBSERVED, roomy)
-  const full = roomy.map((cluster) => ({ ...cluster, capacity: cluster.name === 'a' ? 19 : null }))
-  const { actions, holds } = planHub(three, hubWorld(world, full))
+  const spacious = clustersOf(two)
+  const snapshot = settleKilled(two, NOTHING_OBSERVED, spacious)
+  const full = spacious.map((cluster) => ({
+    ...cluster,
+    capacity: cluster.name === 'a' ? 19 : null,
+  }))
+  const { actions, holds } = planHub(three, hubSnapshot(snapshot, full))
   assert.deepEqual(actions, [])
-  assert.match(holds[0]?.message ?? '', /room for 19.*12 are wanted beside 8.*raise its capacity/)
+  assert.match(
+    holds[0]?.message ?? '',
+    /available for 19.*12 are wanted beside 8.*raise its capacity/,
+  )
   const grown = full.map((cluster) => ({ ...cluster, capacity: cluster.name === 'a' ? 20 : null }))
-  const later = settleKilled(three, world, grown)
+  const later = settleKilled(three, snapshot, grown)
   assert.equal(later.generations[0]?.network.shards, 3, 'it recovers by itself')
 })
 
@@ -195,21 +201,21 @@ test('room that other testnets have is not given twice; what is there already st
     clustersOf(testnet).map((cluster) =>
       cluster.name === 'a' ? { ...cluster, capacity: 19, others } : cluster,
     )
-  const held = planHub(testnet, hubWorld(NOTHING_OBSERVED, beside(12)))
+  const held = planHub(testnet, hubSnapshot(NOTHING_OBSERVED, beside(12)))
   assert.deepEqual(held.actions, [])
   assert.match(
     held.holds[0]?.message ?? '',
-    /room for 19.*8 are wanted beside 12 of other testnets/,
+    /available for 19.*8 are wanted beside 12 of other testnets/,
   )
-  const world = settleKilled(testnet, NOTHING_OBSERVED, beside(11))
-  assert.deepEqual(planHub(testnet, hubWorld(world, beside(12))).holds, [])
+  const snapshot = settleKilled(testnet, NOTHING_OBSERVED, beside(11))
+  assert.deepEqual(planHub(testnet, hubSnapshot(snapshot, beside(12))).holds, [])
 })
 
 test('an unknown cluster holds its own part back and no other', () => {
   const placement = { clusters: [{ name: 'a' }, { name: 'b' }] }
   const testnet = testnetWith({ shards: 2, placement })
   const clusters = clustersOf(testnet).filter(({ name }) => name !== 'b')
-  const { actions, holds } = planHub(testnet, hubWorld(NOTHING_OBSERVED, clusters))
+  const { actions, holds } = planHub(testnet, hubSnapshot(NOTHING_OBSERVED, clusters))
   assert.deepEqual(shardsOf(actions), [0])
   assert.equal(holds[0]?.reason, 'ClusterUnknown')
 })

@@ -6,13 +6,13 @@ const MINUTE_MS = 60_000
 const SETS = ['one', 'other']
 
 /** Looks once a minute at two sets; says for how long both were seen idle after each look. */
-function watched(...looks: readonly Partial<WorkReport>[]): readonly number[] {
+function watched(...polls: readonly Partial<WorkReport>[]): readonly number[] {
   let idleness: Idleness = new Map()
-  return looks.map((look, minute) => {
+  return polls.map((poll, minute) => {
     const calm = { height: minute, committedPerSecond: 0, lastCommitTime: 'before' }
     const reports = [
       { set: 'one', ...calm },
-      { set: 'other', ...calm, ...look },
+      { set: 'other', ...calm, ...poll },
     ]
     idleness = idlenessAfter(idleness, reports, minute * MINUTE_MS)
     return idleMsOf(idleness, SETS) / MINUTE_MS

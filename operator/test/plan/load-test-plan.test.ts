@@ -9,7 +9,7 @@ import {
   figuresOfResult,
   firstInLine,
   loadTestState,
-  type LoadTestWorld,
+  type LoadTestSnapshot,
   planLoadTest as planInLine,
 } from '../../src/plan/load-test-plan.ts'
 
@@ -22,10 +22,11 @@ const starting = { generators: 2 }
 const started = { ...starting, startTime: '2026-01-01T00:00:00Z' }
 
 /** Of a load test that is alone. */
-const planLoadTest = (world: Omit<LoadTestWorld, 'ahead'>) => planInLine({ ...world, ahead: null })
+const planLoadTest = (snapshot: Omit<LoadTestSnapshot, 'ahead'>) =>
+  planInLine({ ...snapshot, ahead: null })
 
 test('a load test waits for its testnet, starts once, and collects what came out', () => {
-  const kind = (world: Parameters<typeof planLoadTest>[0]) => planLoadTest(world).kind
+  const kind = (snapshot: Parameters<typeof planLoadTest>[0]) => planLoadTest(snapshot).kind
   assert.equal(kind({ status: {}, testnet: null, job: null }), 'wait')
   assert.equal(kind({ status: {}, testnet: { ...ready, isReady: false }, job: null }), 'wait')
   assert.equal(kind({ status: {}, testnet: ready, job: null }), 'start')
@@ -33,7 +34,7 @@ test('a load test waits for its testnet, starts once, and collects what came out
   assert.equal(kind({ status: starting, testnet: ready, job: waiting }), 'await')
   assert.equal(kind({ status: starting, testnet: ready, job: running }), 'begin')
   assert.equal(kind({ status: started, testnet: ready, job: running }), 'watch')
-  assert.equal(kind({ status: started, testnet: ready, job: waiting }), 'look', 'they end')
+  assert.equal(kind({ status: started, testnet: ready, job: waiting }), 'poll', 'they end')
   const failed = { ...waiting, failure: 'BackoffLimitExceeded' }
   assert.equal(kind({ status: starting, testnet: ready, job: failed }), 'ask')
   assert.equal(

@@ -4,7 +4,7 @@ import { type ObservedGeneration, type ObservedTestnet, type Plan } from '../../
 import { placeOf } from '../../src/plan/shard-plan.ts'
 
 /**
- * A world without processes: does what a plan says, at once. `readyShare` is the part of validators
+ * A model without processes: does what a plan says, at once. `readyShare` is the part of validators
  * that come up.
  */
 export function carriedOut(plan: Plan, before: ObservedTestnet, readyShare = 1): ObservedTestnet {

@@ -19,12 +19,15 @@ import { anyTestnet, carriedOut } from './model.ts'
 const TURNS_MAX = 10
 
 /** Plans and carries out until nothing is left to do. */
-function settle(desired: Testnet, from: ObservedTestnet): { world: ObservedTestnet; plan: Plan } {
-  let world = from
+function settle(
+  desired: Testnet,
+  from: ObservedTestnet,
+): { snapshot: ObservedTestnet; plan: Plan } {
+  let snapshot = from
   for (let turn = 0; turn < TURNS_MAX; turn++) {
-    const plan = planTestnet(desired, world)
-    if (plan.actions.length === 0) return { world, plan }
-    world = carriedOut(plan, world)
+    const plan = planTestnet(desired, snapshot)
+    if (plan.actions.length === 0) return { snapshot, plan }
+    snapshot = carriedOut(plan, snapshot)
   }
   return assert.fail('the plan does not settle')
 }
@@ -42,10 +45,10 @@ test('a plan carried out leads to a plan without actions, whatever was wanted be
   fc.assert(
     fc.property(anyTestnet, anyTestnet, (first, second) => {
       const before = settle(first, NOTHING_OBSERVED)
-      const after = settle(second, before.world)
-      assert.equal(after.world.generations.length, 1, 'one generation is left')
+      const after = settle(second, before.snapshot)
+      assert.equal(after.snapshot.generations.length, 1, 'one generation is left')
       assert.deepEqual(
-        after.world.generations[0]?.shards.map(({ plan }) => plan),
+        after.snapshot.generations[0]?.shards.map(({ plan }) => plan),
         after.plan.shards,
       )
       assert.ok(
@@ -58,10 +61,10 @@ test('a plan carried out leads to a plan without actions, whatever was wanted be
 test('the plan is a function of what is wanted and found: asked twice, it says the same', () => {
   fc.assert(
     fc.property(anyTestnet, anyTestnet, (first, second) => {
-      const { world } = settle(first, NOTHING_OBSERVED)
-      const copy = structuredClone(world)
-      assert.deepEqual(planTestnet(second, world), planTestnet(structuredClone(second), copy))
-      assert.deepEqual(world, copy, 'and what was found is not touched')
+      const { snapshot } = settle(first, NOTHING_OBSERVED)
+      const copy = structuredClone(snapshot)
+      assert.deepEqual(planTestnet(second, snapshot), planTestnet(structuredClone(second), copy))
+      assert.deepEqual(snapshot, copy, 'and what was found is not touched')
     }),
   )
 })
@@ -113,7 +116,7 @@ test('spread over shards, weights decide how many shards a cluster takes', () =>
 })
 
 test('more shards: the old generation serves until the new one is ready', () => {
-  const { world: two } = settle(testnetWith({ shards: 2 }), NOTHING_OBSERVED)
+  const { snapshot: two } = settle(testnetWith({ shards: 2 }), NOTHING_OBSERVED)
   const wanted = testnetWith({ shards: 3 })
   const first = planTestnet(wanted, two)
   assert.deepEqual(
@@ -128,9 +131,9 @@ test('more shards: the old generation serves until the new one is ready', () => 
     planTestnet(wanted, ready).actions.map(({ kind }) => kind),
     ['removeShard', 'removeShard'],
   )
-  const { world } = settle(wanted, ready)
+  const { snapshot } = settle(wanted, ready)
   assert.deepEqual(
-    world.generations.map(({ network }) => network.generation),
+    snapshot.generations.map(({ network }) => network.generation),
     [2],
   )
 })
@@ -151,10 +154,10 @@ test('an edit is refused exactly where it would begin another network', () => {
     idleAfter: '1h',
   }
   const before = testnetWith({})
-  const { world } = settle(before, NOTHING_OBSERVED)
+  const { snapshot } = settle(before, NOTHING_OBSERVED)
   for (const [field, value] of Object.entries(changes)) {
     const after = testnetWith({ [field]: value })
-    const isAnother = planTestnet(after, world).network.generation === 2
+    const isAnother = planTestnet(after, snapshot).network.generation === 2
     assert.equal(problemsOfChange(before, after).length > 0, isAnother, field)
     const consenting = testnetWith({ [field]: value, reshard: 'Recreate' })
     assert.equal(problemsOfChange(before, consenting).length > 0, field === 'genesis', field)
@@ -162,7 +165,7 @@ test('an edit is refused exactly where it would begin another network', () => {
 })
 
 test('a generation that never became ready goes at once when a third one is wanted', () => {
-  const { world: two } = settle(testnetWith({ shards: 2 }), NOTHING_OBSERVED)
+  const { snapshot: two } = settle(testnetWith({ shards: 2 }), NOTHING_OBSERVED)
   const unready = carriedOut(planTestnet(testnetWith({ shards: 3 }), two), two, 0)
   const plan = planTestnet(testnetWith({ shards: 4 }), unready)
   const removed = plan.actions.flatMap((action) =>
@@ -174,16 +177,16 @@ test('a generation that never became ready goes at once when a third one is want
 
 test('back to what it was before the new generation is ready: the one that serves is kept, the other one goes', () => {
   const wanted = testnetWith({ shards: 2 })
-  const { world: two } = settle(wanted, NOTHING_OBSERVED)
+  const { snapshot: two } = settle(wanted, NOTHING_OBSERVED)
   const begun = planTestnet(testnetWith({ shards: 3 }), two)
   for (const readyShare of [0, 0.5]) {
     const plan = planTestnet(wanted, carriedOut(begun, two, readyShare))
     assert.equal(plan.network.generation, 1)
-    const { world } = settle(wanted, carriedOut(begun, two, readyShare))
-    assert.deepEqual(world, two, 'nothing of it was touched')
+    const { snapshot } = settle(wanted, carriedOut(begun, two, readyShare))
+    assert.deepEqual(snapshot, two, 'nothing of it was touched')
   }
   const justNamed = carriedOut({ ...begun, actions: begun.actions.slice(0, 1) }, two)
-  assert.deepEqual(settle(wanted, justNamed).world, two)
+  assert.deepEqual(settle(wanted, justNamed).snapshot, two)
   const lame = structuredClone(carriedOut(begun, two, 0)) as unknown as {
     generations: { shards: { readyValidators: number }[] }[]
   }
@@ -199,7 +202,7 @@ test('back to what it was before the new generation is ready: the one that serve
 
 test('a generation of which anything is gone is not gone back to: its numbers are used up', () => {
   const wanted = testnetWith({ shards: 2 })
-  const { world: two } = settle(wanted, NOTHING_OBSERVED)
+  const { snapshot: two } = settle(wanted, NOTHING_OBSERVED)
   const both = carriedOut(planTestnet(testnetWith({ shards: 3 }), two), two, 0)
   const [first, second] = both.generations
   assert.ok(first !== undefined && second !== undefined)
@@ -216,10 +219,10 @@ test('a generation of which anything is gone is not gone back to: its numbers ar
 test('revived while it is taken down, a testnet gets a new generation: what was removed is not born a second time', () => {
   const wanted = testnetWith({ shards: 3 })
   const mortal = testnetWith({ shards: 3, ttl: '1h' })
-  const { world } = settle(mortal, NOTHING_OBSERVED)
-  const ending = planTestnet(mortal, { ...world, ageMs: 3_600_000 })
+  const { snapshot } = settle(mortal, NOTHING_OBSERVED)
+  const ending = planTestnet(mortal, { ...snapshot, ageMs: 3_600_000 })
   for (const count of [1, 2, 3]) {
-    const half = carriedOut({ ...ending, actions: ending.actions.slice(0, count) }, world)
+    const half = carriedOut({ ...ending, actions: ending.actions.slice(0, count) }, snapshot)
     const { actions, network } = planTestnet(wanted, half)
     assert.equal(network.generation, 2)
     const born = actions.flatMap((action) => (action.kind === 'applyShard' ? [action.shard] : []))
@@ -229,12 +232,12 @@ test('revived while it is taken down, a testnet gets a new generation: what was 
     )
     const gone = actions.filter(({ kind }) => kind.startsWith('remove'))
     assert.equal(gone.length, Math.max(1, 3 - count), 'what is left of the old one goes at once')
-    assert.equal(settle(wanted, half).world.generations[0]?.network.generation, 2)
+    assert.equal(settle(wanted, half).snapshot.generations[0]?.network.generation, 2)
   }
 })
 
 test('an edit while the generation before last is being removed keeps the one that serves', () => {
-  const { world: two } = settle(testnetWith({ shards: 2 }), NOTHING_OBSERVED)
+  const { snapshot: two } = settle(testnetWith({ shards: 2 }), NOTHING_OBSERVED)
   const three = testnetWith({ shards: 3 })
   const both = carriedOut(planTestnet(three, two), two)
   const removal = planTestnet(three, both)
@@ -245,8 +248,8 @@ test('an edit while the generation before last is being removed keeps the one th
 })
 
 test('another image or disk is another state of the same sets, not another generation', () => {
-  const { world } = settle(testnetWith({ image: 'one' }), NOTHING_OBSERVED)
-  const plan = planTestnet(testnetWith({ image: 'two', storage: { size: '20Gi' } }), world)
+  const { snapshot } = settle(testnetWith({ image: 'one' }), NOTHING_OBSERVED)
+  const plan = planTestnet(testnetWith({ image: 'two', storage: { size: '20Gi' } }), snapshot)
   assert.equal(plan.network.generation, 1)
   assert.deepEqual(
     plan.actions.map(({ kind }) => kind),
@@ -256,11 +259,11 @@ test('another image or disk is another state of the same sets, not another gener
 
 test('a testnet goes when its time is over or nothing happens, and never while it is paused', () => {
   const spec = { ttl: '1h', idleAfter: '10m' }
-  const { world } = settle(testnetWith(spec), NOTHING_OBSERVED)
-  const old = { ...world, ageMs: 3_600_000 }
-  const idle = { ...world, idleMs: 600_000 }
+  const { snapshot } = settle(testnetWith(spec), NOTHING_OBSERVED)
+  const old = { ...snapshot, ageMs: 3_600_000 }
+  const idle = { ...snapshot, idleMs: 600_000 }
   assert.equal(
-    planTestnet(testnetWith(spec), { ...world, ageMs: 3_599_999, idleMs: 599_999 }).ending,
+    planTestnet(testnetWith(spec), { ...snapshot, ageMs: 3_599_999, idleMs: 599_999 }).ending,
     null,
   )
   for (const found of [old, idle]) {
@@ -271,7 +274,7 @@ test('a testnet goes when its time is over or nothing happens, and never while i
       ['removeShard', 'removeShard'],
     )
     assert.deepEqual(planTestnet(testnetWith({ ...spec, paused: true }), found).actions, [])
-    assert.deepEqual(settle(testnetWith(spec), found).world.generations, [])
+    assert.deepEqual(settle(testnetWith(spec), found).snapshot.generations, [])
   }
 })
 
@@ -289,8 +292,8 @@ test('what was said to have ended for idleness stays ended without figures, unti
 test('data goes or stays as the policy says', () => {
   for (const retention of ['Delete', 'Retain']) {
     const wanted = testnetWith({ ttl: '1s', storage: { retention } })
-    const { world } = settle(testnetWith({ storage: { retention } }), NOTHING_OBSERVED)
-    const { actions } = planTestnet(wanted, { ...world, ageMs: 5_000 })
+    const { snapshot } = settle(testnetWith({ storage: { retention } }), NOTHING_OBSERVED)
+    const { actions } = planTestnet(wanted, { ...snapshot, ageMs: 5_000 })
     assert.deepEqual(
       actions.map((action) => ('data' in action ? action.data : null)),
       [retention, retention],

@@ -26,11 +26,11 @@ function isServing(pod: ObservedPod, pods: readonly ObservedPod[]): boolean {
 
 test('no step takes the number of validators that serve below what the budget leaves', () => {
   fc.assert(
-    fc.property(anySet, fc.integer({ min: 1, max: 5 }), (pods, room) => {
-      const replaced = planRollout(pods, pods.length, room)
+    fc.property(anySet, fc.integer({ min: 1, max: 5 }), (pods, available) => {
+      const replaced = planRollout(pods, pods.length, available)
       const serving = pods.filter((pod) => isServing(pod, pods))
       const left = serving.filter((pod) => !replaced.includes(pod))
-      const fewest = Math.min(serving.length, pods.length - room)
+      const fewest = Math.min(serving.length, pods.length - available)
       assert.ok(left.length >= fewest, `${left.length} of ${serving.length} serve`)
       assert.ok(replaced.every((pod) => !pod.isUpdated && !pod.isLeaving))
     }),
@@ -39,10 +39,10 @@ test('no step takes the number of validators that serve below what the budget le
 
 test('a rollout ends with every pod updated, whatever the start', () => {
   fc.assert(
-    fc.property(anySet, fc.integer({ min: 1, max: 5 }), (start, room) => {
+    fc.property(anySet, fc.integer({ min: 1, max: 5 }), (start, available) => {
       let pods = start
       for (let turn = 0; turn < 40; turn++) {
-        const replaced = new Set(planRollout(pods, pods.length, room).map(({ name }) => name))
+        const replaced = new Set(planRollout(pods, pods.length, available).map(({ name }) => name))
         // Replaced and leaving pods come back updated, ready and caught up; others catch up
         // meanwhile.
         pods = pods.map((pod) => {

@@ -54,8 +54,8 @@ function stepsFrom(
   }
 }
 
-const kindsFrom = (...world: Parameters<typeof stepsFrom>) =>
-  stepsFrom(...world).map(({ kind }) => kind)
+const kindsFrom = (...snapshot: Parameters<typeof stepsFrom>) =>
+  stepsFrom(...snapshot).map(({ kind }) => kind)
 
 test('a Shard that is as it should be is compared with its children and reported, nothing else', () => {
   assert.deepEqual(stepsFrom({}), [{ kind: 'applyChildren' }, { kind: 'report', problem: null }])

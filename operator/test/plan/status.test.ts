@@ -15,7 +15,7 @@ import {
   shardNews,
   shardStatements,
   shardStatus,
-  type ShardWorld,
+  type ShardSnapshot,
 } from '../../src/plan/shard-status.ts'
 import { writeAtMs } from '../../src/plan/status-writing.ts'
 import { testnetNews } from '../../src/plan/testnet-status.ts'
@@ -27,7 +27,7 @@ const shard = Shard.parse({
   spec: shardSpec({}),
 })
 
-function worldWith(changes: Partial<ShardWorld>): ShardWorld {
+function snapshotWith(changes: Partial<ShardSnapshot>): ShardSnapshot {
   const set = { ready: 4, updated: 4, isCurrent: true }
   const known = {
     podProblem: null,
@@ -41,11 +41,11 @@ function worldWith(changes: Partial<ShardWorld>): ShardWorld {
 
 test('an operator of another version replaces no validator that was born', () => {
   const set = { ready: 4, updated: 4, isCurrent: true, image: 'old' }
-  const imageAfter = (before: ShardStatus, changes: Partial<ShardWorld> = {}) =>
-    defaultImageOf(worldWith({ set, before, ...changes }), 'new')
+  const imageAfter = (before: ShardStatus, changes: Partial<ShardSnapshot> = {}) =>
+    defaultImageOf(snapshotWith({ set, before, ...changes }), 'new')
   assert.equal(imageAfter({}), 'new', 'a wrong image is put right by another one')
   assert.equal(imageAfter({ born: true }), 'old', 'also where nobody reported it yet')
-  const { defaultImage } = shardStatus(worldWith({ defaultImage: 'old' }))
+  const { defaultImage } = shardStatus(snapshotWith({ defaultImage: 'old' }))
   assert.equal(imageAfter({ born: true, defaultImage }, { set: null }), 'old', 'or the set is gone')
   const named = { ...shard, spec: { ...shard.spec, image: 'named' } }
   const rolled = { shard: named, set: { ...set, image: 'named' } }
@@ -67,10 +67,10 @@ test('a condition keeps its time until its status changes, and names the generat
 })
 
 test('a shard is born when all of its validators were ready at once, and stays born', () => {
-  assert.ok(isBorn(worldWith({})))
-  assert.ok(!isBorn(worldWith({ set: { ready: 3, updated: 4, isCurrent: true } })))
-  assert.ok(!isBorn(worldWith({ set: { ready: 4, updated: 4, isCurrent: false } })))
-  const later = worldWith({
+  assert.ok(isBorn(snapshotWith({})))
+  assert.ok(!isBorn(snapshotWith({ set: { ready: 3, updated: 4, isCurrent: true } })))
+  assert.ok(!isBorn(snapshotWith({ set: { ready: 4, updated: 4, isCurrent: false } })))
+  const later = snapshotWith({
     set: { ready: 0, updated: 4, isCurrent: true },
     before: { born: true },
   })
@@ -109,14 +109,14 @@ const claim = (type: string, status: 'True' | 'False', reason: string, message: 
 })
 
 test('a shard gets its budget once the budget may allow something, and keeps it from its birth on', () => {
-  const ready = (count: number, before: ShardWorld['before'] = {}) =>
-    needsBudget(worldWith({ set: { ready: count, updated: 4, isCurrent: true }, before }), 1)
+  const ready = (count: number, before: ShardSnapshot['before'] = {}) =>
+    needsBudget(snapshotWith({ set: { ready: count, updated: 4, isCurrent: true }, before }), 1)
   assert.deepEqual(
     [0, 1, 2, 3, 4].map((count) => ready(count)),
     [false, false, false, true, true],
   )
   assert.ok(ready(0, { born: true }))
-  assert.ok(!needsBudget(worldWith({ set: null }), 1))
+  assert.ok(!needsBudget(snapshotWith({ set: null }), 1))
 })
 
 test('figures alone are written every half a minute, news at once, and nothing when nothing changed', () => {
@@ -172,7 +172,7 @@ test('a condition that turns is written at once, whatever was written a moment b
 
 test('a rate is rounded to what counts, so that flicker is not written', () => {
   const figures = { ...NO_FIGURES, committedPerSecond: 1_234.5, p99Ms: 250 }
-  const status = shardStatus(worldWith({ figures }))
+  const status = shardStatus(snapshotWith({ figures }))
   assert.equal(status.committedPerSecond, 1_200)
   assert.equal(status.p99, '250ms')
 })
@@ -240,7 +240,7 @@ test('what keeps validators from starting is told with the next step', () => {
   )
   assert.equal(podProblemOf([pod(undefined), waiting('ContainerCreating', '')], now), null)
   const statements = shardStatements(
-    worldWith({ set: null, podProblem: { reason: 'KeysMissing', message: 'No keys.' } }),
+    snapshotWith({ set: null, podProblem: { reason: 'KeysMissing', message: 'No keys.' } }),
   )
   assert.deepEqual(
     statements.map(({ type, status, reason }) => `${type} ${status} ${reason}`),
@@ -284,15 +284,15 @@ test('figures come from two readings; a validator that began anew says nothing',
 })
 
 test('a part of a spread shard is what it was told once its budget counts so, and nobody is on the way out any more', () => {
-  const whole = worldWith({ before: { born: true } })
+  const whole = snapshotWith({ before: { born: true } })
   assert.ok(isInForce(whole, null), 'nobody lends to a shard that lies in one cluster')
   const ordinals = { start: 0, count: 2 }
   const part = Shard.parse({ ...shard, spec: { ...shard.spec, ordinals } })
   const set = { ready: 2, updated: 2, isCurrent: true }
-  const world = worldWith({ shard: part, set, before: { born: true } })
-  assert.ok(!isInForce(world, null))
-  assert.ok(isInForce({ ...world, before: {} }, null), 'before the birth there is none')
-  assert.ok(!isInForce(world, { isCurrent: false, healthy: 2 }))
-  assert.ok(!isInForce(world, { isCurrent: true, healthy: 1 }), 'one is ready, and leaves')
-  assert.ok(isInForce(world, { isCurrent: true, healthy: 2 }))
+  const snapshot = snapshotWith({ shard: part, set, before: { born: true } })
+  assert.ok(!isInForce(snapshot, null))
+  assert.ok(isInForce({ ...snapshot, before: {} }, null), 'before the birth there is none')
+  assert.ok(!isInForce(snapshot, { isCurrent: false, healthy: 2 }))
+  assert.ok(!isInForce(snapshot, { isCurrent: true, healthy: 1 }), 'one is ready, and leaves')
+  assert.ok(isInForce(snapshot, { isCurrent: true, healthy: 2 }))
 })

@@ -7,9 +7,9 @@ import { NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { planHub } from '../../src/plan/hub-plan.ts'
 import { networkPlanOf } from '../../src/plan/network-plan.ts'
 import { shardPlansOf } from '../../src/plan/shard-plan.ts'
-import { type StatusWorld, testnetStatements } from '../../src/plan/testnet-conditions.ts'
+import { type StatusSnapshot, testnetStatements } from '../../src/plan/testnet-conditions.ts'
 import { testnetStatus } from '../../src/plan/testnet-status.ts'
-import { clustersOf, hubWorld } from './hub-world.ts'
+import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
 
 const VALIDATORS = 4
 const MINUTE_MS = 60_000
@@ -28,14 +28,18 @@ const running: ShardStatus = {
 }
 
 /** A testnet of which all validators are ready, as its members report it. */
-function worldOf(reports: readonly Report[], before: TestnetStatus, nowMs: number): StatusWorld {
+function snapshotOf(
+  reports: readonly Report[],
+  before: TestnetStatus,
+  nowMs: number,
+): StatusSnapshot {
   const { network, shards } = planTestnet(desired, NOTHING_OBSERVED)
   const observed = shards.map((plan) => ({ plan, readyValidators: VALIDATORS }))
   const clusters = clustersOf(desired)
   const found = { ...NOTHING_OBSERVED, generations: [{ network, shards: observed }] }
   return {
     desired,
-    hub: planHub(desired, hubWorld(found, clusters)),
+    hub: planHub(desired, hubSnapshot(found, clusters)),
     shards: shards.map((plan, index) => {
       const report: Report = reports[index] ?? running
       const { isReported = true, ageMs = 0, ...status } = report
@@ -53,8 +57,8 @@ function worldOf(reports: readonly Report[], before: TestnetStatus, nowMs: numbe
 class Reporter {
   #before: TestnetStatus = {}
 
-  look(nowMs: number, ...reports: readonly Report[]) {
-    const statements = testnetStatements(worldOf(reports, this.#before, nowMs))
+  poll(nowMs: number, ...reports: readonly Report[]) {
+    const statements = testnetStatements(snapshotOf(reports, this.#before, nowMs))
     const conditions = [...mergeConditions(this.#before.conditions ?? [], statements, 1, nowMs)]
     this.#before = { conditions }
     return Object.fromEntries(
@@ -65,32 +69,32 @@ class Reporter {
 
 test('a testnet is steady when it has been ready for a minute in which nothing moved', () => {
   const reporter = new Reporter()
-  assert.equal(reporter.look(0)['Steady'], 'False Changing')
-  assert.equal(reporter.look(MINUTE_MS - 1_000)['Steady'], 'False Changing')
-  const calm = reporter.look(MINUTE_MS)
+  assert.equal(reporter.poll(0)['Steady'], 'False Changing')
+  assert.equal(reporter.poll(MINUTE_MS - 1_000)['Steady'], 'False Changing')
+  const calm = reporter.poll(MINUTE_MS)
   assert.equal(calm['Steady'], 'True NothingChanges')
   assert.equal(calm['Progressing'], 'False AsWanted')
 })
 
 test('a rollout moves a testnet whose validators are all ready, and is followed by a minute of calm', () => {
   const reporter = new Reporter()
-  reporter.look(0)
-  assert.equal(reporter.look(MINUTE_MS)['Steady'], 'True NothingChanges')
-  const started = reporter.look(2 * MINUTE_MS, { ...running, isReported: false })
+  reporter.poll(0)
+  assert.equal(reporter.poll(MINUTE_MS)['Steady'], 'True NothingChanges')
+  const started = reporter.poll(2 * MINUTE_MS, { ...running, isReported: false })
   assert.equal(started['Ready'], 'True AllValidatorsReady')
   assert.equal(started['Progressing'], 'True RollingOut')
   assert.equal(started['Steady'], 'False Changing')
-  const halfWay = reporter.look(4 * MINUTE_MS, running, { ...running, updatedValidators: 1 })
+  const halfWay = reporter.poll(4 * MINUTE_MS, running, { ...running, updatedValidators: 1 })
   assert.equal(halfWay['Progressing'], 'True RollingOut')
   assert.equal(halfWay['Steady'], 'False Changing')
-  assert.equal(reporter.look(5 * MINUTE_MS)['Progressing'], 'False AsWanted')
-  assert.equal(reporter.look(5 * MINUTE_MS + 1_000)['Steady'], 'False Changing')
-  assert.equal(reporter.look(6 * MINUTE_MS)['Steady'], 'True NothingChanges')
+  assert.equal(reporter.poll(5 * MINUTE_MS)['Progressing'], 'False AsWanted')
+  assert.equal(reporter.poll(5 * MINUTE_MS + 1_000)['Steady'], 'False Changing')
+  assert.equal(reporter.poll(6 * MINUTE_MS)['Steady'], 'True NothingChanges')
 })
 
 test('validators that come up for the first time are no rollout', () => {
   const young: ShardStatus = { readyValidators: VALIDATORS, updatedValidators: 0 }
-  assert.equal(new Reporter().look(0, young, young)['Progressing'], 'False AsWanted')
+  assert.equal(new Reporter().poll(0, young, young)['Progressing'], 'False AsWanted')
 })
 
 test('deleted, a testnet says which cluster is away and how to leave it behind, and remembers what is there', () => {
@@ -100,21 +104,21 @@ test('deleted, a testnet says which cluster is away and how to leave it behind, 
   const found = { ...NOTHING_OBSERVED, isDeleted: true, generations: [{ network, shards: [] }] }
   const clusters = clustersOf(abroad, ['west'])
   const there = { name: 'west', validators: 8, readyValidators: 8, reachable: true }
-  const world: StatusWorld = {
-    ...worldOf([], { clusters: [there, { ...there, name: '' }] }, 0),
-    ...{ desired: abroad, shards: [], hub: planHub(abroad, hubWorld(found, clusters)) },
+  const snapshot: StatusSnapshot = {
+    ...snapshotOf([], { clusters: [there, { ...there, name: '' }] }, 0),
+    ...{ desired: abroad, shards: [], hub: planHub(abroad, hubSnapshot(found, clusters)) },
     clusters: clusters.map((each) => ({ ...each, pricePerHour: null })),
   }
-  const degraded = testnetStatements(world).find(({ type }) => type === 'Degraded')
+  const degraded = testnetStatements(snapshot).find(({ type }) => type === 'Degraded')
   assert.equal(`${degraded?.status} ${degraded?.reason}`, 'True ClusterUnreachable')
   assert.match(degraded?.message ?? '', /"west".*abandon-clusters=west/)
   const kept = [{ ...there, readyValidators: 0, reachable: false }]
-  assert.deepEqual(testnetStatus(world).clusters, kept, 'of what can be looked at, what is seen')
+  assert.deepEqual(testnetStatus(snapshot).clusters, kept, 'of what can be looked at, what is seen')
 })
 
 test('a Shard of which nobody says anything wants a member, and the testnet says where', () => {
   const degraded = (ageMs: number) =>
-    testnetStatements(worldOf([{ ageMs }], {}, 0)).find(({ type }) => type === 'Degraded')
+    testnetStatements(snapshotOf([{ ageMs }], {}, 0)).find(({ type }) => type === 'Degraded')
   assert.equal(degraded(MINUTE_MS - 1)?.status, 'False')
   assert.equal(degraded(MINUTE_MS)?.reason, 'NoMember')
   assert.match(
@@ -131,7 +135,7 @@ function lifeOf(
   now: Testnet,
   networks: readonly (readonly [was: Testnet, report: ShardStatus])[],
   found: { readonly away?: string; readonly ageMs?: number } = {},
-): StatusWorld {
+): StatusSnapshot {
   const generations = networks.map(([was, { readyValidators = 0 }], index) => {
     const network = networkPlanOf(was, index + 1)
     const shards = shardPlansOf(was, network).map((plan) => ({ plan, readyValidators }))
@@ -139,7 +143,7 @@ function lifeOf(
   })
   const clusters = clustersOf(now, found.away === undefined ? [] : [found.away])
   const observed = { ...NOTHING_OBSERVED, generations, ageMs: found.ageMs ?? 0 }
-  const hub = planHub(now, hubWorld(observed, clusters))
+  const hub = planHub(now, hubSnapshot(observed, clusters))
   const reports = generations.flatMap(({ shards }, index) =>
     shards.map(({ plan }) => {
       return { plan, status: networks[index]?.[1] ?? {}, isReported: true, ageMs: 0 }
@@ -161,9 +165,9 @@ const withSpec = (spec: object): Testnet =>
 /**
  * As kstatus judges a kind that it does not know, and with it Flux (cli-utils, pkg/kstatus/status).
  */
-function kstatusOf(world: StatusWorld): 'InProgress' | 'Failed' | 'Current' {
+function kstatusOf(snapshot: StatusSnapshot): 'InProgress' | 'Failed' | 'Current' {
   const holds = (wanted: string): boolean =>
-    testnetStatements(world).some(({ type, status }) => type === wanted && status === 'True')
+    testnetStatements(snapshot).some(({ type, status }) => type === wanted && status === 'True')
   assert.ok(!(holds('Reconciling') && holds('Stalled')), 'which comes first would decide')
   if (holds('Reconciling')) return 'InProgress'
   if (holds('Stalled')) return 'Failed'
@@ -184,65 +188,71 @@ test('a testnet says in words how it is, and tools that know no Testnet come to 
     return { ...running, readyValidators: 3, conditions: [condition] }
   }
   const hour = withSpec({ ttl: '1h' })
-  const table: readonly (readonly [StatusWorld, string, available: string, kstatus: string])[] = [
-    [lifeOf(desired, []), 'Starting 0/8', 'False', 'InProgress'],
-    [lifeOf(desired, [[desired, { readyValidators: 2 }]]), 'Starting 4/8', 'False', 'InProgress'],
-    [lifeOf(desired, [[desired, working]]), 'Available', 'True', 'Current'],
+  const table: readonly (readonly [StatusSnapshot, string, available: string, kstatus: string])[] =
     [
-      lifeOf(desired, [[desired, { ...running, readyValidators: 3 }]]),
-      'Available',
-      'True',
-      'InProgress',
-    ],
-    [
-      lifeOf(desired, [[desired, { ...running, readyValidators: 2 }]]),
-      'Unavailable',
-      'False',
-      'InProgress',
-    ],
-    [
-      lifeOf(desired, [[desired, { ...running, updatedValidators: 1 }]]),
-      'Updating 2/8',
-      'True',
-      'InProgress',
-    ],
-    [
-      lifeOf(three, [
-        [desired, working],
-        [three, { readyValidators: 1 }],
-      ]),
-      'Replacing 3/12',
-      'True',
-      'InProgress',
-    ],
-    [
-      lifeOf(withSpec({ shards: 3, paused: true }), [[desired, working]]),
-      'Paused',
-      'True',
-      'InProgress',
-    ],
-    [
-      lifeOf(desired, [[desired, broken('ImageCannotStart')]]),
-      'Degraded: ImageCannotStart',
-      'True',
-      'Failed',
-    ],
-    [
-      lifeOf(desired, [[desired, broken('Unschedulable')]]),
-      'Degraded: Unschedulable',
-      'True',
-      'InProgress',
-    ],
-    [lifeOf(hour, [[hour, working]], { ageMs: 48 * MINUTE_MS }), 'Ends in 12m', 'True', 'Current'],
-    [lifeOf(hour, [[hour, working]], { ageMs: 44 * MINUTE_MS }), 'Available', 'True', 'Current'],
-    [lifeOf(hour, [[hour, working]], { ageMs: 60 * MINUTE_MS }), 'Ending', 'False', 'InProgress'],
-    [lifeOf(hour, [], { ageMs: 60 * MINUTE_MS }), 'Ended', 'False', 'Failed'],
-  ]
-  for (const [world, state, available, kstatus] of table) {
-    assert.equal(testnetStatus(world).state, state)
-    const said = testnetStatements(world).find(({ type }) => type === 'Available')
+      [lifeOf(desired, []), 'Starting 0/8', 'False', 'InProgress'],
+      [lifeOf(desired, [[desired, { readyValidators: 2 }]]), 'Starting 4/8', 'False', 'InProgress'],
+      [lifeOf(desired, [[desired, working]]), 'Available', 'True', 'Current'],
+      [
+        lifeOf(desired, [[desired, { ...running, readyValidators: 3 }]]),
+        'Available',
+        'True',
+        'InProgress',
+      ],
+      [
+        lifeOf(desired, [[desired, { ...running, readyValidators: 2 }]]),
+        'Unavailable',
+        'False',
+        'InProgress',
+      ],
+      [
+        lifeOf(desired, [[desired, { ...running, updatedValidators: 1 }]]),
+        'Updating 2/8',
+        'True',
+        'InProgress',
+      ],
+      [
+        lifeOf(three, [
+          [desired, working],
+          [three, { readyValidators: 1 }],
+        ]),
+        'Replacing 3/12',
+        'True',
+        'InProgress',
+      ],
+      [
+        lifeOf(withSpec({ shards: 3, paused: true }), [[desired, working]]),
+        'Paused',
+        'True',
+        'InProgress',
+      ],
+      [
+        lifeOf(desired, [[desired, broken('ImageCannotStart')]]),
+        'Degraded: ImageCannotStart',
+        'True',
+        'Failed',
+      ],
+      [
+        lifeOf(desired, [[desired, broken('Unschedulable')]]),
+        'Degraded: Unschedulable',
+        'True',
+        'InProgress',
+      ],
+      [
+        lifeOf(hour, [[hour, working]], { ageMs: 48 * MINUTE_MS }),
+        'Ends in 12m',
+        'True',
+        'Current',
+      ],
+      [lifeOf(hour, [[hour, working]], { ageMs: 44 * MINUTE_MS }), 'Available', 'True', 'Current'],
+      [lifeOf(hour, [[hour, working]], { ageMs: 60 * MINUTE_MS }), 'Ending', 'False', 'InProgress'],
+      [lifeOf(hour, [], { ageMs: 60 * MINUTE_MS }), 'Ended', 'False', 'Failed'],
+    ]
+  for (const [snapshot, state, available, kstatus] of table) {
+    assert.equal(testnetStatus(snapshot).state, state)
+    const said = testnetStatements(snapshot).find(({ type }) => type === 'Available')
     assert.equal(said?.status, available, `${state}: ${said?.message}`)
-    assert.equal(kstatusOf(world), kstatus, state)
+    assert.equal(kstatusOf(snapshot), kstatus, state)
   }
 })
 
@@ -271,8 +281,8 @@ test('what nobody measured is left out, and a shard that lies in several cluster
   const spread = withSpec({ placement: { spread: 'Validators', clusters } })
   const part: ShardStatus = { born: true, readyValidators: 1, updatedValidators: 1 }
   const work = { height: 7, committedPerSecond: 900 }
-  const world = lifeOf(spread, [[spread, { ...part, ...work }]])
-  assert.partialDeepStrictEqual(testnetStatus(world), { ...work, committedPerSecond: 1_800 })
+  const snapshot = lifeOf(spread, [[spread, { ...part, ...work }]])
+  assert.partialDeepStrictEqual(testnetStatus(snapshot), { ...work, committedPerSecond: 1_800 })
   assert.equal(testnetStatus(lifeOf(spread, [[spread, part]], { away: 'a' })).state, 'Available')
   const half = lifeOf(spread, [[spread, { ...part, readyValidators: 0 }]], { away: 'a' })
   assert.equal(testnetStatus(half).state, 'Unavailable', 'whatever runs there')

@@ -21,7 +21,7 @@ import { realFiles } from './real-files.ts'
 import { RecordReader } from './record-reader.ts'
 import { recoverLog, type LogFolder } from './recovery.ts'
 import { writeShutdownMark } from './shutdown-mark.ts'
-import { asLogError } from './world-error.ts'
+import { asLogError } from './disk-error.ts'
 
 /** One group that became durable, for metrics. */
 export interface GroupSynced {

@@ -22,7 +22,10 @@ export class StateFolderError extends Error {
  * Turns errors of LevelDB or the file system into the classes that this folder throws; defects
  * pass.
  */
-export function worldError(error: unknown, directory: string): StateStoreError | StateFolderError {
+export function platformError(
+  error: unknown,
+  directory: string,
+): StateStoreError | StateFolderError {
   if (error instanceof StateStoreError || error instanceof StateFolderError) return error
   if (error instanceof Defect) throw error
   const cause = error instanceof Error && error.cause !== undefined ? error.cause : error

@@ -10,7 +10,7 @@ import {
 } from '@shardnet/protocol/primitives'
 import { PackedEntries } from './packed-entries.ts'
 import { openEntry, sealEntry } from './sealed-entry.ts'
-import { worldError } from './state-folder-error.ts'
+import { platformError } from './state-folder-error.ts'
 
 /** Whose state it is. */
 export interface StateStoreOptions {
@@ -73,7 +73,7 @@ export class StateStore {
         throw error
       }
     } catch (error) {
-      throw worldError(error, directory)
+      throw platformError(error, directory)
     }
   }
 
@@ -98,7 +98,7 @@ export class StateStore {
     try {
       return { height, entries: await this.#entries() }
     } catch (error) {
-      throw worldError(error, this.#options.directory)
+      throw platformError(error, this.#options.directory)
     }
   }
 
@@ -145,7 +145,7 @@ export class StateStore {
       await batch.write({ sync: false })
       this.#height = height
     } catch (error) {
-      throw worldError(error, this.#options.directory)
+      throw platformError(error, this.#options.directory)
     } finally {
       this.#isSaving = false
     }

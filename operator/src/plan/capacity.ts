@@ -13,7 +13,7 @@ export interface ClusterCapacity {
 }
 
 /** Why a plan waits for room. */
-interface RoomHold {
+interface CapacityHold {
   readonly reason: 'NoRoom'
   readonly message: string
 }
@@ -22,7 +22,7 @@ interface RoomHold {
  * Validators of a testnet in each cluster while its plan is carried out: older ones serve until the
  * wanted ones are ready.
  */
-export function roomTaken(
+export function capacityTaken(
   plan: Plan,
   observed: ObservedTestnet,
 ): ReadonlyMap<string | null, number> {
@@ -35,12 +35,12 @@ export function roomTaken(
  * Clusters in which the wanted sets that are not there yet do not fit beside what is, or is on its
  * way.
  */
-export function roomHolds(
+export function capacityHolds(
   plan: Plan,
   { clusters, observed }: { clusters: readonly ClusterCapacity[]; observed: ObservedTestnet },
-): readonly RoomHold[] {
+): readonly CapacityHold[] {
   const older = olderShards(plan, observed)
-  return clusters.flatMap(({ name, capacity, others = 0 }): readonly RoomHold[] => {
+  return clusters.flatMap(({ name, capacity, others = 0 }): readonly CapacityHold[] => {
     if (capacity === null || !isAnyNew(name, plan, observed)) return []
     const wanted = countIn(name, plan.shards)
     const replaced = countIn(name, older)

@@ -1,5 +1,5 @@
 import type { Testnet } from '../../src/api/index.ts'
-import type { HubWorld, ObservedCluster } from '../../src/plan/hub-plan.ts'
+import type { HubSnapshot, ObservedCluster } from '../../src/plan/hub-plan.ts'
 import type { ObservedTestnet } from '../../src/plan/observed.ts'
 import { placeOf } from '../../src/plan/shard-plan.ts'
 
@@ -20,10 +20,10 @@ export function clustersOf(
 /**
  * What a hub sees of an observed testnet. A set is settled when all of its validators are ready.
  */
-export function hubWorld(
+export function hubSnapshot(
   observed: ObservedTestnet,
   clusters: readonly ObservedCluster[],
-): HubWorld {
+): HubSnapshot {
   const progress = observed.generations.flatMap(({ network, shards }) =>
     shards.map(({ plan, readyValidators }) => ({
       place: placeOf(plan),

@@ -10,7 +10,7 @@ import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { LABEL, TESTNET_UID } from '../objects/labels.ts'
 import { genesisName } from '../objects/names.ts'
 import type { PartFound } from '../plan/address-book.ts'
-import type { HubWorld, ObservedCluster } from '../plan/hub-plan.ts'
+import type { HubSnapshot, ObservedCluster } from '../plan/hub-plan.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ObservedGeneration, ObservedShard, ObservedTestnet } from '../plan/observed.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
@@ -46,7 +46,7 @@ export interface FoundShard {
 }
 
 /** Everything that the hub knows of one testnet. */
-export interface TestnetWorld {
+export interface TestnetSnapshot {
   readonly object: KubernetesObject
   readonly desired: Testnet
   readonly before: TestnetStatus
@@ -54,7 +54,7 @@ export interface TestnetWorld {
   readonly shards: readonly FoundShard[]
   /** Shards of an earlier testnet of the same name. */
   readonly orphans: readonly FoundShard[]
-  readonly hub: HubWorld
+  readonly hub: HubSnapshot
 }
 
 export interface HubSources {
@@ -64,12 +64,12 @@ export interface HubSources {
 }
 
 /** Gathers it from the copies. */
-export function worldOf(
+export function snapshotOf(
   object: KubernetesObject,
   desired: Testnet,
   sources: HubSources,
   nowMs: number,
-): TestnetWorld {
+): TestnetSnapshot {
   const before = statusOf(TestnetStatus, object)
   const isDeleted = object.metadata.deletionTimestamp !== undefined
   const abandoned = abandonedBy(object)
@@ -115,7 +115,7 @@ function idleOf(
   return wanted.every((set) => sets.has(set)) ? { idleMs } : { idleMs, ended }
 }
 
-interface IdleFacts extends Pick<TestnetWorld, 'desired' | 'shards'> {
+interface IdleFacts extends Pick<TestnetSnapshot, 'desired' | 'shards'> {
   readonly uid: string
   readonly ended: string | undefined
 }
