@@ -1,20 +1,14 @@
+import { DISK_FAULTS, FAULT_ACTIONS } from '@shardnet/node/config'
 import { Random } from '@shardnet/protocol/primitives'
 
-/** Every way in which a run breaks things. */
+const [KILL, ...OTHER_ACTIONS] = FAULT_ACTIONS
+/** Every way in which a run breaks things. A seed's schedule depends on their order. */
 export const FAULT_CLASSES = [
-  'kill',
+  KILL,
   'killProposer',
   'killAll',
-  'pause',
-  'partition',
-  'delay',
-  'loss',
-  'bandwidth',
-  'tearTail',
-  'truncateTail',
-  'corruptMiddle',
-  'fillDisk',
-  'failSync',
+  ...OTHER_ACTIONS,
+  ...DISK_FAULTS,
 ] as const
 export type FaultClass = (typeof FAULT_CLASSES)[number]
 

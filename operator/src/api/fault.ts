@@ -1,4 +1,4 @@
-import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
+import { FAULT_ACTIONS, SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import {
   API_VERSION,
@@ -32,9 +32,7 @@ const Selector = z.strictObject({
 })
 
 const fields = {
-  action: oneOf(['kill', 'pause', 'partition', 'delay', 'loss', 'bandwidth']).describe(
-    'What is done.',
-  ),
+  action: oneOf(FAULT_ACTIONS).describe('What is done.'),
   selector: Selector.prefault({}).describe('To which validators.'),
   at: duration().optional().describe('How long after the start; at once when left out.'),
   for: duration()

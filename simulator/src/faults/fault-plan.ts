@@ -1,3 +1,4 @@
+import type { FaultName } from '@shardnet/node/config'
 import type { Random } from '@shardnet/protocol/primitives'
 
 /**
@@ -7,36 +8,39 @@ import type { Random } from '@shardnet/protocol/primitives'
  */
 export type RunKind = 'safety' | 'liveness' | 'fork'
 
-/** Faults that the injector makes; how often each really fired is counted under these names. */
-export const FAULT_KINDS = [
-  'partition minority',
-  'partition majority',
-  'partition without quorum',
-  'partition bridge',
-  'partition ring',
-  'partition one-way',
-  'isolated proposer',
-  'flapping link',
-  'slow link',
-  'gray node',
-  'crash of one',
-  'crash of f',
-  'crash of f + 1',
-  'crash of all',
-  'crash at an edge',
-  'crash in recovery',
-  'pause',
-  'wall clock jump',
-  'wall clock jump of all',
-  'failing sync',
-  'full disk',
-  'slow disk',
-  'bit flip',
-  'shards apart',
-  'shards apart one-way',
-  'shards joined by one relay',
-] as const
-export type FaultKind = (typeof FAULT_KINDS)[number]
+/**
+ * What the injector does, each a variant of a fault that the other testers know by the same name.
+ * How often each variant really fired is counted.
+ */
+export const FAULT_OF = {
+  'partition minority': 'partition',
+  'partition majority': 'partition',
+  'partition without quorum': 'partition',
+  'partition bridge': 'partition',
+  'partition ring': 'partition',
+  'partition one-way': 'partition',
+  'isolated proposer': 'partition',
+  'flapping link': 'partition',
+  'slow link': 'delay',
+  'gray node': 'delay',
+  'crash of one': 'kill',
+  'crash of f': 'kill',
+  'crash of f + 1': 'kill',
+  'crash of all': 'kill',
+  'crash at an edge': 'kill',
+  'crash in recovery': 'kill',
+  pause: 'pause',
+  'wall clock jump': 'jumpClock',
+  'wall clock jump of all': 'jumpClock',
+  'failing sync': 'failSync',
+  'full disk': 'fillDisk',
+  'slow disk': 'slowDisk',
+  'bit flip': 'corruptMiddle',
+  'shards apart': 'partition',
+  'shards apart one-way': 'partition',
+  'shards joined by one relay': 'partition',
+} as const satisfies Record<string, FaultName>
+export type FaultKind = keyof typeof FAULT_OF
 
 /**
  * Mean pause between two faults of a kind; a kind that is missing does not happen in this world.
@@ -54,7 +58,7 @@ const PAUSES_MS = [2_000, 5_000, 10_000, 25_000]
 export function drawFaultPlan(random: Random, kind: RunKind): FaultPlan {
   const plan = new Map<FaultKind, number>()
   const share = random.pick([0.1, 0.25, 0.4])
-  for (const fault of FAULT_KINDS) {
+  for (const fault of Object.keys(FAULT_OF) as FaultKind[]) {
     const pauseMs = random.pick(PAUSES_MS)
     const isDrawn = random.chance(LIKELY.has(fault) ? Math.max(share, 0.35) : share)
     // A disk that rots takes its validator away for good: not too often where progress is wanted.

@@ -49,7 +49,8 @@ Runs whole testnets in one process under a clock, a network and disks that a see
   --twins N       runs N Twins scenarios on all cores; with --resume the next N
   --twin N        runs one Twins scenario
   --trace         with --seed or --twin: prints everything that happens
-  --without LIST  with --seed or --twin: leaves faults out, as a shrunk failure says
+  --without LIST  with --seed or --twin: leaves faults out, as a shrunk failure says;
+                  with --seed also all variants of one: kill, partition, … (docs/faults.md)
   --mutants       breaks the code on purpose, line by line, and demands that each is caught
   --only TEXT     with --mutants: those whose name has the text
   --quick         with --mutants: leaves out those that take hundreds of seeds

@@ -5,7 +5,7 @@ import { number } from './report.ts'
 import { runFork, type ForkRun } from './run-fork.ts'
 import { runSeedJob, type Failure } from './seed-job.ts'
 import { isForkSeed, isRepeatedSeed } from './seed-rule.ts'
-import { partsOf, planWithout, faultsOf } from './seed-faults.ts'
+import { namesOf, partsOf, planWithout, faultsOf } from './seed-faults.ts'
 import { shrink, wordsOf } from './shrink.ts'
 import { TraceEnd } from './trace-end.ts'
 
@@ -74,7 +74,7 @@ function describeShrunk(failure: Failure, start: readonly string[], say: Say): v
 function mustHave(seed: number, without: readonly string[]): void {
   const plan = planWithout(seed, [])
   const known = isForkSeed(seed) ? [] : [...faultsOf(plan), ...partsOf(plan)]
-  const unknown = without.filter((name) => !known.includes(name))
+  const unknown = without.filter((name) => !known.flatMap(namesOf).includes(name))
   if (unknown.length === 0) return
   const has = known.length === 0 ? 'nothing that can be left out' : known.join(', ')
   throw new InputError([

@@ -1,3 +1,5 @@
+import type { FaultName } from '@shardnet/node/config'
+import { FAULT_OF } from '../faults/fault-plan.ts'
 import type { NetworkPlan } from '../world/network-plan.ts'
 import { drawWorldPlan, type WorldPlan } from '../world/world-plan.ts'
 
@@ -7,6 +9,18 @@ const NETWORK_FAULTS: Readonly<Record<string, Partial<NetworkPlan>>> = {
   'heavy tail': { tailRate: 0 },
   duplicate: { duplicateRate: 0 },
   'late replay': { replayRate: 0 },
+}
+
+const VARIANTS: Readonly<Record<string, FaultName>> = {
+  ...FAULT_OF,
+  drop: 'loss',
+  'heavy tail': 'delay',
+}
+
+/** Names that leave a variant out: its own, and that of its fault, such as `kill`. */
+export function namesOf(variant: string): readonly string[] {
+  const fault = VARIANTS[variant]
+  return fault === undefined ? [variant] : [variant, fault]
 }
 
 /** Parts of the storm that a world can be without: both of them leave a quarter of it. */
@@ -32,8 +46,8 @@ export function partsOf(plan: WorldPlan): string[] {
 /** The plan of a seed, short of some faults and parts. */
 export function planWithout(seed: number, without: readonly string[]): WorldPlan {
   const plan = drawWorldPlan(seed)
-  const isOut = (name: string) => without.includes(name)
-  const calm = without.map((name) => NETWORK_FAULTS[name] ?? {})
+  const isOut = (name: string) => namesOf(name).some((one) => without.includes(one))
+  const calm = Object.entries(NETWORK_FAULTS).map(([name, rates]) => (isOut(name) ? rates : {}))
   const oddShare = isOut('odd transfers') ? 0 : plan.load.oddShare
   const crossShare = isOut('cross-shard transfers') ? 0 : plan.load.crossShare
   return {
