@@ -24,12 +24,12 @@ test('the page explains every rule', () => {
 })
 
 test('every theorem that the page names is in the proof', () => {
-  const all = globSync(join(folder, '*.v')).flatMap((file) =>
-    theoremsOf(readFileSync(file, 'utf8')),
+  const all = new Set(
+    globSync(join(folder, '*.v')).flatMap((file) => theoremsOf(readFileSync(file, 'utf8'))),
   )
   const named = [...readFileSync(join(folder, 'README.md'), 'utf8').matchAll(/\(`(\w+_\w+)`\)/g)]
   assert.equal(named.length, 6)
-  for (const [, name = ''] of named) assert(all.includes(name), name)
+  for (const [, name = ''] of named) assert(all.has(name), name)
 })
 
 test('a claim counts under each of its keywords, and none may be assumed', () => {

@@ -65,7 +65,7 @@ export class LawfulLog {
     this.#headerOf = (hash) => headerOf(hash) ?? genesis
   }
 
-  /** Takes the next record. Returns the rules that it breaks: none, in an honest validator's log. */
+  /** Takes a record, and returns the rules that it breaks: none, if the validator is honest. */
   take(next: RuleRecord): readonly VoteRule[] {
     if (next.record === 'block') this.#blocks.add(next.value)
     else if (next.record === 'certificate') this.#takeCertificate(next)
