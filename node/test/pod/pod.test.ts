@@ -123,7 +123,7 @@ test('with a token in its Secret, a pod opens the door for faults', async (conte
   await writeFile(join(places.keys, 'admin-token'), 'ab'.repeat(32))
   const pod = await setUpPod(POD, 0, places)
   const { config } = await loadNodeSetup(pod.configFile)
-  assert.equal(config.admin?.listen, '0.0.0.0:9090')
+  assert.match(config.admin?.listen ?? '', /^(?:0\.0\.0\.0|\[::\]):9090$/)
 })
 
 test('what is wrong with a pod is told in one sentence', () => {

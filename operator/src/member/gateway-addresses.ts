@@ -45,7 +45,8 @@ async function addressOf(client: ApiClient, name: string): Promise<string | null
   const path = objectPath(RESOURCES.nodes, { name })
   const { status } = (await client.request({ verb: 'get', path })) as Node
   const of = (type: string) => status?.addresses?.find((each) => each.type === type)?.address
-  return ADDRESS_TYPES.map(of).find((address) => address !== undefined) ?? null
+  const host = ADDRESS_TYPES.map(of).find((address) => address !== undefined) ?? null
+  return host?.includes(':') ? `[${host}]` : host
 }
 
 /** By name: one that was made by an earlier operator has none for clients yet. */

@@ -188,10 +188,12 @@ export class PeerNetwork {
       )
     }
     const connectionsMax = 2 * this.#directory.size + 16
+    // Unlike Node's own servers, libp2p takes no IPv4 on the wildcard of IPv6.
+    const hosts = listen.host === '::' ? ['::', '0.0.0.0'] : [listen.host]
     return createLibp2p({
       start: false,
       privateKey,
-      addresses: { listen: [multiaddrOf(listen).toString()] },
+      addresses: { listen: hosts.map((host) => multiaddrOf({ ...listen, host }).toString()) },
       transports: [tcp({ maxConnections: connectionsMax + 2 * HANDSHAKES_MAX })],
       // Bound to the network: a validator of another one fails in the handshake, even with the same
       // keys.

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
+import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { ensureAccountTable } from '../../config/accounts.ts'
@@ -74,6 +75,8 @@ export async function setUpPod(
   const table = await ensureAccountTable(join(places.data, 'accounts'), plan, deriveKeys)
   // Testnets are there to be broken; who may is in the shard's Secret.
   const token = join(places.keys, 'admin-token')
+  const interfaces = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
+  const host = wildcardOf(interfaces.map(({ address }) => address))
   const node: NodeConfigInput = {
     format: 1,
     shard: config.shard,
@@ -83,8 +86,8 @@ export async function setUpPod(
     accountsFile: table.file,
     keyFile: files.key,
     peersFile: files.peers,
-    listen: { p2p: `0.0.0.0:${P2P_PORT}`, http: `0.0.0.0:${HTTP_PORT}` },
-    ...(existsSync(token) ? { admin: { listen: `0.0.0.0:${ADMIN_PORT}`, tokenFile: token } } : {}),
+    listen: { p2p: `${host}:${P2P_PORT}`, http: `${host}:${HTTP_PORT}` },
+    ...(existsSync(token) ? { admin: { listen: `${host}:${ADMIN_PORT}`, tokenFile: token } } : {}),
     diskBytesMax: config.diskBytesMax,
   }
   const keys = validatorKeysOf(await shardSecret(places), config.shard, validator)
@@ -95,6 +98,12 @@ export async function setUpPod(
   await writeFileDurably(files.config, new TextEncoder().encode(`${JSON.stringify(node)}\n`))
   const births = await readIfThere(join(places.keys, 'births'))
   return { configFile: files.config, mayBeBorn: mayBeBorn(births, validator), refreshPeers }
+}
+
+/** Where a pod with these addresses listens. `[::]` takes IPv4 too, and needs IPv6 switched on. */
+export function wildcardOf(addresses: readonly string[]): string {
+  const isRoutedIpv6 = (address: string) => address.includes(':') && !/^::1$|^fe80:/.test(address)
+  return addresses.some(isRoutedIpv6) ? '[::]' : '0.0.0.0'
 }
 
 async function genesisText(config: PodConfig, places: PodPlaces): Promise<string> {
