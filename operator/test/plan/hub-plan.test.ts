@@ -186,10 +186,7 @@ test('without room for both generations nothing is begun, and the reason says wh
   }))
   const { actions, holds } = planHub(three, hubSnapshot(snapshot, full))
   assert.deepEqual(actions, [])
-  assert.match(
-    holds[0]?.message ?? '',
-    /available for 19.*12 are wanted beside 8.*raise its capacity/,
-  )
+  assert.match(holds[0]?.message ?? '', /room for 19.*12 are wanted beside 8.*raise its capacity/)
   const grown = full.map((cluster) => ({ ...cluster, capacity: cluster.name === 'a' ? 20 : null }))
   const later = settleKilled(three, snapshot, grown)
   assert.equal(later.generations[0]?.network.shards, 3, 'it recovers by itself')
@@ -205,7 +202,7 @@ test('room that other testnets have is not given twice; what is there already st
   assert.deepEqual(held.actions, [])
   assert.match(
     held.holds[0]?.message ?? '',
-    /available for 19.*8 are wanted beside 12 of other testnets/,
+    /room for 19.*8 are wanted beside 12 of other testnets/,
   )
   const snapshot = settleKilled(testnet, NOTHING_OBSERVED, beside(11))
   assert.deepEqual(planHub(testnet, hubSnapshot(snapshot, beside(12))).holds, [])
