@@ -29,8 +29,9 @@ const RETIRED: readonly RetiredWord[] = [
   { name: '^tell$|^told|Told', instead: 'report or reported' },
 ]
 
-/** Comments and texts; what is left of a source are its names. */
-const PROSE = /\/\*[\s\S]*?\*\/|\/\/.*|'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`(?:[^`\\]|\\.)*`/g
+/** Comments, patterns as arguments, and texts; what is left of a source are its names. */
+const PROSE =
+  /\/\*[\s\S]*?\*\/|\/\/.*|(?<=[(,]\s*)\/(?:[^/\\\n]|\\.)+\/|'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`(?:[^`\\]|\\.)*`/g
 
 /** Names are those of the field: of files, in code, and where a comment speaks of code. */
 export function wordProblems(files: readonly SourceFile[]): readonly string[] {
