@@ -48,8 +48,12 @@ function resultIn(place: Workplace, name: string, report: string): LoadResult {
 const STEADY = '[{rate: 60, for: 24s}]'
 /** On slow and busy cores 45 s tell the rate to 13 %, and a verdict needs 10 %. */
 const LONG = '[{rate: 60, for: 60s}]'
-/** From 20/s to 110/s: never the same for long, and nothing that a testnet could not carry. */
-const CLIMBING = `[${Array.from({ length: 10 }, (_, i) => `{rate: ${20 + 10 * i}, for: 3s}`).join(', ')}]`
+/**
+ * From 20/s to 110/s: never the same for long, and nothing that a testnet could not carry. Above
+ * 64 s a run is cut into whole seconds. Shorter slices of a busy machine hold one block or none,
+ * which hides the trend.
+ */
+const CLIMBING = `[${Array.from({ length: 10 }, (_, i) => `{rate: ${20 + 10 * i}, for: 7s}`).join(', ')}]`
 
 test('a clean run, one that is never steady, one with a fault and one with a slow generator get the four right verdicts', async (context) => {
   const place = await Workplace.create(context)
