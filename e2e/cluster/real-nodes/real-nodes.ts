@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { kubeconfigText } from '../api/kubeconfig.ts'
 import { storageClassPath } from '../api/paths.ts'
@@ -22,6 +22,8 @@ import { rememberKernelSettings } from './take-down.ts'
 import { folderStorageClass } from './volume-plan.ts'
 
 const START_MAX_MS = 180_000
+/** The last line of containerd's CRI plugin before it answers; the socket may be open earlier. */
+const RUNTIME_READY = 'Start streaming server'
 
 /**
  * Real nodes of one cluster. The parts that the API server has to be told of exist before it starts
@@ -113,12 +115,7 @@ export class RealNodes {
     archive: string,
     names: Readonly<Record<string, string>>,
   ): Promise<void> {
-    const socket = containerdSocket(node)
-    await waitUntil(`containerd of ${node.name}`, START_MAX_MS, async () => {
-      await this.#processes.mustRun(`containerd-${node.name}`)
-      return isAnswering(socket)
-    })
-    const images = ['--address', socket, '--namespace', 'k8s.io', 'images']
+    const images = ['--address', containerdSocket(node), '--namespace', 'k8s.io', 'images']
     await mustRun('ctr', [...images, 'import', archive])
     for (const [alias, name] of Object.entries(names))
       await mustRun('ctr', [...images, 'tag', name, alias])
@@ -144,6 +141,12 @@ export class RealNodes {
     const start = (name: string, command: readonly string[]): void =>
       void this.#processes.start(`${name}-${node.name}`, command, inside)
     start('containerd', ['containerd', '--config', file('containerd.toml')])
+    // A kubelet that finds no runtime ends at once, and nothing here would start it again.
+    await waitUntil(`containerd of ${node.name}`, START_MAX_MS, async () => {
+      await this.#processes.mustRun(`containerd-${node.name}`)
+      const log = await readFile(this.#processes.logOf(`containerd-${node.name}`), 'utf8')
+      return log.includes(RUNTIME_READY) && isAnswering(containerdSocket(node))
+    })
     start('kubelet', [
       join(tools, 'kubelet'),
       `--config=${file('kubelet.yaml')}`,
