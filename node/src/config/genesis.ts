@@ -83,6 +83,7 @@ function writeProtocol(writer: ByteWriter, protocol: ProtocolParameters): void {
   writer.u32(protocol.viewTimeoutMs).u32(protocol.idleBlockIntervalMs).u32(protocol.blockIntervalMs)
   writer.u32(protocol.batchBytesMax).u32(protocol.batchAgeMs).u32(protocol.payloadBytesMax)
   writer.u32(protocol.outboxWindow).u32(protocol.networkDelayMs)
+  writer.u32(protocol.epochBlocks).u64(protocol.epochBytes)
 }
 
 /** What each account of the table holds before the first block. */
@@ -164,7 +165,7 @@ export function draftGenesis(options: Omit<GenesisOptions, 'rootSecret'>): Genes
     validatorsPerShard,
   } = options
   const document = {
-    format: 1 as const,
+    format: 2 as const,
     instance,
     seed,
     shards,

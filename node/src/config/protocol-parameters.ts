@@ -50,6 +50,20 @@ export const ProtocolParameters = z
     networkDelayMs: milliseconds(1, 60_000)
       .default(100)
       .describe('Assumed longest delay of a message while the network is healthy.'),
+    epochBlocks: z
+      .int()
+      .min(0)
+      .max(1_000_000)
+      .default(3_600)
+      .describe(
+        'An epoch closes after this many blocks; 0 is one epoch for ever, without pruning.',
+      ),
+    epochBytes: z
+      .int()
+      .min(65_536)
+      .max(2 ** 40)
+      .default(536_870_912)
+      .describe('An epoch closes earlier when its blocks have ordered this many bytes.'),
   })
   .readonly()
 export type ProtocolParameters = z.infer<typeof ProtocolParameters>

@@ -39,6 +39,7 @@ import { CommitRing } from './rpc/commit-ring.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
+import { randomInt } from 'node:crypto'
 
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
@@ -208,7 +209,7 @@ export class Validator {
     await this.#network.start()
     this.#isRunning = true
     this.#relay.start()
-    this.#driver.feed({ kind: 'start' })
+    this.#driver.feed({ kind: 'start', nonce: randomInt(2 ** 48 - 1) })
     await this.#rpc.start()
     await this.#faults.start()
   }
@@ -253,7 +254,7 @@ export class Validator {
 
   #driverPorts(): DriverPorts {
     return {
-      append: (records) => this.#chain.log.append(records),
+      append: (records, beginsSegment) => this.#chain.log.append(records, beginsSegment),
       logged: (record, position) => this.#onLogged(record, position),
       send: (to, purpose, frame) => this.#send(to, purpose, frame),
       checkBatch: (effect) => void this.#checkBatch(effect),
@@ -270,7 +271,8 @@ export class Validator {
         this.#api.announcePrepared({ height: header.height, view: header.view, blockHash: hash })
       },
       serve: ({ to, request }) => void this.#answers.answer(to, request),
-      batchLogged: (sequence) => this.#transactions.onBatchLogged(sequence),
+      batchLogged: ({ digest, replaces }) => this.#transactions.onBatchLogged(digest, replaces),
+      needState: () => this.#fatal(new Error('the peers have pruned what this validator misses')),
       note: (note) => this.#metrics.onNote(note, this.#logger),
       stepped: (seconds) => this.#metrics.onStep(seconds),
       fatal: this.#fatal,
@@ -320,9 +322,10 @@ export class Validator {
     this.#live.onExecuted(execution)
     this.#relay.onExecuted(execution)
     const { validator } = this.#setup.config
-    for (const { author, sequence, results } of executed.event.batches) {
-      if (author !== validator) continue
-      const ageMs = this.#transactions.onBatchExecuted(sequence, results)
+    for (const [at, { author, results }] of executed.event.batches.entries()) {
+      const digest = execution.proposal.body.batches[at]?.digest
+      if (author !== validator || digest === undefined) continue
+      const ageMs = this.#transactions.onBatchExecuted(digest, results)
       if (ageMs === null) continue
       this.#metrics.onOwnBatchOrdered(ageMs)
       this.#live.onOwnBatch(ageMs)

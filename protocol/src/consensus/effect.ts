@@ -17,7 +17,7 @@ export type Purpose = 'consensus' | 'data' | 'sync'
 export type Effect =
   /**
    * Append to the log as one group or part of one; answer with `persisted` once it is synced. Ids
-   * ascend.
+   * ascend. Records that begin with an epoch start begin a segment.
    */
   | { readonly kind: 'persist'; readonly id: number; readonly records: readonly LogRecord[] }
   /** To the other members of our committee; 'all' leaves ourselves out. */
@@ -54,8 +54,13 @@ export type Effect =
    * Answer a peer from the log: the bytes of a batch, an import, a proposal, or committed blocks.
    */
   | { readonly kind: 'serve'; readonly to: number; readonly request: ServeRequest }
-  /** Our own batch is durable: its transactions may be acknowledged. */
-  | { readonly kind: 'batchLogged'; readonly sequence: number; readonly digest: Hash }
+  /**
+   * Our own batch is durable: its transactions may be acknowledged. With `replaces` they were
+   * already, under that digest of an earlier epoch.
+   */
+  | { readonly kind: 'batchLogged'; readonly digest: Hash; readonly replaces: Hash | null }
+  /** The peers have pruned our epoch: only a snapshot brings this validator further. */
+  | { readonly kind: 'needState' }
   /**
    * More than f members are faulty, or our kernel disagrees with a certificate: stop the process
    * and keep the evidence.
@@ -73,6 +78,7 @@ export type ServeRequest =
   | { readonly kind: 'import'; readonly digest: Hash }
   | { readonly kind: 'proposal'; readonly hash: Hash }
   | { readonly kind: 'blocks'; readonly fromHeight: number }
+  | { readonly kind: 'link'; readonly epoch: number }
 
 /** For metrics and logs; nothing depends on them. */
 export type Note =

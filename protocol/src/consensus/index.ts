@@ -14,9 +14,13 @@ export {
   type ReplicaOptions,
   type ReplicaParameters,
   type Timing,
+  type EpochLimits,
   deriveParameters,
+  parametersAfter,
+  trustOf,
 } from './parameters.ts'
 export { type ExecutedRoots, Recovery } from './recovery.ts'
 export { Replica } from './replica.ts'
 export { step } from './step.ts'
 export { TurnBook } from './state/turn-book.ts'
+export { votingEpochOf } from './rules/rejoin.ts'

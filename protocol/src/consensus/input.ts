@@ -27,7 +27,8 @@ export interface Clock {
 
 /** Everything that can happen to a replica. */
 export type Input =
-  | { readonly kind: 'start' }
+  /** `nonce`: drawn at random for each start. Without one an observer stays an observer. */
+  | { readonly kind: 'start'; readonly nonce?: number }
   /** From a validator of our own shard; the channel proved the sender. */
   | { readonly kind: 'message'; readonly from: number; readonly message: PeerMessage }
   /** Bytes from a validator of our own shard that are no message. */

@@ -1,10 +1,17 @@
 import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
-import { genesisBlockHashOf, type Roots } from '../wire/block.ts'
+import { genesisBlockHashOf, type Roots, blockHashOf, type BlockHeader } from '../wire/block.ts'
 import { contextHashOf } from '../wire/certificate.ts'
-import { type Committee, committeeHashOf, faultyMaxOf, quorumOf } from '../wire/committee.ts'
+import {
+  type Committee,
+  committeeHashOf,
+  faultyMaxOf,
+  quorumOf,
+  committeeAt,
+} from '../wire/committee.ts'
 import { SKIPS_PER_PROPOSAL_MAX } from '../wire/proposal.ts'
+import type { Trust } from '../wire/check-commit.ts'
 
 /** Pace and deadlines; the genesis fixes them for a network. */
 export interface Timing {
@@ -20,6 +27,24 @@ export interface Timing {
   readonly networkDelayMs: number
 }
 
+/** An epoch closes at the first of these limits; the genesis fixes them for a network. */
+export interface EpochLimits {
+  /** 0: one epoch for ever. */
+  readonly epochBlocks: number
+  /** Of the batches and imports that its blocks name. */
+  readonly epochBytes: number
+}
+
+/** The block that an epoch begins with, final by definition: an epoch end or the genesis block. */
+export interface BaseBlock {
+  readonly hash: Hash
+  readonly view: number
+  readonly height: number
+  readonly timeMs: number
+  /** After it. */
+  readonly roots: Roots
+}
+
 /** The configuration of a replica, fixed for its life. */
 export interface ReplicaOptions {
   readonly networkId: Hash
@@ -32,10 +57,11 @@ export interface ReplicaOptions {
   readonly genesisRoots: Roots
   readonly batchBytesMax: number
   readonly timing: Timing
+  readonly epochLimits: EpochLimits
   readonly crypto: CryptoPort
 }
 
-/** The options with what follows from them. */
+/** The options with what follows from them in one epoch. */
 export interface ReplicaParameters extends ReplicaOptions {
   readonly committee: Committee
   readonly size: number
@@ -43,6 +69,7 @@ export interface ReplicaParameters extends ReplicaOptions {
   readonly quorum: number
   readonly context: Hash
   readonly genesisHash: Hash
+  readonly base: BaseBlock
 }
 
 const parametersOf = new WeakMap<ReplicaOptions, ReplicaParameters>()
@@ -65,6 +92,7 @@ function deriveAnew(options: ReplicaOptions): ReplicaParameters {
     options.epoch,
     committeeHashOf(committee),
   )
+  const genesisHash = genesisBlockHashOf(context, options.genesisRoots)
   return {
     ...options,
     committee,
@@ -72,7 +100,30 @@ function deriveAnew(options: ReplicaOptions): ReplicaParameters {
     faultyMax: faultyMaxOf(size),
     quorum: quorumOf(size),
     context,
-    genesisHash: genesisBlockHashOf(context, options.genesisRoots),
+    genesisHash,
+    base: { hash: genesisHash, view: 0, height: 0, timeMs: 0, roots: options.genesisRoots },
+  }
+}
+
+/**
+ * The parameters of the epoch that begins with this epoch end. Views go on, so that proposers keep
+ * their turns; the context is new, so that nothing signed before means anything.
+ */
+export function parametersAfter(before: ReplicaParameters, end: BlockHeader): ReplicaParameters {
+  const { view, height, timeMs, executed } = end
+  const epoch = end.epoch + 1
+  const committee = committeeAt(before.committee, epoch)
+  const context = contextHashOf(before.networkId, before.shard, epoch, committeeHashOf(committee))
+  const base = { hash: blockHashOf(end), view, height, timeMs, roots: executed.roots }
+  return { ...before, epoch, committee, context, base }
+}
+
+/** What checks committed headers of any shard and epoch. */
+export function trustOf({ networkId, committees, crypto }: ReplicaOptions): Trust {
+  return {
+    networkId,
+    committees,
+    verifyAggregate: (...signed) => crypto.verifyAggregate(...signed),
   }
 }
 

@@ -5,10 +5,13 @@ import type { Effect } from './effect.ts'
 import type { ReplicaOptions } from './parameters.ts'
 import { Replica } from './replica.ts'
 import { adoptCertificate } from './rules/certificate.ts'
-import { connectCommitted, deliverCommitted } from './rules/finalize.ts'
+import { connectCommitted, deliverCommitted, adoptLink } from './rules/finalize.ts'
 import { addLoggedImport } from './rules/imports.ts'
 import { noticeOwnSignature } from './rules/sign.ts'
 import { entryOf } from './state/block-tree.ts'
+import { startRecordsOf } from './rules/epoch-end.ts'
+import type { EpochStart } from '../wire/epoch-link.ts'
+import { mustHold } from '../primitives/errors.ts'
 
 /**
  * Roots that the ledger's checkpoint remembers, oldest first; the last one is the checkpoint's own
@@ -41,6 +44,16 @@ export class Recovery {
     return replica.output.take()
   }
 
+  /**
+   * The records that continue this log in a later epoch, whose state came as a snapshot. The host
+   * appends them as one group, and then hands them to `take`.
+   */
+  recordsToJoin(start: EpochStart): readonly LogRecord[] {
+    const { epoch } = this.replica.parameters
+    mustHold(start.link.header.epoch >= epoch, 'a second start of an epoch would forget its votes')
+    return startRecordsOf(this.replica, start)
+  }
+
   /** The ledger executed a block that `take` returned. */
   executed(height: number, roots: Roots): void {
     this.replica.execution.add(height, roots)
@@ -68,6 +81,10 @@ export class Recovery {
     const { replica } = this
     const { parameters } = replica
     switch (record.kind) {
+      case 'epochStart':
+        return replica.beginEpoch(record)
+      case 'link':
+        return adoptLink(replica, record.link)
       case 'birth':
         return replica.own.onBirth(
           record.networkId === parameters.networkId &&
@@ -78,9 +95,13 @@ export class Recovery {
       case 'batch': {
         const { header } = record.signed
         const digest = batchDigestOf(header)
-        replica.batches.ensure(digest, record.signed).onDurable()
+        const isOwn = header.author === parameters.self
+        const entry = replica.batches.ensure(digest, record.signed)
+        // A copy: the record's bytes belong to whoever reads the log.
+        if (isOwn) entry.receive(new Uint8Array(record.body), parameters.self)
+        entry.onDurable(isOwn)
         replica.batchAcks.add(header.author, header.sequence, digest, parameters.self)
-        if (header.author === parameters.self) replica.batches.skipOwn(header.sequence)
+        if (isOwn) replica.batches.skipOwn(header.sequence)
         return
       }
       case 'import': {

@@ -1,10 +1,15 @@
 import type { Hash } from '../primitives/hash.ts'
 import type { Certificate } from '../wire/certificate.ts'
 import type { LogRecord } from '../wire/log-record.ts'
-import type { PeerMessage } from '../wire/peer-message.ts'
+import { type PeerMessage, stamped } from '../wire/peer-message.ts'
 import type { Effect, Purpose } from './effect.ts'
 import type { Clock, TimerName } from './input.ts'
-import { deriveParameters, type ReplicaOptions, type ReplicaParameters } from './parameters.ts'
+import {
+  deriveParameters,
+  type ReplicaOptions,
+  type ReplicaParameters,
+  parametersAfter,
+} from './parameters.ts'
 import { Announcements } from './state/announcements.ts'
 import { AuthorStanding } from './state/author-standing.ts'
 import { BallotBox, OwnBallots } from './state/ballots.ts'
@@ -22,65 +27,112 @@ import { Pacemaker } from './state/pacemaker.ts'
 import { SignatureChecks } from './state/signature-checks.ts'
 import { type AfterPersist, StepOutput } from './state/step-output.ts'
 import { TurnBook } from './state/turn-book.ts'
+import { Handover } from './state/handover.ts'
+import { genesisOrdering, type Ordering } from './state/ordering.ts'
+import type { EpochStart } from '../wire/epoch-link.ts'
 
 /**
  * One validator's protocol state: plain data that `step` changes in place. Safety rests on `own`
  * (what we signed), `committedView` (below it nobody votes) and the three certificate maps.
  */
 export class Replica {
-  readonly parameters: ReplicaParameters
+  #epoch: ReturnType<typeof createEpochParts>
   #clock: Clock = { monotonicMs: 0, wallMs: 0 }
   #isHalted = false
+  #nonce: number | null = null
 
-  readonly tree: BlockTree
-  readonly certificates: CertificateStore
-  readonly votes = new BallotBox()
-  readonly own = new OwnBallots()
-
-  readonly final: FinalChain
   readonly execution: ExecutionState
-
-  readonly batches: BatchPool
   readonly imports: ImportPool
   readonly standing = new AuthorStanding()
-  /**
-   * The members that announced each batch; an honest proposer names only batches that a quorum
-   * announced.
-   */
-  readonly batchAcks: Announcements
-  /** What votes and the final chain wait for. */
-  readonly fetches = new FetchBook()
-  /**
-   * What others announced and nothing waits for yet; apart, so that false announcements crowd out
-   * nothing.
-   */
-  readonly hints: FetchBook
-
   readonly pacemaker = new Pacemaker()
   readonly turns: TurnBook
-
-  readonly evidence = new EvidenceBook()
   /** All signatures are checked here: `parameters.crypto`. */
   readonly checks: SignatureChecks
   readonly debts: Debts
-  readonly catchUp = new CatchUp()
-
   readonly output = new StepOutput()
 
   constructor(options: ReplicaOptions) {
     this.checks = new SignatureChecks(options.crypto)
     const parameters = { ...deriveParameters(options), crypto: this.checks }
-    this.parameters = parameters
+    this.#epoch = createEpochParts(parameters, {})
     this.debts = new Debts(parameters.size)
-    this.final = new FinalChain(parameters.genesisHash)
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
-    this.certificates = new CertificateStore(parameters.genesisHash)
     this.turns = new TurnBook(parameters.size, parameters.faultyMax)
-    this.batches = new BatchPool(parameters.size)
     this.imports = new ImportPool(parameters.committees.length)
-    this.batchAcks = new Announcements(parameters.size)
-    this.hints = new FetchBook(parameters.size)
-    this.tree = new BlockTree(parameters)
+  }
+
+  /** Starts from an epoch end as a network starts from its genesis block: without a birth. */
+  beginEpoch({ link, inNext, acknowledged }: EpochStart): void {
+    const parameters = parametersAfter(this.parameters, link.header)
+    this.#epoch = createEpochParts(parameters, { inNext, acknowledged })
+    this.imports.dropNamed()
+    this.pacemaker.resumeIn(parameters.base.view)
+    this.output.endEpoch()
+  }
+
+  /** Of the current epoch, as are the parts that follow. */
+  get parameters(): ReplicaParameters {
+    return this.#epoch.parameters
+  }
+
+  get tree(): BlockTree {
+    return this.#epoch.tree
+  }
+
+  get certificates(): CertificateStore {
+    return this.#epoch.certificates
+  }
+
+  get votes(): BallotBox {
+    return this.#epoch.votes
+  }
+
+  get own(): OwnBallots {
+    return this.#epoch.own
+  }
+
+  get final(): FinalChain {
+    return this.#epoch.final
+  }
+
+  get batches(): BatchPool {
+    return this.#epoch.batches
+  }
+
+  /** Who announced each batch; an honest proposer names only what a quorum announced. */
+  get batchAcks(): Announcements {
+    return this.#epoch.batchAcks
+  }
+
+  /** What votes and the final chain wait for. */
+  get fetches(): FetchBook {
+    return this.#epoch.fetches
+  }
+
+  /** What others announced and nothing waits for; apart, so that lies crowd out nothing. */
+  get hints(): FetchBook {
+    return this.#epoch.hints
+  }
+
+  get evidence(): EvidenceBook {
+    return this.#epoch.evidence
+  }
+
+  get catchUp(): CatchUp {
+    return this.#epoch.catchUp
+  }
+
+  get handover(): Handover {
+    return this.#epoch.handover
+  }
+
+  /** What this process asks with whether it may vote again; null when it never asks. */
+  get nonce(): number | null {
+    return this.#nonce
+  }
+
+  setNonce(nonce: number | null): void {
+    this.#nonce = nonce
   }
 
   /** Monotonic milliseconds: pace and deadlines. */
@@ -141,7 +193,7 @@ export class Replica {
   }
 
   send(to: 'all' | readonly number[], purpose: Purpose, message: PeerMessage): void {
-    this.emit({ kind: 'send', to, purpose, message })
+    this.emit({ kind: 'send', to, purpose, message: stamped(message, this.parameters.epoch) })
   }
 
   /** Adds a record to this step's group. */
@@ -165,4 +217,24 @@ export class Replica {
   setTimer(name: TimerName, delayMs: number): void {
     this.output.setTimer(name, delayMs)
   }
+}
+
+/** The parts that begin anew with each epoch. */
+function createEpochParts(parameters: ReplicaParameters, carried: Partial<Ordering>) {
+  const { base, size, committees } = parameters
+  return {
+    parameters,
+    tree: new BlockTree(base, { ...genesisOrdering(size, committees.length), ...carried }),
+    certificates: new CertificateStore(base),
+    votes: new BallotBox(),
+    own: new OwnBallots(),
+    final: new FinalChain(base),
+    batches: new BatchPool(size),
+    batchAcks: new Announcements(size),
+    fetches: new FetchBook(),
+    hints: new FetchBook(size),
+    evidence: new EvidenceBook(),
+    catchUp: new CatchUp(),
+    handover: new Handover(),
+  } as const
 }

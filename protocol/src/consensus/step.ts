@@ -1,4 +1,4 @@
-import type { PeerMessage } from '../wire/peer-message.ts'
+import { type PeerMessage, epochOf } from '../wire/peer-message.ts'
 import type { Proposal } from '../wire/proposal.ts'
 import type { Effect } from './effect.ts'
 import type { Clock, Input } from './input.ts'
@@ -33,6 +33,8 @@ import { onOwnVoteDurable, onVote } from './rules/votes.ts'
 import type { BlockEntry } from './state/block-tree.ts'
 import { BYTES_PER_COST, NOTHING_NEW, readingCostOf } from './state/debts.ts'
 import type { AfterPersist } from './state/step-output.ts'
+import { askForLink, onEpochGone, onEpochLink, tryHandOver } from './rules/epoch-end.ts'
+import { answerWhetherOpen, askWhetherOpen, onEpochOpen } from './rules/rejoin.ts'
 
 /**
  * Advances one replica by one input: the only entry point of consensus. Deterministic; the replica
@@ -51,6 +53,7 @@ export function step(replica: Replica, input: Input, clock: Clock): readonly Eff
 function handle(replica: Replica, input: Input): void {
   switch (input.kind) {
     case 'start':
+      replica.setNonce(input.nonce ?? null)
       return start(replica)
     case 'message':
       return receive(replica, input.from, input.message)
@@ -122,7 +125,24 @@ function refuse(
 
 /** One peer message; returns why it is refused, NOTHING_NEW, or null. */
 function onMessage(replica: Replica, from: number, message: PeerMessage): string | null {
+  const epoch = epochOf(message) ?? replica.parameters.epoch
+  if (epoch !== replica.parameters.epoch) return onOtherEpoch(replica, from, message, epoch)
   switch (message.kind) {
+    case 'link':
+      return onEpochLink(replica, message.link)
+    case 'gone':
+      onEpochGone(replica, from)
+      return null
+    case 'askEpochOpen':
+      answerWhetherOpen(replica, from, message.nonce)
+      return null
+    case 'epochOpen':
+      onEpochOpen(replica, from, message.nonce)
+      return null
+    case 'fetchLink':
+    case 'fetchState':
+    case 'state':
+      return NOTHING_NEW
     case 'proposal':
       return onProposal(replica, from, message.proposal)
     case 'vote':
@@ -150,6 +170,19 @@ function onMessage(replica: Replica, from: number, message: PeerMessage): string
     case 'fetchBlocks':
       return serve(replica, from, message)
   }
+}
+
+/** What is signed in one epoch means nothing in another; it shows who is behind. */
+function onOtherEpoch(
+  replica: Replica,
+  from: number,
+  { kind }: PeerMessage,
+  epoch: number,
+): string {
+  if (epoch > replica.parameters.epoch) askForLink(replica, from)
+  else if (kind === 'fetchLink')
+    replica.emit({ kind: 'serve', to: from, request: { kind: 'link', epoch } })
+  return NOTHING_NEW
 }
 
 type FetchMessage = Extract<
@@ -221,9 +254,13 @@ function progress(replica: Replica): void {
   connectCommitted(replica)
   deliverCommitted(replica)
   if (replica.isHalted) return
-  tryCommitVotes(replica)
-  if (replica.turns.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
-  tryPropose(replica)
-  tryPrepare(replica)
+  tryHandOver(replica)
+  if (replica.handover.link === null) {
+    tryCommitVotes(replica)
+    if (replica.turns.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
+    tryPropose(replica)
+    tryPrepare(replica)
+    askWhetherOpen(replica)
+  }
   if (replica.fetches.size + replica.hints.size > 0) askForMissing(replica)
 }

@@ -1,10 +1,7 @@
-import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { rootOfPath, merkleDepthOf } from '../ledger/merkle.ts'
 import { decodeWith, type ByteReader } from '../primitives/byte-reader.ts'
 import type { Hash } from '../primitives/hash.ts'
-import { blockHashOf, type BlockHeader } from '../wire/block.ts'
-import { contextHashOf, signersOf, votePreimage, type Certificate } from '../wire/certificate.ts'
-import { committeeHashOf, ownerOfSlot, quorumOf, type Committee } from '../wire/committee.ts'
+import { ownerOfSlot } from '../wire/committee.ts'
 import {
   importDigestOf,
   MESSAGES_PER_BUNDLE_MAX,
@@ -14,29 +11,21 @@ import {
 import { OUTBOX_MESSAGE_BYTES, readCreditMessage } from '../wire/outbox-message.ts'
 import { messageLeavesOf } from './message-leaf.ts'
 import { rootOfRange } from './range-proof.ts'
+import { checkCommitCertificate, type CommitRejection, type Trust } from '../wire/check-commit.ts'
 
 /** Why a bundle proves nothing to us. */
 export type BundleRejection =
   | 'wrongDestination'
   | 'wrongSource'
-  | 'unknownCommittee'
-  | 'wrongContext'
-  | 'wrongCertificate'
-  | 'wrongSigners'
-  | 'noQuorum'
-  | 'badSignature'
+  | CommitRejection
   | 'badRange'
   | 'badPairPath'
   | 'badRangeProof'
   | 'badMessage'
 
 /** What the check may know: all of it is fixed by the genesis. */
-export interface BundleContext {
+export interface BundleContext extends Trust {
   readonly ourShard: number
-  readonly networkId: Hash
-  /** One committee per shard, in order of shard. */
-  readonly committees: readonly Committee[]
-  readonly verifyAggregate: CryptoPort['verifyAggregate']
 }
 
 export type BundleVerdict =
@@ -56,50 +45,6 @@ export function checkImportBundle(bundle: ImportBundle, context: BundleContext):
   return code === null
     ? { kind: 'valid', digest: importDigestOf(bundle) }
     : { kind: 'invalid', code }
-}
-
-/**
- * Null when a quorum of the header's committee committed exactly this header; also what a client
- * checks before a receipt.
- */
-function checkCommitCertificate(
-  header: BlockHeader,
-  certificate: Certificate,
-  context: Pick<BundleContext, 'networkId' | 'committees' | 'verifyAggregate'>,
-): BundleRejection | null {
-  const committee = context.committees[header.shard]
-  if (
-    committee === undefined ||
-    committee.shard !== header.shard ||
-    committee.epoch !== header.epoch
-  )
-    return 'unknownCommittee'
-  const expected = contextHashOf(
-    context.networkId,
-    header.shard,
-    header.epoch,
-    committeeHashOf(committee),
-  )
-  if (header.context !== expected) return 'wrongContext'
-  const { kind, view, value, signers, signature } = certificate
-  const hash = blockHashOf(header)
-  if (kind !== 'commit' || view !== header.view || value !== hash) return 'wrongCertificate'
-  const size = committee.members.length
-  if (signers.length !== Math.ceil(size / 8)) return 'wrongSigners'
-  const keys: string[] = []
-  for (const signer of signersOf(signers)) {
-    const member = committee.members[signer]
-    if (member === undefined) return 'wrongSigners'
-    keys.push(member.blsKey)
-  }
-  if (keys.length < quorumOf(size)) return 'noQuorum'
-  const isSigned = context.verifyAggregate(
-    keys,
-    votePreimage(header.context, 'commit', header.view, hash),
-    signature,
-  )
-  // mutant: uncommitted-header
-  return isSigned ? null : 'badSignature'
 }
 
 /** Between which shards, of which pair, and how many messages: a few hashes. */

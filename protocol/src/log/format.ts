@@ -3,7 +3,7 @@ import { asciiBytes } from '../primitives/bytes.ts'
 import { bytesOfHash, hashOfBytes, type Hash } from '../primitives/hash.ts'
 
 /** Version of the format of docs/log-format.md, which says every byte of this file. */
-export const LOG_FORMAT_VERSION = 1
+export const LOG_FORMAT_VERSION = 2
 export const SEGMENT_HEADER_BYTES = 64
 export const GROUP_HEADER_BYTES = 24
 export const RECORD_HEADER_BYTES = 8
@@ -65,7 +65,7 @@ export function encodeSegmentHeader(header: SegmentHeader, checksum: Checksum): 
 export type ReadSegmentHeader =
   | { readonly kind: 'header'; readonly header: SegmentHeader }
   | { readonly kind: 'bad' }
-  | { readonly kind: 'newerFormat'; readonly version: number }
+  | { readonly kind: 'newerFormat' | 'olderFormat'; readonly version: number }
 
 /**
  * Reads the front of a segment. Every version keeps magic, version and checksum where they are, so
@@ -78,7 +78,7 @@ export function readSegmentHeader(bytes: Uint8Array, checksum: Checksum): ReadSe
   if (checksum(bytes.subarray(0, 60)) !== view.getUint32(60)) return { kind: 'bad' }
   const version = view.getUint32(8)
   if (version > LOG_FORMAT_VERSION) return { kind: 'newerFormat', version }
-  if (version !== LOG_FORMAT_VERSION) return { kind: 'bad' }
+  if (version < LOG_FORMAT_VERSION) return { kind: 'olderFormat', version }
   return {
     kind: 'header',
     header: {

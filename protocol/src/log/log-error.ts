@@ -6,6 +6,7 @@ export type LogErrorCode =
   | 'locked'
   | 'otherNetwork'
   | 'newerFormat'
+  | 'olderFormat'
   /** The file system has no space left. */
   | 'diskFull'
   /** The validator's own byte budget is used up. */

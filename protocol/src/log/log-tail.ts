@@ -12,7 +12,7 @@ import {
   type Checksum,
 } from './format.ts'
 import { LogError } from './log-error.ts'
-import type { OpenSegment, RecoveredLog } from './scan-log.ts'
+import type { OpenSegment, RecoveredLog, SegmentPlace } from './scan-log.ts'
 import type { ShutdownMark } from './shutdown-mark.ts'
 
 /** Where a log stands and how much it may hold. */
@@ -57,12 +57,14 @@ export const SEGMENT_FULL_BYTES = 16 * 1_048_576
  */
 const GROUP_GATHER_BYTES_MAX = 8 * 1_048_576
 
-/** How many of the waiting appends the next group takes. */
-export function gatheredCountOf(waiting: readonly { readonly bytes: number }[]): number {
+/** How many of the waiting appends the next group takes; one that begins a segment comes first. */
+export function gatheredCountOf(
+  waiting: readonly { readonly bytes: number; readonly beginsSegment?: boolean }[],
+): number {
   let count = 0
   let bytes = 0
   for (const append of waiting) {
-    if (count > 0 && bytes + append.bytes > GROUP_GATHER_BYTES_MAX) break
+    if (count > 0 && (append.beginsSegment || bytes + append.bytes > GROUP_GATHER_BYTES_MAX)) break
     bytes += append.bytes
     count += 1
   }
@@ -79,6 +81,7 @@ export class LogTail {
   #segment: OpenSegment | null
   #lastSequence: number
   #bytesUsed: number
+  readonly #earlier: SegmentPlace[]
   #isPlanned = false
 
   constructor(options: TailOptions, recovered: RecoveredLog) {
@@ -87,6 +90,17 @@ export class LogTail {
     // mutant: skipped-sequence
     this.#lastSequence = recovered.lastSequence
     this.#bytesUsed = recovered.bytesUsed
+    this.#earlier = [...recovered.earlier]
+  }
+
+  /** The segments in front of the one that groups go to, ascending. */
+  get earlier(): readonly SegmentPlace[] {
+    return this.#earlier
+  }
+
+  /** The file of the first segment was removed. */
+  onPruned(): void {
+    this.#bytesUsed -= must(this.#earlier.shift(), 'the last segment is never pruned').bytes
   }
 
   /** Bytes of all segments. */
@@ -103,12 +117,12 @@ export class LogTail {
    * The next group; `salt` is chance, for the case that a new segment begins.
    * @throws LogError `budget`, before anything is written.
    */
-  plan(records: readonly Uint8Array[], salt: number): PlannedGroup {
+  plan(records: readonly Uint8Array[], salt: number, beginsSegment = false): PlannedGroup {
     mustHold(!this.#isPlanned, 'a group is planned after the one before is synced')
     let payloadLength = 0
     for (const record of records) payloadLength += recordBytes(record)
     const bytes = GROUP_HEADER_BYTES + payloadLength
-    const newSegmentHeader = this.#beginSegment(bytes, salt)
+    const newSegmentHeader = this.#beginSegment(bytes, salt, beginsSegment)
     const { header, bytes: offset } = must(this.#segment, 'a segment is open')
     const { positions, parts } = this.#layOut(records, payloadLength)
     this.#isPlanned = true
@@ -135,14 +149,17 @@ export class LogTail {
     }
   }
 
-  #beginSegment(groupBytes: number, salt: number): Uint8Array | null {
+  #beginSegment(groupBytes: number, salt: number, isDemanded: boolean): Uint8Array | null {
     const { segmentBytesMax = SEGMENT_FULL_BYTES, networkId, checksum } = this.#options
     const segment = this.#segment
     const isFull =
       segment === null ||
-      (segment.bytes > SEGMENT_HEADER_BYTES && segment.bytes + groupBytes > segmentBytesMax)
+      (segment.bytes > SEGMENT_HEADER_BYTES &&
+        (isDemanded || segment.bytes + groupBytes > segmentBytesMax))
     this.#mustAfford(groupBytes + (isFull ? SEGMENT_HEADER_BYTES : 0))
     if (!isFull) return null
+    if (segment !== null)
+      this.#earlier.push({ number: segment.header.number, bytes: segment.bytes })
     const number = this.segmentNumber + 1
     const header = { number, networkId, firstSequence: this.#lastSequence + 1, salt }
     this.#segment = { header, bytes: SEGMENT_HEADER_BYTES }

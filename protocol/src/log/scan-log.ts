@@ -45,6 +45,8 @@ export interface RecoveredLog {
   readonly lastSequence: number
   /** Null in a fresh folder. */
   readonly lastSegment: OpenSegment | null
+  /** The segments in front of it, ascending. */
+  readonly earlier: readonly SegmentPlace[]
   readonly bytesUsed: number
   readonly tornTail: TornTail | null
   /** The process before ended in an orderly way: the disk confirmed all that it wrote. */
@@ -55,6 +57,7 @@ export interface RecoveredLog {
 export const NOTHING_RECOVERED: RecoveredLog = {
   lastSequence: 0,
   lastSegment: null,
+  earlier: [],
   bytesUsed: 0,
   tornTail: null,
   isClosed: false,
@@ -96,7 +99,7 @@ export function repairOf({ tornTail, lastSegment, isClosed }: RecoveredLog): Log
 }
 
 /**
- * Numbers of the segments among the names of a folder, ascending.
+ * Numbers of the segments among the names of a folder, ascending. Pruning removes the first ones.
  * @throws LogError `damaged` when one in the middle is missing.
  */
 export function segmentNumbersOf(
@@ -104,9 +107,10 @@ export function segmentNumbersOf(
   context: Pick<ScanContext, 'pathOf'>,
 ): number[] {
   const numbers = names.flatMap((name) => segmentNumberOf(name) ?? []).toSorted((a, b) => a - b)
+  const [first = 1] = numbers
   for (const [index, number] of numbers.entries()) {
-    if (number === index + 1) continue
-    const missing = context.pathOf(segmentName(index + 1))
+    if (number === first + index) continue
+    const missing = context.pathOf(segmentName(first + index))
     throw new LogError(
       'damaged',
       `${missing}: this part of the log is missing, later ones are there. ${REMEDY}`,
@@ -127,9 +131,12 @@ export function* scanLog(
 ): Scan<RecoveredLog> {
   let recovered = NOTHING_RECOVERED
   for (const segment of segments) {
-    const isLast = segment.number === segments.length
+    const isLast = segment === segments.at(-1)
     recovered = yield* scanPlace(context, segment, { isLast, recovered })
   }
+  const last = recovered.lastSegment?.header.number ?? 0
+  const earlier = segments.flatMap(({ number, bytes }) => (number < last ? { number, bytes } : []))
+  recovered = { ...recovered, earlier }
   if (mark === null) return recovered
   checkShutdownMark(context, recovered, mark)
   return { ...recovered, isClosed: true }
@@ -148,13 +155,15 @@ function* scanPlace(
   const path = context.pathOf(segmentName(number))
   const front = yield { kind: 'read', segment: number, offset: 0, length: SEGMENT_HEADER_BYTES }
   const header = headerOf(context, path, front)
+  const isBehindPruned = recovered.lastSegment === null && number > 1
   if (header === null) {
     // The header is synced before the first group is written: no group was ever here.
-    if (!isLast || bytes > SEGMENT_HEADER_BYTES)
+    if (!isLast || isBehindPruned || bytes > SEGMENT_HEADER_BYTES)
       throw damagedError(path, 0, 'the header of a segment is not readable')
     return { ...recovered, tornTail: { segment: number, offset: 0, bytes } }
   }
-  checkHeader(context, path, { header, number, firstSequence: recovered.lastSequence + 1 })
+  const firstSequence = isBehindPruned ? header.firstSequence : recovered.lastSequence + 1
+  checkHeader(context, path, { header, number, firstSequence })
   const { checksum } = context
   const end = yield* scanSegment({ path, bytes, header, isLast, checksum })
   return grown(recovered, { bytes, header, end })
@@ -189,6 +198,11 @@ function headerOf(
       return read.header
     case 'bad':
       return null
+    case 'olderFormat':
+      throw new LogError(
+        'olderFormat',
+        `${path}: written in log format ${read.version}, from before epochs, and left as it is; start the program that wrote it, or a new testnet in another folder.`,
+      )
     case 'newerFormat':
       throw new LogError(
         'newerFormat',

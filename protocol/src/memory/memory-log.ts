@@ -14,6 +14,7 @@ export class MemoryLog {
   /** Batches, proposals and imports, each as the message that answers a request for it. */
   readonly #messages = new Map<Hash, PeerMessage>()
   readonly #commits = new Map<Hash, Certificate>()
+  readonly #links = new Map<number, PeerMessage>()
 
   add(record: LogRecord): void {
     switch (record.kind) {
@@ -28,6 +29,9 @@ export class MemoryLog {
         if (certificate.kind === 'commit') this.#commits.set(certificate.value, certificate)
         return
       }
+      case 'epochStart':
+        return void this.#links.set(record.link.header.epoch, { kind: 'link', link: record.link })
+      case 'link':
       case 'birth':
       case 'vote':
       case 'evidence':
@@ -37,13 +41,19 @@ export class MemoryLog {
 
   /** The answer to a peer; null when it is not here. */
   answer(request: ServeRequest): PeerMessage | null {
+    if (request.kind === 'link') return this.#links.get(request.epoch) ?? null
     if (request.kind === 'blocks') return this.#range(request.fromHeight)
     return this.#messages.get(request.kind === 'proposal' ? request.hash : request.digest) ?? null
   }
 
-  /** Blocks from a height on, up to the last one with a commit certificate of its own. */
+  /** Blocks from a height on, up to the last one of that epoch with a commit certificate of its own. */
   #range(fromHeight: number): PeerMessage | null {
     const after = this.final.slice(fromHeight - 1, fromHeight - 1 + BLOCKS_PER_REPLY_MAX)
+    const end = after.findIndex((hash) => {
+      const message = this.#messages.get(hash)
+      return message?.kind === 'proposal' && message.proposal.body.mark !== undefined
+    })
+    if (end >= 0) after.length = end + 1
     const hashes = after.slice(0, after.findLastIndex((hash) => this.#commits.has(hash)) + 1)
     const last = hashes.at(-1)
     const certificate = last === undefined ? undefined : this.#commits.get(last)

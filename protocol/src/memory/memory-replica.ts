@@ -71,7 +71,7 @@ export abstract class MemoryReplica {
     this.kill()
     this.recover()
     this.isAlive = true
-    this.feed({ kind: 'start' })
+    this.feed({ kind: 'start', nonce: this.#life })
   }
 
   /** Whatever is not on the disk is gone. */
@@ -126,6 +126,7 @@ export abstract class MemoryReplica {
         if (message !== null) this.send([effect.to], message)
         return
       }
+      case 'needState':
       case 'halt':
       case 'note':
       case 'prepared':

@@ -1,4 +1,4 @@
-import type { ByteReader } from '../primitives/byte-reader.ts'
+import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 
@@ -33,8 +33,8 @@ export interface BlockHeader {
   readonly timeMs: number
   readonly executed: { readonly height: number; readonly roots: Roots }
   /**
-   * The committed ancestor whose commit certificate travels with the proposal; view 0 is the
-   * genesis block.
+   * The committed ancestor whose commit certificate travels with the proposal. The block that
+   * the epoch begins with needs none.
    */
   readonly lastCommitted: { readonly view: number; readonly hash: Hash }
   readonly bodyRoot: Hash
@@ -44,6 +44,8 @@ export interface BlockHeader {
 export interface BatchReference {
   readonly author: number
   readonly sequence: number
+  /** Bytes of its body, which count towards the end of the epoch. */
+  readonly length: number
   readonly digest: Hash
 }
 
@@ -65,10 +67,27 @@ export interface ImportReference extends ImportRange {
   readonly digest: Hash
 }
 
+/** What the last block of an epoch states. */
+export interface EpochEndMark {
+  readonly kind: 'end'
+  /** The epoch end before this one; the genesis block in the first epoch. */
+  readonly previous: Hash
+  /** `committeeHashOf` the shard's committee in the next epoch. */
+  readonly committee: Hash
+}
+
+/** A block above the epoch end names it: its certificate proves that end, and it is never final. */
+interface FillerMark {
+  readonly kind: 'filler'
+  readonly end: Hash
+}
+
 /** What a block orders: imports first, by source, then batches, each author's in sequence. */
 export interface BlockBody {
   readonly imports: readonly ImportReference[]
   readonly batches: readonly BatchReference[]
+  /** Only on blocks that order nothing. */
+  readonly mark?: EpochEndMark | FillerMark
 }
 
 export const EMPTY_BODY: BlockBody = { imports: [], batches: [] }
@@ -125,7 +144,13 @@ export function readImportReference(reader: ByteReader): ImportReference {
 
 export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   writer.list(body.imports, writeImportReference)
-  writer.list(body.batches, (to, item) => to.u16(item.author).u64(item.sequence).hash(item.digest))
+  writer.list(body.batches, (to, item) =>
+    to.u16(item.author).u64(item.sequence).u32(item.length).hash(item.digest),
+  )
+  const { mark } = body
+  if (mark === undefined) writer.u8(0)
+  else if (mark.kind === 'end') writer.u8(1).hash(mark.previous).hash(mark.committee)
+  else writer.u8(2).hash(mark.end)
 }
 
 /** Most blocks of a quiet shard are empty: they share one body, and its root. */
@@ -135,9 +160,15 @@ export function readBlockBody(reader: ByteReader): BlockBody {
     batches: reader.list(BATCHES_PER_BLOCK_MAX, (from) => ({
       author: from.u16(),
       sequence: from.u64(),
+      length: from.u32(),
       digest: from.hash(),
     })),
   }
+  const mark = reader.u8()
+  if (mark === 1)
+    return { ...body, mark: { kind: 'end', previous: reader.hash(), committee: reader.hash() } }
+  if (mark === 2) return { ...body, mark: { kind: 'filler', end: reader.hash() } }
+  if (mark !== 0) throw new FormatError(`block mark ${mark}`)
   return body.imports.length + body.batches.length === 0 ? EMPTY_BODY : body
 }
 

@@ -18,6 +18,20 @@ export interface Committee {
   readonly members: readonly CommitteeMember[]
 }
 
+const lastAsked = new WeakMap<Committee, Committee>()
+
+/**
+ * A shard's committee in an epoch, from its committee in any other: members never change. The last
+ * answer is kept, so that it is hashed once.
+ */
+export function committeeAt(known: Committee, epoch: number): Committee {
+  if (known.epoch === epoch) return known
+  const last = lastAsked.get(known)
+  const committee = last?.epoch === epoch ? last : { ...known, epoch }
+  lastAsked.set(known, committee)
+  return committee
+}
+
 /** f: members that may be faulty. */
 export function faultyMaxOf(size: number): number {
   return Math.floor((size - 1) / 3)

@@ -55,6 +55,7 @@ export {
 export {
   type Committee,
   type CommitteeMember,
+  committeeAt,
   committeeHashOf,
   faultyMaxOf,
   ownerOfSlot,
@@ -88,6 +89,8 @@ export {
   type PeerMessage,
   type Vote,
   encodePeerMessage,
+  epochOf,
+  stamped,
   isImportFrame,
   readPeerMessage,
   readVote,
@@ -127,3 +130,11 @@ export {
   transactionIdOf,
   transactionLengthAt,
 } from './transaction.ts'
+export { type Trust, checkCommitCertificate } from './check-commit.ts'
+export {
+  type EpochLink,
+  type EpochStart,
+  checkEpochLink,
+  readEpochLink,
+  writeEpochLink,
+} from './epoch-link.ts'

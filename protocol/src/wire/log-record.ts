@@ -16,13 +16,18 @@ import {
 import { readImportBundle, writeImportBundle, type ImportBundle } from './import-bundle.ts'
 import { BATCH_BYTES_MAX, readVote, writeVote, type Vote } from './peer-message.ts'
 import { readProposal, writeProposal, type Proposal } from './proposal.ts'
+import { readEpochLink, writeEpochLink, type EpochLink, type EpochStart } from './epoch-link.ts'
 
 /**
  * What a validator writes down before it counts. One log, so the order of records is the order of
  * events.
  */
 export type LogRecord =
-  /** First record of a folder: whose it is. A folder without it never votes. */
+  /** First record of every part of the log but that of the first epoch. */
+  | ({ readonly kind: 'epochStart' } & EpochStart)
+  /** Proves the end of this part's epoch; blocks and bodies below that end may follow it. */
+  | { readonly kind: 'link'; readonly link: EpochLink }
+  /** Whose part of the log this is. Without it a validator does not vote in that epoch. */
   | {
       readonly kind: 'birth'
       readonly networkId: Hash
@@ -65,6 +70,8 @@ const TAGS = {
   certificate: 5,
   vote: 6,
   evidence: 7,
+  epochStart: 8,
+  link: 9,
 } as const satisfies Record<LogRecord['kind'], number>
 const EVIDENCE_KINDS: readonly VoteEvidence['kind'][] = [
   'prepare',
@@ -87,6 +94,14 @@ export function encodeLogRecord(record: LogRecord): Uint8Array {
   const writer = new ByteWriter(capacityFor(record))
   writer.u8(TAGS[record.kind])
   switch (record.kind) {
+    case 'epochStart':
+      writeEpochLink(writer, record.link)
+      for (const counts of [record.inNext, record.acknowledged])
+        writer.list(counts, (to, count) => to.u64(count))
+      break
+    case 'link':
+      writeEpochLink(writer, record.link)
+      break
     case 'birth':
       writer.hash(record.networkId).u16(record.shard).u16(record.validator).u64(record.epoch)
       break
@@ -138,6 +153,17 @@ function readEvidence(reader: ByteReader): VoteEvidence {
 export function readLogRecord(reader: ByteReader): LogRecord {
   const tag = reader.u8()
   switch (tag) {
+    case TAGS.epochStart: {
+      const counts = () => reader.list(0xffff, (from) => from.u64())
+      return {
+        kind: 'epochStart',
+        link: readEpochLink(reader),
+        inNext: counts(),
+        acknowledged: counts(),
+      }
+    }
+    case TAGS.link:
+      return { kind: 'link', link: readEpochLink(reader) }
     case TAGS.birth:
       return {
         kind: 'birth',

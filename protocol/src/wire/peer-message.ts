@@ -19,11 +19,13 @@ import {
 } from './certificate.ts'
 import { readImportBundle, writeImportBundle, type ImportBundle } from './import-bundle.ts'
 import { readProposal, writeProposal, type Proposal } from './proposal.ts'
+import { readEpochLink, writeEpochLink, type EpochLink } from './epoch-link.ts'
 
 /** Largest batch body; genesis may set less. */
 export const BATCH_BYTES_MAX = 1_048_576
 /** Largest frame between peers: a batch with its header, or a range of blocks. */
 export const FRAME_BYTES_MAX = 2_097_152
+const STATE_REQUEST_BYTES_MAX = 256
 export const BLOCKS_PER_REPLY_MAX = 64
 /** Who asked checks them all at once, and votes wait meanwhile. */
 export const CERTIFICATES_PER_REPLY_MAX = 12
@@ -40,7 +42,12 @@ export interface Vote {
 /**
  * Everything that validators say to each other. The channel says who speaks; nothing in here does.
  */
-export type PeerMessage =
+export type PeerMessage = MessageBody & {
+  /** For the kinds that name no epoch by themselves (`epochOf`); absent for 0. */
+  readonly epoch?: number
+}
+
+type MessageBody =
   | { readonly kind: 'proposal'; readonly proposal: Proposal }
   | { readonly kind: 'vote'; readonly vote: Vote }
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
@@ -67,6 +74,42 @@ export type PeerMessage =
       readonly proposals: readonly Proposal[]
       readonly certificate: Certificate
     }
+  /** Asks for the link of the epoch; `gone` answers that the log no longer has that epoch. */
+  | { readonly kind: 'fetchLink' }
+  | { readonly kind: 'link'; readonly link: EpochLink }
+  | { readonly kind: 'gone' }
+  /** Asks whether the epoch is still open; only "yes" is sent, with the same nonce. */
+  | { readonly kind: 'askEpochOpen'; readonly nonce: number }
+  | { readonly kind: 'epochOpen'; readonly nonce: number }
+  /** A request for a part of a snapshot, and its answer. Consensus does not read them. */
+  | { readonly kind: 'fetchState'; readonly bytes: Uint8Array }
+  | { readonly kind: 'state'; readonly bytes: Uint8Array }
+
+/** The one epoch of the sender's shard in which a message means something; null for any epoch. */
+export function epochOf(message: PeerMessage): number | null {
+  if (message.kind === 'proposal') return message.proposal.header.epoch
+  if (message.kind === 'batch') return message.signed.header.epoch
+  if (message.kind === 'blocks') return message.proposals[0]?.header.epoch ?? null
+  return STAMPED.has(message.kind) ? (message.epoch ?? 0) : null
+}
+
+/** The message as a member sends it in an epoch. */
+export function stamped(message: PeerMessage, epoch: number): PeerMessage {
+  return epoch > 0 && STAMPED.has(message.kind) ? { ...message, epoch } : message
+}
+
+/** A vote of an old epoch must neither count in the new one nor make its sender a suspect there. */
+const STAMPED: ReadonlySet<PeerMessage['kind']> = new Set([
+  'vote',
+  'certificate',
+  'batchAck',
+  'fetchCertificates',
+  'certificates',
+  'fetchLink',
+  'gone',
+  'askEpochOpen',
+  'epochOpen',
+])
 
 const TAGS = {
   proposal: 1,
@@ -83,15 +126,23 @@ const TAGS = {
   certificates: 12,
   fetchBlocks: 13,
   blocks: 14,
+  fetchLink: 15,
+  link: 16,
+  gone: 17,
+  askEpochOpen: 18,
+  epochOpen: 19,
+  fetchState: 20,
+  state: 21,
 } as const satisfies Record<PeerMessage['kind'], number>
 
-const PEER_FORMAT_VERSION = 1
+const PEER_FORMAT_VERSION = 2
 
-/** Bytes of a peer message: format version, tag, fields. */
+/** Bytes of a peer message: format version, tag, fields, and the epoch where it is stamped. */
 export function encodePeerMessage(message: PeerMessage): Uint8Array {
   const writer = new ByteWriter(capacityFor(message))
   writer.u8(PEER_FORMAT_VERSION).u8(TAGS[message.kind])
   writeFields(writer, message)
+  if (STAMPED.has(message.kind)) writer.u64(message.epoch ?? 0)
   return writer.finish()
 }
 
@@ -129,6 +180,17 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
       return void writer.list(message.certificates, writeCertificate)
     case 'fetchBlocks':
       return void writer.u64(message.fromHeight)
+    case 'fetchLink':
+    case 'gone':
+      return
+    case 'link':
+      return writeEpochLink(writer, message.link)
+    case 'askEpochOpen':
+    case 'epochOpen':
+      return void writer.u64(message.nonce)
+    case 'fetchState':
+    case 'state':
+      return void writer.sized(message.bytes)
     case 'blocks':
       // mutant: lost-proposal
       writer.list(message.proposals, writeProposal)
@@ -194,6 +256,13 @@ const READERS = new Map<number, MessageReader>([
       certificate: readCertificate(from),
     }),
   ],
+  [TAGS.fetchLink, () => ({ kind: 'fetchLink' })],
+  [TAGS.link, (from) => ({ kind: 'link', link: readEpochLink(from) })],
+  [TAGS.gone, () => ({ kind: 'gone' })],
+  [TAGS.askEpochOpen, (from) => ({ kind: 'askEpochOpen', nonce: from.u64() })],
+  [TAGS.epochOpen, (from) => ({ kind: 'epochOpen', nonce: from.u64() })],
+  [TAGS.fetchState, (from) => ({ kind: 'fetchState', bytes: from.sized(STATE_REQUEST_BYTES_MAX) })],
+  [TAGS.state, (from) => ({ kind: 'state', bytes: from.sized(FRAME_BYTES_MAX) })],
 ])
 
 /** Whether bytes say to be an import: what else they are is only known when they are read. */
@@ -208,5 +277,6 @@ export function readPeerMessage(reader: ByteReader): PeerMessage {
   const tag = reader.u8()
   const read = READERS.get(tag)
   if (read === undefined) throw new FormatError(`peer message tag ${tag}`)
-  return read(reader)
+  const message = read(reader)
+  return STAMPED.has(message.kind) ? stamped(message, reader.u64()) : message
 }

@@ -25,14 +25,14 @@ export interface Proposal {
   readonly header: BlockHeader
   readonly body: BlockBody
   /**
-   * A prepare or commit certificate of the parent; null exactly when the parent is the genesis
-   * block.
+   * A prepare or commit certificate of the parent; null exactly when the epoch begins with the
+   * parent.
    */
   readonly parentCertificate: Certificate | null
   /** The newest skip certificates of the views between the parent's and this one, ascending. */
   readonly skipCertificates: readonly Certificate[]
   /**
-   * The commit certificate of header.lastCommitted; null exactly when that is the genesis block.
+   * The commit certificate of header.lastCommitted; null exactly when the epoch begins with that.
    */
   readonly commitCertificate: Certificate | null
   readonly signature: Uint8Array

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import type { Effect } from '../../src/consensus/effect.ts'
 import type { BatchVerdict, Input } from '../../src/consensus/input.ts'
 import { ownBatchCapacity } from '../../src/consensus/rules/batches.ts'
-import type { ReplicaOptions } from '../../src/consensus/parameters.ts'
+import type { ReplicaOptions, EpochLimits } from '../../src/consensus/parameters.ts'
 import { EventQueue } from '../../src/memory/event-queue.ts'
 import { MemoryReplica } from '../../src/memory/memory-replica.ts'
 import { createStandInCrypto, standInKeysOf } from '../../src/memory/stand-in-crypto.ts'
@@ -115,7 +115,12 @@ export class Cluster {
   readonly #options: Omit<ReplicaOptions, 'self' | 'crypto'>
 
   /** `neighbours` are the committees of shards 1, 2, … */
-  constructor(size: number, seed: number, neighbours: readonly Committee[] = []) {
+  constructor(
+    size: number,
+    seed: number,
+    neighbours: readonly Committee[] = [],
+    epochLimits: EpochLimits = { epochBlocks: 0, epochBytes: 0 },
+  ) {
     this.random = new Random(seed, 'cluster')
     const keys = new Random(size, 'keys')
     this.committee = {
@@ -130,6 +135,7 @@ export class Cluster {
       committees: [this.committee, ...neighbours],
       genesisRoots: { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH },
       batchBytesMax: 65_536,
+      epochLimits,
       timing: {
         viewTimeoutMs: 2000,
         idleBlockIntervalMs: 1000,

@@ -86,8 +86,8 @@ export class AdmissionQueue {
   readonly #sealed: PackedBatch[] = []
   /** Handed to the replica, not yet on disk, in order. */
   readonly #unlogged: PackedBatch[] = []
-  /** On disk, not yet executed, by sequence. */
-  readonly #logged = new Map<number, PackedBatch>()
+  /** On disk, not yet executed, by digest. */
+  readonly #logged = new Map<Hash, PackedBatch>()
   #isClosed = false
 
   constructor(options: AdmissionOptions, ports: AdmissionPorts) {
@@ -152,22 +152,23 @@ export class AdmissionQueue {
     return { kind: 'full', taken: index, retryAfterMs }
   }
 
-  /** Our batch of the next sequence is on disk. */
-  onBatchLogged(sequence: number): void {
-    const packed = this.#unlogged.shift()
+  /** Our next batch is on disk, or one that `replaces` a batch of an epoch that ended. */
+  onBatchLogged(digest: Hash, replaces: Hash | null): void {
+    const packed = replaces === null ? this.#unlogged.shift() : this.#logged.get(replaces)
     if (packed === undefined) return
-    this.#logged.set(sequence, packed)
-    acknowledgePacked(packed)
+    this.#logged.set(digest, packed)
+    if (replaces === null) acknowledgePacked(packed)
+    else this.#logged.delete(replaces)
   }
 
   /**
    * A block ordered our batch: its nonces are settled; what came too early for its nonce is packed
    * again. Returns its age.
    */
-  onBatchExecuted(sequence: number, results: Uint8Array): number | null {
-    const packed = this.#logged.get(sequence)
+  onBatchExecuted(digest: Hash, results: Uint8Array): number | null {
+    const packed = this.#logged.get(digest)
     if (packed === undefined) return null
-    this.#logged.delete(sequence)
+    this.#logged.delete(digest)
     const buffer = Buffer.from(packed.body.buffer, packed.body.byteOffset, packed.body.length)
     let start = 0
     for (const [index, end] of packed.ends.entries()) {

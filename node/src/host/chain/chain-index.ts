@@ -1,10 +1,19 @@
-import type { Hash } from '@shardnet/protocol/primitives'
+import { type Hash, must } from '@shardnet/protocol/primitives'
 import { batchDigestOf, blockHashOf, importDigestOf, type LogRecord } from '@shardnet/protocol/wire'
 
 /** A final block as the index knows it. */
 export interface IndexedBlock {
   readonly height: number
   readonly hash: Hash
+}
+
+/** The log of one epoch. */
+export interface LogPart {
+  readonly epoch: number
+  /** Of the block that the epoch begins with; the part has the blocks above it. */
+  readonly height: number
+  /** Of its epoch start, which begins a segment; 0 in the first epoch. */
+  readonly position: number
 }
 
 /**
@@ -16,8 +25,9 @@ export class ChainIndex {
   readonly #imports = new Map<Hash, number>()
   readonly #proposals = new Map<Hash, number>()
   readonly #commitCertificates = new Map<Hash, number>()
-  /** Hash of the final block at height i + 1. */
+  /** Hash of the final block i + 1 heights above the first part's. */
   readonly #final: Hash[] = []
+  readonly #parts: LogPart[] = [{ epoch: 0, height: 0, position: 0 }]
 
   /** Notes a record that is on disk at a position. */
   add(record: LogRecord, position: number): void {
@@ -35,6 +45,14 @@ export class ChainIndex {
         if (record.certificate.kind === 'commit')
           this.#commitCertificates.set(record.certificate.value, position)
         return
+      case 'epochStart': {
+        const { epoch, height } = record.link.header
+        const isBehindGap = height > this.height
+        this.#parts.push({ epoch: epoch + 1, height, position })
+        if (isBehindGap) this.dropBefore(epoch + 1)
+        return
+      }
+      case 'link':
       case 'birth':
       case 'vote':
       case 'evidence':
@@ -44,15 +62,42 @@ export class ChainIndex {
 
   addFinal(block: IndexedBlock): void {
     // mutant: wrong-final-height
-    if (block.height === this.#final.length + 1) this.#final.push(block.hash)
+    if (block.height === this.height + 1) this.#final.push(block.hash)
+  }
+
+  /** Ascending and without a gap; the last one's epoch start is durable. */
+  get parts(): readonly LogPart[] {
+    return this.#parts
+  }
+
+  get first(): LogPart {
+    return must(this.#parts[0], 'a log has a part')
+  }
+
+  partOf(epoch: number): LogPart | undefined {
+    return this.#parts.find((part) => part.epoch === epoch)
+  }
+
+  /** Forgets the parts of earlier epochs. */
+  dropBefore(epoch: number): void {
+    const part = must(this.partOf(epoch), 'the part that stays is there')
+    this.#final.splice(0, part.height - this.first.height)
+    this.#parts.splice(0, this.#parts.indexOf(part))
+    for (const positions of [
+      this.#batches,
+      this.#imports,
+      this.#proposals,
+      this.#commitCertificates,
+    ])
+      for (const [hash, position] of positions) if (position < part.position) positions.delete(hash)
   }
 
   get height(): number {
-    return this.#final.length
+    return this.first.height + this.#final.length
   }
 
   hashAt(height: number): Hash | undefined {
-    return this.#final[height - 1]
+    return this.#final[height - this.first.height - 1]
   }
 
   batchAt(digest: Hash): number | undefined {

@@ -8,6 +8,7 @@ import {
   BLOCKS_PER_REPLY_MAX,
   type PeerMessage,
   type Proposal,
+  stamped,
 } from '@shardnet/protocol/wire'
 import type { ChainIndex } from './chain-index.ts'
 
@@ -60,6 +61,11 @@ export function* findAnswer(index: ChainIndex, request: ServeRequest): Lookup<Pe
       const proposal = yield* findProposal(index, request.hash)
       return proposal === null ? null : { kind: 'proposal', proposal }
     }
+    case 'link': {
+      if (request.epoch < index.first.epoch) return stamped({ kind: 'gone' }, request.epoch)
+      const record = yield* readAt(index.partOf(request.epoch + 1)?.position)
+      return record?.kind === 'epochStart' ? { kind: 'link', link: record.link } : null
+    }
     case 'blocks':
       return yield* findRange(index, request.fromHeight)
   }
@@ -67,7 +73,7 @@ export function* findAnswer(index: ChainIndex, request: ServeRequest): Lookup<Pe
 
 /**
  * Final blocks from a height on, up to the last one within bounds that has a commit certificate of
- * its own.
+ * its own, and no further than the end of their epoch. Their part may be pruned between two reads.
  */
 function* findRange(index: ChainIndex, fromHeight: number): Lookup<PeerMessage | null> {
   const proposals: Proposal[] = []
@@ -78,9 +84,9 @@ function* findRange(index: ChainIndex, fromHeight: number): Lookup<PeerMessage |
     height <= index.height && proposals.length < BLOCKS_PER_REPLY_MAX;
     height++
   ) {
-    const hash = must(index.hashAt(height), 'a final block is in the index')
-    const position = index.proposalAt(hash)
-    if (position === undefined) break
+    const hash = index.hashAt(height)
+    const position = hash === undefined ? undefined : index.proposalAt(hash)
+    if (hash === undefined || position === undefined) break
     const raw = yield position
     bytes += raw.length
     if (bytes > REPLY_BYTES_MAX && certified > 0) break
@@ -88,11 +94,12 @@ function* findRange(index: ChainIndex, fromHeight: number): Lookup<PeerMessage |
     if (record.kind !== 'proposal') break
     proposals.push(record.proposal)
     if (index.commitCertificateAt(hash) !== undefined) certified = proposals.length
+    if (record.proposal.body.mark !== undefined) break
   }
   if (certified === 0) return null
   // mutant: wrong-range-certificate
-  const last = must(index.hashAt(fromHeight + certified - 1), 'a certified block is in the index')
-  const certificate = yield* findCommitCertificate(index, last)
+  const last = index.hashAt(fromHeight + certified - 1)
+  const certificate = last === undefined ? null : yield* findCommitCertificate(index, last)
   return certificate === null
     ? null
     : { kind: 'blocks', proposals: proposals.slice(0, certified), certificate }

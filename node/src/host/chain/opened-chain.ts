@@ -95,6 +95,7 @@ async function openOnce(
       genesisRoots,
       batchBytesMax: genesis.protocol.batchBytesMax,
       timing: genesis.protocol,
+      epochLimits: genesis.protocol,
       crypto: createCrypto(keys),
     },
     histories.roots.entries,

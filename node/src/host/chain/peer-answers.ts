@@ -15,7 +15,7 @@ const AT_ONCE_MAX = 32
  */
 const ANSWERS = { share: { least: 0.25, most: 0.25 }, burstMs: 50 }
 /** Milliseconds that an answer takes after its first read, on a slow core. */
-const READ_MS = { batch: 0.5, import: 0.5, proposal: 0.5, blocks: 3 } as const
+const READ_MS = { batch: 0.5, import: 0.5, proposal: 0.5, link: 0.5, blocks: 3 } as const
 /** Positions that cannot be read are reported once each, and at most this many. */
 const REPORTS_MAX = 64
 

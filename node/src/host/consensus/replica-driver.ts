@@ -22,7 +22,7 @@ type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
 
 /** What the loop needs from the world around it. */
 export interface DriverPorts {
-  append(records: readonly Uint8Array[]): Promise<readonly number[]>
+  append(records: readonly Uint8Array[], beginsSegment: boolean): Promise<readonly number[]>
   /** A record is on disk at a position. */
   logged(record: LogRecord, position: number): void
   send(to: EffectOf<'send'>['to'], purpose: EffectOf<'send'>['purpose'], frame: Uint8Array): void
@@ -30,7 +30,8 @@ export interface DriverPorts {
   commit(effect: EffectOf<'commit'>): void
   prepared(effect: EffectOf<'prepared'>): void
   serve(effect: EffectOf<'serve'>): void
-  batchLogged(sequence: number): void
+  batchLogged(effect: EffectOf<'batchLogged'>): void
+  needState(): void
   note(note: Note): void
   stepped(seconds: number): void
   /** The process must stop: the log failed, or the replica found its promises broken. */
@@ -136,7 +137,9 @@ export class ReplicaDriver {
       case 'serve':
         return ports.serve(effect)
       case 'batchLogged':
-        return ports.batchLogged(effect.sequence)
+        return ports.batchLogged(effect)
+      case 'needState':
+        return ports.needState()
       case 'note':
         return ports.note(effect.note)
       case 'halt':
@@ -147,7 +150,10 @@ export class ReplicaDriver {
   /** Groups are synced in the order of their effects, so `persisted` inputs ascend. */
   async #persist({ id, records }: EffectOf<'persist'>): Promise<void> {
     try {
-      const positions = await this.#ports.append(records.map(encodeLogRecord))
+      const positions = await this.#ports.append(
+        records.map(encodeLogRecord),
+        records[0]?.kind === 'epochStart',
+      )
       for (const [index, record] of records.entries())
         this.#ports.logged(record, positions[index] ?? 0)
       this.feed({ kind: 'persisted', id })

@@ -63,7 +63,7 @@ export async function* recoverLog(
     }
     const mark = await readMarkBytes(log.files, log.folder)
     // After an orderly end nothing is written again, and no segment need be in memory whole.
-    const keptWhole = mark === null ? segments.length : null
+    const keptWhole = mark === null ? (segments.at(-1)?.number ?? null) : null
     const read = yield* readAll(scanLog(context, segments, mark), segments, keptWhole)
     const { recovered } = read
     await repair(log, repairOf(recovered), read.lastWindow)
@@ -104,7 +104,10 @@ async function* readAll(
     }
     const { segment, offset, length } = step.value
     if (window === null || segment !== windowSegment) {
-      const { file, bytes } = must(segments[segment - 1], 'a scan reads segments that are there')
+      const { file, bytes } = must(
+        segments.find(({ number }) => number === segment),
+        'a scan reads segments that are there',
+      )
       window = new ReadWindow(file, bytes, segment === keptWhole ? bytes : WINDOW_BYTES)
       windowSegment = segment
     }

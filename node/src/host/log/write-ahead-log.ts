@@ -58,6 +58,7 @@ export interface OpenedLog {
 interface Append {
   readonly records: readonly Uint8Array[]
   readonly bytes: number
+  readonly beginsSegment: boolean
   readonly resolve: (positions: readonly number[]) => void
   readonly reject: (error: LogError) => void
 }
@@ -128,7 +129,7 @@ export class WriteAheadLog {
    * are on disk. The bytes must not change until then.
    * @throws LogError what stopped the log; nothing can be appended after one.
    */
-  append(records: readonly Uint8Array[]): Promise<readonly number[]> {
+  append(records: readonly Uint8Array[], beginsSegment = false): Promise<readonly number[]> {
     mustHold(
       this.#state !== 'recovering',
       'what the log held is read to its end before the first append',
@@ -141,7 +142,7 @@ export class WriteAheadLog {
     if (this.#state === 'closed')
       return Promise.reject(new LogError('closed', 'The log is closed.'))
     const { promise, resolve, reject } = Promise.withResolvers<readonly number[]>()
-    this.#waiting.push({ records, bytes, resolve, reject })
+    this.#waiting.push({ records, bytes, beginsSegment, resolve, reject })
     this.#waitingBytes += bytes
     this.#lastAppend = promise
     this.#draining ??= this.#drain()
@@ -252,7 +253,11 @@ export class WriteAheadLog {
 
   async #commit(group: readonly Append[]): Promise<void> {
     const records = group.flatMap((append) => append.records)
-    const planned = this.#tail.plan(records, randomBytes(4).readUInt32BE(0))
+    const planned = this.#tail.plan(
+      records,
+      randomBytes(4).readUInt32BE(0),
+      group[0]?.beginsSegment,
+    )
     const file = await this.#fileFor(planned)
     await file.write(planned.parts, planned.offset)
     const syncFrom = performance.now()

@@ -143,9 +143,10 @@ function noteBadBatch(replica: Replica, from: number, code: string): void {
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'batch', code } })
 }
 
-function writeBatch(replica: Replica, entry: BatchEntry): void {
+export function writeBatch(replica: Replica, entry: BatchEntry): void {
+  entry.startLogging()
   replica.log(
-    { kind: 'batch', signed: entry.signed, body: entry.startLogging() },
+    { kind: 'batch', signed: entry.signed, body: entry.body },
     { kind: 'batch', digest: entry.digest },
   )
 }
@@ -155,12 +156,12 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
   const entry = replica.batches.get(digest)
   if (entry === undefined) return
   const { self } = replica.parameters
-  const body = entry.onDurable()
+  entry.onDurable(entry.author === self)
   replica.batchAcks.add(entry.author, entry.sequence, digest, self)
   entry.announcements.take(replica.nowMs, 0)
-  if (entry.author === self && body !== null) {
-    replica.send('all', 'data', { kind: 'batch', signed: entry.signed, body })
-    replica.emit({ kind: 'batchLogged', sequence: entry.sequence, digest })
+  if (entry.author === self && entry.bodyFrom === self) {
+    replica.send('all', 'data', { kind: 'batch', signed: entry.signed, body: entry.body })
+    replica.emit({ kind: 'batchLogged', digest, replaces: entry.replaces })
   } else announceBatch(replica, entry)
 }
 
@@ -221,7 +222,7 @@ export function onPacked(
   replica: Replica,
   packed: { readonly body: Uint8Array; readonly bodyHash: Hash; readonly count: number },
 ): void {
-  const { networkId, shard, epoch, self, crypto } = replica.parameters
+  const { networkId, shard, epoch, self } = replica.parameters
   const header: BatchHeader = {
     networkId,
     shard,
@@ -232,9 +233,21 @@ export function onPacked(
     length: packed.body.length,
     bodyHash: packed.bodyHash,
   }
-  const digest = batchDigestOf(header)
-  const signature = crypto.signPeer(bytesOfHash(digest))
-  const entry = replica.batches.ensure(digest, { header, signature })
+  const entry = replica.batches.ensure(batchDigestOf(header), signBatch(replica, header))
   entry.receive(packed.body, self)
   writeBatch(replica, entry)
+}
+
+export function signBatch({ parameters }: Replica, header: BatchHeader): SignedBatchHeader {
+  return { header, signature: parameters.crypto.signPeer(bytesOfHash(batchDigestOf(header))) }
+}
+
+/** The batches that this voter made and no final block has ordered, by sequence. */
+export function unorderedOwnBatches(replica: Replica): readonly BatchEntry[] {
+  const { self } = replica.parameters
+  if (!replica.canVote) return []
+  const ordered = orderedOf(replica, self)
+  return [...replica.batches.entries()].filter(
+    ({ author, sequence }) => author === self && sequence > ordered,
+  )
 }

@@ -3,6 +3,7 @@ import type { BlockBody } from '../../wire/block.ts'
 import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
 import { applyOrdering, type Ordering } from '../state/ordering.ts'
+import { applyProgress } from '../state/epoch-progress.ts'
 
 /** The batches and imports that a body names and that are missing here. */
 export type Missing = {
@@ -72,9 +73,10 @@ export function orderingOf(
   let ordering = at.ordering
   for (const block of path.toReversed()) {
     const next = applyOrdering(ordering, block.body, block.height)
-    if (typeof next === 'string') return null
-    block.order(next)
-    ordering = next
+    const epoch = applyProgress(ordering.epoch, block, replica.parameters)
+    if (typeof next === 'string' || epoch === null) return null
+    ordering = { ...next, epoch }
+    block.order(ordering)
   }
   return ordering
 }

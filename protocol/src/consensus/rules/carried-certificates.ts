@@ -5,11 +5,12 @@ import { isCertificateValid } from './check-signature.ts'
 import { noticeOwnSignature } from './sign.ts'
 
 /** Why the certificates of a proposal are not those that its header needs. Checks no signature. */
-export function carriedFault(proposal: Proposal): string | null {
+export function carriedFault(replica: Replica, proposal: Proposal): string | null {
+  const { base } = replica.parameters
   const { parentCertificate, commitCertificate, skipCertificates, header } = proposal
   const { lastCommitted, parentHash, parentView } = header
   if (commitCertificate === null) {
-    if (lastCommitted.view !== 0) return 'noCommitCertificate'
+    if (lastCommitted.view !== base.view) return 'noCommitCertificate'
   } else if (
     commitCertificate.kind !== 'commit' ||
     !names(commitCertificate, lastCommitted.view, lastCommitted.hash)
@@ -17,7 +18,7 @@ export function carriedFault(proposal: Proposal): string | null {
     return 'wrongCommitCertificate'
   // mutant: uncertified-parent-1
   if (parentCertificate === null) {
-    if (parentView !== 0) return 'noParentCertificate'
+    if (parentView !== base.view) return 'noParentCertificate'
   } else if (parentCertificate.kind === 'skip' || !names(parentCertificate, parentView, parentHash))
     return 'wrongParentCertificate'
   const isSkipOfOurs = ({ kind, view }: Certificate) =>

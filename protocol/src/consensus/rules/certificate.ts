@@ -76,7 +76,8 @@ function contradictionOf(replica: Replica, certificate: Certificate): Certificat
  * memory.
  */
 function finalAtView(replica: Replica, view: number): Hash | undefined {
-  if (view === 0) return replica.parameters.genesisHash
+  const { base } = replica.parameters
+  if (view === base.view) return base.hash
   if (view === replica.committedView) return replica.certificates.committedHash
   const { tip } = replica.final
   const newest = replica.final.newestThrough(view)

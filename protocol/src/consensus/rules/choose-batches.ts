@@ -3,22 +3,18 @@ import type { Replica } from '../replica.ts'
 import { BatchOrder, type Ordering } from '../state/ordering.ts'
 import { isInWindow } from './batches.ts'
 
-interface Choice extends BatchReference {
-  readonly bytes: number
-}
-
 /** An author's batches that may be named next, in order, and what the block has of it so far. */
 class AuthorLine {
   readonly isWasteful: boolean
-  #ready: readonly Choice[]
+  #ready: readonly BatchReference[]
   #bytes = 0
 
-  constructor(ready: readonly Choice[], isWasteful: boolean) {
+  constructor(ready: readonly BatchReference[], isWasteful: boolean) {
     this.#ready = ready
     this.isWasteful = isWasteful
   }
 
-  get next(): Choice | undefined {
+  get next(): BatchReference | undefined {
     return this.#ready[0]
   }
 
@@ -27,9 +23,9 @@ class AuthorLine {
     return this.#bytes
   }
 
-  take({ bytes }: Choice): void {
+  take({ length }: BatchReference): void {
     this.#ready = this.#ready.slice(1)
-    this.#bytes += bytes
+    this.#bytes += length
   }
 
   /** What comes next breaks a rule of the block, and all behind it follows it. */
@@ -63,15 +59,14 @@ export function chooseBatches(
     const line = nextLine(lines)
     const choice = line?.next
     if (line === null || choice === undefined) break
-    const { bytes, ...reference } = choice
-    if (order.faultOf(reference) !== null) {
+    if (order.faultOf(choice) !== null) {
       line.close()
       continue
     }
-    order.take(reference)
-    batches.push(reference)
+    order.take(choice)
+    batches.push(choice)
     line.take(choice)
-    left -= bytes
+    left -= choice.length
   }
   return batches
 }
@@ -91,9 +86,9 @@ function nextLine(lines: readonly AuthorLine[]): AuthorLine | null {
 /**
  * Batches that are durable here and acknowledged by a quorum, without a gap and within the quota.
  */
-function readyBatchesOf(replica: Replica, author: number, first: number): Choice[] {
+function readyBatchesOf(replica: Replica, author: number, first: number): BatchReference[] {
   const { batches, batchAcks, parameters } = replica
-  const ready: Choice[] = []
+  const ready: BatchReference[] = []
   for (let sequence = first; isInWindow(replica, author, sequence); sequence++) {
     // mutant: batches-of-all
     const digest = batches
@@ -104,8 +99,8 @@ function readyBatchesOf(replica: Replica, author: number, first: number): Choice
           batchAcks.membersOf(author, sequence, one).length >= parameters.quorum,
       )
     if (digest === undefined) break
-    const bytes = batches.get(digest)?.signed.header.length ?? 0
-    ready.push({ author, sequence, digest, bytes })
+    const length = batches.get(digest)?.signed.header.length ?? 0
+    ready.push({ author, sequence, length, digest })
   }
   return ready
 }

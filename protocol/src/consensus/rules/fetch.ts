@@ -1,9 +1,9 @@
 import type { Hash } from '../../primitives/hash.ts'
-import { type Certificate, signersOf } from '../../wire/certificate.ts'
+import type { Certificate } from '../../wire/certificate.ts'
 import { CERTIFICATES_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import { acceptCertificate } from './certificate.ts'
-import { askForRange } from './finalize.ts'
+import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
 
 /**
  * Sends the requests that are due; called on every tick and at the end of a step that wants
@@ -18,17 +18,9 @@ export function askForMissing(replica: Replica): void {
       replica.send([ask], 'sync', requestOf(want.kind, want.hash))
     }
   }
-  const certificate = replica.certificates.of('commit').get(replica.committedView)
-  if (
-    replica.certificates.committedHash !== replica.tip.hash &&
-    certificate !== undefined &&
-    replica.blocks.has(replica.certificates.committedHash)
-  ) {
-    askForRange(
-      replica,
-      signersOf(certificate.signers).filter((signer) => signer !== replica.parameters.self),
-    )
-  }
+  const newest = newestCommitted(replica)
+  if (newest !== replica.tip.hash && replica.blocks.has(newest))
+    askForRange(replica, holdersOfCommitted(replica))
 }
 
 /**

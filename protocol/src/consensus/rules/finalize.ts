@@ -1,11 +1,12 @@
 import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
-import type { BlockBody } from '../../wire/block.ts'
+import { type BlockBody, blockHashOf } from '../../wire/block.ts'
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import { RANGE_SYNC_GAP, RECENT_BLOCKS } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
 import { missingOf, orderingOf, wantMissing } from './block-body.ts'
+import type { EpochLink } from '../../wire/epoch-link.ts'
 
 /**
  * R6: walks from a certified block (by default the newest) down to the final chain; what connects
@@ -13,13 +14,15 @@ import { missingOf, orderingOf, wantMissing } from './block-body.ts'
  */
 export function connectCommitted(
   replica: Replica,
-  target: Hash = replica.certificates.committedHash,
+  certified: Hash = newestCommitted(replica),
 ): void {
+  const target = finalBy(replica, certified)
   if (target === replica.tip.hash) return
   const path: BlockEntry[] = []
   let hash = target
   while (hash !== replica.tip.hash) {
     const entry = replica.blocks.get(hash)
+    if (path.at(-1)?.height === replica.tip.height + 1) return haltOnFork(replica, hash)
     if (entry === undefined) return wantAncestor(replica, hash, path.at(-1))
     if (entry.height <= replica.tip.height) return haltOnFork(replica, hash)
     path.push(entry)
@@ -32,6 +35,35 @@ export function connectCommitted(
     replica.final.extend({ hash: entry.hash, view: entry.view, height: entry.height })
   }
   replica.own.forgetThrough(replica.tip.view)
+}
+
+/** The newest block that is known to have a commit certificate, or to end the epoch. */
+export function newestCommitted({ handover, certificates }: Replica): Hash {
+  return handover.link === null ? certificates.committedHash : blockHashOf(handover.link.header)
+}
+
+/**
+ * The last block that a commit certificate makes final: a filler's makes final the epoch end that
+ * it names. An end that is here gets its link.
+ */
+function finalBy(replica: Replica, certified: Hash): Hash {
+  const entry = replica.blocks.get(certified)
+  if (!entry?.proposal || entry.body.mark === undefined) return certified
+  const target = entry.body.mark.kind === 'filler' ? entry.body.mark.end : certified
+  const end = replica.blocks.get(target)?.proposal
+  const certificate = certificateFor(replica, entry)
+  if (end?.body.mark?.kind === 'end' && certificate !== null) {
+    const filler = target === certified ? null : entry.proposal.header
+    adoptLink(replica, { header: end.header, mark: end.body.mark, filler, certificate })
+  }
+  return target
+}
+
+/** Keeps the first proof of the epoch's end, which is known to be valid. */
+export function adoptLink(replica: Replica, link: EpochLink): void {
+  if (replica.handover.link !== null) return
+  replica.handover.onLink(link)
+  replica.log({ kind: 'link', link })
 }
 
 function certificateFor(replica: Replica, entry: BlockEntry): Certificate | null {
@@ -48,15 +80,23 @@ function haltOnFork(replica: Replica, hash: Hash): void {
   )
 }
 
-/** A short gap is closed parent by parent, a long one by ranges of blocks. */
+/**
+ * A short gap is closed parent by parent, a long one by ranges of blocks. A range ends with a block
+ * that has its own certificate, which the last blocks of an epoch may never get.
+ */
 function wantAncestor(replica: Replica, hash: Hash, child: BlockEntry | undefined): void {
+  const holders = holdersOfCommitted(replica)
+  const isNear = child === undefined || child.height - replica.tip.height <= RANGE_SYNC_GAP
+  const certifiedView = replica.handover.link?.header.lastCommitted.view ?? Infinity
+  if (isNear || child.view > certifiedView) replica.fetches.want('proposal', hash, holders)
+  if (!isNear) askForRange(replica, holders)
+}
+
+/** The other members that signed the newest commit certificate. */
+export function holdersOfCommitted(replica: Replica): number[] {
   const certificate = replica.certificates.of('commit').get(replica.committedView)
-  const holders = certificate === undefined ? [] : signersOf(certificate.signers)
-  const others = holders.filter((holder) => holder !== replica.parameters.self)
-  if (child === undefined || child.height - replica.tip.height <= RANGE_SYNC_GAP) {
-    return replica.fetches.want('proposal', hash, others)
-  }
-  askForRange(replica, others)
+  const signers = certificate === undefined ? [] : signersOf(certificate.signers)
+  return signers.filter((signer) => signer !== replica.parameters.self)
 }
 
 /** Requests the blocks above the tip from one peer; the next peer is asked after a pause. */
@@ -106,7 +146,7 @@ function wantUndelivered(replica: Replica): void {
 }
 
 function deliver(replica: Replica, entry: BlockEntry): void {
-  const proposal = must(entry.proposal, 'only the genesis block has no proposal')
+  const proposal = must(entry.proposal, 'only the base has no proposal')
   const ordering = must(orderingOf(replica, entry), 'a final block has its ordering')
   replica.emit({ kind: 'commit', hash: entry.hash, proposal, certificate: entry.certificate })
   for (const [author, sequence] of ordering.lastSequence.entries()) {

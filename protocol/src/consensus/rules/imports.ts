@@ -9,6 +9,7 @@ import { ImportEntry } from '../state/import-pool.ts'
 import type { Payer } from '../state/import-shares.ts'
 import { hasTaken, type Ordering } from '../state/ordering.ts'
 import { strike } from './fetch.ts'
+import { trustOf } from '../parameters.ts'
 
 /**
  * Messages above the next one that a bundle may start at: what the pair's window can hold, and then
@@ -91,14 +92,8 @@ function admissionFault(replica: Replica, range: ImportRange, payer: Payer): str
  * that names it, and we announce it to our shard.
  */
 function takeChecked(replica: Replica, bundle: ImportBundle, payer: Payer | null): string | null {
-  const { shard, self, networkId, committees, crypto } = replica.parameters
-  const verdict = checkImportBundle(bundle, {
-    ourShard: shard,
-    networkId,
-    committees,
-    verifyAggregate: (keys, preimage, signature) =>
-      crypto.verifyAggregate(keys, preimage, signature),
-  })
+  const { shard, self } = replica.parameters
+  const verdict = checkImportBundle(bundle, { ourShard: shard, ...trustOf(replica.parameters) })
   if (verdict.kind === 'invalid') return verdict.code
   const { digest } = verdict
   const holders = new Set([self, ...replica.hints.holdersOf(digest)])

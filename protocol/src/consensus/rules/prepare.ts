@@ -1,4 +1,4 @@
-import { EXECUTION_LAG_MAX, type ImportRange } from '../../wire/block.ts'
+import { EXECUTION_LAG_MAX, type ImportRange, type BatchReference } from '../../wire/block.ts'
 import { signersOf } from '../../wire/certificate.ts'
 import type { Proposal } from '../../wire/proposal.ts'
 import { CLOCK_AHEAD_MAX_MS } from '../parameters.ts'
@@ -8,6 +8,7 @@ import { isInWindow } from './batches.ts'
 import { isUnderWay, missingOf, orderingOf } from './block-body.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { castVote } from './sign.ts'
+import type { BatchHeader } from '../../wire/batch.ts'
 
 /**
  * R2: one PREPARE in the current view, for its proposer's first proposal, when the parent is
@@ -84,7 +85,10 @@ function judgeParent(replica: Replica, entry: BlockEntry, proposal: Proposal): s
   if (parentView === replica.committedView && parentHash !== replica.certificates.committedHash)
     return 'wrongParent'
   // mutant: uncertified-parent-2
-  if (parentView > 0 && replica.certificates.forParent(parentView)?.value !== parentHash)
+  if (
+    parentView > replica.parameters.base.view &&
+    replica.certificates.forParent(parentView)?.value !== parentHash
+  )
     return 'wrongParent'
   const gap = missingSkips(replica, parentView, entry.view)
   if (gap === null) return 'valid'
@@ -135,10 +139,7 @@ function judgeBody(replica: Replica, { header, body }: Proposal): string {
     if (!replica.batches.mayBeNamed(batch, header.proposer)) return 'secondBatch'
     const known = replica.batches.get(batch.digest)
     if (known?.status === 'bad') return 'badBatch'
-    if (
-      known?.status === 'durable' &&
-      (known.author !== batch.author || known.sequence !== batch.sequence)
-    )
+    if (known?.status === 'durable' && !isSameBatch(known.signed.header, batch))
       return 'wrongReference'
   }
   for (const item of body.imports) {
@@ -150,6 +151,10 @@ function judgeBody(replica: Replica, { header, body }: Proposal): string {
   for (const { kind, digest } of missing)
     if (!isUnderWay(replica, kind, digest)) replica.fetches.wantNamed(kind, digest, holders)
   return missing.length === 0 ? 'valid' : 'wait'
+}
+
+function isSameBatch(a: BatchHeader, b: BatchReference): boolean {
+  return a.author === b.author && a.sequence === b.sequence && a.length === b.length
 }
 
 function isSameRange(a: ImportRange, b: ImportRange): boolean {

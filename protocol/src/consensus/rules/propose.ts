@@ -22,6 +22,7 @@ import { ImportOrder, type Ordering } from '../state/ordering.ts'
 import { orderingOf } from './block-body.ts'
 import { chooseBatches } from './choose-batches.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
+import { closingBodyOf } from '../state/epoch-progress.ts'
 
 /** From this many skips in a row on, honest proposals are empty: an empty block fits any timer. */
 const EMPTY_FROM_SKIPS = 4
@@ -45,9 +46,9 @@ export function tryPropose(replica: Replica): void {
   if (parent === null) return
   const ordering = must(orderingOf(replica, parent), 'chooseParent returns ordered blocks')
   const draft = draftOn(replica, parent, ordering)
-  // The first block is proposed at once: it shows that the committee is up.
+  // The first block of an epoch is proposed at once: it shows that the committee is up.
   const earliestMs =
-    parent.height === 0 || draft.hasWork
+    parent.proposal === null || draft.hasWork
       ? parent.receivedAtMs + timing.blockIntervalMs * replica.pacemaker.stretch
       : replica.pacemaker.enteredAtMs + timing.idleBlockIntervalMs
   if (replica.nowMs >= earliestMs) return propose(replica, draft)
@@ -66,7 +67,15 @@ interface Draft {
 }
 
 function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draft {
-  const executed = chooseExecuted(replica, parent)
+  // Behind the closing height voters have nothing else to execute, and send no votes with hints.
+  const executed = chooseExecuted(
+    replica,
+    parent,
+    ordering.epoch.kind === 'open' ? HINT_LEAD_MAX : Infinity,
+  )
+  const closing = closingBodyOf(ordering.epoch, executed.height, replica.parameters)
+  if (closing !== null)
+    return { parent, body: closing, executed, hasWork: closing.mark?.kind === 'end' }
   const body = chooseBody(replica, parent, ordering, executed.height)
   const showsResults =
     ordering.contentHeight > parent.executed.height && executed.height > parent.executed.height
@@ -82,7 +91,7 @@ export function knowsOfWork(replica: Replica): boolean {
   return parent?.ordering ? draftOn(replica, parent, parent.ordering).hasWork : false
 }
 
-/** The highest view below the current one whose block is certified; 0 for the genesis block. */
+/** The highest view below the current one whose block is certified, or that of the base. */
 function highestCertified(replica: Replica): number {
   let highest = replica.committedView
   for (const at of replica.certificates.of('prepare').keys())
@@ -102,9 +111,10 @@ function chooseParent(replica: Replica): BlockEntry | null {
     askForCertificates(replica, gap, 'all')
     return null
   }
+  const { base } = replica.parameters
   const hash =
-    highest === 0
-      ? replica.parameters.genesisHash
+    highest === base.view
+      ? base.hash
       : must(replica.certificates.forParent(highest), 'a certificate').value
   const entry = replica.blocks.get(hash)
   if (entry !== undefined && entry.ordering !== null) return entry
@@ -122,7 +132,11 @@ function chooseParent(replica: Replica): BlockEntry | null {
  * Our own executed height, held back to what a quorum of voters can be expected to have executed,
  * never below the parent's.
  */
-function chooseExecuted(replica: Replica, parent: BlockEntry): { height: number; roots: Roots } {
+function chooseExecuted(
+  replica: Replica,
+  parent: BlockEntry,
+  leadMax: number,
+): { height: number; roots: Roots } {
   if (Math.min(replica.execution.height, replica.tip.height) <= parent.executed.height)
     return parent.executed
   const hints = replica.execution.hints.map((hint, index) =>
@@ -130,7 +144,7 @@ function chooseExecuted(replica: Replica, parent: BlockEntry): { height: number;
   )
   // mutant: slowest-height
   const ofQuorum = hints.sort((a, b) => b - a)[replica.parameters.quorum - 1] ?? 0
-  const height = Math.min(replica.execution.height, replica.tip.height, ofQuorum + HINT_LEAD_MAX)
+  const height = Math.min(replica.execution.height, replica.tip.height, ofQuorum + leadMax)
   const roots = replica.execution.roots.get(height)
   return height > parent.executed.height && roots !== undefined
     ? { height, roots }

@@ -109,7 +109,7 @@ function takeFinal(replica: Replica, proposal: Proposal): string | null {
 
 function entryOfRange(replica: Replica, hash: Hash, proposal: Proposal): BlockEntry | string {
   const { proposer } = proposal.header
-  const fault = carriedFault(proposal)
+  const fault = carriedFault(replica, proposal)
   if (fault !== null) return fault
   if (!isPeerSignatureValid(replica, proposer, bytesOfHash(hash), proposal.signature))
     return 'badSignature'

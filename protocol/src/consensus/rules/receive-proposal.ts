@@ -84,7 +84,7 @@ function admitView(replica: Replica, hash: Hash, proposal: Proposal): boolean {
 /** Certificates within a proposal count as much as those that arrive alone. */
 function acceptCarried(replica: Replica, proposal: Proposal): string | null {
   const { parentCertificate, commitCertificate, skipCertificates } = proposal
-  const fault = carriedFault(proposal)
+  const fault = carriedFault(replica, proposal)
   if (fault !== null) return fault
   for (const certificate of [commitCertificate, parentCertificate, ...skipCertificates])
     if (certificate !== null && !acceptCertificate(replica, certificate)) return 'badCertificate'

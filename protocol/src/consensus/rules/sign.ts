@@ -58,5 +58,7 @@ export function noticeOwnProposal(replica: Replica, hash: Hash, header: BlockHea
 export function stopSigning(replica: Replica): void {
   if (!replica.canVote) return
   replica.own.stop()
+  // Another process may have our key: a new epoch would not mend that.
+  replica.setNonce(null)
   replica.emit({ kind: 'note', note: { kind: 'signedElsewhere' } })
 }

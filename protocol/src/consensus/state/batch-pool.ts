@@ -9,7 +9,7 @@ export type BatchStatus = 'checking' | 'logging' | 'durable' | 'bad'
 
 /**
  * A batch from its arrival until final blocks have passed it. Its body is held only until it is
- * logged and, for our own, sent.
+ * logged; that of our own stays, to be signed anew if the epoch ends first.
  */
 export class BatchEntry {
   readonly digest: Hash
@@ -19,6 +19,7 @@ export class BatchEntry {
   #status: BatchStatus = 'checking'
   #body: Uint8Array | null = null
   #bodyFrom: number
+  #replaces: Hash | null = null
 
   constructor(digest: Hash, signed: SignedBatchHeader) {
     this.digest = digest
@@ -49,18 +50,29 @@ export class BatchEntry {
     this.#bodyFrom = from
   }
 
-  /** The body, to be written down now. */
-  startLogging(): Uint8Array {
-    this.#status = 'logging'
-    return must(this.#body, 'only what has a body is written down')
+  /** Until it is on our disk, and of our own batches afterwards too. */
+  get body(): Uint8Array {
+    return must(this.#body, 'the body of the batch is held')
   }
 
-  /** It is on our disk: hands out the body, null when this life never had it. */
-  onDurable(): Uint8Array | null {
-    const body = this.#body
+  /** The digest under which the same body of ours was durable in an earlier epoch. */
+  get replaces(): Hash | null {
+    return this.#replaces
+  }
+
+  /** Takes the place of a batch of ours that the last epoch did not order. */
+  renew(earlier: BatchEntry): void {
+    this.#body = earlier.body
+    this.#replaces = earlier.status === 'durable' ? earlier.digest : earlier.replaces
+  }
+
+  startLogging(): void {
+    this.#status = 'logging'
+  }
+
+  onDurable(isOwn: boolean): void {
     this.#status = 'durable'
-    this.#body = null
-    return body
+    if (!isOwn) this.#body = null
   }
 
   /** Its author signed bytes that break a rule. */

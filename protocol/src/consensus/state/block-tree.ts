@@ -2,8 +2,8 @@ import type { Hash } from '../../primitives/hash.ts'
 import { EMPTY_BODY, type BlockBody, type BlockHeader, type Roots } from '../../wire/block.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import type { Proposal } from '../../wire/proposal.ts'
-import { genesisOrdering, type Ordering } from './ordering.ts'
-import type { ReplicaParameters } from '../parameters.ts'
+import type { Ordering } from './ordering.ts'
+import type { BaseBlock } from '../parameters.ts'
 import { RateLimit } from './rate-limit.ts'
 
 /** What a block says of itself, and when it came. */
@@ -14,7 +14,7 @@ interface BlockFacts {
   readonly timeMs: number
   readonly parentHash: Hash
   readonly executed: { readonly height: number; readonly roots: Roots }
-  /** Null for the genesis block. */
+  /** Null for the block that the epoch begins with. */
   readonly proposal: Proposal | null
   readonly body: BlockBody
   /** Monotonic milliseconds. */
@@ -90,21 +90,18 @@ export class BlockTree {
   readonly #blocks = new Map<Hash, BlockEntry>()
   readonly #ofView = new Map<number, Hash>()
 
-  constructor({ genesisHash, genesisRoots, size, committees }: ReplicaParameters) {
-    const genesis = new BlockEntry({
-      hash: genesisHash,
-      view: 0,
-      height: 0,
-      timeMs: 0,
-      parentHash: genesisHash,
-      executed: { height: 0, roots: genesisRoots },
+  constructor(base: BaseBlock, ordering: Ordering) {
+    const entry = new BlockEntry({
+      ...base,
+      parentHash: base.hash,
+      executed: { height: base.height, roots: base.roots },
       proposal: null,
       body: EMPTY_BODY,
       receivedAtMs: 0,
     })
-    genesis.order(genesisOrdering(size, committees.length))
-    genesis.onDurable()
-    this.add(genesis)
+    entry.order(ordering)
+    entry.onDurable()
+    this.add(entry)
   }
 
   get blocks(): ReadonlyMap<Hash, BlockEntry> {

@@ -1,5 +1,6 @@
 import type { Hash } from '../../primitives/hash.ts'
 import type { Certificate, VoteKind } from '../../wire/certificate.ts'
+import type { BaseBlock } from '../parameters.ts'
 
 const KINDS = ['prepare', 'skip', 'commit'] as const
 
@@ -13,12 +14,13 @@ export class CertificateStore {
     skip: new Map(),
     commit: new Map(),
   }
-  #committedView = 0
+  #committedView: number
   #committedHash: Hash
 
-  /** @param genesisHash what is final before anything was committed. */
-  constructor(genesisHash: Hash) {
-    this.#committedHash = genesisHash
+  /** @param base what is final before anything was committed in the epoch. */
+  constructor(base: BaseBlock) {
+    this.#committedView = base.view
+    this.#committedHash = base.hash
   }
 
   /** View of the newest commit certificate; no vote at or below it. */

@@ -10,18 +10,19 @@ export interface FinalBlock {
 }
 
 /**
- * The final blocks: connected to the genesis block, without a gap, and delivered to the ledger in
- * this order.
+ * The final blocks of an epoch: connected to its base, without a gap, and delivered to the ledger
+ * in this order.
  */
 export class FinalChain {
   #tip: FinalBlock
   readonly #recent = new Map<number, FinalBlock>()
   readonly #undelivered: Hash[] = []
-  #deliveredHeight = 0
+  #deliveredHeight: number
 
-  constructor(genesisHash: Hash) {
-    this.#tip = { hash: genesisHash, view: 0, height: 0 }
-    this.#recent.set(0, this.#tip)
+  constructor({ hash, view, height }: FinalBlock) {
+    this.#tip = { hash, view, height }
+    this.#recent.set(height, this.#tip)
+    this.#deliveredHeight = height
   }
 
   get tip(): FinalBlock {

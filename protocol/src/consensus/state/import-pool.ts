@@ -230,6 +230,15 @@ export class ImportPool {
     }
   }
 
+  /**
+   * An epoch ends. What its blocks named and did not take lies in its part of the log, if anywhere,
+   * and the next epoch must not rest on that. Relays send it again.
+   */
+  dropNamed(): void {
+    for (const entry of this.#byDigest.values())
+      if (entry.status !== 'held' || !isPaid(entry)) this.#remove(entry)
+  }
+
   #remove(entry: ImportEntry): void {
     const { source, digest } = entry.range
     this.#byDigest.delete(digest)

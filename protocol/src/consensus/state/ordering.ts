@@ -1,4 +1,5 @@
 import type { BatchReference, BlockBody, ImportRange } from '../../wire/block.ts'
+import type { EpochProgress } from './epoch-progress.ts'
 
 /**
  * What later blocks need to know about the blocks before them at vote time, computed from the named
@@ -13,6 +14,8 @@ export interface Ordering {
   readonly acknowledged: readonly number[]
   /** Height of the newest block, this one included, that named a batch or a message. */
   readonly contentHeight: number
+  /** `applyProgress` moves it on. */
+  readonly epoch: EpochProgress
 }
 
 /** The ordering state of the genesis block. */
@@ -22,6 +25,7 @@ export function genesisOrdering(committeeSize: number, shards: number): Ordering
     inNext: Array.from({ length: shards }, () => 0),
     acknowledged: Array.from({ length: shards }, () => 0),
     contentHeight: 0,
+    epoch: { kind: 'open', bytes: 0 },
   }
 }
 
@@ -147,7 +151,7 @@ export function applyOrdering(
   // An import without messages only acknowledges: nobody has to be shown its effect soon.
   const isEmpty = body.imports.every(({ count }) => count === 0) && body.batches.length === 0
   const contentHeight = isEmpty ? parent.contentHeight : height
-  return { ...batches.state, ...imports.state, contentHeight }
+  return { ...batches.state, ...imports.state, contentHeight, epoch: parent.epoch }
 }
 
 /**

@@ -62,16 +62,25 @@ export class StepOutput {
     return this.#timers.get(name) === sequence
   }
 
+  /** The next record begins a group, and nothing follows from those before it any more. */
+  endEpoch(): void {
+    this.#closeGroup()
+    this.#groups.length = 0
+  }
+
+  #closeGroup(): void {
+    if (this.#records.length === 0) return
+    const id = this.#nextId++
+    this.#groups.push({ id, after: this.#after })
+    // mutant: reversed-records
+    this.#effects.push({ kind: 'persist', id, records: this.#records })
+    this.#records = []
+    this.#after = []
+  }
+
   /** Ends the step: its effects, the group of records last. */
   take(): readonly Effect[] {
-    if (this.#records.length > 0) {
-      const id = this.#nextId++
-      this.#groups.push({ id, after: this.#after })
-      // mutant: reversed-records
-      this.#effects.push({ kind: 'persist', id, records: this.#records })
-      this.#records = []
-      this.#after = []
-    }
+    this.#closeGroup()
     const effects = this.#effects
     this.#effects = []
     return effects

@@ -1,0 +1,101 @@
+import { must } from '../../primitives/errors.ts'
+import { batchDigestOf } from '../../wire/batch.ts'
+import { blockHashOf } from '../../wire/block.ts'
+import { proposerOf } from '../../wire/committee.ts'
+import { checkEpochLink, type EpochLink, type EpochStart } from '../../wire/epoch-link.ts'
+import type { LogRecord } from '../../wire/log-record.ts'
+import { ALL_TO_ALL_SIZE_MAX, trustOf } from '../parameters.ts'
+import type { Replica } from '../replica.ts'
+import { NOTHING_NEW } from '../state/debts.ts'
+import { signBatch, unorderedOwnBatches, writeBatch } from './batches.ts'
+import { acceptCertificate } from './certificate.ts'
+import { enterView } from './enter-view.ts'
+import { adoptLink } from './finalize.ts'
+import { votingEpochOf } from './rejoin.ts'
+
+/** A link from a peer counts as the commit certificate of the epoch end. */
+export function onEpochLink(replica: Replica, link: EpochLink): string | null {
+  const { epoch, base, shard } = replica.parameters
+  const isOfLast = link.header.epoch === epoch - 1
+  if (link.header.epoch !== epoch && !isOfLast) return NOTHING_NEW
+  const held = replica.handover.link
+  const known = isOfLast ? base.hash : held && blockHashOf(held.header)
+  if (known === blockHashOf(link.header)) return NOTHING_NEW
+  const fault = checkEpochLink(link, shard, trustOf(replica.parameters))
+  if (fault !== null) return fault
+  if (known !== null) {
+    replica.halt(`epoch ${link.header.epoch} has a second end`, [link.certificate])
+    return null
+  }
+  acceptCertificate(replica, link.certificate)
+  adoptLink(replica, link)
+  return null
+}
+
+/**
+ * A member speaks of a later epoch. It is asked again and again, also when the link is here: its
+ * answer is how we learn that the blocks and bodies that we still miss are gone.
+ */
+export function askForLink(replica: Replica, member: number): void {
+  const pauseMs = 5 * replica.parameters.timing.networkDelayMs
+  if (replica.handover.requests.take(replica.nowMs, pauseMs, member))
+    replica.send([member], 'sync', { kind: 'fetchLink' })
+}
+
+/** One of f + 1 members that pruned our epoch is honest, and has a snapshot of a later one. */
+export function onEpochGone(replica: Replica, from: number): void {
+  const { handover, parameters } = replica
+  if (handover.gone.has(from)) return
+  handover.onGone(from)
+  if (handover.gone.size === parameters.faultyMax + 1) replica.emit({ kind: 'needState' })
+}
+
+/**
+ * Begins the next epoch once its end is delivered. Not earlier: a body that came later would lie in
+ * the wrong part of the log.
+ */
+export function tryHandOver(replica: Replica): void {
+  const { link } = replica.handover
+  if (link === null || replica.final.deliveredHeight < link.header.height) return
+  const end = replica.blocks.get(replica.tip.hash)
+  const { inNext, acknowledged } = must(end?.ordering, 'the tip has its ordering')
+  const start = { link, inNext, acknowledged }
+  const unordered = unorderedOwnBatches(replica)
+  const records = startRecordsOf(replica, start)
+  replica.beginEpoch(start)
+  for (const record of records) {
+    if (record.kind === 'birth') replica.own.onBirth(true)
+    if (record.kind !== 'batch') replica.log(record)
+    else {
+      const entry = replica.batches.ensure(batchDigestOf(record.signed.header), record.signed)
+      entry.renew(must(unordered[replica.batches.takeOwnNext() - 1], 'one record for each batch'))
+      writeBatch(replica, entry)
+    }
+  }
+  shareLink(replica, link)
+  enterView(replica, link.header.view + 1, 'commit')
+}
+
+/**
+ * The group that begins a part of the log. Nothing behind it refers to anything in front of it: it
+ * repeats the birth record, and our batches that no block ordered, signed for the new epoch.
+ */
+export function startRecordsOf(replica: Replica, start: EpochStart): readonly LogRecord[] {
+  const { networkId, shard, self } = replica.parameters
+  const epoch = start.link.header.epoch + 1
+  const first = { kind: 'epochStart', ...start } as const
+  if (votingEpochOf(replica) === null) return [first]
+  const batches = unorderedOwnBatches(replica).map(({ signed, body }, at): LogRecord => {
+    const header = { ...signed.header, epoch, sequence: at + 1 }
+    return { kind: 'batch', signed: signBatch(replica, header), body }
+  })
+  return [first, { kind: 'birth', networkId, shard, validator: self, epoch }, ...batches]
+}
+
+/** On the stream of the votes, so that it is there before the first proposal of the new epoch. */
+function shareLink(replica: Replica, link: EpochLink): void {
+  const { size, self } = replica.parameters
+  const isEarlyProposer = [1, 2].some((turn) => proposerOf(link.header.view + turn, size) === self)
+  if (size <= ALL_TO_ALL_SIZE_MAX || isEarlyProposer)
+    replica.send('all', 'consensus', { kind: 'link', link })
+}

@@ -1,0 +1,38 @@
+import type { Replica } from '../replica.ts'
+
+/**
+ * A replica without a birth record may have signed anything in any epoch that existed when it
+ * started. It asks the members whether the epoch that it follows is still open: peers that are
+ * behind, or lie, could show it an old one as the newest.
+ */
+export function askWhetherOpen(replica: Replica): void {
+  const { nonce, handover, parameters } = replica
+  if (nonce === null || parameters.epochLimits.epochBlocks === 0) return
+  if (votingEpochOf(replica) !== null) return
+  if (handover.questions.take(replica.nowMs, 4 * parameters.timing.networkDelayMs))
+    replica.send('all', 'sync', { kind: 'askEpochOpen', nonce })
+}
+
+/**
+ * Whoever prepares an epoch end has the closing height in its final chain, and in its log. So a
+ * member with a whole log and an open epoch at its tip has prepared none. Silence means "maybe".
+ */
+export function answerWhetherOpen(replica: Replica, to: number, nonce: number): void {
+  const isOpen = replica.blocks.get(replica.tip.hash)?.ordering?.epoch.kind === 'open'
+  if (replica.canVote && isOpen) replica.send([to], 'sync', { kind: 'epochOpen', nonce })
+}
+
+/** Only the nonce shows that an answer was given after this process had started. */
+export function onEpochOpen(replica: Replica, from: number, nonce: number): void {
+  if (nonce === replica.nonce) replica.handover.onOpen(from)
+}
+
+/**
+ * The first epoch in which this replica votes, from the current one on; null while unknown. An end
+ * needs a quorum of PREPAREs, which shares an honest member with a quorum that has sent none: the
+ * next epoch did not exist when they answered.
+ */
+export function votingEpochOf({ canVote, handover, parameters }: Replica): number | null {
+  if (canVote) return parameters.epoch
+  return handover.open.size >= parameters.quorum ? parameters.epoch + 1 : null
+}

@@ -1,0 +1,66 @@
+import type { Hash } from '../../primitives/hash.ts'
+import { bodyRootOf, EMPTY_BODY, type BlockBody } from '../../wire/block.ts'
+import { committeeAt, committeeHashOf } from '../../wire/committee.ts'
+import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
+import type { ReplicaParameters } from '../parameters.ts'
+
+/** How far a chain has come in its epoch, from the blocks' references alone. */
+export type EpochProgress =
+  /** `bytes`: what the blocks of this epoch brought into every log. */
+  | { readonly kind: 'open'; readonly bytes: number }
+  /** Nothing is ordered above `height`; the epoch ends when a block shows its execution. */
+  | { readonly kind: 'closed'; readonly height: number }
+  | { readonly kind: 'ended'; readonly end: Hash }
+
+/** What a record takes beside its transactions or messages, at most. */
+const BATCH_OVERHEAD_BYTES = 256
+const IMPORT_OVERHEAD_BYTES = 2_048
+
+/**
+ * The one body that may follow a parent whose epoch is closed, in a block that shows this executed
+ * height. Null while the epoch is open. No fixed distance would do for the end: if no block up to
+ * there got a commit certificate, nobody could have executed them, and the shard would stand.
+ */
+export function closingBodyOf(
+  parent: EpochProgress,
+  executedHeight: number,
+  { base, committee, epoch }: ReplicaParameters,
+): BlockBody | null {
+  if (parent.kind === 'open') return null
+  if (parent.kind === 'ended') return { ...EMPTY_BODY, mark: { kind: 'filler', end: parent.end } }
+  if (executedHeight < parent.height) return EMPTY_BODY
+  const next = committeeHashOf(committeeAt(committee, epoch + 1))
+  return { ...EMPTY_BODY, mark: { kind: 'end', previous: base.hash, committee: next } }
+}
+
+interface Block {
+  readonly hash: Hash
+  readonly height: number
+  readonly executed: { readonly height: number }
+  readonly body: BlockBody
+}
+
+/** The progress after a block; null when its body may not stand at this place of the epoch. */
+export function applyProgress(
+  parent: EpochProgress,
+  { hash, height, executed, body }: Block,
+  parameters: ReplicaParameters,
+): EpochProgress | null {
+  const closing = closingBodyOf(parent, executed.height, parameters)
+  if (closing !== null && bodyRootOf(closing) !== bodyRootOf(body)) return null
+  if (parent.kind !== 'open')
+    return body.mark?.kind === 'end' ? { kind: 'ended', end: hash } : parent
+  if (body.mark !== undefined) return null
+  const { epochBlocks, epochBytes } = parameters.epochLimits
+  if (epochBlocks === 0) return parent
+  const bytes = parent.bytes + loggedBytesOf(body)
+  const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes
+  return isFull ? { kind: 'closed', height } : { kind: 'open', bytes }
+}
+
+function loggedBytesOf({ batches, imports }: BlockBody): number {
+  let bytes = 0
+  for (const { length } of batches) bytes += length + BATCH_OVERHEAD_BYTES
+  for (const { count } of imports) bytes += count * OUTBOX_MESSAGE_BYTES + IMPORT_OVERHEAD_BYTES
+  return bytes
+}

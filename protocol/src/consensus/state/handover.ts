@@ -1,0 +1,40 @@
+import type { EpochLink } from '../../wire/epoch-link.ts'
+import { RateLimit } from './rate-limit.ts'
+
+/** What a replica knows of the end of its epoch. */
+export class Handover {
+  /** Requests for the link, by member. */
+  readonly requests = new RateLimit()
+  /** Questions of a replica without a birth record. */
+  readonly questions = new RateLimit()
+  readonly #gone = new Set<number>()
+  readonly #open = new Set<number>()
+  #link: EpochLink | null = null
+
+  /** The verified proof of the end; null until one is known. */
+  get link(): EpochLink | null {
+    return this.#link
+  }
+
+  /** Members whose logs no longer have this epoch. */
+  get gone(): ReadonlySet<number> {
+    return this.#gone
+  }
+
+  /** Members for which this epoch was still open after this process had started. */
+  get open(): ReadonlySet<number> {
+    return this.#open
+  }
+
+  onLink(link: EpochLink): void {
+    this.#link ??= link
+  }
+
+  onGone(member: number): void {
+    this.#gone.add(member)
+  }
+
+  onOpen(member: number): void {
+    this.#open.add(member)
+  }
+}

@@ -1,0 +1,62 @@
+import type { CryptoPort } from '../primitives/crypto-port.ts'
+import type { Hash } from '../primitives/hash.ts'
+import { blockHashOf, type BlockHeader } from './block.ts'
+import { contextHashOf, signersOf, votePreimage, type Certificate } from './certificate.ts'
+import { committeeAt, committeeHashOf, quorumOf, type Committee } from './committee.ts'
+
+/** What the check of a header may know: all of it is fixed by the genesis. */
+export interface Trust {
+  readonly networkId: Hash
+  /** One committee per shard, in order of shard. */
+  readonly committees: readonly Committee[]
+  readonly verifyAggregate: CryptoPort['verifyAggregate']
+}
+
+/** Why a certificate does not prove a header. */
+export type CommitRejection =
+  | 'unknownCommittee'
+  | 'wrongContext'
+  | 'wrongCertificate'
+  | 'wrongSigners'
+  | 'noQuorum'
+  | 'badSignature'
+
+/**
+ * Null when a quorum of the header's committee committed exactly this header; also what a client
+ * checks before a receipt.
+ */
+export function checkCommitCertificate(
+  header: BlockHeader,
+  certificate: Certificate,
+  trust: Trust,
+): CommitRejection | null {
+  const first = trust.committees[header.shard]
+  if (first?.shard !== header.shard) return 'unknownCommittee'
+  const committee = committeeAt(first, header.epoch)
+  const expected = contextHashOf(
+    trust.networkId,
+    header.shard,
+    header.epoch,
+    committeeHashOf(committee),
+  )
+  if (header.context !== expected) return 'wrongContext'
+  const { kind, view, value, signers, signature } = certificate
+  const hash = blockHashOf(header)
+  if (kind !== 'commit' || view !== header.view || value !== hash) return 'wrongCertificate'
+  const size = committee.members.length
+  if (signers.length !== Math.ceil(size / 8)) return 'wrongSigners'
+  const keys: string[] = []
+  for (const signer of signersOf(signers)) {
+    const member = committee.members[signer]
+    if (member === undefined) return 'wrongSigners'
+    keys.push(member.blsKey)
+  }
+  if (keys.length < quorumOf(size)) return 'noQuorum'
+  const isSigned = trust.verifyAggregate(
+    keys,
+    votePreimage(header.context, 'commit', header.view, hash),
+    signature,
+  )
+  // mutant: uncommitted-header
+  return isSigned ? null : 'badSignature'
+}

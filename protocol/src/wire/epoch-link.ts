@@ -1,0 +1,70 @@
+import type { ByteReader } from '../primitives/byte-reader.ts'
+import type { ByteWriter } from '../primitives/byte-writer.ts'
+import {
+  blockHashOf,
+  bodyRootOf,
+  EMPTY_BODY,
+  readBlockHeader,
+  writeBlockHeader,
+  type BlockHeader,
+  type EpochEndMark,
+} from './block.ts'
+import { readCertificate, writeCertificate, type Certificate } from './certificate.ts'
+import { checkCommitCertificate, type CommitRejection, type Trust } from './check-commit.ts'
+
+/**
+ * Proves the last block of an epoch, and with it the state after that epoch: the roots in
+ * `header.executed`. The epoch that begins with it is `header.epoch + 1`.
+ */
+export interface EpochLink {
+  readonly header: BlockHeader
+  readonly mark: EpochEndMark
+  /** A filler that names the epoch end, which may never get a commit certificate of its own. */
+  readonly filler: BlockHeader | null
+  /** Of the filler if there is one, else of the epoch end. */
+  readonly certificate: Certificate
+}
+
+/** All that consensus takes from one epoch into the next. */
+export interface EpochStart {
+  readonly link: EpochLink
+  /** By shard: the next message to take from it. */
+  readonly inNext: readonly number[]
+  /** By shard: our messages that it is known to have taken. */
+  readonly acknowledged: readonly number[]
+}
+
+export function writeEpochLink(writer: ByteWriter, link: EpochLink): void {
+  writeBlockHeader(writer, link.header)
+  writer.hash(link.mark.previous).hash(link.mark.committee).optional(link.filler, writeBlockHeader)
+  writeCertificate(writer, link.certificate)
+}
+
+export function readEpochLink(reader: ByteReader): EpochLink {
+  return {
+    header: readBlockHeader(reader),
+    mark: { kind: 'end', previous: reader.hash(), committee: reader.hash() },
+    filler: reader.optional(readBlockHeader),
+    certificate: readCertificate(reader),
+  }
+}
+
+/** Why a link proves nothing. */
+export type LinkRejection = CommitRejection | 'wrongShard' | 'noEpochEnd' | 'wrongFiller'
+
+/**
+ * Null when the link proves an epoch end of `shard`. Members never change, so it needs no link
+ * before it. Costs one pairing, after the cheap checks.
+ */
+export function checkEpochLink(link: EpochLink, shard: number, trust: Trust): LinkRejection | null {
+  const { header, mark, filler, certificate } = link
+  if (header.shard !== shard) return 'wrongShard'
+  if (header.bodyRoot !== bodyRootOf({ ...EMPTY_BODY, mark })) return 'noEpochEnd'
+  if (filler !== null && !isFillerOf(filler, header)) return 'wrongFiller'
+  return checkCommitCertificate(filler ?? header, certificate, trust)
+}
+
+function isFillerOf(filler: BlockHeader, end: BlockHeader): boolean {
+  const root = bodyRootOf({ ...EMPTY_BODY, mark: { kind: 'filler', end: blockHashOf(end) } })
+  return filler.shard === end.shard && filler.epoch === end.epoch && filler.bodyRoot === root
+}
