@@ -1,4 +1,10 @@
-import { LawfulLog, type Lineage, type RuleRecord, VOTE_RULES } from '@shardnet/node/audit'
+import {
+  type EpochBase,
+  LawfulLog,
+  type Lineage,
+  type RuleRecord,
+  VOTE_RULES,
+} from '@shardnet/node/audit'
 import { type Hash, Random } from '@shardnet/protocol/primitives'
 import { createWorld, drawWorldPlan, type LawfulVotes, LoneVoter } from '@shardnet/simulator'
 import { ProofError, provedRules } from './coq.ts'
@@ -9,9 +15,9 @@ const LONE_VOTERS = 300
 const DAMAGE = [0, 0.01, 0.03, 0.1, 0.3, 0.6]
 const KINDS = ['prepare', 'commit', 'skip'] as const
 
-/** One validator's log, with the headers of its shard. */
+/** One validator's log of one epoch, with its shard's headers of that epoch. */
 interface Log {
-  readonly genesisHash: Hash
+  readonly base: EpochBase
   readonly headers: ReadonlyMap<Hash, Lineage>
   readonly records: readonly RuleRecord[]
 }
@@ -54,19 +60,25 @@ function simulatedLogs(seed: number): readonly Log[] {
   for (let at = 0; at < LONE_VOTERS; at++)
     shards.push(new LoneVoter(seed * LONE_VOTERS + at).run().votes)
   return shards.flatMap(({ genesisHash, headers, logs }) =>
-    [...logs.values()].map(({ records }) => ({ genesisHash, headers, records })),
+    [...logs.values()].map(({ records }) => ({
+      base: { hash: genesisHash, view: 0, height: 0 },
+      headers,
+      records,
+    })),
   )
 }
 
 /** Records and headers are lost or changed in one field; records also repeat their neighbours. */
-function damaged({ genesisHash, headers, records }: Log, chance: number, random: Random): Log {
-  const near = (value: number) => Math.max(0, value + random.pick([-2, -1, 1, 2]))
-  const hashes = [genesisHash, ...headers.keys()]
+function damaged({ base, headers, records }: Log, chance: number, random: Random): Log {
+  const near = (value: number, least: number) =>
+    Math.max(least, value + random.pick([-2, -1, 1, 2]))
+  const hashes = [base.hash, ...headers.keys()]
   const damageHeader = ([hash, header]: [Hash, Lineage]): [Hash, Lineage][] => {
     if (!random.chance(chance)) return [[hash, header]]
     const field = random.pick(['view', 'parentView', 'height', 'parentHash', null] as const)
     if (field === null) return []
-    const value = field === 'parentHash' ? random.pick(hashes) : near(header[field])
+    const least = field === 'height' ? base.height : base.view
+    const value = field === 'parentHash' ? random.pick(hashes) : near(header[field], least)
     return [[hash, { ...header, [field]: value }]]
   }
   const damageRecord = (one: RuleRecord, at: number): RuleRecord[] => {
@@ -74,35 +86,39 @@ function damaged({ genesisHash, headers, records }: Log, chance: number, random:
     const neighbour = random.pick(records.slice(Math.max(0, at - 10), at + 10))
     if (one.record === 'block' || random.chance(0.4)) return random.pick([[], [one, neighbour]])
     const change = random.pick([
-      { view: near(one.view) },
+      { view: near(one.view, base.view) },
       { kind: random.pick(KINDS) },
       { value: neighbour.value },
     ])
     return [...(random.chance(0.5) ? [one] : []), { ...one, ...change }]
   }
   return {
-    genesisHash,
+    base,
     headers: new Map([...headers].flatMap(damageHeader)),
     records: records.flatMap(damageRecord),
   }
 }
 
-function verdictsOf({ genesisHash, headers, records }: Log) {
-  const reader = new LawfulLog(genesisHash, (hash) => headers.get(hash))
+function verdictsOf({ base, headers, records }: Log) {
+  const reader = new LawfulLog(base, (hash) => headers.get(hash))
   return records.flatMap((next) => {
     const rules = reader.take(next)
     return next.record === 'vote' ? [{ vote: `${next.kind} in view ${next.view}`, rules }] : []
   })
 }
 
-function textOf({ genesisHash, headers, records }: Log): string {
-  const numbers = new Map([[genesisHash, 0]])
+/** In the proof's model an epoch begins with block 0, in view 0 and at height 0. */
+function textOf({ base, headers, records }: Log): string {
+  const numbers = new Map([[base.hash, 0]])
   const numberOf = (hash: Hash) => numbers.get(hash) ?? numbers.set(hash, numbers.size).size - 1
   const lines = ['log']
-  for (const [hash, { view, parentHash, parentView, height }] of headers)
-    lines.push(`header ${numberOf(hash)} ${view} ${numberOf(parentHash)} ${parentView} ${height}`)
+  for (const [hash, { view, parentHash, parentView, height }] of headers) {
+    const own = `${numberOf(hash)} ${view - base.view}`
+    const parent = `${numberOf(parentHash)} ${parentView - base.view}`
+    lines.push(`header ${own} ${parent} ${height - base.height}`)
+  }
   for (const next of records) {
-    const statement = next.record === 'block' ? '' : ` ${next.kind} ${next.view}`
+    const statement = next.record === 'block' ? '' : ` ${next.kind} ${next.view - base.view}`
     lines.push(`${next.record}${statement} ${numberOf(next.value)}`)
   }
   return `${lines.join('\n')}\n`

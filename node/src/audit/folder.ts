@@ -75,7 +75,7 @@ export function checkLawful(
   findings: FindingLog,
 ): void {
   const headerOf = (hash: Hash) => book.blocks.get(hash)?.header
-  const log = new LawfulLog(genesisHash, headerOf)
+  const log = new LawfulLog({ hash: genesisHash, view: 0, height: 0 }, headerOf)
   for (const next of history) {
     const rules = log.take(next)
     if (next.record !== 'vote' || rules.length === 0) continue

@@ -22,6 +22,7 @@ export {
   describeBroken,
   LawfulLog,
   VOTE_RULES,
+  type EpochBase,
   type Lineage,
   type RuleRecord,
 } from './lawful-log.ts'

@@ -29,6 +29,13 @@ type Statement = Pick<Vote, 'kind' | 'view' | 'value'>
 /** What the rules read of a block's header. */
 export type Lineage = Pick<BlockHeader, 'view' | 'parentHash' | 'parentView' | 'height'>
 
+/** The block that an epoch begins with: the end of the epoch before, or the genesis block. */
+export interface EpochBase {
+  readonly hash: Hash
+  readonly view: number
+  readonly height: number
+}
+
 /** What the rules read of a record of the log. */
 export type RuleRecord =
   | { readonly record: 'block'; readonly value: Hash }
@@ -37,15 +44,16 @@ export type RuleRecord =
 type Verdicts = Partial<Record<VoteRule, boolean>>
 
 /**
- * Reads one validator's log in order, and names the rules that each vote breaks. These are `take`
- * and `broken` of the safety proof (proof/README.md); `npm run prove` compares the two. It shares
- * no code with the replica, and checks no signature.
+ * Reads one validator's log of one epoch in order, and names the rules that each vote breaks. These
+ * are `take` and `broken` of the safety proof (proof/README.md), whose view and height 0 are those
+ * of the base; `npm run prove` compares the two. It shares no code with the replica, and checks no
+ * signature.
  */
 export class LawfulLog {
-  readonly #genesisHash: Hash
+  readonly #base: EpochBase
   readonly #headerOf: (hash: Hash) => Lineage
-  #currentView = 1
-  #committedView = 0
+  #currentView: number
+  #committedView: number
   #committedHash: Hash
   #isAlarmed = false
   /** By view, above the committed one. */
@@ -55,14 +63,17 @@ export class LawfulLog {
   readonly #blocks = new Set<Hash>()
 
   /**
-   * @param headerOf finds a header in any log of the shard: a validator may PREPARE a block before
-   * it writes the parent down. An unknown header has view and height 0, as the genesis block has.
+   * @param headerOf finds a header of this epoch in any log of the shard: a validator may PREPARE a
+   * block before it writes the parent down. An unknown header has the view and height of the base.
    */
-  constructor(genesisHash: Hash, headerOf: (hash: Hash) => Lineage | undefined) {
-    const genesis = { view: 0, parentHash: genesisHash, parentView: 0, height: 0 }
-    this.#genesisHash = genesisHash
-    this.#committedHash = genesisHash
-    this.#headerOf = (hash) => headerOf(hash) ?? genesis
+  constructor(base: EpochBase, headerOf: (hash: Hash) => Lineage | undefined) {
+    const { hash, view, height } = base
+    const unknown = { view, parentHash: hash, parentView: view, height }
+    this.#base = base
+    this.#currentView = view + 1
+    this.#committedView = view
+    this.#committedHash = hash
+    this.#headerOf = (wanted) => headerOf(wanted) ?? unknown
   }
 
   /** Takes a record, and returns the rules that it breaks: none, if the validator is honest. */
@@ -129,7 +140,7 @@ export class LawfulLog {
   }
 
   #isCertified(view: number, hash: Hash): boolean {
-    if (view === 0) return hash === this.#genesisHash
+    if (view === this.#base.view) return hash === this.#base.hash
     return this.#holds('prepare', view, hash) || this.#holds('commit', view, hash)
   }
 

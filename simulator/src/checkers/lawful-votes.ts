@@ -22,7 +22,9 @@ export class LawfulVotes {
   /** The next records in the log of the validator with this name. */
   onDurable(name: string, records: readonly LogRecord[]): void {
     const log = this.logs.get(name) ?? {
-      reader: new LawfulLog(this.genesisHash, (hash) => this.headers.get(hash)),
+      reader: new LawfulLog({ hash: this.genesisHash, view: 0, height: 0 }, (hash) =>
+        this.headers.get(hash),
+      ),
       records: [],
       length: 0,
     }
