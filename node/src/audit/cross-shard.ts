@@ -64,7 +64,8 @@ function isSamePair(a: PairState, b: PairState): boolean {
     a.outSequence === b.outSequence &&
     a.inNext === b.inNext &&
     a.totalOut === b.totalOut &&
-    a.totalIn === b.totalIn
+    a.totalIn === b.totalIn &&
+    a.acknowledged === b.acknowledged
   )
 }
 

@@ -31,7 +31,8 @@ export function pairOf(channel: Channel): PairState {
     accumulator: hashOfBytes(channel.sent.root()),
     outSequence: channel.sent.size,
     inNext: channel.taken,
-    totalOut: Number(channel.totalSent),
-    totalIn: Number(channel.totalTaken),
+    totalOut: Number(channel.totalSent % 2n ** 53n),
+    totalIn: Number(channel.totalTaken % 2n ** 53n),
+    acknowledged: channel.acknowledged,
   }
 }

@@ -45,12 +45,6 @@ export interface ExecutedTransaction {
   readonly read: Uint8Array | null
 }
 
-/** What one transfer wants to send to a shard. */
-interface Needed {
-  readonly messages: number
-  readonly amount: bigint
-}
-
 /** The rules of a shard that execution depends on. */
 export type ReplayRules = Pick<
   ShardRules,
@@ -239,15 +233,14 @@ export class Replay {
     const { payees, payeeBytes, amountInPayee } = transactionLayout
     const count = transfer.readUInt8(60)
     let total = 0n
-    const needed = new Map<number, Needed>()
+    const needed = new Map<number, number>()
     for (let index = 0; index < count; index++) {
       const at = payees + index * payeeBytes
       const amount = transfer.readBigUInt64BE(at + amountInPayee)
       total += amount
       const shard = this.#shardOf(transfer.readUInt16BE(at))
       if (shard === this.rules.shard) continue
-      const before = needed.get(shard) ?? { messages: 0, amount: 0n }
-      needed.set(shard, { messages: before.messages + 1, amount: before.amount + amount })
+      needed.set(shard, (needed.get(shard) ?? 0) + 1)
     }
     if (total > payer.balance) return 'INSUFFICIENT'
     if (this.#newPayeesOf(transfer) > Math.max(0, this.#placesLeft())) return 'FULL'
@@ -274,11 +267,10 @@ export class Replay {
     return count
   }
 
-  #hasCapacity(shard: number, { messages, amount }: Needed): boolean {
-    const { sent, acknowledged, totalSent } = must(this.channels[shard], 'a payee is in a shard')
+  #hasCapacity(shard: number, messages: number): boolean {
+    const { sent, acknowledged } = must(this.channels[shard], 'a payee is in a shard')
     const end = sent.size + messages
-    const isInWindow = end - acknowledged <= this.rules.outboxWindow && end <= MESSAGES_MAX
-    return isInWindow && totalSent + amount <= BigInt(Number.MAX_SAFE_INTEGER)
+    return end - acknowledged <= this.rules.outboxWindow && end <= MESSAGES_MAX
   }
 
   #payOne(payer: ReplayAccount, transfer: Buffer, index: number): void {

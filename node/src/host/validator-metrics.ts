@@ -211,7 +211,7 @@ export class ValidatorMetrics {
     const received = totalIn.reduce((sum, amount) => sum + amount, 0n)
     handles.comparedHeight.set(height)
     handles.comparedFingerprint.set(Number.parseInt(roots.state.slice(0, FINGERPRINT_DIGITS), 16))
-    handles.supply.set(Number(balances + sent - received))
+    handles.supply.set(Number(BigInt.asUintN(53, balances + sent - received)))
     handles.sentAmount.total(Number(sent))
     handles.receivedAmount.total(Number(received))
   }

@@ -155,6 +155,7 @@ const mutations: readonly [string, (bundle: ImportBundle) => ImportBundle, Bundl
   ['pair.outSequence', (b) => ({ ...b, pair: { ...b.pair, outSequence: 8 } }), 'badPairPath'],
   ['pair.inNext', (b) => ({ ...b, pair: { ...b.pair, inNext: 6 } }), 'badPairPath'],
   ['pair.totalOut', (b) => ({ ...b, pair: { ...b.pair, totalOut: 1 } }), 'badPairPath'],
+  ['pair.acknowledged', (b) => ({ ...b, pair: { ...b.pair, acknowledged: 1 } }), 'badPairPath'],
   ['pair.totalIn', (b) => ({ ...b, pair: { ...b.pair, totalIn: 1 } }), 'badPairPath'],
   ['pairPath, a sibling', (b) => ({ ...b, pairPath: b.pairPath.with(0, OTHER) }), 'badPairPath'],
   ['pairPath, shorter', (b) => ({ ...b, pairPath: b.pairPath.slice(1) }), 'badPairPath'],

@@ -25,7 +25,7 @@ import { stateRootOf } from './key-walk.ts'
 import { merklePathOf } from './merkle.ts'
 import { NO_ROW } from './key-table.ts'
 import { judgeNonce, type NonceJudgement } from './nonce-window.ts'
-import { PairTable } from './pair-table.ts'
+import { PairTable, totalAfter } from './pair-table.ts'
 import { batchesRootOf, resultLeafOf, resultRootOf } from './receipt.ts'
 import { accountAt, StateProver } from './state-prover.ts'
 import { StateTree } from './state-tree.ts'
@@ -278,7 +278,7 @@ export class Ledger {
     return { pair, pairPath, first, count, messages: outbox.messagesOf(first, count), proof }
   }
 
-  /** Over all shards: balances + sum of totalOut - sum of totalIn = genesis supply. */
+  /** Balances + sum of totalOut - sum of totalIn = the shard's genesis supply, modulo 2^53. */
   supplyParts(): SupplyParts {
     // Exact: no partial sum exceeds the supply, which the genesis bounds by 2^53 - 1.
     let balances = 0
@@ -331,7 +331,7 @@ export class Ledger {
     }
     this.#pairs.inNext[source] = first + count
     // mutant: uncounted-arrival
-    this.#pairs.totalIn[source] = (this.#pairs.totalIn[source] ?? 0) + total
+    this.#pairs.totalIn[source] = totalAfter(this.#pairs.totalIn[source] ?? 0, total)
     this.#pairs.touch(source)
     // mutant: early-acknowledgement
     outbox.acknowledge(bundle.pair.inNext)

@@ -9,6 +9,15 @@ import type { Hash } from '../primitives/hash.ts'
 const PAIR_HISTORY_HEIGHTS = 128
 
 /**
+ * A pair's total plus an amount, modulo 2^53 and exact. The same coins may cross for ever; the
+ * difference of two totals stays right because the supply is below 2^53.
+ */
+export function totalAfter(total: number, amount: number): number {
+  const beyond = total - 2 ** 53 + amount
+  return beyond >= 0 ? beyond : total + amount
+}
+
+/**
  * All pairs of this shard as of one executed height; the own shard's place is null and its leaf
  * zero.
  */
@@ -85,6 +94,7 @@ export class PairTable {
       inNext: this.inNext[other] ?? 0,
       totalOut: outbox.totalOut,
       totalIn: this.totalIn[other] ?? 0,
+      acknowledged: outbox.acknowledged,
     }
   }
 }

@@ -18,7 +18,7 @@ import { CellExecutor } from './cell-executor.ts'
 import type { CellTable } from './cell-table.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
 import { consumeNonce, judgeNonce } from './nonce-window.ts'
-import type { PairTable } from './pair-table.ts'
+import { totalAfter, type PairTable } from './pair-table.ts'
 import { PayerAddresses } from './payer-addresses.ts'
 
 const AMOUNT_OFFSET = ADDRESS_BYTES
@@ -52,9 +52,8 @@ export class TransactionExecutor {
   readonly #slotEnd: number
   readonly #feeView: DataView
   readonly #payers = new PayerAddresses()
-  /** Messages and amounts that the running transaction needs per destination. */
+  /** Messages that the running transaction needs per destination. */
   readonly #needed: Int32Array
-  readonly #neededAmounts: Float64Array
 
   constructor(parameters: LedgerParameters, { accounts, pairs, cells }: ExecutedState) {
     const slots = slotRangeOf(parameters.shard, parameters.shards)
@@ -66,7 +65,6 @@ export class TransactionExecutor {
     this.#slotEnd = slots.end
     this.#feeView = new DataView(feeAddressOf(parameters.shard, parameters.shards).buffer)
     this.#needed = new Int32Array(parameters.shards)
-    this.#neededAmounts = new Float64Array(parameters.shards)
   }
 
   /** Executes a batch's transactions in order at `height`. */
@@ -181,14 +179,9 @@ export class TransactionExecutor {
       const slot = arena.view.getUint16(item)
       if (this.#isOwn(slot)) continue
       const destination = ownerOfSlot(slot, this.#parameters.shards)
-      if (remote === 0) {
-        this.#needed.fill(0)
-        this.#neededAmounts.fill(0)
-      }
+      if (remote === 0) this.#needed.fill(0)
       remote += 1
       this.#needed[destination] = (this.#needed[destination] ?? 0) + 1
-      this.#neededAmounts[destination] =
-        (this.#neededAmounts[destination] ?? 0) + amountAt(arena, item + AMOUNT_OFFSET)
     }
     return remote === 0 || this.#allHaveCapacity()
   }
@@ -200,10 +193,6 @@ export class TransactionExecutor {
       const outbox = this.#pairs.outboxOf(destination)
       // mutant: long-outbox
       if (needed > outbox.capacityOf(this.#parameters.outboxWindow)) return false
-      // The total is part of the pair's leaf as an integer below 2^53: a pair that reached it
-      // carries nothing more.
-      if (outbox.totalOut + (this.#neededAmounts[destination] ?? 0) > Number.MAX_SAFE_INTEGER)
-        return false
     }
     return true
   }
@@ -227,7 +216,7 @@ export class TransactionExecutor {
     for (let j = 0; j < ADDRESS_BYTES; j++)
       to[at + 24 + j] = this.#payers.view.getUint8(i * ADDRESS_BYTES + j)
     for (let j = 0; j < PAYEE_BYTES; j++) to[at + 56 + j] = bytes[item + j] ?? 0
-    outbox.totalOut += amountAt(arena, item + AMOUNT_OFFSET)
+    outbox.totalOut = totalAfter(outbox.totalOut, amountAt(arena, item + AMOUNT_OFFSET))
   }
 }
 

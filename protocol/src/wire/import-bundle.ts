@@ -19,8 +19,11 @@ export interface PairState {
   readonly outSequence: number
   /** Messages ever taken from the destination: acknowledges the other direction up to here. */
   readonly inNext: number
+  /** Amounts ever sent and taken, modulo 2^53. */
   readonly totalOut: number
   readonly totalIn: number
+  /** Messages that the destination is known to have taken. Decides BUSY, so a root covers it. */
+  readonly acknowledged: number
 }
 
 /**
@@ -50,6 +53,7 @@ export function writePairState(writer: ByteWriter, pair: PairState): void {
     .u64(pair.inNext)
     .u64(pair.totalOut)
     .u64(pair.totalIn)
+    .u64(pair.acknowledged)
 }
 
 export function readPairState(reader: ByteReader): PairState {
@@ -59,6 +63,7 @@ export function readPairState(reader: ByteReader): PairState {
     inNext: reader.u64(),
     totalOut: reader.u64(),
     totalIn: reader.u64(),
+    acknowledged: reader.u64(),
   }
 }
 

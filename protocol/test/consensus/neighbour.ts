@@ -66,6 +66,7 @@ export class Neighbour {
       inNext: taken,
       totalOut: size,
       totalIn: 0,
+      acknowledged: 0,
     }
     const leaves = packHashes([pairLeafOf(pair), ZERO_HASH])
     const header = this.#header(height, merkleRootOf(leaves))

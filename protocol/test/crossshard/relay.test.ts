@@ -23,7 +23,7 @@ const PARAMETERS = {
 const source = genesisLedger(0, 2)
 
 function pairOf(outSequence: number, inNext = 0): PairState {
-  return { accumulator: ZERO_HASH, outSequence, inNext, totalOut: 0, totalIn: 0 }
+  return { accumulator: ZERO_HASH, outSequence, inNext, totalOut: 0, totalIn: 0, acknowledged: 0 }
 }
 
 /** The seven validators of shard 0, which all see the same. */

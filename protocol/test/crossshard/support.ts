@@ -93,6 +93,7 @@ export function makeBundle(options: BundleOptions = {}): ImportBundle {
     inNext: 5,
     totalOut: 999,
     totalIn: 50,
+    acknowledged: 0,
   }
   const leaves = packHashes([pairLeafOf({ ...pair, inNext: 9 }), ZERO_HASH, pairLeafOf(pair)])
   const committees = options.committees ?? committeesOf(fakeKey)

@@ -51,6 +51,7 @@ test('a remote transfer is debited, carried by the outbox and credited by the im
     ...destination.pairAt(0, 0),
     inNext: 1,
     totalIn: 30,
+    acknowledged: 0,
   })
 })
 

@@ -232,7 +232,7 @@ test('what another shard sends to a new address of a full one goes to its fee ac
   assert.equal(full.accountCount, 4)
 })
 
-test('a pair whose total would pass 2^53 - 1 carries nothing more', () => {
+test('the totals of a pair go on modulo 2^53', () => {
   const supply = Number.MAX_SAFE_INTEGER
   const ledger = genesisLedger(0, 2, { count: 1, balance: supply })
   executeTransfers(ledger, [{ from: alice, to: [{ address: remote.address, amount: supply - 5 }] }])
@@ -247,9 +247,12 @@ test('a pair whose total would pass 2^53 - 1 carries nothing more', () => {
   executeTransfers(other, [{ from: remote, to: [{ address: alice.address, amount: supply }] }])
   ledger.executeBlock(blockOf(ledger, { imports: [bundleOf(other, 0, 0)] }))
   const back = executeTransfers(ledger, [
-    { from: alice, nonce: 3, to: [{ address: remote.address, amount: 1 }] },
+    { from: alice, nonce: 3, to: [{ address: remote.address, amount: 4 }] },
   ])
-  assert.deepEqual(resultsOf(back), ['BUSY'])
+  assert.deepEqual(resultsOf(back), ['OK'])
+  other.executeBlock(blockOf(other, { imports: [bundleOf(ledger, 1, 3)] }))
+  assert.equal(ledger.pairAt(ledger.height, 1)?.totalOut, 3)
+  assert.equal(other.pairAt(other.height, 0)?.totalIn, 3)
 })
 
 test('a commit event names every transaction by its tag, with its code', () => {

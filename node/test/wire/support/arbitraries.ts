@@ -124,6 +124,7 @@ const pairState: Arbitrary<PairState> = fc.record({
   inNext: u64,
   totalOut: u64,
   totalIn: u64,
+  acknowledged: u64,
 })
 
 const importBundle: Arbitrary<ImportBundle> = fc.nat(3).chain((count) =>

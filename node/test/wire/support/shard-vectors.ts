@@ -85,6 +85,7 @@ function fixedPair(): { readonly pair: PairState; readonly proof: ImportBundle['
     inNext: 7,
     totalOut: 111,
     totalIn: 700,
+    acknowledged: 1,
   }
   return { pair, proof: accumulator.proveRange(1, 1, 3) }
 }

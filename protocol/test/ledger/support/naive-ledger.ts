@@ -271,7 +271,8 @@ export class NaiveLedger {
       return tagged(
         'shardnet/pair/v1',
         Buffer.from(this.accumulatorRoot(other), 'hex'),
-        ...[...numbers, ...amounts].map(u64),
+        ...[...numbers, ...amounts.map((total) => total % 2n ** 53n)].map(u64),
+        u64(BigInt(this.acknowledged[other] ?? 0)),
       )
     })
     while (level.length > 1) {
