@@ -23,11 +23,14 @@ export async function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {
  * @throws ConfigError when genesis or account table cannot be used.
  */
 export async function checkFiles(files: AuditInput): Promise<SafetyCheck> {
-  const { auditTestnet, describeFinding, summaryOf } = await import('@shardnet/node/audit')
+  const { auditTestnet, describeFinding, describeReplayStart, summaryOf } =
+    await import('@shardnet/node/audit')
   const report = await auditTestnet(files)
   const summary = summaryOf(report)
+  const start = describeReplayStart(report)
   const facts = [
     ['validators read', String(report.checked.folders)],
+    ...(start === null ? [] : [['history pruned: replayed from', start] as const]),
     ['blocks', String(summary.blocks)],
     ['transactions replayed', String(summary.transactions)],
     ['transaction signatures verified', String(summary.transactionSignatures)],

@@ -1,18 +1,12 @@
 import { must, bytesOfHash } from '@shardnet/protocol/primitives'
-import { genesisBlockHashOf } from '@shardnet/protocol/wire'
-import { checkBlocks } from './block-rules.ts'
-import { committedChain, type Chain } from './chain.ts'
-import { checkImports, checkSupply, type ReplayedShard } from './cross-shard.ts'
-import { executeChain, type Execution } from './execution.ts'
+import { auditShard } from './audit-shard.ts'
+import { checkImports, checkSupply } from './cross-shard.ts'
 import { FindingLog } from './finding-log.ts'
-import { checkLawful, readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
+import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
 import { shardRulesOf, type NetworkFacts } from './network.ts'
-import { checkWritten } from './own-signatures.ts'
-import { orderChain } from './ordering.ts'
-import { ownHeightOf } from './own-height.ts'
 import { PlaceReader } from './place-reader.ts'
-import { Replay, type ExecutedTransaction } from './replay.ts'
-import type { AuditReport, ShardReport } from './report.ts'
+import type { ExecutedTransaction } from './replay.ts'
+import type { AuditReport } from './report.ts'
 import { ShardBook } from './shard-book.ts'
 import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
 import { SignatureQueue } from './signature-queue.ts'
@@ -33,7 +27,7 @@ export interface AuditOptions {
   readonly faulty?: readonly FaultyValidator[]
   /**
    * Told of every transaction of every committed chain as the audit executes it, by shard and in
-   * order.
+   * order: those above `replayedFrom`.
    */
   readonly onExecuted?: (executed: ExecutedTransaction) => void
 }
@@ -57,7 +51,7 @@ export async function auditNetwork(
       verifier,
       faulty: options.faulty ?? [],
     })
-    for (const book of books) await book.ballots.settle()
+    for (const { ballots } of books.flatMap(({ epochs }) => epochs)) await ballots.settle()
     const shards = books.map((book) =>
       auditShard(book, must(folderFacts[book.rules.shard], 'facts'), {
         findings,
@@ -117,73 +111,4 @@ async function readFolders(
   }
   await queue.drain()
   return facts
-}
-
-interface ShardTools {
-  readonly findings: FindingLog
-  readonly reader: PlaceReader
-  readonly onExecuted: AuditOptions['onExecuted']
-}
-
-function auditShard(
-  book: ShardBook,
-  facts: readonly FolderFacts[],
-  tools: ShardTools,
-): ReplayedShard & { report: ShardReport } {
-  const { findings, reader } = tools
-  const { shard, context } = book.rules
-  if (facts.length === 0)
-    findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
-  const replay = new Replay(book.rules, tools.onExecuted)
-  const genesisRoots = replay.roots()
-  const genesisHash = genesisBlockHashOf(context, genesisRoots)
-  for (const one of facts) checkLawful(one, book, genesisHash, findings)
-  const chain = committedChain(book, genesisHash, findings)
-  checkBlocks(book, chain, findings)
-  const ordered = orderChain(book, chain, findings)
-  const execution = executeChain(replay, chain, ordered, { findings, reader, genesisRoots })
-  const isWhole = ordered.length === chain.blocks.length
-  const heights = facts.map((one) => ownHeightOf(one, chain, book, findings))
-  checkWritten(book, facts, findings)
-  findings.checked.transactions += Object.values(replay.results).reduce(
-    (sum, count) => sum + count,
-    0,
-  )
-  return {
-    book,
-    chain,
-    replay,
-    isWhole,
-    report: reportOf(replay, { chain, execution, facts, heights }),
-  }
-}
-
-interface ShardOutcome {
-  readonly chain: Chain
-  readonly execution: Execution
-  readonly facts: readonly FolderFacts[]
-  readonly heights: readonly number[]
-}
-
-function reportOf(replay: Replay, { chain, execution, facts, heights }: ShardOutcome): ShardReport {
-  const withContent = chain.blocks.filter(
-    ({ body }) => body.imports.length > 0 || body.batches.length > 0,
-  )
-  return {
-    shard: replay.rules.shard,
-    height: chain.blocks.length,
-    blocks: chain.blocks.length,
-    blocksWithContent: withContent.length,
-    transactions: Object.values(replay.results).reduce((sum, count) => sum + count, 0),
-    results: { ...replay.results },
-    roots: execution.roots,
-    rootsConfirmedTo: execution.confirmedTo,
-    accounts: replay.accounts.count,
-    balances: String(replay.accounts.balances()),
-    sent: replay.channels.map((channel) => channel.sent.size),
-    taken: replay.channels.map((channel) => channel.taken),
-    validators: facts.map(({ validator, votes, isObserver }, index) => {
-      return { validator, votes, isObserver, height: heights[index] ?? 0 }
-    }),
-  }
 }

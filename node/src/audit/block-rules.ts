@@ -7,12 +7,13 @@ import {
   type Certificate,
   proposerOf,
 } from '@shardnet/protocol/wire'
-import type { Chain } from './chain.ts'
+import { blockAt, type Chain } from './chain.ts'
+import { ClosingCheck } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
-import type { BookedBlock, ProposalCopy, ShardBook } from './shard-book.ts'
+import type { BookedBlock, ProposalCopy, EpochBook } from './epoch-book.ts'
 
-/** A block's place: what it stands on. `view` and `height` are 0 for the genesis block. */
+/** A block's place: what it stands on. */
 interface Parent {
   readonly hash: Hash
   readonly view: number
@@ -27,7 +28,7 @@ type Report = (code: FindingCode, message: string) => void
  * Checks the rules that a proposal must keep: for every committed block, and for every other one
  * that a quorum PREPAREd.
  */
-export function checkBlocks(book: ShardBook, chain: Chain, findings: FindingLog): void {
+export function checkBlocks(book: EpochBook, chain: Chain, findings: FindingLog): void {
   const { shard } = book.rules
   const certified = [...book.ballots.certified('prepare'), ...book.ballots.certified('commit')]
   const blocks = new Set(chain.blocks)
@@ -35,7 +36,8 @@ export function checkBlocks(book: ShardBook, chain: Chain, findings: FindingLog)
     const block = book.blocks.get(value)
     if (block !== undefined) blocks.add(block)
   }
-  for (const block of blocks) {
+  const closing = new ClosingCheck(book.rules, chain.base)
+  for (const block of [...blocks].toSorted((a, b) => a.header.height - b.header.height)) {
     const { height } = block.header
     const report: Report = (code, message) => findings.add({ code, shard, height, message })
     checkIdentity(block, book, report)
@@ -45,14 +47,17 @@ export function checkBlocks(book: ShardBook, chain: Chain, findings: FindingLog)
     checkHeader(block, parent, report)
     for (const copy of block.copies.values())
       checkJustification(block.header, copy, { book, chain, report })
-    checkSkips(block.header, book, report)
+    const misplaced = closing.take(block)
+    if (misplaced !== null) report('epochEndWrong', `block ${block.hash}: ${misplaced}`)
+    if (!chain.isPruned) checkSkips(block.header, book, report)
+    checkLag(block, report)
     checkExecuted(block, { book, chain, report })
   }
 }
 
-function parentOf({ header }: BookedBlock, book: ShardBook, chain: Chain): Parent | null {
-  if (header.parentHash === chain.genesisHash) {
-    return { hash: chain.genesisHash, view: 0, height: 0, timeMs: 0, executedHeight: 0 }
+function parentOf({ header }: BookedBlock, book: EpochBook, chain: Chain): Parent | null {
+  if (header.parentHash === chain.base.hash) {
+    return { ...chain.base, executedHeight: chain.base.height }
   }
   const parent = book.blocks.get(header.parentHash)
   if (parent === undefined) return null
@@ -62,7 +67,7 @@ function parentOf({ header }: BookedBlock, book: ShardBook, chain: Chain): Paren
 
 function checkIdentity(
   { hash, header, body, copies }: BookedBlock,
-  book: ShardBook,
+  book: EpochBook,
   report: Report,
 ): void {
   const { rules } = book
@@ -113,14 +118,13 @@ function checkHeader({ header }: BookedBlock, parent: Parent, report: Report): v
 }
 
 interface JustificationContext {
-  readonly book: ShardBook
+  readonly book: EpochBook
   readonly chain: Chain
   readonly report: Report
 }
 
 /**
- * The parent's certificate, and that of the last committed ancestor: null exactly for the genesis
- * block.
+ * The parent's certificate, and that of the last committed ancestor: null exactly for the base.
  */
 function checkJustification(
   header: BlockHeader,
@@ -130,8 +134,8 @@ function checkJustification(
   const { book, chain, report } = context
   const { parentCertificate, commitCertificate, skipCertificates } = copy
   const isParentProved =
-    header.parentHash === chain.genesisHash
-      ? parentCertificate === null && header.parentView === 0
+    header.parentHash === chain.base.hash
+      ? parentCertificate === null && header.parentView === chain.base.view
       : names(parentCertificate, header.parentView, header.parentHash) &&
         parentCertificate?.kind !== 'skip' &&
         book.ballots.isCertified(['prepare', 'commit'], header.parentView, header.parentHash)
@@ -139,8 +143,8 @@ function checkJustification(
     report('parentUnjustified', `no prepare certificate of the parent in view ${header.parentView}`)
   const { view, hash } = header.lastCommitted
   const isCommittedProved =
-    hash === chain.genesisHash
-      ? commitCertificate === null && view === 0
+    hash === chain.base.hash
+      ? commitCertificate === null && view === chain.base.view
       : names(commitCertificate, view, hash) &&
         commitCertificate?.kind === 'commit' &&
         book.ballots.isCertified(['commit'], view, hash)
@@ -161,7 +165,7 @@ function names(certificate: Certificate | null, view: number, value: Hash): bool
 }
 
 /** Every view between the parent's and this one has a verified skip certificate in some log. */
-function checkSkips(header: BlockHeader, book: ShardBook, report: Report): void {
+function checkSkips(header: BlockHeader, book: EpochBook, report: Report): void {
   for (let view = header.parentView + 1; view < header.view; view++) {
     if (!book.ballots.isCertified(['skip'], view, ZERO_HASH)) {
       report(
@@ -172,21 +176,20 @@ function checkSkips(header: BlockHeader, book: ShardBook, report: Report): void 
   }
 }
 
-/**
- * The named roots are of an ancestor at or below the last committed one; a block far ahead of
- * execution orders nothing.
- */
-function checkExecuted({ header, body }: BookedBlock, context: JustificationContext): void {
+/** The named roots are of an ancestor at or below the last committed one. */
+function checkExecuted({ header }: BookedBlock, context: JustificationContext): void {
   const { book, chain, report } = context
   const { executed, lastCommitted } = header
-  const isGenesis = lastCommitted.hash === chain.genesisHash
-  const committed = isGenesis ? undefined : book.blocks.get(lastCommitted.hash)
-  const committedHeight = isGenesis ? 0 : committed?.header.height
+  const isBase = lastCommitted.hash === chain.base.hash
+  const committed = isBase ? undefined : book.blocks.get(lastCommitted.hash)
+  const committedHeight = isBase ? chain.base.height : committed?.header.height
+  const isGone =
+    chain.isPruned && (committedHeight ?? Infinity) > chain.base.height + chain.blocks.length
+  if (isGone) return
   if (committedHeight === undefined || committedHeight >= header.height) {
     report('lastCommittedUnproved', `${lastCommitted.hash} is not known as an ancestor`)
   } else {
-    const onChain =
-      committedHeight === 0 || chain.blocks[committedHeight - 1]?.hash === lastCommitted.hash
+    const onChain = isBase || blockAt(chain, committedHeight)?.hash === lastCommitted.hash
     if (!onChain)
       report('lastCommittedUnproved', `${lastCommitted.hash} is not on the committed chain`)
     if (executed.height > committedHeight) {
@@ -196,6 +199,11 @@ function checkExecuted({ header, body }: BookedBlock, context: JustificationCont
       )
     }
   }
+}
+
+/** A block far ahead of execution orders nothing. */
+function checkLag({ header, body }: BookedBlock, report: Report): void {
+  const { executed } = header
   const isEmpty = body.imports.length === 0 && body.batches.length === 0
   if (header.height - executed.height > EXECUTION_LAG_MAX && !isEmpty) {
     report(

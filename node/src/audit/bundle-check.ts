@@ -21,18 +21,18 @@ interface BundleCheck {
   readonly problem: BundleProblem | null
 }
 
-/** Checks form, path and range proof of a bundle that a shard imported. */
+/** Checks form, path and range proof of a bundle; `source` is of its header's shard and epoch. */
 export function checkBundle(
   bundle: ImportBundle,
   destination: ShardRules,
-  sources: readonly ShardRules[],
+  source: ShardRules | undefined,
 ): BundleCheck {
   const messages = Buffer.from(bundle.messages)
   const leaves = Array.from({ length: bundle.count }, (_, index) => {
     return messageLeafOf(messages.subarray(index * MESSAGE_BYTES, (index + 1) * MESSAGE_BYTES))
   })
   const malformed =
-    headProblem(bundle, destination, sources) ?? messagesProblem(messages, bundle, destination)
+    headProblem(bundle, destination, source) ?? messagesProblem(messages, bundle, destination)
   const unproved = malformed === null ? proofProblem(bundle, leaves, destination.shards) : null
   const packed = Buffer.concat(leaves)
   if (malformed !== null)
@@ -46,15 +46,13 @@ export function checkBundle(
 function headProblem(
   bundle: ImportBundle,
   destination: ShardRules,
-  sources: readonly ShardRules[],
+  source: ShardRules | undefined,
 ): string | null {
   const { header, certificate, pair, first, count } = bundle
-  const source = sources[header.shard]
   if (bundle.destination !== destination.shard) return `it is meant for shard ${bundle.destination}`
   if (source === undefined || header.shard === destination.shard)
     return `it comes from shard ${header.shard}`
-  if (header.context !== source.context || header.epoch !== source.epoch)
-    return 'the header is of another committee'
+  if (header.context !== source.context) return 'the header is of another committee'
   const names =
     certificate.kind === 'commit' &&
     certificate.view === header.view &&

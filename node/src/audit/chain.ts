@@ -1,55 +1,66 @@
 import type { Hash } from '@shardnet/protocol/primitives'
+import { blockHashOf, type EpochLink } from '@shardnet/protocol/wire'
+import type { EpochBase } from './lawful-log.ts'
 import type { FindingLog } from './finding-log.ts'
-import type { BookedBlock, ShardBook } from './shard-book.ts'
+import type { BookedBlock, EpochBook } from './epoch-book.ts'
 
-/** The one committed chain of a shard: the block of height h is at index h - 1. */
-export interface Chain {
-  readonly genesisHash: Hash
+/** What the blocks of one epoch are judged against. */
+export interface ChainStart {
+  readonly base: EpochBase & { readonly timeMs: number }
+  /** Some folder has later epochs and not this one: what is in no folder may have been there. */
+  readonly isPruned: boolean
+}
+
+/** The one committed chain of an epoch. */
+export interface Chain extends ChainStart {
+  /** From the base's child on, without fillers. */
   readonly blocks: readonly BookedBlock[]
+}
+
+export function blockAt({ base, blocks }: Chain, height: number): BookedBlock | undefined {
+  return blocks[height - base.height - 1]
+}
+
+/** The links of an epoch whose certificates hold. */
+export function provedLinks({ links, ballots }: EpochBook): readonly EpochLink[] {
+  return [...links.values()].filter(({ certificate: { view, value } }) =>
+    ballots.isCertified(['commit'], view, value),
+  )
 }
 
 /**
  * I1: everything that commit certificates prove, with all ancestors, over all folders of the shard.
- * Two blocks at one height are a fork. The chain is the longest proved one that reaches the genesis
- * block without a gap.
+ * Two blocks at one height are a fork. The chain is the longest proved one that reaches the base
+ * without a gap.
  */
-export function committedChain(book: ShardBook, genesisHash: Hash, findings: FindingLog): Chain {
+export function committedChain(book: EpochBook, start: ChainStart, findings: FindingLog): Chain {
   const { shard } = book.rules
-  const walk = new AncestorWalk(book, genesisHash, findings)
+  const walk = new AncestorWalk(book, start, findings)
+  const ends = provedLinks(book).map(({ header }) => ({ ...header, value: blockHashOf(header) }))
   let tip: BookedBlock | null = null
-  for (const { view, value } of book.ballots.certified('commit')) {
+  for (const { view, value } of [...book.ballots.certified('commit'), ...ends]) {
     const block = book.blocks.get(value)
     if (block === undefined) {
-      findings.add({
-        code: 'committedBlockMissing',
-        shard,
-        message: `no folder has the block ${value} committed in view ${view}`,
-      })
+      const message = `no folder has the block ${value} committed in view ${view}`
+      if (!start.isPruned) findings.add({ code: 'committedBlockMissing', shard, message })
       continue
     }
     if (block.header.view !== view) {
       const message = `block of view ${block.header.view} has a commit certificate of view ${view}`
       findings.add({ code: 'viewWrong', shard, height: block.header.height, message })
     }
-    if (walk.reachesGenesis(block) && isHigher(block, tip)) tip = block
+    if (walk.reachesBase(block) && isHigher(block, tip)) tip = block
   }
+  for (const { height, value } of ends) walk.note(height, value)
   walk.reportForks()
   const blocks: BookedBlock[] = []
-  for (
-    let at: BookedBlock | null = tip;
-    at !== null;
-    at = book.blocks.get(at.header.parentHash) ?? null
-  )
+  for (let at = tip; at !== null; at = book.blocks.get(at.header.parentHash) ?? null)
     blocks.push(at)
   blocks.reverse()
-  if (blocks.length === 0)
-    findings.add({
-      code: 'nothingCommitted',
-      shard,
-      message: 'no committed block: nothing is proved',
-    })
+  const end = blocks.findIndex(({ body }) => body.mark?.kind === 'end')
+  if (end >= 0) blocks.length = end + 1
   findings.checked.blocks += blocks.length
-  return { genesisHash, blocks }
+  return { ...start, blocks }
 }
 
 /** By height, then hash: the choice must not depend on the order of folders. */
@@ -59,21 +70,21 @@ function isHigher(block: BookedBlock, than: BookedBlock | null): boolean {
 }
 
 class AncestorWalk {
-  readonly #book: ShardBook
-  readonly #genesisHash: Hash
+  readonly #book: EpochBook
+  readonly #start: ChainStart
   readonly #findings: FindingLog
-  /** Committed blocks, and whether each reaches the genesis block. */
+  /** Committed blocks, and whether each reaches the base. */
   readonly #reached = new Map<Hash, boolean>()
   readonly #atHeight = new Map<number, Set<Hash>>()
 
-  constructor(book: ShardBook, genesisHash: Hash, findings: FindingLog) {
+  constructor(book: EpochBook, start: ChainStart, findings: FindingLog) {
     this.#book = book
-    this.#genesisHash = genesisHash
+    this.#start = start
     this.#findings = findings
   }
 
   /** Marks the block and its ancestors as committed. */
-  reachesGenesis(block: BookedBlock): boolean {
+  reachesBase(block: BookedBlock): boolean {
     const path: BookedBlock[] = []
     let at: BookedBlock = block
     let reaches: boolean | undefined
@@ -88,10 +99,14 @@ class AncestorWalk {
     }
     for (const { hash, header } of path) {
       this.#reached.set(hash, reaches)
-      const hashes = this.#atHeight.get(header.height) ?? new Set<Hash>()
-      this.#atHeight.set(header.height, hashes.add(hash))
+      this.note(header.height, hash)
     }
     return reaches
+  }
+
+  /** Marks one block as committed. */
+  note(height: number, hash: Hash): void {
+    this.#atHeight.set(height, (this.#atHeight.get(height) ?? new Set<Hash>()).add(hash))
   }
 
   reportForks(): void {
@@ -103,19 +118,23 @@ class AncestorWalk {
   }
 
   /**
-   * The parent block; true for the genesis block; false when no folder has it. Heights are checked
+   * The parent block; true for the base; false when no folder has it. Heights are checked
    * with the other rules.
    */
   #parentOf({ header }: BookedBlock): BookedBlock | boolean {
     const { shard } = this.#book.rules
     const { height, parentHash } = header
-    if (parentHash === this.#genesisHash) return true
+    const { base, isPruned } = this.#start
+    if (parentHash === base.hash) return true
     const parent = this.#book.blocks.get(parentHash)
     if (parent !== undefined) return parent
     if (height === 1) {
-      const message = `block 1 builds on ${parentHash}, not on the genesis block ${this.#genesisHash}: the folders are of another genesis, or of another version of shardnet`
+      const message = `block 1 builds on ${parentHash}, not on the genesis block ${base.hash}: the folders are of another genesis, or of another version of shardnet`
       this.#findings.add({ code: 'genesisBlockWrong', shard, height: 0, message })
-    } else {
+    } else if (height <= base.height + 1) {
+      const message = `the epoch builds on ${parentHash}, not on the epoch end ${base.hash}`
+      this.#findings.add({ code: 'fork', shard, height: height - 1, message })
+    } else if (!isPruned) {
       const message = `no folder has the committed block ${parentHash}`
       this.#findings.add({ code: 'committedBlockMissing', shard, height: height - 1, message })
     }

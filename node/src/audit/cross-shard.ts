@@ -1,15 +1,19 @@
-import { equalBytes } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'
-import type { Chain } from './chain.ts'
+import { blockAt } from './chain.ts'
+import type { BookedBlock, BookedImport } from './epoch-book.ts'
+import { isFillerOf } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
+import type { KeptEpoch } from './history.ts'
 import type { Replay } from './replay.ts'
 import type { SupplyReport } from './report.ts'
-import type { BookedImport, ShardBook } from './shard-book.ts'
+import type { ShardBook } from './shard-book.ts'
 
 /** One shard after its replay. */
 export interface ReplayedShard {
   readonly book: ShardBook
-  readonly chain: Chain
+  readonly kept: readonly KeptEpoch[]
+  /** Those of the kept epochs that the replay executed. */
+  readonly replayed: readonly KeptEpoch[]
   readonly replay: Replay
   /** False when something was missing and the replay ended before the chain. */
   readonly isWhole: boolean
@@ -18,7 +22,7 @@ export interface ReplayedShard {
 /** Every bundle that some log holds says what its source really committed and sent. */
 export function checkImports(shards: readonly ReplayedShard[], findings: FindingLog): void {
   for (const { book } of shards) {
-    for (const bundle of book.imports.values()) {
+    for (const bundle of book.epochs.flatMap(({ imports }) => [...imports.values()])) {
       const source = shards[bundle.header.shard]
       if (source !== undefined)
         checkImport(bundle, { source, destination: book.rules.shard, findings })
@@ -36,26 +40,43 @@ function checkImport(bundle: BookedImport, { source, destination, findings }: Im
   const { header, headerHash, first, count, validator } = bundle
   const name = `import ${first} + ${count} of shard ${header.shard}`
   const at = { shard: destination, validator }
-  const isCommitted =
-    source.book.ballots.isCertified(['commit'], header.view, headerHash) &&
-    source.chain.blocks[header.height - 1]?.hash === headerHash
-  if (!isCommitted) {
+  const kept = source.kept.find(({ epoch }) => epoch === header.epoch)
+  const shown = kept === undefined ? undefined : finalBlockOf(bundle, kept)
+  const isReplayed = kept !== undefined && source.replayed.includes(kept)
+  // Where the source's block is pruned, its certificate alone speaks for the header.
+  const isGone =
+    shown === undefined && !isReplayed && source.kept.some(({ epoch }) => epoch > header.epoch)
+  const isOnChain =
+    shown !== undefined && (shown.hash === headerHash || isFillerOf(header, shown.hash))
+  const isCertified = source.book
+    .at(header.epoch)
+    .ballots.isCertified(['commit'], header.view, headerHash)
+  if (!isCertified || !(isOnChain || isGone)) {
     const message = `${name}: header ${headerHash} is not on the source's committed chain`
     findings.add({ code: 'importUncommitted', ...at, message })
   }
-  const pair = source.replay.pairAt(header.executed.height, destination)
-  if (pair === null || !isSamePair(pair, bundle.pair)) {
+  const pair = source.replay.pairAt(
+    (isOnChain ? shown.header : header).executed.height,
+    destination,
+  )
+  if (isReplayed && (pair === null || !isSamePair(pair, bundle.pair))) {
     const message = `${name}: the source's pair at executed height ${header.executed.height} is another`
     findings.add({ code: 'importNotSent', ...at, message })
   }
-  const sent = source.replay.channels[destination]?.sent.leaves(first, count)
-  if (sent === undefined || !equalBytes(sent, bundle.leaves)) {
+  const sent = source.replay.channels[destination]?.sent
+  if ((isReplayed || source.isWhole) && sent?.hasLeaves(first, bundle.leaves) !== true) {
     findings.add({
       code: 'importNotSent',
       ...at,
       message: `${name}: the source sent other messages at these places`,
     })
   }
+}
+
+/** The final block at the height of a bundle's header; above the end of its epoch, that end. */
+function finalBlockOf({ header }: BookedImport, { chain }: KeptEpoch): BookedBlock | undefined {
+  const last = chain.blocks.at(-1)
+  return blockAt(chain, header.height) ?? (last?.body.mark?.kind === 'end' ? last : undefined)
 }
 
 function isSamePair(a: PairState, b: PairState): boolean {
@@ -72,7 +93,8 @@ function isSamePair(a: PairState, b: PairState): boolean {
 /**
  * I7: balances (fee accounts included) + in flight = genesis supply, at the cut where every shard's
  * chain ends. In flight is what the source sent and the destination's next number says is not
- * taken: a message taken with another amount breaks the sum.
+ * taken: a message taken with another amount breaks the sum. A snapshot has every message that is
+ * not acknowledged, so the sum is exact wherever each replay began.
  */
 export function checkSupply(shards: readonly ReplayedShard[], findings: FindingLog): SupplyReport {
   let genesis = 0n
@@ -85,16 +107,20 @@ export function checkSupply(shards: readonly ReplayedShard[], findings: FindingL
     for (const [other, channel] of replay.channels.entries()) {
       if (other === rules.shard) continue
       const taken = shards[other]?.replay.channels[rules.shard]?.taken ?? 0
-      for (const amount of channel.amounts.slice(taken)) inFlight += BigInt(amount)
+      for (const amount of channel.amounts.slice(Math.max(0, taken - channel.sent.first)))
+        inFlight += BigInt(amount)
       if (taken > channel.sent.size) {
         const message = `${taken} messages taken from shard ${rules.shard}, which sent ${channel.sent.size}`
         findings.add({ code: 'importedMoreThanSent', shard: other, message })
       }
     }
   }
-  const holds = shards.every(({ isWhole }) => isWhole) && balances + inFlight === genesis
+  const isKnown = shards.every(({ isWhole }) => isWhole)
+  const holds = isKnown && balances + inFlight === genesis
   if (!holds) {
-    const message = `balances ${balances} + in flight ${inFlight} are not the genesis supply ${genesis}`
+    const message = isKnown
+      ? `balances ${balances} + in flight ${inFlight} are not the genesis supply ${genesis}`
+      : 'the supply is not proved: the replay of a shard ended before its chain'
     findings.add({ code: 'supplyBroken', shard: 0, message })
   }
   return { genesis: String(genesis), balances: String(balances), inFlight: String(inFlight), holds }

@@ -73,10 +73,11 @@ function isHeaderOf(
   }
   const decoded = decodeWith(header, readBatchHeader)
   if (decoded.kind === 'malformed' || batchDigestOf(decoded.value) !== value) return false
-  const { networkId, shard, author, sequence } = decoded.value
+  const { networkId, shard, epoch, author, sequence } = decoded.value
   return (
     networkId === rules.networkId &&
     shard === rules.shard &&
+    epoch === rules.epoch &&
     author === validator &&
     sequence === view
   )

@@ -1,6 +1,6 @@
 import type { Roots } from '@shardnet/protocol/wire'
-import type { Chain } from './chain.ts'
 import type { FindingLog } from './finding-log.ts'
+import type { KeptEpoch } from './history.ts'
 import type { OrderedBlock } from './ordering.ts'
 import type { PlaceReader } from './place-reader.ts'
 import type { Replay, ReplayBlock } from './replay.ts'
@@ -13,25 +13,25 @@ export interface Execution {
   readonly confirmedTo: number
 }
 
-/** Executes a chain from the genesis and compares the roots with those that headers name. */
-export function executeChain(
+/** Executes epochs from the replay's state on, and compares the roots that headers name. */
+export function executeEpochs(
   replay: Replay,
-  chain: Chain,
-  ordered: readonly OrderedBlock[],
+  epochs: readonly KeptEpoch[],
   tools: ExecutionTools,
 ): Execution {
-  const named = namedRoots(chain)
+  const named = namedRoots(epochs)
   const comparison = new RootComparison(replay, tools.findings)
-  let roots = tools.genesisRoots
-  comparison.compare(named.get(0), roots)
-  for (const block of ordered) {
-    replay.execute(loaded(block, tools.reader))
-    const namers = named.get(replay.height)
-    const isLast = block === ordered.at(-1)
-    // Roots that nobody names need not be computed, except the last ones for the report.
-    if (namers === undefined && !isLast) continue
-    roots = replay.roots()
-    comparison.compare(namers, roots)
+  comparison.compare(named.get(replay.height), replay.roots())
+  for (const epoch of epochs) {
+    checkStarts(epoch, replay, tools.findings)
+    for (const block of epoch.ordered) {
+      replay.execute(loaded(block, tools.reader))
+      const namers = named.get(replay.height)
+      // Roots that nobody names need not be computed.
+      if (namers !== undefined) comparison.compare(namers, replay.roots())
+    }
+    // Each epoch has files of its own, and there may be thousands.
+    tools.reader.close()
   }
   const broken = replay.accounts.firstBrokenWindow()
   if (broken !== null) {
@@ -39,7 +39,24 @@ export function executeChain(
     const message = `account ${broken.address.toString('hex')}: ${broken.noncesUsed} transactions, window at ${broken.nonceBase}`
     tools.findings.add({ code: 'executedTwice', shard, message })
   }
-  return { roots, confirmedTo: comparison.confirmedTo }
+  return { roots: replay.roots(), confirmedTo: comparison.confirmedTo }
+}
+
+/** No certificate covers the counts of messages that a validator takes into an epoch. */
+function checkStarts({ epoch, parts }: KeptEpoch, replay: Replay, findings: FindingLog): void {
+  const { channels, rules } = replay
+  const describe = (taken: readonly number[], acknowledged: readonly number[]) =>
+    `[${taken.join(', ')}] taken and [${acknowledged.join(', ')}] acknowledged`
+  const own = describe(
+    channels.map((one) => one.taken),
+    channels.map((one) => one.acknowledged),
+  )
+  for (const { validator, start } of parts) {
+    const logged = start === null ? own : describe(start.inNext, start.acknowledged)
+    if (logged === own) continue
+    const message = `epoch ${epoch} starts with messages ${logged}, the replay has ${own}`
+    findings.add({ code: 'epochStartWrong', shard: rules.shard, validator, message })
+  }
 }
 
 const MESSAGE_BYTES = 96
@@ -64,7 +81,6 @@ function loaded({ block, imports, batches }: OrderedBlock, reader: PlaceReader):
 
 /** What the execution of every shard shares. */
 interface ExecutionTools {
-  readonly genesisRoots: Roots
   readonly reader: PlaceReader
   readonly findings: FindingLog
 }
@@ -75,9 +91,9 @@ interface NamedRoots {
   readonly roots: Roots
 }
 
-function namedRoots(chain: Chain): Map<number, NamedRoots[]> {
+function namedRoots(epochs: readonly KeptEpoch[]): Map<number, NamedRoots[]> {
   const named = new Map<number, NamedRoots[]>()
-  for (const { header } of chain.blocks) {
+  for (const { header } of epochs.flatMap(({ chain }) => chain.blocks)) {
     const { height, roots } = header.executed
     const namers = named.get(height) ?? []
     named.set(height, namers)

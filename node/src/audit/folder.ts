@@ -1,12 +1,10 @@
 import { basename } from 'node:path'
-import { decodeWith, type Hash } from '@shardnet/protocol/primitives'
-import { type Certificate, readLogRecord, type LogRecord, type Vote } from '@shardnet/protocol/wire'
-import { evidenceProblem } from './evidence.ts'
-import type { FindingLog } from './finding-log.ts'
-import { describeBroken, LawfulLog, type RuleRecord } from './lawful-log.ts'
+import { decodeWith } from '@shardnet/protocol/primitives'
+import { readLogRecord, type EpochStart } from '@shardnet/protocol/wire'
+import { PartReading, type FolderSinks, type PartFacts } from './log-part.ts'
 import { readLog, type RecordPlace } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
-import type { ShardBook, SignatureWork } from './shard-book.ts'
+import type { ShardBook } from './shard-book.ts'
 
 /** A validator's data folder as the caller names it. */
 export interface ValidatorFolder {
@@ -18,40 +16,18 @@ export interface ValidatorFolder {
 /** What one validator's log says about itself. */
 export interface FolderFacts {
   readonly validator: number
-  readonly isObserver: boolean
-  /** Born, and read to its end without a problem: what its owner signed is in it. */
-  readonly isWhole: boolean
-  readonly votes: number
-  /** Its own votes: kind and view to value. */
-  readonly voted: ReadonlyMap<string, Hash>
-  /** What it holds, by hash or digest. */
-  readonly blocks: ReadonlySet<Hash>
-  readonly batches: ReadonlySet<Hash>
-  readonly imports: ReadonlySet<Hash>
-  /** Blocks that it voted PREPARE for: it must have held all their ancestors. */
-  readonly prepared: ReadonlySet<Hash>
-  /** Its blocks, certificates and votes, in the order of the log. */
-  readonly history: readonly Placed[]
+  /** Ascending by epoch. Pruning takes the first ones, and a join skips some. */
+  readonly parts: readonly PartFacts[]
 }
 
-type Placed = RuleRecord & { readonly place: RecordPlace }
-
-/** Where a folder's records go beside the facts. */
-interface FolderSinks {
-  readonly books: readonly ShardBook[]
-  readonly findings: FindingLog
-  /** Returns a promise when there is too much work under way. */
-  readonly checkSignatures: (work: SignatureWork) => Promise<void> | undefined
-}
-
-/** Reads a folder's log once, in order: what comes before a vote is what the vote rests on. */
+/** Reads a folder's log once, in order. */
 export async function readFolder(
-  folder: ValidatorFolder,
+  { validator, dataDirectory }: ValidatorFolder,
   book: ShardBook,
   sinks: FolderSinks,
 ): Promise<FolderFacts> {
-  const reading = new FolderReading(folder, book, sinks)
-  const log = await readLog(folder.dataDirectory, book.rules.networkId, (bytes, place) =>
+  const reading = new FolderReading(validator, book, sinks)
+  const log = await readLog(dataDirectory, book.rules.networkId, (bytes, place) =>
     reading.take(bytes, place),
   )
   const { checked } = sinks.findings
@@ -61,81 +37,34 @@ export async function readFolder(
   checked.records += log.records
   checked.tornBytes += log.tornBytes
   if (log.problem !== null) reading.reportUnreadable(log.problem.code, log.problem.message)
-  return reading.facts()
+  else if (log.isPruned && reading.parts().length === 0)
+    reading.reportUnreadable('logDamaged', 'the first segments are gone, and no epoch starts later')
+  return { validator, parts: reading.parts() }
 }
 
-/**
- * Holds a folder's votes against the rules of the safety proof. It needs the headers of all folders
- * of the shard, so it comes after they are read.
- */
-export function checkLawful(
-  { validator, history }: FolderFacts,
-  book: ShardBook,
-  genesisHash: Hash,
-  findings: FindingLog,
-): void {
-  const headerOf = (hash: Hash) => book.blocks.get(hash)?.header
-  const log = new LawfulLog({ hash: genesisHash, view: 0, height: 0 }, headerOf)
-  for (const next of history) {
-    const rules = log.take(next)
-    if (next.record !== 'vote' || rules.length === 0) continue
-    // A parent that only a missing folder holds has no height to compare with.
-    const parent = headerOf(next.value)?.parentHash
-    const hasParent = parent !== undefined && (parent === genesisHash || book.blocks.has(parent))
-    const broken = rules.filter((rule) => hasParent || rule !== 'R2_height')
-    if (broken.length === 0) continue
-    const { file, offset } = next.place
-    const message = `log/${basename(file)}, byte ${offset}: ${describeBroken(next, broken)}`
-    findings.add({ code: 'voteUnlawful', shard: book.rules.shard, validator, message })
-  }
-}
-
+/** Divides a log into its parts. */
 class FolderReading {
-  readonly #folder: ValidatorFolder
+  readonly #validator: number
   readonly #book: ShardBook
   readonly #sinks: FolderSinks
-  readonly #blocks = new Set<Hash>()
-  readonly #batches = new Set<Hash>()
-  readonly #imports = new Set<Hash>()
-  readonly #prepared = new Set<Hash>()
-  /** Own votes: kind and view to value. */
-  readonly #votes = new Map<string, Hash>()
-  readonly #history: Placed[] = []
-  #votesSeen = 0
+  readonly #parts: PartReading[] = []
+  #epoch = 0
   #records = 0
-  #isObserver = true
   #isReadable = true
 
-  constructor(folder: ValidatorFolder, book: ShardBook, sinks: FolderSinks) {
-    this.#folder = folder
+  constructor(validator: number, book: ShardBook, sinks: FolderSinks) {
+    this.#validator = validator
     this.#book = book
     this.#sinks = sinks
   }
 
-  facts(): FolderFacts {
-    return {
-      validator: this.#folder.validator,
-      isObserver: this.#isObserver,
-      isWhole: this.#isReadable && !this.#isObserver,
-      votes: this.#votesSeen,
-      voted: this.#votes,
-      blocks: this.#blocks,
-      batches: this.#batches,
-      imports: this.#imports,
-      prepared: this.#prepared,
-      history: this.#history,
-    }
+  parts(): readonly PartFacts[] {
+    return this.#parts.map((part) => part.facts(this.#isReadable))
   }
 
-  /** Something of the log cannot be read, so that nothing can be said to lack in it. */
   reportUnreadable(code: FindingCode, message: string): void {
     this.#isReadable = false
-    this.report(code, message)
-  }
-
-  report(code: FindingCode, message: string): void {
-    const { shard, validator } = this.#folder
-    this.#sinks.findings.add({ code, shard, validator, message })
+    this.#report(code, message)
   }
 
   take(bytes: Buffer, place: RecordPlace): Promise<void> | undefined {
@@ -145,121 +74,31 @@ class FolderReading {
       this.reportUnreadable('recordMalformed', `record ${this.#records}: ${decoded.reason}`)
       return undefined
     }
-    return this.#takeRecord(decoded.value, bytes, place)
-  }
-
-  #takeRecord(record: LogRecord, bytes: Buffer, place: RecordPlace): Promise<void> | undefined {
-    const { validator } = this.#folder
-    switch (record.kind) {
-      case 'birth':
-        this.#takeBirth(record)
-        return undefined
-      case 'batch': {
-        const { digest, work } = this.#book.addBatch(record.signed, record.body, {
-          place,
-          validator,
-        })
-        if (digest !== null) this.#batches.add(digest)
-        return work === null ? undefined : this.#sinks.checkSignatures(work)
-      }
-      case 'import':
-        this.#imports.add(
-          this.#book.addImport(record.bundle, { place, validator }, this.#sinks.books),
-        )
-        return undefined
-      case 'proposal': {
-        const value = this.#book.addProposal(record.proposal, bytes, validator)
-        this.#blocks.add(value)
-        this.#history.push({ record: 'block', value, place })
-        return undefined
-      }
-      case 'certificate':
-        this.#takeCertificate(record.certificate, place)
-        return undefined
-      case 'vote':
-        this.#takeVote(record.vote, place)
-        return undefined
-      case 'evidence':
-        this.#takeEvidence(record)
-        return undefined
+    const record = decoded.value
+    if (record.kind === 'epochStart' || record.kind === 'link') {
+      this.#book.addLink(record.link, this.#validator)
+      if (record.kind === 'epochStart') this.#takeStart(record)
+      return undefined
     }
+    // In any other segment, what lies before the first epoch start is left over from pruning.
+    if (this.#parts.length === 0 && basename(place.file) === '00000001.log') this.#begin(0, null)
+    return this.#parts.at(-1)?.take(record, bytes, place)
   }
 
-  #takeBirth(birth: Extract<LogRecord, { kind: 'birth' }>): void {
-    const { rules } = this.#book
-    const { shard, validator } = this.#folder
-    if (this.#records !== 1)
-      return this.report('birthWrong', `birth record at place ${this.#records}, not first`)
-    if (birth.networkId !== rules.networkId)
-      return this.report('networkMismatch', `born in network ${birth.networkId}`)
-    if (birth.shard !== shard || birth.validator !== validator || birth.epoch !== rules.epoch) {
-      const born = `validator ${birth.validator} of shard ${birth.shard} in epoch ${birth.epoch}`
-      return this.report('birthWrong', `the folder is that of ${born}`)
-    }
-    this.#isObserver = false
+  #takeStart(start: EpochStart): void {
+    const epoch = start.link.header.epoch + 1
+    if (epoch > this.#epoch) this.#begin(epoch, start)
+    // The part goes on, so that votes which the validator forgot here still count against it.
+    else this.#report('epochStartWrong', `epoch ${epoch} starts in epoch ${this.#epoch}`)
   }
 
-  #takeCertificate(certificate: Certificate, place: RecordPlace): void {
-    const { kind, view, value } = certificate
-    if (this.#book.ballots.addCertificate(certificate, this.#folder.validator))
-      this.#history.push({ record: 'certificate', kind, view, value, place })
+  #begin(epoch: number, start: EpochStart | null): void {
+    this.#epoch = epoch
+    this.#parts.push(new PartReading(this.#validator, start, this.#book.at(epoch), this.#sinks))
   }
 
-  /**
-   * I9 over the whole log, which `checkLawful` forgets as a replica does: one value per kind and
-   * view, COMMIT and SKIP never both. The bodies of blocks are outside of the proof as well.
-   */
-  #takeVote(vote: Vote, place: RecordPlace): void {
-    const { kind, view, value } = vote
-    this.#history.push({ record: 'vote', kind, view, value, place })
-    this.#votesSeen += 1
-    if (this.#isObserver)
-      this.report('voteByObserver', `${kind} in view ${view} without a birth record`)
-    const earlier = this.#votes.get(`${kind} ${view}`)
-    if (earlier !== undefined && earlier !== value) {
-      this.report('doubleVote', `${kind} in view ${view} on ${earlier} and on ${value}`)
-    }
-    this.#votes.set(`${kind} ${view}`, value)
-    const excluded = kind === 'commit' ? 'skip' : 'commit'
-    if (kind !== 'prepare' && this.#votes.has(`${excluded} ${view}`)) {
-      this.report('commitAndSkipVote', `COMMIT and SKIP in view ${view}`)
-    }
-    if (kind === 'prepare') this.#prepared.add(value)
-    const missing = kind === 'skip' ? null : this.#missingFor(vote)
-    if (missing !== null)
-      this.report('voteUnsupported', `${kind} in view ${view} before ${missing} was durable`)
-    this.#book.ballots.addVote(vote, this.#folder.validator)
-  }
-
-  /** What a block names must come before a PREPARE or COMMIT for it in the log. */
-  #missingFor(vote: Vote): string | null {
-    const block = this.#book.blocks.get(vote.value)
-    if (block === undefined) return null
-    const batch = block.body.batches.find(({ digest }) => !this.#batches.has(digest))
-    if (batch !== undefined) return `batch ${batch.sequence} of author ${batch.author}`
-    const bundle = block.body.imports.find(({ digest }) => !this.#imports.has(digest))
-    if (bundle !== undefined) return `import ${bundle.first} of shard ${bundle.source}`
-    return null
-  }
-
-  #takeEvidence(evidence: Extract<LogRecord, { kind: 'evidence' }>): void {
-    const { findings } = this.#sinks
-    const { shard } = this.#folder
-    findings.checked.evidence += 1
-    const problem = evidenceProblem(evidence, this.#book.rules)
-    if (problem !== null) {
-      this.report(
-        'falseEvidence',
-        `against validator ${evidence.validator} in view ${evidence.view}: ${problem}`,
-      )
-      return
-    }
-    const signed = `${evidence.first.kind} on ${evidence.first.value} and ${evidence.second.kind} on ${evidence.second.value}`
-    findings.add({
-      code: 'misbehaviour',
-      shard,
-      validator: evidence.validator,
-      message: `view ${evidence.view}: signed ${signed}`,
-    })
+  #report(code: FindingCode, message: string): void {
+    const { shard } = this.#book.rules
+    this.#sinks.findings.add({ code, shard, validator: this.#validator, message })
   }
 }

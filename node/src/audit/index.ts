@@ -11,6 +11,7 @@ export type { ExecutedTransaction } from './replay.ts'
 export type { NetworkFacts } from './network.ts'
 export {
   describeFinding,
+  describeReplayStart,
   summaryOf,
   type AuditReport,
   type Finding,
@@ -59,6 +60,8 @@ export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
     networkId: networkIdOf(genesis),
     committees,
     outboxWindow: genesis.protocol.outboxWindow,
+    epochBlocks: genesis.protocol.epochBlocks,
+    epochBytes: genesis.protocol.epochBytes,
     payloadBytesMax: genesis.protocol.payloadBytesMax,
     balance: BigInt(balanceOf(genesis)),
     accounts: committees.map((_, shard) => accountsOfShard(table, perShard, shard)),

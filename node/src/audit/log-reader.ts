@@ -12,13 +12,20 @@ export interface RecordPlace {
 
 /** Why a log cannot be read to its end. */
 interface LogProblem {
-  readonly code: 'folderUnreadable' | 'logDamaged' | 'logFormatNewer' | 'networkMismatch'
+  readonly code:
+    | 'folderUnreadable'
+    | 'logDamaged'
+    | 'logFormatNewer'
+    | 'logFormatOlder'
+    | 'networkMismatch'
   readonly message: string
 }
 
 /** How much of a log was good. */
 export interface LogReading {
   readonly problem: LogProblem | null
+  /** Its first segments are gone. */
+  readonly isPruned: boolean
   readonly bytes: number
   readonly groups: number
   readonly records: number
@@ -34,7 +41,7 @@ type RecordVisitor = (bytes: Buffer, place: RecordPlace) => Promise<void> | unde
 const SEGMENT_MAGIC = 'shardlog'
 const SEGMENT_HEADER_BYTES = 64
 const SEGMENT_BYTES_MAX = 67_108_864
-const FORMAT_VERSION = 1
+const FORMAT_VERSION = 2
 const GROUP_MAGIC = 'SGRP'
 const GROUP_HEADER_BYTES = 24
 const RECORD_HEADER_BYTES = 8
@@ -74,6 +81,7 @@ class LogReader {
   #tornBytes = 0
   /** Sequence of the group that must come next. */
   #next = 1
+  #firstSegment = 1
   #lastSegment = 0
   #lastSegmentBytes = 0
 
@@ -87,6 +95,7 @@ class LogReader {
     const problem = await this.#readAll()
     return {
       problem,
+      isPruned: this.#firstSegment > 1,
       bytes: this.#bytes,
       groups: this.#groups,
       records: this.#records,
@@ -101,10 +110,12 @@ class LogReader {
         .toSorted()
       if (names.length === 0)
         throw new LogStop('folderUnreadable', `no segment in ${this.#directory}`)
+      this.#firstSegment = Number(names[0]?.slice(0, 8))
       for (const [index, name] of names.entries()) {
-        if (Number(name.slice(0, 8)) !== index + 1)
-          throw new LogStop('logDamaged', `segment ${index + 1} is missing`)
-        await this.#readSegment(index + 1, join(this.#directory, name), index + 1 === names.length)
+        const number = this.#firstSegment + index
+        if (Number(name.slice(0, 8)) !== number)
+          throw new LogStop('logDamaged', `segment ${number} is missing`)
+        await this.#readSegment(number, join(this.#directory, name), index + 1 === names.length)
       }
       await this.#checkShutdownMark()
       return null
@@ -124,7 +135,7 @@ class LogReader {
         headerProblem.code === 'logDamaged' &&
         isLast &&
         bytes.length <= SEGMENT_HEADER_BYTES &&
-        number > 1
+        number > this.#firstSegment
       ) {
         this.#tornBytes += bytes.length
         return
@@ -132,6 +143,7 @@ class LogReader {
       throw new LogStop(headerProblem.code, `${file}: ${headerProblem.message}`)
     }
     this.#lastSegment = number
+    this.#next = Number(bytes.readBigUInt64BE(48))
     const salt = bytes.subarray(56, 60)
     let offset = SEGMENT_HEADER_BYTES
     while (offset < bytes.length) {
@@ -183,7 +195,11 @@ class LogReader {
     const version = bytes.readUInt32BE(8)
     if (version > FORMAT_VERSION)
       return { code: 'logFormatNewer', message: `log format version ${version}` }
-    if (version !== FORMAT_VERSION) return damaged(`log format version ${version}`)
+    if (version !== FORMAT_VERSION)
+      return {
+        code: 'logFormatOlder',
+        message: `log format version ${version}, from before epochs`,
+      }
     if (bytes.length > SEGMENT_BYTES_MAX) return damaged('longer than a segment may be')
     if (bytes.readUInt32BE(12) !== number)
       return damaged(`header names segment ${bytes.readUInt32BE(12)}`)
@@ -191,7 +207,8 @@ class LogReader {
     if (networkId !== this.#networkId)
       return { code: 'networkMismatch', message: `log of the network ${networkId}` }
     const first = Number(bytes.readBigUInt64BE(48))
-    return first === this.#next
+    const isBehindPruned = number > 1 && number === this.#firstSegment
+    return isBehindPruned || first === this.#next
       ? null
       : damaged(`first sequence ${first} in place of ${this.#next}`)
   }
@@ -281,6 +298,6 @@ async function readOptional(file: string): Promise<Buffer | null> {
   }
 }
 
-function isSystemError(error: unknown): error is NodeJS.ErrnoException {
+export function isSystemError(error: unknown): error is NodeJS.ErrnoException {
   return error instanceof Error && 'code' in error && 'syscall' in error
 }

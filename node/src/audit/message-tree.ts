@@ -23,22 +23,33 @@ export function messageLeafOf(message: Uint8Array): Uint8Array {
 }
 
 /**
- * All messages ever sent from one shard to another, as leaves of a tree of depth 32. Keeps every
- * leaf, and one node per height for the root, so appending and the root cost at most 32 hashes.
+ * All messages ever sent from one shard to another, as leaves of a tree of depth 32. Keeps the
+ * leaves, and one node per height for the root, so appending and the root cost at most 32 hashes.
  */
 export class MessageTree {
+  /** The leaves below this number are not kept. */
+  readonly first: number
   #leaves = Buffer.alloc(64 * HASH_BYTES)
-  #size = 0
+  #size: number
   readonly #lefts: Uint8Array[] = []
   /** Most blocks send nothing to most shards. */
   #root: Uint8Array | null = null
+
+  /** `frontier`: the full subtrees over the first leaves, one per set bit of `first`, lowest first. */
+  constructor(first = 0, frontier: readonly Uint8Array[] = []) {
+    this.first = first
+    this.#size = first
+    const rest = [...frontier]
+    for (let height = 0; height < DEPTH; height++)
+      if (Math.floor(first / 2 ** height) % 2 === 1) this.#lefts[height] = rest.shift() ?? ZERO_NODE
+  }
 
   get size(): number {
     return this.#size
   }
 
   append(leaf: Uint8Array): void {
-    const offset = this.#size * HASH_BYTES
+    const offset = (this.#size - this.first) * HASH_BYTES
     if (offset === this.#leaves.length)
       this.#leaves = Buffer.concat([this.#leaves, Buffer.alloc(offset)])
     this.#leaves.set(leaf, offset)
@@ -69,10 +80,16 @@ export class MessageTree {
     return node
   }
 
-  /** Packed leaves first .. first + count - 1; shorter when fewer were sent. */
+  /** Packed leaves first .. first + count - 1, as far as they were sent and are kept. */
   leaves(first: number, count: number): Uint8Array {
-    const end = Math.min(first + count, this.#size)
-    return this.#leaves.subarray(Math.min(first, end) * HASH_BYTES, end * HASH_BYTES)
+    const offsetOf = (at: number) => Math.max(0, Math.min(at, this.#size) - this.first) * HASH_BYTES
+    return this.#leaves.subarray(offsetOf(first), offsetOf(first + count))
+  }
+
+  /** Whether these packed leaves were sent from `first` on; those that are not kept pass. */
+  hasLeaves(first: number, leaves: Uint8Array): boolean {
+    const kept = leaves.subarray(Math.max(0, this.first - first) * HASH_BYTES)
+    return Buffer.compare(kept, this.leaves(first, leaves.length / HASH_BYTES)) === 0
   }
 }
 

@@ -11,8 +11,6 @@ import {
   networkTagOf,
 } from '@shardnet/protocol/wire'
 
-/** The only epoch that a network has today. */
-const EPOCH = 0
 /** Accounts that a shard has room for: once more, from docs/protocol.md. */
 const ACCOUNTS_MAX = 2_097_152
 
@@ -22,6 +20,8 @@ export interface NetworkFacts {
   /** By shard. */
   readonly committees: readonly Committee[]
   readonly outboxWindow: number
+  readonly epochBlocks: number
+  readonly epochBytes: number
   readonly payloadBytesMax: number
   /** What every genesis account owns. */
   readonly balance: bigint
@@ -29,7 +29,7 @@ export interface NetworkFacts {
   readonly accounts: readonly Uint8Array[]
 }
 
-/** The constants of one shard that every check needs. */
+/** The constants of one shard in one epoch that every check needs. */
 export interface ShardRules {
   readonly shard: number
   readonly shards: number
@@ -40,6 +40,7 @@ export interface ShardRules {
   readonly size: number
   readonly faultyMax: number
   readonly quorum: number
+  readonly committee: Committee
   readonly context: Hash
   readonly blsKeys: readonly PublicKey[]
   readonly peerKeys: readonly KeyObject[]
@@ -47,14 +48,16 @@ export interface ShardRules {
   readonly slotEnd: number
   readonly payloadBytesMax: number
   readonly outboxWindow: number
+  readonly epochBlocks: number
+  readonly epochBytes: number
   readonly accountsMax: number
   readonly balance: bigint
   readonly accounts: Uint8Array
 }
 
 /**
- * Derives every shard's constants; throws when a key is no point of its curve, which the genesis
- * rules out.
+ * Derives every shard's constants in epoch 0; throws when a key is no point of its curve, which the
+ * genesis rules out.
  */
 export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
   return facts.committees.map((committee, shard) => {
@@ -63,25 +66,35 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
     return {
       shard,
       shards: facts.committees.length,
-      epoch: EPOCH,
+      epoch: 0,
       networkId,
       networkIdBytes: bytesOfHash(networkId),
       networkTag: networkTagOf(networkId),
       size: committee.members.length,
       faultyMax: faultyMaxOf(committee.members.length),
       quorum: quorumOf(committee.members.length),
-      context: contextHashOf(networkId, shard, EPOCH, committeeHashOf(committee)),
+      committee,
+      context: contextHashOf(networkId, shard, 0, committeeHashOf(committee)),
       blsKeys: committee.members.map((member) => blst.PublicKey.fromHex(member.blsKey, true)),
       peerKeys: committee.members.map((member) => peerKeyOf(bytesOfHex(member.peerKey))),
       slotFirst: slots.first,
       slotEnd: slots.end,
       payloadBytesMax: facts.payloadBytesMax,
       outboxWindow: facts.outboxWindow,
+      epochBlocks: facts.epochBlocks,
+      epochBytes: facts.epochBytes,
       accountsMax: ACCOUNTS_MAX,
       balance: facts.balance,
       accounts: must(facts.accounts[shard], 'every shard has an account table'),
     }
   })
+}
+
+/** The same shard in another epoch: the members stay, the context of their signatures is new. */
+export function rulesInEpoch(rules: ShardRules, epoch: number): ShardRules {
+  const committee = { ...rules.committee, epoch }
+  const context = contextHashOf(rules.networkId, rules.shard, epoch, committeeHashOf(committee))
+  return { ...rules, epoch, committee, context }
 }
 
 /** DER of an ed25519 public key up to its 32 bytes (RFC 8410). */

@@ -1,8 +1,8 @@
-import type { BatchReference, ImportReference } from '@shardnet/protocol/wire'
+import type { BatchReference, EpochStart, ImportReference } from '@shardnet/protocol/wire'
 import type { Chain } from './chain.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
-import type { BookedBatch, BookedBlock, BookedImport, ShardBook } from './shard-book.ts'
+import type { BookedBatch, BookedBlock, BookedImport, EpochBook } from './epoch-book.ts'
 
 /** A committed block with everything it names, ready to execute. */
 export interface OrderedBlock {
@@ -14,10 +14,16 @@ export interface OrderedBlock {
 /**
  * Every author's batches and every source's messages in sequence, without a gap, each once; and
  * every named thing is in some folder and is what the name says. Ends before the first block that
- * names something which no folder has: nothing after it can be executed.
+ * names something which no folder has: nothing after it can be executed. Batch sequences begin anew in
+ * each epoch; messages go on from `start`, which is null in epoch 0.
  */
-export function orderChain(book: ShardBook, chain: Chain, findings: FindingLog): OrderedBlock[] {
-  const ordering = new OrderCheck(book, findings)
+export function orderChain(
+  book: EpochBook,
+  chain: Chain,
+  start: EpochStart | null,
+  findings: FindingLog,
+): OrderedBlock[] {
+  const ordering = new OrderCheck(book, chain, start, findings)
   const ordered: OrderedBlock[] = []
   for (const block of chain.blocks) {
     const next = ordering.take(block)
@@ -31,20 +37,22 @@ export function orderChain(book: ShardBook, chain: Chain, findings: FindingLog):
 const REPEATED_MESSAGES_MAX = 256
 
 class OrderCheck {
-  readonly #book: ShardBook
+  readonly #book: EpochBook
   readonly #findings: FindingLog
+  readonly #isPruned: boolean
   readonly #lastSequence: number[]
   readonly #inNext: number[]
   readonly #acknowledged: number[]
   /** Messages that the imports of the current block repeat, less those that they add, by source. */
   readonly #surplus = new Map<number, number>()
 
-  constructor(book: ShardBook, findings: FindingLog) {
+  constructor(book: EpochBook, chain: Chain, start: EpochStart | null, findings: FindingLog) {
+    this.#isPruned = chain.isPruned
     this.#book = book
     this.#findings = findings
     this.#lastSequence = Array.from({ length: book.rules.size }, () => 0)
-    this.#inNext = Array.from({ length: book.rules.shards }, () => 0)
-    this.#acknowledged = Array.from({ length: book.rules.shards }, () => 0)
+    this.#inNext = Array.from({ length: book.rules.shards }, (_, at) => start?.inNext[at] ?? 0)
+    this.#acknowledged = [...(start?.acknowledged ?? [])]
   }
 
   take(block: BookedBlock): OrderedBlock | null {
@@ -105,7 +113,7 @@ class OrderCheck {
   }
 
   #takeBatch(reference: BatchReference, height: number): BookedBatch | null {
-    const { author, sequence, digest } = reference
+    const { author, sequence, length, digest } = reference
     const last = this.#lastSequence[author]
     const expected = last === undefined ? 'none' : String(last + 1)
     if (expected !== String(sequence)) {
@@ -125,18 +133,15 @@ class OrderCheck {
       )
       return null
     }
-    if (batch.header.author !== author || batch.header.sequence !== sequence) {
-      const found = `${batch.header.sequence} of author ${batch.header.author}`
-      this.#report(
-        'batchHeaderWrong',
-        height,
-        `named as ${sequence} of author ${author}, it is ${found}`,
-      )
-    }
+    const named = `${sequence} of author ${author} with ${length} bytes`
+    const found = `${batch.header.sequence} of author ${batch.header.author} with ${batch.header.length} bytes`
+    if (named !== found)
+      this.#report('batchHeaderWrong', height, `named as ${named}, it is ${found}`)
     return batch
   }
 
   #report(code: FindingCode, height: number, message: string): void {
+    if (this.#isPruned && (code === 'batchMissing' || code === 'importMissing')) return
     this.#findings.add({ code, shard: this.#book.rules.shard, height, message })
   }
 }

@@ -1,7 +1,7 @@
 import type { Chain } from './chain.ts'
 import type { FindingLog } from './finding-log.ts'
-import type { FolderFacts } from './folder.ts'
-import type { ShardBook } from './shard-book.ts'
+import type { PartFacts } from './log-part.ts'
+import type { EpochBook } from './epoch-book.ts'
 
 /** What a validator vouched for with its PREPARE votes, as heights. */
 interface Vouched {
@@ -21,18 +21,18 @@ interface Missing {
 }
 
 /**
- * The height up to which a validator's own log holds the chain with all bodies. It may be behind
+ * The height up to which one part of a log holds its epoch's chain with all bodies. It may be behind
  * the others; but what it vouched for it must have.
  */
 export function ownHeightOf(
-  facts: FolderFacts,
+  facts: PartFacts,
   chain: Chain,
-  book: ShardBook,
+  book: EpochBook,
   findings: FindingLog,
 ): number {
   const vouched = vouchedBy(facts, book)
   const { shard } = book.rules
-  let own = chain.blocks.length
+  let own = chain.base.height + chain.blocks.length
   for (const missing of missingIn(facts, chain)) {
     own = Math.min(own, missing.height - 1)
     const floor = missing.code === 'chainGap' ? vouched.blocks : vouched.bodies
@@ -44,7 +44,7 @@ export function ownHeightOf(
   return own
 }
 
-function vouchedBy(facts: FolderFacts, book: ShardBook): Vouched {
+function vouchedBy(facts: PartFacts, book: EpochBook): Vouched {
   let blocks = 0
   let bodies = 0
   for (const hash of facts.prepared) {
@@ -54,12 +54,13 @@ function vouchedBy(facts: FolderFacts, book: ShardBook): Vouched {
     const parent = book.blocks.get(header.parentHash)?.header
     const executed = header.executed.height
     // The parent's height needs no new comparison.
-    if (executed > (parent?.executed.height ?? 0)) bodies = Math.max(bodies, executed)
+    if (parent !== undefined && executed > parent.executed.height)
+      bodies = Math.max(bodies, executed)
   }
   return { blocks, bodies }
 }
 
-function missingIn(facts: FolderFacts, chain: Chain): Missing[] {
+function missingIn(facts: PartFacts, chain: Chain): Missing[] {
   const missing: Missing[] = []
   for (const { hash, header, body } of chain.blocks) {
     const { height } = header

@@ -1,16 +1,17 @@
 import type { FindingLog } from './finding-log.ts'
-import type { FolderFacts } from './folder.ts'
-import type { ShardBook } from './shard-book.ts'
+import type { PartFacts } from './log-part.ts'
+import type { EpochBook } from './epoch-book.ts'
 
 /**
  * A validator writes down what it signs before it sends it. So whoever signed a vote that is in a
  * verified certificate, a block that a quorum prepared, or a batch, has it in its own log, in every
- * folder that is whole. What is missing there was signed behind the log's back or is lost, and
- * after the next start it might be signed differently.
+ * part that is whole. What is missing there was signed behind the log's back or is lost, and
+ * after the next start it might be signed differently. A validator that lost its disk has no birth
+ * record in any epoch in which it signed before.
  */
 export function checkWritten(
-  book: ShardBook,
-  facts: readonly FolderFacts[],
+  book: EpochBook,
+  facts: readonly PartFacts[],
   findings: FindingLog,
 ): void {
   const whole = new Map(facts.filter((one) => one.isWhole).map((one) => [one.validator, one]))

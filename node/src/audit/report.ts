@@ -6,6 +6,7 @@ export type FindingCode =
   | CertificateCode
   | VoteCode
   | ChainCode
+  | EpochCode
   | OrderingCode
   | ExecutionCode
   | CrossShardCode
@@ -15,9 +16,10 @@ type FolderCode =
   | 'folderUnreadable'
   | 'logDamaged'
   | 'logFormatNewer'
+  | 'logFormatOlder'
   | 'networkMismatch'
   | 'recordMalformed'
-  /** The birth record is of another seat, or is not the first record. */
+  /** The birth record is of another seat or epoch, or does not begin its part of the log. */
   | 'birthWrong'
   /** No folder of this shard was given, so nothing about it is proved. */
   | 'shardUncovered'
@@ -74,6 +76,18 @@ type ChainCode =
   | 'lastCommittedUnproved'
   | 'executedHeightWrong'
   | 'orderedWhileLagging'
+
+/** What leads from one epoch to the next, and what stands for pruned ones. */
+type EpochCode =
+  /** A block breaks the rules of closing blocks, the epoch end or fillers. */
+  | 'epochEndWrong'
+  | 'linkWrong'
+  /** A log starts an epoch that is not a later one, or with wrong counts of messages. */
+  | 'epochStartWrong'
+  /** A snapshot cannot be read, or is not the state that its link proves. */
+  | 'snapshotWrong'
+  /** No state is there from which the kept blocks lead to the newest epoch. */
+  | 'historyIncomplete'
 
 /** What blocks order is there, is genuine, and is in sequence. */
 type OrderingCode =
@@ -149,6 +163,11 @@ export interface ShardReport {
   readonly shard: number
   /** Committed height, proved by a commit certificate. */
   readonly height: number
+  /**
+   * The state that the replay began with: zeros for the genesis, else a snapshot. Blocks,
+   * transactions and results are those above its height.
+   */
+  readonly replayedFrom: { readonly epoch: number; readonly height: number }
   readonly blocks: number
   /** Blocks that ordered something. */
   readonly blocksWithContent: number
@@ -171,11 +190,11 @@ export interface ShardReport {
 /** One validator after the audit. */
 interface ValidatorReport {
   readonly validator: number
-  /** Greatest height up to which its log holds every committed block. */
+  /** Greatest height up to which its log holds every committed block of its newest epoch. */
   readonly height: number
   /** Own votes in its log. */
   readonly votes: number
-  /** A folder without a birth record: it may follow, and must not vote. */
+  /** No birth record in its newest epoch: it may follow, and must not vote. */
   readonly isObserver: boolean
 }
 
@@ -233,6 +252,16 @@ export function summaryOf(report: AuditReport): SafetySummary {
     rootsCompared: checked.rootsCompared,
     supplyHolds: report.supply.holds,
   }
+}
+
+/** For example `epoch 3 at height 90 in shard 1`; null when all began with the genesis. */
+export function describeReplayStart({ perShard }: AuditReport): string | null {
+  if (perShard.every(({ replayedFrom }) => replayedFrom.epoch === 0)) return null
+  const starts = perShard.map(({ shard, replayedFrom: { epoch, height } }) => {
+    const start = epoch === 0 ? 'the genesis' : `epoch ${epoch} at height ${height}`
+    return `${start} in shard ${shard}`
+  })
+  return starts.join(' and ')
 }
 
 /** One line for people. */

@@ -40,7 +40,16 @@ testCorruptions({
     code: 'logFormatNewer',
     damage: (written) =>
       changeLog(written, 0, (bytes) => {
-        bytes.writeUInt32BE(2, 8)
+        bytes.writeUInt32BE(3, 8)
+        bytes.writeUInt32BE(crc32(bytes.subarray(0, 60)), 60)
+        return bytes
+      }),
+  },
+  'a log from before epochs': {
+    code: 'logFormatOlder',
+    damage: (written) =>
+      changeLog(written, 0, (bytes) => {
+        bytes.writeUInt32BE(1, 8)
         bytes.writeUInt32BE(crc32(bytes.subarray(0, 60)), 60)
         return bytes
       }),

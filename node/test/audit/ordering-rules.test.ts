@@ -12,7 +12,7 @@ type OrderingFault = Extract<ReturnType<typeof applyOrdering>, string>
 const SHARDS = 3
 const VALIDATORS = 4
 
-const batch = (author: number, sequence: number) => ({ author, sequence, digest: OTHER })
+const batch = (author: number, sequence: number) => ({ author, sequence, length: 1, digest: OTHER })
 const bundle = (source: number, first: number, count: number) => ({
   source,
   first,

@@ -289,7 +289,8 @@ export class FixtureShard {
         return { ...importRangeOf(bundle), digest: importDigestOf(bundle) }
       }),
       batches: batches.map(({ signed, digest }) => {
-        return { author: signed.header.author, sequence: signed.header.sequence, digest }
+        const { author, sequence, length } = signed.header
+        return { author, sequence, length, digest }
       }),
     }
     const body = bend.body?.(straight) ?? straight

@@ -1,0 +1,81 @@
+import { genesisBlockHashOf } from '@shardnet/protocol/wire'
+import type { ReplayedShard } from './cross-shard.ts'
+import { executeEpochs, type Execution } from './execution.ts'
+import type { FindingLog } from './finding-log.ts'
+import type { FolderFacts } from './folder.ts'
+import { checkHistory, unbrokenFrom } from './history.ts'
+import type { PlaceReader } from './place-reader.ts'
+import { Replay, type ExecutedTransaction } from './replay.ts'
+import type { ShardReport } from './report.ts'
+import type { ShardBook } from './shard-book.ts'
+
+interface ShardTools {
+  readonly findings: FindingLog
+  readonly reader: PlaceReader
+  readonly onExecuted: ((executed: ExecutedTransaction) => void) | undefined
+}
+
+/** Checks what one shard's folders hold, and replays it from the oldest state that allows it. */
+export function auditShard(
+  book: ShardBook,
+  folders: readonly FolderFacts[],
+  tools: ShardTools,
+): ReplayedShard & { readonly report: ShardReport } {
+  const { findings, onExecuted } = tools
+  const { shard, context } = book.rules
+  if (folders.length === 0)
+    findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
+  const genesis = new Replay(book.rules, onExecuted)
+  const kept = checkHistory(book, folders, genesisBlockHashOf(context, genesis.roots()), findings)
+  if (kept.every(({ chain }) => chain.blocks.length === 0))
+    findings.add({
+      code: 'nothingCommitted',
+      shard,
+      message: 'no committed block: nothing is proved',
+    })
+  const last = kept.at(-1)
+  const replay = genesis
+  const replayedFrom = { epoch: 0, height: replay.height }
+  const replayed = unbrokenFrom(kept, replayedFrom.epoch)
+  const isUnbroken = replayed.at(-1) === last
+  if (!isUnbroken) {
+    const message = `the kept blocks lead to epoch ${last?.epoch} neither from the genesis nor from a usable snapshot`
+    findings.add({ code: 'historyIncomplete', shard, message })
+  }
+  const execution = executeEpochs(replay, replayed, tools)
+  const isWhole = isUnbroken && last?.ordered.length === last?.chain.blocks.length
+  const outcome = { book, kept, replayed, replay, isWhole }
+  const report = { ...reportOf(outcome, execution, folders), replayedFrom }
+  findings.checked.transactions += report.transactions
+  return { ...outcome, report }
+}
+
+function reportOf(
+  { kept, replayed, replay }: ReplayedShard,
+  execution: Execution,
+  folders: readonly FolderFacts[],
+): Omit<ShardReport, 'replayedFrom'> {
+  const bodies = replayed.flatMap(({ chain }) => chain.blocks.map(({ body }) => body))
+  const newest = kept.at(-1)?.chain
+  const parts = kept.flatMap((epoch) => epoch.parts)
+  return {
+    shard: replay.rules.shard,
+    height: newest === undefined ? 0 : newest.base.height + newest.blocks.length,
+    blocks: bodies.length,
+    blocksWithContent: bodies.filter((one) => one.imports.length + one.batches.length > 0).length,
+    transactions: Object.values(replay.results).reduce((sum, count) => sum + count, 0),
+    results: { ...replay.results },
+    roots: execution.roots,
+    rootsConfirmedTo: execution.confirmedTo,
+    accounts: replay.accounts.count,
+    balances: String(replay.accounts.balances()),
+    sent: replay.channels.map((channel) => channel.sent.size),
+    taken: replay.channels.map((channel) => channel.taken),
+    validators: folders.map(({ validator }) => {
+      const own = parts.filter((part) => part.validator === validator)
+      const { isObserver = true, height = 0 } = own.at(-1) ?? {}
+      const votes = own.reduce((sum, part) => sum + part.votes, 0)
+      return { validator, votes, isObserver, height }
+    }),
+  }
+}

@@ -1,0 +1,98 @@
+import type { Hash } from '@shardnet/protocol/primitives'
+import {
+  blockHashOf,
+  bodyRootOf,
+  committeeHashOf,
+  type BlockBody,
+  type BlockHeader,
+  type EpochLink,
+} from '@shardnet/protocol/wire'
+import type { BookedBlock } from './epoch-book.ts'
+import type { EpochBase } from './lawful-log.ts'
+import type { ShardRules } from './network.ts'
+
+/** What a block's references count towards `epochBytes`: once more, from docs/protocol.md. */
+const BYTES_PER = { batch: 256, import: 2_048, message: 96 }
+
+/** How far a branch has come in its epoch. */
+interface Stage {
+  readonly bytes: number
+  /** The height of the last block that may order something, once it is reached. */
+  readonly closedAt: number | null
+  readonly end: Hash | null
+}
+
+/** The rules of closing blocks, the epoch end and fillers, on every branch of one epoch. */
+export class ClosingCheck {
+  readonly #rules: ShardRules
+  readonly #base: EpochBase
+  readonly #stages = new Map<Hash, Stage>()
+
+  constructor(rules: ShardRules, base: EpochBase) {
+    this.#rules = rules
+    this.#base = base
+    this.#stages.set(base.hash, { bytes: 0, closedAt: null, end: null })
+  }
+
+  /** Why the body may not stand at its place; null also when the parent was not taken before. */
+  take(block: BookedBlock): string | null {
+    const stage = this.#stages.get(block.header.parentHash)
+    if (stage === undefined) return null
+    this.#stages.set(block.hash, this.#after(stage, block))
+    return this.#problem(stage, block)
+  }
+
+  #problem({ closedAt, end }: Stage, { header, body }: BookedBlock): string | null {
+    const { mark } = body
+    if (end !== null) return isFillerOf(header, end) ? null : `it is no filler of the end ${end}`
+    if (closedAt === null) return mark === undefined ? null : `${mark.kind} of an open epoch`
+    if (body.batches.length + body.imports.length > 0)
+      return `it orders something above the closing height ${closedAt}`
+    if (header.executed.height < closedAt)
+      return mark === undefined ? null : `${mark.kind} before height ${closedAt} is executed`
+    if (mark?.kind !== 'end') return `it shows the closing height ${closedAt} and is no end`
+    if (mark.previous !== this.#base.hash) return 'it names another end before it'
+    return committeeProblem(mark.committee, this.#rules)
+  }
+
+  #after(stage: Stage, { hash, header, body }: BookedBlock): Stage {
+    if (body.mark?.kind === 'end') return { ...stage, end: stage.end ?? hash }
+    const { epochBlocks, epochBytes } = this.#rules
+    if (stage.closedAt !== null || epochBlocks === 0) return stage
+    let { bytes } = stage
+    for (const { length } of body.batches) bytes += BYTES_PER.batch + length
+    for (const { count } of body.imports) bytes += BYTES_PER.import + count * BYTES_PER.message
+    const isClosed = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes
+    return { ...stage, bytes, closedAt: isClosed ? header.height : null }
+  }
+}
+
+/** Why a link proves no end of the epoch of `rules`, whoever signed its certificate; else null. */
+export function linkProblem(link: EpochLink, rules: ShardRules): string | null {
+  const { header, mark, filler, certificate } = link
+  const certified = filler ?? header
+  const isOurs = ({ context, shard, epoch }: BlockHeader) =>
+    context === rules.context && shard === rules.shard && epoch === rules.epoch
+  if (!isOurs(header) || !isOurs(certified)) return 'it is of another committee'
+  if (!hasOnly(header, mark)) return 'its block is not that epoch end'
+  if (filler !== null && !isFillerOf(filler, blockHashOf(header)))
+    return 'its filler does not name the end'
+  const { kind, view, value } = certificate
+  if (kind !== 'commit' || view !== certified.view || value !== blockHashOf(certified))
+    return 'its certificate does not commit its block'
+  return committeeProblem(mark.committee, rules)
+}
+
+/** Whether the header's body orders nothing and names this epoch end. */
+export function isFillerOf(header: BlockHeader, end: Hash): boolean {
+  return hasOnly(header, { kind: 'filler', end })
+}
+
+function hasOnly(header: BlockHeader, mark: NonNullable<BlockBody['mark']>): boolean {
+  return header.bodyRoot === bodyRootOf({ imports: [], batches: [], mark })
+}
+
+function committeeProblem(named: Hash, { committee, epoch }: ShardRules): string | null {
+  const next = committeeHashOf({ ...committee, epoch: epoch + 1 })
+  return named === next ? null : 'it names another next committee'
+}

@@ -1,0 +1,105 @@
+import type { Hash } from '@shardnet/protocol/primitives'
+import { blockHashOf } from '@shardnet/protocol/wire'
+import { checkBlocks } from './block-rules.ts'
+import { committedChain, provedLinks, type Chain, type ChainStart } from './chain.ts'
+import type { EpochBook } from './epoch-book.ts'
+import type { FindingLog } from './finding-log.ts'
+import type { FolderFacts } from './folder.ts'
+import { checkLawful, type PartFacts } from './log-part.ts'
+import { orderChain, type OrderedBlock } from './ordering.ts'
+import { ownHeightOf } from './own-height.ts'
+import { checkWritten } from './own-signatures.ts'
+import type { ShardBook } from './shard-book.ts'
+
+/** An epoch of which some log has a part, checked in everything but its execution. */
+export interface KeptEpoch {
+  readonly epoch: number
+  readonly chain: Chain
+  /** The chain as far as its bodies are there. */
+  readonly ordered: readonly OrderedBlock[]
+  /** Each with the height up to which it holds the chain by itself. */
+  readonly parts: readonly (PartFacts & { readonly height: number })[]
+}
+
+/** Checks the links of a shard, and votes, forks and blocks in all kept epochs; ascending. */
+export function checkHistory(
+  shard: ShardBook,
+  folders: readonly FolderFacts[],
+  genesisHash: Hash,
+  findings: FindingLog,
+): readonly KeptEpoch[] {
+  checkLinks(shard, genesisHash, findings)
+  const partsByEpoch = Map.groupBy(
+    folders.flatMap(({ parts }) => parts),
+    ({ epoch }) => epoch,
+  )
+  return shard.epochs.flatMap((book) => {
+    const { epoch } = book.rules
+    const parts = partsByEpoch.get(epoch) ?? []
+    const [first] = parts
+    if (first === undefined) return []
+    for (const part of parts) checkLawful(part, book, baseOf(part, genesisHash), findings)
+    checkWritten(book, parts, findings)
+    const isPruned = folders.some((folder) => hasDropped(folder, epoch))
+    const chain = committedChain(book, { base: baseOf(first, genesisHash), isPruned }, findings)
+    checkBlocks(book, chain, findings)
+    return {
+      epoch,
+      chain,
+      ordered: orderChain(book, chain, first.start, findings),
+      parts: parts.map((part) => ({ ...part, height: ownHeightOf(part, chain, book, findings) })),
+    }
+  })
+}
+
+/** The kept epochs from `first` on, as far as each one's blocks and bodies lead to the next. */
+export function unbrokenFrom(epochs: readonly KeptEpoch[], first: number): readonly KeptEpoch[] {
+  const run: KeptEpoch[] = []
+  for (const next of epochs.filter(({ epoch }) => epoch >= first)) {
+    const last = run.at(-1)
+    if (next.epoch !== first + run.length) break
+    if (last !== undefined && last.ordered.at(-1)?.block.hash !== next.chain.base.hash) break
+    run.push(next)
+  }
+  return run
+}
+
+function hasDropped({ parts }: FolderFacts, epoch: number): boolean {
+  const next = parts.find((part) => part.epoch >= epoch)
+  return next !== undefined && next.epoch > epoch
+}
+
+function baseOf({ start }: PartFacts, genesisHash: Hash): ChainStart['base'] {
+  if (start === null) return { hash: genesisHash, view: 0, height: 0, timeMs: 0 }
+  const { view, height, timeMs } = start.link.header
+  return { hash: blockHashOf(start.link.header), view, height, timeMs }
+}
+
+/** Each epoch has one end, and the next end names it: also where the blocks between are gone. */
+function checkLinks(shard: ShardBook, genesisHash: Hash, findings: FindingLog): void {
+  const ends = new Map([[-1, new Set([genesisHash])]])
+  const note = (epoch: number, hash: Hash) =>
+    ends.set(epoch, (ends.get(epoch) ?? new Set<Hash>()).add(hash))
+  for (const book of shard.epochs) {
+    const { epoch } = book.rules
+    for (const hash of committedEnds(book)) note(epoch, hash)
+    for (const { header, mark } of provedLinks(book)) {
+      note(epoch, blockHashOf(header))
+      note(epoch - 1, mark.previous)
+    }
+  }
+  for (const [epoch, hashes] of ends) {
+    if (hashes.size < 2) continue
+    const message = `epoch ${epoch + 1} begins with ${hashes.size} blocks: ${[...hashes].toSorted().join(', ')}`
+    const code = epoch < 0 ? 'genesisBlockWrong' : 'fork'
+    findings.add({ code, shard: shard.rules.shard, message })
+  }
+}
+
+function committedEnds({ ballots, blocks }: EpochBook): readonly Hash[] {
+  return ballots.certified('commit').flatMap(({ value }) => {
+    const mark = blocks.get(value)?.body.mark
+    if (mark === undefined) return []
+    return mark.kind === 'end' ? value : mark.end
+  })
+}

@@ -1,0 +1,236 @@
+import { basename } from 'node:path'
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { Certificate, EpochStart, LogRecord, Vote } from '@shardnet/protocol/wire'
+import { evidenceProblem } from './evidence.ts'
+import type { FindingLog } from './finding-log.ts'
+import { describeBroken, type EpochBase, LawfulLog, type RuleRecord } from './lawful-log.ts'
+import type { RecordPlace } from './log-reader.ts'
+import type { FindingCode } from './report.ts'
+import type { EpochBook, SignatureWork } from './epoch-book.ts'
+import type { ShardBook } from './shard-book.ts'
+
+/** What one validator's log says about itself in one epoch. */
+export interface PartFacts {
+  readonly validator: number
+  readonly epoch: number
+  /** Null in epoch 0. */
+  readonly start: EpochStart | null
+  readonly isObserver: boolean
+  /** Born, and read without a problem: what its owner signed in this epoch is in it. */
+  readonly isWhole: boolean
+  readonly votes: number
+  /** Its own votes: kind and view to value. */
+  readonly voted: ReadonlyMap<string, Hash>
+  /** What it holds, by hash or digest. */
+  readonly blocks: ReadonlySet<Hash>
+  readonly batches: ReadonlySet<Hash>
+  readonly imports: ReadonlySet<Hash>
+  /** Blocks that it voted PREPARE for: it must have held all their ancestors. */
+  readonly prepared: ReadonlySet<Hash>
+  /** Its blocks, certificates and votes, in the order of the log. */
+  readonly history: readonly Placed[]
+}
+
+type Placed = RuleRecord & { readonly place: RecordPlace }
+
+/** Where a folder's records go beside the facts. */
+export interface FolderSinks {
+  readonly books: readonly ShardBook[]
+  readonly findings: FindingLog
+  /** Returns a promise when there is too much work under way. */
+  readonly checkSignatures: (work: SignatureWork) => Promise<void> | undefined
+}
+
+/**
+ * Holds a part's votes against the rules of the safety proof. It needs the headers of all folders
+ * of the shard, so it comes after they are read.
+ */
+export function checkLawful(
+  { validator, history }: PartFacts,
+  book: EpochBook,
+  base: EpochBase,
+  findings: FindingLog,
+): void {
+  const headerOf = (hash: Hash) => book.blocks.get(hash)?.header
+  const log = new LawfulLog(base, headerOf)
+  for (const next of history) {
+    const rules = log.take(next)
+    if (next.record !== 'vote' || rules.length === 0) continue
+    // A parent that only a missing folder holds has no height to compare with.
+    const parent = headerOf(next.value)?.parentHash
+    const hasParent = parent !== undefined && (parent === base.hash || book.blocks.has(parent))
+    const broken = rules.filter((rule) => hasParent || rule !== 'R2_height')
+    if (broken.length === 0) continue
+    const { file, offset } = next.place
+    const message = `log/${basename(file)}, byte ${offset}: ${describeBroken(next, broken)}`
+    findings.add({ code: 'voteUnlawful', shard: book.rules.shard, validator, message })
+  }
+}
+
+type PartRecord = Exclude<LogRecord, { kind: 'epochStart' | 'link' }>
+
+/** Takes the records of one epoch of one log: what comes before a vote is what it rests on. */
+export class PartReading {
+  readonly #validator: number
+  readonly #start: EpochStart | null
+  readonly #book: EpochBook
+  readonly #sinks: FolderSinks
+  readonly #blocks = new Set<Hash>()
+  readonly #batches = new Set<Hash>()
+  readonly #imports = new Set<Hash>()
+  readonly #prepared = new Set<Hash>()
+  /** Own votes: kind and view to value. */
+  readonly #votes = new Map<string, Hash>()
+  readonly #history: Placed[] = []
+  #votesSeen = 0
+  #records = 0
+  #isObserver = true
+
+  constructor(validator: number, start: EpochStart | null, book: EpochBook, sinks: FolderSinks) {
+    this.#validator = validator
+    this.#start = start
+    this.#book = book
+    this.#sinks = sinks
+  }
+
+  /** Nothing can be said to be missing in a log that is not readable. */
+  facts(isReadable: boolean): PartFacts {
+    return {
+      validator: this.#validator,
+      epoch: this.#book.rules.epoch,
+      start: this.#start,
+      isObserver: this.#isObserver,
+      isWhole: isReadable && !this.#isObserver,
+      votes: this.#votesSeen,
+      voted: this.#votes,
+      blocks: this.#blocks,
+      batches: this.#batches,
+      imports: this.#imports,
+      prepared: this.#prepared,
+      history: this.#history,
+    }
+  }
+
+  #report(code: FindingCode, message: string): void {
+    const { shard } = this.#book.rules
+    this.#sinks.findings.add({ code, shard, validator: this.#validator, message })
+  }
+
+  /** Returns a promise when the caller should wait before it brings more. */
+  take(record: PartRecord, bytes: Buffer, place: RecordPlace): Promise<void> | undefined {
+    const validator = this.#validator
+    this.#records += 1
+    switch (record.kind) {
+      case 'birth':
+        this.#takeBirth(record)
+        return undefined
+      case 'batch': {
+        const { digest, work } = this.#book.addBatch(record.signed, record.body, {
+          place,
+          validator,
+        })
+        if (digest !== null) this.#batches.add(digest)
+        return work === null ? undefined : this.#sinks.checkSignatures(work)
+      }
+      case 'import': {
+        const { shard, epoch } = record.bundle.header
+        const source = this.#sinks.books[shard]?.at(epoch)
+        this.#imports.add(this.#book.addImport(record.bundle, { place, validator }, source))
+        return undefined
+      }
+      case 'proposal': {
+        const value = this.#book.addProposal(record.proposal, bytes, validator)
+        this.#blocks.add(value)
+        this.#history.push({ record: 'block', value, place })
+        return undefined
+      }
+      case 'certificate':
+        this.#takeCertificate(record.certificate, place)
+        return undefined
+      case 'vote':
+        this.#takeVote(record.vote, place)
+        return undefined
+      case 'evidence':
+        this.#takeEvidence(record)
+        return undefined
+    }
+  }
+
+  #takeBirth(birth: Extract<LogRecord, { kind: 'birth' }>): void {
+    const { rules } = this.#book
+    const { shard, epoch } = rules
+    if (this.#records !== 1)
+      return this.#report('birthWrong', `birth record at place ${this.#records} of epoch ${epoch}`)
+    if (birth.networkId !== rules.networkId)
+      return this.#report('networkMismatch', `born in network ${birth.networkId}`)
+    if (birth.shard !== shard || birth.validator !== this.#validator || birth.epoch !== epoch) {
+      const born = `validator ${birth.validator} of shard ${birth.shard} in epoch ${birth.epoch}`
+      return this.#report('birthWrong', `the folder is that of ${born}`)
+    }
+    this.#isObserver = false
+  }
+
+  #takeCertificate(certificate: Certificate, place: RecordPlace): void {
+    const { kind, view, value } = certificate
+    if (this.#book.ballots.addCertificate(certificate, this.#validator))
+      this.#history.push({ record: 'certificate', kind, view, value, place })
+  }
+
+  /**
+   * I9 over the whole part, which `checkLawful` forgets as a replica does: one value per kind and
+   * view, COMMIT and SKIP never both. The bodies of blocks are outside of the proof as well.
+   */
+  #takeVote(vote: Vote, place: RecordPlace): void {
+    const { kind, view, value } = vote
+    this.#history.push({ record: 'vote', kind, view, value, place })
+    this.#votesSeen += 1
+    if (this.#isObserver)
+      this.#report('voteByObserver', `${kind} in view ${view} without a birth record`)
+    const earlier = this.#votes.get(`${kind} ${view}`)
+    if (earlier !== undefined && earlier !== value) {
+      this.#report('doubleVote', `${kind} in view ${view} on ${earlier} and on ${value}`)
+    }
+    this.#votes.set(`${kind} ${view}`, value)
+    const excluded = kind === 'commit' ? 'skip' : 'commit'
+    if (kind !== 'prepare' && this.#votes.has(`${excluded} ${view}`)) {
+      this.#report('commitAndSkipVote', `COMMIT and SKIP in view ${view}`)
+    }
+    if (kind === 'prepare') this.#prepared.add(value)
+    const missing = kind === 'skip' ? null : this.#missingFor(vote)
+    if (missing !== null)
+      this.#report('voteUnsupported', `${kind} in view ${view} before ${missing} was durable`)
+    this.#book.ballots.addVote(vote, this.#validator)
+  }
+
+  /** What a block names must come before a PREPARE or COMMIT for it in the log. */
+  #missingFor(vote: Vote): string | null {
+    const block = this.#book.blocks.get(vote.value)
+    if (block === undefined) return null
+    const batch = block.body.batches.find(({ digest }) => !this.#batches.has(digest))
+    if (batch !== undefined) return `batch ${batch.sequence} of author ${batch.author}`
+    const bundle = block.body.imports.find(({ digest }) => !this.#imports.has(digest))
+    if (bundle !== undefined) return `import ${bundle.first} of shard ${bundle.source}`
+    return null
+  }
+
+  #takeEvidence(evidence: Extract<LogRecord, { kind: 'evidence' }>): void {
+    const { findings } = this.#sinks
+    const { shard } = this.#book.rules
+    findings.checked.evidence += 1
+    const problem = evidenceProblem(evidence, this.#book.rules)
+    if (problem !== null) {
+      this.#report(
+        'falseEvidence',
+        `against validator ${evidence.validator} in view ${evidence.view}: ${problem}`,
+      )
+      return
+    }
+    const signed = `${evidence.first.kind} on ${evidence.first.value} and ${evidence.second.kind} on ${evidence.second.value}`
+    findings.add({
+      code: 'misbehaviour',
+      shard,
+      validator: evidence.validator,
+      message: `view ${evidence.view}: signed ${signed}`,
+    })
+  }
+}
