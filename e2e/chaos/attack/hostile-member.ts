@@ -14,10 +14,12 @@ import {
   bodyRootOf,
   type Certificate,
   encodePeerMessage,
+  epochOf,
   OUTBOX_MESSAGE_BYTES,
   type PeerMessage,
   type Proposal,
   readPeerMessage,
+  stamped,
 } from '@shardnet/protocol/wire'
 import { createCrypto } from '@shardnet/node/parts'
 import type { FrameHandler, PeerNetwork, Purpose, Seat } from '@shardnet/node/peers'
@@ -56,6 +58,7 @@ export class HostileMember {
   #proposal: Proposal | null = null
   #vote: Uint8Array | null = null
   #sequence = 0
+  #epoch = 0
 
   constructor(setup: NodeSetup) {
     const { config, genesis, keys } = setup
@@ -106,10 +109,12 @@ export class HostileMember {
   /** What goes out in the place of what the validator wanted to send; null for nothing. */
   instead({ validator }: Seat, purpose: Purpose, frame: Uint8Array): Uint8Array | null {
     const message = messageIn(frame)
+    if (message !== null) this.#follow(epochOf(message) ?? 0)
     if (message?.kind === 'vote') this.#vote = frame
     const { validator: self } = this.#setup.config
     const isOwnBatch = message?.kind === 'batch' && message.signed.header.author === self
-    if (isOwnBatch) this.#sequence = Math.max(this.#sequence, message.signed.header.sequence)
+    if (isOwnBatch && epochOf(message) === this.#epoch)
+      this.#sequence = Math.max(this.#sequence, message.signed.header.sequence)
     if (!this.#isAttacking) return frame
     if (message?.kind === 'batch') {
       // One of the others has to ask for it.
@@ -120,6 +125,18 @@ export class HostileMember {
     if (message?.kind === 'proposal' && message.proposal.header.proposer === self)
       return encodePeerMessage(this.#forgedFrom(message.proposal))
     return frame
+  }
+
+  /** Lies in an epoch that has ended would be dropped unread. */
+  #follow(epoch: number): void {
+    if (epoch <= this.#epoch) return
+    this.#epoch = epoch
+    this.#sequence = 0
+    this.#oldest = null
+  }
+
+  #encode(message: PeerMessage): Uint8Array {
+    return encodePeerMessage(stamped(message, this.#epoch))
   }
 
   /** Every fourth of its proposals is honest: who only lies is soon waited for no more. */
@@ -151,7 +168,12 @@ export class HostileMember {
       const batch = this.#batch(this.#sequence + 1 + index)
       if (isSent) this.#toAll(encodePeerMessage(batch), 1)
       const { header } = batch.signed
-      return { author, sequence: header.sequence, digest: batchDigestOf(header) }
+      return {
+        author,
+        sequence: header.sequence,
+        length: header.length,
+        digest: batchDigestOf(header),
+      }
     })
     this.#count(isSent ? 'batches past the quota' : 'batches of nobody', count)
     const body = { imports: [], batches }
@@ -169,7 +191,7 @@ export class HostileMember {
     const header = {
       networkId,
       shard: config.shard,
-      epoch: 0,
+      epoch: this.#epoch,
       author: config.validator,
       sequence,
       count: 1,
@@ -184,7 +206,7 @@ export class HostileMember {
     const certificate = this.#oldest
     if (certificate === null) return null
     const certificates = Array.from({ length: CERTIFICATES }, () => certificate)
-    return encodePeerMessage({ kind: 'certificates', certificates })
+    return this.#encode({ kind: 'certificates', certificates })
   }
 
   /**
@@ -253,9 +275,11 @@ export class HostileMember {
     const messages = [
       ...(this.#vote === null ? [] : [this.#vote]),
       encodePeerMessage({ kind: 'fetchBlocks', fromHeight: 1 }),
-      encodePeerMessage({ kind: 'fetchCertificates', first: 1, last: CERTIFICATES }),
+      this.#encode({ kind: 'askEpochOpen', nonce: 1 }),
+      encodePeerMessage({ kind: 'fetchLink', epoch: Math.max(0, this.#epoch - 1) }),
+      this.#encode({ kind: 'fetchCertificates', first: 1, last: CERTIFICATES }),
       encodePeerMessage({ kind: 'fetchBatch', digest: hash }),
-      encodePeerMessage({ kind: 'batchAck', author, sequence: this.#sequence, digest: hash }),
+      this.#encode({ kind: 'batchAck', author, sequence: this.#sequence, digest: hash }),
     ]
     let sent = 0
     for (let turn = 0; turn < SMALL_MESSAGES; turn++)

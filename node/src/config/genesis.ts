@@ -29,6 +29,12 @@ import { shardSecretOf, validatorKeysOf, type ValidatorKeys } from './validator-
 /** The epoch of the committees in a genesis. */
 export const GENESIS_EPOCH = 0
 
+const BEFORE_EPOCHS = {
+  path: 'format',
+  expected: '2',
+  got: '1, from before epochs; its data is left as it is: start the program that made it, or a new testnet',
+}
+
 /** The last genesis that was found in order, by the hash of its text. */
 let checked: { readonly textHash: string; readonly genesis: Genesis } | null = null
 
@@ -42,6 +48,7 @@ export function parseGenesis(text: string, source = 'genesis'): Genesis {
   const textHash = createHash('sha256').update(text).digest('hex')
   if (checked?.textHash === textHash) return checked.genesis
   const document = parseJson(source, text)
+  if (Reflect.get(Object(document), 'format') === 1) throw new ConfigError(source, [BEFORE_EPOCHS])
   const parsed = GenesisDocument.safeParse(document)
   const shapeProblems = parsed.success ? [] : problemsOf(parsed.error, document)
   const problems = [...shapeProblems, ...genesisProblems(document)]

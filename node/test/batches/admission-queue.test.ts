@@ -48,6 +48,8 @@ function forgedBy(payer: Payer, nonce: number): Uint8Array {
   return transaction
 }
 
+const digestOf = (batch: number) => domainHash('test/batch', Uint8Array.of(batch))
+
 /** A door whose batches are on disk at once. */
 function openQueue(ports: Partial<AdmissionPorts> = {}): AdmissionQueue {
   let sequence = 0
@@ -66,7 +68,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}): AdmissionQueue {
     },
     {
       pool,
-      pack: () => setImmediate(() => queue.onBatchLogged(++sequence)),
+      pack: () => setImmediate(() => queue.onBatchLogged(digestOf(++sequence), null)),
       capacity: () => 8,
       blockDueAtMs: () => 0,
       executedHeight: () => 0,
@@ -164,5 +166,31 @@ test('what comes before the next block is due goes into one batch', async () => 
   dueAtMs = 0
   queue.tryPack()
   assert.deepEqual(packed, [128])
+  queue.close()
+})
+
+test('a batch that was signed anew for the next epoch holds its nonces until it is executed', async () => {
+  const queue = openQueue()
+  const transfer = transferBy(payerOf(5), 0)
+  const ok = Uint8Array.of(0)
+  assert.deepEqual(await submit(queue, [transfer]), ['acknowledged'])
+  queue.onBatchLogged(digestOf(101), digestOf(1))
+  queue.onBatchLogged(digestOf(102), digestOf(101))
+  for (const old of [1, 101]) assert.equal(queue.onBatchExecuted(digestOf(old), ok), null)
+  assert.deepEqual(await submit(queue, [transfer]), ['NONCE_TAKEN'])
+  assert.notEqual(queue.onBatchExecuted(digestOf(102), ok), null)
+  assert.deepEqual(await submit(queue, [transfer]), ['acknowledged'])
+  queue.close()
+})
+
+test('a renewed batch from before a restart is not taken for one that waits for the disk', async () => {
+  const packed = Promise.withResolvers<void>()
+  const queue = openQueue({ pack: () => packed.resolve() })
+  const fates = submit(queue, [transferBy(payerOf(6), 0)])
+  await packed.promise
+  queue.onBatchLogged(digestOf(101), digestOf(100))
+  assert.equal(queue.onBatchExecuted(digestOf(101), Uint8Array.of(0)), null)
+  queue.onBatchLogged(digestOf(1), null)
+  assert.deepEqual(await fates, ['acknowledged'])
   queue.close()
 })

@@ -80,13 +80,15 @@ test('the network id is the hash of these bytes, proofs left out', () => {
   )
   const expected = domainHash(
     'shardnet/genesis/v1',
-    u(1, 4),
+    u(2, 4),
     bytesOfHex('00112233445566778899aabbccddeeff'),
     u(4, 4),
     new TextEncoder().encode('demo'),
     u(2, 2),
     u(4, 2),
     ...[2_000, 1_000, 50, 524_288, 50, 65_536, 16_384, 100].map((value) => u(value, 4)),
+    u(3_600, 4),
+    u(536_870_912, 8),
     u(10, 4),
     u(1_000_000, 8),
     new Uint8Array(32),
@@ -146,7 +148,7 @@ test('all problems of a file are told at once, each with its path', () => {
   const { seed: _, ...rest } = genesis
   const found = problemsOf({
     ...rest,
-    format: 2,
+    format: 3,
     instance: 'XYZ',
     shards: 3,
     colour: 'blue',
@@ -158,7 +160,7 @@ test('all problems of a file are told at once, each with its path', () => {
     })),
   })
   assert.deepEqual(found, [
-    'format: expected 1, got 2',
+    'format: expected 2, got 3',
     'instance: expected 32 lower-case hexadecimal characters, got "XYZ"',
     'seed: expected a string, got nothing',
     'protocol.batchAgeMs: expected at least 1, got 0',
@@ -170,6 +172,12 @@ test('all problems of a file are told at once, each with its path', () => {
     'committees[0].members: expected validatorsPerShard (4) members, got 3',
     'committees[1].members: expected validatorsPerShard (4) members, got 3',
   ])
+})
+
+test('a genesis from before epochs is refused with one sentence', () => {
+  const found = problemsOf({ ...genesis, format: 1, colour: 'blue' })
+  assert.equal(found.length, 1)
+  assert.match(found.join(), /^format: expected 2, got 1, from before epochs; its data is left/)
 })
 
 test('text that is no JSON is told with its place and without its content', () => {

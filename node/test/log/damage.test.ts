@@ -93,7 +93,6 @@ test('a segment that is missing, cut, empty or in the wrong place is damage', as
   swapped.set(segmentPath(1), files.get(segmentPath(2)) ?? Buffer.alloc(0))
   swapped.set(segmentPath(2), files.get(segmentPath(1)) ?? Buffer.alloc(0))
   const cases: [string, Map<string, Buffer>][] = [
-    ['first missing', without(segmentPath(1))],
     ['middle missing', without(segmentPath(2))],
     ['middle cut', changed(files, segmentPath(2), (bytes) => bytes.subarray(0, -1))],
     ['middle without a group', changed(files, segmentPath(2), (bytes) => bytes.subarray(0, 64))],
@@ -107,6 +106,15 @@ test('a segment that is missing, cut, empty or in the wrong place is damage', as
   ]
   for (const [name, left] of cases)
     await assert.rejects(openLog(new FaultyFiles(left)), isLogError('damaged'), name)
+})
+
+test('a log whose first segment was pruned has the other records where they were', async () => {
+  const files = await writtenLog()
+  const whole = (await openLog(new FaultyFiles(files))).records
+  files.delete(segmentPath(1))
+  const { records } = await openLog(new FaultyFiles(files))
+  assert.ok(records.length > 0 && records.length < RECORDS)
+  assert.deepEqual(records, whole.slice(-records.length))
 })
 
 test('a group copied over another one (a stale or misdirected block) is damage', async () => {
@@ -141,11 +149,23 @@ test('the folder of another network or a newer format is refused with one senten
     isLogError('otherNetwork', /belongs to network/),
   )
   const newer = changed(files, segmentPath(1), (bytes) => {
-    bytes.writeUInt32BE(2, 8)
+    bytes.writeUInt32BE(3, 8)
     bytes.writeUInt32BE(crc32(bytes.subarray(0, 60)), 60)
     return bytes
   })
-  await assert.rejects(openLog(new FaultyFiles(newer)), isLogError('newerFormat', /log format 2/))
+  await assert.rejects(openLog(new FaultyFiles(newer)), isLogError('newerFormat', /log format 3/))
+})
+
+test('a log from before epochs is refused with one sentence, and stays as it is', async () => {
+  const older = changed(await writtenLog(), segmentPath(1), (bytes) => {
+    bytes.writeUInt32BE(1, 8)
+    bytes.writeUInt32BE(crc32(bytes.subarray(0, 60)), 60)
+    return bytes
+  })
+  const files = new FaultyFiles(older)
+  const before = files.snapshot()
+  await assert.rejects(openLog(files), isLogError('olderFormat', /format 1, from before epochs/))
+  assert.deepEqual(files.snapshot(), before)
 })
 
 test('after an orderly end a cut or grown log is damage, not a torn tail', async () => {

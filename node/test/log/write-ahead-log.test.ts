@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
+import { placeOf } from '@shardnet/protocol/log'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { WriteAheadLog, type GroupSynced } from '../../src/host/log/write-ahead-log.ts'
 import { diskError, FaultyFiles, KEEPS_ALL, LOSES_ALL } from './faulty-files.ts'
@@ -60,6 +61,28 @@ test('an append resolves after the sync of its group, and the next group is writ
   assert.deepEqual(
     textsOf((await openLog(files.crash(LOSES_ALL))).records),
     [0, 1, 2, 3, 4].map((i) => hexOf(recordOf(i))),
+  )
+})
+
+test('an append that begins a segment begins a group too, whatever waits in front of it', async () => {
+  const files = new FaultyFiles()
+  const { log } = await openLog(files)
+  const begins = [true, false, false, true, false, true, true]
+  const appended = begins.map((isFirst, index) => log.append([recordOf(index)], isFirst))
+  const positions = (await Promise.all(appended)).flat()
+  const places = positions.map(placeOf)
+  assert.deepEqual(
+    places.map(({ segment }) => segment),
+    [1, 1, 1, 2, 2, 3, 4],
+  )
+  assert.deepEqual(
+    places.map(({ offset }) => offset === places[0]?.offset),
+    begins,
+  )
+  const { records } = await openLog(files.crash(LOSES_ALL))
+  assert.deepEqual(
+    records.map(({ position }) => position),
+    positions,
   )
 })
 

@@ -4,8 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import blst from '@chainsafe/blst'
 import { bytesOfHex, equalBytes, hexOf, must } from '@shardnet/protocol/primitives'
+import { checkEpochLink } from '@shardnet/protocol/wire'
 import { possessionPreimage, isPossessionProven } from '../../src/config/possession.ts'
-import { networkIdOf, parseGenesis } from '../../src/config/genesis.ts'
+import { committeesOf, networkIdOf, parseGenesis } from '../../src/config/genesis.ts'
+import { BlsVerifier } from '../../src/host/crypto/bls.ts'
 import { allVectors, vectorText } from './support/all-vectors.ts'
 import { codecs, type Codec } from './support/codecs.ts'
 import { jsonOf } from './support/json-form.ts'
@@ -87,8 +89,8 @@ for (const name of names) {
 test('peer-message.json, log-record.json and client-stream.json have every kind once', () => {
   const kindsOf = (name: string): unknown[] =>
     committed(name).vectors.map(({ fields }) => Object(fields).kind)
-  assert.equal(new Set(kindsOf('peer-message.json')).size, 14)
-  assert.equal(new Set(kindsOf('log-record.json')).size, 7)
+  assert.equal(new Set(kindsOf('peer-message.json')).size, 21)
+  assert.equal(new Set(kindsOf('log-record.json')).size, 9)
   assert.equal(new Set(kindsOf('client-stream.json')).size, 10)
 })
 
@@ -109,6 +111,27 @@ test('genesis.json: the genesis is taken, and its hash is the network id that ev
   assert.ok(isPossessionProven(networkId, member, proof))
   const [vector] = file.signatures
   assert.equal(vector?.message, hexOf(possessionPreimage(networkId, member)))
+})
+
+test('epoch.json: both links hold for the genesis, and none with a byte changed', () => {
+  const genesis = parseGenesis(String(Object(committed('genesis.json')).genesis))
+  const verifier = new BlsVerifier()
+  const trust = {
+    networkId: networkIdOf(genesis),
+    committees: committeesOf(genesis),
+    verifyAggregate: verifier.verifyAggregate.bind(verifier),
+  }
+  const holds = (bytes: Uint8Array) => {
+    const link = codecs.epochLink.decode(bytes)
+    return link.kind === 'value' && checkEpochLink(link.value, 0, trust) === null
+  }
+  const links = committed('epoch.json').vectors.filter(({ format }) => format === 'epochLink')
+  assert.equal(links.length, 2)
+  for (const bytes of links.map((link) => bytesOfHex(link.bytes))) {
+    assert.ok(holds(bytes))
+    for (const [at, byte] of bytes.entries())
+      assert.ok(!holds(bytes.with(at, byte ^ 1)), `byte ${at}`)
+  }
 })
 
 /** Checks with node:crypto and blst directly, not through the validator's port. */

@@ -1,40 +1,33 @@
 import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
-import { refusalCode } from '../../../src/client/refusal-code.ts'
 import type { TransactionProof } from '../../../src/client/proof.ts'
-import type { ClientFrame, ServerFrame } from '../../../src/client/stream-protocol.ts'
 import type { AccountProof } from '@shardnet/protocol/ledger'
-import { hashOfBytes, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
-import type {
-  BatchHeader,
-  SignedBatchHeader,
-  BlockBody,
-  BlockHeader,
-  ImportReference,
-  Certificate,
-  CommitEvent,
-  ImportBundle,
-  PairState,
-  LogRecord,
-  VoteEvidence,
-  CreditMessage,
-  PeerMessage,
-  Vote,
-  Proposal,
+import { ZERO_HASH } from '@shardnet/protocol/primitives'
+import {
+  type BatchHeader,
+  type SignedBatchHeader,
+  type BlockBody,
+  type BlockHeader,
+  type ImportReference,
+  type Certificate,
+  type CommitEvent,
+  type EpochLink,
+  type ImportBundle,
+  type PairState,
+  type LogRecord,
+  type VoteEvidence,
+  type CreditMessage,
+  type PeerMessage,
+  type Vote,
+  type Proposal,
+  stamped,
 } from '@shardnet/protocol/wire'
 import type { FormatName, FormatValues } from './codecs.ts'
 import type { SignedTransfer } from './transfer-codec.ts'
 import { cellProof, cellTransaction, effectsOf } from './cell-arbitraries.ts'
+import { bytesOf, bytesUpTo, hash, LARGEST, u8, u16, u32, u64 } from './field-arbitraries.ts'
+import { clientKinds, frameKinds } from './stream-arbitraries.ts'
 
-const LARGEST = 2 ** 53 - 1
-const u8 = fc.nat(0xff)
-const u16 = fc.nat(0xffff)
-const u32 = fc.nat(0xffff_ffff)
-const u64 = fc.oneof(fc.nat(3), fc.maxSafeNat(), fc.constant(LARGEST))
-const bytesOf = (length: number): Arbitrary<Uint8Array> =>
-  fc.uint8Array({ minLength: length, maxLength: length })
-const bytesUpTo = (maxLength: number): Arbitrary<Uint8Array> => fc.uint8Array({ maxLength })
-const hash: Arbitrary<Hash> = bytesOf(32).map(hashOfBytes)
 const value = hash.filter((each) => each !== ZERO_HASH)
 
 const batchHeader: Arbitrary<BatchHeader> = fc.record({
@@ -76,10 +69,17 @@ const importReference: Arbitrary<ImportReference> = fc.record({
   acknowledged: u64,
   digest: hash,
 })
-const blockBody: Arbitrary<BlockBody> = fc.record({
-  imports: fc.array(importReference, { maxLength: 4 }),
-  batches: fc.array(fc.record({ author: u16, sequence: u64, digest: hash }), { maxLength: 5 }),
-})
+const endMark = fc.record({ kind: fc.constant('end'), previous: hash, committee: hash })
+const blockBody: Arbitrary<BlockBody> = fc.record(
+  {
+    imports: fc.array(importReference, { maxLength: 4 }),
+    batches: fc.array(fc.record({ author: u16, sequence: u64, length: u32, digest: hash }), {
+      maxLength: 5,
+    }),
+    mark: fc.oneof(endMark, fc.record({ kind: fc.constant('filler'), end: hash })),
+  },
+  { requiredKeys: ['imports', 'batches'] },
+)
 
 const certificate: Arbitrary<Certificate> = fc
   .record({
@@ -141,6 +141,13 @@ const importBundle: Arbitrary<ImportBundle> = fc.nat(3).chain((count) =>
   }),
 )
 
+const link: Arbitrary<EpochLink> = fc.record({
+  header: blockHeader,
+  mark: endMark,
+  filler: fc.option(blockHeader),
+  certificate,
+})
+
 const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage & { kind: K }> } =
   {
     proposal: fc.record({ kind: fc.constant('proposal'), proposal }),
@@ -177,6 +184,13 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
       proposals: fc.array(proposal, { maxLength: 2 }),
       certificate,
     }),
+    fetchLink: fc.constant({ kind: 'fetchLink' }),
+    link: fc.record({ kind: fc.constant('link'), link }),
+    gone: fc.constant({ kind: 'gone' }),
+    askEpochOpen: fc.record({ kind: fc.constant('askEpochOpen'), nonce: u64 }),
+    epochOpen: fc.record({ kind: fc.constant('epochOpen'), nonce: u64 }),
+    fetchState: fc.record({ kind: fc.constant('fetchState'), bytes: bytesUpTo(256) }),
+    state: fc.record({ kind: fc.constant('state'), bytes: bytesUpTo(300) }),
   }
 
 const voteEvidence: Arbitrary<VoteEvidence> = fc.record({
@@ -186,6 +200,13 @@ const voteEvidence: Arbitrary<VoteEvidence> = fc.record({
   header: bytesUpTo(60),
 })
 const recordKinds: { readonly [K in LogRecord['kind']]: Arbitrary<LogRecord & { kind: K }> } = {
+  epochStart: fc.record({
+    kind: fc.constant('epochStart'),
+    link,
+    inNext: fc.array(u64),
+    acknowledged: fc.array(u64),
+  }),
+  link: fc.record({ kind: fc.constant('link'), link }),
   birth: fc.record({
     kind: fc.constant('birth'),
     networkId: hash,
@@ -256,58 +277,6 @@ const transaction: Arbitrary<SignedTransfer> = fc.record({
   signature: bytesOf(64),
 })
 
-const frameKinds: {
-  readonly [K in ServerFrame['kind']]: Arbitrary<ServerFrame & { kind: K }>
-} = {
-  welcome: fc.record({
-    kind: fc.constant('welcome'),
-    networkId: hash,
-    shard: u16,
-    validator: u16,
-    height: u64,
-  }),
-  refused: fc.record({
-    kind: fc.constant('refused'),
-    refusals: fc.array(
-      fc.record({ reference: u32, code: fc.constantFrom(...Object.values(refusalCode)) }),
-      { maxLength: 5 },
-    ),
-  }),
-  acknowledged: fc.record({
-    kind: fc.constant('acknowledged'),
-    ranges: fc.array(fc.record({ firstReference: u32, count: u32 }), { maxLength: 5 }),
-  }),
-  event: fc.record({ kind: fc.constant('event'), event: bytesUpTo(50) }),
-  eventDigest: fc.record({
-    kind: fc.constant('eventDigest'),
-    height: u64,
-    blockHash: hash,
-    digest: hash,
-  }),
-  busy: fc.record({
-    kind: fc.constant('busy'),
-    firstReference: u32,
-    count: u32,
-    retryAfterMs: u32,
-  }),
-  eventMissing: fc.record({ kind: fc.constant('eventMissing'), height: u64 }),
-}
-const clientKinds: {
-  readonly [K in ClientFrame['kind']]: Arbitrary<ClientFrame & { kind: K }>
-} = {
-  subscribe: fc.record({
-    kind: fc.constant('subscribe'),
-    detail: fc.constantFrom('none', 'digests', 'full'),
-    fromHeight: u64,
-  }),
-  submit: fc.record({
-    kind: fc.constant('submit'),
-    firstReference: u32,
-    transactions: bytesUpTo(50),
-  }),
-  eventRequest: fc.record({ kind: fc.constant('eventRequest'), height: u64 }),
-}
-
 const found = fc.record({
   address: bytesOf(32),
   account: fc.record({
@@ -357,7 +326,10 @@ export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K
   certificate,
   vote,
   proposal,
-  peerMessage: fc.oneof(...Object.values(messageKinds)),
+  epochLink: link,
+  peerMessage: fc
+    .tuple(fc.oneof(...Object.values(messageKinds)), u64)
+    .map(([message, epoch]) => stamped(message, epoch)),
   logRecord: fc.oneof(...Object.values(recordKinds)),
   creditMessage,
   pairState,

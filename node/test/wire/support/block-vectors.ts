@@ -66,8 +66,8 @@ export const signedBatch: SignedBatchHeader = {
 const fullBody: BlockBody = {
   imports: [{ source: 1, first: 0, count: 2, acknowledged: 7, digest: fixedHash('import') }],
   batches: [
-    { author: 1, sequence: 1, digest: batchDigest },
-    { author: 3, sequence: 1, digest: fixedHash('batch of validator 3') },
+    { author: 1, sequence: 1, length: batchBody.length, digest: batchDigest },
+    { author: 3, sequence: 1, length: 168, digest: fixedHash('batch of validator 3') },
   ],
 }
 
@@ -210,7 +210,7 @@ export function blockVectors(): VectorFile {
     refused: [
       refusedOf('a presence byte of 2', 'proposal', withByte(bytes, bytes.length - 68, 2)),
       refusedOf('a byte over', 'proposal', joinBytes([bytes, Uint8Array.of(0)])),
-      refusedOf('33 imports', 'blockBody', joinBytes([Uint8Array.of(0, 33), new Uint8Array(1784)])),
+      refusedOf('33 imports', 'blockBody', joinBytes([Uint8Array.of(0, 33), new Uint8Array(1785)])),
     ],
   }
 }

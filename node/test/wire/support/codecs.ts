@@ -66,6 +66,9 @@ import {
   readProposal,
   writeProposal,
   type Proposal,
+  readEpochLink,
+  writeEpochLink,
+  type EpochLink,
 } from '@shardnet/protocol/wire'
 import {
   decodeCellTransaction,
@@ -91,6 +94,7 @@ export interface FormatValues {
   readonly certificate: Certificate
   readonly vote: Vote
   readonly proposal: Proposal
+  readonly epochLink: EpochLink
   readonly peerMessage: PeerMessage
   readonly logRecord: LogRecord
   readonly creditMessage: CreditMessage
@@ -135,6 +139,7 @@ export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
   certificate: codecOf(readCertificate, writeCertificate),
   vote: codecOf(readVote, writeVote),
   proposal: codecOf(readProposal, writeProposal),
+  epochLink: codecOf(readEpochLink, writeEpochLink),
   peerMessage: { decode: (bytes) => decodeWith(bytes, readPeerMessage), encode: encodePeerMessage },
   logRecord: { decode: (bytes) => decodeWith(bytes, readLogRecord), encode: encodeLogRecord },
   creditMessage: codecOf(mustReadCredit, writeCreditMessage),

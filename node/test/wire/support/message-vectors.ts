@@ -12,7 +12,8 @@ import {
   signedBatch,
 } from './block-vectors.ts'
 import { codecs } from './codecs.ts'
-import { fixedHash, networkId, voteSignature } from './fixed-testnet.ts'
+import { fixedLink } from './epoch-vectors.ts'
+import { fixedBytes, fixedHash, networkId, voteSignature } from './fixed-testnet.ts'
 import { fixedBundle, fixedEvent } from './shard-vectors.ts'
 import { fixedBatchBody, transactionVectors } from './transaction-vectors.ts'
 import { refusedOf, vectorOf, withByte, type VectorFile } from './vector-file.ts'
@@ -35,20 +36,35 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   { kind: 'certificates', certificates: [certificates.prepare, certificates.skip] },
   { kind: 'fetchBlocks', fromHeight: 1 },
   { kind: 'blocks', proposals: [firstProposal], certificate: certificates.commit },
+  { kind: 'fetchLink', epoch: 7 },
+  { kind: 'link', link: fixedLink },
+  { kind: 'gone', epoch: 7 },
+  { kind: 'askEpochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
+  { kind: 'epochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
+  { kind: 'fetchState', bytes: fixedBytes('request', 12) },
+  { kind: 'state', bytes: fixedBytes('answer', 40) },
 ]
 
 /** docs/vectors/peer-message.json */
 export function peerMessageVectors(): VectorFile {
   const vote = codecs.peerMessage.encode({ kind: 'vote', vote: prepareVote })
   return {
-    about: 'One message of each kind that validators exchange.',
+    about:
+      'One message of each kind that validators exchange. An epoch of 0 is not among the fields; the bytes inside of fetchState and state are arbitrary.',
     vectors: fixedPeerMessages.map((message) => vectorOf(message.kind, 'peerMessage', message)),
     digests: [],
     signatures: [],
     refused: [
-      refusedOf('format version 2', 'peerMessage', withByte(vote, 0, 2)),
+      refusedOf('format version 1', 'peerMessage', withByte(vote, 0, 1)),
+      refusedOf('format version 3', 'peerMessage', withByte(vote, 0, 3)),
+      refusedOf('a vote without its epoch', 'peerMessage', vote.subarray(0, -8)),
+      refusedOf(
+        'a request for state of 257 bytes',
+        'peerMessage',
+        codecs.peerMessage.encode({ kind: 'fetchState', bytes: new Uint8Array(257) }),
+      ),
       refusedOf('tag 0', 'peerMessage', withByte(vote, 1, 0)),
-      refusedOf('tag 15', 'peerMessage', withByte(vote, 1, 15)),
+      refusedOf('tag 22', 'peerMessage', withByte(vote, 1, 22)),
       refusedOf('nothing', 'peerMessage', new Uint8Array(0)),
     ],
   }
@@ -78,6 +94,8 @@ const fixedLogRecords: readonly LogRecord[] = [
       header: new Uint8Array(0),
     },
   },
+  { kind: 'epochStart', link: fixedLink, inNext: [0, 2], acknowledged: [0, 7] },
+  { kind: 'link', link: fixedLink },
 ]
 
 /** docs/vectors/log-record.json */
@@ -91,7 +109,7 @@ export function logRecordVectors(): VectorFile {
     signatures: [],
     refused: [
       refusedOf('tag 0', 'logRecord', withByte(birth, 0, 0)),
-      refusedOf('tag 8', 'logRecord', withByte(birth, 0, 8)),
+      refusedOf('tag 10', 'logRecord', withByte(birth, 0, 10)),
       refusedOf('a byte short', 'logRecord', birth.subarray(0, -1)),
     ],
   }

@@ -208,7 +208,7 @@ function committeeHash(): string {
 function genesisPreimage(): Uint8Array {
   const { protocol, accounts } = genesis
   const writer = new ByteWriter(1024)
-    .u32(1)
+    .u32(2)
     .raw(bytesOfHex(genesis.instance))
     .sized(asciiBytes(genesis.seed))
     .u16(genesis.shards)
@@ -221,6 +221,8 @@ function genesisPreimage(): Uint8Array {
     .u32(protocol.payloadBytesMax)
     .u32(protocol.outboxWindow)
     .u32(protocol.networkDelayMs)
+    .u32(protocol.epochBlocks)
+    .u64(protocol.epochBytes)
     .u32(accounts.perShard)
     .u64(balanceOf(genesis))
     .raw(bytesOfHex(accounts.tableHash))

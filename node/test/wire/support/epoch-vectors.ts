@@ -1,0 +1,81 @@
+import { must } from '@shardnet/protocol/primitives'
+import {
+  type BlockBody,
+  blockHashOf,
+  type BlockHeader,
+  bodyRootOf,
+  committeeAt,
+  committeeHashOf,
+  EMPTY_BODY,
+  type EpochLink,
+} from '@shardnet/protocol/wire'
+import { secondProposal } from './block-vectors.ts'
+import { codecs } from './codecs.ts'
+import { certificateBy, committees, genesisBlockHash } from './fixed-testnet.ts'
+import {
+  digestOf,
+  domainOf,
+  refusedOf,
+  vectorOf,
+  withByte,
+  type VectorFile,
+} from './vector-file.ts'
+
+function childOf(parent: BlockHeader, body: BlockBody): BlockHeader {
+  return {
+    ...parent,
+    view: parent.view + 1,
+    height: parent.height + 1,
+    parentHash: blockHashOf(parent),
+    parentView: parent.view,
+    proposer: parent.proposer + 1,
+    timeMs: parent.timeMs + 50,
+    bodyRoot: bodyRootOf(body),
+  }
+}
+
+const commitOf = (header: BlockHeader) =>
+  certificateBy([0, 1, 2], { kind: 'commit', view: header.view, value: blockHashOf(header) })
+
+const committee = committeeHashOf(committeeAt(must(committees[0], 'a committee'), 1))
+const mark = { kind: 'end', previous: genesisBlockHash, committee } as const
+const endBody: BlockBody = { ...EMPTY_BODY, mark }
+const header = childOf(secondProposal.header, endBody)
+const fillerBody: BlockBody = { ...EMPTY_BODY, mark: { kind: 'filler', end: blockHashOf(header) } }
+const filler = childOf(header, fillerBody)
+
+/** The end of the first epoch of shard 0, with its own certificate. */
+export const fixedLink: EpochLink = { header, mark, filler: null, certificate: commitOf(header) }
+
+/** docs/vectors/epoch.json */
+export function epochVectors(): VectorFile {
+  const bodies = Object.entries({ 'an epoch end': endBody, 'a filler': fillerBody })
+  const bytes = codecs.epochLink.encode(fixedLink)
+  return {
+    about:
+      'The end of the first epoch of shard 0, a filler above it, and both links that prove the end.',
+    vectors: [
+      ...bodies.map(([name, body]) => vectorOf(`body of ${name}`, 'blockBody', body)),
+      vectorOf('link by its own certificate', 'epochLink', fixedLink),
+      vectorOf('link by a filler', 'epochLink', {
+        header,
+        mark,
+        filler,
+        certificate: commitOf(filler),
+      }),
+    ],
+    digests: bodies.map(([name, body]) =>
+      digestOf(`body root of ${name}`, bodyRootOf(body), [
+        domainOf('shardnet/body/v1'),
+        codecs.blockBody.encode(body),
+      ]),
+    ),
+    signatures: [],
+    refused: [
+      refusedOf('mark 3', 'blockBody', Uint8Array.of(0, 0, 0, 0, 3)),
+      refusedOf('an empty body of format 1', 'blockBody', new Uint8Array(4)),
+      refusedOf('a presence byte of 2', 'epochLink', withByte(bytes, 348, 2)),
+      refusedOf('a byte short', 'epochLink', bytes.subarray(0, -1)),
+    ],
+  }
+}
