@@ -194,18 +194,18 @@ test('no PREPARE for a proposal that breaks one rule', () => {
     'a commit that nobody proved': forge.proposal(1, { lastCommitted: { view: 0, hash: foreign } }),
     'a body that is another': {
       ...good,
-      body: { imports: [], batches: [{ author: 0, sequence: 1, digest: foreign }] },
+      body: { imports: [], batches: [{ author: 0, sequence: 1, length: 80, digest: foreign }] },
     },
     'a signature by nobody': { ...good, signature: new Uint8Array(64) },
     'a batch out of sequence': forge.proposal(
       1,
       {},
-      { body: { imports: [], batches: [{ author: 0, sequence: 2, digest: foreign }] } },
+      { body: { imports: [], batches: [{ author: 0, sequence: 2, length: 80, digest: foreign }] } },
     ),
     'a batch that nobody has': forge.proposal(
       1,
       {},
-      { body: { imports: [], batches: [{ author: 0, sequence: 1, digest: foreign }] } },
+      { body: { imports: [], batches: [{ author: 0, sequence: 1, length: 80, digest: foreign }] } },
     ),
     'an import from nowhere': forge.proposal(
       1,

@@ -68,6 +68,7 @@ export class Machine extends MemoryReplica {
   protected override onEffect(effect: Effect): void {
     if (effect.kind === 'setTimer' && effect.name === 'view')
       this.viewDeadlineMs = Math.floor(this.queue.nowMs) + effect.delayMs
+    if (effect.kind === 'needState') this.notes.push(effect.kind)
     if (effect.kind === 'halt') this.halt = effect.reason
     if (effect.kind === 'note')
       this.notes.push(

@@ -152,6 +152,7 @@ test('what a member repeats is its debt, however right it is', () => {
   const batches = Array.from({ length: 256 }, (_, at) => ({
     author: LIAR,
     sequence: at + 1,
+    length: 80,
     digest: numbered(at),
   }))
   const repeated: readonly PeerMessage[] = [

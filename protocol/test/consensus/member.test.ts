@@ -25,7 +25,7 @@ function nextOf(cluster: Cluster, { header }: Proposal, count: number): BatchRef
   const last = parent?.ordering?.lastSequence[LIAR] ?? 0
   return Array.from({ length: count }, (_, index) => {
     const sequence = last + 1 + index
-    return { author: LIAR, sequence, digest: falseDigest(header.view, sequence) }
+    return { author: LIAR, sequence, length: 80, digest: falseDigest(header.view, sequence) }
   })
 }
 
@@ -107,7 +107,7 @@ test('a block that orders more than the quota of an author gets no vote, and its
         const batch = forge.batch(author, sequence, `junk ${view} ${sequence}`)
         const digest = batchDigestOf(batch.signed.header)
         batches.set(digest, batch)
-        return { author, sequence, digest }
+        return { author, sequence, length: batch.body.length, digest }
       })
       forged.set(view, forge.changed(proposal, { imports: [], batches: named }))
     }

@@ -22,7 +22,12 @@ const bodies = fc.record({
     { maxLength: 4 },
   ),
   batches: fc.array(
-    fc.record({ author: fc.nat(4), sequence: fc.nat(3), digest: fc.constant(ZERO_HASH) }),
+    fc.record({
+      author: fc.nat(4),
+      sequence: fc.nat(3),
+      length: fc.constant(80),
+      digest: fc.constant(ZERO_HASH),
+    }),
     { maxLength: 5 },
   ),
 })

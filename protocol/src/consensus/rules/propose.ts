@@ -46,9 +46,10 @@ export function tryPropose(replica: Replica): void {
   if (parent === null) return
   const ordering = must(orderingOf(replica, parent), 'chooseParent returns ordered blocks')
   const draft = draftOn(replica, parent, ordering)
-  // The first block of an epoch is proposed at once: it shows that the committee is up.
+  // The first block is proposed at once: it shows that the committee is up. Not so that of a later
+  // epoch: short epochs would be used up before the batches that were signed anew have spread.
   const earliestMs =
-    parent.proposal === null || draft.hasWork
+    parent.height === 0 || draft.hasWork
       ? parent.receivedAtMs + timing.blockIntervalMs * replica.pacemaker.stretch
       : replica.pacemaker.enteredAtMs + timing.idleBlockIntervalMs
   if (replica.nowMs >= earliestMs) return propose(replica, draft)
