@@ -51,6 +51,12 @@ const methods = {
         view: whole,
         committedHeight: whole,
         executedHeight: whole,
+        epoch: whole,
+        votesFromEpoch: whole
+          .nullable()
+          .describe(
+            '`epoch` for a voter; the next one for an observer that may vote then, else null',
+          ),
         notReady: z.string().nullable().describe('the sentence of `/readyz`, null when ready'),
       }),
     ),

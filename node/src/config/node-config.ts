@@ -34,7 +34,7 @@ export const NodeConfig = z
       .min(64 * MEBIBYTE)
       .default(8 * 1024 * MEBIBYTE)
       .describe(
-        'Budget of the log; the validator stops with one clear sentence when it is used up.',
+        'Budget of log and snapshots; the validator stops with one clear sentence when it is used up.',
       ),
     metrics: z
       .strictObject({

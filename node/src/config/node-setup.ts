@@ -11,6 +11,8 @@ import {
 } from './node-config.ts'
 import { ConfigError, textOf, type Problem } from './problems.ts'
 import { loadValidatorKeys, type ValidatorKeys } from './validator-keys.ts'
+import { diskBytesNeeded } from './disk-budget.ts'
+import { networkTagOf, slotRangeOf, type FormRules } from '@shardnet/protocol/wire'
 
 /** All that a validator process is told, read and checked against itself. */
 export interface NodeSetup {
@@ -31,7 +33,11 @@ export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
   const config = await loadNodeConfig(configFile)
   const genesis = parseGenesis(await readText(config.genesisFile), config.genesisFile)
   const keys = await loadValidatorKeys(config.keyFile)
-  const problems = [...seatProblems(config, genesis), ...keyProblems(config, genesis, keys)]
+  const problems = [
+    ...seatProblems(config, genesis),
+    ...keyProblems(config, genesis, keys),
+    ...budgetProblems(config, genesis),
+  ]
   if (problems.length > 0) throw new ConfigError(configFile, problems)
   return {
     config,
@@ -70,4 +76,22 @@ function keyProblems(
   const expected = `the keys of validator ${validator} of shard ${shard} in the genesis`
   const got = `keys made for validator ${keys.validator} of shard ${keys.shard}, maybe of another testnet`
   return [{ path: 'keyFile', expected, got }]
+}
+
+function budgetProblems({ diskBytesMax }: NodeConfig, genesis: Genesis): Problem[] {
+  const needed = diskBytesNeeded(genesis)
+  if (diskBytesMax >= needed) return []
+  const expected = `at least ${needed} (three epochs of this genesis and their snapshots)`
+  return [{ path: 'diskBytesMax', expected, got: textOf(diskBytesMax) }]
+}
+
+/** The static rules of this shard, from the genesis. */
+export function formRulesOf({ config, genesis, networkId }: NodeSetup): FormRules {
+  const slots = slotRangeOf(config.shard, genesis.shards)
+  return {
+    networkTag: networkTagOf(networkId),
+    slotFirst: slots.first,
+    slotEnd: slots.end,
+    payloadBytesMax: genesis.protocol.payloadBytesMax,
+  }
 }

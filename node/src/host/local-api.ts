@@ -1,4 +1,4 @@
-import type { Replica } from '@shardnet/protocol/consensus'
+import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { LiveStats } from './live/live-stats.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
@@ -26,6 +26,8 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
   readonly ring: CommitRing
   readonly live: LiveStats
   readonly transactions: AdmissionQueue
+  /** How far a join is, as a sentence; null without one. */
+  readonly joining: () => string | null
 }
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
@@ -62,7 +64,9 @@ export class LocalApi implements ValidatorApi {
       view: replica.view,
       committedHeight: replica.tip.height,
       executedHeight: ledger.height,
-      notReady: this.#notReady(),
+      epoch: replica.parameters.epoch,
+      votesFromEpoch: votingEpochOf(replica),
+      notReady: this.#parts.joining() ?? this.#notReady(),
     }
   }
 

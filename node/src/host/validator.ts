@@ -1,18 +1,14 @@
+import { randomInt } from 'node:crypto'
 import type { Logger } from 'pino'
 import manifest from '../../package.json' with { type: 'json' }
-import { committeesOf } from '../config/genesis.ts'
-import type { NodeSetup } from '../config/node-setup.ts'
-import { decodeWith } from '@shardnet/protocol/primitives'
+import { type NodeSetup, formRulesOf } from '../config/node-setup.ts'
 import {
   batchDigestOf,
-  slotRangeOf,
   importDigestOf,
   type ImportBundle,
   type LogRecord,
-  isImportFrame,
-  readPeerMessage,
-  networkTagOf,
   type FormRules,
+  encodePeerMessage,
 } from '@shardnet/protocol/wire'
 import { FaultApi } from './admin/fault-api.ts'
 import { BatchChecker } from './batches/batch-checker.ts'
@@ -20,7 +16,6 @@ import { AdmissionQueue } from './batches/admission-queue.ts'
 import { BlockExecutor, type Execution } from './chain/block-executor.ts'
 import { BodyCache } from './chain/body-cache.ts'
 import { ChainReader } from './chain/chain-reader.ts'
-import { Checkpointer } from './chain/checkpointer.ts'
 import { executedInputOf } from './chain/final-block.ts'
 import { openChain, type OpenedChain } from './chain/opened-chain.ts'
 import { PeerAnswers } from './chain/peer-answers.ts'
@@ -32,14 +27,15 @@ import { LiveStats } from './live/live-stats.ts'
 import { dataFoldersOf } from './data-folders.ts'
 import { LocalApi } from './local-api.ts'
 import { parseHostPort } from './network/peer-address.ts'
-import { PeerNetwork } from './network/peer-network.ts'
+import type { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
 import type { Seat } from './network/seat.ts'
 import { CommitRing } from './rpc/commit-ring.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
-import { randomInt } from 'node:crypto'
+import { createNetwork, type FramePorts } from './peer-frames.ts'
+import { SnapshotHost } from './snapshot/snapshot-host.ts'
 
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
@@ -62,7 +58,6 @@ export class Validator {
   readonly #receipts: ReceiptBook
   readonly #reader: ChainReader
   readonly #executor: BlockExecutor
-  readonly #checkpointer: Checkpointer
   readonly #network: PeerNetwork
   readonly #relay: RelayHost
   readonly #transactions: AdmissionQueue
@@ -72,6 +67,7 @@ export class Validator {
   readonly #checker: BatchChecker
   readonly #faults: FaultApi
   readonly #answers: PeerAnswers
+  readonly #snapshots: SnapshotHost
   #isRunning = false
 
   private constructor(
@@ -96,7 +92,9 @@ export class Validator {
     this.#checker = new BatchChecker(this.#pool, networkId, rules)
     this.#reader = new ChainReader(chain.log, chain.index)
     this.#answers = new PeerAnswers(this.#reader, {
-      reply: (to, message) => this.#driver.reply(to, message),
+      reply: (to, message) => {
+        if (this.#isRunning) this.#send([to], 'sync', encodePeerMessage(message))
+      },
       unreadable: (error) =>
         this.#logger.error({ err: error }, 'a peer asked for a record that is damaged here'),
       fatal: (error) => this.#isRunning && this.#fatal(error),
@@ -110,8 +108,8 @@ export class Validator {
       executed: (execution) => this.#onExecuted(execution),
       fatal: this.#fatal,
     })
-    this.#checkpointer = new Checkpointer(chain, this.#fatal)
-    this.#network = this.#createNetwork()
+    this.#snapshots = new SnapshotHost(setup, chain, context)
+    this.#network = createNetwork(setup, this.#faults.shaper, this.#framePorts())
     const committeeSizes = Array.from({ length: genesis.shards }, () => genesis.validatorsPerShard)
     this.#relay = new RelayHost(chain.ledger, this.#network, {
       validator: config.validator,
@@ -146,7 +144,8 @@ export class Validator {
   static async start(setup: NodeSetup, context: ValidatorContext): Promise<Validator> {
     const metrics = new ValidatorMetrics(setup)
     const faults = await FaultApi.open(setup, context.logger)
-    const chain = await openChain(setup, (group) => metrics.onSync(group))
+    const warn = (sentence: string) => context.logger.warn(sentence)
+    const chain = await openChain(setup, (group) => metrics.onSync(group), warn)
     const validator = new Validator(setup, chain, metrics, { ...context, faults })
     await validator.#begin()
     return validator
@@ -172,32 +171,32 @@ export class Validator {
     this.#driver.stop()
     await this.#network.stop()
     await this.#executor.stop()
-    await this.#checkpointer.finish()
+    await this.#snapshots.stop()
     await this.#chain.store.close()
     await this.#chain.log.close()
     await this.#pool.close()
     this.#metrics.close()
   }
 
+  /** Resolves when a state came from peers: stop this validator, and start it again. */
+  get joined(): Promise<void> {
+    return this.#snapshots.joined
+  }
+
   updateAddressBook(peers: NodeSetup['peers']): void {
-    this.#network.updateAddressBook(peers)
+    if (this.#isRunning) this.#network.updateAddressBook(peers)
   }
 
   async #begin(): Promise<void> {
-    const { summary, unexecuted, replica } = this.#chain
+    const { summary, hasState, replica } = this.#chain
     if (summary.tornBytes > 0)
       this.#logger.warn(
         { bytes: summary.tornBytes },
         'dropped a cut-off write at the end of the log',
       )
-    if (summary.stateAheadBy > 0)
-      this.#logger.warn(
-        { heights: summary.stateAheadBy },
-        'the state is ahead of the log: thrown away and executed again',
-      )
     for (const notice of this.#chain.notices) this.#ring.push(notice)
-    for (const block of unexecuted) this.#executor.enqueue(block)
-    await this.#executor.idle()
+    await this.#executor.catchUp()
+    this.#snapshots.work()
     this.#logger.info(
       { ...summary, height: replica.tip.height, view: replica.view, votes: replica.canVote },
       'log read',
@@ -208,48 +207,40 @@ export class Validator {
       )
     await this.#network.start()
     this.#isRunning = true
-    this.#relay.start()
+    if (hasState) this.#relay.start()
+    else this.#join()
     this.#driver.feed({ kind: 'start', nonce: randomInt(2 ** 48 - 1) })
     await this.#rpc.start()
     await this.#faults.start()
   }
 
-  #createNetwork(): PeerNetwork {
-    const { config, genesis, networkId, keys, peers } = this.#setup
-    const network = new PeerNetwork({
-      self: { shard: config.shard, validator: config.validator },
-      peerSeed: keys.peerSeed.reveal(),
-      networkId,
-      committees: committeesOf(genesis),
-      listen: parseHostPort(config.listen.p2p),
-      addressBook: peers,
-      shaper: this.#faults.shaper,
-    })
-    network.onFrame((from, purpose, frame) => this.#onFrame(from, purpose, frame))
-    return network
+  #join(): void {
+    this.#driver.stop()
+    this.#transactions.close()
+    this.#snapshots.join((to, frame) => this.#send([to], 'sync', frame))
   }
 
-  #onFrame(from: Seat, purpose: Purpose, frame: Uint8Array): void {
-    if (!this.#isRunning) return
-    const isOurShard = from.shard === this.#setup.config.shard
-    if (isOurShard && !this.#driver.isHeard(from.validator)) return
-    // Members of other shards have no reason to send us anything else, and long messages cost time
-    // to read.
-    if (!isOurShard && (purpose !== 'crossshard' || !isImportFrame(frame)))
-      return this.#metrics.onMalformed()
-    const decoded = decodeWith(frame, readPeerMessage)
-    if (decoded.kind === 'malformed') {
-      const bytes = frame.length
-      if (isOurShard) this.#driver.feed({ kind: 'undecodable', from: from.validator, bytes })
-      return this.#metrics.onMalformed()
+  #framePorts(): FramePorts {
+    const isMember = ({ shard }: Seat) => shard === this.#setup.config.shard
+    return {
+      isHeard: (from) =>
+        this.#isRunning && (!isMember(from) || this.#driver.isHeard(from.validator)),
+      message: (from, message) => {
+        if (message.kind === 'state') return this.#snapshots.onState(from, message.bytes)
+        if (message.kind !== 'fetchState')
+          return this.#driver.feed({ kind: 'message', from, message })
+        void this.#answers.answerWith(from, 'state', () => this.#snapshots.answer(message.bytes))
+      },
+      bundle: (from, bundle) => {
+        this.#metrics.onBundle()
+        this.#relay.onBundle(bundle)
+        this.#driver.feed({ kind: 'foreignImport', from, bundle })
+      },
+      malformed: (from, bytes) => {
+        if (isMember(from)) this.#driver.feed({ kind: 'undecodable', from: from.validator, bytes })
+        this.#metrics.onMalformed()
+      },
     }
-    const message = decoded.value
-    if (isOurShard) return this.#driver.feed({ kind: 'message', from: from.validator, message })
-    if (message.kind !== 'import' || message.bundle.header.shard !== from.shard)
-      return this.#metrics.onMalformed()
-    this.#metrics.onBundle()
-    this.#relay.onBundle(message.bundle)
-    this.#driver.feed({ kind: 'foreignImport', from: from.validator, bundle: message.bundle })
   }
 
   #driverPorts(): DriverPorts {
@@ -272,7 +263,7 @@ export class Validator {
       },
       serve: ({ to, request }) => void this.#answers.answer(to, request),
       batchLogged: ({ digest, replaces }) => this.#transactions.onBatchLogged(digest, replaces),
-      needState: () => this.#fatal(new Error('the peers have pruned what this validator misses')),
+      needState: () => this.#join(),
       note: (note) => this.#metrics.onNote(note, this.#logger),
       stepped: (seconds) => this.#metrics.onStep(seconds),
       fatal: this.#fatal,
@@ -300,6 +291,7 @@ export class Validator {
   /** What is on disk can be served, and will be executed soon. */
   #onLogged(record: LogRecord, position: number): void {
     this.#chain.index.add(record, position)
+    if (record.kind === 'epochStart') this.#snapshots.onEpochStart(record)
     if (record.kind === 'batch')
       this.#bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
     if (record.kind === 'import')
@@ -317,6 +309,7 @@ export class Validator {
     this.#chain.roots.add({ height: executed.height, roots: executed.roots })
     this.#chain.events.add(notice)
     this.#metrics.onExecuted(execution)
+    this.#snapshots.onExecuted(execution.proposal)
     if (!this.#isRunning) return this.#chain.noteExecuted(executed.height, executed.roots)
     this.#driver.feed(executedInputOf(executed))
     this.#live.onExecuted(execution)
@@ -330,7 +323,6 @@ export class Validator {
       this.#metrics.onOwnBatchOrdered(ageMs)
       this.#live.onOwnBatch(ageMs)
     }
-    this.#checkpointer.consider()
   }
 
   #createAdmissionQueue(rules: FormRules): AdmissionQueue {
@@ -375,6 +367,7 @@ export class Validator {
       receipts: this.#receipts,
       ring: this.#ring,
       live: this.#live,
+      joining: () => this.#snapshots.joining,
       transactions: this.#transactions,
       parameters: { protocol, accounts, seed, instance },
     })
@@ -386,15 +379,4 @@ export interface ValidatorContext {
   readonly logger: Logger
   /** The validator cannot go on; called at most a few times, the first one counts. */
   readonly onFatal: (error: unknown) => void
-}
-
-/** The static rules of this shard, from the genesis. */
-function formRulesOf({ config, genesis, networkId }: NodeSetup): FormRules {
-  const slots = slotRangeOf(config.shard, genesis.shards)
-  return {
-    networkTag: networkTagOf(networkId),
-    slotFirst: slots.first,
-    slotEnd: slots.end,
-    payloadBytesMax: genesis.protocol.payloadBytesMax,
-  }
 }

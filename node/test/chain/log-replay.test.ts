@@ -14,11 +14,10 @@ test('a validator that restarts from a checkpoint serves the blocks below it too
   const machine = cluster.machine(0)
   const checkpoint = machine.executed.slice(0, 5)
   const index = new ChainIndex()
-  const replay = new LogReplay(index, new Recovery(cluster.optionsOf(0), checkpoint), 5)
+  const replay = new LogReplay(index, new Recovery(cluster.optionsOf(0), checkpoint))
   const disk = machine.disk.map(encodeLogRecord)
   for (const [position, bytes] of disk.entries()) assert.equal(replay.take(position, bytes), null)
   assert.equal(index.height, machine.committed.length)
-  assert.equal(replay.unexecuted[0]?.proposal.header.height, 6)
   const lookup = findAnswer(index, { kind: 'blocks', fromHeight: 1 })
   let step = lookup.next(new Uint8Array(0))
   while (step.done !== true) {

@@ -15,6 +15,7 @@ export {
   type ReplicaParameters,
   type Timing,
   type EpochLimits,
+  UNORDERED_BATCHES_MAX,
   deriveParameters,
   parametersAfter,
   trustOf,

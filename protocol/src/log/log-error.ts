@@ -17,6 +17,8 @@ export type LogErrorCode =
   | 'inputOutput'
   /** The log was closed, or stopped by an error before. */
   | 'closed'
+  /** The record was pruned while somebody waited for it. */
+  | 'pruned'
   /** The data folder lies in memory, where nothing is durable. */
   | 'memoryFileSystem'
 
@@ -44,4 +46,4 @@ export function damagedError(file: string, offset: number, what: string): LogErr
 
 /** What a person does about damage. */
 export const REMEDY =
-  'Move the data folder away and start the validator without it: it fetches the chain from its peers as an observer and does not vote. Or put a whole good copy of the folder in its place.'
+  'Move the data folder away and start the validator without it: it fetches the state from its peers and votes again from the next epoch on.'

@@ -22,6 +22,8 @@ export interface TailOptions {
   readonly networkId: Hash
   /** Budget of the whole log in bytes. */
   readonly diskBytesMax: number
+  /** Bytes of that budget that snapshots take now. */
+  readonly otherBytes?: () => number
   /** In place of `SEGMENT_FULL_BYTES`. */
   readonly segmentBytesMax?: number
   readonly checksum: Checksum
@@ -169,10 +171,11 @@ export class LogTail {
 
   #mustAfford(bytes: number): void {
     const { diskBytesMax, folder } = this.#options
-    if (this.#bytesUsed + bytes <= diskBytesMax) return
+    const used = this.#bytesUsed + (this.#options.otherBytes?.() ?? 0)
+    if (used + bytes <= diskBytesMax) return
     throw new LogError(
       'budget',
-      `${folder}: the log has used ${this.#bytesUsed} of its ${diskBytesMax} bytes (diskBytesMax) and needs ${bytes} more; raise the budget, or end this testnet.`,
+      `${folder}: log and snapshots have used ${used} of their ${diskBytesMax} bytes (diskBytesMax) and need ${bytes} more; raise the budget, or end this testnet.`,
     )
   }
 

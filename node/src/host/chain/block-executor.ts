@@ -5,7 +5,7 @@ import type { Certificate, ImportBundle, Proposal } from '@shardnet/protocol/wir
 import type { CommitNotice } from '../rpc/validator-api.ts'
 import type { BodyCache } from './body-cache.ts'
 import type { ChainReader } from './chain-reader.ts'
-import { executeFinal, gatherBlock, type CommitEffect } from './final-block.ts'
+import { executeFinal, gatherBlock, type CommitEffect, findUnexecuted } from './final-block.ts'
 
 /** A final block with its execution. */
 export interface Execution {
@@ -46,9 +46,15 @@ export class BlockExecutor {
     this.#draining ??= this.#drain()
   }
 
-  /** Resolves when everything that was queued is executed. */
-  async idle(): Promise<void> {
-    await this.#draining
+  /** Executes the final blocks that the log has above the ledger's height, before any other. */
+  async catchUp(): Promise<void> {
+    const { reader, ledger } = this.#ports
+    while (!this.#isStopped) {
+      const block = await reader.run(findUnexecuted(reader.index, ledger))
+      if (block === null) return
+      this.enqueue(block)
+      await this.#draining
+    }
   }
 
   /** Ends after the block that is being executed. */

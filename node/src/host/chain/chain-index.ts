@@ -1,5 +1,11 @@
 import { type Hash, must } from '@shardnet/protocol/primitives'
-import { batchDigestOf, blockHashOf, importDigestOf, type LogRecord } from '@shardnet/protocol/wire'
+import {
+  batchDigestOf,
+  blockHashOf,
+  importDigestOf,
+  type LogRecord,
+  type EpochLink,
+} from '@shardnet/protocol/wire'
 
 /** A final block as the index knows it. */
 export interface IndexedBlock {
@@ -14,6 +20,8 @@ export interface LogPart {
   readonly height: number
   /** Of its epoch start, which begins a segment; 0 in the first epoch. */
   readonly position: number
+  /** Proves that block; null in the first epoch. */
+  readonly link: EpochLink | null
 }
 
 /**
@@ -27,7 +35,7 @@ export class ChainIndex {
   readonly #commitCertificates = new Map<Hash, number>()
   /** Hash of the final block i + 1 heights above the first part's. */
   readonly #final: Hash[] = []
-  readonly #parts: LogPart[] = [{ epoch: 0, height: 0, position: 0 }]
+  readonly #parts: LogPart[] = [{ epoch: 0, height: 0, position: 0, link: null }]
 
   /** Notes a record that is on disk at a position. */
   add(record: LogRecord, position: number): void {
@@ -48,7 +56,7 @@ export class ChainIndex {
       case 'epochStart': {
         const { epoch, height } = record.link.header
         const isBehindGap = height > this.height
-        this.#parts.push({ epoch: epoch + 1, height, position })
+        this.#parts.push({ epoch: epoch + 1, height, position, link: record.link })
         if (isBehindGap) this.dropBefore(epoch + 1)
         return
       }

@@ -48,10 +48,10 @@ export class Checkpointer {
     if (this.#saving === null && isDue && height > this.#savedHeight) this.#saving = this.#save()
   }
 
-  /** The last save of an orderly end. */
-  async finish(): Promise<void> {
+  /** The last save of an orderly end, unless a restart has to execute an epoch end again. */
+  async finish(isHeld = false): Promise<void> {
     await this.#saving
-    if (this.#ledger.height > this.#savedHeight) await this.#save()
+    if (!isHeld && this.#ledger.height > this.#savedHeight) await this.#save()
   }
 
   async #save(): Promise<void> {

@@ -11,7 +11,13 @@ import { writeCommitEvent, type ImportBundle, isWithoutTrace } from '@shardnet/p
 import type { CommitNotice } from '../rpc/validator-api.ts'
 import type { BodyCache } from './body-cache.ts'
 import type { ChainIndex } from './chain-index.ts'
-import { findBatch, findImport, type Lookup } from './log-lookup.ts'
+import {
+  findBatch,
+  findImport,
+  type Lookup,
+  findCommitCertificate,
+  findProposal,
+} from './log-lookup.ts'
 
 export type CommitEffect = Extract<Effect, { kind: 'commit' }>
 
@@ -20,6 +26,18 @@ export interface BodySources {
   readonly index: ChainIndex
   readonly bodies: BodyCache<Uint8Array>
   readonly bundles: BodyCache<ImportBundle>
+}
+
+/** The final block that a ledger executes next, at a start; null when the log has no more. */
+export function* findUnexecuted(
+  index: ChainIndex,
+  ledger: Pick<Ledger, 'height'>,
+): Lookup<CommitEffect | null> {
+  // mutant: executed-twice
+  const hash = index.hashAt(ledger.height + 1)
+  if (hash === undefined) return null
+  const proposal = must(yield* findProposal(index, hash), 'a final block is in the log')
+  return { kind: 'commit', hash, proposal, certificate: yield* findCommitCertificate(index, hash) }
 }
 
 /** A final block with all that it names, from memory or else from the log. */

@@ -63,8 +63,8 @@ export function* findAnswer(index: ChainIndex, request: ServeRequest): Lookup<Pe
     }
     case 'link': {
       if (request.epoch < index.first.epoch) return stamped({ kind: 'gone' }, request.epoch)
-      const record = yield* readAt(index.partOf(request.epoch + 1)?.position)
-      return record?.kind === 'epochStart' ? { kind: 'link', link: record.link } : null
+      const link = index.partOf(request.epoch + 1)?.link
+      return link ? { kind: 'link', link } : null
     }
     case 'blocks':
       return yield* findRange(index, request.fromHeight)

@@ -1,28 +1,21 @@
-import type { Effect, Recovery } from '@shardnet/protocol/consensus'
+import type { Recovery } from '@shardnet/protocol/consensus'
+import { placeOf } from '@shardnet/protocol/log'
 import { decodeWith } from '@shardnet/protocol/primitives'
 import { readLogRecord } from '@shardnet/protocol/wire'
 import type { ChainIndex } from './chain-index.ts'
 
-type CommitEffect = Extract<Effect, { kind: 'commit' }>
-
-/**
- * Takes a log's records, one by one, into the index and the replica, and keeps what the ledger
- * still has to execute.
- */
+/** Takes a log's records, one by one, into the index and the replica. */
 export class LogReplay {
-  /** Final blocks above the ledger's height, in order: to be executed before anything else. */
-  readonly unexecuted: CommitEffect[] = []
   readonly #index: ChainIndex
   readonly #recovery: Recovery
-  readonly #ledgerHeight: number
   #records = 0
 
-  constructor(index: ChainIndex, recovery: Recovery, ledgerHeight: number) {
+  constructor(index: ChainIndex, recovery: Recovery) {
     this.#index = index
     this.#recovery = recovery
-    this.#ledgerHeight = ledgerHeight
   }
 
+  /** Without those that an interrupted pruning left in front of the first whole part. */
   get records(): number {
     return this.#records
   }
@@ -31,16 +24,21 @@ export class LogReplay {
   take(position: number, bytes: Uint8Array): string | null {
     const decoded = decodeWith(bytes, readLogRecord)
     if (decoded.kind === 'malformed') return `record ${this.#records}: ${decoded.reason}`
+    const isBehindPruned = this.#records === 0 && placeOf(position).segment > 1
+    if (isBehindPruned && decoded.value.kind !== 'epochStart') return null
     this.#index.add(decoded.value, position)
     for (const effect of this.#recovery.take(decoded.value)) {
       if (effect.kind === 'halt') return effect.reason
-      if (effect.kind !== 'commit') continue
-      const { height } = effect.proposal.header
-      this.#index.addFinal({ height, hash: effect.hash })
-      // mutant: executed-twice
-      if (height > this.#ledgerHeight) this.unexecuted.push(effect)
+      if (effect.kind === 'commit')
+        this.#index.addFinal({ height: effect.proposal.header.height, hash: effect.hash })
     }
     this.#records++
     return null
+  }
+
+  /** What is wrong with a log that ends here, in this segment, or null. */
+  finish(lastSegment: number): string | null {
+    const isHeadless = this.#records === 0 && lastSegment > 1
+    return isHeadless ? 'the first segments of the current epoch are missing' : null
   }
 }

@@ -1,126 +1,113 @@
 import { performance } from 'node:perf_hooks'
+import { crc32 } from 'node:zlib'
+import { Recovery, trustOf, type Replica, type ReplicaOptions } from '@shardnet/protocol/consensus'
+import { Ledger, ACCOUNTS_MAX, type LedgerParameters } from '@shardnet/protocol/ledger'
+import { LogError, REMEDY } from '@shardnet/protocol/log'
+import { must } from '@shardnet/protocol/primitives'
+import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol/wire'
 import { balanceOf, committeesOf, GENESIS_EPOCH } from '../../config/genesis.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
-import { type Effect, Recovery, type Replica } from '@shardnet/protocol/consensus'
-import {
-  Ledger,
-  StateStoreError,
-  ACCOUNTS_MAX,
-  type LedgerParameters,
-} from '@shardnet/protocol/ledger'
-import { LogError } from '@shardnet/protocol/log'
-import type { Roots } from '@shardnet/protocol/wire'
-import { dataFoldersOf } from '../data-folders.ts'
 import { createCrypto } from '../crypto/crypto.ts'
-import { WriteAheadLog, type GroupSynced } from '../log/write-ahead-log.ts'
-import { StateStore } from '../state-store/state-store.ts'
+import { dataFoldersOf } from '../data-folders.ts'
+import { WriteAheadLog, type GroupSynced, type OpenedLog } from '../log/write-ahead-log.ts'
+import { Retention } from '../snapshot/retention.ts'
+import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
+import type { Snapshots } from '../snapshot/snapshot-keeper.ts'
 import { tableHash } from '../table-hash.ts'
-import type { CommitNotice } from '../rpc/validator-api.ts'
 import { ChainIndex } from './chain-index.ts'
-import { EventHistory } from './event-history.ts'
 import { LogReplay } from './log-replay.ts'
-import { RootsHistory } from './roots-history.ts'
+import { openState, type OpenedState } from './opened-state.ts'
 
 /** A row of the account table: key and address. */
 const ACCOUNT_ROW_BYTES = 64
 
-/** A validator's data folder, read to its end. */
-export interface OpenedChain {
+/** A validator's data folder, read to its end. The blocks above the ledger's height come first. */
+export interface OpenedChain extends OpenedState {
   readonly log: WriteAheadLog
-  readonly store: StateStore
   readonly index: ChainIndex
-  readonly ledger: Ledger
-  readonly roots: RootsHistory
-  readonly events: EventHistory
-  /** Commit events at and below the checkpoint, ascending. */
-  readonly notices: readonly CommitNotice[]
+  readonly snapshots: Snapshots
   readonly replica: Replica
-  /** Final blocks above the ledger's height, in order: to be executed before anything else. */
-  readonly unexecuted: readonly Extract<Effect, { kind: 'commit' }>[]
-  /** Reports to the replica, before it starts, that a block of `unexecuted` was executed. */
+  /** Reports to the replica, before it starts, that a block of the log was executed. */
   noteExecuted(height: number, roots: Roots): void
   readonly summary: {
     readonly records: number
     readonly readMs: number
     readonly tornBytes: number
-    /** Heights that a state was ahead of the log; it was thrown away then. */
-    readonly stateAheadBy: number
   }
 }
 
 /**
- * Opens the folder, restores the ledger from its checkpoint and the replica from the log. A log
- * that lost its end proves less than the checkpoint was made from: the checkpoint is thrown away
- * then, because blocks could not be executed on it in order.
+ * Opens the folder, restores the replica from the log, and the ledger from a state that fits it.
  * @throws LogError, StateFolderError with one sentence for the person who runs the validator.
  */
 export async function openChain(
   setup: NodeSetup,
   onSync: (group: GroupSynced) => void,
+  warn: (sentence: string) => void,
 ): Promise<OpenedChain> {
-  const opened = await openOnce(setup, onSync)
-  const stateAheadBy = opened.ledger.height - opened.replica.final.deliveredHeight
-  if (stateAheadBy <= 0) return opened
-  await opened.store.close()
-  await opened.log.close()
-  await StateStore.discard(dataFoldersOf(setup.config.dataDirectory).state)
-  const again = await openOnce(setup, onSync)
-  // The first reading repaired the log: the second one found it whole.
-  const { tornBytes } = opened.summary
-  return { ...again, summary: { ...again.summary, tornBytes, stateAheadBy } }
+  const { config, networkId } = setup
+  const { diskBytesMax, shard } = config
+  const folders = dataFoldersOf(config.dataDirectory)
+  let retention: Retention | null = null
+  const budget = { diskBytesMax, otherBytes: () => retention?.bytesUsed ?? 0 }
+  const opened = await WriteAheadLog.open({ directory: folders.log, networkId, ...budget, onSync })
+  // In a list that is emptied: it may be large, and the functions made here live on.
+  const genesis = [createGenesisLedger(setup)]
+  const options = replicaOptionsOf(setup, must(genesis[0], 'a genesis').roots)
+  const recovery = new Recovery(options, [])
+  const { index, summary, join } = await replayLog(opened, recovery, folders.log)
+  const folder = new SnapshotFolder(folders.snapshot)
+  const context = { parameters: parametersOf(setup), trust: trustOf(options), checksum: crc32 }
+  const store = { directory: folders.state, networkId, shard }
+  if ((await folder.open()).length > 0) genesis.pop()
+  const takeGenesis = () => genesis.pop() ?? createGenesisLedger(setup)
+  const state = await openState({ index, store, folder, context, genesis: takeGenesis, join, warn })
+  genesis.pop()
+  const { log } = opened
+  retention = new Retention({ context, index, log, diskBytesMax }, await folder.open())
+  const noteExecuted = (height: number, roots: Roots) => recovery.executed(height, roots)
+  for (const { height, roots } of [...state.roots.entries, state.ledger])
+    noteExecuted(height, roots)
+  const snapshots = { context, folder, retention, log }
+  return { ...state, log, index, snapshots, replica: recovery.finish(), noteExecuted, summary }
 }
 
-async function openOnce(
-  setup: NodeSetup,
-  onSync: (group: GroupSynced) => void,
-): Promise<OpenedChain> {
-  const { config, genesis, networkId, keys } = setup
-  const folders = dataFoldersOf(config.dataDirectory)
-  const { log, recovered } = await WriteAheadLog.open({
-    directory: folders.log,
-    networkId,
-    diskBytesMax: config.diskBytesMax,
-    onSync,
-  })
-  const genesisLedger = createGenesisLedger(setup)
-  const genesisRoots = genesisLedger.roots
-  const { store, ledger, ...histories } = await openState(setup, genesisLedger)
-  const recovery = new Recovery(
-    {
-      networkId,
-      epoch: GENESIS_EPOCH,
-      shard: config.shard,
-      committees: committeesOf(genesis),
-      self: config.validator,
-      genesisRoots,
-      batchBytesMax: genesis.protocol.batchBytesMax,
-      timing: genesis.protocol,
-      epochLimits: genesis.protocol,
-      crypto: createCrypto(keys),
-    },
-    histories.roots.entries,
-  )
+async function replayLog({ log, recovered }: OpenedLog, recovery: Recovery, folder: string) {
   const index = new ChainIndex()
-  const replay = new LogReplay(index, recovery, ledger.height)
-  const startMs = performance.now()
-  for await (const { position, bytes } of recovered) {
+  const replay = new LogReplay(index, recovery)
+  const take = (position: number, bytes: Uint8Array): void => {
     const problem = replay.take(position, bytes)
-    if (problem !== null) throw new LogError('damaged', `${folders.log}: ${problem}.`)
+    if (problem !== null) throw new LogError('damaged', `${folder}: ${problem}.`)
   }
+  const startMs = performance.now()
+  for await (const { position, bytes } of recovered) take(position, bytes)
+  const problem = replay.finish(log.segmentNumber)
+  if (problem !== null) throw new LogError('damaged', `${folder}: ${problem}. ${REMEDY}`)
   const readMs = performance.now() - startMs
-  const tornBytes = log.tornTail?.bytes ?? 0
-  const summary = { records: replay.records, readMs, tornBytes, stateAheadBy: 0 }
-  const noteExecuted = (height: number, roots: Roots) => recovery.executed(height, roots)
+  const summary = { records: replay.records, readMs, tornBytes: log.tornTail?.bytes ?? 0 }
+  const join = async (start: EpochStart): Promise<void> => {
+    const records = recovery.recordsToJoin(start).map(encodeLogRecord)
+    const positions = await log.append(records, true)
+    for (const [at, bytes] of records.entries()) take(must(positions[at], 'a position'), bytes)
+  }
+  return { index, summary, join }
+}
+
+function replicaOptionsOf(
+  { config, genesis, networkId, keys }: NodeSetup,
+  genesisRoots: Roots,
+): ReplicaOptions {
   return {
-    log,
-    store,
-    index,
-    ledger,
-    ...histories,
-    replica: recovery.finish(),
-    unexecuted: replay.unexecuted,
-    noteExecuted,
-    summary,
+    networkId,
+    epoch: GENESIS_EPOCH,
+    shard: config.shard,
+    committees: committeesOf(genesis),
+    self: config.validator,
+    genesisRoots,
+    batchBytesMax: genesis.protocol.batchBytesMax,
+    timing: genesis.protocol,
+    epochLimits: genesis.protocol,
+    crypto: createCrypto(keys),
   }
 }
 
@@ -140,37 +127,4 @@ function createGenesisLedger(setup: NodeSetup): Ledger {
   const bytes = genesis.accounts.perShard * ACCOUNT_ROW_BYTES
   const rows = accounts.subarray(config.shard * bytes, (config.shard + 1) * bytes)
   return Ledger.genesis(parametersOf(setup), rows, balanceOf(genesis), tableHash)
-}
-
-/**
- * The checkpoint is a cache of the log: what is damaged or of another network is thrown away and
- * computed again.
- */
-async function openState(
-  setup: NodeSetup,
-  genesisLedger: Ledger,
-): Promise<Pick<OpenedChain, 'store' | 'ledger' | 'roots' | 'events' | 'notices'>> {
-  const { config, networkId } = setup
-  const options = {
-    directory: dataFoldersOf(config.dataDirectory).state,
-    networkId,
-    shard: config.shard,
-  }
-  for (let attempt = 1; ; attempt++) {
-    let store: StateStore | null = null
-    try {
-      store = await StateStore.open(options)
-      const stored = await store.load()
-      const roots = new RootsHistory()
-      const events = new EventHistory()
-      if (stored === null) return { store, ledger: genesisLedger, roots, events, notices: [] }
-      const { notices, rest } = events.load(stored.entries)
-      const ledger = Ledger.restore(parametersOf(setup), roots.load(rest), tableHash)
-      return { store, ledger, roots, events, notices }
-    } catch (error) {
-      await store?.close()
-      if (!(error instanceof StateStoreError) || attempt > 1) throw error
-      await StateStore.discard(options.directory)
-    }
-  }
 }

@@ -15,7 +15,7 @@ const AT_ONCE_MAX = 32
  */
 const ANSWERS = { share: { least: 0.25, most: 0.25 }, burstMs: 50 }
 /** Milliseconds that an answer takes after its first read, on a slow core. */
-const READ_MS = { batch: 0.5, import: 0.5, proposal: 0.5, link: 0.5, blocks: 3 } as const
+const READ_MS = { batch: 0.5, import: 0.5, proposal: 0.5, link: 0.5, blocks: 3, state: 3 } as const
 /** Positions that cannot be read are reported once each, and at most this many. */
 const REPORTS_MAX = 64
 
@@ -48,14 +48,22 @@ export class PeerAnswers {
     this.#ports = ports
   }
 
-  async answer(to: number, request: ServeRequest): Promise<void> {
+  answer(to: number, request: ServeRequest): Promise<void> {
+    return this.answerWith(to, request.kind, () => this.#reader.answer(request))
+  }
+
+  /** The same for an answer from elsewhere; `read` may throw a LogError. */
+  async answerWith(
+    to: number,
+    kind: keyof typeof READ_MS,
+    read: () => Promise<PeerMessage | null>,
+  ): Promise<void> {
     const peer = this.#peers.get(to) ?? { underWay: 0 }
     this.#peers.set(to, peer)
     if (peer.underWay >= AT_ONCE_MAX) return
     peer.underWay++
     try {
-      const read = () => this.#reader.answer(request)
-      const message = await this.#turns.run(peer, read, READ_MS[request.kind])
+      const message = await this.#turns.run(peer, read, READ_MS[kind])
       if (message !== null) this.#turns.timed(peer, () => this.#ports.reply(to, message))
     } catch (error) {
       if (error instanceof LogError) this.#report(error)
@@ -66,7 +74,8 @@ export class PeerAnswers {
   }
 
   #report(error: LogError): void {
-    if (error.code === 'closed' || this.#reported.has(error.message)) return
+    if (error.code === 'closed' || error.code === 'pruned' || this.#reported.has(error.message))
+      return
     if (this.#reported.size >= REPORTS_MAX) return
     this.#reported.add(error.message)
     this.#ports.unreadable(error)

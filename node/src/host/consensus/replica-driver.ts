@@ -8,12 +8,7 @@ import {
   type Replica,
   step,
 } from '@shardnet/protocol/consensus'
-import {
-  encodeLogRecord,
-  type LogRecord,
-  encodePeerMessage,
-  type PeerMessage,
-} from '@shardnet/protocol/wire'
+import { encodeLogRecord, type LogRecord, encodePeerMessage } from '@shardnet/protocol/wire'
 
 import { HaltError } from './halt-error.ts'
 import { isOfBlock, Pace } from './pace.ts'
@@ -86,11 +81,6 @@ export class ReplicaDriver {
     } finally {
       this.#isStepping = false
     }
-  }
-
-  /** Sends an answer that was read from the log. */
-  reply(to: number, message: PeerMessage): void {
-    if (!this.#isStopped) this.#ports.send([to], 'sync', encodePeerMessage(message))
   }
 
   /** No input is taken and no timer fires afterwards. */

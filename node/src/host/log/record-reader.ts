@@ -37,6 +37,16 @@ export class RecordReader {
     }
   }
 
+  /** A removed file keeps its space while it is open. */
+  async forget(segment: number): Promise<void> {
+    const open = this.#files.get(segment)
+    this.#files.delete(segment)
+    await open?.then(
+      (file) => file.close(),
+      () => {},
+    )
+  }
+
   async close(): Promise<void> {
     const files = await Promise.all(this.#files.values())
     this.#files.clear()

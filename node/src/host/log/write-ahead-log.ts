@@ -14,6 +14,7 @@ import {
   type RecoveredLog,
   type TornTail,
   type LoggedRecord,
+  placeOf,
 } from '@shardnet/protocol/log'
 import { must, mustHold, type Hash } from '@shardnet/protocol/primitives'
 import type { FilePort, OpenFile } from './file-port.ts'
@@ -38,6 +39,8 @@ export interface LogOptions {
   readonly networkId: Hash
   /** Budget of the whole log in bytes. */
   readonly diskBytesMax: number
+  /** Bytes of that budget that snapshots take now. */
+  readonly otherBytes?: () => number
   readonly onSync?: (group: GroupSynced) => void
   /** The disk, unless a test puts a worse one in. */
   readonly files?: FilePort
@@ -114,6 +117,16 @@ export class WriteAheadLog {
     return this.#tail.bytesUsed
   }
 
+  /** Number of the segment that groups go to; 0 before the first. */
+  get segmentNumber(): number {
+    return this.#tail.segmentNumber
+  }
+
+  /** The segments in front of it, ascending. */
+  get earlier(): LogTail['earlier'] {
+    return this.#tail.earlier
+  }
+
   /** Bytes that wait for their group. */
   get bytesWaiting(): number {
     return this.#waitingBytes
@@ -166,6 +179,22 @@ export class WriteAheadLog {
     if (this.#state === 'closed') throw new LogError('closed', 'The log is closed.')
     try {
       return await this.#reader.read(position)
+    } catch (error) {
+      if (placeOf(position).segment < (this.earlier[0]?.number ?? this.segmentNumber))
+        throw new LogError('pruned', 'The record was pruned.')
+      throw asLogError(error, this.#folder.folder)
+    }
+  }
+
+  /** Removes the first segment, durably. @throws LogError `inputOutput`, `sync`. */
+  async prune(): Promise<void> {
+    const { files, folder } = this.#folder
+    const { number } = must(this.earlier[0], 'the last segment is never pruned')
+    this.#tail.onPruned()
+    try {
+      await files.remove(join(folder, segmentName(number)))
+      await files.syncFolder(folder)
+      await this.#reader.forget(number)
     } catch (error) {
       throw asLogError(error, this.#folder.folder)
     }

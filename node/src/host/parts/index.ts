@@ -9,6 +9,7 @@ export { ChainIndex } from '../chain/chain-index.ts'
 export {
   executedInputOf,
   executeFinal,
+  findUnexecuted,
   gatherBlock,
   type CommitEffect,
 } from '../chain/final-block.ts'
@@ -18,3 +19,5 @@ export { RelayPusher } from '../chain/relay-pusher.ts'
 export { RootsHistory } from '../chain/roots-history.ts'
 export { createCrypto } from '../crypto/crypto.ts'
 export type { CommitNotice } from '../rpc/validator-api.ts'
+export { stateSourcesOf } from '../chain/state-sources.ts'
+export { Retention, type DiskStep } from '../snapshot/retention.ts'

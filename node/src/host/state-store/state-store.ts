@@ -134,13 +134,9 @@ export class StateStore {
     mustHold(this.#height === null || height > this.#height, 'saved heights ascend')
     mustHold(!this.#isSaving, 'one save at a time')
     this.#isSaving = true
-    const batch = this.#level.batch()
     try {
+      const batch = this.#batchOf(puts)
       batch.put(META_KEY, sealEntry(META_KEY, encodeMeta(this.#options, height)))
-      for (const { key, value } of puts) {
-        const stored = storedKey(key)
-        batch.put(stored, sealEntry(stored, value))
-      }
       for (const key of deletes) batch.del(storedKey(key))
       await batch.write({ sync: false })
       this.#height = height
@@ -149,6 +145,26 @@ export class StateStore {
     } finally {
       this.#isSaving = false
     }
+  }
+
+  /** Puts a whole state into an empty store. Its height comes last: half of it is none. */
+  async fill(height: number, slices: Iterable<readonly StateEntry[]>): Promise<void> {
+    mustHold(this.#height === null, 'only an empty store is filled')
+    try {
+      for (const puts of slices) await this.#batchOf(puts).write({ sync: false })
+    } catch (error) {
+      throw platformError(error, this.#options.directory)
+    }
+    await this.save({ height, puts: [], deletes: [] })
+  }
+
+  #batchOf(puts: readonly StateEntry[]) {
+    const batch = this.#level.batch()
+    for (const { key, value } of puts) {
+      const stored = storedKey(key)
+      batch.put(stored, sealEntry(stored, value))
+    }
+    return batch
   }
 
   async close(): Promise<void> {

@@ -1,0 +1,37 @@
+import { UNORDERED_BATCHES_MAX } from '@shardnet/protocol/consensus'
+import { OUTBOX_MESSAGE_BYTES } from '@shardnet/protocol/wire'
+import type { ProtocolParameters } from './protocol-parameters.ts'
+
+/** What the size of a validator's folder depends on; a genesis has it. */
+export interface DiskFactors {
+  readonly shards: number
+  readonly validatorsPerShard: number
+  readonly accounts: { readonly perShard: number }
+  readonly protocol: ProtocolParameters
+}
+
+/** A block's proposal, votes and certificates in the log. */
+const BLOCK_BYTES = 2_048
+/** An account in a snapshot, with its share of the hashes there. */
+const ACCOUNT_BYTES = 64
+/** Two snapshots stay with their parts of the log, while a third is written and a third begins. */
+const KEPT = 3
+
+/**
+ * The least `diskBytesMax` with which a validator runs for ever (docs/epochs.md), in bytes; 0
+ * without epochs, where none is enough. Accounts and cells that clients add later come on top.
+ */
+export function diskBytesNeeded({
+  shards,
+  validatorsPerShard,
+  accounts,
+  protocol,
+}: DiskFactors): number {
+  const { epochBlocks, epochBytes, batchBytesMax, outboxWindow } = protocol
+  if (epochBlocks === 0) return 0
+  const part = epochBytes + BLOCK_BYTES * epochBlocks
+  const snapshot =
+    ACCOUNT_BYTES * accounts.perShard + OUTBOX_MESSAGE_BYTES * outboxWindow * (shards - 1)
+  const unordered = UNORDERED_BATCHES_MAX * validatorsPerShard * batchBytesMax
+  return KEPT * (part + snapshot) + (KEPT - 1) * unordered
+}

@@ -1,0 +1,121 @@
+import { Ledger, StateStoreError } from '@shardnet/protocol/ledger'
+import { LogError } from '@shardnet/protocol/log'
+import { must } from '@shardnet/protocol/primitives'
+import { readSnapshot, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
+import type { EpochStart } from '@shardnet/protocol/wire'
+import type { CommitNotice } from '../rpc/validator-api.ts'
+import type { SnapshotFile } from '../snapshot/retention.ts'
+import type { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
+import { StateStore, type StateStoreOptions } from '../state-store/state-store.ts'
+import { tableHash } from '../table-hash.ts'
+import type { ChainIndex } from './chain-index.ts'
+import { EventHistory } from './event-history.ts'
+import { RootsHistory } from './roots-history.ts'
+import { stateSourcesOf } from './state-sources.ts'
+
+/** The executed state that a validator starts with. */
+export interface OpenedState {
+  readonly store: StateStore
+  /** False when it has to come from peers; the ledger is empty then. */
+  readonly hasState: boolean
+  readonly ledger: Ledger
+  readonly roots: RootsHistory
+  readonly events: EventHistory
+  /** Commit events at and below the checkpoint, ascending. */
+  readonly notices: readonly CommitNotice[]
+}
+
+export interface StateOptions {
+  readonly index: ChainIndex
+  readonly store: StateStoreOptions
+  readonly folder: SnapshotFolder
+  readonly context: SnapshotContext
+  genesis(): Ledger
+  /** Continues the log in the epoch of a snapshot that is ahead of it. */
+  join(start: EpochStart): Promise<void>
+  warn(sentence: string): void
+}
+
+/**
+ * Restores the ledger from the best source that can be read. Checkpoint and snapshots are caches:
+ * what is damaged is thrown away.
+ * @throws LogError for a snapshot of another network, shard or format, which stays as it is.
+ */
+export async function openState(options: StateOptions): Promise<OpenedState> {
+  const { index, context } = options
+  const files = await options.folder.open()
+  const store = await StateStore.open(options.store).catch(nullIfDamaged)
+  const aheadBy = (store?.height ?? 0) - index.height
+  if (aheadBy > 0)
+    options.warn(
+      `the state is ahead of the log by ${aheadBy} blocks: thrown away and executed again`,
+    )
+  const anew = async (ledger: Ledger, hasState = true): Promise<OpenedState> => {
+    const histories = { roots: new RootsHistory(), events: new EventHistory(), notices: [] }
+    return { store: await emptied(store, options.store), hasState, ledger, ...histories }
+  }
+  for (const source of stateSourcesOf(index, store?.height ?? null, files)) {
+    if (source.kind === 'genesis') return anew(options.genesis())
+    if (source.kind === 'checkpoint') {
+      const state = await loadCheckpoint(must(store, 'a height is stored'), context).catch(
+        nullIfDamaged,
+      )
+      if (state !== null) return state
+      continue
+    }
+    const file = must(
+      files.find(({ epoch }) => epoch === source.epoch),
+      'a source has a file',
+    )
+    const restored = await loadSnapshot(file, options)
+    if (restored === null) continue
+    if (source.isAhead) await options.join(restored.start)
+    const state = await anew(restored.ledger)
+    await state.store.fill(restored.ledger.height, restored.ledger.allEntries())
+    return state
+  }
+  return anew(Ledger.genesis(context.parameters, new Uint8Array(0), 0, tableHash), false)
+}
+
+function nullIfDamaged(error: unknown): null {
+  if (error instanceof StateStoreError) return null
+  throw error
+}
+
+async function emptied(store: StateStore | null, options: StateStoreOptions): Promise<StateStore> {
+  if (store?.height === null) return store
+  await store?.close()
+  await StateStore.discard(options.directory)
+  return StateStore.open(options)
+}
+
+async function loadCheckpoint(
+  store: StateStore,
+  { parameters }: SnapshotContext,
+): Promise<OpenedState> {
+  const [roots, events] = [new RootsHistory(), new EventHistory()]
+  const { notices, rest } = events.load(must(await store.load(), 'a height is stored').entries)
+  const ledger = Ledger.restore(parameters, roots.load(rest), tableHash)
+  return { store, hasState: true, ledger, roots, events, notices }
+}
+
+async function loadSnapshot({ epoch, bytes }: SnapshotFile, options: StateOptions) {
+  const { folder, context } = options
+  try {
+    const restored = readSnapshot(await folder.read(epoch, 0, bytes), context, tableHash)
+    const named = restored.start.link.header.epoch + 1
+    if (named === epoch) return restored
+    throw new LogError(
+      'damaged',
+      `${folder.pathOf(epoch)}: this is the snapshot of epoch ${named}; rename it, or move it away.`,
+    )
+  } catch (error) {
+    if (!(error instanceof SnapshotError)) throw error
+    const sentence = `${folder.pathOf(epoch)}: ${error.message}`
+    if (error.code !== 'damaged' && error.code !== 'unproved')
+      throw new LogError(error.code === 'newerFormat' ? error.code : 'otherNetwork', sentence)
+    options.warn(`thrown away: ${sentence}`)
+    await folder.run({ kind: 'removeSnapshot', epoch })
+    return null
+  }
+}

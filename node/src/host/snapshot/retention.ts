@@ -1,0 +1,169 @@
+import type { FrozenState, Ledger } from '@shardnet/protocol/ledger'
+import { placeOf, type LogTail } from '@shardnet/protocol/log'
+import {
+  draftSnapshot,
+  type SnapshotContext,
+  type SnapshotDraft,
+} from '@shardnet/protocol/snapshot'
+import type { Proposal } from '@shardnet/protocol/wire'
+import type { ChainIndex } from '../chain/chain-index.ts'
+
+/** A durable snapshot: the state that an epoch begins with. */
+export interface SnapshotFile {
+  readonly epoch: number
+  readonly bytes: number
+}
+
+/** One act on the data folder. The next begins when it is done; a crash may follow any of them. */
+export type DiskStep =
+  /** These four make a new snapshot under a temporary name, and give it its own. */
+  | { readonly kind: 'create' }
+  | { readonly kind: 'write'; readonly bytes: Uint8Array; readonly offset: number }
+  | { readonly kind: 'sync' }
+  | { readonly kind: 'rename'; readonly epoch: number }
+  /** Makes the names in the folder of the snapshots durable. */
+  | { readonly kind: 'syncNames' }
+  | { readonly kind: 'removeSnapshot'; readonly epoch: number }
+  /** Removes the log's first segment durably, so that no crash leaves a hole. */
+  | { readonly kind: 'removeSegment' }
+  /** A snapshot is left out, because the budget has no capacity for it. */
+  | { readonly kind: 'overBudget'; readonly epoch: number; readonly bytes: number }
+
+export interface RetentionOptions {
+  readonly context: SnapshotContext
+  readonly index: ChainIndex
+  readonly log: Pick<LogTail, 'earlier' | 'bytesUsed'>
+  /** Of log and snapshots together. */
+  readonly diskBytesMax: number
+  /** In place of `PARTS_MAX`. */
+  readonly partsMax?: number
+}
+
+/** If one of them rots, the other one and the log behind it give the state. */
+const SNAPSHOTS_KEPT = 2
+/**
+ * Older parts stay for validators that were away and for the safety check, while the log is within
+ * this share of the budget and this number of parts: every block costs memory in the index.
+ */
+const HISTORY_SHARE = 1 / 4
+const PARTS_MAX = 16
+
+/** Decides which snapshots are written and what is pruned, in which order. It does no output. */
+export class Retention {
+  readonly #options: RetentionOptions
+  #files: readonly SnapshotFile[]
+  /** The state after the newest epoch end that has no file yet. */
+  #frozen: { readonly epoch: number; readonly state: FrozenState } | null = null
+  #joined: SnapshotDraft | null = null
+  #writing: SnapshotDraft | null = null
+
+  /** @param files what the folder has, ascending. */
+  constructor(options: RetentionOptions, files: readonly SnapshotFile[]) {
+    this.#options = options
+    this.#files = files
+  }
+
+  /** Ascending. */
+  get files(): readonly SnapshotFile[] {
+    return this.#files
+  }
+
+  /** Of all snapshots, with the one that is being written. */
+  get bytesUsed(): number {
+    return this.#files.reduce((sum, { bytes }) => sum + bytes, this.#writing?.bytesMax ?? 0)
+  }
+
+  /**
+   * No checkpoint may be taken now: a restart has to execute the epoch end again. Else `kill -9` of
+   * all would leave nobody with its snapshot.
+   */
+  get isHoldingCheckpoint(): boolean {
+    return this.#frozen !== null || this.#writing !== null
+  }
+
+  /** To be called right after each executed block. An end replaces one that still waits. */
+  onExecuted({ header, body }: Proposal, ledger: Ledger): void {
+    const epoch = header.epoch + 1
+    if (body.mark?.kind === 'end' && epoch > (this.#files.at(-1)?.epoch ?? 0))
+      this.#frozen = { epoch, state: ledger.freeze() }
+  }
+
+  /** A state came from peers. */
+  onJoined(draft: SnapshotDraft): void {
+    this.#joined = draft
+  }
+
+  /**
+   * What can be done now. One run at a time; run it at the start, after an epoch end was executed,
+   * an epoch start logged, and a join. A run that is left early gives its snapshot up.
+   */
+  *steps(): Generator<DiskStep, void, void> {
+    for (;;) {
+      yield* this.#prune()
+      const isJoined = this.#joined !== null
+      const draft = this.#joined ?? this.#takeFrozen()
+      this.#joined = null
+      if (draft === null) return
+      const { log, diskBytesMax } = this.#options
+      // A join frees the whole log before it.
+      if (isJoined || log.bytesUsed + this.bytesUsed + draft.bytesMax <= diskBytesMax)
+        yield* this.#save(draft)
+      else yield { kind: 'overBudget', epoch: draft.epoch, bytes: draft.bytesMax }
+    }
+  }
+
+  /** Not before its epoch start is durable: a snapshot ahead of the log stands for a join. */
+  #takeFrozen(): SnapshotDraft | null {
+    const frozen = this.#frozen
+    const link = frozen && this.#options.index.partOf(frozen.epoch)?.link
+    if (frozen === null || !link) return null
+    this.#frozen = null
+    return draftSnapshot(frozen.state, link, this.#options.context)
+  }
+
+  *#save(draft: SnapshotDraft): Generator<DiskStep, void, void> {
+    const { epoch } = draft
+    this.#writing = draft
+    try {
+      yield { kind: 'create' }
+      let offset = 0
+      for (const bytes of draft.chunks) {
+        yield { kind: 'write', bytes, offset }
+        offset += bytes.length
+      }
+      yield { kind: 'sync' }
+      yield { kind: 'rename', epoch }
+      yield { kind: 'syncNames' }
+      const others = this.#files.filter((file) => file.epoch !== epoch)
+      this.#files = [...others, { epoch, bytes: offset }].sort((a, b) => a.epoch - b.epoch)
+    } finally {
+      this.#writing = null
+    }
+  }
+
+  *#prune(): Generator<DiskStep, void, void> {
+    const { index, log } = this.#options
+    const kept = this.#files
+      .slice(-SNAPSHOTS_KEPT)
+      .filter(({ epoch }) => epoch >= index.first.epoch)
+    const removed = this.#files.filter((file) => !kept.includes(file))
+    this.#files = kept
+    for (const { epoch } of removed) yield { kind: 'removeSnapshot', epoch }
+    const first = this.#firstKeptEpoch()
+    if (first > index.first.epoch) index.dropBefore(first)
+    const { segment } = placeOf(index.first.position)
+    while ((log.earlier[0]?.number ?? segment) < segment) yield { kind: 'removeSegment' }
+  }
+
+  #firstKeptEpoch(): number {
+    const { index, log, diskBytesMax, partsMax = PARTS_MAX } = this.#options
+    const needed = this.#files.at(-SNAPSHOTS_KEPT)?.epoch ?? 0
+    const first = index.parts.find(({ epoch, position }, at) => {
+      const before = log.earlier.filter(({ number }) => number < placeOf(position).segment)
+      const bytes = before.reduce((left, segment) => left - segment.bytes, log.bytesUsed)
+      const isSmall = bytes <= diskBytesMax * HISTORY_SHARE && index.parts.length - at <= partsMax
+      return isSmall || epoch >= needed
+    })
+    return (first ?? index.first).epoch
+  }
+}

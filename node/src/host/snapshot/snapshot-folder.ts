@@ -1,0 +1,89 @@
+import { join } from 'node:path'
+import { must } from '@shardnet/protocol/primitives'
+import type { FilePort, OpenFile } from '../log/file-port.ts'
+import { realFiles } from '../log/real-files.ts'
+import { removeIfThere } from '../log/replace-file.ts'
+import type { DiskStep, SnapshotFile } from './retention.ts'
+
+const TEMPORARY_NAME = 'new'
+
+/** The files of a validator's snapshots. Errors are those of the file system. */
+export class SnapshotFolder {
+  readonly path: string
+  readonly #files: FilePort
+  #temporary: OpenFile | null = null
+
+  constructor(path: string, files = realFiles) {
+    this.path = path
+    this.#files = files
+  }
+
+  pathOf(epoch: number): string {
+    return join(this.path, `${String(epoch).padStart(8, '0')}.state`)
+  }
+
+  /** What the folder has, ascending and durably: a killed process may have left a name unsynced. */
+  async open(): Promise<SnapshotFile[]> {
+    await this.#files.createFolder(this.path)
+    await this.abandon()
+    await this.#files.syncFolder(this.path)
+    const found: SnapshotFile[] = []
+    for (const name of await this.#files.list(this.path)) {
+      const epoch = Number.parseInt(name, 10)
+      if (epoch > 0 && join(this.path, name) === this.pathOf(epoch))
+        found.push({ epoch, bytes: await this.#withFile(epoch, (file) => file.size()) })
+    }
+    return found.sort((a, b) => a.epoch - b.epoch)
+  }
+
+  /** At most `length` bytes. */
+  read(epoch: number, offset: number, length: number): Promise<Uint8Array> {
+    const bytes = new Uint8Array(length)
+    return this.#withFile(epoch, async (file) => bytes.subarray(0, await file.read(bytes, offset)))
+  }
+
+  async run(step: Exclude<DiskStep, { kind: 'removeSegment' | 'overBudget' }>): Promise<void> {
+    const temporary = join(this.path, TEMPORARY_NAME)
+    switch (step.kind) {
+      case 'create':
+        this.#temporary = await this.#files.open(temporary, 'create')
+        return
+      case 'write':
+        if (step.bytes.length === 0) return
+        return must(this.#temporary, 'a snapshot is begun').write([step.bytes], step.offset)
+      case 'sync':
+        return must(this.#temporary, 'a snapshot is begun').sync()
+      case 'rename':
+        await this.#close()
+        return this.#files.rename(temporary, this.pathOf(step.epoch))
+      case 'syncNames':
+        return this.#files.syncFolder(this.path)
+      case 'removeSnapshot':
+        return this.#files.remove(this.pathOf(step.epoch))
+    }
+  }
+
+  /** Removes a snapshot that was begun, if there is one. */
+  async abandon(): Promise<void> {
+    await this.#close()
+    await removeIfThere(this.#files, this.path, TEMPORARY_NAME)
+  }
+
+  async #close(): Promise<void> {
+    const file = this.#temporary
+    this.#temporary = null
+    await file?.close()
+  }
+
+  async #withFile<Result>(
+    epoch: number,
+    use: (file: OpenFile) => Promise<Result>,
+  ): Promise<Result> {
+    const file = await this.#files.open(this.pathOf(epoch), 'read')
+    try {
+      return await use(file)
+    } finally {
+      await file.close()
+    }
+  }
+}

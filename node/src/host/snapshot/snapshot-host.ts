@@ -1,0 +1,131 @@
+import type { Logger } from 'pino'
+import { LogError } from '@shardnet/protocol/log'
+import { Join, type SnapshotDraft } from '@shardnet/protocol/snapshot'
+import {
+  encodePeerMessage,
+  type EpochStart,
+  type PeerMessage,
+  type Proposal,
+} from '@shardnet/protocol/wire'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { Checkpointer } from '../chain/checkpointer.ts'
+import type { OpenedChain } from '../chain/opened-chain.ts'
+import { dataFoldersOf } from '../data-folders.ts'
+import { asLogError } from '../log/disk-error.ts'
+import { JoinHost } from './join-host.ts'
+import { SnapshotKeeper } from './snapshot-keeper.ts'
+
+/** A peer has this many network delays for a piece of the state, and at least this time. */
+const TIMEOUT_DELAYS = 20
+const TIMEOUT_MIN_MS = 2_000
+
+interface Reports {
+  readonly logger: Logger
+  readonly onFatal: (error: unknown) => void
+}
+
+/** How the state of a running validator gets to its disk: checkpoints, snapshots and joins. */
+export class SnapshotHost {
+  readonly #setup: NodeSetup
+  readonly #chain: OpenedChain
+  readonly #reports: Reports
+  readonly #keeper: SnapshotKeeper
+  readonly #checkpointer: Checkpointer
+  readonly #joined = Promise.withResolvers<void>()
+  #join: JoinHost | null = null
+
+  constructor(setup: NodeSetup, chain: OpenedChain, reports: Reports) {
+    this.#setup = setup
+    this.#chain = chain
+    this.#reports = reports
+    this.#keeper = new SnapshotKeeper(chain.snapshots, (sentence) => reports.logger.warn(sentence))
+    this.#checkpointer = new Checkpointer(chain, reports.onFatal)
+  }
+
+  /** Resolves when a snapshot that came from peers is durable. */
+  get joined(): Promise<void> {
+    return this.#joined.promise
+  }
+
+  /** How far a join is, as a sentence; null without one. */
+  get joining(): string | null {
+    return this.#join?.sentence ?? null
+  }
+
+  /** Writes and prunes what is due, in the background. */
+  work(): void {
+    this.#keeper.work().catch(this.#reports.onFatal)
+  }
+
+  /** Right after each executed block. */
+  onExecuted(proposal: Proposal): void {
+    const { retention } = this.#chain.snapshots
+    retention.onExecuted(proposal, this.#chain.ledger)
+    if (proposal.body.mark !== undefined) this.work()
+    if (!retention.isHoldingCheckpoint) this.#checkpointer.consider()
+  }
+
+  /** An epoch start is durable. */
+  onEpochStart({ link: { header } }: EpochStart): void {
+    const facts = {
+      epoch: header.epoch + 1,
+      height: header.height,
+      votes: this.#chain.replica.canVote,
+    }
+    this.#reports.logger.info(facts, 'epoch begun')
+    this.work()
+  }
+
+  /** The answer to a `fetchState`. @throws LogError when a snapshot cannot be read. */
+  answer(request: Uint8Array): Promise<PeerMessage | null> {
+    return this.#keeper.answer(request)
+  }
+
+  /** Fetches the state: this validator has lost it, or its peers have pruned its epoch. */
+  join(send: (to: number, frame: Uint8Array) => void): void {
+    const { config, genesis } = this.#setup
+    const { snapshots, replica, index, hasState } = this.#chain
+    const { self, size, epoch } = replica.parameters
+    const timeoutMs = Math.max(TIMEOUT_MIN_MS, TIMEOUT_DELAYS * genesis.protocol.networkDelayMs)
+    const epochMin = hasState ? epoch + 1 : index.first.epoch
+    const why = hasState ? `the peers have pruned epoch ${epoch}` : 'no state here fits the log'
+    this.#reports.logger.warn(`joining from a snapshot: ${why}`)
+    this.#join = new JoinHost(new Join({ ...snapshots.context, self, size, epochMin, timeoutMs }), {
+      file: dataFoldersOf(config.dataDirectory).join,
+      fileBytesMax: config.diskBytesMax / 3,
+      send: (to, bytes) => send(to, encodePeerMessage({ kind: 'fetchState', bytes })),
+      save: (draft) => this.#save(draft),
+    })
+    this.#join.run().then(
+      (isDone) => isDone && this.#joined.resolve(),
+      (error: unknown) =>
+        this.#join && this.#reports.onFatal(asLogError(error, config.dataDirectory)),
+    )
+  }
+
+  onState(from: number, bytes: Uint8Array): void {
+    this.#join?.onAnswer(from, bytes)
+  }
+
+  /** After the last executed block. */
+  async stop(): Promise<void> {
+    const isHeld = this.#chain.snapshots.retention.isHoldingCheckpoint || this.#join !== null
+    this.#join?.stop()
+    this.#join = null
+    await this.#keeper.stop()
+    await this.#checkpointer.finish(isHeld)
+  }
+
+  async #save(draft: SnapshotDraft): Promise<void> {
+    const { retention, folder } = this.#chain.snapshots
+    retention.onJoined(draft)
+    await this.#keeper.work()
+    if (retention.files.some(({ epoch }) => epoch >= draft.epoch))
+      return this.#reports.logger.info({ epoch: draft.epoch }, 'state fetched')
+    const remedy = 'free some space and start the validator again'
+    throw new LogError(
+      'inputOutput',
+      `${folder.path}: the fetched state cannot be written; ${remedy}.`,
+    )
+  }
+}

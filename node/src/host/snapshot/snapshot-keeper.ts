@@ -1,0 +1,93 @@
+import { setImmediate } from 'node:timers/promises'
+import { LogError } from '@shardnet/protocol/log'
+import { StateServer, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
+import type { PeerMessage } from '@shardnet/protocol/wire'
+import { asLogError } from '../log/disk-error.ts'
+import type { WriteAheadLog } from '../log/write-ahead-log.ts'
+import type { DiskStep, Retention } from './retention.ts'
+import type { SnapshotFolder } from './snapshot-folder.ts'
+
+/** The snapshots of a data folder, and its log. */
+export interface Snapshots {
+  readonly context: SnapshotContext
+  readonly folder: SnapshotFolder
+  readonly retention: Retention
+  readonly log: Pick<WriteAheadLog, 'prune'>
+}
+
+/** Carries out what `Retention` decides, beside consensus, and reads snapshots for peers. */
+export class SnapshotKeeper {
+  readonly #snapshots: Snapshots
+  readonly #server: StateServer
+  readonly #warn: (sentence: string) => void
+  #running: Promise<void> = Promise.resolve()
+  #isStopped = false
+
+  constructor(snapshots: Snapshots, warn: (sentence: string) => void) {
+    this.#snapshots = snapshots
+    this.#server = new StateServer(snapshots.context)
+    this.#warn = warn
+  }
+
+  /**
+   * Writes and prunes what is due. A snapshot that cannot be written is a warning: the older ones
+   * and their log stay.
+   * @throws LogError when the log cannot be pruned.
+   */
+  work(): Promise<void> {
+    this.#running = this.#running.then(() => this.#run())
+    return this.#running
+  }
+
+  /** Gives up a snapshot that is being written. */
+  async stop(): Promise<void> {
+    this.#isStopped = true
+    await this.#running
+  }
+
+  /** The answer to a `fetchState`. @throws LogError when a snapshot cannot be read. */
+  async answer(request: Uint8Array): Promise<PeerMessage | null> {
+    const { folder, retention } = this.#snapshots
+    const { files } = retention
+    try {
+      const search = this.#server.answer(request, files)
+      let step = search.next(new Uint8Array(0))
+      while (step.done !== true) {
+        const { epoch, offset, length } = step.value
+        step = search.next(await folder.read(epoch, offset, length))
+      }
+      return step.value && { kind: 'state', bytes: step.value }
+    } catch (error) {
+      const isPruned = files.some((file) => !retention.files.includes(file))
+      if (isPruned) return null
+      if (!(error instanceof SnapshotError)) throw asLogError(error, folder.path)
+      throw new LogError('damaged', `${folder.path}: ${error.message}`)
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { folder, retention } = this.#snapshots
+    try {
+      for (const step of retention.steps()) {
+        if (this.#isStopped) break
+        await this.#carryOut(step)
+        // Votes go first, also between steps that wait for no disk.
+        await setImmediate()
+      }
+    } catch (error) {
+      if (error instanceof LogError || !(error instanceof Error && 'code' in error)) throw error
+      this.#warn(`${folder.path}: a snapshot is left out (${error.message}), ${NO_PRUNING}`)
+    }
+    await folder.abandon().catch((error: unknown) => Promise.reject(asLogError(error, folder.path)))
+  }
+
+  async #carryOut(step: DiskStep): Promise<void> {
+    if (step.kind === 'removeSegment') return this.#snapshots.log.prune()
+    if (step.kind !== 'overBudget') return this.#snapshots.folder.run(step)
+    this.#warn(
+      `the snapshot of epoch ${step.epoch} (${step.bytes} bytes) does not fit into diskBytesMax, ${NO_PRUNING}`,
+    )
+  }
+}
+
+const NO_PRUNING = 'and the log grows until one is written'
