@@ -33,3 +33,8 @@ export function withOutputFlags(command: Command): Command {
     .option('--out <DIR>', 'folder for result.json and report.html (default: reports/TIME)')
     .option('--json <FILE>', 'also write the result to FILE; - is standard output')
 }
+
+/** Declares the one thing that a check trusts. */
+export function withGenesisFlag(command: Command): Command {
+  return command.option('--genesis <HASH>', 'required: the network id, as up and status print it')
+}

@@ -18,6 +18,7 @@ import { addSend } from './commands/send.ts'
 import { addStart } from './commands/start.ts'
 import { addStatus } from './commands/status.ts'
 import { addUp } from './commands/up.ts'
+import { addVerify } from './commands/verify.ts'
 import type { AddCommand } from './command.ts'
 import { reportOf } from './edge.ts'
 import { exitCode } from './exit-code.ts'
@@ -34,6 +35,7 @@ const commands: readonly AddCommand[] = [
   addLogs,
   addLs,
   addSend,
+  addVerify,
   addOperator,
   addJoin,
   addKubectl,

@@ -61,6 +61,10 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     [/--target: expected an address .*got "ftp:\/\/x"/, /--target: expected each address once/],
   ],
   ['load --target 127.0.0.1:1 --name x', [/--name: expected no name together with --target/]],
+  [
+    'verify account 12 --max-age 3 --target ftp://x --name y',
+    [/ADDRESS: expected 64/, /--genesis: .*got nothing/, /--max-age/, /--target/, /--name/],
+  ],
   ['matrix --shares 10%,x,10%', [/--shares: expected each share once/, /--shares: .*got "x"/]],
   ['matrix --profile cells', [/--shares: expected no crossShard with profile cells/]],
   [

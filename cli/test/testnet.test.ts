@@ -139,6 +139,7 @@ describe('in steps', () => {
     assert.match(near.output, /: OK in block \d+ of shard 0\n/)
     const far = await place.run(['send', '--from', '0/1', '--to', '1/2', '--amount', '5'])
     assert.match(far.output, /: OK in block \d+ of shard 0, credited at height \d+ of shard 1\n/)
+    await mustBeProved(place, up.output, far.output)
     const poor = await place.run(['send', '--from', '1/3', '--to', '0/2', '--amount', '99999999'])
     assert.deepEqual([poor.code, /INSUFFICIENT/.test(poor.output)], [1, true])
 
@@ -189,6 +190,19 @@ describe('in steps', () => {
     assert.throws(() => statSync(folder), { code: 'ENOENT' })
   })
 })
+
+/** The light client, with nothing but what `up` and `send` printed. */
+async function mustBeProved(place: Workplace, up: string, sent: string): Promise<void> {
+  const [hash = '', address = ''] = up.match(/[0-9a-f]{64}/g) ?? []
+  const [id = ''] = /[0-9a-f]{64}/.exec(sent) ?? []
+  const account = await place.run(['verify', 'account', address, '--genesis', hash, '--max-age=1h'])
+  assert.match(account.output, /: balance \d+\nProved by block \d+ of shard 0/, account.errors)
+  const receipt = await place.run(['verify', 'transaction', id, '--genesis', hash, '--json', '-'])
+  assert.partialDeepStrictEqual(JSON.parse(receipt.output), { kind: 'proved', result: 'OK' })
+  const other = await place.run(['verify', 'account', address, '--genesis', id])
+  assert.match(other.output, /^Not proved \(wrongGenesis\)/)
+  assert.deepEqual([account.code, receipt.code, other.code], [0, 0, 1])
+}
 
 /** What docs/runbooks/safety-check-failed.md copies: disks by the names of their claims. */
 function copyAsFromCluster(place: Workplace, generation: string): readonly string[] {

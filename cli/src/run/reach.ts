@@ -64,7 +64,8 @@ function addressesOf(urls: readonly string[]): readonly string[] {
   return addresses
 }
 
-function addressOf(typed: string): string | null {
+/** `host:port` of a URL as people type it; null when it is none. */
+export function addressOf(typed: string): string | null {
   const text = /^[a-z]+:\/\//i.test(typed) ? typed : `http://${typed}`
   if (!URL.canParse(text)) return null
   const { protocol, hostname, port, pathname, username, search } = new URL(text)

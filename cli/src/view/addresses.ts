@@ -22,7 +22,8 @@ export async function addressLines(
   const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
   return [
     '',
-    `Testnet ${status.name}: ${shardsText(network.shards)} x ${network.validatorsPerShard} validators, network ${networkId.slice(0, 16)}…`,
+    `Testnet ${status.name}: ${shardsText(network.shards)} x ${network.validatorsPerShard} validators`,
+    `  Genesis hash (network id) ${networkId}`,
     tableText([['', 'Live page and RPC', 'Metrics'], ...rows]),
     `  Funded account 0/0: address ${hex(account.address)}`,
     `    TEST KEY, public, never use it elsewhere: ${hex(account.seed)}`,

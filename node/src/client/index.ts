@@ -7,6 +7,15 @@ export { LINK_RULE_MS_MAX, type LinkRule, type LinkRuleOrder } from './link-rule
 export { verifyCellProof, type CellProof, type CellVerdict } from '@shardnet/protocol/ledger'
 export { AccountSigner, slotOf, type TransactionTerms } from './account-signer.ts'
 export { decodeCellProof } from './cell-proof.ts'
+export { commitProblemOf, type ProofProblem, trustOf } from './commit-proof.ts'
+export {
+  fetchTrust,
+  type ProofSource,
+  type Proved,
+  verifyAccount,
+  verifyCell,
+  verifyTransaction,
+} from './light-client.ts'
 export {
   agreedOutcome,
   awaitOutcome,
@@ -14,10 +23,8 @@ export {
   type TransactionOutcome,
 } from './outcome.ts'
 export {
-  commitProblemOf,
   decodeTransactionProof,
   verifyTransactionProof,
-  type ProofTrust,
   type ProofVerdict,
   type TransactionProof,
 } from './proof.ts'

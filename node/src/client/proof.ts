@@ -1,6 +1,5 @@
 import { verifyReceipt, type Receipt } from '@shardnet/protocol/ledger'
 import {
-  type CryptoPort,
   decodeWith,
   FormatError,
   type ByteReader,
@@ -17,33 +16,23 @@ import {
   writeBatchHeader,
   type BatchHeader,
   BATCHES_PER_BLOCK_MAX,
-  blockHashOf,
-  readBlockHeader,
-  writeBlockHeader,
   type BlockHeader,
   areReadsOf,
   readAt,
-  contextHashOf,
-  readCertificate,
-  signersOf,
-  votePreimage,
-  writeCertificate,
   type Certificate,
-  committeeHashOf,
-  quorumOf,
-  type Committee,
+  type Trust,
   BATCH_BYTES_MAX,
   arenaOf,
   transactionIdOf,
   transactionLengthAt,
 } from '@shardnet/protocol/wire'
-
-/** What a client trusts: the committee that the genesis names, and nobody's word. */
-export interface ProofTrust {
-  readonly networkId: Hash
-  readonly committee: Committee
-  readonly verifyAggregate: CryptoPort['verifyAggregate']
-}
+import {
+  commitProblemOf,
+  invalid,
+  type ProofProblem,
+  readCertifiedHeader,
+  writeCertifiedHeader,
+} from './commit-proof.ts'
 
 /**
  * What became of a transaction, so that a client need not believe the validator who says so: commit
@@ -72,7 +61,7 @@ export type ProofVerdict =
        */
       readonly read: Uint8Array | null
     }
-  | { readonly kind: 'invalid'; readonly reason: string }
+  | ProofProblem
 
 /**
  * Blocks with batches between the one that ordered a batch and the one whose roots a header shows.
@@ -80,51 +69,25 @@ export type ProofVerdict =
 const LATER_BLOCKS_MAX = 64
 const RESULT_PATH_MAX = Math.ceil(Math.log2(BATCHES_PER_BLOCK_MAX))
 
-/**
- * Why a certificate does not prove that a quorum of the committee committed the block; null when it
- * does.
- */
-export function commitProblemOf(
-  header: BlockHeader,
-  certificate: Certificate,
-  trust: ProofTrust,
-): string | null {
-  const { committee, networkId, verifyAggregate } = trust
-  const { shard, epoch, members } = committee
-  const context = contextHashOf(networkId, shard, epoch, committeeHashOf(committee))
-  if (header.context !== context || header.shard !== shard || header.epoch !== epoch)
-    return 'a block of another committee'
-  if (certificate.kind !== 'commit') return `a ${certificate.kind} certificate`
-  if (certificate.view !== header.view || certificate.value !== blockHashOf(header))
-    return 'a certificate of another block'
-  const signers = signersOf(certificate.signers)
-  if (certificate.signers.length !== Math.ceil(members.length / 8))
-    return 'a signer bitmap of another length'
-  const keys = signers.flatMap((signer) => members[signer]?.blsKey ?? [])
-  if (keys.length !== signers.length) return 'a signer outside the committee'
-  if (keys.length < quorumOf(members.length)) return `${keys.length} signers are no quorum`
-  const preimage = votePreimage(context, 'commit', certificate.view, certificate.value)
-  return verifyAggregate(keys, preimage, certificate.signature) ? null : 'a wrong signature'
-}
-
 /** Checks that the transaction with this id was ordered and what its result was. */
 export function verifyTransactionProof(
   proof: TransactionProof,
   id: Hash,
-  trust: ProofTrust,
+  trust: Trust,
 ): ProofVerdict {
   const { header, certificate, receipt, batchHeader, batchBody } = proof
   const commitProblem = commitProblemOf(header, certificate, trust)
-  if (commitProblem !== null) return invalid(commitProblem)
+  if (commitProblem !== null) return commitProblem
   if (!verifyReceipt(receipt, header.executed.roots.result))
-    return invalid('results that are not under the result root')
-  if (batchDigestOf(batchHeader) !== receipt.digest) return invalid('a header of another batch')
+    return invalid('wrongRoot', 'results that are not under the result root')
+  if (batchDigestOf(batchHeader) !== receipt.digest)
+    return invalid('wrongRoot', 'a header of another batch')
   if (hashOfBytes(sha256(batchBody)) !== batchHeader.bodyHash)
-    return invalid('a body of another batch')
+    return invalid('wrongRoot', 'a body of another batch')
   const place = placeOf(batchBody, id, trust.networkId)
   const result = receipt.results[place ?? -1]
   if (place === null || result === undefined)
-    return invalid('the batch does not hold the transaction')
+    return invalid('wrongRoot', 'the batch does not hold the transaction')
   const read = readAt(receipt.reads, place)
   return { kind: 'proved', height: header.executed.height, result, read }
 }
@@ -142,17 +105,12 @@ function placeOf(body: Uint8Array, id: Hash, networkId: Hash): number | null {
   return null
 }
 
-function invalid(reason: string): ProofVerdict {
-  return { kind: 'invalid', reason }
-}
-
 /**
  * Canonical bytes of a proof: what `receipt` of shardnet_getTransaction is, as hexadecimal text.
  */
 export function encodeTransactionProof(proof: TransactionProof): Uint8Array {
   const writer = new ByteWriter(1024 + proof.batchBody.length)
-  writeBlockHeader(writer, proof.header)
-  writeCertificate(writer, proof.certificate)
+  writeCertifiedHeader(writer, proof)
   const { digest, results, reads, batchIndex, path, previous, later } = proof.receipt
   writer.hash(digest).sized(results).sized(reads).u16(batchIndex)
   writer.list(path, (to, hash) => to.hash(hash))
@@ -184,8 +142,7 @@ function readReceipt(reader: ByteReader): Receipt {
 
 function readTransactionProof(reader: ByteReader): TransactionProof {
   return {
-    header: readBlockHeader(reader),
-    certificate: readCertificate(reader),
+    ...readCertifiedHeader(reader),
     receipt: readReceipt(reader),
     batchHeader: readBatchHeader(reader),
     batchBody: reader.sized(BATCH_BYTES_MAX),

@@ -41,6 +41,8 @@ export interface RpcClientOptions {
 }
 
 const TIMEOUT_MS = 10_000
+/** Four times what a validator holds for one client. */
+const ANSWER_BYTES_MAX = 32 * 1_048_576
 const Response = z.object({
   jsonrpc: z.literal('2.0'),
   result: z.unknown().optional(),
@@ -128,7 +130,7 @@ export class RpcClient {
   ): Promise<{ status: number; retryAfter: string | null; json: unknown }> {
     const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
     const response = await this.#fetch('/', init, options)
-    const text = await this.#read(() => response.text())
+    const text = await this.#read(() => boundedText(response))
     return {
       status: response.status,
       retryAfter: response.headers.get('retry-after'),
@@ -168,6 +170,19 @@ export class RpcClient {
       cause === undefined ? {} : { cause },
     )
   }
+}
+
+/** Empty for a body above the bound: a stranger's answer may never end. */
+async function boundedText({ body }: globalThis.Response): Promise<string> {
+  const stream: AsyncIterable<Uint8Array> | null = body
+  const parts: Uint8Array[] = []
+  let bytes = 0
+  for await (const part of stream ?? []) {
+    bytes += part.length
+    if (bytes > ANSWER_BYTES_MAX) return ''
+    parts.push(part)
+  }
+  return Buffer.concat(parts).toString()
 }
 
 function jsonOf(text: string): unknown {

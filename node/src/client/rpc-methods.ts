@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { TRANSACTION_BYTES_MAX } from '@shardnet/protocol/wire'
 import { GenesisDocument } from '../config/genesis-document.ts'
+import { proofMethods } from './proof-methods.ts'
 import { amount, bits, bytes32, bytesUpTo, hash, hex, listOf, whole } from './rpc-shapes.ts'
 
 /**
@@ -93,7 +94,7 @@ const methods = {
     text:
       'An account as it was executed. A committed header whose `executed.height` is `height` ' +
       'shows the state root that the proof is under; headers pass over some heights, so ask ' +
-      'again when none does. There is no proof of absence over RPC yet.',
+      'again when none does. `shardnet_getProof` brings the header too, and proves absence.',
     example: '{"address":"…64 digits…","proof":true}',
     params: z.strictObject({ address: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
@@ -128,6 +129,7 @@ const methods = {
         .describe('null when the key is of another shard'),
     ),
   },
+  ...proofMethods,
   shardnet_sendTransaction: {
     text:
       'Sends one signed transaction. The answer comes when it is **durable in this ' +
@@ -141,7 +143,8 @@ const methods = {
   shardnet_getTransaction: {
     text:
       'What became of a transaction. About 130,000 of them and 4,096 blocks are remembered, ' +
-      "and none from before the validator's start. One validator may say anything: " +
+      "and none from before the validator's start or from a pruned part of its log. " +
+      'One validator may say anything: ' +
       '`awaitOutcome` of `@shardnet/node/client` waits until f + 1 say the same, and ' +
       '`verifyTransactionProof` checks a receipt against the committee alone. A receipt holds ' +
       'a whole batch: who polls leaves it out. A `STALE` says nothing about a copy that was ' +
@@ -200,7 +203,13 @@ const methods = {
               digest: hash,
             }),
           ),
-          batches: listOf(z.object({ author: whole, sequence: whole, digest: hash })),
+          batches: listOf(
+            z.object({ author: whole, sequence: whole, length: whole, digest: hash }),
+          ),
+          mark: z
+            .object({ kind: z.literal('end'), previous: hash, committee: hash })
+            .nullable()
+            .describe('of the last block of an epoch'),
           proposerSignature: hex,
           parentCertificate: certificate().nullable(),
           certificate: certificate()
@@ -208,7 +217,7 @@ const methods = {
             .describe("its own; null when only a descendant's is here"),
         })
         .nullable()
-        .describe('null when this validator has no such block'),
+        .describe('null when this validator has no such block, or has pruned it'),
     ),
   },
   shardnet_getCertificate: {

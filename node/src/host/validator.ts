@@ -350,7 +350,7 @@ export class Validator {
   #createApi(): LocalApi {
     const { config, genesis, networkId } = this.#setup
     const { shard, validator } = config
-    const { shards, validatorsPerShard, protocol, accounts, seed, instance } = genesis
+    const { shards, validatorsPerShard } = genesis
     return new LocalApi({
       identity: {
         networkId,
@@ -369,7 +369,7 @@ export class Validator {
       live: this.#live,
       joining: () => this.#snapshots.joining,
       transactions: this.#transactions,
-      parameters: { protocol, accounts, seed, instance },
+      genesis,
     })
   }
 }

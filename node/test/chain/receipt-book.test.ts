@@ -40,9 +40,11 @@ function openBook(heights: number) {
   const records: Uint8Array[] = []
   const unreadable = new Set<number>()
   const reads: number[] = []
+  const disk = { onRead: (): void => undefined }
   const source = {
     read: async (position: number) => {
       reads.push(position)
+      disk.onRead()
       if (unreadable.has(position)) throw new Error('EIO: i/o error, read')
       return records[position] ?? new Uint8Array(0)
     },
@@ -83,7 +85,12 @@ function openBook(heights: number) {
   }
   const ask = (height: number) =>
     book.answerFor(transactionIdOf(bytesOfHash(NETWORK_ID), transactionOf(height)), true)
-  return { ask, unreadable, reads }
+  const pruneThrough = (height: number) => {
+    // An epoch start behind a gap drops all in front of it.
+    const start = { kind: 'epochStart', link: { header: { epoch: 0, height } } }
+    index.add(start as unknown as LogRecord, height)
+  }
+  return { ask, unreadable, reads, disk, pruneThrough }
 }
 
 test('one read that failed costs one answer: others come meanwhile, and this one when the disk reads again', async () => {
@@ -103,3 +110,21 @@ test('who asks again reads the one batch that has the answer, and no other', asy
   await ask(7)
   assert.deepEqual(reads, [6])
 })
+
+for (const isIndexed of [false, true]) {
+  test(`a pruned transaction is unknown, ${isIndexed ? 'after' : 'before'} a first request`, async () => {
+    const { ask, unreadable, reads, disk, pruneThrough } = openBook(3)
+    if (isIndexed) await ask(3)
+    // The file goes while it is read.
+    disk.onRead = () => {
+      disk.onRead = () => undefined
+      unreadable.add(0).add(1)
+      pruneThrough(2)
+    }
+    assert.equal(await ask(1), null)
+    reads.length = 0
+    assert.equal(await ask(2), null)
+    assert.equal((await ask(3))?.height, 3)
+    assert.deepEqual(reads, [2])
+  })
+}

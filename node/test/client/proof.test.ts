@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { commitProblemOf } from '../../src/client/commit-proof.ts'
 import {
-  commitProblemOf,
   decodeTransactionProof,
   encodeTransactionProof,
   verifyTransactionProof,
-  type ProofTrust,
   type TransactionProof,
 } from '../../src/client/proof.ts'
 import { batchesRootOf, proveResult, resultLeafOf, resultRootOf } from '@shardnet/protocol/ledger'
@@ -31,6 +30,7 @@ import {
   committeeHashOf,
   quorumOf,
   type Committee,
+  type Trust,
   addressOf,
   encodeTransfer,
   transactionIdOf,
@@ -39,6 +39,7 @@ import {
 const NETWORK_ID = domainHash('test/proof', Uint8Array.of(1))
 const SIZE = 7
 const HEIGHT = 41
+const EPOCH = 3
 const VIEW = 60
 
 const committee: Committee = {
@@ -56,9 +57,9 @@ function aggregateOf(keys: readonly string[], preimage: Uint8Array): Uint8Array 
   return joinBytes([once, once, once])
 }
 
-const trust: ProofTrust = {
+const trust: Trust = {
   networkId: NETWORK_ID,
-  committee,
+  committees: [0, 1, 2].map((shard) => ({ ...committee, shard })),
   verifyAggregate: (keys, preimage, signature) =>
     equalBytes(aggregateOf(keys, preimage), signature),
 }
@@ -119,11 +120,16 @@ function proofOf(): TransactionProof {
   const digest = batchDigestOf(batchHeader)
   const other = resultLeafOf(ZERO_HASH, { results: Uint8Array.of(1), reads: new Uint8Array(0) })
   const leaves = [other, resultLeafOf(digest, { results, reads }), other]
-  const context = contextHashOf(NETWORK_ID, 2, 0, committeeHashOf(committee))
+  const context = contextHashOf(
+    NETWORK_ID,
+    2,
+    EPOCH,
+    committeeHashOf({ ...committee, epoch: EPOCH }),
+  )
   const header: BlockHeader = {
     context,
     shard: 2,
-    epoch: 0,
+    epoch: EPOCH,
     view: VIEW,
     height: HEIGHT + 2,
     parentHash: ZERO_HASH,
@@ -185,15 +191,15 @@ test('a certificate must be a quorum of this committee on this block', () => {
   assert.equal(commitProblemOf(header, sign(header, all.slice(0, quorum)), trust), null)
   assert.equal(commitProblemOf(header, sign(header, all), trust), null)
   const few = sign(header, all.slice(0, quorum - 1))
-  assert.match(commitProblemOf(header, few, trust) ?? '', /no quorum/)
+  assert.match(commitProblemOf(header, few, trust)?.reason ?? '', /no quorum/)
   const prepared = { ...sign(header, all), kind: 'prepare' as const }
-  assert.match(commitProblemOf(header, prepared, trust) ?? '', /a prepare certificate/)
+  assert.match(commitProblemOf(header, prepared, trust)?.reason ?? '', /no commit certificate/)
   const outside = { ...sign(header, all), signers: Uint8Array.of(0xff) }
-  assert.match(commitProblemOf(header, outside, trust) ?? '', /outside the committee/)
+  assert.match(commitProblemOf(header, outside, trust)?.reason ?? '', /outside the committee/)
   const longer = { ...sign(header, all), signers: Uint8Array.of(0x7f, 0) }
-  assert.match(commitProblemOf(header, longer, trust) ?? '', /another length/)
+  assert.match(commitProblemOf(header, longer, trust)?.reason ?? '', /outside the committee/)
   const other = { ...trust, networkId: ZERO_HASH }
-  assert.match(commitProblemOf(header, sign(header, all), other) ?? '', /another committee/)
+  assert.match(commitProblemOf(header, sign(header, all), other)?.reason ?? '', /another committee/)
   const wrong = { ...sign(header, all), signature: new Uint8Array(96) }
-  assert.match(commitProblemOf(header, wrong, trust) ?? '', /a wrong signature/)
+  assert.match(commitProblemOf(header, wrong, trust)?.reason ?? '', /a wrong signature/)
 })

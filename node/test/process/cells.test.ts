@@ -7,15 +7,20 @@ import { auditTestnet } from '../../src/audit/index.ts'
 import { AccountSigner } from '../../src/client/account-signer.ts'
 import { decodeCellProof } from '../../src/client/cell-proof.ts'
 import { awaitOutcome, type TransactionOutcome } from '../../src/client/outcome.ts'
-import { decodeTransactionProof, verifyTransactionProof } from '../../src/client/proof.ts'
+import { trustOf } from '../../src/client/commit-proof.ts'
+import {
+  fetchTrust,
+  verifyAccount,
+  verifyCell,
+  verifyTransaction,
+} from '../../src/client/light-client.ts'
 import { RpcCallError, RpcClient } from '../../src/client/rpc-client.ts'
 import { rpcMethods, type RpcMethod, type RpcParams } from '../../src/client/rpc-methods.ts'
 import { accountSeed, accountSlot } from '../../src/config/accounts.ts'
-import { committeesOf, networkIdOf } from '../../src/config/genesis.ts'
+import { networkIdOf } from '../../src/config/genesis.ts'
 import { verifyCellProof } from '@shardnet/protocol/ledger'
 import { must, bytesOfHex, bytesOfHash, hexOf, type Hash } from '@shardnet/protocol/primitives'
 import { addressOf, type CellOperation, transactionIdOf } from '@shardnet/protocol/wire'
-import { BlsVerifier } from '../../src/host/crypto/bls.ts'
 import { ask, ProcessTestnet } from './testnet.ts'
 
 const ACCOUNTS = 20
@@ -30,7 +35,7 @@ const nonces = new Map<number, number>()
 before(async () => {
   parent = await mkdtemp(join(tmpdir(), 'shardnet-cells-'))
   const size = { shards: 1, validatorsPerShard: 4, accountsPerShard: ACCOUNTS }
-  testnet = await ProcessTestnet.create(parent, size)
+  testnet = await ProcessTestnet.create(parent, { ...size, protocol: { epochBlocks: 20 } })
   clients = testnet.seats.map(({ http }) => new RpcClient(http))
   await testnet.startAll()
 })
@@ -122,22 +127,30 @@ test('the value that a get read is proved by its receipt to somebody who knows o
   await execute(0, { kind: 'put', cell: cell(), value: two })
   const id = await send(1, { kind: 'get', cell: cell() }, 3)
   await outcomeOf(id)
-  const [committee] = committeesOf(testnet.genesis)
-  const verifier = new BlsVerifier()
-  const trust = {
-    networkId: networkIdOf(testnet.genesis),
-    committee: must(committee, 'a committee'),
-    verifyAggregate: verifier.verifyAggregate.bind(verifier),
-  }
-  const text = await untilSome(async () => {
-    const reply = await must(clients[2], 'a client').call('shardnet_getTransaction', { id })
-    return reply?.receipt ?? null
-  })
-  const decoded = decodeTransactionProof(bytesOfHex(text))
-  assert.ok(decoded.kind === 'value')
-  const verdict = verifyTransactionProof(decoded.value, id, trust)
+  const source = { client: must(clients[2], 'a client'), timeoutMs: WAIT_MS }
+  await untilSome(() => source.client.call('shardnet_getTransaction', { id, receipt: false }))
+  const verdict = await verifyTransaction(id, trustOf(testnet.genesis), source)
   assert.ok(verdict.kind === 'proved')
-  assert.deepEqual([verdict.result, Buffer.from(must(verdict.read, 'a read'))], [0, two])
+  assert.deepEqual([verdict.result, Buffer.from(must(verdict.read, 'a read'))], ['OK', two])
+})
+
+test('one validator proves state of a later epoch from the genesis hash, busy or idle', async () => {
+  const source = { client: must(clients[3], 'a client'), timeoutMs: WAIT_MS, ageMsMax: WAIT_MS }
+  const genesis = await fetchTrust(networkIdOf(testnet.genesis), source)
+  assert.ok(genesis.kind === 'trusted')
+  const { slot, key } = signerOf(12)
+  await untilSome(async () => {
+    const [verdict] = await Promise.all([
+      verifyAccount(addressOf(slot, key), genesis.trust, source),
+      execute(12, { kind: 'get', cell: cell() }),
+    ])
+    assert.ok(verdict.kind === 'proved' && verdict.account !== null)
+    const { balance, nonceBase } = verdict.account
+    assert.equal(Number(balance), 1_000_000 - 100 * nonceBase)
+    return verdict.header.epoch > 0 && nonceBase > 0 ? verdict : null
+  })
+  const verdict = await verifyCell(cell(), genesis.trust, source)
+  assert.ok(verdict.kind === 'proved' && two.equals(verdict.value))
 })
 
 test('a cell is shown with a proof under the state root of a certified header', async () => {
@@ -168,6 +181,8 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_getPeers: {},
     shardnet_getAccount: { address: hexOf(addressOf(signer.slot, signer.key)), proof: true },
     shardnet_getCell: { key: hexOf(cell()), proof: true },
+    shardnet_getGenesis: {},
+    shardnet_getProof: { kind: 'cell', key: hexOf(cell()) },
     shardnet_sendTransaction: { transaction: hexOf(transaction) },
     shardnet_getTransaction: { id },
     shardnet_getBlock: { height },

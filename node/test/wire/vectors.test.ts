@@ -7,7 +7,7 @@ import { bytesOfHex, equalBytes, hexOf, must } from '@shardnet/protocol/primitiv
 import { checkEpochLink } from '@shardnet/protocol/wire'
 import { possessionPreimage, isPossessionProven } from '../../src/config/possession.ts'
 import { committeesOf, networkIdOf, parseGenesis } from '../../src/config/genesis.ts'
-import { BlsVerifier } from '../../src/host/crypto/bls.ts'
+import { BlsVerifier } from '../../src/client/bls.ts'
 import { allVectors, vectorText } from './support/all-vectors.ts'
 import { codecs, type Codec } from './support/codecs.ts'
 import { jsonOf } from './support/json-form.ts'

@@ -1,10 +1,9 @@
+import type { CertifiedHeader } from '../../client/commit-proof.ts'
 import type { TransactionProof } from '../../client/proof.ts'
 import { batchesRootOf, proveResult, type BatchEffects } from '@shardnet/protocol/ledger'
 import { must, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
-  type BlockHeader,
   readAt,
-  type Certificate,
   type LogRecord,
   resultCode,
   type ResultCode,
@@ -14,13 +13,12 @@ import {
 } from '@shardnet/protocol/wire'
 import { tableHash } from '../table-hash.ts'
 import type { Execution } from './block-executor.ts'
+import { CertifiedHeaders } from './certified-headers.ts'
 import type { ChainReader } from './chain-reader.ts'
 import { TransactionIndex, type TransactionPlace } from './transaction-index.ts'
 
 /** Executed blocks whose transactions can be found. */
 const BLOCKS_MAX = 4_096
-/** Headers skip a few executed heights at most. */
-const LATER_HEIGHTS_MAX = 32
 /** 2^17 transactions are remembered, in 3 MiB. */
 const INDEX_POWER = 17
 const INDEXED_MAX = 2 ** INDEX_POWER
@@ -54,22 +52,16 @@ export interface TransactionFate {
 
 type BatchRecord = Extract<LogRecord, { kind: 'batch' }>
 
-interface Exposure {
-  readonly header: BlockHeader
-  readonly certificate: Certificate
-}
-
 /**
  * The results of the latest transactions, with proofs for anybody who knows the committee. Ids are
  * hashed only for a request: no validator pays for them under load.
  */
 export class ReceiptBook {
+  readonly headers = new CertifiedHeaders(BLOCKS_MAX)
   readonly #reader: ChainReader
   readonly #networkId: Uint8Array
   readonly #index = new TransactionIndex(INDEX_POWER, tableHash)
   readonly #blocks = new Map<number, ExecutedLeaves>()
-  /** By executed height: the first certified header that shows its roots. */
-  readonly #exposures = new Map<number, Exposure>()
   /** Heights whose transactions are not in the index yet, ascending. */
   readonly #unindexed = new Set<number>()
   #resultRoot: Hash
@@ -96,14 +88,11 @@ export class ReceiptBook {
     this.#blocks.delete(height - BLOCKS_MAX)
     this.#unindexed.delete(height - BLOCKS_MAX)
     this.#resultRoot = executed.roots.result
-    const shown = proposal.header.executed.height
-    if (certificate === null || this.#exposures.has(shown)) return
-    this.#exposures.set(shown, { header: proposal.header, certificate })
-    this.#exposures.delete(shown - BLOCKS_MAX)
+    if (certificate !== null) this.headers.add({ header: proposal.header, certificate })
   }
 
   /**
-   * Null when the transaction is not among the latest ones that were executed. A receipt holds a
+   * Null when the transaction is not among the latest executed ones, or pruned. A receipt holds a
    * whole batch: it is made for those who ask for it. Rejects when a part of the log that may have
    * the answer cannot be read now; who asks again may get it.
    */
@@ -119,8 +108,8 @@ export class ReceiptBook {
       return null
     }
     const batch = must(block.batches[place.batch], 'the batch of an indexed transaction')
-    const record = must(await this.#reader.batch(batch.digest), 'an executed batch is in the log')
-    if (idAt(this.#networkId, record.body, place.position) !== id) return null
+    const record = await this.#batchOf(place.height, batch.digest)
+    if (record === null || idAt(this.#networkId, record.body, place.position) !== id) return null
     // Codes come from our own ledger.
     return {
       height: place.height,
@@ -137,7 +126,7 @@ export class ReceiptBook {
     { leaves, batches, previous }: ExecutedLeaves,
     record: BatchRecord,
   ): TransactionProof | null {
-    const exposure = this.#exposureOf(height)
+    const exposure = this.headers.showingResults(height)
     if (exposure === null) return null
     const effects = must(batches[batchIndex], 'the batch of an indexed transaction')
     const path = proveResult(leaves, batchIndex)
@@ -150,17 +139,18 @@ export class ReceiptBook {
     }
   }
 
-  /** The first certified header that shows results of this height or a little above. */
-  #exposureOf(height: number): Exposure | null {
-    for (let shown = height; shown <= height + LATER_HEIGHTS_MAX; shown++) {
-      const exposure = this.#exposures.get(shown)
-      if (exposure !== undefined) return exposure
+  /** Null when its part of the log is pruned, also while it is read. */
+  async #batchOf(height: number, digest: Hash): Promise<BatchRecord | null> {
+    try {
+      return await this.#reader.batch(digest)
+    } catch (error) {
+      if (height <= this.#reader.index.first.height) return null
+      throw error
     }
-    return null
   }
 
   /** Own roots of the blocks with batches above a height, up to the one that a header shows. */
-  #rootsBetween(height: number, exposure: Exposure): Hash[] {
+  #rootsBetween(height: number, exposure: CertifiedHeader): Hash[] {
     const later: Hash[] = []
     for (let at = height + 1; at <= exposure.header.executed.height; at++) {
       const root = this.#blocks.get(at)?.batchesRoot
@@ -207,7 +197,8 @@ export class ReceiptBook {
     for (const [batch, { digest, results }] of (
       this.#blocks.get(height)?.batches ?? []
     ).entries()) {
-      const record = must(await this.#reader.batch(digest), 'an executed batch is in the log')
+      const record = await this.#batchOf(height, digest)
+      if (record === null) return
       let position = 0
       for (const transaction of transactionsOf(record.body)) {
         const result = results[position] ?? 0

@@ -1,7 +1,7 @@
 import blst from '@chainsafe/blst'
 import type { ValidatorKeys } from '../../config/validator-keys.ts'
 import type { CryptoPort } from '@shardnet/protocol/primitives'
-import { aggregateSignatures, BlsVerifier } from './bls.ts'
+import { aggregateSignatures, BlsVerifier } from '../../client/bls.ts'
 import { createPeerSigner, PeerVerifier } from './peer-signatures.ts'
 
 /**

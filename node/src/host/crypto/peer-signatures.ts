@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { PEER_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
-import { KEYS_CACHED_MAX } from './limits.ts'
+import { KEYS_CACHED_MAX } from '../../client/bls.ts'
 
 /** DER in front of a raw ed25519 seed or key (RFC 8410), which is how node:crypto takes them. */
 const SEED_PREFIX = bytesOfHex('302e020100300506032b657004220420')

@@ -1,16 +1,18 @@
 import { encodeTransactionProof } from '../../client/proof.ts'
 import type { WrittenResult } from '../../client/rpc-methods.ts'
+import type { Genesis } from '../../config/genesis-document.ts'
 import { type Ledger, writeAccountProof, writeCellProof } from '@shardnet/protocol/ledger'
-import { ByteWriter, hexOf, must } from '@shardnet/protocol/primitives'
+import { hexOf, must } from '@shardnet/protocol/primitives'
 import { type Certificate, type Proposal, resultNameOf, signersOf } from '@shardnet/protocol/wire'
 import type { ChainReader } from '../chain/chain-reader.ts'
 import type { ReceiptBook } from '../chain/receipt-book.ts'
+import { canonicalText, proofLookups } from './proof-lookups.ts'
 import type { Lookups, PeerAnswer, ValidatorIdentity, ValidatorStatus } from './validator-api.ts'
 
 /** What a validator's answers are read from. */
 export interface LookupSources {
   readonly identity: ValidatorIdentity
-  readonly parameters: WrittenResult<'shardnet_getNetwork'>['parameters']
+  readonly genesis: Genesis
   readonly status: () => ValidatorStatus
   readonly peers: () => readonly PeerAnswer[]
   readonly ledger: Ledger
@@ -22,13 +24,16 @@ export interface LookupSources {
  * A validator's answers to the methods that only read, in the shapes of `client/rpc-methods.ts`.
  */
 export function lookupsOf(sources: LookupSources): Lookups {
-  const { identity, parameters, status, peers, ledger, reader, receipts } = sources
+  const { identity, genesis, status, peers, ledger, reader, receipts } = sources
   const { networkId, shards, validatorsPerShard } = identity
+  const { protocol, accounts, seed, instance } = genesis
+  const parameters = { protocol, accounts, seed, instance }
   return {
     shardnet_status: () => ({ ...identity, ...status() }),
     shardnet_getNetwork: () => ({ networkId, shards, validatorsPerShard, parameters }),
     shardnet_getPeers: peers,
     ...stateLookups(ledger),
+    ...proofLookups(genesis, ledger, receipts.headers),
     ...chainLookups(reader, receipts),
   }
 }
@@ -44,7 +49,7 @@ function stateLookups(ledger: Ledger) {
         balance: account.balance.toString(),
         nonceBase: account.nonceBase,
         nonceBitmap: `0x${account.nonceBitmap.toString(16)}`,
-        proof: proof && canonicalText(proof, writeAccountProof),
+        proof: canonicalText(proof, writeAccountProof),
       }
     },
     shardnet_getCell: ({ key, proof: isProved }) => {
@@ -54,7 +59,7 @@ function stateLookups(ledger: Ledger) {
       return {
         height: ledger.height,
         value: hexOf(value),
-        proof: proof && canonicalText(proof, writeCellProof),
+        proof: canonicalText(proof, writeCellProof),
       }
     },
   } satisfies Partial<Lookups>
@@ -97,6 +102,7 @@ function proposalView({ header, body, signature, parentCertificate }: Proposal) 
     executed: { height, ...roots },
     imports: body.imports,
     batches: body.batches,
+    mark: body.mark?.kind === 'end' ? body.mark : null,
     proposerSignature: hexOf(signature),
     parentCertificate: certificateView(parentCertificate),
   }
@@ -121,11 +127,4 @@ function certificateView(
 /** As `hexOf`, which is made for short texts; a receipt holds a whole batch. */
 function longHexOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')
-}
-
-/** Canonical bytes as hexadecimal text. */
-function canonicalText<T>(value: T, write: (writer: ByteWriter, value: T) => void): string {
-  const writer = new ByteWriter(1024)
-  write(writer, value)
-  return hexOf(writer.finish())
 }

@@ -1,7 +1,9 @@
 import blst from '@chainsafe/blst'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
-import { KEYS_CACHED_MAX } from './limits.ts'
+
+/** Most keys that a cache holds: all seats of the largest testnet. */
+export const KEYS_CACHED_MAX = 4_096
 
 /**
  * BLS12-381 with public keys in G1 (min-pk) over blst, ciphersuite

@@ -1,0 +1,77 @@
+import type { ByteReader, ByteWriter } from '@shardnet/protocol/primitives'
+import {
+  type BlockHeader,
+  type Certificate,
+  checkCommitCertificate,
+  readBlockHeader,
+  readCertificate,
+  type Trust,
+  writeBlockHeader,
+  writeCertificate,
+} from '@shardnet/protocol/wire'
+import type { Genesis } from '../config/genesis-document.ts'
+import { committeesOf, networkIdOf } from '../config/genesis.ts'
+import { BlsVerifier } from './bls.ts'
+
+/** A header with its own commit certificate: what every proof for a client begins with. */
+export interface CertifiedHeader {
+  readonly header: BlockHeader
+  readonly certificate: Certificate
+}
+
+/** Why an answer proves nothing; docs/light-client.md explains the codes. */
+export interface ProofProblem {
+  readonly kind: 'invalid'
+  readonly code:
+    | 'wrongGenesis'
+    | 'wrongCommittee'
+    | 'badCertificate'
+    | 'wrongRoot'
+    | 'malformed'
+    | 'tooOld'
+    | 'noProof'
+  /** For people; never has text that the validator chose. */
+  readonly reason: string
+}
+
+export function invalid(code: ProofProblem['code'], reason: string): ProofProblem {
+  return { kind: 'invalid', code, reason }
+}
+
+/** What checks the headers of all shards and epochs of a network whose genesis is trusted. */
+export function trustOf(genesis: Genesis): Trust {
+  const verifier = new BlsVerifier()
+  return {
+    networkId: networkIdOf(genesis),
+    committees: committeesOf(genesis),
+    verifyAggregate: verifier.verifyAggregate.bind(verifier),
+  }
+}
+
+const PROBLEMS = {
+  unknownCommittee: invalid('wrongCommittee', 'a block of a shard that the network does not have'),
+  wrongContext: invalid('wrongCommittee', 'a block of another committee'),
+  wrongCertificate: invalid('badCertificate', 'no commit certificate of this block'),
+  wrongSigners: invalid('badCertificate', 'signers outside the committee'),
+  noQuorum: invalid('badCertificate', 'the signers are no quorum'),
+  badSignature: invalid('badCertificate', 'a wrong signature'),
+}
+
+/** Null when a quorum of the header's shard committed it, in whatever epoch. */
+export function commitProblemOf(
+  header: BlockHeader,
+  certificate: Certificate,
+  trust: Trust,
+): ProofProblem | null {
+  const rejection = checkCommitCertificate(header, certificate, trust)
+  return rejection === null ? null : PROBLEMS[rejection]
+}
+
+export function writeCertifiedHeader(writer: ByteWriter, certified: CertifiedHeader): void {
+  writeBlockHeader(writer, certified.header)
+  writeCertificate(writer, certified.certificate)
+}
+
+export function readCertifiedHeader(reader: ByteReader): CertifiedHeader {
+  return { header: readBlockHeader(reader), certificate: readCertificate(reader) }
+}

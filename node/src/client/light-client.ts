@@ -1,0 +1,206 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import {
+  type Account,
+  readAccountProof,
+  readCellProof,
+  verifyAccountProof,
+  verifyCellProof,
+} from '@shardnet/protocol/ledger'
+import { bytesOfHex, decodeWith, equalBytes, type Hash, hexOf } from '@shardnet/protocol/primitives'
+import {
+  type BlockHeader,
+  isWithoutTrace,
+  ownerOfSlot,
+  type ResultName,
+  resultNameOf,
+  type Trust,
+} from '@shardnet/protocol/wire'
+import { networkIdOf } from '../config/genesis.ts'
+import { slotOf } from './account-signer.ts'
+import {
+  commitProblemOf,
+  invalid,
+  type ProofProblem,
+  readCertifiedHeader,
+  trustOf,
+} from './commit-proof.ts'
+import { decodeTransactionProof, verifyTransactionProof } from './proof.ts'
+import { EARLIER_ROOTS_MAX } from './proof-methods.ts'
+import { RpcCallError, type RpcClient } from './rpc-client.ts'
+import type { RpcMethod, RpcParams, RpcReply } from './rpc-methods.ts'
+
+const TIMEOUT_MS = 30_000
+const AGE_MS_MAX = 60_000
+const POLL_EVERY_MS = 50
+
+/** One validator, of which nothing is believed. */
+export interface ProofSource {
+  readonly client: Pick<RpcClient, 'call'>
+  /** For all requests of one function together; 30 s by default. */
+  readonly timeoutMs?: number
+  /** Of the header over an account or a cell, by this machine's clock; 60 s by default. */
+  readonly ageMsMax?: number
+}
+
+/** A fact under the roots of a committed header: it held after `header.executed.height`. */
+export type Proved<Fact> = { readonly kind: 'proved'; readonly header: BlockHeader } & Fact
+
+/**
+ * Fetches the genesis with that hash. The result holds for all shards and epochs: keep it. Proofs
+ * of possession are not checked: no validator starts with a genesis in which one is wrong.
+ * @throws RpcCallError when the validator is unreachable, as all functions here.
+ */
+export function fetchTrust(
+  networkId: Hash,
+  source: ProofSource,
+): Promise<{ readonly kind: 'trusted'; readonly trust: Trust } | ProofProblem> {
+  return withDeadline(source, async (call) => {
+    const first = await call('shardnet_getGenesis', {})
+    const all = [...first.committees]
+    while (all.length < first.shards)
+      all.push(...(await call('shardnet_getGenesis', { fromShard: all.length })).committees)
+    const committees = all.map(({ shard, members }) => ({
+      shard,
+      members: members.map((keys) => ({ ...keys, proofOfPossession: '' })),
+    }))
+    const genesis = { ...first, committees }
+    if (!Number.isSafeInteger(Number(genesis.accounts.balance))) return MALFORMED
+    if (networkIdOf(genesis) !== networkId)
+      return invalid('wrongGenesis', 'the genesis of this validator has another hash')
+    return { kind: 'trusted', trust: trustOf(genesis) } as const
+  })
+}
+
+/** The account at an address of 32 bytes; `account` is null when it is proved that there is none. */
+export async function verifyAccount(
+  address: Uint8Array,
+  trust: Trust,
+  source: ProofSource,
+): Promise<Proved<{ readonly account: Account | null }> | ProofProblem> {
+  const found = await fetchState('account', address, trust, source)
+  if (found.kind === 'invalid') return found
+  const { header, bytes } = found
+  const proof = decodeWith(bytes, readAccountProof)
+  if (proof.kind === 'malformed') return MALFORMED
+  const verdict = verifyAccountProof(proof.value, header.executed.roots.state)
+  if (verdict.kind === 'invalid' || !equalBytes(proof.value.address, address)) return WRONG_ROOT
+  return { kind: 'proved', header, account: verdict.kind === 'present' ? verdict.account : null }
+}
+
+/** The cell with a key of 32 bytes; `value` is empty when it is proved that there is none. */
+export async function verifyCell(
+  key: Uint8Array,
+  trust: Trust,
+  source: ProofSource,
+): Promise<Proved<{ readonly value: Uint8Array }> | ProofProblem> {
+  const found = await fetchState('cell', key, trust, source)
+  if (found.kind === 'invalid') return found
+  const { header, bytes } = found
+  const proof = decodeWith(bytes, readCellProof)
+  if (proof.kind === 'malformed') return MALFORMED
+  const verdict = verifyCellProof(proof.value, header.executed.roots.state)
+  if (verdict.kind === 'invalid' || !equalBytes(proof.value.key, key)) return WRONG_ROOT
+  return { kind: 'proved', header, value: verdict.value }
+}
+
+interface TransactionFact {
+  readonly result: ResultName
+  /** What a `get` that ended OK read; null for every other transaction. */
+  readonly read: Uint8Array | null
+  /** False for a result without effect: another copy of the transaction may have had one. */
+  readonly isConclusive: boolean
+}
+
+/** The result of a transaction that the validator executed lately. A result has no age. */
+export function verifyTransaction(
+  id: Hash,
+  trust: Trust,
+  source: ProofSource,
+): Promise<Proved<TransactionFact> | ProofProblem> {
+  return withDeadline<Proved<TransactionFact>>(source, async (call) => {
+    for (; ; await delay(POLL_EVERY_MS)) {
+      const reply = await call('shardnet_getTransaction', { id })
+      if (reply === null)
+        return invalid('noProof', 'the validator does not know this transaction, or no longer')
+      if (reply.receipt === null) continue
+      const proof = decodeTransactionProof(bytesOfHex(reply.receipt))
+      if (proof.kind === 'malformed') return MALFORMED
+      const verdict = verifyTransactionProof(proof.value, id, trust)
+      if (verdict.kind === 'invalid') return verdict
+      const { result, read } = verdict
+      const fact = { result: resultNameOf(result), read, isConclusive: !isWithoutTrace(result) }
+      return { kind: 'proved', header: proof.value.header, ...fact }
+    }
+  })
+}
+
+const MALFORMED = invalid('malformed', 'an answer that cannot be read')
+const WRONG_ROOT = invalid('wrongRoot', 'the proof does not lead from this key to the state root')
+
+/** The header is checked; the bytes are said to be a proof under its state root. */
+type StateAnswer = Proved<{ readonly bytes: Uint8Array }>
+
+/**
+ * A validator proves its present state alone, which a header shows some blocks later or never. The
+ * proofs wait here and not there, so that a stranger's request leaves nothing behind.
+ */
+function fetchState(
+  kind: 'account' | 'cell',
+  key: Uint8Array,
+  trust: Trust,
+  source: ProofSource,
+): Promise<StateAnswer | ProofProblem> {
+  const shard = ownerOfSlot(slotOf(key), trust.committees.length)
+  const otherShard = invalid(
+    'wrongCommittee',
+    `only a validator of shard ${shard} can prove this ${kind}`,
+  )
+  return withDeadline<StateAnswer>(source, async (call) => {
+    for (const proofs = new Map<string, string>(); ; await delay(POLL_EVERY_MS)) {
+      const earlierRoots = [...proofs.keys()].slice(-EARLIER_ROOTS_MAX)
+      const reply = await call('shardnet_getProof', { kind, key: hexOf(key), earlierRoots })
+      if (reply === null) return otherShard
+      proofs.set(reply.root, reply.proof)
+      if (reply.commit === null) continue
+      const commit = decodeWith(bytesOfHex(reply.commit), readCertifiedHeader)
+      if (commit.kind === 'malformed') return MALFORMED
+      const { header, certificate } = commit.value
+      // Under the root of any other shard the key is provably absent.
+      if (header.shard !== shard) return otherShard
+      const problem = commitProblemOf(header, certificate, trust) ?? ageProblemOf(header, source)
+      const proof = proofs.get(header.executed.roots.state)
+      if (problem !== null || proof === undefined) return problem ?? WRONG_ROOT
+      return { kind: 'proved', header, bytes: bytesOfHex(proof) }
+    }
+  })
+}
+
+function ageProblemOf(
+  header: BlockHeader,
+  { ageMsMax = AGE_MS_MAX }: ProofSource,
+): ProofProblem | null {
+  const ageMs = Date.now() - header.timeMs
+  if (ageMs <= ageMsMax) return null
+  return invalid('tooOld', `the block is ${ageMs / 1000} s old, more than ${ageMsMax / 1000} s`)
+}
+
+type Call = <M extends RpcMethod>(method: M, params: RpcParams<M>) => Promise<RpcReply<M>>
+
+/** Runs requests under one deadline; whatever the validator answers becomes a value. */
+async function withDeadline<T>(
+  { client, timeoutMs = TIMEOUT_MS }: ProofSource,
+  run: (call: Call) => Promise<T | ProofProblem>,
+): Promise<T | ProofProblem> {
+  const signal = AbortSignal.timeout(timeoutMs)
+  try {
+    return await run((method, params) => client.call(method, params, { signal, timeoutMs }))
+  } catch (error) {
+    if (!(error instanceof RpcCallError) || error.failure.kind === 'unreachable') throw error
+    const { failure } = error
+    if (failure.kind === 'badAnswer') return MALFORMED
+    if (failure.kind === 'timeout')
+      return invalid('noProof', `the validator sent no proof within ${timeoutMs / 1000} s`)
+    const code = failure.kind === 'rpc' ? failure.code : failure.status
+    return invalid('noProof', `the validator answered with error ${code}`)
+  }
+}

@@ -1,0 +1,63 @@
+import { z } from 'zod'
+import { hashOfBytes } from '@shardnet/protocol/primitives'
+import { GenesisCommittee, GenesisDocument } from '../config/genesis-document.ts'
+import { ShardNumber, VALIDATORS_PER_SHARD_MAX } from '../config/shapes.ts'
+import { bytes32, hash, hex } from './rpc-shapes.ts'
+
+/** A header shows a state some blocks after its execution; this is several times as many. */
+export const EARLIER_ROOTS_MAX = 32
+/** Seats in one page of the genesis: 100 KB, and at least one committee. */
+export const SEATS_PER_PAGE_MAX = VALIDATORS_PER_SHARD_MAX
+/** A proof with all 256 branches has 9 KB. */
+const PROOF_DIGITS_MAX = 20_000
+
+function genesisPage() {
+  const member = GenesisCommittee.shape.members.element.omit({ proofOfPossession: true })
+  const committees = z
+    .array(GenesisCommittee.extend({ members: z.array(member).min(1) }))
+    .min(1)
+    .refine((page) => page.flatMap(({ members }) => members).length <= SEATS_PER_PAGE_MAX)
+    .describe('from `fromShard` on, or the last one; a member has `blsKey` and `peerKey`')
+  return GenesisDocument.unwrap().extend({ committees })
+}
+
+/** The rows of `rpc-methods.ts` that serve the light client. */
+export const proofMethods = {
+  shardnet_getGenesis: {
+    text:
+      'All that the network id is the hash of: the genesis without its proofs of possession. A ' +
+      `page has whole committees with at most ${SEATS_PER_PAGE_MAX} seats together.`,
+    params: z.strictObject({ fromShard: ShardNumber.default(0) }),
+    result: z.lazy(genesisPage),
+  },
+  shardnet_getProof: {
+    text:
+      'Proves an account or a cell, or its absence, to a [light client](light-client.md). It ' +
+      'answers at once. While the state changes, no header shows `root` yet: keep the proof, and ' +
+      'ask again with its root among `earlierRoots`.',
+    example: '{"kind":"account","key":"…64 digits…"}',
+    params: z.strictObject({
+      kind: z.enum(['account', 'cell']),
+      key: bytes32,
+      earlierRoots: z
+        .array(bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }))
+        .max(EARLIER_ROOTS_MAX)
+        .optional()
+        .describe(`optional, at most ${EARLIER_ROOTS_MAX}, oldest first`),
+    }),
+    result: z.lazy(() =>
+      z
+        .object({
+          root: hash.describe('the present state root'),
+          proof: hex.max(PROOF_DIGITS_MAX).describe('a [proof](wire-format.md#state) under `root`'),
+          commit: hex
+            .nullable()
+            .describe(
+              'header and commit certificate of the newest block that shows `root`, else the last possible one of `earlierRoots`',
+            ),
+        })
+        .nullable()
+        .describe('null when the key is of another shard'),
+    ),
+  },
+} as const

@@ -1,0 +1,46 @@
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { CertifiedHeader } from '../../client/commit-proof.ts'
+
+/** Headers skip a few executed heights at most. */
+const LATER_HEIGHTS_MAX = 32
+
+/** The latest headers with a commit certificate of their own, by the roots that they show. */
+export class CertifiedHeaders {
+  readonly #countMax: number
+  /** The first for each executed height. In both maps the oldest entry comes first. */
+  readonly #byHeight = new Map<number, CertifiedHeader>()
+  /** The newest for each state root: on an idle shard it shows that the state is still that. */
+  readonly #byState = new Map<Hash, CertifiedHeader>()
+
+  constructor(countMax: number) {
+    this.#countMax = countMax
+  }
+
+  /** In order of height. */
+  add(certified: CertifiedHeader): void {
+    const { height, roots } = certified.header.executed
+    if (!this.#byHeight.has(height)) this.#put(this.#byHeight, height, certified)
+    this.#put(this.#byState, roots.state, certified)
+  }
+
+  /** The first that shows the results of this height or a little above. */
+  showingResults(height: number): CertifiedHeader | null {
+    for (let shown = height; shown <= height + LATER_HEIGHTS_MAX; shown++) {
+      const certified = this.#byHeight.get(shown)
+      if (certified !== undefined) return certified
+    }
+    return null
+  }
+
+  /** The newest for the last of these state roots that any shows. */
+  showingState(roots: readonly Hash[]): CertifiedHeader | null {
+    return roots.flatMap((root) => this.#byState.get(root) ?? []).at(-1) ?? null
+  }
+
+  #put<Key>(map: Map<Key, CertifiedHeader>, key: Key, certified: CertifiedHeader): void {
+    map.delete(key)
+    map.set(key, certified)
+    const [oldest = key] = map.keys()
+    if (map.size > this.#countMax) map.delete(oldest)
+  }
+}

@@ -1,0 +1,44 @@
+import { type Ledger, writeAccountProof, writeCellProof } from '@shardnet/protocol/ledger'
+import { ByteWriter, hexOf } from '@shardnet/protocol/primitives'
+import { writeCertifiedHeader } from '../../client/commit-proof.ts'
+import { SEATS_PER_PAGE_MAX } from '../../client/proof-methods.ts'
+import type { Genesis } from '../../config/genesis-document.ts'
+import type { CertifiedHeaders } from '../chain/certified-headers.ts'
+import type { Lookups } from './validator-api.ts'
+
+/** The answers for light clients. None waits, reads the disk or keeps anything. */
+export function proofLookups(genesis: Genesis, ledger: Ledger, headers: CertifiedHeaders) {
+  const shardsPerPage = Math.floor(SEATS_PER_PAGE_MAX / genesis.validatorsPerShard)
+  return {
+    shardnet_getGenesis: ({ fromShard }) => {
+      const first = Math.min(fromShard, genesis.shards - 1)
+      const page = genesis.committees.slice(first, first + shardsPerPage)
+      const committees = page.map(({ shard, members }) => ({
+        shard,
+        members: members.map(({ blsKey, peerKey }) => ({ blsKey, peerKey })),
+      }))
+      return { ...genesis, committees }
+    },
+    shardnet_getProof: ({ kind, key, earlierRoots = [] }) => {
+      const proof =
+        kind === 'account'
+          ? canonicalText(ledger.proveAccount(key), writeAccountProof)
+          : canonicalText(ledger.proveCell(key), writeCellProof)
+      if (proof === null) return null
+      const root = ledger.roots.state
+      const certified = headers.showingState([...earlierRoots, root])
+      return { root, proof, commit: canonicalText(certified, writeCertifiedHeader) }
+    },
+  } satisfies Partial<Lookups>
+}
+
+/** Canonical bytes as hexadecimal text; null for null. */
+export function canonicalText<T>(
+  value: T | null,
+  write: (writer: ByteWriter, value: T) => void,
+): string | null {
+  if (value === null) return null
+  const writer = new ByteWriter(1024)
+  write(writer, value)
+  return hexOf(writer.finish())
+}

@@ -1,0 +1,54 @@
+import blst from '@chainsafe/blst'
+import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
+import { must } from '@shardnet/protocol/primitives'
+import {
+  bitmapOf,
+  blockHashOf,
+  type BlockHeader,
+  committeeAt,
+  committeeHashOf,
+  contextHashOf,
+  votePreimage,
+} from '@shardnet/protocol/wire'
+import type { CertifiedHeader } from '../../src/client/commit-proof.ts'
+import { accountsOfShard } from '../../src/config/accounts.ts'
+import { tableHash } from '../../src/host/table-hash.ts'
+import { firstHeader } from '../wire/support/block-vectors.ts'
+import {
+  ACCOUNTS_PER_SHARD,
+  accountTable,
+  committees,
+  genesis,
+  keysOf,
+  networkId,
+  SHARDS,
+} from '../wire/support/fixed-testnet.ts'
+
+/** A shard of the testnet of the vectors in which every account has that balance. */
+export function ledgerOf(shard: number, balance: number): Ledger {
+  const { outboxWindow } = genesis.protocol
+  const parameters = { networkId, shard, shards: SHARDS, outboxWindow, accountsMax: ACCOUNTS_MAX }
+  return Ledger.genesis(
+    parameters,
+    accountsOfShard(accountTable, ACCOUNTS_PER_SHARD, shard),
+    balance,
+    tableHash,
+  )
+}
+
+/** A committed header that shows the ledger's roots; of now and of epoch 7 unless changed. */
+export function certify(ledger: Ledger, changes: Partial<BlockHeader> = {}): CertifiedHeader {
+  const { shard = ledger.parameters.shard, epoch = 7 } = changes
+  const committee = committeeAt(must(committees[shard], 'a committee'), epoch)
+  const context = contextHashOf(networkId, shard, epoch, committeeHashOf(committee))
+  const executed = { height: ledger.height, roots: ledger.roots }
+  const header = { ...firstHeader, shard, epoch, context, executed, timeMs: Date.now(), ...changes }
+  const vote = { kind: 'commit', view: header.view, value: blockHashOf(header) } as const
+  const preimage = votePreimage(context, vote.kind, vote.view, vote.value)
+  const seats = [0, 1, 3]
+  const votes = seats.map((seat) =>
+    blst.SecretKey.fromBytes(keysOf(shard, seat).blsSecret.reveal()).sign(preimage),
+  )
+  const signature = blst.aggregateSignatures(votes).toBytes()
+  return { header, certificate: { ...vote, signers: bitmapOf(seats, 4), signature } }
+}
