@@ -40,7 +40,12 @@ function asBytes(node: Hash | Uint8Array | null): Uint8Array | null {
   return typeof node === 'string' ? bytesOfHash(node) : node
 }
 
-function widened(nodes: Uint8Array, left: Uint8Array | null, right: Uint8Array | null): Uint8Array {
+/** Packed nodes with their neighbours, where there are any. */
+export function widened(
+  nodes: Uint8Array,
+  left: Uint8Array | null,
+  right: Uint8Array | null,
+): Uint8Array {
   if (left === null && right === null) return nodes
   const shift = left === null ? 0 : HASH_BYTES
   const wide = new Uint8Array(shift + nodes.length + (right === null ? 0 : HASH_BYTES))
@@ -50,7 +55,8 @@ function widened(nodes: Uint8Array, left: Uint8Array | null, right: Uint8Array |
   return wide
 }
 
-function parentsOf(nodes: Uint8Array): Uint8Array {
+/** The level above an even number of packed nodes. */
+export function parentsOf(nodes: Uint8Array): Uint8Array {
   if (nodes.length === 2 * HASH_BYTES)
     return digest2Bytes32(nodes.subarray(0, HASH_BYTES), nodes.subarray(HASH_BYTES))
   const parents = new Uint8Array(nodes.length / 2)

@@ -39,6 +39,10 @@ export class CellTree {
     this.#root = hashOfBytes(new Uint8Array(words.buffer, 0, HASH_BYTES))
   }
 
+  get tries(): KeyTries {
+    return this.#tries
+  }
+
   root(): Hash {
     return this.#root
   }

@@ -43,6 +43,7 @@ export const ENTRY_KIND = {
 export const STATE_FORMAT_VERSION = 2
 /** Balance (u64), nonce base (u64), nonce bitmap (u64). */
 const ACCOUNT_VALUE_BYTES = 24
+const SLICE_ENTRIES = 4_096
 
 /** Remembers what was stored last, so that a checkpoint writes differences only. */
 export class Checkpoint {
@@ -81,12 +82,12 @@ export class Checkpoint {
 
   /** The changes since the last call. */
   take(height: number, roots: Roots): StateChanges {
-    const puts: StateEntry[] = [
-      { key: Uint8Array.of(ENTRY_KIND.head), value: this.#headOf(height, roots) },
+    const puts = [
+      this.#headEntry(height, roots),
+      ...this.#accountEntries(this.#dirtyAccounts.take()),
+      ...this.#dirtyCells.take().map((row) => this.#cellEntry(row)),
     ]
     const deletes: Uint8Array[] = []
-    this.#takeAccounts(puts)
-    this.#takeCells(puts)
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       if (outbox !== null) this.#takePair(other, outbox, { puts, deletes })
     }
@@ -94,15 +95,26 @@ export class Checkpoint {
     return { height, puts, deletes }
   }
 
+  /** Every entry, dirty or not, in slices; the head is last. */
+  *all(height: number, roots: Roots): Iterable<readonly StateEntry[]> {
+    for (const rows of slicesOf(0, this.#accounts.count)) yield this.#accountEntries(rows)
+    for (const rows of slicesOf(0, this.#cells.count)) yield rows.map((row) => this.#cellEntry(row))
+    const pairs: StateEntry[] = []
+    for (const [other, outbox] of this.#pairs.outboxes.entries()) {
+      if (outbox === null) continue
+      pairs.push(this.#pairEntry(other, outbox))
+      for (const sequences of slicesOf(outbox.acknowledged, outbox.outSequence))
+        yield sequences.map((sequence) => messageEntry(other, outbox, sequence))
+    }
+    yield [...pairs, this.#headEntry(height, roots)]
+  }
+
   #takePair(
     other: number,
     outbox: Outbox,
     to: { puts: StateEntry[]; deletes: Uint8Array[] },
   ): void {
-    to.puts.push({
-      key: new ByteWriter(3).u8(ENTRY_KIND.pair).u16(other).finish(),
-      value: this.#pairValue(other, outbox),
-    })
+    to.puts.push(this.#pairEntry(other, outbox))
     const from = this.#storedFrom[other] ?? 0
     const end = this.#storedTo[other] ?? 0
     for (let sequence = from; sequence < Math.min(outbox.acknowledged, end); sequence++) {
@@ -113,11 +125,11 @@ export class Checkpoint {
       sequence < outbox.outSequence;
       sequence++
     ) {
-      to.puts.push({ key: messageKey(other, sequence), value: outbox.messagesOf(sequence, 1) })
+      to.puts.push(messageEntry(other, outbox, sequence))
     }
   }
 
-  #headOf(height: number, roots: Roots): Uint8Array {
+  #headEntry(height: number, roots: Roots): StateEntry {
     const { networkId, shard, shards } = this.#parameters
     const writer = new ByteWriter(160)
       .u8(STATE_FORMAT_VERSION)
@@ -125,21 +137,21 @@ export class Checkpoint {
       .u16(shard)
       .u16(shards)
       .u64(height)
-    return writer.hash(roots.state).hash(roots.outbox).hash(roots.result).finish()
+    writer.hash(roots.state).hash(roots.outbox).hash(roots.result)
+    return { key: Uint8Array.of(ENTRY_KIND.head), value: writer.finish() }
   }
 
   /**
-   * Keys and values of all dirty accounts in two allocations: there may be thousands, and consensus
+   * Keys and values of the accounts in two allocations: there may be thousands, and consensus
    * waits meanwhile.
    */
-  #takeAccounts(puts: StateEntry[]): void {
+  #accountEntries(rows: readonly number[]): StateEntry[] {
     const accounts = this.#accounts
     const keyBytes = 1 + ADDRESS_BYTES
-    const rows = this.#dirtyAccounts.take()
     const keys = new Uint8Array(rows.length * keyBytes)
     const values = new DataView(new ArrayBuffer(rows.length * ACCOUNT_VALUE_BYTES))
     const addresses = new Uint8Array(accounts.keyWords.buffer)
-    for (const [i, row] of rows.entries()) {
+    return rows.map((row, i) => {
       const key = keys.subarray(i * keyBytes, (i + 1) * keyBytes)
       key[0] = ENTRY_KIND.account
       key.set(addresses.subarray(row * ADDRESS_BYTES, (row + 1) * ADDRESS_BYTES), 1)
@@ -148,31 +160,40 @@ export class Checkpoint {
       setSafeInteger(values, offset + 8, accounts.nonceBases[row] ?? 0)
       values.setUint32(offset + 16, accounts.nonceHighs[row] ?? 0)
       values.setUint32(offset + 20, accounts.nonceLows[row] ?? 0)
-      puts.push({ key, value: new Uint8Array(values.buffer, offset, ACCOUNT_VALUE_BYTES) })
-    }
+      return { key, value: new Uint8Array(values.buffer, offset, ACCOUNT_VALUE_BYTES) }
+    })
   }
 
-  #takeCells(puts: StateEntry[]): void {
-    for (const row of this.#dirtyCells.take()) {
-      const key = new Uint8Array(1 + CELL_KEY_BYTES)
-      key[0] = ENTRY_KIND.cell
-      key.set(this.#cells.keyOf(row), 1)
-      // mutant: short-cell
-      puts.push({ key, value: this.#cells.valueAt(row).slice() })
-    }
+  #cellEntry(row: number): StateEntry {
+    const key = new Uint8Array(1 + CELL_KEY_BYTES)
+    key[0] = ENTRY_KIND.cell
+    key.set(this.#cells.keyOf(row), 1)
+    // mutant: short-cell
+    return { key, value: this.#cells.valueAt(row).slice() }
   }
 
-  #pairValue(other: number, outbox: Outbox): Uint8Array {
+  #pairEntry(other: number, outbox: Outbox): StateEntry {
     const writer = new ByteWriter(256)
       .u64(outbox.acknowledged)
       .u64(outbox.outSequence)
       .u64(outbox.totalOut)
     writer.u64(this.#pairs.inNext[other] ?? 0).u64(this.#pairs.totalIn[other] ?? 0)
-    return writer.list(outbox.frontier(), (to, hash) => to.hash(hash)).finish()
+    const value = writer.list(outbox.frontier(), (to, hash) => to.hash(hash)).finish()
+    return { key: new ByteWriter(3).u8(ENTRY_KIND.pair).u16(other).finish(), value }
   }
 }
 
-function setSafeInteger(view: DataView, offset: number, value: number): void {
+function* slicesOf(first: number, end: number): Iterable<number[]> {
+  for (let from = first; from < end; from += SLICE_ENTRIES)
+    yield Array.from({ length: Math.min(SLICE_ENTRIES, end - from) }, (_, i) => from + i)
+}
+
+function messageEntry(other: number, outbox: Outbox, sequence: number): StateEntry {
+  return { key: messageKey(other, sequence), value: outbox.messagesOf(sequence, 1) }
+}
+
+/** Writes a u64. */
+export function setSafeInteger(view: DataView, offset: number, value: number): void {
   view.setUint32(offset, value / 0x1_0000_0000)
   view.setUint32(offset + 4, value % 0x1_0000_0000)
 }

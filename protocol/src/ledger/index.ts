@@ -17,6 +17,7 @@ export {
 } from './cell-proof.ts'
 export { type StateChanges, type StateEntry, StateStoreError } from './checkpoint.ts'
 export { type CommittedBatch, type CommittedBlock, type ExecutedBlock } from './executed-block.ts'
+export { type FrozenState } from './frozen-state.ts'
 export { NO_ROW } from './key-table.ts'
 export { branchHashOf } from './key-trie.ts'
 export { stateRootOf } from './key-walk.ts'

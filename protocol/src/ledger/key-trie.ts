@@ -14,7 +14,7 @@ const LEVELS_MAX = 256
 export const CHILD_BYTES = 28
 const CHILD_WORDS = CHILD_BYTES / 4
 /** Stands where an account's row has "account1", so that the two never meet. */
-const BRANCH_TAG = asciiBytes('branch')
+export const BRANCH_TAG = asciiBytes('branch')
 const NO_BYTES = new Uint8Array(KEY_BYTES)
 
 /** What stands at a place in a trie: 0 nothing, n > 0 row n - 1, n < 0 branch -n - 1. */
@@ -45,6 +45,11 @@ export class KeyTries {
   constructor(rows: KeyTable, hasher: RowHasher) {
     this.#rows = rows
     this.#hasher = hasher
+  }
+
+  /** 32 bytes for each inserted row; those of a row never change. */
+  get places(): Uint8Array {
+    return this.#places
   }
 
   /** Puts a new row below `head`; returns the new head. */

@@ -14,12 +14,14 @@ import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 import { RESULT_CODES } from '../wire/result-code.ts'
 import type { Account } from './account-leaf.ts'
 import type { AccountProof } from './account-proof.ts'
-import { NO_ACCOUNT, AccountTable, type AccountRow } from './account-table.ts'
+import { NO_ACCOUNT, type AccountTable, type AccountRow } from './account-table.ts'
 import type { CellProof } from './cell-proof.ts'
 import { CellTable } from './cell-table.ts'
 import { CellTree } from './cell-tree.ts'
 import { Checkpoint, type StateChanges, type StateEntry } from './checkpoint.ts'
 import type { CommittedBatch, CommittedBlock, ExecutedBlock } from './executed-block.ts'
+import { freezeAccounts, freezeCells, freezePairs, type FrozenState } from './frozen-state.ts'
+import { genesisTableOf } from './genesis-table.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { stateRootOf } from './key-walk.ts'
 import { merklePathOf } from './merkle.ts'
@@ -31,8 +33,6 @@ import { accountAt, StateProver } from './state-prover.ts'
 import { StateTree } from './state-tree.ts'
 import { loadState } from './stored-state.ts'
 import { TransactionExecutor, type ExecutedState } from './transaction-executor.ts'
-
-const GENESIS_ROW_BYTES = 64
 
 /** Where a message carries the address and the amount that it credits. */
 const MESSAGE_PAYEE = 56
@@ -99,23 +99,9 @@ export class Ledger {
     balance: number,
     hash: KeyedHash,
   ): Ledger {
-    mustHold(accounts.length % GENESIS_ROW_BYTES === 0, 'genesis rows are whole')
-    mustHold(Number.isSafeInteger(balance) && balance >= 0, 'genesis balance is a safe integer')
-    const table = new AccountTable(hash, parameters.accountsMax)
-    const { view } = arenaOf(accounts)
-    for (let offset = 32; offset < accounts.length; offset += GENESIS_ROW_BYTES) {
-      mustHold(
-        ownerOfSlot(view.getUint16(offset), parameters.shards) === parameters.shard,
-        'genesis account is of the shard',
-      )
-      const row = table.findOrAdd(view, offset)
-      table.balances[row] = balance
-      table.touch(row)
-    }
-    mustHold(table.count * GENESIS_ROW_BYTES === accounts.length, 'genesis accounts are different')
     const pairs = new PairTable(parameters.shard, parameters.shards)
     const ledger = new Ledger(parameters, {
-      accounts: table,
+      accounts: genesisTableOf(parameters, accounts, balance, hash),
       pairs,
       cells: new CellTable(hash),
       height: 0,
@@ -135,8 +121,14 @@ export class Ledger {
     hash: KeyedHash,
   ): Ledger {
     const state = loadState(parameters, stored, hash)
-    const ledger = new Ledger(parameters, { ...state, resultRoot: state.roots.result })
+    const ledger = Ledger.ofStored(parameters, { ...state, resultRoot: state.roots.result })
     state.mustMatch(ledger.roots)
+    return ledger
+  }
+
+  /** A ledger over tables whose rows are all touched. It counts as stored; compare its roots. */
+  static ofStored(parameters: LedgerParameters, parts: LedgerParts): Ledger {
+    const ledger = new Ledger(parameters, parts)
     ledger.#checkpoint.noteStored()
     return ledger
   }
@@ -298,6 +290,29 @@ export class Ledger {
    */
   takeDirty(): StateChanges {
     return this.#checkpoint.take(this.#height, this.#roots)
+  }
+
+  /**
+   * The whole checkpoint for an empty store, a few thousand entries at a time. The head comes last,
+   * so `restore` refuses a half-filled store. No block may execute until the last slice is taken.
+   */
+  *allEntries(): Iterable<readonly StateEntry[]> {
+    const height = this.#height
+    for (const slice of this.#checkpoint.all(height, this.#roots)) {
+      mustHold(this.#height === height, 'no block executes while all entries are taken')
+      yield slice
+    }
+  }
+
+  /** The state of now, which later blocks do not change. Copies 24 bytes of each account. */
+  freeze(): FrozenState {
+    return {
+      height: this.#height,
+      roots: this.#roots,
+      accounts: freezeAccounts(this.#accounts, this.#tree.tries.places),
+      cells: freezeCells(this.#cells, this.#cellTree.tries.places),
+      pairs: freezePairs(this.#pairs, this.#height),
+    }
   }
 
   /**

@@ -1,0 +1,34 @@
+import type { LedgerParameters } from '../ledger/ledger-parameters.ts'
+import type { Checksum } from '../log/format.ts'
+import type { Trust } from '../wire/check-commit.ts'
+
+/** What writing, reading, serving and fetching the snapshots of one shard depend on. */
+export interface SnapshotContext {
+  readonly parameters: LedgerParameters
+  readonly trust: Trust
+  readonly checksum: Checksum
+  /**
+   * Most bytes of a piece of several rows, 128 KiB by default. For tests: it is part of the format,
+   * so all who share files or pieces need the same.
+   */
+  readonly pieceBytes?: number
+}
+
+export function pieceBytesOf(context: SnapshotContext): number {
+  return context.pieceBytes ?? 131_072
+}
+
+/** A file is no usable snapshot. */
+export class SnapshotError extends Error {
+  override readonly name = 'SnapshotError'
+  readonly code: 'damaged' | 'otherNetwork' | 'otherShard' | 'newerFormat' | 'unproved'
+
+  constructor(code: SnapshotError['code'], message: string) {
+    super(message)
+    this.code = code
+  }
+}
+
+export function damagedError(reason: string): SnapshotError {
+  return new SnapshotError('damaged', `the snapshot is damaged: ${reason}`)
+}

@@ -1,0 +1,203 @@
+import { KEY_BYTES, type FrozenState, type FrozenTable } from '../ledger/frozen-state.ts'
+import { SLOT_DEPTH } from '../ledger/state-tree.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { must, mustHold } from '../primitives/errors.ts'
+import { HASH_BYTES } from '../primitives/hash.ts'
+import type { EpochLink } from '../wire/epoch-link.ts'
+import { writePairState } from '../wire/import-bundle.ts'
+import { arenaOf } from '../wire/transaction.ts'
+import type { SnapshotContext } from './context.ts'
+import { draftOf, type SnapshotDraft } from './file.ts'
+import { NODE_TAGS, ROOT_DEPTHS, treeShapeOf } from './manifest.ts'
+import {
+  lengthOf,
+  messageShapesOf,
+  pieceHashOf,
+  ROW_BYTES,
+  rowsMaxOf,
+  type PieceShape,
+} from './piece.ts'
+import { PATH_BITS, type TreeKind, type Work } from './subtree-hash.ts'
+
+/** Hashes after which the writer pauses. */
+const PAUSE_WORK = 1_000
+/** Rows that are moved in the time of one hash. */
+const MOVES_PER_HASH = 32
+const MOVES_PER_PAUSE = PAUSE_WORK * MOVES_PER_HASH
+/** A piece's node, a fork and a checksum. */
+const PIECE_OVERHEAD_BYTES = 37 + 3 + 4
+/** A pair state and the length of its frontier. */
+const PAIR_BYTES = 72 + 2
+
+/** Yields work that was done, and the rows of each piece. */
+type Steps = Generator<number | Uint8Array, void, undefined>
+
+interface Cutting {
+  readonly kind: TreeKind
+  readonly table: FrozenTable
+  readonly rowsMax: number
+  readonly manifest: ByteWriter
+}
+
+/** The file of a state that was frozen at the link's block. The work is done chunk by chunk. */
+export function draftSnapshot(
+  frozen: FrozenState,
+  link: EpochLink,
+  context: SnapshotContext,
+): SnapshotDraft {
+  const { state, outbox } = link.header.executed.roots
+  mustHold(
+    frozen.roots.state === state && frozen.roots.outbox === outbox,
+    'the frozen state has the roots of its link',
+  )
+  const content = {
+    link,
+    accounts: frozen.accounts.count,
+    cells: frozen.cells.count,
+    bytesMax: bytesMaxOf(frozen, context),
+    pieces: () => piecesOf(frozen, context),
+  }
+  return draftOf(content, context)
+}
+
+function bytesMaxOf(frozen: FrozenState, context: SnapshotContext): number {
+  let bytes = 0
+  for (const kind of ['accounts', 'cells'] as const) {
+    const { count } = frozen[kind]
+    // Forks of one level have different rows below them, and a trie has fewer branches than rows.
+    const perLevel = Math.floor(count / (rowsMaxOf(kind, context) + 1))
+    const forks = Math.min(perLevel * PATH_BITS, perLevel * SLOT_DEPTH + count)
+    bytes += count * ROW_BYTES[kind] + (forks + 1) * PIECE_OVERHEAD_BYTES
+  }
+  for (const pair of frozen.pairs) {
+    if (pair === null) continue
+    bytes += PAIR_BYTES + pair.frontier.length * HASH_BYTES
+    for (const shape of messageShapesOf(pair, context))
+      bytes += lengthOf(shape) + PIECE_OVERHEAD_BYTES
+  }
+  return bytes
+}
+
+function* piecesOf(
+  frozen: FrozenState,
+  context: SnapshotContext,
+): Generator<Uint8Array, Uint8Array, undefined> {
+  const manifest = new ByteWriter()
+  let work = 0
+  for (const step of cutState(frozen, manifest, context)) {
+    work += typeof step === 'number' ? step : PAUSE_WORK
+    if (work < PAUSE_WORK) continue
+    work = 0
+    yield typeof step === 'number' ? new Uint8Array(0) : step
+  }
+  return manifest.finish()
+}
+
+function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotContext): Steps {
+  const pairs = frozen.pairs.filter((pair) => pair !== null)
+  for (const { state, frontier } of pairs) {
+    writePairState(manifest, state)
+    manifest.list(frontier, (to, hash) => to.hash(hash))
+  }
+  for (const kind of ['accounts', 'cells'] as const) {
+    const table = frozen[kind]
+    const order = new Int32Array(table.count)
+    for (let row = 1; row < order.length; row++) {
+      order[row] = row
+      if (row % MOVES_PER_PAUSE === 0) yield PAUSE_WORK
+    }
+    yield* cutTree(
+      { kind, table, manifest, rowsMax: rowsMaxOf(kind, context) },
+      order,
+      ROOT_DEPTHS[kind],
+    )
+  }
+  for (const pair of pairs) {
+    let offset = 0
+    for (const shape of messageShapesOf(pair, context)) {
+      yield* addPiece(manifest, shape, pair.messages.slice(offset, offset + lengthOf(shape)))
+      offset += lengthOf(shape)
+    }
+  }
+}
+
+/** `order` has the numbers of all rows whose paths begin with the same `depth` bits. */
+function* cutTree(cutting: Cutting, order: Int32Array, depth: number): Steps {
+  const { kind, table, manifest } = cutting
+  if (order.length === 0) {
+    manifest.u8(NODE_TAGS.empty)
+  } else if (order.length <= cutting.rowsMax) {
+    sortByPath(table, order, depth)
+    yield order.length
+    manifest.u8(NODE_TAGS.piece).u32(order.length)
+    const rows = packRows(cutting, order)
+    yield order.length
+    yield* addPiece(manifest, treeShapeOf(kind, depth, order.length), rows)
+  } else {
+    const zeros = yield* partitionSlowly(table, order, depth)
+    const sides = [order.subarray(0, zeros), order.subarray(zeros)]
+    // A trie leaves out the bits in which all rows agree.
+    const isFork = depth < SLOT_DEPTH || sides.every(({ length }) => length > 0)
+    if (isFork) manifest.u8(NODE_TAGS.fork).u16(depth)
+    for (const side of isFork ? sides : [order]) yield* cutTree(cutting, side, depth + 1)
+  }
+}
+
+function* addPiece(manifest: ByteWriter, shape: PieceShape, rows: Uint8Array): Steps {
+  manifest.hash(must(yield* pieceHashOf(shape, rows), 'own rows are a piece'))
+  yield rows
+}
+
+/** Moves the rows whose paths have a 0 at `bit` to the front, and counts them. */
+function* partitionSlowly(table: FrozenTable, order: Int32Array, bit: number): Work<number> {
+  let zeros = 0
+  for (let first = 0; first < order.length; first += MOVES_PER_PAUSE) {
+    const end = Math.min(first + MOVES_PER_PAUSE, order.length)
+    zeros = partition(table, order, bit, { to: zeros, first, end })
+    yield (end - first) / MOVES_PER_HASH
+  }
+  return zeros
+}
+
+/** Swaps those of `first` .. `end` - 1 with a 0 at `bit` to `to` and on; returns where they end. */
+function partition(
+  table: FrozenTable,
+  order: Int32Array,
+  bit: number,
+  range: { readonly to: number; readonly first: number; readonly end: number },
+): number {
+  const bytes = bit < SLOT_DEPTH ? table.keys : table.places
+  const offset = (bit < SLOT_DEPTH ? bit : bit - SLOT_DEPTH) >> 3
+  const mask = 0x80 >> (bit & 7)
+  let { to } = range
+  for (let i = range.first; i < range.end; i++) {
+    const row = order[i] ?? 0
+    if (((bytes[row * KEY_BYTES + offset] ?? 0) & mask) !== 0) continue
+    order[i] = order[to] ?? 0
+    order[to++] = row
+  }
+  return to
+}
+
+function sortByPath(table: FrozenTable, order: Int32Array, depth: number): void {
+  const sort = (first: number, end: number, bit: number): void => {
+    if (end - first < 2) return
+    const middle = partition(table, order, bit, { to: first, first, end })
+    sort(first, middle, bit + 1)
+    sort(middle, end, bit + 1)
+  }
+  sort(0, order.length, depth)
+}
+
+function packRows({ kind, table }: Cutting, order: Int32Array): Uint8Array {
+  const rowBytes = ROW_BYTES[kind]
+  const to = arenaOf(new Uint8Array(order.length * rowBytes))
+  const keys = arenaOf(table.keys).view
+  for (let i = 0; i < order.length; i++) {
+    const row = order[i] ?? 0
+    for (let j = 0; j < KEY_BYTES; j += 4)
+      to.view.setInt32(i * rowBytes + j, keys.getInt32(row * KEY_BYTES + j))
+    table.writeValue(row, to, i * rowBytes + KEY_BYTES)
+  }
+  return to.bytes
+}

@@ -1,0 +1,201 @@
+import type { Checksum } from '../log/format.ts'
+import { ByteReader, decodeWith, FormatError, type Decoded } from '../primitives/byte-reader.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { asciiBytes, equalBytes, joinBytes } from '../primitives/bytes.ts'
+import type { Hash } from '../primitives/hash.ts'
+import { readEpochLink, writeEpochLink, type EpochLink } from '../wire/epoch-link.ts'
+import { damagedError, SnapshotError, type SnapshotContext } from './context.ts'
+import { parseManifest, type Manifest } from './manifest.ts'
+import { lengthOf, type Piece } from './piece.ts'
+
+export const SNAPSHOT_HEAD_BYTES = 68
+const MAGIC = asciiBytes('shardsnp')
+const FORMAT = 1
+const FOOT_BYTES = 8
+/** So that a damaged foot cannot make a server read the whole file. */
+const TAIL_BYTES_MAX = 16 * 2 ** 20
+
+/** A snapshot file that is yet to be written. */
+export interface SnapshotDraft {
+  readonly epoch: number
+  /** The file is no longer than this. */
+  readonly bytesMax: number
+  /** The file from front to end. Each chunk takes a few ms, owns its memory and may be empty. */
+  readonly chunks: Iterable<Uint8Array>
+}
+
+interface SnapshotHead {
+  readonly shard: number
+  readonly shards: number
+  readonly networkId: Hash
+  readonly epoch: number
+  readonly accounts: number
+  readonly cells: number
+}
+
+/** A snapshot file by its epoch and length. */
+export interface SnapshotFile {
+  readonly epoch: number
+  readonly bytes: number
+}
+
+/** A computation that yields the ranges of snapshot files that it needs, and takes their bytes. */
+export type FileReads<T> = Generator<
+  { readonly epoch: number; readonly offset: number; readonly length: number },
+  T,
+  Uint8Array
+>
+
+/** All of a file but its rows. The manifest fits the link, whose certificate is not checked. */
+export interface FileIndex {
+  readonly link: EpochLink
+  readonly manifest: Manifest
+  readonly entries: readonly {
+    readonly piece: Piece
+    readonly offset: number
+    readonly checksum: number
+  }[]
+}
+
+/** What a file is made of. */
+interface FileContent {
+  readonly link: EpochLink
+  readonly accounts: number
+  readonly cells: number
+  /** Of rows, manifest and checksums. */
+  readonly bytesMax: number
+  /** Yields the rows of each piece, or no bytes for a pause; returns the manifest. */
+  pieces(): Generator<Uint8Array, Uint8Array, undefined>
+}
+
+export function draftOf(content: FileContent, context: SnapshotContext): SnapshotDraft {
+  const writer = new ByteWriter()
+  writeEpochLink(writer, content.link)
+  const link = writer.finish()
+  return {
+    epoch: content.link.header.epoch + 1,
+    bytesMax: SNAPSHOT_HEAD_BYTES + content.bytesMax + 4 + link.length + 4 + FOOT_BYTES,
+    chunks: { [Symbol.iterator]: () => chunksOf(content, link, context) },
+  }
+}
+
+function* chunksOf(
+  content: FileContent,
+  link: Uint8Array,
+  { parameters, checksum }: SnapshotContext,
+): Generator<Uint8Array> {
+  const writer = new ByteWriter()
+    .raw(MAGIC)
+    .u32(FORMAT)
+    .u16(parameters.shard)
+    .u16(parameters.shards)
+  writer.hash(parameters.networkId).u64(content.link.header.epoch + 1)
+  const head = writer.u32(content.accounts).u32(content.cells).finish()
+  yield joinBytes([head, new ByteWriter().u32(checksum(head)).finish()])
+  const checksums = new ByteWriter()
+  const pieces = content.pieces()
+  let step = pieces.next()
+  for (; step.done !== true; step = pieces.next()) {
+    if (step.value.length > 0) checksums.u32(checksum(step.value))
+    yield step.value
+  }
+  const tail = new ByteWriter().sized(link).sized(step.value).raw(checksums.finish()).finish()
+  yield joinBytes([tail, new ByteWriter().u32(tail.length).u32(checksum(tail)).finish()])
+}
+
+/**
+ * What a file claims to be, from its first `SNAPSHOT_HEAD_BYTES` or more.
+ * @throws SnapshotError `damaged` or `newerFormat`.
+ */
+export function readSnapshotHead(front: Uint8Array, checksum: Checksum): SnapshotHead {
+  const read = (reader: ByteReader): SnapshotHead => {
+    if (!equalBytes(front.subarray(0, MAGIC.length), MAGIC))
+      throw new FormatError('it does not begin like a snapshot')
+    const head = reader.raw(SNAPSHOT_HEAD_BYTES - 4)
+    if (checksum(head) !== reader.u32()) throw new FormatError('its head has another checksum')
+    const from = new ByteReader(head.subarray(MAGIC.length))
+    const format = from.u32()
+    if (format > FORMAT)
+      throw new SnapshotError(
+        'newerFormat',
+        `the snapshot has format ${format}, and this program reads only format ${FORMAT}`,
+      )
+    if (format < FORMAT) throw new FormatError(`there is no format ${format}`)
+    return {
+      shard: from.u16(),
+      shards: from.u16(),
+      networkId: from.hash(),
+      epoch: from.u64(),
+      accounts: from.u32(),
+      cells: from.u32(),
+    }
+  }
+  return valueOf(decodeWith(front.subarray(0, SNAPSHOT_HEAD_BYTES), read))
+}
+
+/** @throws SnapshotError */
+export function* readFileIndex(file: SnapshotFile, context: SnapshotContext): FileReads<FileIndex> {
+  const { epoch, bytes } = file
+  if (bytes < SNAPSHOT_HEAD_BYTES + FOOT_BYTES) throw damagedError('it ends too early')
+  const head = readSnapshotHead(
+    yield { epoch, offset: 0, length: SNAPSHOT_HEAD_BYTES },
+    context.checksum,
+  )
+  refuseForeign(head, context)
+  const foot = yield { epoch, offset: bytes - FOOT_BYTES, length: FOOT_BYTES }
+  const { length, checksum } = valueOf(
+    decodeWith(foot, (from) => ({ length: from.u32(), checksum: from.u32() })),
+  )
+  const offset = bytes - FOOT_BYTES - length
+  if (offset < SNAPSHOT_HEAD_BYTES || length > TAIL_BYTES_MAX)
+    throw damagedError('it does not end like a snapshot')
+  const tail = new Uint8Array(yield { epoch, offset, length })
+  if (context.checksum(tail) !== checksum) throw damagedError('its end has another checksum')
+  const index = valueOf(decodeWith(tail, (reader) => readTail(reader, context)))
+  if (head.epoch !== epoch || index.link.header.epoch + 1 !== epoch)
+    throw damagedError(`it is not of epoch ${epoch}`)
+  const { accounts, cells, rowBytes } = index.manifest
+  if (
+    accounts !== head.accounts ||
+    cells !== head.cells ||
+    SNAPSHOT_HEAD_BYTES + rowBytes !== offset
+  )
+    throw damagedError('it has other rows than its manifest counts')
+  return index
+}
+
+export function unprovedError(reason: string): SnapshotError {
+  return new SnapshotError('unproved', `the snapshot is not proved by its epoch link: ${reason}`)
+}
+
+function refuseForeign(head: SnapshotHead, { parameters }: SnapshotContext): void {
+  const { networkId, shard, shards } = parameters
+  if (head.networkId !== networkId)
+    throw new SnapshotError(
+      'otherNetwork',
+      `the snapshot is of network ${head.networkId}, not of ${networkId}`,
+    )
+  if (head.shard !== shard || head.shards !== shards)
+    throw new SnapshotError(
+      'otherShard',
+      `the snapshot is of shard ${head.shard} of ${head.shards}, not of shard ${shard} of ${shards}`,
+    )
+}
+
+function readTail(reader: ByteReader, context: SnapshotContext): FileIndex {
+  const link = valueOf(decodeWith(reader.sized(reader.left), readEpochLink))
+  const manifest = parseManifest(reader.sized(reader.left), link.header.executed.roots, context)
+  if (manifest.kind === 'malformed') throw unprovedError(manifest.reason)
+  let end = SNAPSHOT_HEAD_BYTES
+  const entries = manifest.value.pieces.map((piece) => {
+    const offset = end
+    end += lengthOf(piece)
+    return { piece, offset, checksum: reader.u32() }
+  })
+  return { link, manifest: manifest.value, entries }
+}
+
+function valueOf<T>(decoded: Decoded<T>): T {
+  if (decoded.kind === 'malformed') throw damagedError(decoded.reason)
+  return decoded.value
+}

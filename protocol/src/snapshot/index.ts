@@ -1,0 +1,6 @@
+export { type SnapshotContext, SnapshotError } from './context.ts'
+export { draftSnapshot } from './draft.ts'
+export { SNAPSHOT_HEAD_BYTES, type SnapshotDraft, readSnapshotHead } from './file.ts'
+export { Join } from './join.ts'
+export { readSnapshot } from './read-snapshot.ts'
+export { StateServer } from './state-server.ts'

@@ -1,0 +1,139 @@
+import { ACCUMULATOR_DEPTH, zeroNodeOf } from '../crossshard/accumulator.ts'
+import { CELLS_MAX } from '../ledger/cell-limits.ts'
+import { branchHashOf } from '../ledger/key-trie.ts'
+import { stateRootOf } from '../ledger/key-walk.ts'
+import { merkleRootOf, packHashes } from '../ledger/merkle.ts'
+import { SLOT_DEPTH } from '../ledger/state-tree.ts'
+import {
+  decodeWith,
+  FormatError,
+  type ByteReader,
+  type Decoded,
+} from '../primitives/byte-reader.ts'
+import { bytesOfHash, hashOfBytes, sha256, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import type { Roots } from '../wire/block.ts'
+import { pairLeafOf, readPairState } from '../wire/import-bundle.ts'
+import type { SnapshotContext } from './context.ts'
+import {
+  foldNodes,
+  lengthOf,
+  messageShapesOf,
+  readFrontier,
+  rowsMaxOf,
+  type PairSummary,
+  type Piece,
+  type PieceShape,
+} from './piece.ts'
+import { PATH_BITS, type TreeKind } from './subtree-hash.ts'
+
+export const NODE_TAGS = { empty: 0, piece: 1, fork: 2 } as const
+/** Where each tree begins in a row's path. */
+export const ROOT_DEPTHS = { accounts: 0, cells: SLOT_DEPTH } as const
+
+/**
+ * The top of a state's trees. No root covers its counts of rows, so a false one shows only as a
+ * piece that nobody can deliver. Each state has exactly one manifest whose pieces all exist.
+ */
+export interface Manifest {
+  readonly bytes: Uint8Array
+  /** By shard; null for the own. */
+  readonly pairs: readonly (PairSummary | null)[]
+  /** In the order of the file. */
+  readonly pieces: readonly Piece[]
+  readonly accounts: number
+  readonly cells: number
+  /** Of all pieces together. */
+  readonly rowBytes: number
+}
+
+interface Reading {
+  readonly reader: ByteReader
+  readonly context: SnapshotContext
+  readonly pieces: Piece[]
+}
+
+/** Malformed unless it leads to the roots. Costs about one hash for every 40 bytes. */
+export function parseManifest(
+  bytes: Uint8Array,
+  roots: Roots,
+  context: SnapshotContext,
+): Decoded<Manifest> {
+  return decodeWith(bytes, (reader) => {
+    const pairs = readPairs(reader, roots, context)
+    const pieces: Piece[] = []
+    const reading = { reader, context, pieces }
+    const accounts = readNode(reading, 'accounts', ROOT_DEPTHS.accounts)
+    const cells = readNode(reading, 'cells', ROOT_DEPTHS.cells)
+    if (stateRootOf(accounts.hash, cells.hash) !== roots.state)
+      throw new FormatError('accounts and cells have another root')
+    for (const pair of pairs) if (pair !== null) readMessagePieces(reading, pair)
+    const rowBytes = pieces.reduce((sum, piece) => sum + lengthOf(piece), 0)
+    return { bytes, pairs, pieces, accounts: accounts.count, cells: cells.count, rowBytes }
+  })
+}
+
+/** The piece of `count` rows whose paths begin with the same `depth` bits. */
+export function treeShapeOf(kind: TreeKind, depth: number, count: number): PieceShape {
+  return { kind, count, level: Math.min(depth, SLOT_DEPTH), skipped: 0, frontier: [] }
+}
+
+function readPairs(
+  reader: ByteReader,
+  roots: Roots,
+  { parameters }: SnapshotContext,
+): Manifest['pairs'] {
+  const pairs = Array.from({ length: parameters.shards }, (_, other) => {
+    if (other === parameters.shard) return null
+    const state = readPairState(reader)
+    return { state, frontier: readFrontier(reader, state.acknowledged) }
+  })
+  const leaves = pairs.map((pair) => (pair === null ? ZERO_HASH : pairLeafOf(pair.state)))
+  if (merkleRootOf(packHashes(leaves)) !== roots.outbox)
+    throw new FormatError('the pairs have another root')
+  return pairs
+}
+
+function readNode(reading: Reading, kind: TreeKind, depth: number): Pick<Piece, 'hash' | 'count'> {
+  const { reader, context, pieces } = reading
+  const tag = reader.u8()
+  if (tag === NODE_TAGS.fork) return readFork(reading, kind, depth)
+  if (tag === NODE_TAGS.empty && depth <= SLOT_DEPTH) return { hash: ZERO_HASH, count: 0 }
+  if (tag !== NODE_TAGS.piece) throw new FormatError(`a node has tag ${tag}`)
+  const count = reader.u32()
+  if (count === 0 || count > rowsMaxOf(kind, context))
+    throw new FormatError(`a piece has ${count} rows`)
+  const piece = { ...treeShapeOf(kind, depth, count), hash: reader.hash() }
+  pieces.push(piece)
+  return piece
+}
+
+function readFork(reading: Reading, kind: TreeKind, depth: number): Pick<Piece, 'hash' | 'count'> {
+  const { reader, context } = reading
+  const level = reader.u16()
+  const isBranch = depth >= SLOT_DEPTH
+  if (isBranch ? level < depth || level >= PATH_BITS : level !== depth)
+    throw new FormatError(`a fork has level ${level}`)
+  const left = readNode(reading, kind, level + 1)
+  const right = readNode(reading, kind, level + 1)
+  const count = left.count + right.count
+  const countMax = kind === 'cells' ? CELLS_MAX : context.parameters.accountsMax
+  // A finer cut has true hashes too, but a file made of it would differ from everybody's.
+  if (count <= rowsMaxOf(kind, context) || count > countMax)
+    throw new FormatError(`a fork has ${count} rows`)
+  const node = isBranch
+    ? branchHashOf(bytesOfHash(left.hash), bytesOfHash(right.hash), level - SLOT_DEPTH)
+    : sha256(packHashes([left.hash, right.hash]))
+  return { hash: hashOfBytes(node), count }
+}
+
+function readMessagePieces({ reader, context, pieces }: Reading, pair: PairSummary): void {
+  const own = Array.from(messageShapesOf(pair, context), (shape) => ({
+    ...shape,
+    hash: reader.hash(),
+  }))
+  const nodes = own.length === 0 ? zeroNodeOf(0) : packHashes(own.map(({ hash }) => hash))
+  const left = { skipped: pair.state.acknowledged, frontier: pair.frontier }
+  if (foldNodes(nodes, left, own[0]?.level ?? 0, ACCUMULATOR_DEPTH) !== pair.state.accumulator)
+    throw new FormatError('the messages of an outbox have another root')
+  pieces.push(...own)
+}

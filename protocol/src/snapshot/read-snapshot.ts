@@ -1,0 +1,92 @@
+import { Outbox } from '../crossshard/outbox.ts'
+import { AccountTable } from '../ledger/account-table.ts'
+import { CellTable } from '../ledger/cell-table.ts'
+import { addAccountRows, addCellRows } from '../ledger/frozen-state.ts'
+import { Ledger } from '../ledger/ledger.ts'
+import { PairTable } from '../ledger/pair-table.ts'
+import type { ExecutedState } from '../ledger/transaction-executor.ts'
+import { ByteReader } from '../primitives/byte-reader.ts'
+import type { KeyedHash } from '../primitives/keyed-hash.ts'
+import { checkEpochLink, type EpochStart } from '../wire/epoch-link.ts'
+import { damagedError, type SnapshotContext } from './context.ts'
+import {
+  readFileIndex,
+  readSnapshotHead,
+  SNAPSHOT_HEAD_BYTES,
+  unprovedError,
+  type FileIndex,
+} from './file.ts'
+import type { Manifest } from './manifest.ts'
+import { isPiece, lengthOf, ROW_BYTES } from './piece.ts'
+
+/**
+ * The ledger at the height of a snapshot's link, and what consensus begins that epoch with. Every
+ * byte is checked, so the file is fit to be served. The ledger counts as stored (see `allEntries`),
+ * and nothing refers to `bytes` afterwards.
+ * @throws SnapshotError
+ */
+export function readSnapshot(
+  bytes: Uint8Array,
+  context: SnapshotContext,
+  hash: KeyedHash,
+): { readonly ledger: Ledger; readonly start: EpochStart } {
+  const { link, manifest } = checkFile(bytes, context)
+  const { height, executed } = link.header
+  const tables = readTables(
+    new ByteReader(bytes.subarray(SNAPSHOT_HEAD_BYTES)),
+    manifest,
+    context,
+    hash,
+  )
+  const ledger = Ledger.ofStored(context.parameters, {
+    ...tables,
+    height,
+    resultRoot: executed.roots.result,
+  })
+  if (ledger.roots.state !== executed.roots.state || ledger.roots.outbox !== executed.roots.outbox)
+    throw unprovedError('its state has other roots')
+  const inNext = manifest.pairs.map((pair) => pair?.state.inNext ?? 0)
+  const acknowledged = manifest.pairs.map((pair) => pair?.state.acknowledged ?? 0)
+  return { ledger, start: { link, inNext, acknowledged } }
+}
+
+function checkFile(bytes: Uint8Array, context: SnapshotContext): FileIndex {
+  const { epoch } = readSnapshotHead(bytes, context.checksum)
+  const reads = readFileIndex({ epoch, bytes: bytes.length }, context)
+  let step = reads.next()
+  while (step.done !== true)
+    step = reads.next(bytes.subarray(step.value.offset, step.value.offset + step.value.length))
+  const rejection = checkEpochLink(step.value.link, context.parameters.shard, context.trust)
+  if (rejection !== null) throw unprovedError(`the link is not valid (${rejection})`)
+  for (const { piece, offset, checksum } of step.value.entries) {
+    const rows = bytes.subarray(offset, offset + lengthOf(piece))
+    const what = `the ${piece.kind} at byte ${offset}`
+    if (context.checksum(rows) !== checksum) throw damagedError(`${what} have another checksum`)
+    if (!isPiece(piece, rows)) throw unprovedError(`${what} have another hash`)
+  }
+  return step.value
+}
+
+function readTables(
+  rows: ByteReader,
+  manifest: Manifest,
+  { parameters }: SnapshotContext,
+  hash: KeyedHash,
+): ExecutedState {
+  const accounts = new AccountTable(hash, parameters.accountsMax)
+  addAccountRows(accounts, rows.raw(manifest.accounts * ROW_BYTES.accounts))
+  const cells = new CellTable(hash)
+  addCellRows(cells, rows.raw(manifest.cells * ROW_BYTES.cells))
+  const outboxes = manifest.pairs.map((pair) => {
+    if (pair === null) return undefined
+    const { acknowledged, outSequence, totalOut } = pair.state
+    const messages = rows.raw((outSequence - acknowledged) * ROW_BYTES.messages)
+    return new Outbox({ acknowledged, frontier: pair.frontier, totalOut, messages })
+  })
+  const pairs = new PairTable(parameters.shard, parameters.shards, outboxes)
+  for (const [other, pair] of manifest.pairs.entries()) {
+    pairs.inNext[other] = pair?.state.inNext ?? 0
+    pairs.totalIn[other] = pair?.state.totalIn ?? 0
+  }
+  return { accounts, cells, pairs }
+}

@@ -1,0 +1,50 @@
+import { decodeWith } from '../primitives/byte-reader.ts'
+import { damagedError, type SnapshotContext } from './context.ts'
+import { readFileIndex, type FileIndex, type FileReads, type SnapshotFile } from './file.ts'
+import { lengthOf } from './piece.ts'
+import { encodeStateAnswer, readStateRequest } from './state-message.ts'
+
+/**
+ * Answers `fetchState` from snapshot files. It reads the index of a file once; after that a request
+ * costs one read of a piece and its checksum at most. Answers may be under way side by side.
+ */
+export class StateServer {
+  readonly #context: SnapshotContext
+  /** By epoch. A file that is made anew has the same pieces at the same offsets. */
+  readonly #indexes = new Map<number, FileIndex>()
+
+  constructor(context: SnapshotContext) {
+    this.#context = context
+  }
+
+  /**
+   * The payload of the `state` message, or null for a malformed request. Reads one file at most.
+   * @throws SnapshotError when that file is damaged; no request can make a whole one seem so.
+   */
+  *answer(bytes: Uint8Array, files: readonly SnapshotFile[]): FileReads<Uint8Array | null> {
+    const decoded = decodeWith(bytes, readStateRequest)
+    if (decoded.kind === 'malformed') return null
+    const { epoch, index } = decoded.value
+    for (const known of this.#indexes.keys())
+      if (!files.some((file) => file.epoch === known)) this.#indexes.delete(known)
+    const file = files
+      .toSorted((a, b) => b.epoch - a.epoch)
+      .find((kept) => (index === null ? kept.epoch >= epoch : kept.epoch === epoch))
+    if (file === undefined) return encodeStateAnswer({ kind: 'none', request: decoded.value })
+    const { link, manifest, entries } = yield* this.#indexOf(file)
+    if (index === null) return encodeStateAnswer({ kind: 'offer', link, manifest: manifest.bytes })
+    const entry = entries[index]
+    if (entry === undefined) return null
+    const { piece, offset, checksum } = entry
+    const rows = yield { epoch, offset, length: lengthOf(piece) }
+    if (this.#context.checksum(rows) !== checksum)
+      throw damagedError(`the ${piece.kind} at byte ${offset} have another checksum`)
+    return encodeStateAnswer({ kind: 'piece', epoch, index, rows })
+  }
+
+  *#indexOf(file: SnapshotFile): FileReads<FileIndex> {
+    const index = this.#indexes.get(file.epoch) ?? (yield* readFileIndex(file, this.#context))
+    this.#indexes.set(file.epoch, index)
+    return index
+  }
+}
