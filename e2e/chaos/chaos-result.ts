@@ -31,6 +31,17 @@ export interface CheckedFigures {
   readonly validatorsRead: number
   readonly cellOperations: number
   readonly cellsJudged: number
+  /** Where the replay began, and the client's transactions below that; absent from the genesis. */
+  readonly pruned?: { readonly replayedFrom: string; readonly transactions: number }
+}
+
+/** What pruning kept from being checked: one line, or none. */
+export function prunedLines(checked: CheckedFigures | null): readonly string[] {
+  if (checked?.pruned === undefined) return []
+  const { replayedFrom, transactions } = checked.pruned
+  return [
+    `History is pruned: replayed from ${replayedFrom}; ${transactions} earlier transactions were not compared with the files.`,
+  ]
 }
 
 /** The whole of a run, for people and programs. */
@@ -115,6 +126,7 @@ export function resultText(result: ChaosResult): string {
     checked === null
       ? 'Nothing was checked.'
       : `Transactions: ${checked.sent} sent, ${checked.acknowledged} acknowledged, ${checked.committed} seen committed, ${checked.foundInFiles} found in the files of ${checked.validatorsRead} validators (${checked.blocks} blocks). Cells: ${checked.cellOperations} operations on ${checked.cellsJudged} cells judged.`,
+    ...prunedLines(checked),
     `Killed proposer, longest time without a block until its turn is over: ${spreadText(recovery.killedProposerLongestGap)}`,
     `Killed validator to in sync: ${spreadText(recovery.restartedToInSync)}`,
     `All killed to first commit of every shard: ${spreadText(recovery.allKilledToFirstCommit)}`,

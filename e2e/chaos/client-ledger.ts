@@ -41,6 +41,21 @@ export interface OwnHeight {
 }
 
 /**
+ * The entries that the files can bear out or refute: not those that the client saw committed at or
+ * below the height at which the replay of their shard began, unless they had an effect again.
+ */
+export function checkableEntries(
+  entries: readonly LedgerEntry[],
+  found: ReadonlyMap<string, readonly FoundExecution[]>,
+  replayedFrom: readonly { readonly height: number }[],
+): readonly LedgerEntry[] {
+  return entries.filter(({ id, shard, height }) => {
+    const isPruned = height !== null && height <= (replayedFrom[shard]?.height ?? 0)
+    return !isPruned || (found.get(id) ?? []).some(({ result }) => !isTraceless(result))
+  })
+}
+
+/**
  * Holds the client's own ledger against what is in the files: everything acknowledged is there,
  * once, on every honest chain, and nothing that the client was told is different there. Returns the
  * violations; an empty ledger is one.

@@ -1,12 +1,23 @@
-import { auditTestnet, describeFinding, type AuditReport } from '@shardnet/node/audit'
+import {
+  auditTestnet,
+  describeFinding,
+  describeReplayStart,
+  type AuditReport,
+} from '@shardnet/node/audit'
 import { hexOf } from '@shardnet/protocol/primitives'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { checkLedger, type FoundExecution, type LedgerEntry } from './client-ledger.ts'
+import type { CheckedFigures } from './chaos-result.ts'
+import {
+  checkableEntries,
+  checkLedger,
+  type FoundExecution,
+  type LedgerEntry,
+} from './client-ledger.ts'
 import { idOf } from './signer.ts'
 import type { Seat } from './testnet-under-chaos.ts'
 
 /** What the files of a stopped testnet say about a client's ledger. */
-export interface FileVerdict {
+export interface FileVerdict extends Pick<CheckedFigures, 'pruned'> {
   readonly violations: readonly string[]
   readonly foundInFiles: number
   readonly blocks: number
@@ -42,8 +53,13 @@ export async function verifyFiles(
       found.set(id, executions)
     },
   })
+  const starts = report.perShard.map((shard) => shard.replayedFrom)
+  const checkable = checkableEntries(entries, found, starts)
+  const replayedFrom = describeReplayStart(report)
+  const transactions = entries.length - checkable.length
   return {
-    violations: [...auditProblems(report), ...checkLedger(entries, found, ownHeights(report))],
+    ...(replayedFrom === null ? {} : { pruned: { replayedFrom, transactions } }),
+    violations: [...auditProblems(report), ...checkLedger(checkable, found, ownHeights(report))],
     foundInFiles: found.size,
     blocks: report.checked.blocks,
     validatorsRead: report.checked.folders,

@@ -1,4 +1,4 @@
-import type { CheckedFigures } from '../chaos-result.ts'
+import { type CheckedFigures, prunedLines } from '../chaos-result.ts'
 import type { AttackReport } from './orders.ts'
 
 export const ATTACKS = ['hostile-clients', 'hostile-member'] as const
@@ -83,6 +83,7 @@ export function attackText(result: AttackResult): string {
     checked === null
       ? 'Nothing was checked.'
       : `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the files of ${checked.validatorsRead} validators (${checked.blocks} blocks).`,
+    ...prunedLines(checked),
     ...verdict,
     ...(folder === null ? [] : [`Everything is kept in ${folder}`]),
   ].join('\n')

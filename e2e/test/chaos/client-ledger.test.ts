@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
+  checkableEntries,
   checkLedger,
   type FoundExecution,
   type LedgerEntry,
@@ -38,6 +39,24 @@ function check(
 ): readonly string[] {
   return checkLedger(entries, new Map(Object.entries(found)), heights)
 }
+
+test('pruning excuses only what was seen committed below the replay and had no effect again', () => {
+  const entries = [
+    entry('pruned'),
+    entry('copied'),
+    entry('again'),
+    entry('above', { height: 8 }),
+    entry('elsewhere', { shard: 1 }),
+    entry('unseen', { result: null, height: null }),
+  ]
+  const found = { copied: [at(9, 'STALE')], again: [at(9)] }
+  const left = checkableEntries(entries, new Map(Object.entries(found)), [
+    { height: 7 },
+    { height: 0 },
+  ])
+  assert.deepEqual(left, entries.slice(2))
+  assert.equal(check(left, found).length, 4)
+})
 
 test('a ledger that the files bear out has no violation', () => {
   const entries = [

@@ -1,13 +1,15 @@
-import { genesisBlockHashOf } from '@shardnet/protocol/wire'
+import { blockHashOf, genesisBlockHashOf } from '@shardnet/protocol/wire'
+import { provedLinks } from './chain.ts'
 import type { ReplayedShard } from './cross-shard.ts'
 import { executeEpochs, type Execution } from './execution.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FolderFacts } from './folder.ts'
-import { checkHistory, unbrokenFrom } from './history.ts'
+import { checkHistory, unbrokenFrom, type KeptEpoch } from './history.ts'
 import type { PlaceReader } from './place-reader.ts'
 import { Replay, type ExecutedTransaction } from './replay.ts'
 import type { ShardReport } from './report.ts'
 import type { ShardBook } from './shard-book.ts'
+import { loadSnapshot, type Snapshot } from './snapshot-reader.ts'
 
 interface ShardTools {
   readonly findings: FindingLog
@@ -34,9 +36,11 @@ export function auditShard(
       message: 'no committed block: nothing is proved',
     })
   const last = kept.at(-1)
-  const replay = genesis
-  const replayedFrom = { epoch: 0, height: replay.height }
-  const replayed = unbrokenFrom(kept, replayedFrom.epoch)
+  const snapshot = snapshotToBeginWith(book, folders, kept)
+  const replay = snapshot === null ? genesis : new Replay(book.rules, onExecuted, snapshot)
+  const epoch = snapshot === null ? 0 : snapshot.link.header.epoch + 1
+  const replayedFrom = { epoch, height: replay.height }
+  const replayed = unbrokenFrom(kept, epoch)
   const isUnbroken = replayed.at(-1) === last
   if (!isUnbroken) {
     const message = `the kept blocks lead to epoch ${last?.epoch} neither from the genesis nor from a usable snapshot`
@@ -48,6 +52,24 @@ export function auditShard(
   const report = { ...reportOf(outcome, execution, folders), replayedFrom }
   findings.checked.transactions += report.transactions
   return { ...outcome, report }
+}
+
+/** The oldest proved one from which the blocks are complete; null if the genesis does, or none. */
+function snapshotToBeginWith(
+  book: ShardBook,
+  folders: readonly FolderFacts[],
+  kept: readonly KeptEpoch[],
+): Snapshot | null {
+  const isCompleteFrom = (epoch: number) => unbrokenFrom(kept, epoch).at(-1) === kept.at(-1)
+  if (isCompleteFrom(0)) return null
+  const oldest = folders
+    .flatMap(({ snapshots }) => snapshots)
+    .toSorted((a, b) => a.link.header.epoch - b.link.header.epoch)
+    .find(({ link: { header } }) => {
+      const ends = provedLinks(book.at(header.epoch)).map((link) => blockHashOf(link.header))
+      return ends.includes(blockHashOf(header)) && isCompleteFrom(header.epoch + 1)
+    })
+  return oldest === undefined ? null : loadSnapshot(oldest.file, book.rules)
 }
 
 function reportOf(

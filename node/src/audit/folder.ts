@@ -5,6 +5,7 @@ import { PartReading, type FolderSinks, type PartFacts } from './log-part.ts'
 import { readLog, type RecordPlace } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
 import type { ShardBook } from './shard-book.ts'
+import type { SnapshotFile } from './snapshot-check.ts'
 
 /** A validator's data folder as the caller names it. */
 export interface ValidatorFolder {
@@ -13,14 +14,15 @@ export interface ValidatorFolder {
   readonly dataDirectory: string
 }
 
-/** What one validator's log says about itself. */
+/** What one validator's folder says about itself. */
 export interface FolderFacts {
   readonly validator: number
   /** Ascending by epoch. Pruning takes the first ones, and a join skips some. */
   readonly parts: readonly PartFacts[]
+  readonly snapshots: readonly SnapshotFile[]
 }
 
-/** Reads a folder's log once, in order. */
+/** Reads a folder's log once, in order, and its snapshots. */
 export async function readFolder(
   { validator, dataDirectory }: ValidatorFolder,
   book: ShardBook,
@@ -39,7 +41,9 @@ export async function readFolder(
   if (log.problem !== null) reading.reportUnreadable(log.problem.code, log.problem.message)
   else if (log.isPruned && reading.parts().length === 0)
     reading.reportUnreadable('logDamaged', 'the first segments are gone, and no epoch starts later')
-  return { validator, parts: reading.parts() }
+  const snapshots = book.snapshots.checkFolder(dataDirectory, validator)
+  for (const { link } of snapshots) book.addLink(link, validator)
+  return { validator, parts: reading.parts(), snapshots }
 }
 
 /** Divides a log into its parts. */

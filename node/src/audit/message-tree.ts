@@ -35,7 +35,7 @@ export class MessageTree {
   /** Most blocks send nothing to most shards. */
   #root: Uint8Array | null = null
 
-  /** `frontier`: the full subtrees over the first leaves, one per set bit of `first`, lowest first. */
+  /** `frontier`: a full subtree for each set bit of `first`, lowest bit first. */
   constructor(first = 0, frontier: readonly Uint8Array[] = []) {
     this.first = first
     this.#size = first

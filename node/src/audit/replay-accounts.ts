@@ -60,6 +60,22 @@ export class ReplayAccounts {
     return account
   }
 
+  /** Takes the account table of a shard: rows of key (32) and address (32). */
+  addGenesis(table: Uint8Array, balance: bigint): void {
+    const rows = Buffer.from(table.buffer, table.byteOffset, table.byteLength)
+    for (let at = 0; at < rows.length; at += 64)
+      this.findOrAdd(rows.toString('latin1', at + 32, at + 64)).balance = balance
+  }
+
+  /** Takes a snapshot's row: address, balance, nonce base, nonce bitmap. */
+  restore(row: Buffer): void {
+    const account = this.findOrAdd(row.toString('latin1', 0, 32))
+    account.balance = row.readBigUInt64BE(32)
+    account.nonceBase = row.readBigUInt64BE(40)
+    account.nonceBitmap = row.readBigUInt64BE(48)
+    account.noncesUsed = account.nonceBase + bitsOf(account.nonceBitmap)
+  }
+
   /** The account changed: its leaf and all above it are out of date. */
   touch(account: ReplayAccount): void {
     this.#treeOf(account).touch(account)

@@ -56,6 +56,12 @@ export class ReplayCells {
     return { result: 'OK', read: null }
   }
 
+  /** Takes a snapshot's row: key, length, padded value. */
+  restore(row: Buffer): void {
+    const copy = Buffer.from(row)
+    this.#write(copy.subarray(0, 32), copy.subarray(33, 33 + copy.readUInt8(32)))
+  }
+
   root(): Uint8Array {
     return this.#tree.root()
   }

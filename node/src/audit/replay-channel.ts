@@ -1,11 +1,11 @@
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'
-import { MessageTree } from './message-tree.ts'
+import { messageLeafOf, MessageTree } from './message-tree.ts'
 
 /** Messages of one direction between this shard and another. */
 export interface Channel {
   readonly sent: MessageTree
-  /** Of the sent messages, by number; each at most 2^53 - 1. */
+  /** Of the sent messages from `sent.first` on; each at most 2^53 - 1. */
   readonly amounts: number[]
   totalSent: bigint
   /** Below this the other shard has said that it took them. */
@@ -14,14 +14,31 @@ export interface Channel {
   totalTaken: bigint
 }
 
-export function emptyChannel(): Channel {
+/** What a snapshot has of a channel. */
+export interface ChannelState {
+  readonly pair: PairState
+  /** Over the acknowledged messages. */
+  readonly frontier: readonly Uint8Array[]
+  /** The others. */
+  readonly messages: Iterable<Buffer>
+}
+
+/** Empty for null. The pair's accumulator is not read: it is hashed anew from the messages. */
+export function channelOf(state: ChannelState | null): Channel {
+  const { acknowledged = 0, inNext = 0, totalOut = 0, totalIn = 0 } = state?.pair ?? {}
+  const sent = new MessageTree(acknowledged, state?.frontier)
+  const amounts: number[] = []
+  for (const message of state?.messages ?? []) {
+    sent.append(messageLeafOf(message))
+    amounts.push(Number(message.readBigUInt64BE(88)))
+  }
   return {
-    sent: new MessageTree(),
-    amounts: [],
-    totalSent: 0n,
-    acknowledged: 0,
-    taken: 0,
-    totalTaken: 0n,
+    sent,
+    amounts,
+    totalSent: BigInt(totalOut),
+    acknowledged,
+    taken: inNext,
+    totalTaken: BigInt(totalIn),
   }
 }
 

@@ -4,7 +4,7 @@ import { messageLeafOf } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
 import { nodeOf, rootOfLeaves, sha256Of, ZERO_NODE } from './own-hash.ts'
 import { ReplayAccounts, type ReplayAccount } from './replay-accounts.ts'
-import { emptyChannel, pairOf, type Channel } from './replay-channel.ts'
+import { channelOf, pairOf, type Channel, type ChannelState } from './replay-channel.ts'
 import { resultAfter, type BatchResult } from './replay-results.ts'
 import { ReplayCells } from './replay-cells.ts'
 import { kinds, transactionLayout } from './transaction-form.ts'
@@ -28,7 +28,6 @@ const SLOTS = 65_536
 const MESSAGE_BYTES = 96
 /** A pair's tree has 32 levels; its last place stays free. */
 const MESSAGES_MAX = 2 ** 32 - 1
-const ACCOUNT_ROW_BYTES = 64
 const ADDRESS_TAG = Buffer.from('shardnet/address/v1'.padEnd(30, '\0'), 'latin1')
 
 /** One transaction of a committed block, as the audit executed it. */
@@ -70,6 +69,16 @@ export interface ReplayBlock {
   }[]
 }
 
+/** The state after an epoch end, in the rows of docs/snapshot-format.md. */
+export interface ReplayState {
+  readonly height: number
+  readonly result: Hash
+  readonly accounts: Iterable<Buffer>
+  readonly cells: Iterable<Buffer>
+  /** By shard; null in the own place. */
+  readonly channels: readonly (ChannelState | null)[]
+}
+
 /** Result and read of one transaction. */
 interface Effect {
   readonly result: Result
@@ -87,19 +96,26 @@ export class Replay {
   /** By shard; the own place stays unused. */
   readonly channels: readonly Channel[]
   readonly results: Record<Result, number>
-  height = 0
+  height: number
   #lastBatches: readonly BatchResult[] = []
-  #result: Hash = ZERO_HASH
+  #result: Hash
   #resultBefore: Hash = ZERO_HASH
   readonly #feeKey: string
   readonly #onExecuted: ((executed: ExecutedTransaction) => void) | undefined
   readonly #addressOfPayer = new Map<string, string>()
   readonly #pairsAt = new Map<number, readonly (PairState | null)[]>()
 
-  constructor(rules: ReplayRules, onExecuted?: (executed: ExecutedTransaction) => void) {
+  /** Begins with the genesis accounts, or with `state`. */
+  constructor(
+    rules: ReplayRules,
+    onExecuted?: (executed: ExecutedTransaction) => void,
+    state?: ReplayState,
+  ) {
     this.rules = rules
     this.#onExecuted = onExecuted
-    this.channels = Array.from({ length: rules.shards }, emptyChannel)
+    this.channels = Array.from({ length: rules.shards }, (_, at) =>
+      channelOf(state?.channels[at] ?? null),
+    )
     this.results = {
       OK: 0,
       EXPIRED: 0,
@@ -115,14 +131,11 @@ export class Replay {
     fee.writeUInt16BE(rules.slotFirst)
     fee.write('shardnet/fees/v1', 2, 'latin1')
     this.#feeKey = fee.toString('latin1')
-    const rows = Buffer.from(
-      rules.accounts.buffer,
-      rules.accounts.byteOffset,
-      rules.accounts.byteLength,
-    )
-    for (let at = 0; at < rows.length; at += ACCOUNT_ROW_BYTES) {
-      this.accounts.findOrAdd(rows.toString('latin1', at + 32, at + 64)).balance = rules.balance
-    }
+    this.height = state?.height ?? 0
+    this.#result = state?.result ?? ZERO_HASH
+    if (state === undefined) this.accounts.addGenesis(rules.accounts, rules.balance)
+    for (const row of state?.accounts ?? []) this.accounts.restore(row)
+    for (const row of state?.cells ?? []) this.cells.restore(row)
   }
 
   /** Executes the next committed block. */

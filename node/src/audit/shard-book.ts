@@ -3,17 +3,20 @@ import { EpochBook } from './epoch-book.ts'
 import { linkProblem } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import { rulesInEpoch, type ShardRules } from './network.ts'
+import { SnapshotCheck } from './snapshot-check.ts'
 
 /** What is known of one shard, by epoch: nothing that is signed in one counts in another. */
 export class ShardBook {
   /** Of epoch 0. */
   readonly rules: ShardRules
+  readonly snapshots: SnapshotCheck
   readonly #findings: FindingLog
   readonly #epochs = new Map<number, EpochBook>()
 
   constructor(rules: ShardRules, findings: FindingLog) {
     this.rules = rules
     this.#findings = findings
+    this.snapshots = new SnapshotCheck(rules, findings)
     this.at(0)
   }
 

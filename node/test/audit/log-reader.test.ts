@@ -116,7 +116,7 @@ test('any flipped byte is damage, except in the last group of a log that was not
 test('in one segment, only what lies in the last group can be a torn tail', async () => {
   const folder = join(directory, 'one')
   const payloads = ['first', 'second', 'third'].map((text) => [Buffer.from(text)])
-  const groups = await writeLogFolder(folder, NETWORK, payloads, false)
+  const groups = await writeLogFolder(folder, NETWORK, payloads, { isClosed: false })
   const file = join(folder, 'log', '00000001.log')
   const good = await readFile(file)
   const [, second, last] = groups
@@ -141,6 +141,14 @@ test('a log that was closed has no torn tail', async () => {
   const good = await readFile(last)
   await writeFile(last, good.subarray(0, good.length - 1))
   assert.equal((await read(folder)).reading.problem?.code, 'logDamaged')
+})
+
+test('a log without its first segments is read from the next one on', async () => {
+  const { folder, written } = await realLog('pruned', true)
+  await unlink(join(folder, 'log', '00000001.log'))
+  const { reading, records } = await read(folder)
+  assert.deepEqual([reading.problem, reading.isPruned], [null, true])
+  assert.deepEqual(records, written.slice(-records.length))
 })
 
 test('a missing segment is damage', async () => {

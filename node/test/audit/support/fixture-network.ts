@@ -29,6 +29,7 @@ import {
 import type { ValidatorFolder } from '../../../src/audit/index.ts'
 import { FixtureShard } from './fixture-shard.ts'
 import { writeLogFolder, type WrittenGroup } from './log-writer.ts'
+import { writeSnapshots } from './snapshots.ts'
 
 const SEED_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 
@@ -67,6 +68,7 @@ export interface FixtureOptions {
   readonly balance?: number
   readonly instance?: string
   readonly outboxWindow?: number
+  readonly epochLimits?: { readonly epochBlocks?: number; readonly epochBytes?: number }
 }
 
 const FOUNDED = new Map<string, FoundedTestnet>()
@@ -112,7 +114,7 @@ export class FixtureNetwork {
       seed: this.#seed,
       shards,
       validatorsPerShard: validators,
-      protocol: { outboxWindow },
+      protocol: { outboxWindow, ...options.epochLimits },
       accounts: {
         perShard: accounts,
         balance: String(balance),
@@ -209,13 +211,15 @@ export class FixtureNetwork {
     await writeFile(accountsFile, this.table)
     const validators: ValidatorFolder[] = []
     const groups = new Map<string, WrittenGroup[]>()
-    for (const [shard, { logs }] of this.shards.entries()) {
+    for (const [shard, { logs, pruned, snapshots }] of this.shards.entries()) {
       for (const [validator, log] of logs.entries()) {
         const dataDirectory = join(directory, `s${shard}v${validator}`)
         const encoded = log.map((group) => group.map(encodeLogRecord))
+        const segment = pruned.has(validator) ? 7 : 1
+        await writeSnapshots(dataDirectory, snapshots[validator] ?? new Map())
         groups.set(
           `${shard} ${validator}`,
-          await writeLogFolder(dataDirectory, this.networkId, encoded, isClosed),
+          await writeLogFolder(dataDirectory, this.networkId, encoded, { isClosed, segment }),
         )
         validators.push({ shard, validator, dataDirectory })
       }

@@ -98,9 +98,15 @@ function remembered(name: string, make: () => Uint8Array): Uint8Array {
 export class FixtureShard {
   readonly index: number
   readonly size: number
-  readonly context: Hash
+  epoch = 0
+  /** The block that the epoch began with. */
+  base: Hash
   readonly ledger: Ledger
   readonly logs: LogRecord[][][]
+  /** By validator: files by epoch. */
+  readonly snapshots: Map<number, Uint8Array>[]
+  /** Validators whose logs lost their first segments. */
+  readonly pruned = new Set<number>()
   view = 0
   tip: Tip
   /** Blocks made, by height - 1. */
@@ -114,7 +120,7 @@ export class FixtureShard {
     this.#options = options
     this.index = committee.shard
     this.size = committee.members.length
-    this.context = contextHashOf(networkId, committee.shard, 0, committeeHashOf(committee))
+    this.snapshots = committee.members.map(() => new Map<number, Uint8Array>())
     this.ledger = Ledger.genesis(
       { networkId, shard: committee.shard, shards, outboxWindow, accountsMax: ACCOUNTS_MAX },
       options.accounts,
@@ -128,10 +134,29 @@ export class FixtureShard {
       prepare: null,
       commit: null,
     }
+    this.base = this.tip.hash
     this.#sequences = Array.from({ length: this.size }, () => 0)
     this.logs = Array.from({ length: this.size }, (_, validator) => [
       [{ kind: 'birth', networkId, shard: this.index, validator, epoch: 0 }],
     ])
+  }
+
+  get context(): Hash {
+    const { index, epoch } = this
+    return contextHashOf(this.#options.networkId, index, epoch, this.committeeHashIn(epoch))
+  }
+
+  committeeHashIn(epoch: number): Hash {
+    return committeeHashOf({ ...this.#options.committee, epoch })
+  }
+
+  /** Builds on this epoch end from now on. */
+  beginEpoch(end: BlockHeader): void {
+    this.epoch += 1
+    this.view = end.view
+    this.base = blockHashOf(end)
+    this.tip = { hash: this.base, header: end, prepare: null, commit: null }
+    this.#sequences.fill(0)
   }
 
   /** The author's next batch. `change` bends the header before it is signed. */
@@ -146,7 +171,7 @@ export class FixtureShard {
     const header = {
       networkId: this.#options.networkId,
       shard: this.index,
-      epoch: 0,
+      epoch: this.epoch,
       author,
       sequence,
       count: transactions.length,
@@ -239,7 +264,7 @@ export class FixtureShard {
         body: executed,
       }
     })
-    if (height === this.ledger.height + 1) {
+    if (height === this.ledger.height + 1 && proposal.body.mark?.kind !== 'filler') {
       this.#roots = this.ledger.executeBlock({
         height,
         view,
@@ -297,7 +322,7 @@ export class FixtureShard {
     const plain: BlockHeader = {
       context: this.context,
       shard: this.index,
-      epoch: 0,
+      epoch: this.epoch,
       view,
       height: (tip.header?.height ?? 0) + 1,
       parentHash: tip.hash,

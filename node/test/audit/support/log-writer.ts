@@ -13,38 +13,41 @@ export interface WrittenGroup {
 
 /**
  * Writes one segment from docs/log-format.md alone: groups of records, and the shutdown mark when
- * asked.
+ * asked. A segment above 1 is the first of a pruned log.
  */
 export async function writeLogFolder(
   dataDirectory: string,
   networkId: Hash,
   groups: readonly (readonly Uint8Array[])[],
-  isClosed = true,
+  { isClosed = true, segment = 1 } = {},
 ): Promise<WrittenGroup[]> {
   const directory = join(dataDirectory, 'log')
   await mkdir(directory, { recursive: true })
-  const parts = [segmentHeader(networkId)]
+  const parts = [segmentHeader(networkId, segment)]
   const written: WrittenGroup[] = []
   let length = 64
   for (const [index, records] of groups.entries()) {
-    const group = groupBytes(index + 1, records)
+    const group = groupBytes(index + segment, records)
     written.push({ offset: length, length: group.length })
     parts.push(group)
     length += group.length
   }
-  await writeFile(join(directory, '00000001.log'), Buffer.concat(parts))
+  await writeFile(join(directory, `${String(segment).padStart(8, '0')}.log`), Buffer.concat(parts))
   if (isClosed)
-    await writeFile(join(directory, 'closed'), shutdownMark(networkId, length, groups.length))
+    await writeFile(
+      join(directory, 'closed'),
+      shutdownMark(networkId, segment, length, groups.length + segment - 1),
+    )
   return written
 }
 
-function segmentHeader(networkId: Hash): Buffer {
+function segmentHeader(networkId: Hash, segment: number): Buffer {
   const header = Buffer.alloc(64)
   header.write('shardlog', 0, 'latin1')
   header.writeUInt32BE(2, 8)
-  header.writeUInt32BE(1, 12)
+  header.writeUInt32BE(segment, 12)
   header.write(networkId, 16, 'hex')
-  header.writeBigUInt64BE(1n, 48)
+  header.writeBigUInt64BE(BigInt(segment), 48)
   header.writeUInt32BE(SALT, 56)
   header.writeUInt32BE(crc32(header.subarray(0, 60)), 60)
   return header
@@ -71,12 +74,12 @@ function groupBytes(sequence: number, records: readonly Uint8Array[]): Buffer {
   return Buffer.concat([header, payload])
 }
 
-function shutdownMark(networkId: Hash, length: number, sequence: number): Buffer {
+function shutdownMark(networkId: Hash, segment: number, length: number, sequence: number): Buffer {
   const mark = Buffer.alloc(68)
   mark.write('shardend', 0, 'latin1')
   mark.writeUInt32BE(2, 8)
   mark.write(networkId, 12, 'hex')
-  mark.writeUInt32BE(1, 44)
+  mark.writeUInt32BE(segment, 44)
   mark.writeBigUInt64BE(BigInt(length), 48)
   mark.writeBigUInt64BE(BigInt(sequence), 56)
   mark.writeUInt32BE(crc32(mark.subarray(0, 64)), 64)

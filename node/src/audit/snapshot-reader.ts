@@ -1,0 +1,98 @@
+import { readFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import { crc32 } from 'node:zlib'
+import { ByteReader, FormatError } from '@shardnet/protocol/primitives'
+import { readEpochLink, readPairState, type EpochLink } from '@shardnet/protocol/wire'
+import type { ShardRules } from './network.ts'
+import { sha256Of } from './own-hash.ts'
+import type { ReplayState } from './replay.ts'
+
+const FORMAT_VERSION = 1
+const HEAD_BYTES = 68
+const FOOT_BYTES = 8
+const ROW_BYTES = { account: 56, cell: 161, message: 96 }
+
+/** What a snapshot file claims. */
+export interface Snapshot extends ReplayState {
+  readonly link: EpochLink
+  /** Equal for files with the same state, however their links are proved. */
+  readonly digest: string
+}
+
+/**
+ * Reads a file as docs/snapshot-format.md describes it; shares no code with the writer. Of the
+ * manifest it reads only the pairs: the rows are hashed anew.
+ * @throws FormatError when it is no snapshot of this shard, and errors of the file system.
+ */
+export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
+  const bytes = readFileSync(file)
+  const { epoch, ...counts } = readHead(bytes, rules)
+  const footAt = bytes.length - FOOT_BYTES
+  const linkAt = footAt - bytes.readUInt32BE(footAt)
+  const trailer = bytes.subarray(linkAt, footAt)
+  if (linkAt < HEAD_BYTES || crc32(trailer) !== bytes.readUInt32BE(footAt + 4))
+    throw new FormatError('checksum of the foot')
+  const parts = new ByteReader(trailer)
+  const link = readEpochLink(new ByteReader(parts.sized(parts.left)))
+  if (link.header.epoch + 1 !== epoch || Number.parseInt(basename(file), 10) !== epoch)
+    throw new FormatError('name, head and link are not of one epoch')
+  const manifest = parts.sized(parts.left)
+  const rows = new ByteReader(bytes.subarray(HEAD_BYTES, linkAt))
+  const accounts = take(rows, counts.accounts * ROW_BYTES.account)
+  const cells = take(rows, counts.cells * ROW_BYTES.cell)
+  const channels = readChannels(new ByteReader(manifest), rows, rules)
+  if (rows.left > 0) throw new FormatError(`${rows.left} bytes behind the messages`)
+  const digest = Buffer.concat([bytes.subarray(0, linkAt), manifest].map(sha256Of)).toString('hex')
+  return {
+    link,
+    digest,
+    height: link.header.height,
+    result: link.header.executed.roots.result,
+    accounts: rowsOf(accounts, ROW_BYTES.account),
+    cells: rowsOf(cells, ROW_BYTES.cell),
+    channels,
+  }
+}
+
+function readHead(bytes: Buffer, { shard, shards, networkId }: ShardRules) {
+  if (bytes.length < HEAD_BYTES + FOOT_BYTES || bytes.toString('latin1', 0, 8) !== 'shardsnp')
+    throw new FormatError('it is no snapshot')
+  if (bytes.readUInt32BE(64) !== crc32(bytes.subarray(0, 64)))
+    throw new FormatError('checksum of the head')
+  const head = new ByteReader(bytes.subarray(8))
+  const version = head.u32()
+  if (version !== FORMAT_VERSION) throw new FormatError(`snapshot format version ${version}`)
+  if (head.u16() !== shard || head.u16() !== shards || head.hash() !== networkId)
+    throw new FormatError('it is of another shard or network')
+  return { epoch: head.u64(), accounts: head.u32(), cells: head.u32() }
+}
+
+function readChannels(
+  manifest: ByteReader,
+  rows: ByteReader,
+  rules: ShardRules,
+): ReplayState['channels'] {
+  return Array.from({ length: rules.shards }, (_, other) => {
+    if (other === rules.shard) return null
+    const pair = readPairState(manifest)
+    const frontier = manifest.list(32, (from) => from.copy(32))
+    const count = pair.outSequence - pair.acknowledged
+    if (count < 0) throw new FormatError(`shard ${other} acknowledged more than was sent`)
+    const messages = rowsOf(take(rows, count * ROW_BYTES.message), ROW_BYTES.message)
+    return { pair, frontier, messages }
+  })
+}
+
+function take(reader: ByteReader, length: number): Buffer {
+  const { buffer, byteOffset } = reader.raw(length)
+  return Buffer.from(buffer, byteOffset, length)
+}
+
+/** Views that are made as they are asked for: there may be millions. */
+function rowsOf(bytes: Buffer, rowBytes: number): Iterable<Buffer> {
+  return {
+    *[Symbol.iterator]() {
+      for (let at = 0; at < bytes.length; at += rowBytes) yield bytes.subarray(at, at + rowBytes)
+    },
+  }
+}
