@@ -75,7 +75,8 @@ export function checkLedger(
     for (const { shard, height } of effects)
       neededHeight.set(shard, Math.max(height, neededHeight.get(shard) ?? 0))
   }
-  if (acknowledged === 0) violations.push('nothing was acknowledged, so nothing is proved')
+  if (acknowledged === 0)
+    violations.push('nothing was acknowledged in the kept history, so nothing is proved')
   for (const { shard, validator, height } of ownHeights) {
     const needed = neededHeight.get(shard) ?? 0
     if (height >= needed) continue

@@ -14,8 +14,8 @@ export interface OrderedBlock {
 /**
  * Every author's batches and every source's messages in sequence, without a gap, each once; and
  * every named thing is in some folder and is what the name says. Ends before the first block that
- * names something which no folder has: nothing after it can be executed. Batch sequences begin anew in
- * each epoch; messages go on from `start`, which is null in epoch 0.
+ * names something which no folder has: nothing after it can be executed. Batch sequences begin anew
+ * in each epoch; messages go on from `start`, which is null in epoch 0.
  */
 export function orderChain(
   book: EpochBook,

@@ -21,8 +21,8 @@ interface Missing {
 }
 
 /**
- * The height up to which one part of a log holds its epoch's chain with all bodies. It may be behind
- * the others; but what it vouched for it must have.
+ * The height up to which one part of a log holds its epoch's chain with all bodies. It may be
+ * behind the others; but what it vouched for it must have.
  */
 export function ownHeightOf(
   facts: PartFacts,
