@@ -59,13 +59,7 @@ function simulatedLogs(seed: number): readonly Log[] {
   }
   for (let at = 0; at < LONE_VOTERS; at++)
     shards.push(new LoneVoter(seed * LONE_VOTERS + at).run().votes)
-  return shards.flatMap(({ genesisHash, headers, logs }) =>
-    [...logs.values()].map(({ records }) => ({
-      base: { hash: genesisHash, view: 0, height: 0 },
-      headers,
-      records,
-    })),
-  )
+  return shards.flatMap(({ logs }) => logs)
 }
 
 /** Records and headers are lost or changed in one field; records also repeat their neighbours. */

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { deriveParameters } from '@shardnet/protocol/consensus'
 import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
-import { Elsewhere, type Place } from '../src/adversary/elsewhere.ts'
+import { Elsewhere, FAR_EPOCH, type Place } from '../src/adversary/elsewhere.ts'
 import { CommitteeFacts } from '../src/checkers/committee-facts.ts'
 import { createGenesis } from '../src/world/genesis.ts'
 import { drawWorldPlan } from '../src/world/world-plan.ts'
@@ -10,6 +9,7 @@ import { drawWorldPlan } from '../src/world/world-plan.ts'
 const plan = drawWorldPlan(5, { shards: 2, size: 4, isCryptoReal: false })
 const seat = { shard: 0, validator: 1 }
 const statement = {
+  epoch: 3,
   kind: 'commit',
   view: 7,
   value: hashOfBytes(new Uint8Array(32).fill(1)),
@@ -22,18 +22,15 @@ test('what a quorum certifies in another epoch, or in the seats of another shard
   for (const place of ['epoch', 'shard'] satisfies Place[]) {
     const elsewhere = new Elsewhere(genesis, seat)
     const certificate = elsewhere.certificate(place, statement, new Random(1, place))
-    assert.equal(facts.faultOf(certificate), FAULT, place)
+    assert.equal(facts.faultOf(certificate, statement.epoch), FAULT, place)
   }
 })
 
-test('it is true where it belongs: the next epoch takes what was certified for it', () => {
+test('it is true where it belongs: a far epoch takes what was certified for it', () => {
   const genesis = createGenesis(plan)
-  const next = genesis.committees.map((committee) => ({ ...committee, epoch: 1 }))
-  const options = { ...genesis.replicaOptionsOf(seat), epoch: 1, committees: next }
-  const facts = new CommitteeFacts({ ...genesis, replicaOptionsOf: () => options }, 0)
-  assert.notEqual(facts.context, deriveParameters(genesis.replicaOptionsOf(seat)).context)
+  const facts = new CommitteeFacts(genesis, 0)
   const elsewhere = new Elsewhere(genesis, seat)
-  const random = new Random(1, 'next epoch')
-  assert.equal(facts.faultOf(elsewhere.certificate('epoch', statement, random)), null)
-  assert.equal(facts.faultOf(elsewhere.certificate('shard', statement, random)), FAULT)
+  const random = new Random(1, 'far epoch')
+  assert.equal(facts.faultOf(elsewhere.certificate('epoch', statement, random), FAR_EPOCH), null)
+  assert.equal(facts.faultOf(elsewhere.certificate('shard', statement, random), FAR_EPOCH), FAULT)
 })

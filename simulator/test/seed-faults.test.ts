@@ -7,6 +7,6 @@ test('the name of a fault leaves out all its variants, and nothing else', () => 
     Array.from({ length: 20 }, (_, seed) => faultsOf(planWithout(seed + 1, names))).flat()
   const all = faultsWithout()
   assert(all.includes('crash of all') && all.includes('drop'))
-  const others = all.filter((name) => !/^crash|^drop$/.test(name))
+  const others = all.filter((name) => !/^crash|^long absence$|^drop$/.test(name))
   assert.deepEqual(faultsWithout('kill', 'loss'), others)
 })

@@ -19,3 +19,4 @@ export type FaultName =
   | (typeof DISK_FAULTS)[number]
   | 'slowDisk'
   | 'jumpClock'
+  | 'wipe'

@@ -1,4 +1,4 @@
-import { deriveParameters, type Ordering, type Replica } from '@shardnet/protocol/consensus'
+import type { Ordering, Replica } from '@shardnet/protocol/consensus'
 import {
   bytesOfHash,
   hashOfBytes,
@@ -13,6 +13,7 @@ import {
   bodyRootOf,
   encodePeerMessage,
   proposerOf,
+  stamped,
   votePreimage,
   type PeerMessage,
   type Proposal,
@@ -35,6 +36,8 @@ const BUNDLES_MAX = 256
 const BUNDLES_SENT = 300
 const IMPORTS_PER_BLOCK = 32
 const PROPOSALS_PER_VIEW = 3
+/** Thousands of announcements in each short epoch would cost more than the rest of a world. */
+const ANNOUNCING_HEIGHTS = 10
 
 /**
  * One member that fills each table of the honest with entries that its keys may sign and everybody
@@ -46,12 +49,13 @@ export class Crowd {
   readonly #world: World
   readonly #random: Random
   readonly #crypto: CryptoPort
-  readonly #context: Hash
+  #epoch = 0
   /** Newest own batch that was sent. */
   #sequence = 0
   /** Up to where votes and proposals went out. */
   #view = 0
-  #hasAnnounced = false
+  /** Height of the base of the last epoch in which it announced bundles. */
+  #announcedAt = -Infinity
   /** Of the newest process of its own. */
   #replica: Replica | null = null
   /** By destination: messages that went out in all bundles that can be made of them. */
@@ -64,7 +68,6 @@ export class Crowd {
     this.#random = new Random(world.plan.seed, `crowd ${nameOfSeat(seat)}`)
     const options = world.genesis.replicaOptionsOf(seat)
     this.#crypto = options.crypto
-    this.#context = deriveParameters(options).context
   }
 
   /**
@@ -74,17 +77,22 @@ export class Crowd {
   fill(process: ValidatorProcess, heard: readonly PeerMessage[]): void {
     const { replica } = process
     this.#replica = replica
+    const { epoch, base, context } = replica.parameters
+    if (epoch !== this.#epoch) this.#sequence = this.#view = 0
+    this.#epoch = epoch
     this.#sendBatches(replica, heard)
     this.#sendBundles(process)
-    if (!this.#hasAnnounced) this.#announceImports(replica)
-    this.#hasAnnounced = true
+    if (base.height >= this.#announcedAt + ANNOUNCING_HEIGHTS) {
+      this.#announcedAt = base.height
+      this.#announceImports(replica)
+    }
     const last = replica.view + VIEWS_AHEAD_PER_MEMBER * replica.parameters.size
     const first = Math.max(this.#view, replica.committedView) + 1
     // A few views at a time.
     if (last < first + replica.parameters.size) return
     this.#announceBatches(replica)
     for (let view = first; view <= last; view++) {
-      this.#vote(view)
+      this.#vote(context, view)
       if (proposerOf(view, replica.parameters.size) === this.#seat.validator)
         this.#propose(replica, view)
     }
@@ -110,7 +118,7 @@ export class Crowd {
     const batches = parent.lastSequence.flatMap((last, author) => {
       const end = (final.lastSequence[author] ?? 0) + BATCHES_MAX
       return placesOf(last + 1, end).map((sequence) => {
-        return { author, sequence, digest: this.#digest() }
+        return { author, sequence, length: 200, digest: this.#digest() }
       })
     })
     const sources = parent.inNext.length - 1
@@ -142,7 +150,7 @@ export class Crowd {
       for (const [at, to] of this.#others(this.#seat.shard).entries()) {
         const like = bodies[(sequence + at) % bodies.length]
         if (like === undefined) continue
-        const header = { ...like.signed.header, author, sequence }
+        const header = { ...like.signed.header, epoch: this.#epoch, author, sequence }
         const signature = this.#crypto.signPeer(bytesOfHash(batchDigestOf(header)))
         this.#say([to], { kind: 'batch', signed: { header, signature }, body: like.body })
       }
@@ -202,10 +210,10 @@ export class Crowd {
     }
   }
 
-  #vote(view: number): void {
+  #vote(context: Hash, view: number): void {
     for (const kind of ['prepare', 'commit', 'skip'] as const) {
       const value = kind === 'skip' ? ZERO_HASH : this.#digest()
-      const signature = this.#crypto.signVote(votePreimage(this.#context, kind, view, value))
+      const signature = this.#crypto.signVote(votePreimage(context, kind, view, value))
       this.#sayAll({ kind: 'vote', vote: { kind, view, value, executedHeight: 0, signature } })
     }
   }
@@ -241,7 +249,8 @@ export class Crowd {
   }
 
   #say(to: readonly Seat[], message: PeerMessage): void {
-    const frame = new Frame(encodePeerMessage(message), !this.#world.plan.isDecodingApart)
+    const bytes = encodePeerMessage(stamped(message, this.#epoch))
+    const frame = new Frame(bytes, !this.#world.plan.isDecodingApart)
     for (const seat of to) this.#world.send(this.#seat, seat, frame)
   }
 }

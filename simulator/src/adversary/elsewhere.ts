@@ -1,20 +1,30 @@
-import { deriveParameters } from '@shardnet/protocol/consensus'
 import { messageLeavesOf, rootOfRange } from '@shardnet/protocol/crossshard'
 import { rootOfPath } from '@shardnet/protocol/ledger'
 import { must, type CryptoPort, type Hash, type Random } from '@shardnet/protocol/primitives'
 import {
   blockHashOf,
+  committeeHashOf,
+  contextHashOf,
   pairLeafOf,
   votePreimage,
   type Certificate,
+  type Committee,
   type ImportBundle,
   type VoteKind,
 } from '@shardnet/protocol/wire'
 import type { SimulatedGenesis } from '../world/genesis.ts'
 import type { Seat } from '../world/seat.ts'
 
+/**
+ * No world gets so far. In an epoch that comes, a certificate on anything would be a true one: more
+ * than f members would have lied.
+ */
+export const FAR_EPOCH = 1_000_000
+
 /** What is voted on. */
 export interface Statement {
+  /** The one in which it is shown. */
+  readonly epoch: number
   readonly kind: VoteKind
   readonly view: number
   readonly value: Hash
@@ -24,28 +34,23 @@ export interface Statement {
 export type Place = 'epoch' | 'shard'
 
 /**
- * What the keys of a committee sign elsewhere: in the next epoch, and in the seats of another
+ * What the keys of a committee sign elsewhere: in a far epoch, and in the seats of another
  * shard. Honest members sign there as truly as here, so a liar may hold certificates of theirs on
  * anything. Nothing but the context under the signature keeps those from holding here.
  */
 export class Elsewhere {
-  readonly #contexts: Readonly<Record<Place, Hash>>
+  readonly #networkId: Hash
+  readonly #committee: Committee
   readonly #members: readonly CryptoPort[]
   readonly #own: CryptoPort
   readonly #quorum: number
 
   constructor(genesis: SimulatedGenesis, seat: Seat) {
     const options = genesis.replicaOptionsOf(seat)
-    const { committees, shard, epoch } = options
+    const { committees, shard } = options
     const own = must(committees[shard], 'our shard has a committee')
-    const later = committees.map((committee) => ({ ...committee, epoch: epoch + 1 }))
-    const moved = committees.toSpliced(shard + 1, 1, { ...own, shard: shard + 1 })
-    const contextOf = (changes: Partial<typeof options>) =>
-      deriveParameters({ ...options, ...changes }).context
-    this.#contexts = {
-      epoch: contextOf({ epoch: epoch + 1, committees: later }),
-      shard: contextOf({ shard: shard + 1, committees: moved }),
-    }
+    this.#networkId = genesis.networkId
+    this.#committee = own
     this.#members = must(genesis.crypto[shard], 'our shard has keys')
     this.#own = options.crypto
     this.#quorum = own.members.length - Math.trunc((own.members.length - 1) / 3)
@@ -58,21 +63,23 @@ export class Elsewhere {
 
   /** A quorum's certificate. */
   certificate(place: Place, statement: Statement, random: Random): Certificate {
+    const { kind, view, value } = statement
+    const preimage = this.#preimage(place, statement)
     const signers = new Uint8Array(Math.ceil(this.#members.length / 8))
     const signatures = random
       .sample([...this.#members.entries()], this.#quorum)
       .map(([validator, member]) => {
         const byte = validator >> 3
         signers[byte] = (signers[byte] ?? 0) | (1 << (validator & 7))
-        return member.signVote(this.#preimage(place, statement))
+        return member.signVote(preimage)
       })
     const signature = must(this.#own.aggregate(signatures), 'true signatures have a sum')
-    return { ...statement, signers, signature }
+    return { kind, view, value, signers, signature }
   }
 
   /**
    * The bundle with a header that proves its messages, whatever they are, and the certificate that
-   * the next epoch gave it. Null when its proofs have a length that no messages fit.
+   * a far epoch gave it. Null when its proofs have a length that no messages fit.
    */
   bundle(like: ImportBundle, random: Random): ImportBundle | null {
     const { first, messages, proof, destination, pairPath } = like
@@ -82,14 +89,18 @@ export class Elsewhere {
     const pair = { ...like.pair, accumulator }
     const outbox = rootOfPath(pairLeafOf(pair), destination, pairPath)
     if (outbox === null) return null
-    const { executed, view } = like.header
+    const { executed, view, epoch } = like.header
     const roots = { ...executed.roots, outbox }
     const header = { ...like.header, executed: { ...executed, roots } }
-    const statement = { kind: 'commit', view, value: blockHashOf(header) } as const
+    const statement = { epoch, kind: 'commit', view, value: blockHashOf(header) } as const
     return { ...like, pair, header, certificate: this.certificate('epoch', statement, random) }
   }
 
-  #preimage(place: Place, { kind, view, value }: Statement): Uint8Array {
-    return votePreimage(this.#contexts[place], kind, view, value)
+  #preimage(place: Place, { epoch, kind, view, value }: Statement): Uint8Array {
+    const { shard, members } = this.#committee
+    const there = place === 'epoch' ? { shard, epoch: FAR_EPOCH } : { shard: shard + 1, epoch }
+    const committee = committeeHashOf({ ...there, members })
+    const context = contextHashOf(this.#networkId, there.shard, there.epoch, committee)
+    return votePreimage(context, kind, view, value)
   }
 }

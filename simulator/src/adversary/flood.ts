@@ -19,7 +19,7 @@ const AHEAD_MAX = 200
 export function drawFlood(random: Random, flooded: Flooded): PeerMessage {
   const digest = hashOfBytes(random.bytes(32))
   const { view, height, size, shards } = flooded
-  switch (random.below(7)) {
+  switch (random.below(8)) {
     case 0:
       return {
         kind: 'batchAck',
@@ -48,6 +48,14 @@ export function drawFlood(random: Random, flooded: Flooded): PeerMessage {
       const first = random.below(view + AHEAD_MAX)
       return { kind: 'fetchCertificates', first, last: first + random.below(AHEAD_MAX) }
     }
+    case 6:
+      return random.pick<PeerMessage>([
+        { kind: 'fetchLink' },
+        { kind: 'gone' },
+        { kind: 'askEpochOpen', nonce: view },
+        { kind: 'epochOpen', nonce: view },
+        { kind: 'fetchState', bytes: new Uint8Array(9) },
+      ])
     default:
       return floodingVote(random, view, digest)
   }

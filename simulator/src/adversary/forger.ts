@@ -1,4 +1,4 @@
-import { deriveParameters, type Replica } from '@shardnet/protocol/consensus'
+import type { Replica } from '@shardnet/protocol/consensus'
 import {
   bytesOfHash,
   must,
@@ -12,12 +12,14 @@ import {
   batchDigestOf,
   blockHashOf,
   encodePeerMessage,
+  stamped,
   votePreimage,
   type Certificate,
   type PeerMessage,
   type Proposal,
   type Vote,
 } from '@shardnet/protocol/wire'
+import { CommitteeFacts } from '../checkers/committee-facts.ts'
 import type { Actor } from '../world/actor.ts'
 import { Frame } from '../world/frame.ts'
 import { Machine } from '../world/machine.ts'
@@ -25,6 +27,7 @@ import { nameOfSeat, type Seat } from '../world/seat.ts'
 import type { World } from '../world/world.ts'
 import { Elsewhere, type Place } from './elsewhere.ts'
 import { Crowd } from './crowd.ts'
+import { falseAnswerTo, withWrongEnd, withWrongPiece } from './epoch-lies.ts'
 import { drawFlood } from './flood.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { Spoiler, type BatchMessage } from './spoiler.ts'
@@ -67,7 +70,7 @@ interface Habits {
    * there goes along.
    */
   readonly elsewhereRate: number
-  /** Whoever asks it for a batch of others gets a wrong one. */
+  /** Whoever asks it for a batch of others, a state or an epoch gets a wrong answer. */
   readonly isSpoiler: boolean
 }
 
@@ -87,7 +90,7 @@ export class Forger implements Actor {
   readonly #machine: Machine
   readonly #random: Random
   readonly #habits: Habits
-  readonly #context: Hash
+  readonly #facts: CommitteeFacts
   readonly #crypto: CryptoPort
   readonly #elsewhere: Elsewhere
   readonly #spoiler: Spoiler
@@ -114,7 +117,7 @@ export class Forger implements Actor {
       isSpoiler: this.#random.chance(0.5),
     }
     const options = world.genesis.replicaOptionsOf(seat)
-    this.#context = deriveParameters(options).context
+    this.#facts = new CommitteeFacts(world.genesis, seat.shard)
     this.#crypto = options.crypto
     this.#elsewhere = new Elsewhere(world.genesis, seat)
     this.#spoiler = new Spoiler(seat, world)
@@ -130,7 +133,7 @@ export class Forger implements Actor {
 
   onFrame(from: Seat, frame: Frame): void {
     const decoded = frame.decode()
-    if (decoded.kind === 'value') this.#hear(decoded.value)
+    if (decoded.kind === 'value') this.#hear(from, decoded.value)
     // Whoever meets its own signature on what it never signed stops voting; a liar goes on.
     const replica = this.#machine.process?.replica
     if (replica !== undefined) replica.own.onBirth(true)
@@ -145,7 +148,9 @@ export class Forger implements Actor {
     this.#world.queue.at(CROWD_PAUSE_MS, () => this.crowd())
   }
 
-  #hear(message: PeerMessage): void {
+  #hear(from: Seat, message: PeerMessage): void {
+    const answer = this.#habits.isSpoiler ? falseAnswerTo(message) : null
+    if (answer !== null) this.#lie(from, `false ${answer.kind}`, answer)
     const heard = this.#heard.get(message.kind) ?? []
     this.#heard.set(message.kind, heard)
     if (heard.length < HEARD_MAX) heard.push(message)
@@ -159,7 +164,8 @@ export class Forger implements Actor {
     if (random.chance(replayRate) && this.#heard.size > 0) {
       // What is seldom heard as often as the rest.
       const kinds = [...this.#heard.values(), [this.#question()]]
-      const message = random.pick(random.pick(kinds))
+      const heard = random.pick(random.pick(kinds))
+      const message = random.chance(0.5) ? heard : this.#stamped(heard)
       counts.add('liar: replayed')
       this.#say(to, message, this.#frameOf(encodePeerMessage(message)))
       if (message.kind === 'import') this.#certify(to, 'blocks of another shard', message.bundle)
@@ -174,20 +180,23 @@ export class Forger implements Actor {
       const spoiled = this.#spoiler.spoil(to, asked, this.#random)
       return this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(spoiled)))
     }
-    const message = this.#isCrowding ? this.#crowd.overfull(asked) : this.#reparented(asked)
+    const piece = this.#habits.isSpoiler ? withWrongPiece(asked, random) : null
+    if (piece !== null) return this.#lie(to, 'wrong piece', piece)
+    const message = this.#isCrowding ? this.#crowd.overfull(asked) : this.#misbuilt(asked)
     this.#say(to, message, message === asked ? frame : this.#frameOf(encodePeerMessage(message)))
   }
 
-  /** In two turns of three it builds on a block without a certificate, if it knows one. */
-  #reparented(message: PeerMessage): PeerMessage {
+  /** In two turns of three it builds on a block without a certificate, or ends an epoch wrongly. */
+  #misbuilt(message: PeerMessage): PeerMessage {
     const replica = this.#machine.process?.replica
     if (message.kind !== 'proposal' || replica === undefined) return message
     const { proposer, view } = message.proposal.header
     const turn = Math.floor(view / this.#world.plan.size)
     if (proposer !== this.seat.validator || turn % 3 === 2) return message
-    const proposal = onUncertifiedParent(replica, message.proposal)
+    const moved = onUncertifiedParent(replica, message.proposal)
+    const proposal = moved ?? withWrongEnd(message.proposal)
     if (proposal === null) return message
-    this.#world.counts.add('liar: uncertified parent')
+    this.#world.counts.add(moved ? 'liar: uncertified parent' : 'liar: wrong epoch end')
     return this.#signed({ kind: 'proposal', proposal })
   }
 
@@ -200,9 +209,7 @@ export class Forger implements Actor {
    * another epoch.
    */
   #certify(to: Seat, whose: string, { certificate }: { certificate: Certificate }): void {
-    this.#world.counts.add(`liar: certificate of ${whose}`)
-    const message = { kind: 'certificate', certificate } as const
-    this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(message)))
+    this.#lie(to, `certificate of ${whose}`, this.#stamped({ kind: 'certificate', certificate }))
   }
 
   /** What a quorum of these very keys said elsewhere, of a block of this shard or of none. */
@@ -215,17 +222,21 @@ export class Forger implements Actor {
     const known = replica.tree.ofView.get(view) ?? hashOfBytes(random.bytes(32))
     const place = random.pick(PLACES)
     const value = kind === 'skip' ? ZERO_HASH : known
-    const certificate = this.#elsewhere.certificate(place, { kind, view, value }, random)
+    const { epoch } = replica.parameters
+    const certificate = this.#elsewhere.certificate(place, { epoch, kind, view, value }, random)
     this.#certify(to, `another ${place}`, { certificate })
     const proposals = kind === 'commit' ? blocksToTip(replica, known) : []
-    if (proposals.length > 0) this.#serve(to, { kind: 'blocks', proposals, certificate })
+    if (proposals.length > 0)
+      this.#lie(to, 'blocks that are not final', { kind: 'blocks', proposals, certificate })
   }
 
-  /**
-   * Blocks that are not final as if they were: all true, but for the certificate of the last one.
-   */
-  #serve(to: Seat, message: Extract<PeerMessage, { kind: 'blocks' }>): void {
-    this.#world.counts.add('liar: blocks that are not final')
+  /** As if it were of the current epoch. */
+  #stamped(message: PeerMessage): PeerMessage {
+    return stamped(message, this.#machine.process?.replica.parameters.epoch ?? 0)
+  }
+
+  #lie(to: Seat, name: string, message: PeerMessage): void {
+    this.#world.counts.add(`liar: ${name}`)
     this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(message)))
   }
 
@@ -236,7 +247,7 @@ export class Forger implements Actor {
     const { size, shards } = this.#world.plan
     const flooded = { view: replica.view, height: replica.tip.height, size, shards }
     for (let i = 0; i < FLOOD; i++) {
-      const message = drawFlood(this.#random, flooded)
+      const message = this.#stamped(drawFlood(this.#random, flooded))
       this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(this.#signed(message))))
     }
   }
@@ -244,7 +255,7 @@ export class Forger implements Actor {
   /** Nobody who is in step asks for certificates of views: asked for nothing. */
   #question(): PeerMessage {
     const first = this.#random.below(40)
-    return { kind: 'fetchCertificates', first, last: first + this.#random.below(40) }
+    return this.#stamped({ kind: 'fetchCertificates', first, last: first + this.#random.below(40) })
   }
 
   /** The message as it is, or what the forger makes of it. */
@@ -268,8 +279,8 @@ export class Forger implements Actor {
     const isProved = this.#random.chance(0.5)
     const bundle = isProved ? this.#elsewhere.bundle(changed.bundle, this.#random) : changed.bundle
     if (bundle === null) return
-    this.#world.counts.add(`liar: money that nobody ${isProved ? 'committed' : 'sent'}`)
-    this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage({ kind: 'import', bundle })))
+    const name = `money that nobody ${isProved ? 'committed' : 'sent'}`
+    this.#lie(to, name, { kind: 'import', bundle })
   }
 
   #frameOf(bytes: Uint8Array): Frame {
@@ -308,7 +319,8 @@ export class Forger implements Actor {
   /** With true signatures where they are the forger's own to give. */
   #signed(message: PeerMessage): PeerMessage {
     if (message.kind === 'vote') {
-      return { kind: 'vote', vote: { ...message.vote, signature: this.#signatureOf(message.vote) } }
+      const signature = this.#signatureOf(message.vote, message.epoch ?? 0)
+      return { ...message, vote: { ...message.vote, signature } }
     }
     if (message.kind === 'proposal' && message.proposal.header.proposer === this.seat.validator) {
       const signature = this.#crypto.signPeer(bytesOfHash(blockHashOf(message.proposal.header)))
@@ -321,12 +333,12 @@ export class Forger implements Actor {
     return message
   }
 
-  #signatureOf({ kind, view, value }: Vote): Uint8Array {
+  #signatureOf({ kind, view, value }: Vote, epoch: number): Uint8Array {
     if (!this.#random.chance(this.#habits.elsewhereRate))
-      return this.#crypto.signVote(votePreimage(this.#context, kind, view, value))
+      return this.#crypto.signVote(votePreimage(this.#facts.at(epoch).context, kind, view, value))
     const place = this.#random.pick(PLACES)
     this.#world.counts.add(`liar: vote of another ${place}`)
-    return this.#elsewhere.sign(place, { kind, view, value })
+    return this.#elsewhere.sign(place, { epoch, kind, view, value })
   }
 }
 

@@ -87,7 +87,7 @@ export class LoneVoter {
     const parent = (random.chance(0.7) ? certified : undefined) ?? random.pick(earlier.slice(-4))
     const header = this.#headerOn(parent, view, parent.height + (random.chance(0.9) ? 1 : 2))
     const hash = blockHashOf(header)
-    this.votes.headers.set(hash, header)
+    this.votes.headersOf(0).set(hash, header)
     // Blocks with a wrong height are offered and never certified: the final chain asserts heights.
     if (header.height === parent.height + 1) this.#blocks.push({ ...header, hash })
     const hasProof = parent.view > 0 && random.chance(0.8)
@@ -104,7 +104,7 @@ export class LoneVoter {
 
   #headerOn(parent: Parent, view: number, height: number): BlockHeader {
     return {
-      context: this.#facts.context,
+      context: this.#facts.at(0).context,
       shard: 0,
       epoch: 0,
       view,
@@ -132,7 +132,7 @@ export class LoneVoter {
   }
 
   #certificate(kind: VoteKind, view: number, value: Hash): Certificate {
-    const preimage = votePreimage(this.#facts.context, kind, view, value)
+    const preimage = votePreimage(this.#facts.at(0).context, kind, view, value)
     const sum = this.#keyOf(1).aggregate(OTHERS.map((one) => this.#keyOf(one).signVote(preimage)))
     const signature = must(sum, 'true signatures have a sum')
     return { kind, view, value, signers: Uint8Array.of(0b1110), signature }
@@ -183,7 +183,7 @@ export class LoneVoter {
     for (const record of records) {
       if (record.kind === 'vote' && this.#disk[0]?.kind !== 'birth')
         this.verdict.report('I9 lawful votes', 'a vote from an empty folder breaks birth_record')
-      if (record.kind === 'certificate' && this.#facts.faultOf(record.certificate) !== null)
+      if (record.kind === 'certificate' && this.#facts.faultOf(record.certificate, 0) !== null)
         this.verdict.report('I3 certified', 'a forgery in the log breaks certificate_checked')
     }
   }

@@ -10,17 +10,18 @@ import { TwinGroup, type Side } from './twins.ts'
 const AUDIENCE_MS_MIN = 300
 const AUDIENCE_MS_MAX = 6_000
 
-/** The world of a plan, with f liars in each shard where the plan has liars. */
+/** The world of a plan, with up to f liars in each shard where the plan has liars. */
 export function createWorld(plan: WorldPlan, print: ((line: string) => void) | null = null): World {
   if (plan.liars === 'none') return new World(plan, print)
   const random = new Random(plan.seed, 'liars of the world')
   const seats = Array.from({ length: plan.size }, (_, validator) => validator)
   const audienceMs = random.between(AUDIENCE_MS_MIN, AUDIENCE_MS_MAX)
+  const faultyMax = Math.trunc((plan.size - 1) / 3)
+  // A wiped validator counts in f, and should meet liars too.
+  const count = faultyMax > 1 && plan.faults.has('wipe') ? faultyMax - 1 : faultyMax
   const adversaries = Array.from({ length: plan.shards }, (_, shard): Adversary[] => {
     const create = plan.liars === 'twins' ? twinsOf(audienceMs) : forgerOf
-    return random
-      .sample(seats, Math.trunc((plan.size - 1) / 3))
-      .map((validator) => ({ seat: { shard, validator }, create }))
+    return random.sample(seats, count).map((validator) => ({ seat: { shard, validator }, create }))
   })
   return new World(plan, print, adversaries.flat())
 }

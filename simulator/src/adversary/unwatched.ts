@@ -8,6 +8,7 @@ export const UNWATCHED: MachineWatch = {
   onStepped: () => {},
   onSent: () => {},
   onDurable: () => {},
+  onFolder: () => {},
   onCommit: () => {},
   onExecuted: () => {},
   onAcknowledged: () => {},

@@ -2,6 +2,7 @@ import type { ServeRequest } from '@shardnet/protocol/consensus'
 import {
   batchDigestOf,
   blockHashOf,
+  epochOf,
   importDigestOf,
   type PeerMessage,
 } from '@shardnet/protocol/wire'
@@ -23,6 +24,10 @@ export function answerFault(request: ServeRequest, answer: PeerMessage): string 
       const isAsked = kind === 'proposal' && blockHashOf(answer.proposal.header) === request.hash
       return isAsked ? null : 'a request for a proposal with another one'
     }
+    case 'link': {
+      const epoch = answer.kind === 'link' ? answer.link.header.epoch : epochOf(answer)
+      return epoch === request.epoch ? null : 'a request for a link with that of another epoch'
+    }
     case 'blocks':
       return blocksFault(request.fromHeight, answer)
   }
@@ -39,6 +44,8 @@ function blocksFault(fromHeight: number, answer: PeerMessage): string | null {
       return `a request from height ${fromHeight} with block ${header.height} at place ${at}`
   }
   const last = answer.proposals.at(-1)
+  if (last?.header.epoch !== answer.proposals[0]?.header.epoch)
+    return `a request from height ${fromHeight} with blocks of two epochs`
   const isProved = last !== undefined && answer.certificate.value === blockHashOf(last.header)
   return isProved ? null : `a request from height ${fromHeight} with a certificate of another block`
 }

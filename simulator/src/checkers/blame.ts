@@ -1,5 +1,6 @@
-import type { Certificate, LogRecord, VoteKind } from '@shardnet/protocol/wire'
+import type { Certificate, VoteKind } from '@shardnet/protocol/wire'
 import { membersOf } from './committee-facts.ts'
+import type { PartRecords } from './log-parts.ts'
 import type { Verdict } from './verdict.ts'
 
 /**
@@ -11,23 +12,24 @@ export class Blame {
   /** Members proven guilty, by shard. */
   readonly guilty: readonly Set<number>[]
   readonly #verdict: Verdict
-  readonly #known: Map<number, Certificate>[]
+  /** By shard, then epoch. */
+  readonly #known: Map<number, Certificate>[][]
 
   constructor(verdict: Verdict, shards: number) {
     this.#verdict = verdict
     this.guilty = Array.from({ length: shards }, () => new Set<number>())
-    this.#known = Array.from({ length: shards }, () => new Map<number, Certificate>())
+    this.#known = Array.from({ length: shards }, () => [])
   }
 
-  onDurable(shard: number, records: readonly LogRecord[]): void {
+  onDurable(shard: number, { epoch, records }: PartRecords): void {
     for (const record of records)
-      if (record.kind === 'certificate') this.#take(shard, record.certificate)
+      if (record.kind === 'certificate') this.#take(shard, epoch, record.certificate)
   }
 
-  #take(shard: number, certificate: Certificate): void {
+  #take(shard: number, epoch: number, certificate: Certificate): void {
     const { kind, view, value } = certificate
-    const known = this.#known[shard]
-    if (known === undefined) return
+    const epochs = this.#known[shard] ?? []
+    const known = (epochs[epoch] ??= new Map<number, Certificate>())
     const same = known.get(placeOf(kind, view))
     if (same === undefined) known.set(placeOf(kind, view), certificate)
     else if (same.value !== value) this.#contradict(shard, same, certificate)

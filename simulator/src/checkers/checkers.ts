@@ -4,11 +4,12 @@ import { encodePeerMessage, type LogRecord, type PeerMessage } from '@shardnet/p
 import { type CommitEffect } from '@shardnet/node/parts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
 import type { Frame } from '../world/frame.ts'
-import type { SimulatedGenesis } from '../world/genesis.ts'
 import type { Machine } from '../world/machine.ts'
 import type {
+  FolderEvent,
   MachineExecution,
   MachineWatch,
+  MachineWorld,
   Restored,
   StopReason,
 } from '../world/machine-watch.ts'
@@ -18,7 +19,10 @@ import { answerFault } from './answer-fault.ts'
 import { Blame } from './blame.ts'
 import { ClientLedger } from './client-ledger.ts'
 import { CommitteeFacts } from './committee-facts.ts'
+import { EpochOrder } from './epoch-order.ts'
+import { Folders } from './folders.ts'
 import { LogOrder } from './log-order.ts'
+import { splitByEpoch, type PartRecords } from './log-parts.ts'
 import { ReExecution } from './re-execution.ts'
 import { SignatureTap } from './signature-tap.ts'
 import type { Verdict } from './verdict.ts'
@@ -38,6 +42,8 @@ export class Checkers implements MachineWatch {
   readonly #facts: readonly CommitteeFacts[]
   readonly #tap: SignatureTap
   readonly logs: LogOrder
+  readonly folders: Folders
+  readonly #epochs: readonly EpochOrder[]
   readonly #isHonest: (seat: Seat) => boolean
   /** Honest machines whose disk was made to rot: they may find out and stop. */
   readonly rotten = new Set<Machine>()
@@ -45,11 +51,14 @@ export class Checkers implements MachineWatch {
   /** Liars that some honest machine has evidence against, by shard and validator. */
   readonly accused = new Set<string>()
 
-  constructor(verdict: Verdict, genesis: SimulatedGenesis, isHonest: (seat: Seat) => boolean) {
+  constructor(verdict: Verdict, world: MachineWorld, isHonest: (seat: Seat) => boolean) {
+    const { genesis, plan, counts } = world
     const shards = genesis.committees.length
     this.verdict = verdict
     this.#isHonest = isHonest
     this.#facts = genesis.committees.map((_, shard) => new CommitteeFacts(genesis, shard))
+    this.#epochs = this.#facts.map((facts) => new EpochOrder(verdict, facts, plan.epochs, counts))
+    this.folders = new Folders(verdict, this.#epochs)
     this.agreement = new Agreement(verdict, shards)
     this.reExecution = new ReExecution(verdict, this.#facts, genesis)
     this.blame = new Blame(verdict, shards)
@@ -60,13 +69,27 @@ export class Checkers implements MachineWatch {
     )
   }
 
+  /** True for an honest machine that counts in f, because of what happened to its disk. */
+  isImpaired(machine: Machine): boolean {
+    return machine.state === 'lost' || this.rotten.has(machine) || this.folders.isImpaired(machine)
+  }
+
+  /** What its key signed is not forgotten. */
+  onWiped(machine: Machine): void {
+    this.logs.onWiped(machine)
+    this.clients.onWiped(machine)
+    this.folders.onWiped(machine)
+  }
+
   onBoot(machine: Machine, restored: Restored): void {
-    const { records } = restored
     this.agreement.onBoot(machine)
-    this.#tap.onDurable(machine, records)
-    this.logs.onRecovered(machine, records)
-    this.blame.onDurable(machine.seat.shard, records)
+    for (const part of this.logs.onRecovered(machine, restored.records)) this.#take(machine, part)
+    this.folders.onBoot(machine, restored.hasState)
     this.reExecution.onRestored(machine, restored)
+  }
+
+  onFolder(machine: Machine, event: FolderEvent): void {
+    this.folders.take(machine, event)
   }
 
   onServed(machine: Machine, request: ServeRequest, answer: PeerMessage | null): void {
@@ -108,16 +131,33 @@ export class Checkers implements MachineWatch {
   }
 
   onDurable(machine: Machine, records: readonly LogRecord[]): void {
-    this.#tap.onDurable(machine, records)
-    this.logs.onDurable(machine, records)
-    this.blame.onDurable(machine.seat.shard, records)
+    const [first] = records
+    if (first?.kind === 'epochStart') this.logs.onHandover(machine, first.link.header, records)
+    for (const part of splitByEpoch(records, this.logs.epochOf(machine))) this.#take(machine, part)
+  }
+
+  #take(machine: Machine, part: PartRecords): void {
+    const { shard } = machine.seat
+    this.#tap.onDurable(machine, part)
+    this.logs.onDurable(machine, part)
+    this.blame.onDurable(shard, part)
+    for (const record of part.records) {
+      if (record.kind === 'epochStart') this.#epochs[shard]?.onStart(machine.name, record)
+      if (record.kind === 'birth') this.folders.onBirth(machine, record.epoch)
+    }
   }
 
   onCommit(machine: Machine, effect: CommitEffect): void {
-    this.agreement.onCommit(machine, effect)
+    const { shard } = machine.seat
+    if (this.agreement.onCommit(machine, effect)) this.#epochs[shard]?.onFinal(effect)
+    for (const validator of machine.process?.replica.votes.suspects ?? []) {
+      this.verdict.check(!this.#isHonest({ shard, validator }), 'I10 blame', () => {
+        return `${machine.name} suspects ${shard}/${validator}, which is honest`
+      })
+    }
     const { certificate, hash } = effect
     if (certificate === null) return
-    const isProof = this.#facts[machine.seat.shard]?.isProofOf(certificate, hash) === true
+    const isProof = this.#facts[shard]?.isProofOf(certificate, effect.proposal.header) === true
     this.verdict.check(isProof, 'I3 certified', () => {
       return `${machine.name} commits ${hash} with a certificate that does not prove it`
     })

@@ -33,6 +33,15 @@ export class ClientLedger {
     for (const { tag } of transfers) this.#open.set(tag, [...(this.#open.get(tag) ?? []), machine])
   }
 
+  /** An acknowledgement rests on one disk. */
+  onWiped(machine: Machine): void {
+    for (const [tag, machines] of this.#open)
+      this.#open.set(
+        tag,
+        machines.filter((other) => other !== machine),
+      )
+  }
+
   /** Takes each height of a shard once. */
   take(shard: number, { executed, notice }: MachineExecution): void {
     const notices = this.#notices[shard] ?? []

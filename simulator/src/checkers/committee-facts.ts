@@ -1,7 +1,20 @@
 import { deriveParameters } from '@shardnet/protocol/consensus'
 import type { CryptoPort, Hash } from '@shardnet/protocol/primitives'
-import { votePreimage, type Certificate } from '@shardnet/protocol/wire'
+import {
+  blockHashOf,
+  committeeHashOf,
+  contextHashOf,
+  votePreimage,
+  type BlockHeader,
+  type Committee,
+  type Certificate,
+} from '@shardnet/protocol/wire'
 import type { SimulatedGenesis } from '../world/genesis.ts'
+
+interface EpochFacts {
+  readonly context: Hash
+  readonly committeeHash: Hash
+}
 
 /**
  * What the checkers know of a committee. Quorum and bitmap are worked out here again, and not by
@@ -11,41 +24,53 @@ export class CommitteeFacts {
   readonly size: number
   readonly faultyMax: number
   readonly quorum: number
-  readonly context: Hash
   readonly genesisHash: Hash
   readonly #keys: readonly string[]
   /** One certificate is looked at when it is sent, when it is logged and when it commits. */
-  readonly #faults = new WeakMap<Certificate, string | null>()
+  readonly #faults = new WeakMap<Certificate, { epoch: number; fault: string | null }>()
   readonly #crypto: CryptoPort
+  readonly #networkId: Hash
+  readonly #committee: Committee
+  readonly #epochs = new Map<number, EpochFacts>()
 
   constructor(genesis: SimulatedGenesis, shard: number) {
     const options = genesis.replicaOptionsOf({ shard, validator: 0 })
-    const { context, genesisHash, committee } = deriveParameters(options)
+    const { genesisHash, committee } = deriveParameters(options)
     this.size = committee.members.length
     this.faultyMax = Math.trunc((this.size - 1) / 3)
     this.quorum = this.size - this.faultyMax
-    this.context = context
+    this.#networkId = genesis.networkId
+    this.#committee = committee
     this.genesisHash = genesisHash
     this.#keys = committee.members.map(({ blsKey }) => blsKey)
     this.#crypto = options.crypto
   }
 
-  /** Whether a certificate makes a block final. */
-  isProofOf(certificate: Certificate, hash: Hash): boolean {
-    const isOfBlock = certificate.kind === 'commit' && certificate.value === hash
-    return isOfBlock && this.faultOf(certificate) === null
+  at(epoch: number): EpochFacts {
+    const known = this.#epochs.get(epoch)
+    if (known !== undefined) return known
+    const committeeHash = committeeHashOf({ ...this.#committee, epoch })
+    const context = contextHashOf(this.#networkId, this.#committee.shard, epoch, committeeHash)
+    this.#epochs.set(epoch, { context, committeeHash })
+    return { context, committeeHash }
   }
 
-  /** Why a certificate proves nothing, or null. */
-  faultOf(certificate: Certificate): string | null {
+  /** Whether a certificate makes a block final. */
+  isProofOf(certificate: Certificate, header: BlockHeader): boolean {
+    const isOfBlock = certificate.kind === 'commit' && certificate.value === blockHashOf(header)
+    return isOfBlock && this.faultOf(certificate, header.epoch) === null
+  }
+
+  /** Why a certificate proves nothing in an epoch, or null. */
+  faultOf(certificate: Certificate, epoch: number): string | null {
     const known = this.#faults.get(certificate)
-    if (known !== undefined) return known
-    const fault = this.#findFault(certificate)
-    this.#faults.set(certificate, fault)
+    if (known?.epoch === epoch) return known.fault
+    const fault = this.#findFault(certificate, epoch)
+    this.#faults.set(certificate, { epoch, fault })
     return fault
   }
 
-  #findFault(certificate: Certificate): string | null {
+  #findFault(certificate: Certificate, epoch: number): string | null {
     const signers = membersOf(certificate.signers)
     const isInside = signers.every((signer) => signer < this.size)
     if (certificate.signers.length !== Math.ceil(this.size / 8) || !isInside)
@@ -55,7 +80,7 @@ export class CommitteeFacts {
     const { kind, view, value, signature } = certificate
     const isSigned = this.#crypto.verifyAggregate(
       keys,
-      votePreimage(this.context, kind, view, value),
+      votePreimage(this.at(epoch).context, kind, view, value),
       signature,
     )
     return isSigned ? null : 'the signature is not the sum of the signers'

@@ -17,8 +17,8 @@ export interface Owed {
 }
 
 /**
- * I5, I8, I11: heights, all validators in step, every promise to clients and between shards. Null
- * when nothing is owed any more.
+ * I5, I8, I11: heights, all validators in step and voting, every promise to clients and between
+ * shards. Null when nothing is owed any more.
  */
 export function firstDebt(
   owed: Owed,
@@ -34,6 +34,7 @@ export function firstDebt(
       const own = machine.process?.ledger.height ?? 0
       if (own + HEIGHTS_BEHIND_MAX < height)
         return `${machine.name} is at height ${own} of ${height}`
+      if (machine.process?.replica.canVote !== true) return `${machine.name} does not vote`
     }
     for (const other of machines.keys()) {
       if (other === shard) continue

@@ -1,12 +1,6 @@
 import { checkBatchForm, messageLeafOf, Replay } from '@shardnet/node/audit'
 import type { Hash } from '@shardnet/protocol/primitives'
-import {
-  blockHashOf,
-  networkTagOf,
-  slotRangeOf,
-  type ImportBundle,
-  type Roots,
-} from '@shardnet/protocol/wire'
+import { networkTagOf, slotRangeOf, type ImportBundle, type Roots } from '@shardnet/protocol/wire'
 import type { SimulatedGenesis } from '../world/genesis.ts'
 import type { Machine } from '../world/machine.ts'
 import type { MachineExecution, Restored } from '../world/machine-watch.ts'
@@ -57,15 +51,20 @@ export class ReExecution {
 
   /**
    * A voter that starts from a checkpoint knows the roots that led up to it, or it could not judge
-   * the next headers.
+   * the next headers. Behind an epoch end they name no older ones.
    */
-  onRestored({ name, seat }: Machine, { height, roots }: Restored): void {
-    const newest = roots.at(-1)?.height ?? 0
-    this.#verdict.check(newest === height, 'I4 checkpoint', () => {
-      return `${name} starts at height ${height} with roots up to ${newest}`
-    })
+  onRestored({ name, seat }: Machine, { ledger, roots }: Restored): void {
+    const { height } = ledger
     const own = this.#shards[seat.shard]
-    for (const entry of roots) {
+    const newest = roots.at(-1)?.height ?? 0
+    this.#verdict.check(
+      newest === height || own?.ends.has(height) === true,
+      'I4 checkpoint',
+      () => {
+        return `${name} starts at height ${height} with roots up to ${newest}`
+      },
+    )
+    for (const entry of [...roots, ledger]) {
       const known = own?.rootsAt(entry.height) ?? null
       this.#verdict.check(known === null || isSame(known, entry.roots), 'I4 checkpoint', () => {
         return `${name} starts with other roots for height ${entry.height} than its blocks lead to`
@@ -104,9 +103,7 @@ export class ReExecution {
   #checkBundle(name: string, shard: number, bundle: ImportBundle): void {
     const source = bundle.header.shard
     const { certificate, header, first, count, messages } = bundle
-    const facts = this.#facts[source]
-    const isOfHeader = certificate.kind === 'commit' && certificate.value === blockHashOf(header)
-    const isCommitted = isOfHeader && facts?.faultOf(certificate) === null
+    const isCommitted = this.#facts[source]?.isProofOf(certificate, header) === true
     this.#verdict.check(isCommitted, 'I8 cross-shard', () => {
       return `${name}: an import of shard ${source} is not committed there`
     })
@@ -135,6 +132,8 @@ export class ReExecution {
 class ShardReplay {
   readonly replay: Replay
   roots: Roots
+  /** Heights of the epoch ends. */
+  readonly ends = new Set<number>()
   readonly #form: Parameters<typeof checkBatchForm>[2]
   readonly #roots: Roots[]
   readonly #lastSequence = new Map<number, number>()
@@ -192,7 +191,11 @@ class ShardReplay {
     return faults
   }
 
-  execute({ block }: MachineExecution): void {
+  execute({ block, effect }: MachineExecution): void {
+    if (effect.proposal.body.mark !== undefined) {
+      this.ends.add(block.height)
+      this.#lastSequence.clear()
+    }
     this.replay.execute({
       height: block.height,
       imports: block.imports.map(({ header, pair, first, messages }) => ({

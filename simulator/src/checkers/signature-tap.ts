@@ -2,21 +2,27 @@ import { must, type Hash } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
   blockHashOf,
+  epochOf,
   type Certificate,
-  type LogRecord,
   type PeerMessage,
   type VoteKind,
 } from '@shardnet/protocol/wire'
 import type { Machine } from '../world/machine.ts'
 import { nameOfSeat, type Seat } from '../world/seat.ts'
 import { membersOf, type CommitteeFacts } from './committee-facts.ts'
+import type { PartRecords } from './log-parts.ts'
 import type { Verdict } from './verdict.ts'
 
 type Statement = VoteKind | 'proposal' | 'batch'
 
 const STATEMENTS: readonly Statement[] = ['prepare', 'commit', 'skip', 'proposal', 'batch']
 
-/** What one key said, to anybody, in all lives of its machine: one value for each kind and view. */
+/** A key in one epoch. */
+interface Signer extends Seat {
+  readonly epoch: number
+}
+
+/** What a signer said, in all lives and on all disks: one value for each kind and view. */
 class Sayings {
   readonly shown = new Map<number, Hash>()
   readonly durable = new Map<number, Hash>()
@@ -31,8 +37,8 @@ export class SignatureTap {
   readonly #verdict: Verdict
   readonly #facts: readonly CommitteeFacts[]
   readonly #isHonest: (seat: Seat) => boolean
-  /** By shard, then validator. */
-  readonly #sayings: readonly (readonly Sayings[])[]
+  /** By shard, validator and epoch. */
+  readonly #sayings: readonly (readonly Sayings[][])[]
   readonly #seen = new WeakSet<Certificate>()
 
   constructor(
@@ -43,12 +49,12 @@ export class SignatureTap {
     this.#verdict = verdict
     this.#facts = facts
     this.#isHonest = isHonest
-    this.#sayings = facts.map(({ size }) => Array.from({ length: size }, () => new Sayings()))
+    this.#sayings = facts.map(({ size }) => Array.from({ length: size }, () => []))
   }
 
   /** Records of an honest machine's own that are on its disk. */
-  onDurable({ seat }: Machine, records: readonly LogRecord[]): void {
-    const { durable } = this.#sayingsOf(seat)
+  onDurable({ seat }: Machine, { epoch, records }: PartRecords): void {
+    const { durable } = this.#sayingsOf({ shard: seat.shard, validator: seat.validator, epoch })
     for (const record of records) {
       if (record.kind === 'vote')
         durable.set(placeOf(record.vote.kind, record.vote.view), record.vote.value)
@@ -64,7 +70,8 @@ export class SignatureTap {
   }
 
   /** A message leaves an honest machine. */
-  onSent({ seat }: Machine, message: PeerMessage): void {
+  onSent({ seat: { shard, validator } }: Machine, message: PeerMessage): void {
+    const seat = { shard, validator, epoch: epochOf(message) ?? 0 }
     switch (message.kind) {
       case 'vote':
         return this.#say(seat, message.vote.kind, message.vote.view, message.vote.value)
@@ -89,6 +96,14 @@ export class SignatureTap {
           this.#say(seat, 'batch', header.sequence, batchDigestOf(header))
         }
         return
+      case 'link':
+        return this.#show({ ...seat, epoch: message.link.header.epoch }, message.link.certificate)
+      case 'fetchLink':
+      case 'gone':
+      case 'askEpochOpen':
+      case 'epochOpen':
+      case 'fetchState':
+      case 'state':
       case 'batchAck':
       case 'import':
       case 'importAck':
@@ -103,14 +118,14 @@ export class SignatureTap {
   }
 
   /** Every signer of a certificate that holds said what it says. */
-  #show({ shard, validator }: Seat, certificate: Certificate): void {
+  #show({ shard, validator, epoch }: Signer, certificate: Certificate): void {
     if (this.#seen.has(certificate)) return
     this.#seen.add(certificate)
     const facts = this.#facts[shard]
-    if (facts === undefined || facts.faultOf(certificate) !== null) return
+    if (facts === undefined || facts.faultOf(certificate, epoch) !== null) return
     const { kind, view, value, signers } = certificate
     for (const signer of membersOf(signers)) {
-      const seat = { shard, validator: signer }
+      const seat = { shard, validator: signer, epoch }
       if (!this.#isHonest(seat)) continue
       // Who shows the own signature of another one relies on that one; who shows his own must have
       // it on disk.
@@ -119,7 +134,7 @@ export class SignatureTap {
     }
   }
 
-  #say(seat: Seat, statement: Statement, view: number, value: Hash): void {
+  #say(seat: Signer, statement: Statement, view: number, value: Hash): void {
     const { durable } = this.#sayingsOf(seat)
     this.#verdict.check(
       durable.get(placeOf(statement, view)) === value,
@@ -131,7 +146,7 @@ export class SignatureTap {
     this.#hear(seat, statement, view, value)
   }
 
-  #hear(seat: Seat, statement: Statement, view: number, value: Hash): void {
+  #hear(seat: Signer, statement: Statement, view: number, value: Hash): void {
     const { shown } = this.#sayingsOf(seat)
     const place = placeOf(statement, view)
     const known = shown.get(place)
@@ -147,8 +162,9 @@ export class SignatureTap {
     })
   }
 
-  #sayingsOf({ shard, validator }: Seat): Sayings {
-    return must(this.#sayings[shard]?.[validator], 'a seat of a committee')
+  #sayingsOf({ shard, validator, epoch }: Signer): Sayings {
+    const epochs = must(this.#sayings[shard]?.[validator], 'a seat of a committee')
+    return (epochs[epoch] ??= new Sayings())
   }
 }
 

@@ -1,3 +1,4 @@
+import { STEP_EDGES } from '../world/machine-snapshots.ts'
 import type { EdgeCrash } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
 import type { WorldPlan } from '../world/world-plan.ts'
@@ -21,18 +22,24 @@ const FREQUENT = [
 const SEGMENT = ['segment made', 'segment synced'] as const
 const CHECKPOINT = ['checkpoint written', 'checkpoint saved'] as const
 const RELAY = ['push'] as const
+export const EPOCH_EDGES = ['epoch start logged', ...Object.values(STEP_EDGES)]
+export const JOIN_EDGES = ['join piece', 'join renamed', 'join logged']
 
 /**
  * Half of the crashes come after so many edges, whatever they are: mostly the frequent ones. Half
  * come at one edge by its name, with the rare ones drawn as often as all others together, and at
  * their first turn, because a storm has few of them.
  */
-export function drawEdgeCrash({ checkpointMs, shards }: WorldPlan, random: Random): EdgeCrash {
+export function drawEdgeCrash(
+  { checkpointMs, shards, epochs }: WorldPlan,
+  random: Random,
+): EdgeCrash {
   if (random.chance(0.5)) return { edges: 1 + random.below(random.pick([4, 30, 300])), name: null }
-  const rare = [
+  const rare: (readonly string[])[] = [
     SEGMENT,
     ...(checkpointMs === null ? [] : [CHECKPOINT]),
     ...(shards === 1 ? [] : [RELAY]),
+    ...(epochs.epochBlocks === 0 ? [] : [EPOCH_EDGES]),
   ]
   if (random.chance(0.5)) return { edges: 1, name: random.pick(random.pick(rare)) }
   return { edges: 1 + random.below(random.pick([1, 1, 8])), name: random.pick(FREQUENT) }

@@ -22,3 +22,15 @@ export interface StormTargets extends FaultTargets {
   /** Runs if the storm is not over by then. */
   readonly later: (delayMs: number, run: () => void) => void
 }
+
+/** How many more machines of a shard may fail for long, beside its liars and damaged disks. */
+export function spareOf(targets: FaultTargets, shard: number): number {
+  const { machines, checkers, faultyMax, adversariesOf } = targets
+  const impaired = (machines[shard] ?? []).filter((one) => checkers.isImpaired(one))
+  return Math.max(0, faultyMax - adversariesOf(shard) - impaired.length)
+}
+
+/** Whether a shard stays within f if this machine's disk is damaged. */
+export function mayImpair(targets: FaultTargets, machine: Machine): boolean {
+  return targets.checkers.isImpaired(machine) || spareOf(targets, machine.seat.shard) > 0
+}

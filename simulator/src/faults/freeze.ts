@@ -2,7 +2,7 @@ import { LinkFault, type Link } from '../world/link-fault.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
 import type { Seat } from '../world/seat.ts'
-import type { FaultTargets } from './fault-targets.ts'
+import { spareOf, type FaultTargets } from './fault-targets.ts'
 
 /** What stays wrong with a machine for good while the others have to get on without it. */
 const FROZEN_KINDS = ['dead', 'paused', 'deaf', 'mute', 'cut in part'] as const
@@ -14,11 +14,10 @@ type FrozenKind = (typeof FROZEN_KINDS)[number]
  * disks. Everybody else is a quorum.
  */
 export function freezeMachines(targets: FaultTargets, random: Random): ReadonlySet<Machine> {
-  const { machines, checkers, faultyMax, adversariesOf } = targets
+  const { machines, checkers } = targets
   const frozen = machines.flatMap((ofShard, shard) => {
-    const sound = ofShard.filter((one) => !checkers.rotten.has(one) && one.state !== 'lost')
-    const spare = faultyMax - adversariesOf(shard) - (ofShard.length - sound.length)
-    return random.sample(sound, Math.max(0, spare))
+    const sound = ofShard.filter((one) => !checkers.isImpaired(one))
+    return random.sample(sound, spareOf(targets, shard))
   })
   for (const machine of frozen) freeze(machine, targets, random)
   return new Set(frozen)

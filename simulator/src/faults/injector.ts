@@ -1,8 +1,9 @@
 import type { Machine } from '../world/machine.ts'
 import type { EventQueue } from '@shardnet/protocol/memory'
 import { Random } from '@shardnet/protocol/primitives'
-import type { FaultKind } from './fault-plan.ts'
+import { isEpochFault, type EpochFaultKind, type FaultKind } from './fault-plan.ts'
 import type { FaultTargets, StormTargets } from './fault-targets.ts'
+import { FolderFaults } from './folder-faults.ts'
 import { MachineFaults } from './machine-faults.ts'
 import { NetworkFaults } from './network-faults.ts'
 import type { PartitionShape, ShardPartitionShape } from './partition.ts'
@@ -44,6 +45,7 @@ export class Injector {
   readonly #queue: EventQueue
   readonly #network: NetworkFaults
   readonly #machine: MachineFaults
+  readonly #folder: FolderFaults
   #isOver = false
 
   constructor(queue: EventQueue, targets: FaultTargets) {
@@ -55,6 +57,7 @@ export class Injector {
     this.#targets = { ...targets, later }
     this.#network = new NetworkFaults(this.#targets)
     this.#machine = new MachineFaults(this.#targets)
+    this.#folder = new FolderFaults(this.#targets, this.#machine)
   }
 
   /**
@@ -84,6 +87,7 @@ export class Injector {
     const { machines, faultyMax } = this.#targets
     const shard = random.below(machines.length)
     const ofShard = machines[shard] ?? []
+    if (isEpochFault(kind)) return this.#fireOfEpochs(kind, random.pick(ofShard), random)
     switch (kind) {
       case 'partition minority':
       case 'partition majority':
@@ -122,6 +126,23 @@ export class Injector {
       case 'slow disk':
       case 'bit flip':
         return this.#fireAt(kind, ofShard, random)
+    }
+  }
+
+  #fireOfEpochs(kind: EpochFaultKind, machine: Machine, random: Random): void {
+    switch (kind) {
+      case 'crash of all at an edge':
+        return this.#machine.crashAllAtEdge(machine.seat.shard, random)
+      case 'long absence':
+        return this.#folder.keepAway(machine, random)
+      case 'wipe':
+        return this.#folder.wipe(machine, random)
+      case 'lost state':
+        return this.#folder.loseState(machine, random)
+      case 'rotten snapshot':
+        return this.#folder.rotSnapshot(machine, random)
+      case 'no space for a snapshot':
+        return this.#folder.refuseSnapshots(machine, random)
     }
   }
 

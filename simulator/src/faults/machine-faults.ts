@@ -1,8 +1,8 @@
 import type { CrashKind, Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
-import { drawEdgeCrash } from './edge-crash.ts'
+import { drawEdgeCrash, EPOCH_EDGES } from './edge-crash.ts'
 import type { FaultKind } from './fault-plan.ts'
-import type { StormTargets } from './fault-targets.ts'
+import { mayImpair, type StormTargets } from './fault-targets.ts'
 
 /**
  * Faults of single machines: their processes, clocks and disks. What a machine notices of them
@@ -31,12 +31,34 @@ export class MachineFaults {
     if (machines.filter((machine) => !machine.isUp).length >= count) this.#targets.counts.add(kind)
   }
 
-  crashAtEdge(machine: Machine, random: Random): void {
-    const { plan } = this.#targets
-    machine.armCrash(drawEdgeCrash(plan, random), crashKind(random), (edge) => {
+  crashAtEdge(
+    machine: Machine,
+    random: Random,
+    at = drawEdgeCrash(this.#targets.plan, random),
+  ): void {
+    machine.armCrash(at, crashKind(random), (edge) => {
       this.#countCrash('crash at an edge', edge)
       this.#startLater(machine, random)
     })
+  }
+
+  /** Each machine of a shard dies at the same edge of an epoch end, or all with the first one. */
+  crashAllAtEdge(shard: number, random: Random): void {
+    const machines = this.#targets.machines[shard] ?? []
+    const at = { edges: 1, name: random.pick(EPOCH_EDGES) }
+    const isAtOnce = random.chance(0.5)
+    for (const machine of machines) {
+      machine.armCrash(at, crashKind(random), (edge) => {
+        this.#countCrash('crash of all at an edge', edge)
+        this.#startLater(machine, random)
+        if (!isAtOnce) return
+        // A frozen machine stays armed behind the storm, and must take nobody with it then.
+        this.#targets.later(0, () => {
+          for (const other of machines) other.disarmCrash()
+          this.crash({ kind: 'crash of all', shard, count: machines.length }, random)
+        })
+      })
+    }
   }
 
   /** Dies, and dies again while it reads its log, a few times. */
@@ -87,9 +109,9 @@ export class MachineFaults {
   }
 
   fillDisk(machine: Machine, random: Random): void {
-    machine.disk.isFull = true
+    machine.disk.isFull = machine.folder.snapshots.isFull = true
     this.#targets.later(random.exponential(3_000), () => {
-      machine.disk.isFull = false
+      machine.disk.isFull = machine.folder.snapshots.isFull = false
       machine.start()
     })
   }
@@ -104,10 +126,8 @@ export class MachineFaults {
    * shard may lose their disk.
    */
   flipBit(machine: Machine, random: Random): void {
-    const { machines, checkers, counts, faultyMax, adversariesOf } = this.#targets
-    const { shard } = machine.seat
-    const lost = (machines[shard] ?? []).filter((one) => checkers.rotten.has(one)).length
-    if (lost + adversariesOf(shard) >= faultyMax) return
+    const { checkers, counts } = this.#targets
+    if (!mayImpair(this.#targets, machine)) return
     machine.crash('kill')
     if (machine.disk.flipBit()) {
       counts.add('bit flip')
@@ -128,6 +148,6 @@ export class MachineFaults {
   }
 }
 
-function crashKind(random: Random): CrashKind {
+export function crashKind(random: Random): CrashKind {
   return random.chance(0.5) ? 'kill' : 'power'
 }

@@ -57,7 +57,7 @@ export const HOST_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'blocks above the checkpoint executed twice',
-    edits: { 'executed-twice': 'this.unexecuted.push(effect)' },
+    edits: { 'executed-twice': ['ledger.height + 1', 'Math.max(1, ledger.height)'] },
   },
   {
     name: 'nothing is relayed',

@@ -1,6 +1,8 @@
+import type { EpochLimits } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
 import {
   blockHashOf,
+  epochOf,
   type LogRecord,
   type PeerMessage,
   type VoteKind,
@@ -8,6 +10,7 @@ import {
 import { type CommitEffect } from '@shardnet/node/parts'
 import { Agreement } from '../checkers/agreement.ts'
 import { CommitteeFacts } from '../checkers/committee-facts.ts'
+import { EpochOrder } from '../checkers/epoch-order.ts'
 import { LawfulVotes } from '../checkers/lawful-votes.ts'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { Verdict } from '../checkers/verdict.ts'
@@ -17,11 +20,12 @@ import type { Seat } from '../world/seat.ts'
 type Statement = VoteKind | 'proposal'
 
 /**
- * A kind and a view as one number, because every message that is sent and every record is looked up
- * by it.
+ * Kind, view and epoch as one number, because every message that is sent and every record is looked
+ * up by it.
  */
 const STATEMENTS: readonly Statement[] = ['prepare', 'commit', 'skip', 'proposal']
-const placeOf = (kind: Statement, view: number) => 4 * view + STATEMENTS.indexOf(kind)
+const placeOf = (kind: Statement, view: number, epoch: number) =>
+  2 ** 20 * epoch + 4 * view + STATEMENTS.indexOf(kind)
 
 /** One process, as the checks know it. */
 export interface WatchedNode {
@@ -32,20 +36,30 @@ export interface WatchedNode {
 }
 
 interface Saying {
+  readonly epoch: number
   readonly kind: Statement
   readonly view: number
   readonly value: Hash
 }
 
+interface Scenario {
+  readonly isTwin: (validator: number) => boolean
+  readonly counts: FaultCounts
+  readonly epochLimits: EpochLimits
+}
+
 /**
- * The promises of consensus, held against the nodes whose validator is there once. I1, I3, I9 and
- * I10 of docs/reliability.md.
+ * The promises of consensus, held against the nodes whose validator is there once. I1, I3, I9,
+ * I10 and I18 of docs/reliability.md.
  */
 export class TwinsCheck {
   readonly #verdict: Verdict
   readonly #facts: CommitteeFacts
   readonly #agreement: Agreement
   readonly #votes: LawfulVotes
+  readonly #epochs: EpochOrder
+  /** The epoch that each node's log has reached. */
+  readonly #logEpochs = new Map<WatchedNode, number>()
   readonly #counts: FaultCounts
   readonly #isTwin: (validator: number) => boolean
   /** What each node has in its log, and so may show. */
@@ -58,15 +72,13 @@ export class TwinsCheck {
   constructor(
     verdict: Verdict,
     genesis: SimulatedGenesis,
-    {
-      isTwin,
-      counts,
-    }: { readonly isTwin: (validator: number) => boolean; readonly counts: FaultCounts },
+    { isTwin, counts, epochLimits }: Scenario,
   ) {
     this.#verdict = verdict
     this.#facts = new CommitteeFacts(genesis, 0)
     this.#agreement = new Agreement(verdict, 1)
     this.#votes = new LawfulVotes(verdict, this.#facts.genesisHash)
+    this.#epochs = new EpochOrder(verdict, this.#facts, epochLimits, counts)
     this.#isTwin = isTwin
     this.#counts = counts
   }
@@ -84,8 +96,12 @@ export class TwinsCheck {
   onDurable(node: WatchedNode, records: readonly LogRecord[]): void {
     if (!node.isTwin) this.#votes.onDurable(node.name, records)
     for (const record of records) {
+      if (record.kind === 'epochStart') {
+        this.#logEpochs.set(node, record.link.header.epoch + 1)
+        if (!node.isTwin) this.#epochs.onStart(node.name, record)
+      }
       if (record.kind !== 'vote' && record.kind !== 'proposal') continue
-      const own = ownSayingOf(record, node)
+      const own = ownSayingOf(record, node, this.#logEpochs.get(node) ?? 0)
       if (own === null) continue
       if (node.isTwin) this.#count(node, own)
       else this.#say(node, own)
@@ -93,9 +109,9 @@ export class TwinsCheck {
   }
 
   onSent(node: WatchedNode, message: PeerMessage): void {
-    const own = node.isTwin ? null : ownSayingOf(message, node)
+    const own = node.isTwin ? null : ownSayingOf(message, node, epochOf(message) ?? 0)
     if (own === null) return
-    const isOnDisk = this.#durableOf(node).get(placeOf(own.kind, own.view)) === own.value
+    const isOnDisk = this.#durableOf(node).get(placeOf(own.kind, own.view, own.epoch)) === own.value
     this.#verdict.check(
       isOnDisk,
       'I9 durable before shown',
@@ -105,10 +121,10 @@ export class TwinsCheck {
 
   onCommit(node: WatchedNode, effect: CommitEffect): void {
     if (node.isTwin) return
-    this.#agreement.onCommit(node, effect)
+    if (this.#agreement.onCommit(node, effect)) this.#epochs.onFinal(effect)
     const { certificate, hash } = effect
     this.#verdict.check(
-      certificate === null || this.#facts.isProofOf(certificate, hash),
+      certificate === null || this.#facts.isProofOf(certificate, effect.proposal.header),
       'I3 certified',
       () => `${node.name} commits ${hash} with a certificate that does not prove it`,
     )
@@ -133,10 +149,10 @@ export class TwinsCheck {
     if (!node.isTwin) this.#verdict.report('own assertion', `${node.name}: ${error.message}`)
   }
 
-  #say(node: WatchedNode, { kind, view, value }: Saying): void {
+  #say(node: WatchedNode, { epoch, kind, view, value }: Saying): void {
     const durable = this.#durableOf(node)
-    const earlier = durable.get(placeOf(kind, view))
-    durable.set(placeOf(kind, view), value)
+    const earlier = durable.get(placeOf(kind, view, epoch))
+    durable.set(placeOf(kind, view, epoch), value)
     this.#verdict.check(
       earlier === undefined || earlier === value,
       'I9 one key, one value',
@@ -144,28 +160,28 @@ export class TwinsCheck {
     )
     const excluded = excludedBy(kind)
     this.#verdict.check(
-      excluded === null || !durable.has(placeOf(excluded, view)),
+      excluded === null || !durable.has(placeOf(excluded, view, epoch)),
       'I9 COMMIT or SKIP',
       () => `${node.name} signs COMMIT and SKIP in view ${view}`,
     )
   }
 
   /** What both halves of a validator signed shows that they did what this is about. */
-  #count(node: WatchedNode, { kind, view, value }: Saying): void {
+  #count(node: WatchedNode, { epoch, kind, view, value }: Saying): void {
     const durable = this.#durableOf(node)
     const said = (this.#twinSayings[node.seat.validator] ??= new Map())
-    const other = said.get(placeOf(kind, view))
+    const other = said.get(placeOf(kind, view, epoch))
     const excluded = excludedBy(kind)
-    if (kind === 'proposal' && !durable.has(placeOf(kind, view)))
+    if (kind === 'proposal' && !durable.has(placeOf(kind, view, epoch)))
       this.#counts.add('twin: proposal of a half')
-    durable.set(placeOf(kind, view), value)
+    durable.set(placeOf(kind, view, epoch), value)
     if (other !== undefined && other !== value) {
       this.equivocations += 1
       this.#counts.add(`twin: two values, ${kind}`)
     }
-    if (excluded !== null && other === undefined && said.has(placeOf(excluded, view)))
+    if (excluded !== null && other === undefined && said.has(placeOf(excluded, view, epoch)))
       this.#counts.add('twin: COMMIT and SKIP in one view')
-    said.set(placeOf(kind, view), value)
+    said.set(placeOf(kind, view, epoch), value)
   }
 
   #durableOf({ name }: WatchedNode): Map<number, Hash> {
@@ -180,10 +196,13 @@ function excludedBy(kind: Statement): Statement | null {
 }
 
 /** The vote or proposal of its own in what a node logs or sends. */
-function ownSayingOf(message: PeerMessage, { seat }: WatchedNode): Saying | null {
-  if (message.kind === 'vote') return message.vote
+function ownSayingOf(message: PeerMessage, { seat }: WatchedNode, epoch: number): Saying | null {
+  if (message.kind === 'vote') {
+    const { kind, view, value } = message.vote
+    return { epoch, kind, view, value }
+  }
   if (message.kind !== 'proposal' || message.proposal.header.proposer !== seat.validator)
     return null
   const { header } = message.proposal
-  return { kind: 'proposal', view: header.view, value: blockHashOf(header) }
+  return { epoch, kind: 'proposal', view: header.view, value: blockHashOf(header) }
 }

@@ -1,5 +1,6 @@
 import type { Timing } from '@shardnet/protocol/consensus'
 import { must } from '@shardnet/protocol/primitives'
+import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import { createGenesis, type SimulatedGenesis } from '../world/genesis.ts'
 import { createBareStandInCrypto } from '@shardnet/protocol/memory'
 import { drawWorldPlan } from '../world/world-plan.ts'
@@ -28,6 +29,7 @@ function createTwinsGenesis(size: number): SimulatedGenesis {
   const genesis = createGenesis({
     ...drawWorldPlan(0, { shards: 1, size, accountsPerShard: 2 }),
     timing: TIMING,
+    epochs: NO_EPOCHS,
     isCryptoReal: false,
   })
   const options = genesis.committees.map(({ members }, shard) =>

@@ -21,6 +21,8 @@ export interface TwinsPlan {
   readonly seatOf: readonly number[]
   readonly rounds: readonly Round[]
   readonly delayMeanMs: number
+  /** 0: one epoch for ever. */
+  readonly epochBlocks: number
   /** Chance that a validator has a batch ready at the start of a round. */
   readonly batchRate: number
   /**
@@ -71,6 +73,7 @@ export function drawTwinsPlan(index: number, changes: TwinsPlanChanges = {}): Tw
     delayMeanMs: random.pick([2, 5, 15]),
     batchRate: random.pick([0, 0.2, 0.6]),
     restartRate: random.pick([0, 0, 0.3]),
+    epochBlocks: random.pick([0, 1, 1, 2, 2, 3, 3, 8]),
     isRepeated: index % REPEATED_ONE_IN === 1,
   }
 }

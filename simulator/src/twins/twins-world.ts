@@ -69,9 +69,11 @@ export class TwinsWorld {
     this.#random = new Random(plan.index, 'twins world')
     const genesis = twinsGenesisOf(plan.size)
     const twice = new Set(plan.seatOf.slice(plan.size))
+    const epochLimits = { epochBlocks: plan.epochBlocks, epochBytes: Infinity }
     this.#check = new TwinsCheck(this.#verdict, genesis, {
       isTwin: (validator) => twice.has(validator),
       counts: this.#counts,
+      epochLimits,
     })
     const ports = {
       queue: this.#queue,
@@ -82,7 +84,7 @@ export class TwinsWorld {
       onSkipped: () => void (this.#skips += 1),
     }
     this.#nodes = plan.seatOf.map((validator, node) => {
-      const options = genesis.replicaOptionsOf({ shard: 0, validator })
+      const options = { ...genesis.replicaOptionsOf({ shard: 0, validator }), epochLimits }
       return new TwinsNode({ node, isTwin: twice.has(validator) }, options, ports)
     })
     this.#nodesOf = Array.from({ length: plan.size }, (_, seat) =>

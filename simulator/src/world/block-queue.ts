@@ -1,14 +1,16 @@
-import type { Input } from '@shardnet/protocol/consensus'
-import type { ExecutedBlock, Ledger, StateChanges } from '@shardnet/protocol/ledger'
+import type { Input, Recovery } from '@shardnet/protocol/consensus'
+import type { Ledger } from '@shardnet/protocol/ledger'
 import {
   executedInputOf,
   executeFinal,
+  findUnexecuted,
   gatherBlock,
   type CommitEffect,
   type Lookup,
   type RelayPusher,
   type RootsHistory,
 } from '@shardnet/node/parts'
+import type { MachineSnapshots } from './machine-snapshots.ts'
 import type { MachineHost } from './machine-watch.ts'
 
 const SAVE_MEAN_MS = 20
@@ -19,10 +21,10 @@ type BlockOwner = Parameters<typeof gatherBlock>[1] & {
   readonly ledger: Ledger
   readonly roots: RootsHistory
   readonly relay: RelayPusher
+  readonly snapshots: MachineSnapshots
   readonly api: { tryPack(): void }
   feed(input: Input): void
   lookUp<Result>(lookup: Lookup<Result>): Result
-  guarded(run: () => void): void
   whenLogged(done: () => void): void
 }
 
@@ -48,15 +50,21 @@ export class BlockQueue {
     this.#executeSoon()
   }
 
-  /** Executes a block of the log before the process begins. */
-  executeNow(effect: CommitEffect): ExecutedBlock {
-    const { machine, ledger, roots } = this.#process
-    const block = this.#process.lookUp(gatherBlock(effect, this.#process))
-    const { executed, notice } = executeFinal(ledger, block)
-    roots.add({ height: executed.height, roots: executed.roots })
-    machine.ports.watch.onCommit(machine, effect)
-    machine.ports.watch.onExecuted(machine, { block, effect, executed, notice })
-    return executed
+  /** Executes the final blocks that the log has above the ledger, before the process begins. */
+  catchUp(recovery: Recovery): void {
+    const { machine, ledger, roots, index, snapshots } = this.#process
+    for (const known of [...roots.entries, ledger]) recovery.executed(known.height, known.roots)
+    for (;;) {
+      const effect = this.#process.lookUp(findUnexecuted(index, ledger))
+      if (effect === null) return
+      const block = this.#process.lookUp(gatherBlock(effect, this.#process))
+      const { executed, notice } = executeFinal(ledger, block)
+      roots.add({ height: executed.height, roots: executed.roots })
+      machine.ports.watch.onCommit(machine, effect)
+      machine.ports.watch.onExecuted(machine, { block, effect, executed, notice })
+      snapshots.onExecuted(effect.proposal)
+      recovery.executed(executed.height, executed.roots)
+    }
   }
 
   #executeSoon(): void {
@@ -64,9 +72,9 @@ export class BlockQueue {
     const { executeMs } = machine.world.plan
     machine.later(machine.random.exponential(executeMs) * machine.slowness, () => {
       const effect = this.#waiting.shift()
-      if (effect !== undefined) this.#process.guarded(() => this.#execute(effect))
+      if (effect !== undefined) machine.guarded(() => this.#execute(effect))
       this.#isDraining = this.#waiting.length > 0
-      if (this.#isDraining) this.#executeSoon()
+      if (this.#isDraining && machine.process === this.#process) this.#executeSoon()
     })
   }
 
@@ -77,12 +85,13 @@ export class BlockQueue {
     const { executed, notice } = executeFinal(ledger, block)
     roots.add({ height: executed.height, roots: executed.roots })
     machine.ports.watch.onExecuted(machine, { block, effect, executed, notice })
+    this.#process.snapshots.onExecuted(effect.proposal)
     this.#process.feed(executedInputOf(executed))
     if (machine.process !== this.#process || machine.edge('executed')) return
     const { hash, proposal, certificate } = effect
     relay.onExecuted({ hash, proposal, certificate, imports: block.imports })
     this.#process.api.tryPack()
-    this.#considerSaving()
+    if (!this.#process.snapshots.retention.isHoldingCheckpoint) this.#considerSaving()
   }
 
   #considerSaving(): void {
@@ -100,22 +109,12 @@ export class BlockQueue {
       const delayMs = machine.random.exponential(SAVE_MEAN_MS) * machine.disk.slowness
       machine.later(delayMs, () => {
         if (machine.edge('checkpoint written')) return
-        this.#save({ ...changes, puts: [...changes.puts, history] })
+        machine.world.counts.add('checkpoint')
+        machine.ports.watch.onFolder(machine, { kind: 'checkpoint', height: changes.height })
+        machine.folder.saveCheckpoint({ ...changes, puts: [...changes.puts, history] })
         this.#isSaving = false
         machine.edge('checkpoint saved')
       })
     })
   }
-
-  /** The store applies a save whole or not at all. */
-  #save({ puts, deletes }: StateChanges): void {
-    const { machine } = this.#process
-    machine.world.counts.add('checkpoint')
-    for (const entry of puts) machine.store.set(textOf(entry.key), entry)
-    for (const key of deletes) machine.store.delete(textOf(key))
-  }
-}
-
-function textOf(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1')
 }

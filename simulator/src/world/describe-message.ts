@@ -3,6 +3,7 @@ import {
   type PeerMessage,
   batchDigestOf,
   blockHashOf,
+  epochOf,
   signersOf,
 } from '@shardnet/protocol/wire'
 import type { Frame } from './frame.ts'
@@ -17,10 +18,16 @@ export function describeMessage(frame: Frame): string {
 
 /** The same of a message that is decoded. */
 export function describePeerMessage(message: PeerMessage): string {
+  const epoch = epochOf(message)
+  return epoch ? `epoch ${epoch}: ${describeFields(message)}` : describeFields(message)
+}
+
+function describeFields(message: PeerMessage): string {
   switch (message.kind) {
     case 'proposal': {
       const { header, body } = message.proposal
-      const names = `${body.batches.length} batches, ${body.imports.length} imports`
+      const names =
+        body.mark?.kind ?? `${body.batches.length} batches, ${body.imports.length} imports`
       return `proposal view ${header.view} height ${header.height} ${short(blockHashOf(header))} on view ${header.parentView}, ${names}`
     }
     case 'vote':
@@ -52,6 +59,15 @@ export function describePeerMessage(message: PeerMessage): string {
       return `fetchBlocks from height ${message.fromHeight}`
     case 'blocks':
       return `${message.proposals.length} blocks`
+    case 'link':
+      return `link of epoch ${message.link.header.epoch} at height ${message.link.header.height}`
+    case 'fetchLink':
+    case 'gone':
+    case 'askEpochOpen':
+    case 'epochOpen':
+    case 'fetchState':
+    case 'state':
+      return message.kind
   }
 }
 

@@ -37,7 +37,7 @@ interface SegmentFile {
 /** What a power cut left of the bytes that were not on the medium. */
 export type CutOutcome = 'kept' | 'lost' | 'torn' | 'sectors' | 'given up'
 
-/** Place of the file that is to become a segment. */
+/** Place of the file that is to become a segment, or a snapshot. */
 export const NEW_SEGMENT = 0
 
 const SECTOR_BYTES = 512
@@ -123,16 +123,21 @@ export class Disk {
     this.#syncedNames = new Map(this.#files)
   }
 
-  /** A segment takes the place of the one that it was written from. */
+  /** A segment takes the place of the one that it was written from; a snapshot gets its name. */
   rename(from: number, to: number): void {
     const file = this.#fileOf(from)
-    file.syncedBefore = provenOf(this.#fileOf(to), file.length)
+    if (this.#files.has(to)) file.syncedBefore = provenOf(this.#fileOf(to), file.length)
     this.#files.delete(from)
     this.#files.set(to, file)
   }
 
   remove(segment: number): void {
     this.#files.delete(segment)
+  }
+
+  erase(): void {
+    this.#files.clear()
+    this.syncNames()
   }
 
   /**

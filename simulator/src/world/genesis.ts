@@ -88,6 +88,7 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
     genesisRoots: mustFind(roots[shard]),
     batchBytesMax,
     timing,
+    epochLimits: plan.epochs,
     crypto: mustFind(crypto[shard]?.[validator]),
   })
   const forms = committees.map((_, shard) => formRulesOf(networkId, shard, shards))

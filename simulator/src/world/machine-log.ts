@@ -14,7 +14,7 @@ import {
   type RecoveredLog,
   placeOf,
 } from '@shardnet/protocol/log'
-import type { Hash, Random } from '@shardnet/protocol/primitives'
+import { must, type Hash, type Random } from '@shardnet/protocol/primitives'
 import { DiskError, NEW_SEGMENT, type Disk } from './disk.ts'
 
 /** What the log of a machine needs of the machine around it. */
@@ -79,12 +79,13 @@ function asLogError(name: string, { code }: DiskError): LogError {
 interface Append {
   readonly records: readonly Uint8Array[]
   readonly bytes: number
+  readonly beginsSegment: boolean
   readonly done: (positions: readonly number[]) => void
   /** What waits for all appends up to this one. */
   readonly after: (() => void)[]
 }
 
-const DISK_BYTES_MAX = 1_000_000_000
+export const DISK_BYTES_MAX = 1_000_000_000
 const NOTHING = new Uint8Array(0)
 
 /**
@@ -94,7 +95,7 @@ const NOTHING = new Uint8Array(0)
 export class MachineLog {
   readonly #options: MachineLogOptions
   readonly #ports: LogPorts
-  readonly #tail: LogTail
+  readonly tail: LogTail
   #waiting: Append[] = []
   /** The newest one that is not on the medium; null when all are. */
   #lastAppend: Append | null = null
@@ -104,7 +105,7 @@ export class MachineLog {
   private constructor(options: MachineLogOptions, ports: LogPorts, tail: LogTail) {
     this.#options = options
     this.#ports = ports
-    this.#tail = tail
+    this.tail = tail
   }
 
   /**
@@ -137,11 +138,11 @@ export class MachineLog {
     return new MachineLog(options, ports, new LogTail({ ...limits, checksum: crc32 }, step.value))
   }
 
-  append(records: readonly Uint8Array[], done: Append['done']): void {
+  append(records: readonly Uint8Array[], beginsSegment: boolean, done: Append['done']): void {
     if (this.#hasFailed) return
     let bytes = 0
     for (const record of records) bytes += recordBytes(record)
-    this.#lastAppend = { records, bytes, done, after: [] }
+    this.#lastAppend = { records, bytes, beginsSegment, done, after: [] }
     this.#waiting.push(this.#lastAppend)
     if (this.#isWriting) return
     this.#isWriting = true
@@ -154,6 +155,12 @@ export class MachineLog {
     // Groups are written in order: with the last append all are.
     if (this.#lastAppend === null) done()
     else this.#lastAppend.after.push(done)
+  }
+
+  /** The caller syncs the names. */
+  removeFirstSegment(): void {
+    this.#options.disk.remove(must(this.tail.earlier[0], 'the last segment is never pruned').number)
+    this.tail.onPruned()
   }
 
   /** The record at a position. @throws LogError `damaged`. */
@@ -171,7 +178,7 @@ export class MachineLog {
   #writeGroup(): void {
     const group = this.#waiting.splice(0, gatheredCountOf(this.#waiting))
     const records = group.flatMap((append) => append.records)
-    const planned = this.#tail.plan(records, this.#options.random.uint32())
+    const planned = this.tail.plan(records, this.#options.random.uint32(), group[0]?.beginsSegment)
     if (planned.newSegmentHeader === null) return this.#write(planned, group)
     const { segment, newSegmentHeader } = planned
     const { disk } = this.#options
@@ -191,7 +198,7 @@ export class MachineLog {
     if (this.#ports.edge('group written')) return
     this.#afterSync(segment, () => {
       if (this.#ports.edge('group synced')) return
-      this.#tail.synced(planned)
+      this.tail.synced(planned)
       this.#isWriting = this.#waiting.length > 0
       if (this.#isWriting) this.#ports.later(0, () => this.#writeGroup())
       if (!this.#isWriting) this.#lastAppend = null

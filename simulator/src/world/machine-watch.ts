@@ -1,5 +1,5 @@
 import type { ExecutedRoots, Input, ServeRequest } from '@shardnet/protocol/consensus'
-import type { CommittedBlock, ExecutedBlock, StateEntry } from '@shardnet/protocol/ledger'
+import type { CommittedBlock, ExecutedBlock } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
 import type { LogRecord, PeerMessage } from '@shardnet/protocol/wire'
 import type { CommitEffect, CommitNotice } from '@shardnet/node/parts'
@@ -11,6 +11,7 @@ import type { Frame } from './frame.ts'
 import type { SimulatedGenesis } from './genesis.ts'
 import type { MachineLogOptions } from './machine-log.ts'
 import type { Seat } from './seat.ts'
+import type { StateFolder } from './state-folder.ts'
 import type { Trace } from './trace.ts'
 import type { WorldPlan } from './world-plan.ts'
 
@@ -32,13 +33,27 @@ export interface MachineExecution {
 
 /** What a process starts with. */
 export interface Restored {
-  /** What the log holds durably, in order. */
+  /** What the log holds durably, in order, from its first whole part on. */
   readonly records: readonly LogRecord[]
-  /** Height of the ledger's checkpoint; 0 without one. */
-  readonly height: number
-  /** Roots of the last heights up to it. */
+  /** False when the state has to come from peers. */
+  readonly hasState: boolean
+  readonly ledger: ExecutedRoots
+  /** Roots of the last heights up to the ledger's, as a checkpoint has them. */
   readonly roots: readonly ExecutedRoots[]
 }
+
+/** What a process does with its snapshots and its checkpoint. */
+export type FolderEvent =
+  /** It counts on this snapshot from now on. */
+  | { readonly kind: 'saved'; readonly epoch: number; readonly bytes: number }
+  /** The disk refused a snapshot. */
+  | { readonly kind: 'leftOut' }
+  | { readonly kind: 'unreadable'; readonly epoch: number; readonly message: string }
+  /** It continues its log behind a snapshot from peers. */
+  | { readonly kind: 'joined' }
+  | { readonly kind: 'checkpoint'; readonly height: number }
+  /** It has nothing more to write or to prune. */
+  | { readonly kind: 'idle' }
 
 /** What machines share: the plan, the facts, time, and the trace. */
 export interface MachineWorld {
@@ -63,8 +78,7 @@ export interface MachineHost {
   readonly ports: MachinePorts
   readonly disk: Disk
   readonly random: MachineLogOptions['random']
-  /** The ledger's checkpoint, as the store made it durable. */
-  readonly store: Map<string, StateEntry>
+  readonly folder: StateFolder
   /** Monotonic milliseconds of the machine per true one. */
   readonly drift: number
   /** Factor on the durations of everything that the processor does. */
@@ -82,6 +96,9 @@ export interface MachineHost {
   edge(name: string): boolean
   /** The process ends by itself. */
   stop(reason: StopReason): void
+  restart(): void
+  /** An error of the disk or of our own code stops the process; the result is null then. */
+  guarded<Result>(run: () => Result): Result | null
 }
 
 /**
@@ -104,6 +121,7 @@ export interface MachineWatch {
   onStepped(machine: MachineHost, input: Input, costMs: number): void
   /** Records that a sync has just made durable, in order. */
   onDurable(machine: MachineHost, records: readonly LogRecord[]): void
+  onFolder(machine: MachineHost, event: FolderEvent): void
   onCommit(machine: MachineHost, effect: CommitEffect): void
   onExecuted(machine: MachineHost, execution: MachineExecution): void
   /** The machine told its clients that it has these, durably. */

@@ -1,4 +1,3 @@
-import type { StateEntry } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
 import { encodeLogRecord } from '@shardnet/protocol/wire'
 import type { Actor } from './actor.ts'
@@ -8,6 +7,8 @@ import type { Frame } from './frame.ts'
 import { MachineLog } from './machine-log.ts'
 import { MainThread } from './main-thread.ts'
 import type { MachineHost, MachinePorts, MachineWorld, StopReason } from './machine-watch.ts'
+import { openFolder } from './open-folder.ts'
+import { StateFolder } from './state-folder.ts'
 import { ValidatorProcess } from './validator-process.ts'
 import { Random } from '@shardnet/protocol/primitives'
 import { nameOfSeat, type Seat } from './seat.ts'
@@ -54,8 +55,7 @@ export class Machine implements Actor, MachineHost {
   readonly ports: MachinePorts
   readonly disk: Disk
   readonly random: Random
-  /** The ledger's checkpoint, as the store made it durable. */
-  readonly store = new Map<string, StateEntry>()
+  readonly folder: StateFolder
   /** Monotonic milliseconds of the machine per true one. */
   readonly drift: number
   /** Factor on the durations of everything that the processor does. */
@@ -84,6 +84,7 @@ export class Machine implements Actor, MachineHost {
     this.disk = new Disk(new Random(world.plan.seed, `disk ${this.name}`), () =>
       world.counts.add('failing sync: given up'),
     )
+    this.folder = new StateFolder(new Random(world.plan.seed, `folder ${this.name}`))
     this.drift = this.random.between(0.97, 1.03)
     this.#thread = new MainThread(world.queue)
   }
@@ -98,7 +99,7 @@ export class Machine implements Actor, MachineHost {
     const birth = { kind: 'birth', networkId, shard, validator, epoch: 0 } as const
     const ports = { later: (_: number, run: () => void) => run(), edge: () => false, fail: fail }
     const log = MachineLog.open(this.logOptions(), ports, () => {})
-    log?.append([encodeLogRecord(birth)], () => {})
+    log?.append([encodeLogRecord(birth)], false, () => {})
   }
 
   logOptions() {
@@ -137,7 +138,7 @@ export class Machine implements Actor, MachineHost {
     this.state = 'starting'
     this.#life++
     const delayMs = this.random.exponential(START_MEAN_MS) * this.slowness
-    this.later(delayMs, () => this.#boot())
+    this.later(delayMs, () => this.guarded(() => this.#boot()))
   }
 
   onFrame(from: Seat, frame: Frame): void {
@@ -174,7 +175,13 @@ export class Machine implements Actor, MachineHost {
     if (kind === 'power') {
       for (const outcome of this.disk.cutPower())
         this.world.counts.add(`power cut: unsynced ${outcome}`)
+      if (this.folder.cutPower().length > 0) this.world.counts.add('power cut: unsynced snapshot')
     }
+  }
+
+  restart(): void {
+    this.#end('off')
+    this.start()
   }
 
   pause(name: 'pause' | 'frozen: paused'): void {
@@ -212,6 +219,7 @@ export class Machine implements Actor, MachineHost {
   /** All that is wrong with the machine is over; a process that is off starts. */
   makeHealthy(): void {
     this.disk.isFull = false
+    this.folder.snapshots.isFull = false
     this.disk.failsNextSync = false
     this.slowDisk(1)
     this.slowness = 1
@@ -250,6 +258,18 @@ export class Machine implements Actor, MachineHost {
     this.ports.watch.onStopped(this, reason)
   }
 
+  guarded<Result>(run: () => Result): Result | null {
+    try {
+      return run()
+    } catch (error) {
+      if (!(error instanceof Error)) throw error
+      if (error instanceof LogError)
+        this.stop({ kind: 'disk', code: error.code, message: error.message })
+      else this.stop({ kind: 'defect', error })
+      return null
+    }
+  }
+
   #hold(run: () => void): void {
     if (this.isPaused) {
       this.#notice('pause')
@@ -264,20 +284,13 @@ export class Machine implements Actor, MachineHost {
 
   #boot(): void {
     this.#startedAtMs = this.world.queue.nowMs
-    try {
-      const process = ValidatorProcess.open(this)
-      if (process === null) return
+    openFolder(this, (opened) => {
+      const process = new ValidatorProcess(this, opened)
       this.process = process
       this.state = 'up'
       this.world.trace.line(() => `${this.name} is up at view ${process.replica.view}`)
       process.begin()
-    } catch (error) {
-      if (error instanceof LogError) {
-        return this.stop({ kind: 'disk', code: error.code, message: error.message })
-      }
-      if (!(error instanceof Error)) throw error
-      this.stop({ kind: 'defect', error })
-    }
+    })
   }
 
   #end(state: 'off' | 'lost'): void {

@@ -1,6 +1,5 @@
 import {
   ownBatchCapacity,
-  Recovery,
   step,
   type Effect,
   type Input,
@@ -8,36 +7,34 @@ import {
   type ServeRequest,
   type TimerName,
 } from '@shardnet/protocol/consensus'
-import { Ledger } from '@shardnet/protocol/ledger'
-import { LogError, recordBytes, type LoggedRecord, placeOf } from '@shardnet/protocol/log'
-import { decodeWith, Random } from '@shardnet/protocol/primitives'
+import type { Ledger } from '@shardnet/protocol/ledger'
+import { LogError } from '@shardnet/protocol/log'
+import { Random } from '@shardnet/protocol/primitives'
 import {
   encodeLogRecord,
   encodePeerMessage,
   batchDigestOf,
   importDigestOf,
-  readLogRecord,
   type ImportBundle,
   type LogRecord,
   type PeerMessage,
 } from '@shardnet/protocol/wire'
 import {
   BodyCache,
-  ChainIndex,
+  type ChainIndex,
   findAnswer,
-  LogReplay,
   RelayPusher,
-  RootsHistory,
+  type RootsHistory,
   type Lookup,
 } from '@shardnet/node/parts'
-import type { Disk } from './disk.ts'
 import { judgeBatch } from './batch-judge.ts'
 import { BlockQueue } from './block-queue.ts'
-import { ChargedCrypto } from './charged-crypto.ts'
 import { ClientApi } from './client-api.ts'
 import { Frame } from './frame.ts'
-import { MachineLog } from './machine-log.ts'
+import { MachineJoin } from './machine-join.ts'
+import { MachineSnapshots } from './machine-snapshots.ts'
 import type { MachineHost } from './machine-watch.ts'
+import type { OpenedFolder } from './open-folder.ts'
 import type { Seat } from './seat.ts'
 
 type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
@@ -66,27 +63,30 @@ export class ValidatorProcess {
   readonly relay: RelayPusher
   readonly bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
   readonly bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
-  readonly #log: MachineLog
-  readonly #crypto: ChargedCrypto
+  readonly snapshots: MachineSnapshots
+  readonly #opened: OpenedFolder
   readonly #blocks: BlockQueue
   readonly #timers = new Map<TimerName, number>()
   #inputs: Input[] = []
   #isStepping = false
   #checks = 0
+  /** The replica rests while the state is fetched. */
+  #join: MachineJoin | null = null
 
-  private constructor(machine: MachineHost, parts: ProcessParts) {
+  /** Executes what the log has above the ledger. @throws LogError `damaged`. */
+  constructor(machine: MachineHost, opened: OpenedFolder) {
     const { plan } = machine.world
     this.machine = machine
-    this.#log = parts.log
-    this.#crypto = parts.crypto
-    this.replica = parts.replica
-    this.ledger = parts.ledger
-    this.index = parts.index
-    this.roots = parts.roots
+    this.#opened = opened
+    this.replica = opened.recovery.finish()
+    this.snapshots = new MachineSnapshots(machine, opened)
+    this.ledger = opened.ledger
+    this.index = opened.index
+    this.roots = opened.roots
     this.#blocks = new BlockQueue(this)
     this.api = new ClientApi(
       {
-        capacity: () => ownBatchCapacity(this.replica),
+        capacity: () => (this.#join === null ? ownBatchCapacity(this.replica) : 0),
         pack: (input) => this.feed(input),
         acknowledged: (transfers) => machine.ports.watch.onAcknowledged(machine, transfers),
       },
@@ -95,79 +95,30 @@ export class ValidatorProcess {
     const committeeSizes = Array.from({ length: plan.shards }, () => plan.size)
     const { validator } = machine.seat
     this.relay = new RelayPusher(
-      parts.ledger,
+      opened.ledger,
       { validator, committeeSizes },
       {
         nowMs: () => machine.monotonicMs(),
         push: (shard, to, bytes) => this.#pushAcross({ shard, validator: to }, bytes),
       },
     )
-  }
-
-  /**
-   * Opens the disk as `openChain` does: ledger from its checkpoint, replica from the log, then what
-   * is left to execute. Null when the machine died meanwhile.
-   * @throws LogError when the log is damaged.
-   */
-  static open(machine: MachineHost): ValidatorProcess | null {
-    const { genesis } = machine.world
-    const { shard } = machine.seat
-    const roots = new RootsHistory()
-    const stored = [...machine.store.values()]
-    const ledger =
-      stored.length === 0
-        ? genesis.ledgerOf(shard)
-        : Ledger.restore(genesis.ledgerParametersOf(shard), roots.load(stored), genesis.tableHash())
-    const options = genesis.replicaOptionsOf(machine.seat)
-    const crypto = new ChargedCrypto(options.crypto)
-    const recovery = new Recovery({ ...options, crypto }, roots.entries)
-    const index = new ChainIndex()
-    const replay = new LogReplay(index, recovery, ledger.height)
-    const ports = {
-      later: (delayMs: number, run: () => void) => machine.later(delayMs, run),
-      edge: (name: string) => machine.edge(name),
-      fail: ({ code, message }: LogError) => machine.stop({ kind: 'disk', code, message }),
-    }
-    const read: LoggedRecord[] = []
-    const log = MachineLog.open(machine.logOptions(), ports, (record) => {
-      read.push(record)
-      const { position, bytes } = record
-      const problem = replay.take(position, bytes)
-      if (problem !== null) throw new LogError('damaged', `${machine.name}: ${problem}`)
-    })
-    if (log === null || machine.edge('recovery done')) return null
-    const process = new ValidatorProcess(machine, {
-      log,
-      ledger,
-      index,
-      roots,
-      crypto,
-      replica: recovery.finish(),
-    })
-    machine.ports.watch.onBoot(machine, {
-      records: durableOf(machine.disk, read),
-      height: ledger.height,
-      roots: roots.entries,
-    })
-    for (const effect of replay.unexecuted) {
-      const executed = process.#blocks.executeNow(effect)
-      recovery.executed(executed.height, executed.roots)
-    }
-    return process
+    this.#blocks.catchUp(opened.recovery)
   }
 
   /** Calls back when the log proves durably what is executed now. */
   whenLogged(done: () => void): void {
-    this.#log.synced(done)
+    this.#opened.log.synced(done)
   }
 
   begin(): void {
     const { shards } = this.machine.world.plan
     // Reading the log is part of the start, and delays nobody.
-    this.#crypto.takeChargedMs()
+    this.#opened.crypto.takeChargedMs()
+    this.snapshots.work()
+    if (this.#opened.source === 'peers') return this.#fetchState(this.index.first.epoch)
     this.relay.start()
     if (shards > 1) this.#tickRelay()
-    this.feed({ kind: 'start' })
+    this.feed({ kind: 'start', nonce: this.machine.random.uint32() })
     // How long a validator rests between blocks follows from what they cost it: no two agree.
     const pace = new Random(this.machine.world.plan.seed, `pace of ${this.machine.name}`)
     this.feed({ kind: 'paced', stretch: pace.between(1, STRETCH_MAX) })
@@ -178,7 +129,7 @@ export class ValidatorProcess {
     if (decoded.kind === 'malformed') return
     const message = decoded.value
     const { shard } = this.machine.seat
-    if (from.shard === shard) return this.feed({ kind: 'message', from: from.validator, message })
+    if (from.shard === shard) return this.#onMessage(from.validator, message)
     if (message.kind !== 'import' || message.bundle.header.shard !== from.shard) return
     this.relay.onBundle(message.bundle)
     this.feed({ kind: 'foreignImport', from: from.validator, bundle: message.bundle })
@@ -192,7 +143,7 @@ export class ValidatorProcess {
     try {
       // The list grows while it is read.
       for (const next of this.#inputs) {
-        if (this.machine.process !== this) return
+        if (this.machine.process !== this || this.#join !== null) return
         this.#step(next)
       }
     } catch (error) {
@@ -207,8 +158,32 @@ export class ValidatorProcess {
   /** Gives a search in the log its bytes. @throws LogError `damaged`. */
   lookUp<Result>(lookup: Lookup<Result>): Result {
     let found = lookup.next(NOTHING)
-    while (found.done !== true) found = lookup.next(this.#log.read(found.value))
+    while (found.done !== true) found = lookup.next(this.#opened.log.read(found.value))
     return found.value
+  }
+
+  #onMessage(from: number, message: PeerMessage): void {
+    if (message.kind === 'fetchState') this.#reply(from, () => this.snapshots.answer(message.bytes))
+    else if (message.kind === 'state')
+      this.machine.guarded(() => this.#join?.onAnswer(from, message.bytes))
+    else this.feed({ kind: 'message', from, message })
+  }
+
+  /** A join only leaves a snapshot: the next start goes on from there. */
+  #fetchState(epochMin: number): void {
+    const { machine } = this
+    const restart = (): void => {
+      if (machine.process !== this) return
+      machine.world.counts.add('join')
+      machine.folder.pieces = []
+      machine.restart()
+    }
+    this.#join = new MachineJoin(machine, {
+      context: this.#opened.context,
+      epochMin,
+      send: (to, message) => this.#send({ to: [to], message }),
+      save: (draft) => this.snapshots.save(draft, () => this.whenLogged(restart)),
+    })
   }
 
   #step(input: Input): void {
@@ -224,7 +199,7 @@ export class ValidatorProcess {
 
   /** What was signed and checked keeps the thread: votes need it again, when they are on disk. */
   #charge(input: Input): void {
-    const costMs = this.#crypto.takeChargedMs()
+    const costMs = this.#opened.crypto.takeChargedMs()
     if (costMs === 0) return
     this.machine.compute(costMs)
     this.machine.ports.watch.onStepped(this.machine, input, costMs)
@@ -247,9 +222,12 @@ export class ValidatorProcess {
         this.#blocks.enqueue(effect)
         return this.api.tryPack()
       case 'serve':
-        return this.#serve(effect)
+        return this.#reply(effect.to, () => this.#answerTo(effect.request))
       case 'batchLogged':
+        if (effect.replaces !== null) return machine.world.counts.add('batch signed anew')
         return this.api.onBatchLogged()
+      case 'needState':
+        return this.#fetchState(this.replica.parameters.epoch + 1)
       case 'halt':
         return machine.stop({ kind: 'halt', reason: effect.reason })
       case 'note':
@@ -259,9 +237,14 @@ export class ValidatorProcess {
   }
 
   #persist({ id, records }: EffectOf<'persist'>): void {
-    this.#log.append(records.map(encodeLogRecord), (positions) => {
+    const { machine } = this
+    const isStart = records[0]?.kind === 'epochStart'
+    this.#opened.log.append(records.map(encodeLogRecord), isStart, (positions) => {
+      if (machine.process !== this) return
       for (const [at, record] of records.entries()) this.#onLogged(record, positions[at] ?? 0)
-      this.machine.ports.watch.onDurable(this.machine, records)
+      machine.ports.watch.onDurable(machine, records)
+      if (isStart && machine.edge('epoch start logged')) return
+      if (isStart) machine.guarded(() => this.snapshots.work())
       this.feed({ kind: 'persisted', id })
     })
   }
@@ -275,7 +258,7 @@ export class ValidatorProcess {
       this.bundles.put(importDigestOf(record.bundle), record.bundle, record.bundle.messages.length)
   }
 
-  #send({ to, message }: EffectOf<'send'>): void {
+  #send({ to, message }: Pick<EffectOf<'send'>, 'to' | 'message'>): void {
     const { machine } = this
     const frame = this.#frameOf(encodePeerMessage(message))
     machine.ports.watch.onSent(machine, frame)
@@ -327,22 +310,20 @@ export class ValidatorProcess {
     })
   }
 
-  #serve({ to, request }: EffectOf<'serve'>): void {
+  #reply(to: number, read: () => PeerMessage | null): void {
     const { machine } = this
     machine.later(machine.random.exponential(SERVE_MEAN_MS) * machine.slowness, () => {
-      const message = this.guarded(() => this.#answerTo(request))
-      machine.ports.watch.onServed(machine, request, message)
-      if (message === null) return
-      const frame = this.#frameOf(encodePeerMessage(message))
-      machine.ports.watch.onSent(machine, frame)
-      machine.ports.send({ shard: machine.seat.shard, validator: to }, frame)
+      const message = machine.guarded(read)
+      if (message !== null) this.#send({ to: [to], message })
     })
   }
 
   /** What is damaged here others get from each other, so it ends nothing. */
   #answerTo(request: ServeRequest): PeerMessage | null {
     try {
-      return this.lookUp(findAnswer(this.index, request))
+      const answer = this.lookUp(findAnswer(this.index, request))
+      this.machine.ports.watch.onServed(this.machine, request, answer)
+      return answer
     } catch (error) {
       if (!(error instanceof LogError)) throw error
       this.machine.ports.watch.onUnreadable(this.machine, error)
@@ -350,42 +331,10 @@ export class ValidatorProcess {
     }
   }
 
-  /** Runs what reads the log; an error of the world or of our own code stops the process. */
-  guarded<Result>(run: () => Result): Result | null {
-    try {
-      return run()
-    } catch (error) {
-      if (!(error instanceof Error)) throw error
-      if (error instanceof LogError)
-        this.machine.stop({ kind: 'disk', code: error.code, message: error.message })
-      else this.machine.stop({ kind: 'defect', error })
-      return null
-    }
-  }
-
   #tickRelay(): void {
     this.machine.later(RELAY_TICK_MS / this.machine.drift, () => {
-      this.guarded(() => this.relay.tick())
+      this.machine.guarded(() => this.relay.tick())
       this.#tickRelay()
     })
   }
-}
-
-/** The records that the medium has, and not only the page cache. */
-function durableOf(disk: Disk, read: readonly LoggedRecord[]): LogRecord[] {
-  return read.flatMap(({ position, bytes }) => {
-    const { segment, offset } = placeOf(position)
-    if (offset + recordBytes(bytes) > disk.syncedOf(segment)) return []
-    const decoded = decodeWith(bytes, readLogRecord)
-    return decoded.kind === 'value' ? [decoded.value] : []
-  })
-}
-
-interface ProcessParts {
-  readonly log: MachineLog
-  readonly replica: Replica
-  readonly ledger: Ledger
-  readonly index: ChainIndex
-  readonly roots: RootsHistory
-  readonly crypto: ChargedCrypto
 }

@@ -1,5 +1,6 @@
 import type { Timing } from '@shardnet/protocol/consensus'
 import { drawFaultPlan, type FaultPlan, type RunKind } from '../faults/fault-plan.ts'
+import { drawEpochPlan, type EpochPlan } from './epoch-plan.ts'
 import { drawNetworkPlan, type NetworkPlan } from './network-plan.ts'
 import { Random } from '@shardnet/protocol/primitives'
 
@@ -17,6 +18,7 @@ export interface WorldPlan {
   /** Validators of each shard. */
   readonly size: number
   readonly timing: Timing
+  readonly epochs: EpochPlan
   readonly accountsPerShard: number
   /** Accounts that a shard has room for beside those of the genesis. */
   readonly accountsSpare: number
@@ -24,7 +26,7 @@ export interface WorldPlan {
   readonly outboxWindow: number
   readonly batchBytesMax: number
   readonly segmentBytesMax: number
-  /** Pause between checkpoints of the ledger; null: every restart executes from the genesis. */
+  /** Pause between checkpoints of the ledger; null: every restart executes from a snapshot. */
   readonly checkpointMs: number | null
   readonly load: LoadPlan
   readonly network: NetworkPlan
@@ -119,13 +121,15 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
   const kind = random.chance(0.25) ? 'safety' : 'liveness'
   const shards = random.pick(SHARDS)
   const size = random.pick(SIZES[shards] ?? [4])
-  const stormMs = random.between(5_000, 25_000)
+  const epochs = drawEpochPlan(new Random(seed, 'epochs'))
+  const stormMs = random.between(5_000, 25_000) + (epochs.isFocused ? 15_000 : 0)
   const drawn: WorldPlan = {
     seed,
     kind,
     shards,
     size,
     timing: drawTiming(random),
+    epochs,
     accountsPerShard: random.pick([2, 3, 6, 12]),
     accountsSpare: new Random(seed, 'accounts').pick([1, 4, 1_000]),
     balance: random.pick([50, 1_000, 1_000_000]),
@@ -144,12 +148,12 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
       silentFromMs: random.chance(SILENT_SHARE) ? random.between(0.2, 1) * stormMs : null,
     },
     network: drawNetworkPlan(new Random(seed, 'network plan')),
-    faults: drawFaultPlan(new Random(seed, 'fault plan'), kind),
+    faults: drawFaultPlan(new Random(seed, 'fault plan'), kind, epochs),
     isFrozen: new Random(seed, 'frozen').chance(FROZEN_SHARE),
     isCrowded: new Random(seed, 'crowded').chance(CROWDED_SHARE),
     liars: drawLiars(new Random(seed, 'liars')),
     stormMs,
-    heightsAim: shards === 1 ? 50 : random.pick([15, 25, 50]),
+    heightsAim: epochs.isFocused ? 25 : shards === 1 ? 50 : random.pick([15, 25, 50]),
     isCryptoReal: seed % REAL_CRYPTO_ONE_IN === REAL_CRYPTO_ONE_IN - 1,
     isFounded: seed % FOUNDED_ONE_IN === 1,
     isDecodingApart: seed % DECODING_APART_ONE_IN === 0,

@@ -92,7 +92,7 @@ export class World {
     this.#adversarySeats = new Set(adversaries.map(({ seat }) => nameOfSeat(seat)))
     this.checkers = new Checkers(
       this.#verdict,
-      this.genesis,
+      this,
       (seat) => this.#adversarySeats.size === 0 || !this.#adversarySeats.has(nameOfSeat(seat)),
     )
     this.network = new Network({

@@ -1,0 +1,45 @@
+import { ZERO_HASH, type Random } from '@shardnet/protocol/primitives'
+import {
+  bodyRootOf,
+  EMPTY_BODY,
+  type BlockBody,
+  type PeerMessage,
+  type Proposal,
+} from '@shardnet/protocol/wire'
+
+/** Of a `state` message that brings a piece: its tag, and the last byte of the piece's number. */
+const PIECE_TAG = 2
+const PIECE_NUMBER_AT = 12
+
+/** The answer that does most harm, whatever is true: every epoch is open, and pruned. */
+export function falseAnswerTo(message: PeerMessage): PeerMessage | null {
+  if (message.kind === 'askEpochOpen') return { ...message, kind: 'epochOpen' }
+  return message.kind === 'fetchLink' ? { ...message, kind: 'gone' } : null
+}
+
+/**
+ * An epoch end with a wrong body, the same for all receivers and right in all else but its
+ * signature. Null for other blocks, and for some ends.
+ */
+export function withWrongEnd(proposal: Proposal): Proposal | null {
+  const { header } = proposal
+  const { mark } = proposal.body
+  if (mark?.kind !== 'end') return null
+  const bodies: readonly BlockBody[] = [
+    { ...EMPTY_BODY, mark: { ...mark, committee: ZERO_HASH } },
+    { ...EMPTY_BODY, mark: { ...mark, previous: ZERO_HASH } },
+    { ...EMPTY_BODY, mark: { kind: 'filler', end: header.parentHash } },
+    EMPTY_BODY,
+  ]
+  const body = bodies[header.timeMs % (bodies.length + 1)]
+  return body ? { ...proposal, body, header: { ...header, bodyRoot: bodyRootOf(body) } } : null
+}
+
+/** A piece of a snapshot with a wrong row, or under another number; null for other messages. */
+export function withWrongPiece(message: PeerMessage, random: Random): PeerMessage | null {
+  if (message.kind !== 'state' || message.bytes[0] !== PIECE_TAG) return null
+  const bytes = new Uint8Array(message.bytes)
+  const at = random.pick([PIECE_NUMBER_AT, bytes.length - 1])
+  bytes[at] = (bytes[at] ?? 0) ^ 1
+  return { kind: 'state', bytes }
+}

@@ -1,0 +1,93 @@
+import type { CommitEffect } from '@shardnet/node/parts'
+import type { EpochLimits } from '@shardnet/protocol/consensus'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { blockHashOf, type EpochStart, type Proposal } from '@shardnet/protocol/wire'
+import type { FaultCounts } from '../faults/fault-counts.ts'
+import type { CommitteeFacts } from './committee-facts.ts'
+import type { Verdict } from './verdict.ts'
+
+/** I18: the epochs of one shard close and end where the rules, written once more, demand it. */
+export class EpochOrder {
+  readonly #verdict: Verdict
+  readonly #facts: CommitteeFacts
+  readonly #limits: EpochLimits
+  readonly #counts: FaultCounts
+  /** By the epoch that they end. `carried`: the counters in the first epoch start behind it. */
+  readonly #ends: { readonly hash: Hash; readonly height: number; carried?: string }[] = []
+  #closedAt: number | null = null
+  #bytes = 0
+
+  constructor(verdict: Verdict, facts: CommitteeFacts, limits: EpochLimits, counts: FaultCounts) {
+    this.#verdict = verdict
+    this.#facts = facts
+    this.#limits = limits
+    this.#counts = counts
+  }
+
+  /** The newest epoch that an honest member may have begun. */
+  get epoch(): number {
+    return this.#ends.length
+  }
+
+  /** The epoch of the block above a final height. */
+  epochAfter(height: number): number {
+    return this.#ends.findLastIndex((end) => end.height <= height) + 1
+  }
+
+  /** Takes each final block once, in order. */
+  onFinal({ hash, proposal }: CommitEffect): void {
+    const { height } = proposal.header
+    const { batches, imports, mark } = proposal.body
+    const fault = this.#faultOf(proposal)
+    this.#verdict.check(fault === null, 'I18 epochs', () => `the final block ${height} ${fault}`)
+    if (mark !== undefined) {
+      this.#counts.add('epoch end')
+      this.#ends.push({ hash, height })
+      this.#closedAt = null
+      this.#bytes = 0
+      return
+    }
+    const { epochBlocks, epochBytes } = this.#limits
+    if (this.#closedAt !== null) return this.#counts.add('epoch end: closing block before it')
+    if (epochBlocks === 0) return
+    for (const { length } of batches) this.#bytes += length + 256
+    for (const { count } of imports) this.#bytes += 96 * count + 2_048
+    const isLong = height === (this.#ends.at(-1)?.height ?? 0) + epochBlocks
+    if (!isLong && this.#bytes < epochBytes) return
+    if (!isLong) this.#counts.add('epoch end: by bytes')
+    this.#closedAt = height
+  }
+
+  /** All begin an epoch alike, whether they come from the one before or from a snapshot. */
+  onStart(name: string, { link, inNext, acknowledged }: EpochStart): void {
+    const { header, filler, certificate } = link
+    if (filler !== null) this.#counts.add('epoch start: proved by a filler')
+    this.#verdict.check(
+      this.#facts.isProofOf(certificate, filler ?? header),
+      'I3 certified',
+      () => {
+        return `${name} leaves epoch ${header.epoch} with a link that proves nothing`
+      },
+    )
+    const end = this.#ends[header.epoch]
+    // A liar's snapshot may be ahead of every honest member.
+    if (end === undefined) return
+    const carried = [...inNext, ...acknowledged].join()
+    const isSame = end.hash === blockHashOf(header) && (end.carried ??= carried) === carried
+    this.#verdict.check(isSame, 'I1 agreement', () => {
+      return `${name} begins epoch ${header.epoch + 1} with another block or other counters`
+    })
+  }
+
+  #faultOf({ header, body: { batches, imports, mark } }: Proposal): string | null {
+    if (header.epoch !== this.epoch) return `is of epoch ${header.epoch}, not ${this.epoch}`
+    if (this.#closedAt === null) return mark ? `is an open epoch's ${mark.kind}` : null
+    if (batches.length + imports.length > 0) return 'orders something in a closed epoch'
+    if (header.executed.height < this.#closedAt) return mark ? 'ends its epoch too early' : null
+    if (mark?.kind !== 'end') return 'does not end its epoch'
+    if (mark.previous !== (this.#ends.at(-1)?.hash ?? this.#facts.genesisHash))
+      return 'names another end before it'
+    const { committeeHash } = this.#facts.at(this.epoch + 1)
+    return mark.committee === committeeHash ? null : 'names another committee'
+  }
+}

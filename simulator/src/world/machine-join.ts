@@ -1,0 +1,58 @@
+import { Join, type SnapshotContext, type SnapshotDraft } from '@shardnet/protocol/snapshot'
+import type { PeerMessage } from '@shardnet/protocol/wire'
+import type { MachineHost } from './machine-watch.ts'
+
+const TICK_MS = 100
+const TIMEOUT_MS = 2_000
+
+interface JoinPorts {
+  readonly context: SnapshotContext
+  readonly epochMin: number
+  send(to: number, message: PeerMessage): void
+  save(draft: SnapshotDraft): void
+}
+
+/** Fetches a snapshot from peers, as `JoinHost` does. */
+export class MachineJoin {
+  readonly #machine: MachineHost
+  readonly #ports: JoinPorts
+  readonly #join: Join
+  #isFetched = false
+
+  constructor(machine: MachineHost, ports: JoinPorts) {
+    const { context, epochMin } = ports
+    const seats = { self: machine.seat.validator, size: machine.world.plan.size }
+    this.#machine = machine
+    this.#ports = ports
+    this.#join = new Join({ ...context, ...seats, epochMin, timeoutMs: TIMEOUT_MS })
+    machine.world.trace.line(() => `${machine.name} fetches a state from epoch ${epochMin} on`)
+    if (machine.folder.pieces.length > 0) machine.world.counts.add('join resumed')
+    for (const piece of machine.folder.pieces) this.#join.restore(piece)
+    this.#tick()
+  }
+
+  onAnswer(from: number, bytes: Uint8Array): void {
+    if (this.#isFetched) return
+    const machine = this.#machine
+    const piece = this.#join.onAnswer(from, bytes, machine.monotonicMs())
+    if (piece !== null) {
+      machine.folder.pieces.push(piece)
+      if (machine.edge('join piece')) return
+    }
+    const { draft } = this.#join
+    if (draft === null) return this.#request()
+    this.#isFetched = true
+    this.#ports.save(draft)
+  }
+
+  #tick(): void {
+    if (this.#isFetched) return
+    this.#request()
+    this.#machine.later(TICK_MS, () => this.#machine.guarded(() => this.#tick()))
+  }
+
+  #request(): void {
+    for (const { to, bytes } of this.#join.requests(this.#machine.monotonicMs()))
+      this.#ports.send(to, { kind: 'fetchState', bytes })
+  }
+}

@@ -1,0 +1,147 @@
+import { crc32 } from 'node:zlib'
+import { ChainIndex, LogReplay, RootsHistory, stateSourcesOf } from '@shardnet/node/parts'
+import { Recovery, trustOf } from '@shardnet/protocol/consensus'
+import { Ledger } from '@shardnet/protocol/ledger'
+import { LogError, placeOf, recordBytes, type LoggedRecord } from '@shardnet/protocol/log'
+import { decodeWith } from '@shardnet/protocol/primitives'
+import { readSnapshot, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
+import {
+  encodeLogRecord,
+  readLogRecord,
+  type EpochStart,
+  type LogRecord,
+} from '@shardnet/protocol/wire'
+import { ChargedCrypto } from './charged-crypto.ts'
+import { NEW_SEGMENT, type Disk } from './disk.ts'
+import { MachineLog } from './machine-log.ts'
+import type { MachineHost } from './machine-watch.ts'
+
+/** A machine's disk, read to its end. */
+export interface OpenedFolder extends OpenedState {
+  readonly log: MachineLog
+  readonly index: ChainIndex
+  readonly recovery: Recovery
+  readonly crypto: ChargedCrypto
+  readonly context: SnapshotContext
+}
+
+interface OpenedState {
+  /** `peers`: nothing here fits the log, and the ledger means nothing. */
+  readonly source: 'checkpoint' | 'snapshot' | 'genesis' | 'peers'
+  readonly ledger: Ledger
+  readonly roots: RootsHistory
+  /** Of a snapshot that is ahead of the log. */
+  readonly joined?: EpochStart
+}
+
+/**
+ * Opens the disk as `openChain` does: the replica from the log, the ledger from a state that fits
+ * it. Calls back unless the machine dies meanwhile.
+ * @throws LogError when the log is damaged.
+ */
+export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) => void): void {
+  const options = machine.world.genesis.replicaOptionsOf(machine.seat)
+  const crypto = new ChargedCrypto(options.crypto)
+  const recovery = new Recovery({ ...options, crypto }, [])
+  const { log, index, read, take } = replayLog(machine, recovery)
+  if (log === null || machine.edge('recovery done')) return
+  const context = contextOf(machine)
+  const state = openState(machine, index, context)
+  const finish = (): void => {
+    const { source, ledger, roots } = state
+    if (source !== 'checkpoint') machine.folder.dropCheckpoint()
+    if (source === 'snapshot') {
+      const puts = [...ledger.allEntries()].flat()
+      machine.folder.saveCheckpoint({ height: ledger.height, puts, deletes: [] })
+    }
+    const records = durableOf(machine.disk, read)
+    const hasState = source !== 'peers'
+    machine.ports.watch.onBoot(machine, { records, hasState, ledger, roots: roots.entries })
+    machine.world.counts.add(`start from: ${source}`)
+    done({ ...state, log, index, recovery, crypto, context })
+  }
+  if (state.joined === undefined) return finish()
+  machine.ports.watch.onFolder(machine, { kind: 'joined' })
+  const records = recovery.recordsToJoin(state.joined).map(encodeLogRecord)
+  log.append(records, true, (positions) =>
+    machine.guarded(() => {
+      for (const [at, bytes] of records.entries()) take({ position: positions[at] ?? 0, bytes })
+      if (!machine.edge('join logged')) finish()
+    }),
+  )
+}
+
+function contextOf({ world: { genesis, plan }, seat }: MachineHost): SnapshotContext {
+  return {
+    parameters: genesis.ledgerParametersOf(seat.shard),
+    trust: trustOf(genesis.replicaOptionsOf(seat)),
+    checksum: crc32,
+    pieceBytes: plan.epochs.pieceBytes,
+  }
+}
+
+function replayLog(machine: MachineHost, recovery: Recovery) {
+  const index = new ChainIndex()
+  const replay = new LogReplay(index, recovery)
+  const refuse = (problem: string | null): void => {
+    if (problem !== null) throw new LogError('damaged', `${machine.name}: ${problem}`)
+  }
+  const read: LoggedRecord[] = []
+  const take = (record: LoggedRecord): void => {
+    refuse(replay.take(record.position, record.bytes))
+    if (replay.records > 0) read.push(record)
+  }
+  const ports = {
+    later: (delayMs: number, run: () => void) => machine.later(delayMs, run),
+    edge: (name: string) => machine.edge(name),
+    fail: ({ code, message }: LogError) => machine.stop({ kind: 'disk', code, message }),
+  }
+  const log = MachineLog.open(machine.logOptions(), ports, take)
+  if (log !== null) refuse(replay.finish(log.tail.segmentNumber))
+  return { log, index, read, take }
+}
+
+function openState(machine: MachineHost, index: ChainIndex, context: SnapshotContext): OpenedState {
+  const { folder, seat } = machine
+  const { genesis } = machine.world
+  const roots = new RootsHistory()
+  folder.snapshots.remove(NEW_SEGMENT)
+  folder.snapshots.syncNames()
+  for (const source of stateSourcesOf(index, folder.checkpointHeight, folder.files())) {
+    const found = { source: source.kind, roots }
+    if (source.kind === 'genesis') return { ...found, ledger: genesis.ledgerOf(seat.shard) }
+    if (source.kind === 'checkpoint') {
+      const entries = roots.load(folder.loadCheckpoint())
+      return { ...found, ledger: Ledger.restore(context.parameters, entries, genesis.tableHash()) }
+    }
+    const restored = loadSnapshot(machine, source.epoch, context)
+    if (restored === null) continue
+    return { ...found, ledger: restored.ledger, ...(source.isAhead && { joined: restored.start }) }
+  }
+  return { source: 'peers', roots, ledger: genesis.ledgerOf(seat.shard) }
+}
+
+function loadSnapshot(machine: MachineHost, epoch: number, context: SnapshotContext) {
+  const { snapshots } = machine.folder
+  try {
+    const bytes = snapshots.read(epoch, 0, Infinity)
+    return readSnapshot(bytes, context, machine.world.genesis.tableHash())
+  } catch (error) {
+    const isDamage = error instanceof SnapshotError && ['damaged', 'unproved'].includes(error.code)
+    if (!isDamage) throw error
+    machine.ports.watch.onFolder(machine, { kind: 'unreadable', epoch, message: error.message })
+    snapshots.remove(epoch)
+    snapshots.syncNames()
+    return null
+  }
+}
+
+/** The records that the medium has, and not only the page cache. */
+function durableOf(disk: Disk, read: readonly LoggedRecord[]): LogRecord[] {
+  return read.flatMap(({ position, bytes }) => {
+    const { segment, offset } = placeOf(position)
+    if (offset + recordBytes(bytes) > disk.syncedOf(segment)) return []
+    const decoded = decodeWith(bytes, readLogRecord)
+    return decoded.kind === 'value' ? [decoded.value] : []
+  })
+}

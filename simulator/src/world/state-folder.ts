@@ -1,0 +1,59 @@
+import type { StateChanges, StateEntry } from '@shardnet/protocol/ledger'
+import type { Random } from '@shardnet/protocol/primitives'
+import { Disk } from './disk.ts'
+
+/** What a machine's disk has beside the log. */
+export class StateFolder {
+  /** Files by epoch. A folder of their own: a sync of the log's names does nothing for them. */
+  readonly snapshots: Disk
+  /** What a join has fetched so far; never synced. */
+  pieces: Uint8Array[] = []
+  #checkpoint: { readonly height: number; readonly entries: Map<string, StateEntry> } | null = null
+  readonly #random: Random
+
+  constructor(random: Random) {
+    this.#random = random
+    this.snapshots = new Disk(random, () => {})
+  }
+
+  get checkpointHeight(): number | null {
+    return this.#checkpoint?.height ?? null
+  }
+
+  /** The snapshots that a process sees, ascending. */
+  files(): { readonly epoch: number; readonly bytes: number }[] {
+    return this.snapshots.places().map(({ number, bytes }) => ({ epoch: number, bytes }))
+  }
+
+  loadCheckpoint(): StateEntry[] {
+    return [...(this.#checkpoint?.entries.values() ?? [])]
+  }
+
+  /** The store applies a save whole or not at all. */
+  saveCheckpoint({ height, puts, deletes }: StateChanges): void {
+    const entries = this.#checkpoint?.entries ?? new Map<string, StateEntry>()
+    for (const entry of puts) entries.set(textOf(entry.key), entry)
+    for (const key of deletes) entries.delete(textOf(key))
+    this.#checkpoint = { height, entries }
+  }
+
+  dropCheckpoint(): void {
+    this.#checkpoint = null
+  }
+
+  cutPower(): ReturnType<Disk['cutPower']> {
+    for (const piece of this.pieces)
+      if (this.#random.chance(0.5)) piece.fill(0, this.#random.below(piece.length))
+    return this.snapshots.cutPower()
+  }
+
+  erase(): void {
+    this.dropCheckpoint()
+    this.snapshots.erase()
+    this.pieces = []
+  }
+}
+
+function textOf(key: Uint8Array): string {
+  return Buffer.from(key).toString('latin1')
+}
