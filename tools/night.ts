@@ -19,6 +19,7 @@ const steps = [
         ['simulator/src/run/main.ts', '--twins', '250000', '--resume', COUNTER],
         ['e2e/chaos/main.ts', '--play', 'hostile-clients'],
         ['e2e/chaos/main.ts', '--play', 'hostile-member'],
+        ['e2e/chaos/main.ts', '--play', 'epochs', '--epochs', '200'],
         ['e2e/main.ts', '--exhaustive'],
       ]
     : []),

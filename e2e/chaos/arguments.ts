@@ -1,11 +1,16 @@
 import { parseArgs } from 'node:util'
 import { durationMs, FaultPlan } from '@shardnet/operator/api'
-import { type Attack, ATTACKS } from './attack/attack-result.ts'
+import { ATTACKS } from './attack/attack-result.ts'
+
+const PLAYS = [...ATTACKS, 'epochs'] as const
+type Play = (typeof PLAYS)[number]
 
 /** What a run is told. */
 export interface ChaosArguments {
   /** Null: the schedule of faults. */
-  readonly play: Attack | null
+  readonly play: Play | null
+  /** Of the play `epochs`: how many at least. */
+  readonly epochs: number
   readonly seed: number
   readonly lengthMs: number
   /** Where the result goes as JSON; `-` is standard output. */
@@ -32,11 +37,13 @@ fails their disks; then holds the client's ledger against the files. A play atta
 
   --play hostile-clients   floods of wrong signatures, deep JSON, idle connections, subscriptions, costly requests
   --play hostile-member    one of the four abuses its key: false blocks and answers, batches of nobody, floods
+  --play epochs            no attack: 2 shards with the smallest disks prune their logs, validators lose their disks and join
 
   --seed N     seed of schedule and load (default: drawn, and printed)
   --for TIME   how long at least, such as 3m (default); below 3m it is the short form, which does not count as a run;
                of a play its three parts: before, under and after the attack (default: 45s)
-  --rate N     transactions per second over all shards, 1 to 2000 (default: 120, in a play 400)
+  --epochs N   of the play epochs, in place of --for: how many at least, 1 to 100000
+  --rate N     transactions per second over all shards, 1 to 2000 (default: 120, under attack 400)
   --json FILE  also write the result to FILE; - is standard output
 
 Exit code 0: clean. 1: a violation; its folder is kept. 2: bad input. 3: the run does not count, or could not run.
@@ -57,21 +64,23 @@ export function chaosArguments(words: readonly string[]): ChaosArguments | null 
   const rate = wholeOf('--rate', values['rate'], 1, 2_000, problems)
   const lengthMs = lengthOf(values['for'], problems)
   const play = playOf(values['play'], problems)
+  const epochs = wholeOf('--epochs', values['epochs'], 1, 100_000, problems) ?? 1
   const { json } = values
   if (problems.length > 0) throw new ArgumentError(problems)
   return {
     play,
+    epochs,
     seed: seed ?? Math.floor(Math.random() * SEED_MAX),
     lengthMs: lengthMs ?? (play === null ? 180_000 : 45_000),
     json: typeof json === 'string' ? json : null,
-    rate: rate ?? (play === null ? 120 : 400),
+    rate: rate ?? (play === null || play === 'epochs' ? 120 : 400),
   }
 }
 
 type Values = Readonly<Record<string, string | boolean | undefined>>
 
 function valuesOf(words: readonly string[], problems: string[]): Values {
-  const names = ['seed', 'for', 'rate', 'json', 'play'] as const
+  const names = ['seed', 'for', 'rate', 'json', 'play', 'epochs'] as const
   const { values, tokens } = parseArgs({
     args: [...words],
     strict: false,
@@ -82,6 +91,7 @@ function valuesOf(words: readonly string[], problems: string[]): Values {
       rate: { type: 'string' },
       json: { type: 'string' },
       play: { type: 'string' },
+      epochs: { type: 'string' },
       help: { type: 'boolean' },
     },
   })
@@ -100,10 +110,10 @@ function valuesOf(words: readonly string[], problems: string[]): Values {
   )
 }
 
-function playOf(value: string | boolean | undefined, problems: string[]): Attack | null {
-  const play = ATTACKS.find((name) => name === value) ?? null
+function playOf(value: string | boolean | undefined, problems: string[]): Play | null {
+  const play = PLAYS.find((name) => name === value) ?? null
   if (typeof value === 'string' && play === null)
-    problems.push(`--play: expected ${ATTACKS.join(' or ')}, got ${JSON.stringify(value)}`)
+    problems.push(`--play: expected ${PLAYS.join(' or ')}, got ${JSON.stringify(value)}`)
   return play
 }
 

@@ -25,6 +25,8 @@ export interface LedgerLoadOptions {
   readonly rate: number
   /** Validators whose word is worth nothing. */
   readonly faulty: readonly Seat[]
+  /** Validators that may lose what they acknowledged; by default the faulty ones. */
+  readonly forgetful?: readonly Seat[]
 }
 
 /**
@@ -37,14 +39,17 @@ export class LedgerLoad {
   readonly #transfers: TransferLoad
   readonly #cells: CellLoad
 
-  constructor(status: TestnetStatus, { seed, rate, faulty }: LedgerLoadOptions) {
+  constructor(
+    status: TestnetStatus,
+    { seed, rate, faulty, forgetful = faulty }: LedgerLoadOptions,
+  ) {
     const { validators } = status
     const shards = 1 + Math.max(...validators.map(({ shard }) => shard))
     this.#faulty = faulty
     this.client = new LedgerClient({
       shards,
       validators,
-      forgetful: faulty,
+      forgetful,
       random: new Random(seed, 'client'),
     })
     const shared = { client: this.client, network: signingNetworkOf(status), shards }

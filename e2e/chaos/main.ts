@@ -38,6 +38,10 @@ async function main(): Promise<number> {
 /** Plays what was asked for, and tells it for programs and for people. */
 async function play(given: ChaosArguments, say: (line: string) => void, signal: AbortSignal) {
   const { play: attack, seed, lengthMs } = given
+  if (attack === 'epochs') {
+    say(`epochs with seed ${seed}: 2 shards x 4 validators`)
+    return (await import('./epochs/epoch-run.ts')).runEpochs(given, say, signal)
+  }
   const [name, shards] = attack === null ? ['Chaos', '2 shards'] : [attack, '1 shard']
   say(`${name} with seed ${seed} for ${lengthMs / 1_000} s: ${shards} x 4 validators`)
   if (attack === null) {

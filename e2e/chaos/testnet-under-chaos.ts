@@ -221,17 +221,17 @@ export class TestnetUnderChaos {
   shapedFrames(seat: Seat): Promise<number> {
     return this.poll(`frames that ${nameOf(seat)} shaped`, async () => {
       const { httpAddress } = await this.validator(seat)
-      return this.#metric(httpAddress, 'shardnet_network_shaped_frames_total')
+      return this.metric(httpAddress, 'shardnet_network_shaped_frames_total')
     })
   }
 
   /** Messages to other shards that a validator knows no end of; null when it does not answer. */
   inFlight({ httpAddress }: Pick<ValidatorStatus, 'httpAddress'>): Promise<number | null> {
-    return this.#metric(httpAddress, 'shardnet_crossshard_outbox_in_flight')
+    return this.metric(httpAddress, 'shardnet_crossshard_outbox_in_flight')
   }
 
   /** Sum of a metric over its labels; null when there is no answer, or it is not in it. */
-  async #metric(httpAddress: string, name: string): Promise<number | null> {
+  async metric(httpAddress: string, name: string): Promise<number | null> {
     const client = new RpcClient(httpAddress)
     const page = await orNull(client.get('/metrics', { timeoutMs: ANSWER_MS }))
     const lines = page?.text.matchAll(new RegExp(`^${name}(?:\\{[^}]*\\})? ([0-9.e+]+)$`, 'gm'))

@@ -168,6 +168,14 @@ export const suites: readonly Suite[] = [
     ],
   },
   {
+    name: 'epochs on real processes',
+    command: ['npm', 'run', 'chaos', '--', '--seed', '1', '--play', 'epochs'],
+    ignores: [
+      ...allBut('native protocol node load-generator operator e2e tools'),
+      ...othersThan('chaos'),
+    ],
+  },
+  {
     name: 'signature kernel',
     command: ['native/check.sh', '--install'],
     ignores: allBut('native'),

@@ -1,0 +1,52 @@
+import { readdirSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+
+const POLL_EVERY_MS = 100
+/** Parts differ in size with the load that their epoch met. */
+const GROWTH_MAX = 2
+
+/** A validator's log and snapshots, right after a removal. */
+export interface DiskUse {
+  readonly files: number
+  readonly bytes: number
+}
+
+/** Watches a data folder from outside. */
+export class DiskWatch {
+  /** One for each time that the log was seen to begin with a later segment. */
+  readonly removals: DiskUse[] = []
+  readonly #timer: NodeJS.Timeout
+  #first = 1
+
+  constructor(dataDirectory: string) {
+    this.#timer = setInterval(() => this.#poll(dataDirectory), POLL_EVERY_MS)
+  }
+
+  stop(): void {
+    clearInterval(this.#timer)
+  }
+
+  #poll(folder: string): void {
+    const segments = readdirSync(join(folder, 'log')).filter((name) => name.endsWith('.log'))
+    const first = Math.min(...segments.map((name) => Number.parseInt(name, 10)))
+    if (first === this.#first) return
+    this.#first = first
+    const paths = [
+      ...segments.map((name) => join(folder, 'log', name)),
+      ...readdirSync(join(folder, 'snapshot')).map((name) => join(folder, 'snapshot', name)),
+    ]
+    const sizes = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.size ?? 0)
+    this.removals.push({ files: paths.length, bytes: sizes.reduce((sum, size) => sum + size, 0) })
+  }
+}
+
+/** Why disk use was not flat from the first removal on; empty when it was. */
+export function growthOf(removals: readonly DiskUse[]): readonly string[] {
+  const [first] = removals
+  if (first === undefined) return ['nothing was ever removed']
+  // A snapshot and a part may be under way, and a crash may have left one of each.
+  const grown = removals.find(
+    ({ files, bytes }) => files > first.files + 4 || bytes > GROWTH_MAX * first.bytes,
+  )
+  return grown ? [`disk use grew from ${JSON.stringify(first)} to ${JSON.stringify(grown)}`] : []
+}

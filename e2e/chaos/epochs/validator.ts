@@ -1,0 +1,37 @@
+// The validator's program, unchanged, on a file system that can freeze the testnet between two of
+// its calls, so that `kill -9` meets exactly that moment. No part of what is shipped.
+import { programFile } from '@shardnet/node/config'
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import files from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
+import { dirname } from 'node:path'
+import { crashFileOf, type CrashOrder, type CrashStep } from './crash-order.ts'
+
+const orderFile = crashFileOf(dirname(process.argv[3] ?? ''))
+
+function reach(step: CrashStep, path: unknown, ending: string): void {
+  if (!String(path).endsWith(ending) || !existsSync(orderFile)) return
+  const order: CrashOrder = JSON.parse(readFileSync(orderFile, 'utf8'))
+  if (order.step !== step) return
+  for (const pid of order.pids) if (pid !== process.pid) process.kill(pid, 'SIGSTOP')
+  rmSync(orderFile)
+  process.kill(process.pid, 'SIGSTOP')
+}
+
+const { open, rename, unlink } = files
+files.open = (path, ...rest) => {
+  reach('epoch start logged', path, '/snapshot/new')
+  return open(path, ...rest)
+}
+files.rename = async (from, to) => {
+  reach('snapshot written', to, '.state')
+  await rename(from, to)
+  reach('snapshot renamed', to, '.state')
+}
+files.unlink = async (path) => {
+  await unlink(path)
+  reach('old snapshot removed', path, '.state')
+  reach('segment removed', path, '.log')
+}
+syncBuiltinESMExports()
+await import(programFile('node/src/host/main.ts'))
