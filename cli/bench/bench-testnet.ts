@@ -55,18 +55,24 @@ export function benchDocument(): Testnet {
 export function withBenchTestnet<Result>(
   signal: AbortSignal,
   work: (testnet: BenchTestnet) => Promise<Result>,
+  document = benchDocument(),
 ): Promise<Result> {
-  return withMortalTestnet(signal, async (testnet, launched) => {
-    const result = await work(testnet)
-    await mustBeUnbroken(launched, testnet.status)
-    return result
-  })
+  return withMortalTestnet(
+    signal,
+    async (testnet, launched) => {
+      const result = await work(testnet)
+      await mustBeUnbroken(launched, testnet.status)
+      return result
+    },
+    document,
+  )
 }
 
 /** The same for work that ends validators itself. */
 export async function withMortalTestnet<Result>(
   signal: AbortSignal,
   work: (testnet: BenchTestnet, launched: LaunchedTestnet) => Promise<Result>,
+  document = benchDocument(),
 ): Promise<Result> {
   if (process.platform !== 'linux')
     throw new InputError([
@@ -76,7 +82,6 @@ export async function withMortalTestnet<Result>(
   await mkdir(place.home, { recursive: true })
   const { name: fileSystem } = await refuseMemoryFileSystem(place.home)
   const home = await mkdtemp(join(place.home, 'bench-'))
-  const document = benchDocument()
   const own = { ...place, home }
   try {
     const launched = launchTestnet(own, { document, isEphemeral: true, portsFrom: null })

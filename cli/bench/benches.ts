@@ -7,6 +7,7 @@ import { measureMonitoring } from './monitoring-bench.ts'
 import { measureOutage } from './outage-bench.ts'
 import { measureExecution, measureLog, measureNetwork, measureSignatures } from './part-benches.ts'
 import { measureSaturation } from './saturation-bench.ts'
+import { measureEpochCost, measureEpochEnds } from './epoch-bench.ts'
 
 /** One bench. Those that it rests on run before it in the same turn, asked for or not. */
 export interface Bench {
@@ -29,6 +30,8 @@ export type BenchName =
   | 'latency'
   | 'memory'
   | 'outage'
+  | 'epoch-ends'
+  | 'epoch-cost'
   | 'monitoring'
 
 /** All benches, in the order in which they run. */
@@ -62,6 +65,18 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     text: 'a shard with one of four validators dead, beside the same with all',
     needs: [],
     measure: measureOutage,
+  },
+  'epoch-ends': {
+    text: 'the pause at an epoch end; only by name',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureEpochEnds,
+  },
+  'epoch-cost': {
+    text: 'a shard at its limit with and without epochs; only by name, half an hour',
+    needs: ['saturation'],
+    isOnlyByName: true,
+    measure: measureEpochCost,
   },
   monitoring: {
     text: 'dashboards, rules, scrapes; only by name, needs Prometheus or Go to build it',

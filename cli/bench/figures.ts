@@ -159,6 +159,13 @@ export const figureDefinitions = {
     unit: 'ratio',
     text: 'Part of the machine that was busy meanwhile: near 1, processors decide how many blocks there are.',
   },
+  epochBlockIntervalMs: { unit: 'ms', text: 'Median time between ordering blocks of one epoch.' },
+  epochEndP50Ms: { unit: 'ms', text: 'The same over an epoch end.' },
+  epochEndP99Ms: { unit: 'ms', text: 'The same, 99th percentile.' },
+  epochEndIntervals: { unit: 'ratio', text: 'That percentile in block intervals.', atMost: 10 },
+  withoutEpochsPerSecond: { unit: 'transactions/s', text: 'Committed at saturation without epochs.' },
+  withEpochsPerSecond: { unit: 'transactions/s', text: 'The same over five epochs of two minutes.' },
+  withEpochsShare: { unit: 'ratio', text: 'The second over the first.', atLeast: 0.97 },
   analysisSeconds: {
     unit: 'CPU s',
     text: 'Counting and judging a run of 10 million transactions, in a process of its own.',
