@@ -76,7 +76,7 @@ function ownHeights({ perShard }: AuditReport) {
  * Findings of the safety check, and money that is still between two shards after everything came to
  * rest.
  */
-function auditProblems(report: AuditReport): readonly string[] {
+export function auditProblems(report: AuditReport): readonly string[] {
   const problems = report.findings.map(describeFinding)
   if (!report.supply.holds) problems.push(`supply is broken: ${JSON.stringify(report.supply)}`)
   if (report.supply.inFlight !== '0')

@@ -21,3 +21,6 @@ export interface CrashOrder {
 export function crashFileOf(folder: string): string {
   return join(folder, 'crash.json')
 }
+
+/** In the data folder: copies of pruned segments, so that the whole history can be checked too. */
+export const PRUNED_FOLDER = 'pruned'

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, cpSync, existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -11,6 +11,10 @@ import { LedgerLoad } from '../ledger-load.ts'
 import { StuckError, TestnetUnderChaos } from '../testnet-under-chaos.ts'
 import { DiskWatch, growthOf } from './disk-watch.ts'
 import { EpochStory, WIPED, WITNESS } from './epoch-story.ts'
+import { auditProblems } from '../verify.ts'
+import { PRUNED_FOLDER } from './crash-order.ts'
+import { auditTestnet } from '@shardnet/node/audit'
+import { must } from '@shardnet/protocol/primitives'
 
 const REMOVALS_MIN = 10
 
@@ -79,6 +83,20 @@ async function underLoad(
   }
   const last = await testnet.status()
   await launched.stop()
+  say('Reading the pruned files, then the whole history')
+  const genesisFile = must(last.genesisFile, 'a genesis')
+  const accountsFile = must(last.accountsFile, 'accounts')
+  problems.push(
+    ...auditProblems(
+      await auditTestnet({ genesisFile, accountsFile, validators: last.validators }),
+    ),
+  )
+  for (const { dataDirectory } of last.validators) {
+    const pruned = join(dataDirectory, PRUNED_FOLDER)
+    // A copy that a kill cut short still has its original.
+    if (existsSync(pruned))
+      cpSync(pruned, join(dataDirectory, 'log'), { recursive: true, force: false })
+  }
   const { violations, ...checked } = await load.verify(last)
   return { removals, checked, violations: [...problems, ...growthOf(removals), ...violations] }
 }

@@ -4,9 +4,11 @@ import { programFile } from '@shardnet/node/config'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import files from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
-import { dirname } from 'node:path'
-import { crashFileOf, type CrashOrder, type CrashStep } from './crash-order.ts'
+import { dirname, basename, join } from 'node:path'
+import { crashFileOf, type CrashOrder, type CrashStep, PRUNED_FOLDER } from './crash-order.ts'
 
+/** A start removes such a segment too, at the end of the log. */
+const EMPTY_SEGMENT_BYTES = 64
 const orderFile = crashFileOf(dirname(process.argv[3] ?? ''))
 
 function reach(step: CrashStep, path: unknown, ending: string): void {
@@ -29,6 +31,11 @@ files.rename = async (from, to) => {
   reach('snapshot renamed', to, '.state')
 }
 files.unlink = async (path) => {
+  if (String(path).endsWith('.log') && (await files.stat(path)).size > EMPTY_SEGMENT_BYTES)
+    await files.cp(
+      String(path),
+      join(dirname(String(path)), '..', PRUNED_FOLDER, basename(String(path))),
+    )
   await unlink(path)
   reach('old snapshot removed', path, '.state')
   reach('segment removed', path, '.log')
