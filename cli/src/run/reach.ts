@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { LoadNetwork, Target } from '@shardnet/load-generator'
 import { ensureAccountTable, type ProtocolParameters } from '@shardnet/node/config'
 import type { TestnetStatus } from '@shardnet/operator/local'
@@ -16,7 +17,8 @@ export interface Reach {
 /** A testnet of this machine. */
 export async function reachOfStatus(status: TestnetStatus): Promise<Reach> {
   const network = await loadNetworkOf(status)
-  return { network, targets: targetsOf(status), protocol: status.document.spec.protocol }
+  const { protocol } = must(status.network, 'a testnet that takes load has a network')
+  return { network, targets: targetsOf(status), protocol }
 }
 
 /** What of a testnet bounds a load. */

@@ -89,9 +89,9 @@ async function loadFresh(
 ): Promise<LoadResult> {
   view.phase('Signing the first transactions')
   const onProgress = (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs)
-  const { testnet, loadTest } = documents
-  const facts = factsOf(testnet.spec.protocol)
+  const { loadTest } = documents
   const reach = await reachOfStatus(status)
+  const facts = factsOf(reach.protocol)
   const given = { reach, status, loadTest, facts, command, prices, signal, onProgress }
   return loadAlone(status, () => loadTestnet({ ...given, isFresh: true }))
 }

@@ -10,6 +10,9 @@ export interface DiskFactors {
   readonly protocol: ProtocolParameters
 }
 
+/** The least `diskBytesMax` of any network. */
+export const DISK_BYTES_MIN = 64 * 2 ** 20
+
 /** A block's proposal, votes and certificates in the log. */
 const BLOCK_BYTES = 2_048
 /** An account in a snapshot, with its share of the hashes there. */
@@ -34,4 +37,10 @@ export function diskBytesNeeded({
     ACCOUNT_BYTES * accounts.perShard + OUTBOX_MESSAGE_BYTES * outboxWindow * (shards - 1)
   const unordered = UNORDERED_BATCHES_MAX * validatorsPerShard * batchBytesMax
   return KEPT * (part + snapshot) + (KEPT - 1) * unordered
+}
+
+/** The largest `epochBytes` that a budget holds, in place of the one named; it may be negative. */
+export function epochBytesFitting(factors: DiskFactors, diskBytesMax: number): number {
+  const rest = diskBytesNeeded({ ...factors, protocol: { ...factors.protocol, epochBytes: 0 } })
+  return Math.floor((diskBytesMax - rest) / KEPT)
 }

@@ -10,6 +10,7 @@ export {
 export {
   contradictionsOf,
   DEFAULT_PROTOCOL,
+  EPOCH_BYTES_MIN,
   ProtocolParameters,
   transferBytesMax,
 } from './protocol-parameters.ts'
@@ -69,4 +70,9 @@ export { validatorNodeFlags } from './node-flags.ts'
 export { loadNodeSetup, type NodeSetup } from './node-setup.ts'
 export { writeFileDurably } from './files.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'
-export { diskBytesNeeded } from './disk-budget.ts'
+export {
+  DISK_BYTES_MIN,
+  type DiskFactors,
+  diskBytesNeeded,
+  epochBytesFitting,
+} from './disk-budget.ts'

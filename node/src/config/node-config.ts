@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import { z } from 'zod'
+import { DISK_BYTES_MIN } from './disk-budget.ts'
 import { readText } from './files.ts'
 import { ConfigError, parseJson, parseWith } from './problems.ts'
 import { Address, SeatNumber, ShardNumber } from './shapes.ts'
@@ -31,7 +32,7 @@ export const NodeConfig = z
       .describe('Door for faults (docs/faults.md); closed when left out.'),
     diskBytesMax: z
       .int()
-      .min(64 * MEBIBYTE)
+      .min(DISK_BYTES_MIN)
       .default(8 * 1024 * MEBIBYTE)
       .describe(
         'Budget of log and snapshots; the validator stops with one clear sentence when it is used up.',

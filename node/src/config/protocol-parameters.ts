@@ -9,6 +9,8 @@ import {
 } from '@shardnet/protocol/wire'
 import type { Problem } from './problems.ts'
 
+export const EPOCH_BYTES_MIN = 65_536
+
 const milliseconds = (minimum: number, maximum: number) => z.int().min(minimum).max(maximum)
 
 /**
@@ -60,7 +62,7 @@ export const ProtocolParameters = z
       ),
     epochBytes: z
       .int()
-      .min(65_536)
+      .min(EPOCH_BYTES_MIN)
       .max(2 ** 40)
       .default(536_870_912)
       .describe('An epoch closes earlier when its blocks have ordered this many bytes.'),

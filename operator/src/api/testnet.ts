@@ -95,13 +95,28 @@ const Network = z.strictObject({
   links: oneOf(['none']).optional().describe('Deprecated: without effect.'),
 })
 
+const { shape: protocolFields } = ProtocolParameters.unwrap()
+
+/** As in a genesis, but that `epochBytes` may be left to plan/disk-budget.ts. */
+const TestnetProtocol = z
+  .strictObject({
+    ...protocolFields,
+    epochBytes: protocolFields.epochBytes
+      .unwrap()
+      .optional()
+      .describe(
+        'An epoch closes earlier when its blocks have ordered this many bytes. Left out, it is chosen when the network is made: 512 MiB, or less to fit storage.size.',
+      ),
+  })
+  .readonly()
+
 /** The network that is wanted. */
 const TestnetSpec = z.strictObject({
   shards: wholeNumber(1, SHARDS_MAX).default(2).describe('Number of shards.'),
   validatorsPerShard: wholeNumber(4, VALIDATORS_PER_SHARD_MAX)
     .default(4)
     .describe('Validators in the committee of each shard.'),
-  protocol: ProtocolParameters.prefault({}).describe(
+  protocol: TestnetProtocol.prefault({}).describe(
     'Parameters of the protocol; part of the genesis.',
   ),
   genesis: TestnetGenesis.prefault({}).describe('State at height 0; it cannot change later.'),

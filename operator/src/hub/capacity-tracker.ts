@@ -37,7 +37,7 @@ export class CapacityTracker {
    * there counts.
    */
   take(key: string, { plan, holds }: HubPlan, observed: ObservedTestnet): void {
-    const isHeld = holds.some(({ reason }) => reason === 'NoRoom')
+    const isHeld = holds.some(({ reason }) => reason === 'NoRoom' || reason === 'DisksTooSmall')
     if (isHeld || plan.ending !== null) this.#taken.delete(key)
     else this.#taken.set(key, capacityTaken(plan, observed))
   }

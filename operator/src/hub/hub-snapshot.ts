@@ -1,3 +1,4 @@
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { documentOf, statusOf } from '../api/cluster-object.ts'
 import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
@@ -258,7 +259,10 @@ function recordedNetworks(
     const text = annotations?.[NETWORK_ANNOTATION]
     if (text === undefined || map.metadata.namespace !== namespace) return []
     if (!ownerReferences?.some((owner) => owner.uid === uid)) return []
-    const network = JSON.parse(text) as NetworkPlan
+    const recorded = JSON.parse(text) as NetworkPlan
+    // Its Testnet and Shards get the defaults of parameters that are newer than the record. Without
+    // them here it would count as another network, and be replaced.
+    const network = { ...recorded, protocol: { ...DEFAULT_PROTOCOL, ...recorded.protocol } }
     const isFirst = map.metadata.name === genesisName(network, 0)
     return isFirst && network.testnet === name ? [network] : []
   })

@@ -9,7 +9,7 @@ import {
   writeFileDurably,
 } from '@shardnet/node/config'
 import { dirname, relative } from 'node:path'
-import { quantityBytes } from '../api/quantity.ts'
+import { diskBytesMaxOf } from '../plan/disk-budget.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { kernelKeyDeriver } from './derive-keys.ts'
@@ -92,7 +92,7 @@ export async function writeConfigurations(
                 tokenFile: relative(here, folder.adminTokenFile),
               },
             }),
-        diskBytesMax: quantityBytes(plan.storage.size),
+        diskBytesMax: diskBytesMaxOf(plan.storage.size, 'local'),
       }
       const text = `${JSON.stringify(config, null, 2)}\n`
       await writeFileDurably(files.configFile, new TextEncoder().encode(text))

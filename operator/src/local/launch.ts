@@ -10,7 +10,7 @@ import { askSupervisor } from './control.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
 import { identityOf, isRunning, type ProcessIdentity, waitForEnd } from './process-identity.ts'
-import { refuseChange } from './refuse-change.ts'
+import { refuseChange, refuseOldData, refuseSmallDisks } from './refuse-change.ts'
 import { killTestnet } from './take-down.ts'
 import { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
 import { loadState, newState, saveState, type TestnetState } from './testnet-state.ts'
@@ -41,6 +41,8 @@ const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() 
  */
 export function launchTestnet(place: LocalPlace, options: LaunchOptions): LaunchedTestnet {
   const folder = testnetFolder(place.home, options.document.metadata.name)
+  // What does not fit a new network fits none that exists; and no folder is made for it.
+  refuseSmallDisks(options.document, [])
   const holder = claimFolder(folder.root)
   if (holder !== null) {
     throw new LocalError(
@@ -73,7 +75,9 @@ function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetSt
     rmSync(folder.logs, { recursive: true, force: true })
     return newState(document, isEphemeral, portsFrom)
   }
+  refuseOldData(folder, known.generations)
   refuseChange(known.document, document)
+  refuseSmallDisks(document, known.generations)
   // Its life begins anew: a ttl counts from here.
   return { ...known, document, isEphemeral: false, createdAtMs: Date.now() }
 }

@@ -1,7 +1,13 @@
+import { existsSync, readFileSync } from 'node:fs'
 import type { Testnet } from '../api/testnet.ts'
 import { problemsOfChange } from '../plan/change.ts'
+import { diskProblem } from '../plan/disk-budget.ts'
+import { NOTHING_OBSERVED } from '../plan/observed.ts'
+import { planTestnet } from '../plan/plan-testnet.ts'
 import { LocalError } from './local-error.ts'
 import { problemText } from './problem-text.ts'
+import { generationFiles, type TestnetFolder } from './testnet-folder.ts'
+import type { GenerationState } from './testnet-state.ts'
 
 /** @throws {LocalError} when a testnet on this machine cannot become what `after` asks for. */
 export function refuseChange(before: Testnet, after: Testnet): void {
@@ -11,4 +17,24 @@ export function refuseChange(before: Testnet, after: Testnet): void {
   const isAskedFor = problemsOfChange(before, { ...after, spec }).length === 0
   const hint = isAskedFor ? ['On this machine `shardnet up --recreate` does that.'] : []
   throw new LocalError('unsupported', [...problems.map(problemText), ...hint].join('\n'))
+}
+
+/** @throws {LocalError} when the network that a document leads to does not fit its disks. */
+export function refuseSmallDisks(document: Testnet, known: readonly GenerationState[]): void {
+  const generations = known.map(({ network, isEnding }) => {
+    return { network: { testnet: document.metadata.name, ...network }, shards: [], isEnding }
+  })
+  const { network } = planTestnet(document, { ...NOTHING_OBSERVED, generations }, 'local')
+  const problem = diskProblem(network, document.spec.storage.size, 'local')
+  if (problem !== null) throw new LocalError('unsupported', problem)
+}
+
+/** @throws {LocalError} when a genesis is of format 1. A damaged one is for validators to report. */
+export function refuseOldData(folder: TestnetFolder, known: readonly GenerationState[]): void {
+  const isOld = known
+    .map(({ network }) => generationFiles(folder, network).genesisFile)
+    .some((file) => existsSync(file) && /"format":\s*1\b/.test(readFileSync(file, 'utf8')))
+  if (!isOld) return
+  const message = `Testnet ${folder.name} is from before epochs, and its data is left as it is: start it with the version that made it, take another name, or remove ${folder.root}.`
+  throw new LocalError('unsupported', message)
 }

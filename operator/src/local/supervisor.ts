@@ -11,7 +11,7 @@ import { LocalBackend, portsIn } from './local-backend.ts'
 import { LocalError } from './local-error.ts'
 import { mustBeFree } from './ports.ts'
 import { endProcesses, ownIdentity } from './process-identity.ts'
-import { refuseChange } from './refuse-change.ts'
+import { refuseChange, refuseSmallDisks } from './refuse-change.ts'
 import type { TestnetFolder } from './testnet-folder.ts'
 import { processesIn, saveState, type TestnetState } from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
@@ -73,6 +73,7 @@ export class Supervisor {
   apply(document: Testnet): void {
     if (this.#isEnding) throw new LocalError('notRunning', 'The testnet is being taken down.')
     refuseChange(this.#state.document, document)
+    refuseSmallDisks(document, this.#state.generations)
     this.#state.document = document
     saveState(this.#options.folder.stateFile, this.#state)
     this.reconcile()
@@ -140,7 +141,8 @@ export class Supervisor {
   }
 
   async #turn(): Promise<void> {
-    const plan = planTestnet(this.#state.document, this.#backend.observe(this.#idle.idleMs()))
+    const observed = this.#backend.observe(this.#idle.idleMs())
+    const plan = planTestnet(this.#state.document, observed, 'local')
     for (const action of plan.actions) {
       if (this.#isEnding) return
       await this.#backend.carryOut(action)

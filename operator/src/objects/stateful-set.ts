@@ -1,6 +1,7 @@
 import { validatorNodeFlags } from '@shardnet/node/config'
 import type { PodConfig } from '@shardnet/node/pod'
 import { quantityBytes } from '../api/quantity.ts'
+import { diskBytesMaxOf } from '../plan/disk-budget.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { addressBookVolume } from './address-book-config-map.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
@@ -30,8 +31,6 @@ const STOP_SECONDS = 30
  */
 const HEAP_SHARE = 0.6
 const MEBIBYTE = 2 ** 20
-/** Of a disk: the log ends before the disk does, and the state lies beside it. */
-const LOG_SHARE = 0.8
 
 /**
  * What a set runs, and the claims of its disks: their template cannot change once the set is there.
@@ -156,7 +155,7 @@ function podConfigOf(shard: ShardPlan): PodConfig {
     shard: shard.shard,
     genesisParts: genesisParts(shard.network),
     peerHost: shard.name.replace(/-[0-9]+$/, '-{shard}-{validator}.') + hostOfSet(shard),
-    diskBytesMax: Math.floor(quantityBytes(shard.storage.size) * LOG_SHARE),
+    diskBytesMax: diskBytesMaxOf(shard.storage.size, 'pods'),
   }
 }
 

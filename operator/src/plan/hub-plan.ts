@@ -7,6 +7,7 @@ import {
   type SetProgress,
   withLending,
 } from './budget-lending.ts'
+import { diskProblem } from './disk-budget.ts'
 import type { ObservedTestnet } from './observed.ts'
 import { type Plan, planTestnet } from './plan-testnet.ts'
 import { type ClusterCapacity, capacityHolds } from './capacity.ts'
@@ -31,7 +32,13 @@ export interface HubSnapshot {
  * Why a step that the plan asks for is not taken now. It is taken as soon as the reason is gone.
  */
 export interface Hold {
-  readonly reason: 'ClusterUnknown' | 'ClusterUnreachable' | 'NoRoom' | 'RollingOut' | 'StepFailed'
+  readonly reason:
+    | 'ClusterUnknown'
+    | 'ClusterUnreachable'
+    | 'DisksTooSmall'
+    | 'NoRoom'
+    | 'RollingOut'
+    | 'StepFailed'
   readonly message: string
 }
 
@@ -49,11 +56,12 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const plan = planTestnet(desired, snapshot.observed)
   const noCapacity = plan.ending === null ? capacityHolds(plan, snapshot) : []
   const holds: Hold[] = [...noCapacity]
+  const holdOfNew = noCapacity.length > 0 ? NO_CAPACITY : holdOfDisks(desired, plan)
   const started = new Set<string>()
   const isChanged = plan.ending === null && !desired.spec.paused
   const wanted = isChanged ? withLending(plan, snapshot.observed, snapshot.progress) : plan.actions
   const actions = wanted.filter((action) => {
-    const turn = { isFull: noCapacity.length > 0, started, parts: plan.shards }
+    const turn = { holdOfNew, started, parts: plan.shards }
     const hold = holdOf(action, desired, snapshot, turn)
     if (hold !== null && !holds.some(({ message }) => message === hold.message)) holds.push(hold)
     return hold === null
@@ -61,8 +69,16 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   return { plan, actions, holds }
 }
 
+/** Only a network that is yet to be made is refused: one from before epochs needs no such disks. */
+function holdOfDisks({ spec }: Testnet, { actions, network }: Plan): Hold | null {
+  if (!actions.some(({ kind }) => kind === 'createNetwork')) return null
+  const message = diskProblem(network, spec.storage.size, 'pods')
+  return message === null ? null : { reason: 'DisksTooSmall', message }
+}
+
 interface Turn {
-  readonly isFull: boolean
+  /** What keeps a network or a set from being made. */
+  readonly holdOfNew: Hold | null
   /** Shards of which a part was let through in this plan. */
   readonly started: Set<string>
   /** All sets of the network. */
@@ -72,7 +88,7 @@ interface Turn {
 function holdOf(action: Action, desired: Testnet, snapshot: HubSnapshot, turn: Turn): Hold | null {
   switch (action.kind) {
     case 'createNetwork':
-      return turn.isFull ? NO_CAPACITY : null
+      return turn.holdOfNew
     case 'applyShard':
       return holdOfApply(action, snapshot, turn)
     case 'removeShard':
@@ -117,7 +133,7 @@ function holdOfApply(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Hol
   const isNew = !snapshot.progress.some(
     (each) => each.generation === generation && each.place === placeOf(shard),
   )
-  if (isNew) return turn.isFull ? NO_CAPACITY : null
+  if (isNew) return turn.holdOfNew
   if (isLowering(action, snapshot.observed)) return null
   // A set that exists changes what it runs: one part of a shard at a time, because clusters cannot
   // ask each other.

@@ -1,5 +1,7 @@
+import { DEFAULT_PROTOCOL, type ProtocolParameters } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
 import type { Testnet } from '../api/testnet.ts'
+import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
 
 /**
  * What the genesis of one generation of a testnet is made from. A change of any of it is another
@@ -13,7 +15,7 @@ export interface NetworkPlan {
   readonly seed: string
   readonly shards: number
   readonly validatorsPerShard: number
-  readonly protocol: Testnet['spec']['protocol']
+  readonly protocol: ProtocolParameters
   readonly accounts: {
     readonly perShard: number
     /** Balance of each account in decimal digits. */
@@ -22,7 +24,22 @@ export interface NetworkPlan {
 }
 
 /** The network that a Testnet asks for, as its n-th generation. */
-export function networkPlanOf(testnet: Testnet, generation: number): NetworkPlan {
+export function networkPlanOf(
+  testnet: Testnet,
+  generation: number,
+  backend: Backend = 'pods',
+): NetworkPlan {
+  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes)
+  const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
+  return networkWith(testnet, generation, chooseEpochBytes(draft, diskBytesMax))
+}
+
+/** What a Testnet asks of a generation that exists: what was chosen for its genesis stays. */
+export function networkPlanFor(testnet: Testnet, found: NetworkPlan): NetworkPlan {
+  return networkWith(testnet, found.generation, found.protocol.epochBytes)
+}
+
+function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: number): NetworkPlan {
   const { genesis, protocol, shards, validatorsPerShard } = testnet.spec
   return {
     testnet: testnet.metadata.name,
@@ -30,7 +47,7 @@ export function networkPlanOf(testnet: Testnet, generation: number): NetworkPlan
     seed: genesis.seed,
     shards,
     validatorsPerShard,
-    protocol,
+    protocol: { ...protocol, epochBytes: protocol.epochBytes ?? chosenEpochBytes },
     accounts: { perShard: genesis.accountsPerShard, balance: genesis.balance },
   }
 }

@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { durationMs } from '../api/field.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { Action, PlannedCondition } from './action.ts'
-import { isSameNetwork, type NetworkPlan, networkPlanOf } from './network-plan.ts'
+import type { Backend } from './disk-budget.ts'
+import { isSameNetwork, type NetworkPlan, networkPlanFor, networkPlanOf } from './network-plan.ts'
 import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
 import { placementOf, survivesOneCluster } from './placement.ts'
 import { placeOf, shardPlansOf, type ShardPlan } from './shard-plan.ts'
@@ -31,14 +32,18 @@ export interface Plan {
 }
 
 /**
- * Decides the next steps from what is wanted to what was found. Pure and level-based: the same two
+ * Decides the next steps from what is wanted to what was found. Pure and level-based: the same
  * values give the same plan, and a plan carried out in full leads to one without actions.
  */
-export function planTestnet(desired: Testnet, observed: ObservedTestnet): Plan {
+export function planTestnet(
+  desired: Testnet,
+  observed: ObservedTestnet,
+  backend: Backend = 'pods',
+): Plan {
   const ending = endingOf(desired, observed)
   const living = ending === null ? observed.generations.filter(isLiving) : observed.generations
   const parts = placementOf(desired)
-  const wanted = { desired, places: new Set(parts.map(placeOf)) }
+  const wanted = { desired, backend, places: new Set(parts.map(placeOf)) }
   const network = targetNetwork(wanted, observed, living)
   const shards = shardPlansOf(desired, network, parts)
   const serving = servingNow(observed, shards, network)
@@ -59,6 +64,7 @@ function isLiving({ isEnding = false }: ObservedGeneration): boolean {
 
 interface Wanted {
   readonly desired: Testnet
+  readonly backend: Backend
   /** Where its sets run, whatever the generation. */
   readonly places: ReadonlySet<string>
 }
@@ -72,13 +78,13 @@ function targetNetwork(
   { generations, lastGeneration = 0 }: ObservedTestnet,
   living: readonly ObservedGeneration[],
 ): NetworkPlan {
-  const { desired } = wanted
+  const { desired, backend } = wanted
   const next = Math.max(generations.at(-1)?.network.generation ?? 0, lastGeneration) + 1
   const newest = living.at(-1)
-  if (newest === undefined) return networkPlanOf(desired, next)
-  const network = networkPlanOf(desired, newest.network.generation)
+  if (newest === undefined) return networkPlanOf(desired, next, backend)
+  const network = networkPlanFor(desired, newest.network)
   if (isGeneration(newest, network, wanted)) return network
-  return servingNetwork(wanted, living, newest) ?? networkPlanOf(desired, next)
+  return servingNetwork(wanted, living, newest) ?? networkPlanOf(desired, next, backend)
 }
 
 /**
@@ -92,7 +98,7 @@ function servingNetwork(
   newest: ObservedGeneration,
 ): NetworkPlan | null {
   if (oldest === undefined || isServing(newest)) return null
-  const network = networkPlanOf(wanted.desired, oldest.network.generation)
+  const network = networkPlanFor(wanted.desired, oldest.network)
   if (!isGeneration(oldest, network, wanted)) return null
   const there = oldest.shards.filter(({ isGoing = false }) => !isGoing)
   return there.length === wanted.places.size ? network : null

@@ -42,6 +42,7 @@ const UNHEARD_MS = 60_000
  */
 const NEEDS_SOMEBODY: ReadonlySet<string> = new Set([
   'ClusterUnknown',
+  'DisksTooSmall',
   'ImageCannotStart',
   'ImageMissing',
   'NoMember',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestnetStatus } from '../../src/api/testnet-status.ts'
+import { NETWORK_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { GENESIS, OWN, startHub, TESTNET } from './hub-stage.ts'
 import { waitUntil } from '../wait-until.ts'
@@ -46,4 +47,24 @@ test('an edit is told of before anything is done about it, because keys of a lar
   const said = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
   await waitUntil(() => said().observedGeneration === 2, 'that it is known')
   assert.partialDeepStrictEqual(said(), { state: 'Replacing 0/12', generation: 1, shards: 2 })
+})
+
+test('a network that was recorded before epochs is not replaced for their parameters', async (context) => {
+  const protocol = { viewTimeoutMs: 2_000 }
+  const accounts = { perShard: 10, balance: '1000000' }
+  const sizes = { shards: 2, validatorsPerShard: 4 }
+  const network = { testnet: 'demo', generation: 1, seed: 'demo', ...sizes, protocol, accounts }
+  const owner = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', name: 'demo', uid: 'one' }
+  const metadata = {
+    name: 'demo-g1-genesis-0',
+    namespace: 'default',
+    annotations: { [NETWORK_ANNOTATION]: JSON.stringify(network) },
+    ownerReferences: [{ ...owner, controller: true, blockOwnerDeletion: true }],
+  }
+  const { hub } = await startHub(context, {
+    spec: { storage: { size: '64Mi' } },
+    prepare: (servers) =>
+      servers.hub.put(GENESIS, { apiVersion: 'v1', kind: 'ConfigMap', metadata }),
+  })
+  assert.ok(!hub.requests.some((request) => request.includes('demo-g2')))
 })

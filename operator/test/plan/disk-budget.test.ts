@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { test } from 'node:test'
+import { launchTestnet } from '../../src/local/index.ts'
+import { generationFiles, testnetFolder } from '../../src/local/testnet-folder.ts'
+import { newState } from '../../src/local/testnet-state.ts'
+import { diskProblem } from '../../src/plan/disk-budget.ts'
+import { planHub } from '../../src/plan/hub-plan.ts'
+import { networkPlanOf, NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
+import { smallTestnet, workshop } from '../local/workshop.ts'
+import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
+import { carriedOut } from './model.ts'
+
+const MEBIBYTE = 2 ** 20
+const KEPT = { isEphemeral: false, portsFrom: null }
+const sized = (size: string, spec: object = {}) =>
+  smallTestnet('demo', { shards: 2, genesis: {}, storage: { size }, ...spec })
+
+test('an epochBytes that nobody names fits the disks, from the smallest to those of 2018', () => {
+  assert.equal(networkPlanOf(sized('10Gi'), 1).protocol.epochBytes, 512 * MEBIBYTE)
+  assert.equal(networkPlanOf(sized('600Mi'), 1).protocol.epochBytes, 80 * MEBIBYTE)
+  assert.equal(diskProblem(networkPlanOf(sized('64Mi'), 1, 'local'), '64Mi', 'local'), null)
+  for (const shards of [112, 592]) {
+    const large = sized('10Gi', { shards, validatorsPerShard: 41_440 / shards })
+    assert.equal(diskProblem(networkPlanOf(large, 1), '10Gi', 'pods'), null)
+  }
+})
+
+test('disks that grow leave the genesis as it is; an epochBytes that is named is another one', () => {
+  const first = planTestnet(sized('1Gi'), NOTHING_OBSERVED)
+  const observed = carriedOut(first, NOTHING_OBSERVED)
+  assert.deepEqual(planTestnet(sized('10Gi'), observed).network, first.network)
+  const named = sized('1Gi', { protocol: { epochBytes: MEBIBYTE } })
+  assert.equal(planTestnet(named, observed).network.generation, 2)
+})
+
+test('a hub makes nothing on disks that are too small, and both ways out that it names work', () => {
+  const planOf = (size: string, epochBytes: number) => {
+    const desired = sized(size, { protocol: { epochBytes } })
+    return planHub(desired, hubSnapshot(NOTHING_OBSERVED, clustersOf(desired)))
+  }
+  const { actions, holds } = planOf('1Gi', 512 * MEBIBYTE)
+  assert.deepEqual([actions, holds.map(({ reason }) => reason)], [[], ['DisksTooSmall']])
+  const ways = /^spec.storage.size: expected at least (\d+Mi).*epochBytes to (\d+)/
+  const [, size = '', epochBytes] = ways.exec(holds[0]?.message ?? '') ?? []
+  assert.deepEqual(planOf(size, 512 * MEBIBYTE).holds, [])
+  assert.deepEqual(planOf('1Gi', Number(epochBytes)).holds, [])
+})
+
+test('on this machine they are refused before a folder is made', async (context) => {
+  const place = await workshop(context)
+  const document = sized('64Mi', { validatorsPerShard: 7 })
+  const refusal = { code: 'unsupported', message: /^spec.storage.size.*batchBytesMax/ }
+  assert.throws(() => launchTestnet(place, { document, ...KEPT }), refusal)
+  assert.equal(existsSync(place.home), false)
+})
+
+test('a testnet from before epochs is refused, and its state stays as it was', async (context) => {
+  const place = await workshop(context)
+  const document = sized('10Gi')
+  const { testnet, ...network } = networkPlanOf(document, 1)
+  const folder = testnetFolder(place.home, testnet)
+  const { genesisFile } = generationFiles(folder, network)
+  const generations = [{ network, networkId: '', accountsFile: '', sets: [] }]
+  const state = { ...newState(document, false, null), generations }
+  const text = JSON.stringify(state).replaceAll(/,"epoch\w+":\d+/g, '')
+  mkdirSync(dirname(genesisFile), { recursive: true })
+  writeFileSync(genesisFile, '{\n  "format": 1\n}')
+  writeFileSync(folder.stateFile, text)
+  const refusal = { code: 'unsupported', message: /from before epochs/ }
+  assert.throws(() => launchTestnet(place, { document, ...KEPT }), refusal)
+  assert.equal(readFileSync(folder.stateFile, 'utf8'), text)
+})
