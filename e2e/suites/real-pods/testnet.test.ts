@@ -267,4 +267,37 @@ describe('a testnet of real pods', () => {
       steps.map(({ command, answer }) => `$ ${command}\n${formOf(answer)}`)
     assert.deepEqual(formsOf(typed), formsOf(typedIn(page, HEADING)), await stage.account())
   })
+
+  test('mends a deleted volume claim: its validator joins and votes again', async () => {
+    await stage.apply('Testnet', 'mended', {
+      shards: 1,
+      protocol: { epochBlocks: 20, idleBlockIntervalMs: 250 },
+      genesis: { seed: 'mended', accountsPerShard: 100 },
+      storage: { size: '1Gi' },
+    })
+    await stage.until('condition=Ready', 'testnet/mended')
+    const pod = 'mended-g1-shard-0-2'
+    const claims = (await stage.kubectl('get', 'pvc', '-o', 'name')).split('\n')
+    const claim = claims.find((name) => name.endsWith(pod)) ?? assert.fail(claims.join())
+    const uidOfClaim = () => stage.kubectl('get', claim, '-o', 'jsonpath={.metadata.uid}')
+    const lost = await uidOfClaim()
+    await stage.kubectl('delete', claim, '--wait=false')
+    const ofShard = '--field-selector=involvedObject.name=mended-g1-shard-0'
+    const isReported = async () => {
+      const events = await stage.kubectl('get', 'events', ofShard)
+      // It may observe for less time than the operator takes to ask.
+      const reasons = ['VolumeLost', 'ValidatorJoining', 'ValidatorVoting']
+      return reasons.every((reason) => events.includes(reason))
+    }
+    await waitUntil(`the events of ${pod}`, MAX_MS, isReported, () => stage.account())
+    assert.notEqual(await uidOfClaim(), lost)
+    const script = "fetch('http://127.0.0.1:8080/metrics').then((a) => a.text()).then(console.log)"
+    const hasVoted = async () => {
+      const text = await stage.kubectl('exec', pod, '--', '/usr/local/bin/node', '-e', script)
+      return /^shardnet_consensus_votes_total.*vote="commit".* [1-9]/m.test(text)
+    }
+    await waitUntil(`votes of ${pod}`, MAX_MS, hasVoted, () => stage.account())
+    await stage.until('condition=Ready', 'testnet/mended')
+    await stage.kubectl('delete', 'testnet', 'mended', '--cascade=foreground', WAIT)
+  })
 })

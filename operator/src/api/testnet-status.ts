@@ -113,7 +113,9 @@ export const ShardStatus = z.strictObject({
   born: z
     .boolean()
     .optional()
-    .describe('Whether all validators were ready once. From then on an empty disk never votes.'),
+    .describe(
+      'Whether all validators were ready once. From then on an empty disk votes only from a later epoch.',
+    ),
   defaultImage: z
     .string()
     .max(512)
@@ -125,7 +127,7 @@ export const ShardStatus = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Whether validators are on cordoned machines, as far as their part of a shard lacks a budget of its own for it.',
+      'Whether validators are on cordoned machines or deleted claims, as far as their part of a shard lacks a budget of its own for it.',
     ),
   height: wholeNumber(0, HEIGHT_MAX).optional().describe('Height of its newest committed block.'),
   lag: wholeNumber(0, HEIGHT_MAX)

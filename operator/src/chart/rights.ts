@@ -62,7 +62,12 @@ const member: readonly Right[] = [
   right('member', 'shardnet.dev/shards', FOLLOW, 'reads what the hub asks for'),
   right('member', 'shardnet.dev/shards/status', ['patch'], 'tells what became of them'),
   right('member', 'apps/statefulsets', [...FOLLOW, ...APPLY], 'the validators'),
-  right('member', '/persistentvolumeclaims', ['list', 'patch'], 'lets their disks grow'),
+  right(
+    'member',
+    '/persistentvolumeclaims',
+    [...FOLLOW, 'patch'],
+    'finds lost disks, and lets disks grow',
+  ),
   right('member', '/services', [...FOLLOW, ...APPLY, 'delete'], 'their names and gateways'),
   right('member', 'policy/poddisruptionbudgets', [...FOLLOW, ...APPLY], 'at most f away'),
   right('member', '/secrets', ['get', 'patch'], 'says whether an empty disk may be born'),

@@ -13,6 +13,7 @@ const kinds = [
   'Job',
   'PodDisruptionBudget',
   'NetworkPolicy',
+  'PersistentVolumeClaim',
 ] as const
 
 /** Answers that are counted by themselves; others are `other`, and no answer is `none`. */

@@ -1,4 +1,6 @@
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { COMPONENT, LABEL } from '../objects/labels.ts'
+import { shardNameOf } from '../plan/shard-plan.ts'
 import { OURS } from '../client/cluster-session.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
 import { FaultController } from './fault-controller.ts'
@@ -7,6 +9,7 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
 import { ShardController } from './shard-controller.ts'
+import { claimSummary } from './shard-disks.ts'
 
 /** The member role: Shards of this cluster, and faults of their validators. */
 export function memberRole(options: RoleOptions, shards: KindInformers): readonly Role[] {
@@ -30,6 +33,10 @@ function shardRole(options: RoleOptions, shards: KindInformers): Role {
     statefulSets: session.follow(RESOURCES.statefulSets, { labelSelector: OURS }),
     services: session.follow(RESOURCES.services, { labelSelector: OURS }),
     budgets: session.follow(RESOURCES.budgets, { labelSelector: OURS }),
+    claims: session.follow(RESOURCES.persistentVolumeClaims, {
+      labelSelector: `${LABEL.testnet},app.kubernetes.io/component=${COMPONENT.validator}`,
+      project: claimSummary,
+    }),
   }
   const controller = new ShardController({ ...options, copies })
   const reconcile = (key: string) => controller.reconcile(key)
@@ -39,7 +46,17 @@ function shardRole(options: RoleOptions, shards: KindInformers): Role {
   for (const copy of [copies.statefulSets, copies.services, copies.budgets]) {
     copy.onChange((_key, object) => role.add(ownerKey(object)))
   }
+  copies.claims.onChange((_key, claim) => role.add(shardOfDeleted(claim)))
   return role
+}
+
+/** `namespace/name` of the Shard of a claim that was deleted; null for any other. */
+function shardOfDeleted({ metadata }: KubernetesObject): string | null {
+  const { namespace = '', labels = {}, deletionTimestamp } = metadata
+  if (deletionTimestamp === undefined) return null
+  const testnet = labels[LABEL.testnet] ?? ''
+  const generation = Number(labels[LABEL.generation])
+  return `${namespace}/${shardNameOf({ testnet, generation }, Number(labels[LABEL.shard]))}`
 }
 
 /** `namespace/name` of the Shard that an object belongs to. */

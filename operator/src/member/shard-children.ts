@@ -12,13 +12,15 @@ import { budgetIn, shardChildren } from '../objects/shard-children.ts'
 import { nodePortsExhausted, podsRefused, type PodProblem } from '../plan/pod-problem.ts'
 import { defaultImageOf, needsBudget, type SetReport } from '../plan/shard-status.ts'
 import { reportOf } from './set-report.ts'
-import { growDisks } from './shard-disks.ts'
+import { growDisks, growNewDisks } from './shard-disks.ts'
 
 /** Copies of what a Shard becomes. */
 export interface ChildCopies {
   readonly statefulSets: KindInformers
   readonly services: KindInformers
   readonly budgets: KindInformers
+  /** By `claimSummary`. */
+  readonly claims: KindInformers
 }
 
 export interface ShardChildrenOptions {
@@ -71,7 +73,7 @@ export class ShardChildren {
     const there = this.set(object)
     const { shard, podProblem } = await growDisks(this.#options, asked, there)
     const wanted = shardChildren(shard, this.defaultImage(object, shard, before), context, there)
-    let refused = podProblem
+    let refused = podProblem ?? (await this.#growNewDisks(shard, there, before))
     for (const child of wanted) {
       const isBudget = child.kind === 'PodDisruptionBudget'
       const set = this.setReport(object)
@@ -98,6 +100,15 @@ export class ShardChildren {
     }
     await this.#removeOthers(object, wanted)
     return refused
+  }
+
+  async #growNewDisks(
+    shard: Shard,
+    set: KubernetesObject | undefined,
+    { born = false }: ShardStatus,
+  ): Promise<PodProblem | null> {
+    const { copies, writer } = this.#options
+    return born && set !== undefined ? growNewDisks({ ...copies, writer }, shard, set) : null
   }
 
   forget(key: string): void {

@@ -38,6 +38,7 @@ import { type ChildCopies, ShardChildren } from './shard-children.ts'
 import { gatewaysOfShard } from './shard-gateways.ts'
 import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import { observedPod, podsOfShard } from './shard-pods.ts'
+import { ShardRecovery } from './shard-recovery.ts'
 import { ShardScraper } from './shard-scraper.ts'
 
 export interface ShardControllerOptions {
@@ -59,6 +60,7 @@ export class ShardController {
   readonly #scraper = new ShardScraper()
   readonly #pace = new StatusPace()
   readonly #polling = new Map<string, PodPolling>()
+  readonly #recoveries = new Map<string, ShardRecovery>()
   readonly #refusals: Refusals
 
   constructor(options: ShardControllerOptions) {
@@ -77,6 +79,7 @@ export class ShardController {
       this.#scraper.forget(key)
       this.#pace.forget(key)
       this.#polling.delete(key)
+      this.#recoveries.delete(key)
       this.#children.forget(key)
       return null
     }
@@ -160,6 +163,9 @@ export class ShardController {
       case 'inspectPods':
         await this.#inspectPods(run)
         return null
+      case 'recover':
+        await this.#recover(run)
+        return null
       case 'closeBirths':
         await this.#births.close(object, shard)
         return null
@@ -197,6 +203,18 @@ export class ShardController {
     polling.looked(await this.#podProblem(run, pods), pods.count)
   }
 
+  async #recover({ object, shard, survey, done }: Run): Promise<void> {
+    const set = this.#children.set(object)
+    if (set === undefined || set.metadata.deletionTimestamp !== undefined) return
+    const { session, copies, events } = this.#options
+    const parts = { client: session.client, writer: this.#writer, claims: copies.claims, events }
+    const recovery = this.#recoveries.get(keyOf(object)) ?? new ShardRecovery(parts)
+    this.#recoveries.set(keyOf(object), recovery)
+    const pods = done.has('inspectPods') ? await survey() : null
+    const unready = [...(pods?.machines.keys() ?? [])].filter((name) => !pods?.ready.has(name))
+    await recovery.advance({ object, shard, set }, unready)
+  }
+
   async #podProblem({ object, polling }: Run, pods: PodSurvey): Promise<PodProblem | null> {
     const { suspects, count } = pods
     const problem = podProblemOf(suspects, Date.now(), polling.calmMs)
@@ -221,6 +239,9 @@ export class ShardController {
     const sources = { client, services: copies.services, polling, survey }
     const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
     const { namespace = '' } = object.metadata
+    // A part without a budget borrows one for a lost disk as it does for a drain.
+    const mayBorrow = budgetIn(shard) === 0 || before.draining === true
+    const isBorrowing = mayBorrow && this.#recoveries.get(keyOf(object))?.needsBudget === true
     return {
       shard,
       set,
@@ -232,7 +253,7 @@ export class ShardController {
         ? await this.#scraper.figures(keyOf(object), shardPlanOf(shard), namespace)
         : NO_FIGURES,
       gateways: gateways ?? before.gateways ?? [],
-      isDraining: await isDraining(shard, before, { client, survey }),
+      isDraining: isBorrowing || (await isDraining(shard, before, { client, survey })),
     }
   }
 

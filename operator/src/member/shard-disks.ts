@@ -2,6 +2,7 @@ import { quantityOf } from '../api/quantity.ts'
 import type { Shard } from '../api/shard.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
+import type { KindInformers } from '../client/kind-informers.ts'
 import { collectionPath, RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 import { claimNames, claimOfSize, diskSizeOf } from '../objects/disk-claims.ts'
@@ -52,6 +53,39 @@ export async function growDisks(
     if (!isApiError(error, 403)) throw error
     return { shard: asBefore, podProblem: disksCannotGrow(shard, error.message) }
   }
+}
+
+/**
+ * Grows claims that replaced lost ones: they are as small as the template, whatever their
+ * validators count on by now. Returns what the API server refuses of it.
+ */
+export async function growNewDisks(
+  { claims, writer }: { readonly claims: KindInformers; readonly writer: Writer },
+  shard: Shard,
+  set: KubernetesObject,
+): Promise<PodProblem | null> {
+  const size = diskSizeOf(set) ?? 0
+  try {
+    for (const name of claimNames(shard, set)) {
+      const claim = claims.get(`${set.metadata.namespace ?? ''}/${name}`)
+      const bound = claim?.['boundSize']
+      if (claim !== undefined && typeof bound === 'number' && bound < quantityOf(size))
+        claims.note(await writer.apply(claimOfSize(claim, size), claim.metadata))
+    }
+    return null
+  } catch (error) {
+    if (!isApiError(error, 403)) throw error
+    return disksCannotGrow(shard, error.message)
+  }
+}
+
+/** What is kept of a claim, of which each validator has one. Only a deleted one keeps its labels. */
+export function claimSummary(claim: KubernetesObject): KubernetesObject {
+  const { apiVersion, kind, metadata, spec, status } = claim as Claim
+  if (metadata.deletionTimestamp !== undefined) return { apiVersion, kind, metadata }
+  const { name, namespace = '', uid = '', resourceVersion = '' } = metadata
+  const boundSize = status?.phase === 'Bound' ? quantityOf(spec.resources.requests.storage) : null
+  return { apiVersion, kind, metadata: { name, namespace, uid, resourceVersion }, boundSize }
 }
 
 /** The claims of a set; null while not every one has its disk. */

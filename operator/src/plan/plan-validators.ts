@@ -4,7 +4,7 @@ import { type ShardPlan, type ValidatorPlan, validatorsOf } from './shard-plan.t
 export interface ObservedValidator {
   readonly validator: number
   readonly isRunning: boolean
-  /** Its folder has its birth record: without one it would never vote. */
+  /** Its folder has its birth record: without one it would not vote in the first epoch. */
   readonly isBorn: boolean
   /** After a death it stays down until then, on the caller's clock. */
   readonly notBeforeMs: number

@@ -22,7 +22,10 @@ export interface ValidatorPlan {
 }
 
 /** Name of the set of a shard, the same in every cluster that holds a part of it. */
-function shardNameOf(network: NetworkPlan, shard: number): string {
+export function shardNameOf(
+  network: Pick<NetworkPlan, 'testnet' | 'generation'>,
+  shard: number,
+): string {
   return `${network.testnet}-g${network.generation}-shard-${shard}`
 }
 

@@ -39,6 +39,8 @@ export type ShardStep =
   | { readonly kind: 'rollOut' }
   /** Find out what keeps validators from starting. */
   | { readonly kind: 'inspectPods' }
+  /** Replace deleted disks. Not before births are closed: an empty disk would vote at once. */
+  | { readonly kind: 'recover' }
   /** Apply what only a Shard needs whose validators are all ready: its disruption budget. */
   | { readonly kind: 'completeChildren' }
   | { readonly kind: 'closeBirths' }
@@ -83,6 +85,7 @@ export function planShard(observed: ShardObservation): ShardStep {
     ...once('inspectPods', set !== null && !isReady && observed.arePodsDue),
     ...once('completeChildren', isFirstTime && problem === null),
     ...once('closeBirths', isFirstTime),
+    ...once('recover', wasBorn && set !== null && problem === null),
   ]
   return step ?? { kind: 'report', problem }
 }

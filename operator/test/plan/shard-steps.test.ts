@@ -57,8 +57,12 @@ function stepsFrom(
 const kindsFrom = (...snapshot: Parameters<typeof stepsFrom>) =>
   stepsFrom(...snapshot).map(({ kind }) => kind)
 
-test('a Shard that is as it should be is compared with its children and reported, nothing else', () => {
-  assert.deepEqual(stepsFrom({}), [{ kind: 'applyChildren' }, { kind: 'report', problem: null }])
+test('a Shard that is as it should be is compared with its children and claims and reported, nothing else', () => {
+  assert.deepEqual(stepsFrom({}), [
+    { kind: 'applyChildren' },
+    { kind: 'recover' },
+    { kind: 'report', problem: null },
+  ])
 })
 
 test('a Shard waits for its first keys for a while, and is then reported without a child', () => {
@@ -95,7 +99,7 @@ test('pods are inspected when that is due, and never once all of them are ready'
   assert.deepEqual(kindsFrom(starting), ['applyChildren', 'report'])
   const due = { ...starting, arePodsDue: true }
   assert.deepEqual(kindsFrom(due), ['applyChildren', 'inspectPods', 'report'])
-  assert.deepEqual(kindsFrom({ arePodsDue: true }), ['applyChildren', 'report'])
+  assert.deepEqual(kindsFrom({ arePodsDue: true }), ['applyChildren', 'recover', 'report'])
   assert.deepEqual(kindsFrom({ ...NEW, arePodsDue: true }), ['applyChildren', 'report'])
 })
 
@@ -103,7 +107,8 @@ test('a set that is complete for the first time gets its budget and the end of b
   const completed = ['applyChildren', 'completeChildren', 'closeBirths', 'report']
   assert.deepEqual(kindsFrom({ before: {}, births: 'open' }), completed)
   assert.deepEqual(kindsFrom(NEW, [{}, { set: setWith(4) }]), completed, 'while we apply')
-  assert.deepEqual(kindsFrom({ hadSet: false }), completed, 'a set that was lost and came back')
+  const again = completed.toSpliced(-1, 0, 'recover')
+  assert.deepEqual(kindsFrom({ hadSet: false }), again, 'a set that was lost and came back')
 })
 
 const anyMove = fc.record({

@@ -1,0 +1,163 @@
+import { RpcCallError, RpcClient } from '@shardnet/node/client'
+import type { Shard } from '../api/shard.ts'
+import type { ApiClient } from '../client/api-client.ts'
+import type { EventRecorder } from '../client/event-recorder.ts'
+import type { KindInformers } from '../client/kind-informers.ts'
+import type { Writer } from '../client/writer.ts'
+import { claimTemplates } from '../objects/disk-claims.ts'
+import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { PORTS } from '../objects/names.ts'
+import { budgetIn } from '../objects/shard-children.ts'
+import {
+  joiningStage,
+  lostStage,
+  planRecovery,
+  type PodOnDisk,
+  type RecoveryStage,
+  reportedStage,
+  type VotingReport,
+} from '../plan/recovery.ts'
+import { shardPlanOf } from '../plan/shard-object.ts'
+import { validatorsOf } from '../plan/shard-plan.ts'
+import { reportOf } from './set-report.ts'
+import { type Pod, podsOfShard } from './shard-pods.ts'
+
+export interface RecoveryOptions {
+  readonly client: ApiClient
+  readonly writer: Writer
+  readonly events: Pick<EventRecorder, 'report'>
+  readonly claims: KindInformers
+  /** In place of `shardnet_status` at a host; null is no answer. */
+  readonly ask?: (host: string) => Promise<VotingReport | null>
+}
+
+/** A Shard whose births are closed, with its StatefulSet. */
+interface BornShard {
+  readonly object: KubernetesObject
+  readonly shard: Shard
+  readonly set: KubernetesObject
+}
+
+const ANSWER_MS = 2_000
+/** Of the validators that are not ready for an unknown reason, so many are asked at a time. */
+const ASKED_MAX = 8
+
+/**
+ * Gives the validators of one Shard new disks for deleted claims, and reports their way back to
+ * voting. Only events rest on what it remembers.
+ */
+export class ShardRecovery {
+  readonly #options: RecoveryOptions
+  /** What was reported last of each validator that does not vote again yet. */
+  readonly #stages = new Map<string, RecoveryStage>()
+
+  constructor(options: RecoveryOptions) {
+    this.#options = options
+  }
+
+  /** Some validator has yet to give up its disk. */
+  get needsBudget(): boolean {
+    return this.#stages.values().some(({ reason }) => reason === 'VolumeLost')
+  }
+
+  /**
+   * Makes no request while all is well.
+   * @param unready names of pods that were just found not ready
+   * @throws ApiError
+   */
+  async advance(born: BornShard, unready: readonly string[]): Promise<void> {
+    const { shard } = born
+    const { protocol } = shard.spec.network
+    const lost = validatorsOf(shardPlanOf(shard))
+      .map(({ name }) => name)
+      .filter((name) => {
+        const claim = this.#claimOf(born, name)
+        return claim === 'deleted' || (claim === 'gone' && !areAllReady(born))
+      })
+    for (const name of lost) await this.#enter(born, name, lostStage(name, protocol))
+    if (lost.length > 0) await this.#evict(born)
+    const unknown = unready.filter((name) => !this.#stages.has(name)).slice(0, ASKED_MAX)
+    const followed = [...this.#stages.keys(), ...unknown].filter((name) => !lost.includes(name))
+    await Promise.all(followed.map((name) => this.#follow(born, name)))
+  }
+
+  async #evict(born: BornShard): Promise<void> {
+    const { client, writer } = this.#options
+    const { shard, object } = born
+    const { namespace = '' } = object.metadata
+    const found = await podsOfShard(client, namespace, shardPlanOf(shard))
+    const pods = await Promise.all(found.map((pod) => this.#observe(born, pod)))
+    const budget = shard.spec.network.protocol.epochBlocks === 0 ? 0 : budgetIn(shard)
+    for (const { name, uid } of planRecovery(pods, shard.spec.ordinals.count, budget))
+      await writer.evict({ name, namespace, uid })
+  }
+
+  async #observe(born: BornShard, { metadata, status }: Pod): Promise<PodOnDisk> {
+    const { name, uid = '', deletionTimestamp } = metadata
+    // A claim is made before its pod, but the copy may be older than both.
+    if (this.#claimOf(born, name) !== 'there')
+      await this.#options.claims.refresh(claimAddress(born, name))
+    const conditionOf = (type: string) => status?.conditions?.find((each) => each.type === type)
+    // The pod's own readiness is a quarter of a minute late.
+    const report = conditionOf('Ready')?.status === 'True' ? await this.#ask(born, name) : null
+    return {
+      name,
+      uid,
+      claim: this.#claimOf(born, name),
+      isUnscheduled: conditionOf('PodScheduled')?.status === 'False',
+      isLeaving: deletionTimestamp !== undefined,
+      isVoting: report?.notReady === null,
+    }
+  }
+
+  async #follow(born: BornShard, name: string): Promise<void> {
+    if (this.#stages.get(name)?.reason === 'VolumeLost')
+      await this.#enter(born, name, joiningStage(name))
+    const report = await this.#ask(born, name)
+    const stage = report && reportedStage(name, report, born.shard.spec.network.protocol)
+    const isVoting = stage?.reason === 'ValidatorVoting'
+    // One that only restarted is no news.
+    if (stage !== null && (!isVoting || this.#stages.has(name)))
+      await this.#enter(born, name, stage)
+    if (isVoting || (report === null && areAllReady(born))) this.#stages.delete(name)
+  }
+
+  async #enter({ object }: BornShard, name: string, stage: RecoveryStage): Promise<void> {
+    if (this.#stages.get(name)?.note === stage.note) return
+    this.#stages.set(name, stage)
+    const type = stage.reason === 'VolumeLost' ? 'Warning' : 'Normal'
+    await this.#options.events.report(object, { type, action: 'Recover', ...stage })
+  }
+
+  #claimOf(born: BornShard, validator: string): PodOnDisk['claim'] {
+    const { namespace, name } = claimAddress(born, validator)
+    const claim = this.#options.claims.get(`${namespace}/${name}`)
+    if (claim === undefined) return 'gone'
+    return claim.metadata.deletionTimestamp === undefined ? 'there' : 'deleted'
+  }
+
+  #ask({ object: { metadata } }: BornShard, name: string): Promise<VotingReport | null> {
+    const { ask = askValidator } = this.#options
+    return ask(`${name}.${metadata.name}.${metadata.namespace ?? ''}.svc`)
+  }
+}
+
+function areAllReady({ shard, set }: BornShard): boolean {
+  return reportOf(set).ready >= shard.spec.ordinals.count
+}
+
+function claimAddress({ object, shard, set }: BornShard, validator: string) {
+  const [template] = claimTemplates(shard, set)
+  const { namespace = '' } = object.metadata
+  return { namespace, name: `${template?.metadata.name ?? ''}-${validator}` }
+}
+
+/** A validator from before epochs has no such answer, so its shard gives up no disk. */
+async function askValidator(host: string): Promise<VotingReport | null> {
+  try {
+    return await new RpcClient(`${host}:${PORTS.http}`).status({ timeoutMs: ANSWER_MS })
+  } catch (error) {
+    if (error instanceof RpcCallError) return null
+    throw error
+  }
+}

@@ -1,0 +1,77 @@
+import type { ProtocolParameters } from '@shardnet/node/config'
+
+/** What a validator reports of itself in `shardnet_status`. */
+export interface VotingReport {
+  readonly epoch: number
+  readonly votesFromEpoch: number | null
+  readonly notReady: string | null
+}
+
+/** One pod of a set in which a claim was deleted. */
+export interface PodOnDisk {
+  readonly name: string
+  readonly uid: string
+  /** `deleted`: it stays, with its data, as long as a pod on a machine uses it. */
+  readonly claim: 'there' | 'deleted' | 'gone'
+  readonly isUnscheduled: boolean
+  readonly isLeaving: boolean
+  /** It reported this moment that it is ready, and so votes. */
+  readonly isVoting: boolean
+}
+
+/**
+ * The pods to evict now, so that their set makes new claims. Unlike in a rollout, one that is down
+ * already needs the budget too: its votes go with its disk, and a shard in which more than f
+ * validators lost theirs never ends the epoch after which they would vote again.
+ */
+export function planRecovery(
+  pods: readonly PodOnDisk[],
+  wanted: number,
+  unavailableMax: number,
+): readonly PodOnDisk[] {
+  const staying = pods.filter(({ isLeaving }) => !isLeaving)
+  // Made before its old claim was gone: it holds nothing, and may wait for a new one for ever.
+  const early = staying.filter((pod) => pod.isUnscheduled && pod.claim === 'gone')
+  const spare = unavailableMax - (wanted - staying.filter(({ isVoting }) => isVoting).length)
+  if (spare < 0) return early
+  const holders = staying.filter((pod) => !pod.isUnscheduled && pod.claim !== 'there')
+  const voters = holders.filter(({ isVoting }) => isVoting)
+  return [...early, ...holders.filter(({ isVoting }) => !isVoting), ...voters.slice(0, spare)]
+}
+
+/** How far a validator is on its way back to voting, as an event. */
+export interface RecoveryStage {
+  readonly reason: 'VolumeLost' | 'ValidatorJoining' | 'ValidatorObserving' | 'ValidatorVoting'
+  readonly note: string
+}
+
+export function lostStage(name: string, { epochBlocks }: ProtocolParameters): RecoveryStage {
+  const next =
+    epochBlocks === 0
+      ? 'Its pod is left running: without epochs it could not vote on an empty disk.'
+      : 'It gets an empty disk as soon as enough other validators of its shard vote.'
+  return { reason: 'VolumeLost', note: `The volume claim of ${name} was deleted. ${next}` }
+}
+
+export function joiningStage(name: string): RecoveryStage {
+  const note = `${name} joins its shard: it fetches what it misses from the other validators.`
+  return { reason: 'ValidatorJoining', note }
+}
+
+/** The stage that a validator reports; null where it is in between. */
+export function reportedStage(
+  name: string,
+  { epoch, votesFromEpoch, notReady }: VotingReport,
+  { epochBlocks, idleBlockIntervalMs }: ProtocolParameters,
+): RecoveryStage | null {
+  if (notReady === null)
+    return { reason: 'ValidatorVoting', note: `${name} votes again, in epoch ${epoch}.` }
+  if (epochBlocks === 0) return null
+  if (votesFromEpoch === null || notReady.startsWith('joining')) return joiningStage(name)
+  if (votesFromEpoch === epoch) return null
+  const minutes = Math.ceil((epochBlocks * idleBlockIntervalMs) / 60_000)
+  const note =
+    `${name} follows epoch ${epoch} and will vote from epoch ${votesFromEpoch}. An epoch closes ` +
+    `after at most ${epochBlocks} blocks, which take an idle shard about ${minutes} min.`
+  return { reason: 'ValidatorObserving', note }
+}

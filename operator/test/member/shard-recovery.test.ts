@@ -1,0 +1,166 @@
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import { Shard } from '../../src/api/index.ts'
+import { shardSpec } from '../../src/api/rules.ts'
+import { ClusterSession } from '../../src/client/cluster-session.ts'
+import type { Note } from '../../src/client/event-recorder.ts'
+import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
+import { RESOURCES } from '../../src/client/resource.ts'
+import { ShardRecovery } from '../../src/member/shard-recovery.ts'
+import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import { LABEL } from '../../src/objects/labels.ts'
+import type { VotingReport } from '../../src/plan/recovery.ts'
+import { FakeApiServer } from '../client/fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
+import { NAME, SHARD, startMember } from './member-stage.ts'
+
+const CORE = '/api/v1/namespaces/default'
+const SET = `/apis/apps/v1/namespaces/default/statefulsets/${NAME}`
+const ALL = [0, 1, 2, 3]
+const DELETED = { deletionTimestamp: '2026-01-01T00:00:00Z' }
+const VOTING = { epoch: 8, votesFromEpoch: 8, notReady: null }
+const OBSERVING = { epoch: 7, votesFromEpoch: 8, notReady: 'observing: votes from epoch 8' }
+const claimPath = (ordinal: number) => `${CORE}/persistentvolumeclaims/data-${NAME}-${ordinal}`
+
+function putClaim(server: FakeApiServer, ordinal: number, more = {}, storage = '10Gi'): void {
+  const labels = { [LABEL.testnet]: 'demo', [LABEL.generation]: '1', [LABEL.shard]: '0' }
+  server.put(claimPath(ordinal), {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: `data-${NAME}-${ordinal}`, namespace: 'default', labels, ...more },
+    spec: { resources: { requests: { storage } } },
+    status: { phase: 'Bound' },
+  })
+}
+
+function putPod(server: FakeApiServer, ordinal: number, type = 'Ready', status = 'True'): void {
+  const metadata = { name: `${NAME}-${ordinal}`, namespace: 'default' }
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata }
+  server.put(`${CORE}/pods/${metadata.name}`, {
+    ...pod,
+    status: { conditions: [{ type, status }] },
+  })
+}
+
+/** Four pods on their claims. Returns the ordinals that are evicted from now on. */
+function populate(server: FakeApiServer): number[] {
+  const evicted: number[] = []
+  for (const ordinal of ALL) {
+    putClaim(server, ordinal)
+    putPod(server, ordinal)
+  }
+  server.interfere = (_method, path) => {
+    const [, pod, ordinal] = /^(.*-(\d))\/eviction$/.exec(path) ?? []
+    if (pod === undefined) return null
+    evicted.push(Number(ordinal))
+    server.remove(pod)
+    return { status: 201 }
+  }
+  return evicted
+}
+
+async function startRecovery(context: TestContext) {
+  const server = await FakeApiServer.start()
+  context.after(() => server.stop())
+  const session = new ClusterSession({
+    access: server.access,
+    namespaces: ['default'],
+    metrics: new OperatorMetrics(),
+    mayWrite: () => true,
+    instead: undefined,
+    onError: () => undefined,
+  })
+  const claims = session.follow(RESOURCES.persistentVolumeClaims)
+  const reports: (VotingReport | null)[] = ALL.map(() => VOTING)
+  const notes: Note[] = []
+  const recovery = new ShardRecovery({
+    client: session.client,
+    writer: session.writer('test'),
+    claims,
+    events: { report: async (_about, note) => void notes.push(note) },
+    ask: async (host) => reports[Number(/(\d)\./.exec(host)?.[1])] ?? null,
+  })
+  const { apiVersion, kind } = RESOURCES.shards
+  const shard = Shard.parse({ apiVersion, kind, metadata: { name: NAME }, spec: shardSpec({}) })
+  const object = { apiVersion, kind, metadata: { name: NAME, namespace: 'default' } }
+  const advance = async (...unready: readonly string[]): Promise<void> => {
+    for (const ordinal of ALL)
+      await claims.refresh({ namespace: 'default', name: `data-${NAME}-${ordinal}` })
+    await recovery.advance({ object, shard, set: { ...object, kind: 'StatefulSet' } }, unready)
+  }
+  return { server, evicted: populate(server), reports, notes, advance }
+}
+
+test('of two deleted claims the second keeps its data until the first validator votes again', async (context) => {
+  const { server, evicted, reports, notes, advance } = await startRecovery(context)
+  for (const ordinal of [1, 2]) putClaim(server, ordinal, DELETED)
+  await advance()
+  await advance()
+  putClaim(server, 1)
+  putPod(server, 1)
+  for (const report of [
+    null,
+    { ...OBSERVING, notReady: 'joining: 43 % of the state' },
+    OBSERVING,
+  ]) {
+    reports[1] = report
+    await advance()
+  }
+  assert.deepEqual(evicted, [1])
+  reports[1] = VOTING
+  await advance()
+  assert.deepEqual(evicted, [1, 2])
+  const ofFirst = notes.filter(({ note }) => note.includes(`${NAME}-1`))
+  assert.deepEqual(
+    ofFirst.map(({ reason }) => reason),
+    ['VolumeLost', 'ValidatorJoining', 'ValidatorObserving', 'ValidatorVoting'],
+  )
+  assert.match(ofFirst[2]?.note ?? '', /will vote from epoch 8.*3600 blocks.*60 min/)
+})
+
+test('a validator that is down gives up its disk only if the shard bears it', async (context) => {
+  const { server, evicted, advance } = await startRecovery(context)
+  for (const ordinal of [1, 2]) {
+    putClaim(server, ordinal, DELETED)
+    putPod(server, ordinal, 'Ready', 'False')
+  }
+  await advance()
+  assert.equal(evicted.length, 0)
+  putPod(server, 1)
+  await advance()
+  assert.deepEqual(evicted, [2])
+})
+
+test('an observer is reported also where nobody saw its disk go, and a restart is not', async (context) => {
+  const { reports, notes, advance } = await startRecovery(context)
+  reports[3] = OBSERVING
+  await advance(`${NAME}-0`, `${NAME}-3`)
+  reports[3] = VOTING
+  await advance()
+  assert.deepEqual(
+    notes.map(({ reason }) => reason),
+    ['ValidatorObserving', 'ValidatorVoting'],
+  )
+})
+
+test('a member replaces a pod that waits for a claim that is gone, and grows a small new claim', async (context) => {
+  const server = await startMember(context)
+  const evicted = populate(server)
+  await waitUntil(() => server.get(SET) !== undefined, 'the set')
+  const report = (readyReplicas: number) => {
+    const status = { replicas: 4, updatedReplicas: 4, readyReplicas }
+    server.put(SET, { ...(server.get(SET) as KubernetesObject), status })
+  }
+  report(4)
+  await waitUntil(() => JSON.stringify(server.get(SHARD)).includes('"born":true'), 'its birth')
+  putPod(server, 2, 'PodScheduled', 'False')
+  putClaim(server, 2, DELETED)
+  await waitUntil(() => server.requests.includes(`GET ${CORE}/pods`), 'that the deletion is seen')
+  report(3)
+  server.remove(claimPath(2))
+  await waitUntil(() => evicted.length > 0, 'the eviction')
+  assert.deepEqual(evicted, [2])
+  putClaim(server, 2, {}, '1Gi')
+  report(3)
+  await waitUntil(() => JSON.stringify(server.get(claimPath(2))).includes('10Gi'), 'its growth')
+})
