@@ -35,8 +35,15 @@ export function reportOf(error: unknown): ErrorReport {
   }
 }
 
-/** Errors of the operator that its caller can mend, by name like those below. */
-const INPUT_NAMES = new Set(['AccessError', 'JoinError', 'OperatorError', 'OperatorConfigError'])
+/** Errors of other rooms that the caller can mend, by name like those below. */
+const INPUT_NAMES = new Set([
+  'AccessError',
+  'JoinError',
+  'OperatorError',
+  'OperatorConfigError',
+  'SnapshotError',
+  'SnapshotFolderError',
+])
 
 /**
  * Errors of lazily loaded rooms that are one sentence already. By name, so that a report does not

@@ -15,6 +15,7 @@ import { addMatrix } from './commands/matrix.ts'
 import { addOperator } from './commands/operator.ts'
 import { addReport } from './commands/report.ts'
 import { addSend } from './commands/send.ts'
+import { addSnapshot } from './commands/snapshot.ts'
 import { addStart } from './commands/start.ts'
 import { addStatus } from './commands/status.ts'
 import { addUp } from './commands/up.ts'
@@ -36,6 +37,7 @@ const commands: readonly AddCommand[] = [
   addLs,
   addSend,
   addVerify,
+  addSnapshot,
   addOperator,
   addJoin,
   addKubectl,

@@ -31,7 +31,8 @@ export function placeProblemsOf({
   return problems
 }
 
-function isWritableFile(file: string): boolean {
+/** Whether it can be written to, or made. */
+export function isWritableFile(file: string): boolean {
   if (!existsSync(file)) return isWritableFolder(dirname(file))
   return !statSync(file).isDirectory() && mayWrite(file)
 }

@@ -10,8 +10,17 @@ const TOO_LONG: ReadonlySet<unknown> = new Set(['ERR_STRING_TOO_LONG', 'ERR_FS_F
  * @throws {InputError} when it cannot be read.
  */
 export function readTyped(file: string, name = 'FILE'): string {
+  return readWith(file, name, (path) => readFileSync(path, 'utf8'))
+}
+
+/** As `readTyped`, its bytes. */
+export function readTypedBytes(file: string): Uint8Array {
+  return readWith(file, 'FILE', (path) => readFileSync(path))
+}
+
+function readWith<T>(file: string, name: string, read: (path: string) => T): T {
   try {
-    return readFileSync(resolveTyped(file), 'utf8')
+    return read(resolveTyped(file))
   } catch (error) {
     if (error instanceof Error && 'code' in error && TOO_LONG.has(error.code))
       throw new InputError([`${name}: expected a file of less than 512 MB, got ${file}`])

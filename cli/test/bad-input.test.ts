@@ -65,6 +65,11 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     'verify account 12 --max-age 3 --target ftp://x --name y',
     [/ADDRESS: expected 64/, /--genesis: .*got nothing/, /--max-age/, /--target/, /--name/],
   ],
+  ['snapshot export nowhere bad.yaml', [/FOLDER: .*--genesis-file/, /FILE: expected a new file/]],
+  [
+    'snapshot import bad.yaml nowhere --json bad.yaml',
+    [/--json: expected another/, /FOLDER: .*--genesis and --shard/],
+  ],
   ['matrix --shares 10%,x,10%', [/--shares: expected each share once/, /--shares: .*got "x"/]],
   ['matrix --profile cells', [/--shares: expected no crossShard with profile cells/]],
   [

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { cpSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { cpSync, globSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { LoadResult } from '@shardnet/load-generator'
 import { networkIdOf, parseGenesis } from '@shardnet/node/config'
+import { API_VERSION } from '@shardnet/operator/api'
 import { statusOf as supervisorStatusOf } from '@shardnet/operator/local'
 import { z } from 'zod'
 import { localPlace } from '../src/place.ts'
@@ -124,10 +125,18 @@ describe('start', () => {
   })
 })
 
+const SHORT_EPOCHS = {
+  apiVersion: API_VERSION,
+  kind: 'Testnet',
+  metadata: { name: 'steps' },
+  spec: { shards: 2, validatorsPerShard: 4, protocol: { epochBlocks: 20 } },
+}
+
 describe('in steps', () => {
   test('up, ls, status, send, load, logs and down do the same', async (context) => {
     const place = await Workplace.create(context)
-    const up = await place.run(['up', '--detach', '--name', 'steps'])
+    writeFileSync(join(place.home, 'epochs.json'), JSON.stringify(SHORT_EPOCHS))
+    const up = await place.run(['up', 'epochs.json', '--detach', '--name', 'steps'])
     assert.equal(up.code, 0, up.errors)
     const page = /Live page and RPC[^]*?(http:\S+\/)/.exec(up.output + up.errors)?.[1] ?? ''
     assert.match(await (await fetch(page)).text(), /<!doctype html>/, up.output)
@@ -142,21 +151,7 @@ describe('in steps', () => {
     await mustBeProved(place, up.output, far.output)
     const poor = await place.run(['send', '--from', '1/3', '--to', '0/2', '--amount', '99999999'])
     assert.deepEqual([poor.code, /INSUFFICIENT/.test(poor.output)], [1, true])
-
-    const words = async (...line: string[]) => (await place.run(['send', ...line])).output.trim()
-    assert.match(
-      await words('get', '--cell', 'note'),
-      /: OK in block \d+ of shard 0, read nothing$/,
-    )
-    assert.match(await words('put', '--cell', 'note', '--value', 'one'), /: OK in block \d+/)
-    const swap = ['compareAndSet', '--cell', 'note', '--expect', 'one', '--value', '0x00ff']
-    assert.match(await words(...swap), /: OK in block/)
-    assert.match(await words(...swap), /: CAS_MISMATCH in block/)
-    assert.match(await words('get', '--cell', 'note'), /, read 0x00ff$/)
-    const mixed = await place.run(['send', 'get', '--value', 'x', '--amount', '1', '--fee', '-1'])
-    assert.equal(mixed.code, 2)
-    for (const flag of ['amount', 'fee', 'value', 'cell'])
-      assert.match(mixed.errors, new RegExp(`--${flag}: expected`))
+    await mustSendCells(place)
 
     const { supervisor, validators } = await statusOf(place, 'steps')
     assert.deepEqual([supervisor?.pid, ...validators.map(({ pid }) => pid)], processes)
@@ -171,6 +166,8 @@ describe('in steps', () => {
       /steps-g1-shard-0-2 {2}.*ready/,
     )
 
+    const snapshots = join(place.home, 'testnets/steps/*/shard-0/validator-0/data/snapshot/*.state')
+    await waitUntil(() => Promise.resolve(globSync(snapshots).length > 0))
     const down = await place.run(['down', 'steps', '--check'])
     assert.equal(down.code, 0, down.output)
     assert.match(down.output, /9 processes ended/)
@@ -186,10 +183,25 @@ describe('in steps', () => {
     const halved = await place.run(['check', 'evidence'])
     assert.equal(halved.code, 1, halved.errors)
     assert.match(halved.output, /no folder of this shard was given/)
+    await mustMoveSnapshot(place, join(folder, 'generation-1'), up.output)
     assert.equal((await place.run(['down', 'steps', '--remove-data'])).code, 0)
     assert.throws(() => statSync(folder), { code: 'ENOENT' })
   })
 })
+
+async function mustSendCells(place: Workplace): Promise<void> {
+  const words = async (...line: string[]) => (await place.run(['send', ...line])).output.trim()
+  assert.match(await words('get', '--cell', 'note'), /: OK in block \d+ of shard 0, read nothing$/)
+  assert.match(await words('put', '--cell', 'note', '--value', 'one'), /: OK in block \d+/)
+  const swap = ['compareAndSet', '--cell', 'note', '--expect', 'one', '--value', '0x00ff']
+  assert.match(await words(...swap), /: OK in block/)
+  assert.match(await words(...swap), /: CAS_MISMATCH in block/)
+  assert.match(await words('get', '--cell', 'note'), /, read 0x00ff$/)
+  const mixed = await place.run(['send', 'get', '--value', 'x', '--amount', '1', '--fee', '-1'])
+  assert.equal(mixed.code, 2)
+  for (const flag of ['amount', 'fee', 'value', 'cell'])
+    assert.match(mixed.errors, new RegExp(`--${flag}: expected`))
+}
 
 /** The light client, with nothing but what `up` and `send` printed. */
 async function mustBeProved(place: Workplace, up: string, sent: string): Promise<void> {
@@ -202,6 +214,21 @@ async function mustBeProved(place: Workplace, up: string, sent: string): Promise
   const other = await place.run(['verify', 'account', address, '--genesis', id])
   assert.match(other.output, /^Not proved \(wrongGenesis\)/)
   assert.deepEqual([account.code, receipt.code, other.code], [0, 0, 1])
+}
+
+async function mustMoveSnapshot(place: Workplace, generation: string, up: string): Promise<void> {
+  const [hash = ''] = /[0-9a-f]{64}/.exec(up) ?? []
+  const home = join(generation, 'shard-0', 'validator-0')
+  const expect = async (words: readonly string[], expected: RegExp) => {
+    const { code, output, errors } = await place.run(['snapshot', ...words])
+    assert.match(`${code} ${output}${errors}`, expected)
+  }
+  await expect(['export', home, 'state'], /^0 Snapshot of shard 0, epoch \d+/)
+  await expect(['verify', 'state', '--genesis', hash], /^0 .*It is valid/s)
+  await expect(['verify', 'state', '--genesis', '0'.repeat(64)], /^1 Not proved \(otherNetwork/)
+  await expect(['import', 'state', home], /^2 .*has a log/)
+  rmSync(join(home, 'data'), { recursive: true })
+  await expect(['import', 'state', join(home, 'data')], /^0 .*Imported into/s)
 }
 
 /** What docs/runbooks/safety-check-failed.md copies: disks by the names of their claims. */

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
@@ -21,6 +21,7 @@ import { networkIdOf } from '../../src/config/genesis.ts'
 import { verifyCellProof } from '@shardnet/protocol/ledger'
 import { must, bytesOfHex, bytesOfHash, hexOf, type Hash } from '@shardnet/protocol/primitives'
 import { addressOf, type CellOperation, transactionIdOf } from '@shardnet/protocol/wire'
+import { exportSnapshot, importSnapshot } from '../../src/host/snapshot/offline.ts'
 import { ask, ProcessTestnet } from './testnet.ts'
 
 const ACCOUNTS = 20
@@ -214,6 +215,21 @@ test('cells outlive the kill of all validators, and what each did agrees with an
   const report = await auditTestnet({ genesisFile, accountsFile, validators: seats })
   assert.deepEqual(report.findings, [])
   assert.ok((report.perShard[0]?.results['CAS_MISMATCH'] ?? 0) >= 7)
+})
+
+test('a validator without peers starts with the state of an imported snapshot, and no vote', async () => {
+  const seat = testnet.seat(0, 1)
+  const file = join(parent, 'exported')
+  const { facts } = await exportSnapshot(testnet.seat(0, 3).dataDirectory, testnet.genesis, file)
+  await rm(seat.dataDirectory, { recursive: true })
+  await importSnapshot(await readFile(file), { ...seat, networkId: facts.networkId })
+  await testnet.start(seat)
+  const proof = await ask(seat, 'shardnet_getProof', { kind: 'cell', key: hexOf(cell()) })
+  assert.equal(proof['root'], facts.stateRoot)
+  assert.partialDeepStrictEqual(await ask(seat, 'shardnet_status'), {
+    executedHeight: facts.height,
+    votesFromEpoch: null,
+  })
 })
 
 /** The names of all fields, in the form of the value. */

@@ -1,0 +1,135 @@
+import { existsSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import {
+  type Genesis,
+  loadNodeConfig,
+  networkIdOf,
+  type NodeConfig,
+  parseGenesis,
+  SHARDS_MAX,
+} from '@shardnet/node/config'
+import { exportSnapshot, importSnapshot, verifySnapshot } from '@shardnet/node/snapshots'
+import { SnapshotError } from '@shardnet/protocol/snapshot'
+import { type ExitCode, exitCode } from '../exit-code.ts'
+import { flagProblem, InputError } from '../input-error.ts'
+import { isWritableFile, peopleStream, placeProblemsOf, writeJson } from '../output.ts'
+import { resolveTyped } from '../place.ts'
+import { readTyped, readTypedBytes } from '../typed-file.ts'
+import { parseHash } from '../typed-hash.ts'
+import { wholeOf } from './sending.ts'
+
+/** As they were typed. */
+export interface SnapshotFlags {
+  readonly genesis?: string
+  readonly genesisFile?: string
+  readonly shard?: string
+  readonly json?: string
+}
+
+/** `shardnet snapshot export`. */
+export async function runExport(
+  folder: string,
+  typed: string,
+  flags: SnapshotFlags,
+): Promise<ExitCode> {
+  const problems = outputProblemsOf(typed, flags)
+  const { dataDirectory, config } = await findValidator(folder)
+  const genesisFile = flags.genesisFile ?? config?.genesisFile
+  if (genesisFile === undefined) problems.push(withoutConfig(folder, '--genesis-file'))
+  const file = resolveTyped(typed)
+  if (existsSync(file) || !isWritableFile(file))
+    problems.push(flagProblem('FILE', 'a new file that can be written', JSON.stringify(typed)))
+  if (problems.length > 0 || genesisFile === undefined) throw new InputError(problems)
+  const { facts, skipped } = await exportSnapshot(dataDirectory, loadGenesis(genesisFile), file)
+  for (const sentence of skipped) process.stderr.write(`Skipped ${sentence}\n`)
+  return report(facts, `Written to ${file}`, flags)
+}
+
+/** `shardnet snapshot verify`. */
+export function runVerify(file: string, flags: SnapshotFlags): ExitCode {
+  const problems = outputProblemsOf(file, flags)
+  const networkId = parseHash('--genesis', flags.genesis, problems)
+  if (problems.length > 0) throw new InputError(problems)
+  try {
+    return report(verifySnapshot(readTypedBytes(file), networkId), 'It is valid.', flags)
+  } catch (error) {
+    // A newer format may be valid: this program cannot judge it.
+    if (!(error instanceof SnapshotError) || error.code === 'newerFormat') throw error
+    const { code, message: reason } = error
+    if (flags.json !== undefined) writeJson(flags.json, { kind: 'invalid', code, reason })
+    peopleStream(flags.json).write(`Not proved (${code}): ${reason}.\n`)
+    return exitCode.failed
+  }
+}
+
+/** `shardnet snapshot import`. */
+export async function runImport(
+  file: string,
+  folder: string,
+  flags: SnapshotFlags,
+): Promise<ExitCode> {
+  const problems = outputProblemsOf(file, flags)
+  const { dataDirectory, config } = await findValidator(folder)
+  const own = config && { networkId: networkIdOf(loadGenesis(config.genesisFile)), ...config }
+  const { genesis = own?.networkId, shard: shardText = own?.shard.toString() } = flags
+  if (genesis === undefined || shardText === undefined)
+    throw new InputError([...problems, withoutConfig(folder, '--genesis and --shard')])
+  const networkId = parseHash('--genesis', genesis, problems)
+  const shard = wholeOf(shardText, 0, SHARDS_MAX - 1)
+  if (shard === null)
+    problems.push(flagProblem('--shard', 'the number of a shard', JSON.stringify(shardText)))
+  if (own !== null && (own.networkId !== networkId || own.shard !== shard))
+    problems.push(flagProblem('--genesis and --shard', 'those of node.json, or none', 'others'))
+  if (problems.length > 0 || shard === null) throw new InputError(problems)
+  const facts = await importSnapshot(readTypedBytes(file), { dataDirectory, networkId, shard })
+  const next = 'Start the validator, without init: it catches up, and votes from a later epoch on.'
+  return report(facts, `Imported into ${dataDirectory}\n${next}`, flags)
+}
+
+/** The data folder that FOLDER means, which need not exist. No disk of a pod has a node.json. */
+async function findValidator(
+  typed: string,
+): Promise<{ readonly dataDirectory: string; readonly config: NodeConfig | null }> {
+  const folder = resolveTyped(typed)
+  if (existsSync(folder) && !statSync(folder).isDirectory())
+    throw new InputError([flagProblem('FOLDER', 'a folder', JSON.stringify(typed))])
+  for (const home of [folder, dirname(folder)]) {
+    if (!existsSync(join(home, 'node.json'))) continue
+    const config = await loadNodeConfig(join(home, 'node.json'))
+    const { dataDirectory } = config
+    if (home === folder || dataDirectory === folder) return { dataDirectory, config }
+  }
+  const isDisk = ['validator', 'accounts'].some((name) => existsSync(join(folder, name)))
+  return { dataDirectory: isDisk ? join(folder, 'validator') : folder, config: null }
+}
+
+function withoutConfig(folder: string, flags: string): string {
+  return flagProblem('FOLDER', `a node.json in or beside it, or ${flags}`, JSON.stringify(folder))
+}
+
+function loadGenesis(file: string): Genesis {
+  return parseGenesis(readTyped(file, 'genesis'), file)
+}
+
+function outputProblemsOf(file: string, flags: SnapshotFlags): string[] {
+  if (flags.json === undefined || resolveTyped(flags.json) !== resolveTyped(file))
+    return [...placeProblemsOf(flags)]
+  return [flagProblem('--json', 'another file than the snapshot', JSON.stringify(file))]
+}
+
+function report(
+  facts: ReturnType<typeof verifySnapshot>,
+  ending: string,
+  { json }: SnapshotFlags,
+): ExitCode {
+  const { networkId, shard, epoch, height, timeMs, accounts, cells } = facts
+  if (json !== undefined) writeJson(json, { kind: 'proved', ...facts })
+  const lines = [
+    `Snapshot of shard ${shard}, epoch ${epoch}: accounts ${accounts}, cells ${cells}`,
+    `  after block ${height} of ${new Date(timeMs).toISOString()}`,
+    `  network ${networkId}`,
+    ending,
+  ]
+  peopleStream(json).write(`${lines.join('\n')}\n`)
+  return exitCode.passed
+}

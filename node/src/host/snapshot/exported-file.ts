@@ -1,0 +1,115 @@
+import { crc32 } from 'node:zlib'
+import { ACCOUNTS_MAX } from '@shardnet/protocol/ledger'
+import {
+  asciiBytes,
+  ByteWriter,
+  decodeWith,
+  equalBytes,
+  type Hash,
+  joinBytes,
+} from '@shardnet/protocol/primitives'
+import { readSnapshot, readSnapshotHead, SnapshotError } from '@shardnet/protocol/snapshot'
+import { trustOf } from '../../client/commit-proof.ts'
+import { genesisProblems } from '../../config/genesis-checks.ts'
+import { type Genesis, GenesisDocument } from '../../config/genesis-document.ts'
+import { networkIdOf } from '../../config/genesis.ts'
+import { tableHash } from '../table-hash.ts'
+
+const MAGIC = asciiBytes('shardexp')
+const FORMAT = 1
+const CHECKSUM_BYTES = 4
+/** As much as a pod reads. */
+const GENESIS_BYTES_MAX = 256 * 1_048_576
+
+/** What a checked snapshot is: the state that `epoch` begins with, after the block at `height`. */
+export interface SnapshotFacts {
+  readonly networkId: Hash
+  readonly shard: number
+  readonly epoch: number
+  readonly height: number
+  readonly timeMs: number
+  readonly stateRoot: Hash
+  readonly accounts: number
+  readonly cells: number
+}
+
+/** What stands in front of the snapshot in an exported file (docs/snapshot-format.md). */
+export function encodeExportHead(genesis: Genesis): Uint8Array {
+  const text = Buffer.from(JSON.stringify(genesis))
+  const head = new ByteWriter().raw(MAGIC).u32(FORMAT).sized(text).finish()
+  return joinBytes([head, new ByteWriter().u32(crc32(head)).finish()])
+}
+
+/**
+ * The two parts of an exported file. The genesis has that hash; the snapshot is not checked.
+ * @throws SnapshotError
+ */
+export function parseExport(
+  bytes: Uint8Array,
+  networkId: Hash,
+): { readonly genesis: Genesis; readonly snapshot: Uint8Array } {
+  if (!equalBytes(bytes.subarray(0, MAGIC.length), MAGIC))
+    throw new SnapshotError('damaged', 'this is no file of shardnet snapshot export')
+  const parts = decodeWith(bytes.subarray(MAGIC.length), (reader) => ({
+    format: reader.u32(),
+    text: reader.sized(GENESIS_BYTES_MAX),
+    checksum: reader.u32(),
+    snapshot: reader.raw(reader.left),
+  }))
+  if (parts.kind === 'malformed') throw damaged('it ends within its genesis')
+  const { format, text, checksum, snapshot } = parts.value
+  if (crc32(bytes.subarray(0, -snapshot.length - CHECKSUM_BYTES)) !== checksum)
+    throw damaged('its genesis has another checksum')
+  if (format !== FORMAT)
+    throw new SnapshotError(
+      'newerFormat',
+      `the file has format ${format}, and this program reads only format ${FORMAT}`,
+    )
+  const genesis = genesisIn(text)
+  if (genesis === null) throw damaged('its genesis is none that this program reads')
+  const found = networkIdOf(genesis)
+  if (found === networkId) return { genesis, snapshot }
+  throw new SnapshotError(
+    'otherNetwork',
+    `the snapshot is of network ${found}, not of ${networkId}`,
+  )
+}
+
+/**
+ * Checks a snapshot as a start does: its link against the genesis, and every row against the link.
+ * @param shard null for any.
+ * @throws SnapshotError
+ */
+export function checkSnapshot(
+  snapshot: Uint8Array,
+  genesis: Genesis,
+  shard: number | null,
+): SnapshotFacts {
+  const { shards: _, ...head } = readSnapshotHead(snapshot, crc32)
+  const trust = trustOf(genesis)
+  const parameters = {
+    networkId: trust.networkId,
+    shard: shard ?? Math.min(head.shard, genesis.shards - 1),
+    shards: genesis.shards,
+    outboxWindow: genesis.protocol.outboxWindow,
+    accountsMax: ACCOUNTS_MAX,
+  }
+  const { start } = readSnapshot(snapshot, { parameters, trust, checksum: crc32 }, tableHash)
+  const { height, timeMs, executed } = start.link.header
+  return { ...head, height, timeMs, stateRoot: executed.roots.state }
+}
+
+/** Without the proofs of possession, which take minutes in a large network: the hash is trusted. */
+function genesisIn(text: Uint8Array): Genesis | null {
+  try {
+    const genesis = GenesisDocument.parse(JSON.parse(new TextDecoder().decode(text)))
+    return genesisProblems(genesis).length === 0 ? genesis : null
+  } catch {
+    // No JSON, or not of that shape.
+    return null
+  }
+}
+
+function damaged(reason: string): SnapshotError {
+  return new SnapshotError('damaged', `the file is damaged: ${reason}`)
+}

@@ -1,0 +1,138 @@
+import { existsSync } from 'node:fs'
+import { open, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { LogError } from '@shardnet/protocol/log'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { SnapshotError } from '@shardnet/protocol/snapshot'
+import type { Genesis } from '../../config/genesis-document.ts'
+import { dataFoldersOf } from '../data-folders.ts'
+import { realFiles } from '../log/real-files.ts'
+import {
+  checkSnapshot,
+  encodeExportHead,
+  parseExport,
+  type SnapshotFacts,
+} from './exported-file.ts'
+import { SnapshotFolder } from './snapshot-folder.ts'
+
+/** A folder or file is not fit for an export or import. One sentence; no data was changed. */
+class SnapshotFolderError extends Error {
+  override readonly name = 'SnapshotFolderError'
+}
+
+/**
+ * Writes the genesis and the newest valid snapshot to a new file. It only reads the data folder, so
+ * the validator may run. `skipped` has a sentence for each newer snapshot that is not valid.
+ * @throws SnapshotFolderError when there is none; errors of the file system, EEXIST among them.
+ */
+export async function exportSnapshot(
+  dataDirectory: string,
+  genesis: Genesis,
+  file: string,
+): Promise<{ readonly facts: SnapshotFacts; readonly skipped: readonly string[] }> {
+  const folder = dataFoldersOf(dataDirectory).snapshot
+  const names = (await namesIn(folder)).filter((name) => /^\d{8}\.state$/.test(name))
+  const skipped: string[] = []
+  for (const name of names.toSorted().toReversed()) {
+    const found = await loadChecked(join(folder, name), genesis)
+    if (typeof found === 'string') skipped.push(found)
+    else {
+      await saveNew(file, [encodeExportHead(genesis), found.snapshot])
+      return { facts: found.facts, skipped }
+    }
+  }
+  throw new SnapshotFolderError(
+    skipped[0] ?? `${folder} has no snapshot; a validator writes one at the end of each epoch.`,
+  )
+}
+
+/**
+ * Checks the bytes of an exported file against the hash of a genesis.
+ * @throws SnapshotError
+ */
+export function verifySnapshot(bytes: Uint8Array, networkId: Hash): SnapshotFacts {
+  const { genesis, snapshot } = parseExport(bytes, networkId)
+  return checkSnapshot(snapshot, genesis, null)
+}
+
+/**
+ * Checks the bytes of an exported file, and puts its snapshot durably into a data folder without a
+ * log. The validator's next start begins with it.
+ * @throws SnapshotError for the file, SnapshotFolderError for the folder.
+ */
+export async function importSnapshot(
+  bytes: Uint8Array,
+  into: { readonly dataDirectory: string; readonly networkId: Hash; readonly shard: number },
+): Promise<SnapshotFacts> {
+  const { genesis, snapshot } = parseExport(bytes, into.networkId)
+  const facts = checkSnapshot(snapshot, genesis, into.shard)
+  const folders = dataFoldersOf(into.dataDirectory)
+  // Also before the lock, which would be taken from a validator that runs in another container.
+  await refuseLog(folders.log)
+  await realFiles.createFolder(folders.log)
+  const unlock = await realFiles.lock(folders.log).catch((error: unknown) => {
+    throw error instanceof LogError ? new SnapshotFolderError(error.message) : error
+  })
+  try {
+    await refuseLog(folders.log)
+    await saveSnapshot(new SnapshotFolder(folders.snapshot), facts.epoch, snapshot)
+  } finally {
+    await unlock()
+  }
+  return facts
+}
+
+async function refuseLog(folder: string): Promise<void> {
+  if ((await namesIn(folder)).every((name) => name.startsWith('lock'))) return
+  throw new SnapshotFolderError(
+    `${dirname(folder)} has a log, and an old copy of one must not vote: stop the validator, move this folder away and import again (with its own whole log a validator needs no import).`,
+  )
+}
+
+async function saveSnapshot(folder: SnapshotFolder, epoch: number, bytes: Uint8Array) {
+  const newest = (await folder.open()).at(-1)?.epoch ?? 0
+  if (newest >= epoch)
+    throw new SnapshotFolderError(
+      `${folder.pathOf(newest)} is there already, and not older than epoch ${epoch}: start the validator with it, or move it away.`,
+    )
+  try {
+    await folder.run({ kind: 'create' })
+    await folder.run({ kind: 'write', bytes, offset: 0 })
+    await folder.run({ kind: 'sync' })
+    await folder.run({ kind: 'rename', epoch })
+    await folder.run({ kind: 'syncNames' })
+  } finally {
+    await folder.abandon()
+  }
+}
+
+/** A sentence for a file that is not valid, cannot be read, or was pruned just now. */
+async function loadChecked(file: string, genesis: Genesis) {
+  try {
+    const snapshot = await readFile(file)
+    return { snapshot, facts: checkSnapshot(snapshot, genesis, null) }
+  } catch (error) {
+    if (error instanceof SnapshotError || (error instanceof Error && 'syscall' in error))
+      return `${file}: ${error.message}.`
+    throw error
+  }
+}
+
+async function saveNew(file: string, parts: readonly Uint8Array[]): Promise<void> {
+  await realFiles.createFolder(dirname(file))
+  const handle = await open(file, 'wx')
+  try {
+    await writeFile(handle, parts)
+    await handle.sync()
+  } catch (error) {
+    await rm(file, { force: true })
+    throw error
+  } finally {
+    await handle.close()
+  }
+  await realFiles.syncFolder(dirname(file))
+}
+
+async function namesIn(folder: string): Promise<readonly string[]> {
+  return existsSync(folder) ? readdir(folder) : []
+}
