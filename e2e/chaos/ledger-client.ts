@@ -236,7 +236,8 @@ export class LedgerClient {
     if (code === 'NONCE_USED' || code === 'NONCE_TAKEN') return this.#onTaken(row, false)
     const flight = this.#byRow.get(row)
     // Answered, and asked again when it is overdue.
-    if (code === 'NONCE_AHEAD' || code === 'OUTBOX_FULL' || flight === undefined) return
+    if (code === 'NONCE_AHEAD' || code === 'OUTBOX_FULL' || code === 'NOT_VOTING') return
+    if (flight === undefined) return
     if (flight.state === 'done') return
     this.refusals.push(`${code} for ${flight.signed.id.slice(0, 16)}`)
     flight.state = 'done'

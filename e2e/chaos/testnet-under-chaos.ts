@@ -192,8 +192,8 @@ export class TestnetUnderChaos {
   }
 
   /**
-   * Waits until a validator is ready, has a quorum of peers, and executed what its shard had
-   * committed by now.
+   * Waits until a validator is ready or observes, has a quorum of peers, and executed what its
+   * shard had committed by now.
    */
   async untilInSync(seat: Seat): Promise<void> {
     const target = await this.heightOf(seat.shard)
@@ -209,7 +209,8 @@ export class TestnetUnderChaos {
         reply === null
           ? '(no answer)'
           : `(committed ${reply.committedHeight}, executed ${reply.executedHeight}, ${reply.notReady})`
-      return reply !== null && reply.notReady === null && reply.executedHeight >= target
+      const isFollowing = reply !== null && (reply.notReady?.startsWith('observing') ?? true)
+      return isFollowing && reply.executedHeight >= target
     }
     await this.until(`${nameOf(seat)} is in sync with height ${target}`, isInSync, () => seen)
   }

@@ -17,37 +17,33 @@ async function status(typed: string | undefined, json: string | undefined): Prom
   const { statusOf } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
-  const { heightOf } = await import('../run/heights.ts')
+  const { progressOf } = await import('../run/heights.ts')
   const { tableText } = await import('../view/format.ts')
   const { writeJson } = await import('../output.ts')
   const place = localPlace()
   const found = await statusOf(place, testnetName(place, typed))
-  const heights = await Promise.all(found.validators.map(heightOf))
+  const validators = await Promise.all(
+    found.validators.map(async (validator) => {
+      const reply = await progressOf(validator)
+      const { epoch = null, votesFromEpoch = null, notReady = null } = reply ?? {}
+      const height = reply?.committedHeight ?? null
+      return { ...validator, height, epoch, votesFromEpoch, notReady }
+    }),
+  )
   if (json !== undefined) {
-    const validators = found.validators.map((validator, index) => ({
-      ...validator,
-      height: heights[index] ?? null,
-    }))
     writeJson(json, { ...found, validators })
     return exitCode.passed
   }
-  const rows = found.validators.map(
-    ({ name, state, restarts, pid, httpAddress, lastEnd }, index) => {
-      const height = heights[index] ?? null
-      return [
-        name,
-        state,
-        String(height ?? '–'),
-        String(restarts),
-        String(pid ?? '–'),
-        httpAddress,
-        lastEnd ?? '',
-      ]
-    },
-  )
+  const rows = validators.map((each) => [
+    each.name,
+    each.notReady?.match(/^(?:joining|observing).*/)?.[0] ?? each.state,
+    ...[each.height, each.epoch, each.restarts, each.pid].map((value) => String(value ?? '–')),
+    each.httpAddress,
+    each.lastEnd ?? '',
+  ])
   const head = `Testnet ${found.name}: ${found.state}, network ${found.networkId ?? 'not made yet'}`
   process.stdout.write(`${head}\nData ${found.folder}\n\n`)
-  const titles = ['VALIDATOR', 'STATE', 'HEIGHT', 'RESTARTS', 'PROCESS', 'RPC', 'LAST END']
+  const titles = ['VALIDATOR', 'STATE', 'HEIGHT', 'EPOCH', 'RESTARTS', 'PROCESS', 'RPC', 'LAST END']
   process.stdout.write(`${tableText([titles, ...rows])}\n`)
   if (found.problem !== null) process.stdout.write(`\n${found.problem}\n`)
   return exitCode.passed

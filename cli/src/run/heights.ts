@@ -8,7 +8,7 @@ export async function heightsOf(status: TestnetStatus): Promise<readonly (number
   const heights: (number | null)[] = Array.from({ length: status.network?.shards ?? 0 }, () => null)
   await Promise.all(
     status.validators.map(async (validator) => {
-      const height = await heightOf(validator)
+      const height = (await progressOf(validator))?.committedHeight ?? null
       if (height !== null)
         heights[validator.shard] = Math.max(height, heights[validator.shard] ?? 0)
     }),
@@ -16,12 +16,11 @@ export async function heightsOf(status: TestnetStatus): Promise<readonly (number
   return heights
 }
 
-/** Committed height of one validator; null when it does not answer. */
-export async function heightOf({ httpAddress, state }: ValidatorStatus): Promise<number | null> {
+/** The answer of one validator to `shardnet_status`; null when it does not answer. */
+export async function progressOf({ httpAddress, state }: ValidatorStatus) {
   if (state !== 'ready') return null
   try {
-    const reply = await new RpcClient(httpAddress).status({ timeoutMs: ANSWER_MS })
-    return reply.committedHeight
+    return await new RpcClient(httpAddress).status({ timeoutMs: ANSWER_MS })
   } catch (error) {
     if (error instanceof RpcCallError) return null
     throw error

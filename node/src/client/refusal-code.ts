@@ -18,6 +18,7 @@ export const refusalCode = {
   VALIDITY_TOO_FAR: 13,
   UNKNOWN_PAYER: 14,
   OUTBOX_FULL: 15,
+  NOT_VOTING: 16,
 } as const
 
 /** The name of a refusal, as JSON-RPC, metrics and reports show it. */

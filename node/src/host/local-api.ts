@@ -1,4 +1,5 @@
 import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
+import { refusalCode } from '../client/refusal-code.ts'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { LiveStats } from './live/live-stats.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
@@ -66,12 +67,18 @@ export class LocalApi implements ValidatorApi {
       executedHeight: ledger.height,
       epoch: replica.parameters.epoch,
       votesFromEpoch: votingEpochOf(replica),
-      notReady: this.#parts.joining() ?? this.#notReady(),
+      notReady: this.#parts.joining() ?? this.#notReady() ?? this.#observing(),
     }
   }
 
   submit(submission: Submission): SubmitAnswer {
-    return this.#parts.transactions.submit(submission)
+    const { replica, joining, transactions } = this.#parts
+    if (replica.canVote && joining() === null) return transactions.submit(submission)
+    // Not `busy`, after which a client comes back: this may last for an epoch.
+    const { count, firstReference, listener } = submission
+    for (let index = 0; index < count; index++)
+      listener.onRefused((firstReference + index) >>> 0, refusalCode.NOT_VOTING)
+    return { kind: 'taken' }
   }
 
   live(): LiveReading {
@@ -112,6 +119,21 @@ export class LocalApi implements ValidatorApi {
   /** A block got its prepare certificate. */
   announcePrepared(notice: PreparedNotice): void {
     for (const listener of this.#preparedListeners) listener(notice)
+  }
+
+  /**
+   * An observer is not ready: it makes no batches for clients, and whoever counts ready validators
+   * before taking one down has to count those that vote.
+   */
+  #observing(): string | null {
+    const { replica } = this.#parts
+    if (replica.canVote) return null
+    if (replica.parameters.epochLimits.epochBlocks === 0)
+      return 'observing: without epochs it does not vote again'
+    const epoch = votingEpochOf(replica)
+    return epoch === null
+      ? 'observing: a quorum has yet to confirm the current epoch'
+      : `observing: votes from epoch ${epoch}`
   }
 
   #notReady(): string | null {

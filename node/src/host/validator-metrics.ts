@@ -67,12 +67,12 @@ export class ValidatorMetrics {
   }
 
   watch(watched: Watched): void {
-    const { chain, network, shaper, signatures, transactions, diskBytesMax, logFolder } = watched
+    const { chain, network, shaper, signatures, transactions } = watched
     const { handles } = this.metrics
     this.#chain = chain
     watchNetwork(network, shaper, this.metrics)
     this.metrics.onScrape(() => {
-      const { replica, ledger, log } = chain
+      const { replica, ledger } = chain
       handles.accounts.set(ledger.accountCount)
       handles.signatureCpuSeconds.total(signatures.cpuSeconds)
       handles.headerAge.set(this.#headerAges.median)
@@ -81,8 +81,10 @@ export class ValidatorMetrics {
       handles.height.set(replica.tip.height)
       handles.executedHeight.set(ledger.height)
       handles.batchesWaiting.set(transactions.batchesWaiting)
-      handles.logUsed.set(log.bytesUsed)
-      handles.logBudget.set(Math.min(diskBytesMax, log.bytesUsed + logCapacityBytes(logFolder)))
+      handles.epoch.set(replica.parameters.epoch)
+      handles.epochStartHeight.set(replica.parameters.base.height)
+      handles.voting.set(replica.canVote ? 1 : 0)
+      this.#readDisk(watched)
       const { shard, shards, outboxWindow } = ledger.parameters
       let inFlight = 0
       let oldest = 0
@@ -95,6 +97,20 @@ export class ValidatorMetrics {
       handles.outboxInFlight.set(inFlight)
       handles.outboxLagHeights.set(oldest)
     })
+  }
+
+  #readDisk({ chain: { log, index, snapshots }, diskBytesMax, logFolder }: Watched): void {
+    const { handles } = this.metrics
+    const { files } = snapshots.retention
+    const newest = files.at(-1)?.bytes ?? 0
+    const left = files.reduce((rest, { bytes }) => rest - bytes, diskBytesMax)
+    const capacity = Math.min(left, log.bytesUsed + logCapacityBytes(logFolder))
+    handles.logUsed.set(log.bytesUsed)
+    // Pruning goes on only while the next snapshot fits.
+    handles.logBudget.set(Math.max(0, capacity - newest))
+    handles.snapshotBytes.set(newest)
+    handles.logParts.set(index.parts.length)
+    handles.logFirstHeight.set(index.first.height)
   }
 
   onSync({ bytes, syncMs }: GroupSynced): void {
@@ -128,7 +144,7 @@ export class ValidatorMetrics {
         return handles.evidence.inc()
       case 'signedElsewhere':
         return logger.error(
-          'a signature of this validator is missing in its log (is the folder an old copy, or the key in use elsewhere?): it votes no more',
+          'a signature of this validator is missing in its log (is the folder an old copy, or the key in use elsewhere?): it votes no more in this epoch',
         )
       case 'vote':
         return handles.votes.inc({ vote: note.vote })

@@ -31,7 +31,14 @@ function data(timeMs: number, notReady: string | null = null): Record<string, un
   book.onExecuted(executionOf(4, 20, { stale: 2 }))
   book.onCommitted(0.0821)
   nowMs = 10_000
-  const status = { view: 9, committedHeight: 8, executedHeight: 7, notReady }
+  const status = {
+    view: 9,
+    committedHeight: 8,
+    executedHeight: 7,
+    epoch: 2,
+    votesFromEpoch: 2,
+    notReady,
+  }
   const reading = readingOf(book, { timeMs, status })
   return JSON.parse(JSON.stringify(liveView(reading)))
 }
@@ -43,10 +50,13 @@ test('a validator is well, stands still, or says what it lacks', () => {
     text: 'no block for 1 min',
   })
   assert.equal(words.stateOf(data(5_000, 'connected to 1 of the 2 peers')).state, 'bad')
+  for (const text of ['joining: 43 % of the state', 'observing: votes from epoch 3'])
+    assert.deepEqual(words.stateOf(data(5_000, text)), { state: 'wait', text })
 })
 
 test('tiles say what is known, and why something is not', () => {
   const tiles = new Map(words.tilesOf(data(5_000)).map(([name, ...rest]) => [name, rest]))
+  assert.deepEqual(tiles.get('Height'), ['8', 'epoch 2, executed 7, view 9'])
   assert.deepEqual(tiles.get('Transactions a second')?.[0], '2')
   assert.deepEqual(tiles.get('From proposal to commit')?.[0], '82.1 ms')
   assert.deepEqual(tiles.get('From batch to execution'), [

@@ -88,6 +88,8 @@ export class FakeApi implements ValidatorApi {
       view: 9,
       committedHeight: this.height,
       executedHeight: this.height,
+      epoch: 0,
+      votesFromEpoch: 0,
       notReady: this.notReady,
     }
   }

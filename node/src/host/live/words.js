@@ -37,6 +37,7 @@ export function rateOf(perSecond, seconds) {
 
 /** How the validator is, in words, with the colour of a light. */
 export function stateOf({ notReady, timeMs, blocks }) {
+  if (/^(joining|observing)/.test(notReady ?? '')) return { state: 'wait', text: notReady }
   if (notReady !== null) return { state: 'bad', text: `not ready: ${notReady}` }
   const [newest] = blocks
   if (newest === undefined) return { state: 'wait', text: 'ready, no block since it started' }
@@ -52,7 +53,11 @@ export function tilesOf(data) {
   const connected = peers.filter(({ isConnected }) => isConnected).length
   const { commit } = latency
   return [
-    ['Height', count(committedHeight), `executed ${count(executedHeight)}, view ${count(view)}`],
+    [
+      'Height',
+      count(committedHeight),
+      `epoch ${count(data.epoch)}, executed ${count(executedHeight)}, view ${count(view)}`,
+    ],
     [
       'Transactions a second',
       rate === null ? '–' : count(rate),

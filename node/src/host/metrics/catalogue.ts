@@ -33,7 +33,7 @@ const log = {
     kind: 'gauge',
     name: 'shardnet_log_budget_bytes',
     isLean: true,
-    help: 'Bytes at which the validator stops: its budget, or what its file system has room for when that is less, without the 16 MiB that a start after a crash needs.',
+    help: 'Bytes that the log may take: the budget, or what the file system has room for when that is less, without the snapshots and one more like the newest. Above it nothing is pruned, and the validator soon stops.',
   },
 } as const satisfies MetricCatalogue
 
@@ -226,7 +226,7 @@ const processMetrics = {
     kind: 'gauge',
     name: 'shardnet_process_start_time_seconds',
     isLean: true,
-    help: 'Start of the process, since 1970.',
+    help: 'Start of the validator, since 1970. A join starts it again.',
   },
 } as const satisfies MetricCatalogue
 

@@ -101,6 +101,42 @@ const consensus = {
   },
 } as const satisfies MetricCatalogue
 
+const epochs = {
+  epoch: {
+    kind: 'gauge',
+    name: 'shardnet_epoch',
+    isLean: true,
+    help: 'Epoch that this validator is in, from 0.',
+  },
+  epochStartHeight: {
+    kind: 'gauge',
+    name: 'shardnet_epoch_start_height',
+    help: 'Height of the block that ended the epoch before; 0 in the first one.',
+  },
+  voting: {
+    kind: 'gauge',
+    name: 'shardnet_consensus_voting',
+    isLean: true,
+    help: '1 when this validator may vote in its epoch, 0 for an observer.',
+  },
+  snapshotBytes: {
+    kind: 'gauge',
+    name: 'shardnet_snapshot_bytes',
+    isLean: true,
+    help: 'Size of the newest snapshot on disk; 0 without one.',
+  },
+  logParts: {
+    kind: 'gauge',
+    name: 'shardnet_log_parts',
+    help: 'Epochs that the log has a part of, the current one included.',
+  },
+  logFirstHeight: {
+    kind: 'gauge',
+    name: 'shardnet_log_first_height',
+    help: 'Height that the log begins with: it has the blocks above. 0 until it is pruned.',
+  },
+} as const satisfies MetricCatalogue
+
 const batches = {
   batchesMade: {
     kind: 'counter',
@@ -175,7 +211,7 @@ const ledger = {
     kind: 'gauge',
     name: 'shardnet_ledger_supply_amount',
     isLean: true,
-    help: 'Balances plus amounts sent to other shards minus amounts received, at the compared height. It never changes.',
+    help: 'Balances plus amounts sent to other shards minus amounts received, modulo 2^53, at the compared height. It never changes.',
   },
   executeSeconds: {
     kind: 'histogram',
@@ -217,13 +253,13 @@ const crossShard = {
     kind: 'counter',
     name: 'shardnet_crossshard_sent_amount_total',
     isLean: true,
-    help: 'Amounts debited here for payees of other shards, up to the compared height.',
+    help: 'Amounts debited here for payees of other shards, up to the compared height. Exact only below 2^53.',
   },
   receivedAmount: {
     kind: 'counter',
     name: 'shardnet_crossshard_received_amount_total',
     isLean: true,
-    help: 'Amounts credited here from other shards, up to the compared height.',
+    help: 'Amounts credited here from other shards, up to the compared height. Exact only below 2^53.',
   },
 } as const satisfies MetricCatalogue
 
@@ -233,6 +269,7 @@ const crossShard = {
  */
 export const chainCatalogue = {
   ...consensus,
+  ...epochs,
   ...batches,
   ...ledger,
   ...crossShard,

@@ -8,7 +8,8 @@ const EVENT_LOOP_RESOLUTION_MS = 20
 export function watchProcess({ handles, onScrape }: Metrics<NodeCatalogue>): () => void {
   const delay = monitorEventLoopDelay({ resolution: EVENT_LOOP_RESOLUTION_MS })
   delay.enable()
-  handles.startTimeSeconds.set(Date.now() / 1000 - process.uptime())
+  // Not the start of the process: after a join the validator and its counters begin anew in it.
+  handles.startTimeSeconds.set(Date.now() / 1000)
   onScrape(() => {
     const { user, system } = process.cpuUsage()
     handles.cpuSeconds.total(user / 1e6, { mode: 'user' })

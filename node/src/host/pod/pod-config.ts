@@ -17,7 +17,7 @@ export const PodConfig = z
         error: 'a host name with {shard} and {validator} in it',
       })
       .describe('Host of each validator of the same cluster.'),
-    diskBytesMax: z.int().min(1).describe('Budget of the log.'),
+    diskBytesMax: z.int().min(1).describe('Budget of log and snapshots.'),
   })
   .readonly()
 export type PodConfig = z.infer<typeof PodConfig>

@@ -26,8 +26,8 @@ export async function runPod(stopped: Promise<string>, die: (error: unknown) => 
     const setup = await loadNodeSetup(configFile)
     if (!existsSync(dataFoldersOf(setup.config.dataDirectory).log)) {
       const words =
-        'this disk is empty, and its validator has voted before: it follows and never votes again'
-      logger.error(words)
+        'this disk is empty, and its validator has voted before: it joins, and votes from a later epoch'
+      logger.warn(words)
     }
   }
   let timer: NodeJS.Timeout | undefined
