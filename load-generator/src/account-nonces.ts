@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { rpcMethods } from '@shardnet/node/client'
+import { RpcClient, rpcMethods } from '@shardnet/node/client'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { ACCOUNT_ROW_BYTES, LoadError, type LoadNetwork, type Target } from './network.ts'
 import type { NonceTracker } from './nonces.ts'
@@ -7,6 +7,7 @@ import type { NonceTracker } from './nonces.ts'
 /** Calls that a validator takes in one request. */
 const CALLS_PER_REQUEST = 10
 const REQUESTS_AT_ONCE = 8
+const STATUS_TIMEOUT_MS = 3_000
 const REQUEST_TIMEOUT_MS = 10_000
 
 const Answers = z.array(z.object({ id: z.int(), result: rpcMethods.shardnet_getAccount.result }))
@@ -32,10 +33,11 @@ export async function readNonces(
       })
     }
   }
+  const current = await withoutUnready(targets)
   let next = 0
   const work = async (): Promise<void> => {
     for (let request = requests[next++]; request !== undefined; request = requests[next++]) {
-      const validators = targets.filter((target) => target.shard === request?.shard)
+      const validators = current.filter((target) => target.shard === request?.shard)
       const turned = validators
         .map((_, i) => validators[(i + next) % validators.length])
         .filter((validator) => validator !== undefined)
@@ -43,6 +45,19 @@ export async function readNonces(
     }
   }
   await Promise.all(Array.from({ length: REQUESTS_AT_ONCE }, work))
+}
+
+/** A validator that joins answers from an old state: it is left out where its shard has others. */
+async function withoutUnready(targets: readonly Target[]): Promise<readonly Target[]> {
+  const answers = await Promise.allSettled(
+    targets.map((each) => new RpcClient(each.httpAddress).status({ timeoutMs: STATUS_TIMEOUT_MS })),
+  )
+  const ready = targets.filter((_, index) => {
+    const answer = answers[index]
+    return answer?.status === 'fulfilled' && answer.value.notReady === null
+  })
+  const served = new Set(ready.map(({ shard }) => shard))
+  return [...ready, ...targets.filter(({ shard }) => !served.has(shard))]
 }
 
 interface NonceRequest {

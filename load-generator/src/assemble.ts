@@ -2,6 +2,7 @@ import type { z } from 'zod'
 import { style2018Of } from './analysis/block-count.ts'
 import { bottleneckOf } from './analysis/bottleneck.ts'
 import { countingOf } from './analysis/counting.ts'
+import { epochMarksOf } from './analysis/epoch-marks.ts'
 import { resourcesOf } from './analysis/resource-use.ts'
 import type { SliceColumns } from './analysis/slices.ts'
 import { mergedLatency, steadyStateOf } from './analysis/steady-state.ts'
@@ -82,6 +83,7 @@ export function assembleResult(
   const perSecond = (count: number): number => (seconds > 0 ? count / seconds : 0)
   const committedPerSecond = perSecond(measured.committed)
   const resources = resourcesOf(readings, window, cores)
+  const series = mutableColumns(tally)
   return judgedAgain({
     format: RESULT_FORMAT,
     name: network.name,
@@ -128,8 +130,8 @@ export function assembleResult(
       clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
     },
     shards: shardsOf(tally, end),
-    series: mutableColumns(tally),
-    marks: [],
+    series,
+    marks: epochMarksOf(readings, series, end.heightsFirst),
     configuration: configurationOf(request),
   })
 }

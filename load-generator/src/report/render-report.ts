@@ -73,7 +73,7 @@ function plottedPartOf({ series, latency, window, marks, shards, search }: LoadR
   return {
     series,
     window,
-    marks,
+    marks: marks.toSorted((a, b) => a.atMs - b.atMs),
     shards: shards.map((shard) => shard.shard),
     bins: latency.bins,
     summary: latency.summary,

@@ -25,6 +25,9 @@ export interface ValidatorReading {
   readonly fsyncBuckets: ReadonlyMap<number, number>
   readonly busyTransactions: number
   readonly skips: number
+  readonly epoch: number
+  /** Of the block that ended the epoch before; 0 in the first one, and with lean metrics. */
+  readonly epochStartHeight: number
 }
 
 /** All validators that were asked at one moment of a run. */
@@ -69,5 +72,7 @@ export function readingOf(
     fsyncBuckets: scrape.buckets(catalogue.fsyncSeconds.name),
     busyTransactions: total(catalogue.busy),
     skips: total(catalogue.skips),
+    epoch: total(catalogue.epoch),
+    epochStartHeight: total(catalogue.epochStartHeight),
   }
 }

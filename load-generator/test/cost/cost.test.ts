@@ -149,6 +149,8 @@ test('measured egress follows what validators say they sent, by purpose', () => 
     shard,
     validator,
     startTimeSeconds: 1,
+    epoch: 0,
+    epochStartHeight: 0,
     cpuSeconds: 0,
     eventLoopDelaySeconds: 0,
     signatureChecks: 0,

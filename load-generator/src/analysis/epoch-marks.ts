@@ -1,0 +1,35 @@
+import type { Reading } from '../resources/reading.ts'
+import type { ResultMark } from '../result/series-shape.ts'
+import type { SeriesColumns } from '../series.ts'
+
+/**
+ * The epoch ends of a run, in order. Metrics give the height of an end, and the series the interval
+ * in which that height was committed. Of several ends between two readings only the last one has a
+ * known height: its mark names the others. Pure.
+ * @param heightsFirst of each shard when the run began
+ */
+export function epochMarksOf(
+  readings: readonly Reading[],
+  series: Pick<SeriesColumns, 'timeMs' | 'heights'>,
+  heightsFirst: readonly number[],
+): ResultMark[] {
+  const seen = readings.flatMap(({ validators }) => validators.filter((each) => each !== null))
+  const known = seen.filter(({ epoch, epochStartHeight }) => epoch === 0 || epochStartHeight > 0)
+  const previous = new Map<number, number>()
+  const marks: ResultMark[] = []
+  for (const { shard, epoch, epochStartHeight } of known.toSorted((a, b) => a.epoch - b.epoch)) {
+    const first = previous.get(shard) ?? epoch - 1
+    previous.set(shard, epoch)
+    if (first === epoch || epochStartHeight <= (heightsFirst[shard] ?? 0)) continue
+    const row = series.heights.findIndex((heights) => (heights[shard] ?? 0) >= epochStartHeight)
+    const atMs = series.timeMs[row]
+    if (atMs === undefined) continue
+    const ended =
+      first === epoch - 1
+        ? `epoch ${first} ended`
+        : `epochs ${first} to ${epoch - 1} ended, the last one`
+    const text = `shard ${shard}: ${ended} at height ${epochStartHeight}`
+    marks.push({ atMs, kind: 'epoch', text })
+  }
+  return marks.toSorted((a, b) => a.atMs - b.atMs)
+}
