@@ -256,6 +256,29 @@ export const alertCases: readonly AlertCase[] = [
     expected: [['45m', 2]],
   },
   {
+    alert: 'ShardnetDiskFilling',
+    title: 'a pruned log rises and falls, until snapshots leave it too little',
+    series: {
+      [of('shardnet_log_used_bytes', 0, 0)]: '330+2x160 330+2x160',
+      [of('shardnet_log_budget_bytes', 0, 0)]: '1000x160 600x160',
+      [of('shardnet_epoch', 0, 0)]: '5x160 6x160',
+    },
+    expected: [
+      ['39m', 0],
+      ['45m', 0],
+      ['65m', 1],
+    ],
+  },
+  {
+    alert: 'ShardnetValidatorLagging',
+    title: 'an observer keeps up with its shard, and later votes again',
+    series: { ...fourUp, ...fourSteady, [of('shardnet_consensus_voting', 0, 3)]: '0x20 1x60' },
+    expected: [
+      ['4m', 1],
+      ['8m', 0],
+    ],
+  },
+  {
     alert: 'ShardnetOperatorNotReconciling',
     title: 'no operator leads; later one does',
     series: {

@@ -15,7 +15,7 @@ import {
   type Panel,
 } from '@grafana/grafana-foundation-sdk/dashboard'
 import { validator } from '../catalogues.ts'
-import { levelLabels } from '../rules/recording-rule.ts'
+import { byLevel, levelLabels } from '../rules/recording-rule.ts'
 import { laidOut } from './layout.ts'
 import { dataSource } from './panel.ts'
 import { raw, selector } from './select.ts'
@@ -108,7 +108,7 @@ function variable(name: string, label: string, query: string) {
       .current({ selected: true, text: 'All', value: '$__all' })
 }
 
-/** What happened from outside, drawn into every panel: faults first of all. */
+/** What happened, drawn into every panel: faults first of all. */
 function annotations(): readonly Builder<AnnotationQuery>[] {
   return [
     annotation({
@@ -122,6 +122,13 @@ function annotations(): readonly Builder<AnnotationQuery>[] {
       colour: 'red',
       expression: `${selector('up', levelLabels.instance, ['job="shardnet-validator"'])} == 0`,
       text: 'shard {{shard}} {{instance}} does not answer',
+    }),
+    annotation({
+      name: 'Epoch ends',
+      colour: 'green',
+      // By the middle of a shard: a validator that catches up passes old ends.
+      expression: `quantile ${byLevel('by', 'shard')} (0.5, changes(${raw(validator.epoch)}[$__rate_interval])) > 0`,
+      text: 'an epoch of shard {{shard}} ended',
     }),
     annotation({
       name: 'Links shaped',

@@ -155,5 +155,45 @@ export const shardBoard: Board = {
         ),
       ],
     },
+    {
+      title: 'Epochs',
+      panels: [
+        plot(
+          { title: 'Epoch', description: validator.epoch.help, unit: 'none' },
+          { expression: raw(validator.epoch), legend: 'shard {{shard}} {{instance}}' },
+        ),
+        plot(
+          {
+            title: 'Blocks of this epoch',
+            description: 'An epoch closes at epochBlocks, or earlier by epochBytes.',
+            unit: 'none',
+          },
+          {
+            expression: `${raw(validator.height)} - ${raw(validator.epochStartHeight)}`,
+            legend: 'shard {{shard}} {{instance}}',
+          },
+        ),
+        plot(
+          { title: 'Voting', description: validator.voting.help, unit: 'none' },
+          { expression: raw(validator.voting), legend: 'shard {{shard}} {{instance}}' },
+        ),
+        plot(
+          { title: 'Snapshot size', description: validator.snapshotBytes.help, unit: 'bytes' },
+          { expression: raw(validator.snapshotBytes), legend: 'shard {{shard}} {{instance}}' },
+        ),
+        plot(
+          { title: 'Log parts', description: validator.logParts.help, unit: 'none' },
+          { expression: raw(validator.logParts), legend: 'shard {{shard}} {{instance}}' },
+        ),
+        plot(
+          {
+            title: 'First height of the log',
+            description: validator.logFirstHeight.help,
+            unit: 'none',
+          },
+          { expression: raw(validator.logFirstHeight), legend: 'shard {{shard}} {{instance}}' },
+        ),
+      ],
+    },
   ],
 }

@@ -62,8 +62,8 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       name: 'ShardnetValidatorLagging',
       severity: 'warning',
       for: short,
-      expression: `${instance.behind.record} > 30 or up{job="shardnet-validator"} == 0`,
-      summary: `Behind or down: ${ofValidator}`,
+      expression: `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or up{job="shardnet-validator"} == 0`,
+      summary: `Behind, down or not voting: ${ofValidator}`,
       description:
         'It does not help its shard to a quorum. A shard of n stops when more than (n - 1) / 3 of them are in this state.',
       page: 'validator-lagging',
@@ -93,7 +93,7 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
 
 function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
   const full = instance.logFull.record
-  const { logUsed, logBudget, eventLoopDelaySeconds } = validator
+  const { logUsed, logBudget, epoch, eventLoopDelaySeconds } = validator
   return [
     {
       name: 'ShardnetQueueFull',
@@ -118,9 +118,12 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       name: 'ShardnetDiskFilling',
       severity: 'warning',
       for: short,
-      expression: `${full} > 0.8 or (predict_linear(${logUsed.name}[${trend}], 14400) > ${logBudget.name} and ${full} > 0.3)`,
-      summary: `The log is full, or will be within four hours, at ${ofValidator}`,
-      description: 'At its budget a validator stops in good order. Nothing is pruned today.',
+      // A pruned log is a sawtooth below two thirds, whose slope means nothing. The trend is for
+      // networks without epochs: elsewhere the first one ends below a third.
+      expression: `${full} > 0.8 or (predict_linear(${logUsed.name}[${trend}], 14400) > ${logBudget.name} and ${full} > 0.4 unless ${epoch.name} > 0)`,
+      summary: `Log and snapshots outgrow the disk budget at ${ofValidator}`,
+      description:
+        'The state has grown, the disk has less room than the budget, or the log is not pruned. At its budget a validator stops in good order.',
       page: 'disk-filling',
     },
   ]

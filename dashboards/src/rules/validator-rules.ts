@@ -28,7 +28,7 @@ export function instanceRules({ now }: RuleWindows) {
     logFull: {
       record: 'instance:shardnet_log_used:ratio',
       unit: 'percentunit',
-      help: 'Part of the log budget that is used; at 1 the validator stops.',
+      help: 'Part that is used of what snapshots leave to the log. It falls when the log is pruned; from 1 on the validator runs out of disk.',
       expression: `${logUsed.name} / ${logBudget.name}`,
     },
     cpu: {
