@@ -239,6 +239,20 @@ spec:
                           minimum: 1
                           maximum: 60000
                           format: int32
+                        epochBlocks:
+                          type: integer
+                          description: An epoch closes after this many blocks; 0 is one epoch for ever, without pruning.
+                          default: 3600
+                          minimum: 0
+                          maximum: 1000000
+                          format: int32
+                        epochBytes:
+                          type: integer
+                          description: An epoch closes earlier when its blocks have ordered this many bytes.
+                          default: 536870912
+                          minimum: 65536
+                          maximum: 1099511627776
+                          format: int64
                     accounts:
                       type: object
                       description: State at height 0.
@@ -1259,7 +1273,7 @@ spec:
                   maxLength: 32
                 born:
                   type: boolean
-                  description: Whether all validators were ready once. From then on an empty disk never votes.
+                  description: Whether all validators were ready once. From then on an empty disk votes only from a later epoch.
                 defaultImage:
                   type: string
                   description: "What its validators run while spec.image names nothing: the image of the operator when all of them were
@@ -1267,8 +1281,8 @@ spec:
                   maxLength: 512
                 draining:
                   type: boolean
-                  description: Whether validators are on cordoned machines, as far as their part of a shard lacks a budget of its own for
-                    it.
+                  description: Whether validators are on cordoned machines or deleted claims, as far as their part of a shard lacks a
+                    budget of its own for it.
                 height:
                   type: integer
                   description: Height of its newest committed block.

@@ -106,6 +106,7 @@ spec:
                   payloadBytesMax: 65536
                   outboxWindow: 16384
                   networkDelayMs: 100
+                  epochBlocks: 3600
                 genesis:
                   seed: shardnet
                   accountsPerShard: 10000
@@ -172,6 +173,7 @@ spec:
                     payloadBytesMax: 65536
                     outboxWindow: 16384
                     networkDelayMs: 100
+                    epochBlocks: 3600
                   x-kubernetes-validations:
                     - rule: self.viewTimeoutMs > self.idleBlockIntervalMs + 6 * self.networkDelayMs
                       message: above idleBlockIntervalMs + 6 x networkDelayMs
@@ -236,6 +238,20 @@ spec:
                       minimum: 1
                       maximum: 60000
                       format: int32
+                    epochBlocks:
+                      type: integer
+                      description: An epoch closes after this many blocks; 0 is one epoch for ever, without pruning.
+                      default: 3600
+                      minimum: 0
+                      maximum: 1000000
+                      format: int32
+                    epochBytes:
+                      type: integer
+                      description: "An epoch closes earlier when its blocks have ordered this many bytes. Left out, it is chosen when the
+                        network is made: 512 MiB, or less to fit storage.size."
+                      minimum: 65536
+                      maximum: 1099511627776
+                      format: int64
                 genesis:
                   type: object
                   description: State at height 0; it cannot change later.

@@ -30,12 +30,12 @@ groups:
           description: One silent validator of four skips a quarter of the views; more points to the network or to overload.
           runbook_url: docs/runbooks/skip-rate-high.md
       - alert: ShardnetValidatorLagging
-        expr: instance:shardnet_behind:seconds > 30 or up{job="shardnet-validator"} == 0
+        expr: instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or up{job="shardnet-validator"} == 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "Behind or down: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}"
+          summary: "Behind, down or not voting: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}"
           description: It does not help its shard to a quorum. A shard of n stops when more than (n - 1) / 3 of them are in this state.
           runbook_url: docs/runbooks/validator-lagging.md
       - alert: ShardnetOutboxStuck
@@ -75,13 +75,13 @@ groups:
           description: Votes leave late, views time out. The machine is too small or shared.
           runbook_url: docs/runbooks/event-loop-lag.md
       - alert: ShardnetDiskFilling
-        expr: instance:shardnet_log_used:ratio > 0.8 or (predict_linear(shardnet_log_used_bytes[30m], 14400) > shardnet_log_budget_bytes and instance:shardnet_log_used:ratio > 0.3)
+        expr: instance:shardnet_log_used:ratio > 0.8 or (predict_linear(shardnet_log_used_bytes[30m], 14400) > shardnet_log_budget_bytes and instance:shardnet_log_used:ratio > 0.4 unless shardnet_epoch > 0)
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: The log is full, or will be within four hours, at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: At its budget a validator stops in good order. Nothing is pruned today.
+          summary: Log and snapshots outgrow the disk budget at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          description: The state has grown, the disk has less room than the budget, or the log is not pruned. At its budget a validator stops in good order.
           runbook_url: docs/runbooks/disk-filling.md
       - alert: ShardnetOperatorNotReconciling
         expr: max by (cluster, job) (up{job="shardnet-operator"}) == 0 or max by (cluster, job) (shardnet_operator_is_leader) == 0 or max by (cluster, job) (shardnet_operator_watch_age_seconds) > 300 or sum by (cluster, job) (rate(shardnet_operator_reconcile_errors_total[5m])) > 0.5 * sum by (cluster, job) (rate(shardnet_operator_reconcile_seconds_count[5m]))

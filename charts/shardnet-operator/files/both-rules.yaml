@@ -161,6 +161,7 @@
   verbs:
     - list
     - patch
+    - watch
 - apiGroups:
     - policy
   resources:

@@ -27,6 +27,7 @@
   verbs:
     - list
     - patch
+    - watch
 - apiGroups:
     - ""
   resources:
