@@ -2,7 +2,7 @@ import { digest2Bytes32 } from '@chainsafe/as-sha256'
 import { asciiBytes } from '../primitives/bytes.ts'
 import { hashOfBytes, sha256, type Hash } from '../primitives/hash.ts'
 import { grown, type KeyTable, type Row } from './key-table.ts'
-import { copyDigest, type RowHasher } from './row-hasher.ts'
+import { copyDigest, SLICE_ROWS, type RowHasher } from './row-hasher.ts'
 
 const HASH_WORDS = 8
 const KEY_BYTES = 32
@@ -54,7 +54,7 @@ export class KeyTries {
 
   /** Puts a new row below `head`; returns the new head. */
   insert(head: TrieNode, row: Row): TrieNode {
-    if (row >= this.#placedCount) this.#placeNewRows()
+    while (row >= this.#placedCount) this.#placeNewRows()
     if (head === 0) return row + 1
     const place = this.#places.subarray(row * KEY_BYTES, (row + 1) * KEY_BYTES)
     const nearest = this.leafTowards(head, place)
@@ -111,7 +111,8 @@ export class KeyTries {
   /** Hashes all marked branches, deepest first; the leaf hashes below them must be up to date. */
   hashMarked(): void {
     for (const list of this.#dirty.toReversed()) {
-      if (list.length > 0) this.#hashLevel(list)
+      for (let first = 0; first < list.length; first += SLICE_ROWS)
+        this.#hashLevel(list.slice(first, first + SLICE_ROWS))
       list.length = 0
     }
   }
@@ -129,11 +130,12 @@ export class KeyTries {
     return hashOfBytes(new Uint8Array(words.buffer))
   }
 
-  /** `placeOf` for the keys of all rows that came since, in one go. */
+  /** `placeOf` for the keys of the next rows that came since, in one go. */
   #placeNewRows(): void {
-    const { keyWords, count } = this.#rows
+    const { keyWords } = this.#rows
     const hasher = this.#hasher
     const first = this.#placedCount
+    const count = Math.min(this.#rows.count, first + SLICE_ROWS)
     if (this.#places.length < count * KEY_BYTES)
       this.#places = grown(this.#places, new Uint8Array(keyWords.byteLength))
     hasher.reserve(count - first)

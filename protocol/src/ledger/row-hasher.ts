@@ -7,6 +7,8 @@ const DIGEST_WORDS = 8
  * only a rest of three is filled up.
  */
 const LANES = 4
+/** Rows to hash in one go. A hasher never shrinks: a whole state would keep 96 bytes a row. */
+export const SLICE_ROWS = 4_096
 
 /**
  * SHA-256 over many 64-byte rows at once: the caller fills `rows`, runs, and reads `digests`.

@@ -2,7 +2,7 @@ import { HASH_BYTES, hashOfBytes, type Hash } from '../primitives/hash.ts'
 import { slotRangeOf } from '../wire/committee.ts'
 import { ACCOUNT_TAG } from './account-leaf.ts'
 import type { AccountRow, AccountTable } from './account-table.ts'
-import { copyDigest, RowHasher } from './row-hasher.ts'
+import { copyDigest, RowHasher, SLICE_ROWS } from './row-hasher.ts'
 import { KeyTries, type TrieNode } from './key-trie.ts'
 import { NodePages } from './node-pages.ts'
 
@@ -56,7 +56,9 @@ export class StateTree {
     this.#stamp += 1
     this.#tries.beginBlock()
     this.#linkNewRows()
-    this.#hashLeaves()
+    const { touchedCount } = this.#accounts
+    for (let first = 0; first < touchedCount; first += SLICE_ROWS)
+      this.#hashLeaves(first, Math.min(SLICE_ROWS, touchedCount - first))
     let count = this.#markSlots()
     for (let depth = SLOT_DEPTH - 1; depth >= 0; depth--) count = this.#hashDense(depth, count)
   }
@@ -96,17 +98,16 @@ export class StateTree {
     }
   }
 
-  #hashLeaves(): void {
+  #hashLeaves(first: number, count: number): void {
     const accounts = this.#accounts
     const hasher = this.#hasher
-    const count = accounts.touchedCount
     hasher.reserve(count)
-    for (let i = 0; i < count; i++) this.#writeLeafRow(i, accounts.touched[i] ?? 0)
+    for (let i = 0; i < count; i++) this.#writeLeafRow(i, accounts.touched[first + i] ?? 0)
     hasher.run(count)
     for (let i = 0; i < count; i++) {
       copyDigest(
         accounts.leafWords,
-        (accounts.touched[i] ?? 0) * HASH_WORDS,
+        (accounts.touched[first + i] ?? 0) * HASH_WORDS,
         hasher.digests,
         i * HASH_WORDS,
       )
