@@ -10,7 +10,7 @@ import {
   type ByteReader,
   type Decoded,
 } from '../primitives/byte-reader.ts'
-import { bytesOfHash, hashOfBytes, sha256, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import { bytesOfHash, hashOfBytes, sha256, ZERO_HASH } from '../primitives/hash.ts'
 import type { Roots } from '../wire/block.ts'
 import { pairLeafOf, readPairState } from '../wire/import-bundle.ts'
 import type { SnapshotContext } from './context.ts'

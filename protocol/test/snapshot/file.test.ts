@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { crc32 } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Ledger, StateStoreError } from '../../src/ledger/index.ts'
 import { hexOf, joinBytes, ZERO_HASH } from '../../src/primitives/index.ts'
 import { draftSnapshot, readSnapshot, SnapshotError } from '../../src/snapshot/index.ts'
