@@ -5,7 +5,13 @@ import { measureHalfLoad } from './half-load-bench.ts'
 import { measureGenerator } from './generator-bench.ts'
 import { measureMonitoring } from './monitoring-bench.ts'
 import { measureOutage } from './outage-bench.ts'
-import { measureExecution, measureLog, measureNetwork, measureSignatures } from './part-benches.ts'
+import {
+  measureExecution,
+  measureLog,
+  measureNetwork,
+  measureSignatures,
+  measureSnapshot,
+} from './part-benches.ts'
 import { measureSaturation } from './saturation-bench.ts'
 import { measureEpochCost, measureEpochEnds } from './epoch-bench.ts'
 
@@ -32,6 +38,7 @@ export type BenchName =
   | 'outage'
   | 'epoch-ends'
   | 'epoch-cost'
+  | 'snapshot'
   | 'monitoring'
 
 /** All benches, in the order in which they run. */
@@ -77,6 +84,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     needs: ['saturation'],
     isOnlyByName: true,
     measure: measureEpochCost,
+  },
+  snapshot: {
+    text: 'writing and joining 1,000,000 accounts; only by name',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureSnapshot,
   },
   monitoring: {
     text: 'dashboards, rules, scrapes; only by name, needs Prometheus or Go to build it',

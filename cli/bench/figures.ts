@@ -171,6 +171,44 @@ export const figureDefinitions = {
     text: 'Counting and judging a run of 10 million transactions, in a process of its own.',
   },
   analysisMegabytes: { unit: 'MB', text: 'Most memory of that process.' },
+  freezeMs: { unit: 'CPU ms', text: 'Freezing a state of 1,000,000 accounts for its snapshot.' },
+  fullBlockMs: {
+    unit: 'CPU ms',
+    text: 'Executing a full block of transfers on that state, the fastest of three.',
+  },
+  snapshotWriteSeconds: { unit: 'CPU s', text: 'Making and writing its snapshot file.' },
+  snapshotSliceP99Ms: { unit: 'ms', text: 'One slice of that work, 99 %.' },
+  snapshotSliceMaxMs: { unit: 'CPU ms', text: 'The longest slice.' },
+  stateHashSeconds: {
+    unit: 'CPU s',
+    text: 'Hashing that state once: making its ledger and root from rows in memory.',
+  },
+  joinSeconds: {
+    unit: 'CPU s',
+    text: 'Fetching it from three peers, writing its file and loading that.',
+  },
+  joinToStateHash: { unit: 'ratio', text: 'Joining over hashing the state once.', atMost: 4 },
+  joinMegabytes: { unit: 'MB', text: 'Most memory of the process that joins.', atMost: 500 },
+  joinBytesToState: {
+    unit: 'ratio',
+    text: 'Requests and answers over 56 bytes an account.',
+    atMost: 1.05,
+  },
+  joinEpoch10Bytes: {
+    unit: 'bytes',
+    text: 'Requests and answers of a join of 10,000 accounts in epoch 10.',
+  },
+  joinEpoch10Ms: { unit: 'CPU ms', text: 'That join, the fastest of three.' },
+  joinEpoch100Bytes: {
+    unit: 'bytes',
+    text: 'Requests and answers of a join of 10,000 accounts in epoch 100.',
+  },
+  joinEpoch100Ms: { unit: 'CPU ms', text: 'That join, the fastest of three.' },
+  joinEpoch1000Bytes: {
+    unit: 'bytes',
+    text: 'Requests and answers of a join of 10,000 accounts in epoch 1,000.',
+  },
+  joinEpoch1000Ms: { unit: 'CPU ms', text: 'That join, the fastest of three.' },
   monitoringGenerationSeconds: {
     unit: 's',
     text: 'Making all dashboards, rules and alerts, from the start of the process to its end.',

@@ -3,6 +3,7 @@ import {
   measureLogRates,
   measureNetworkRates,
   measureSignatureRates,
+  measureSnapshotCosts,
   refuseMemoryFileSystem,
 } from '@shardnet/node/bench'
 import { mkdir } from 'node:fs/promises'
@@ -15,6 +16,7 @@ const MEASURED_BLOCK = 2_000
 const LARGE_FRAME_BYTES = 262_144
 const SMALL_FRAME_BYTES = 150
 const NETWORK_MEGABYTES = 50
+const SNAPSHOT_ACCOUNTS = 1_000_000
 
 /** The signature kernel beside node:crypto. */
 export async function measureSignatures({ note }: BenchContext): Promise<Figures> {
@@ -55,6 +57,11 @@ export async function measureLog({ note }: BenchContext): Promise<Figures> {
     logSyncP99Ms: rates.syncMs.p99,
     logRecoveryMebibytesPerSecond: rates.recoveryMebibytesPerSecond,
   }
+}
+
+/** Freezing, writing and joining a large state, without a network. */
+export function measureSnapshot({ signal }: BenchContext): Promise<Figures> {
+  return measureSnapshotCosts(SNAPSHOT_ACCOUNTS, signal)
 }
 
 /** Two processes on loopback. */

@@ -1,5 +1,6 @@
 /** What the tests of other rooms take of ours: a shard in memory, and forged messages. */
 export { Cluster } from './consensus/cluster.ts'
 export { Forge } from './consensus/forge.ts'
-export { seeded, testAccount } from './ledger/support/world.ts'
+export { batchOf, blockOf, parametersOf, seeded, testAccount } from './ledger/support/world.ts'
 export * from './crossshard/support.ts'
+export { snapshotContextOf, snapshotLinkOf } from './snapshot/support.ts'
