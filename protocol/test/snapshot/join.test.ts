@@ -111,6 +111,8 @@ test('nor does one that withholds a newer state, vanishes, or cuts the state oth
     assert.deepEqual(joined.file, file)
     assert.ok(joined.ms < TIMEOUT_MS)
   }
+  // Even a peer that has all the time cannot make its cut the file.
+  assert.deepEqual(run(joinOf(), [recut, switching(1, () => null, honest)]).file, file)
 })
 
 test('a snapshot below the least epoch is not taken, and one that comes later is', () => {
