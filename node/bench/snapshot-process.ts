@@ -23,6 +23,7 @@ type Figures = Record<string, number>
 
 /** Transfers of 168 bytes in 4 MiB. */
 const BLOCK_TRANSFERS = 24_966
+const BATCH_TRANSFERS = 3_000
 const ACCOUNT_BYTES = 56
 const SMALL_ACCOUNTS = 10_000
 const TURNS = [0, 1, 2]
@@ -77,7 +78,9 @@ function fullBlockMs(ledger: Ledger, nonce: number): number {
     nonce,
     to: [{ address: accountAt(i * step + 1).address, amount: 1 }],
   }))
-  const block = blockOf(ledger, { batches: [batchOf(transfers)] })
+  const batches = []
+  while (transfers.length > 0) batches.push(batchOf(transfers.splice(0, BATCH_TRANSFERS)))
+  const block = blockOf(ledger, { batches })
   const { value, ms } = timed(() => ledger.executeBlock(block))
   mustHold(value.resultCounts[0] === BLOCK_TRANSFERS, 'measured transfers succeed')
   return ms
