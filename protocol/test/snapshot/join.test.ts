@@ -112,7 +112,10 @@ test('nor does one that withholds a newer state, vanishes, or cuts the state oth
     assert.ok(joined.ms < TIMEOUT_MS)
   }
   // Even a peer that has all the time cannot make its cut the file.
-  assert.deepEqual(run(joinOf(), [recut, switching(1, () => null, honest)]).file, file)
+  const own = { ...context, pieceBytes: 280 }
+  const expected = fileOf(ledgerOf({ count: 40 }), own)
+  const late = switching(1, () => null, serverOf(own, expected))
+  assert.deepEqual(run(joinOf(own), [honest, late]).file, expected)
 })
 
 test('a snapshot below the least epoch is not taken, and one that comes later is', () => {
