@@ -63,6 +63,7 @@ export class Replica {
 
   /** Starts from an epoch end as a network starts from its genesis block: without a birth. */
   beginEpoch({ link, inNext, acknowledged }: EpochStart): void {
+    // mutant: filler-as-base
     const parameters = parametersAfter(this.parameters, link.header)
     this.#epoch = createEpochParts(parameters, { inNext, acknowledged })
     this.imports.dropNamed()

@@ -125,7 +125,9 @@ function refuse(
 
 /** One peer message; returns why it is refused, NOTHING_NEW, or null. */
 function onMessage(replica: Replica, from: number, message: PeerMessage): string | null {
+  // mutant: open-in-any-epoch
   const epoch = epochOf(message) ?? replica.parameters.epoch
+  // mutant: vote-of-any-epoch
   if (epoch !== replica.parameters.epoch) return onOtherEpoch(replica, from, message, epoch)
   switch (message.kind) {
     case 'link':

@@ -57,6 +57,7 @@ export function freezeAccounts(table: AccountTable, places: Uint8Array): FrozenT
       setSafeInteger(view, offset, balances[row] ?? 0)
       setSafeInteger(view, offset + 8, bases[row] ?? 0)
       view.setUint32(offset + 16, highs[row] ?? 0)
+      // mutant: no-bitmaps
       view.setUint32(offset + 20, lows[row] ?? 0)
     },
   }
@@ -76,6 +77,7 @@ export function addAccountRows(table: AccountTable, rows: Uint8Array): void {
 }
 
 export function freezeCells(table: CellTable, places: Uint8Array): FrozenTable {
+  // mutant: no-cells
   const { count } = table
   const lengths = table.lengths.slice(0, count)
   const values = table.values.slice(0, count * CELL_VALUE_BYTES_MAX)
@@ -104,6 +106,7 @@ export function freezePairs(table: PairTable, height: number): FrozenState['pair
   return must(table.recordAt(height), 'the height is sealed').pairs.map((state, other) => {
     if (state === null) return null
     const outbox = table.outboxOf(other)
+    // mutant: all-acknowledged
     const messages = outbox.messagesOf(state.acknowledged, state.outSequence - state.acknowledged)
     return { state, frontier: outbox.frontier(), messages }
   })

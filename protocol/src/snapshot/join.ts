@@ -209,6 +209,7 @@ export class Join {
     const { key, piece } = wanted
     peer.pending.delete(key)
     if (peer.download?.rows.has(key) === true) return null
+    // mutant: unchecked-piece, misplaced-piece
     if (!isPiece(piece, rows)) {
       // Not for ever: it may be the one honest peer, with a fault that passes.
       rest(peer, nowMs + this.#options.timeoutMs)

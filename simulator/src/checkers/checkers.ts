@@ -89,7 +89,7 @@ export class Checkers implements MachineWatch {
   }
 
   onFolder(machine: Machine, event: FolderEvent): void {
-    this.folders.take(machine, event)
+    if (this.verdict.isClean) this.folders.take(machine, event)
   }
 
   onServed(machine: Machine, request: ServeRequest, answer: PeerMessage | null): void {
@@ -149,7 +149,9 @@ export class Checkers implements MachineWatch {
 
   onCommit(machine: Machine, effect: CommitEffect): void {
     const { shard } = machine.seat
-    if (this.agreement.onCommit(machine, effect)) this.#epochs[shard]?.onFinal(effect)
+    const isNew = this.agreement.onCommit(machine, effect)
+    // Behind a fork the new heights are of two chains.
+    if (isNew && this.verdict.isClean) this.#epochs[shard]?.onFinal(effect)
     for (const validator of machine.process?.replica.votes.suspects ?? []) {
       this.verdict.check(!this.#isHonest({ shard, validator }), 'I10 blame', () => {
         return `${machine.name} suspects ${shard}/${validator}, which is honest`

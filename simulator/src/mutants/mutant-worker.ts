@@ -10,6 +10,7 @@ import type { HuntMessage, Mutant, MutantResult } from './mutant.ts'
 const { mutant, seedsMax } = workerData as { readonly mutant: Mutant; readonly seedsMax: number }
 const missed = mutateOnLoad(mutant.edits)
 const { drawWorldPlan } = await import('../world/world-plan.ts')
+const { drawFocusedPlan } = await import('../world/focused-plan.ts')
 const { createWorld } = await import('../adversary/lying-world.ts')
 const { drawTwinsPlan } = await import('../twins/twins-plan.ts')
 const { TwinsWorld } = await import('../twins/twins-world.ts')
@@ -32,6 +33,7 @@ function inTwins(seed: number): Violation | null {
 }
 
 function inTestnets(seed: number): Violation | null {
+  if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
   return createWorld(drawWorldPlan(seed)).run().violation ?? inTwins(seed)
 }
 

@@ -1,3 +1,5 @@
+import type { Focus } from '../world/focused-plan.ts'
+
 /**
  * What becomes of the code below a mark: this text instead of it (an empty one leaves it out), or
  * another text for a part that stands there once. `$&` is what was there.
@@ -11,6 +13,8 @@ export interface Mutant {
   readonly edits: Readonly<Record<string, Edit>>
   /** The rule of the safety proof that it breaks: a lone voter hunts it, and has to name that. */
   readonly rule?: string
+  /** Hunted in worlds with short epochs and these faults alone, which find it sooner. */
+  readonly focus?: Focus
   /** Takes more seeds than a gate has: hunted at night. */
   readonly isRare?: boolean
 }

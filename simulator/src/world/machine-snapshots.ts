@@ -88,6 +88,8 @@ export class MachineSnapshots {
     for (const file of this.retention.files)
       if (!before.includes(file)) this.#report({ kind: 'saved', ...file })
     if (next.done === true) return this.#endRun()
+    // Into the page cache, which takes no time.
+    if (next.value.kind === 'write') return this.#take(next.value, steps)
     const delayMs = machine.random.exponential(machine.world.plan.syncMs) * machine.disk.slowness
     machine.later(delayMs, () => machine.guarded(() => this.#take(next.value, steps)))
   }

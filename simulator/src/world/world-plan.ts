@@ -122,7 +122,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
   const shards = random.pick(SHARDS)
   const size = random.pick(SIZES[shards] ?? [4])
   const epochs = drawEpochPlan(new Random(seed, 'epochs'))
-  const stormMs = random.between(5_000, 25_000) + (epochs.isFocused ? 15_000 : 0)
+  const stormMs = random.between(5_000, 25_000) + (epochs.isFocused ? 10_000 : 0)
   const drawn: WorldPlan = {
     seed,
     kind,
@@ -153,7 +153,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     isCrowded: new Random(seed, 'crowded').chance(CROWDED_SHARE),
     liars: drawLiars(new Random(seed, 'liars')),
     stormMs,
-    heightsAim: epochs.isFocused ? 25 : shards === 1 ? 50 : random.pick([15, 25, 50]),
+    heightsAim: epochs.isFocused ? 15 : shards === 1 ? 45 : random.pick([15, 25, 45]),
     isCryptoReal: seed % REAL_CRYPTO_ONE_IN === REAL_CRYPTO_ONE_IN - 1,
     isFounded: seed % FOUNDED_ONE_IN === 1,
     isDecodingApart: seed % DECODING_APART_ONE_IN === 0,

@@ -63,6 +63,7 @@ export function* findAnswer(index: ChainIndex, request: ServeRequest): Lookup<Pe
     }
     case 'link': {
       if (request.epoch < index.first.epoch) return stamped({ kind: 'gone' }, request.epoch)
+      // mutant: newest-link
       const link = index.partOf(request.epoch + 1)?.link
       return link ? { kind: 'link', link } : null
     }

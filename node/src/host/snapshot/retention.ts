@@ -40,6 +40,7 @@ export interface RetentionOptions {
 }
 
 /** If one of them rots, the other one and the log behind it give the state. */
+// mutant: one-snapshot
 const SNAPSHOTS_KEPT = 2
 /**
  * Older parts stay for validators that were away and for the safety check, while the log is within
@@ -78,6 +79,7 @@ export class Retention {
    * all would leave nobody with its snapshot.
    */
   get isHoldingCheckpoint(): boolean {
+    // mutant: unheld-checkpoint
     return this.#frozen !== null || this.#writing !== null
   }
 
@@ -131,8 +133,10 @@ export class Retention {
         yield { kind: 'write', bytes, offset }
         offset += bytes.length
       }
+      // mutant: unsynced-snapshot
       yield { kind: 'sync' }
       yield { kind: 'rename', epoch }
+      // mutant: unsynced-name
       yield { kind: 'syncNames' }
       const others = this.#files.filter((file) => file.epoch !== epoch)
       this.#files = [...others, { epoch, bytes: offset }].sort((a, b) => a.epoch - b.epoch)
@@ -152,11 +156,13 @@ export class Retention {
     const first = this.#firstKeptEpoch()
     if (first > index.first.epoch) index.dropBefore(first)
     const { segment } = placeOf(index.first.position)
+    // mutant: kept-segment
     while ((log.earlier[0]?.number ?? segment) < segment) yield { kind: 'removeSegment' }
   }
 
   #firstKeptEpoch(): number {
     const { index, log, diskBytesMax, partsMax = PARTS_MAX } = this.#options
+    // mutant: pruned-first
     const needed = this.#files.at(-SNAPSHOTS_KEPT)?.epoch ?? 0
     const first = index.parts.find(({ epoch, position }, at) => {
       const before = log.earlier.filter(({ number }) => number < placeOf(position).segment)

@@ -22,6 +22,7 @@ export function onEpochLink(replica: Replica, link: EpochLink): string | null {
   const known = isOfLast ? base.hash : held && blockHashOf(held.header)
   if (known === blockHashOf(link.header)) return NOTHING_NEW
   const fault = checkEpochLink(link, shard, trustOf(replica.parameters))
+  // mutant: unchecked-link
   if (fault !== null) return fault
   if (known !== null) {
     replica.halt(`epoch ${link.header.epoch} has a second end`, [link.certificate])
@@ -56,6 +57,7 @@ export function onEpochGone(replica: Replica, from: number): void {
  */
 export function tryHandOver(replica: Replica): void {
   const { link } = replica.handover
+  // mutant: early-handover
   if (link === null || replica.final.deliveredHeight < link.header.height) return
   const end = replica.blocks.get(replica.tip.hash)
   const { inNext, acknowledged } = must(end?.ordering, 'the tip has its ordering')
@@ -65,10 +67,12 @@ export function tryHandOver(replica: Replica): void {
   replica.beginEpoch(start)
   for (const record of records) {
     if (record.kind === 'birth') replica.own.onBirth(true)
+    // mutant: unlogged-start
     if (record.kind !== 'batch') replica.log(record)
     else {
       const entry = replica.batches.ensure(batchDigestOf(record.signed.header), record.signed)
       entry.renew(must(unordered[replica.batches.takeOwnNext() - 1], 'one record for each batch'))
+      // mutant: late-renewal
       writeBatch(replica, entry)
     }
   }

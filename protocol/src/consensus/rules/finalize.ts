@@ -48,6 +48,7 @@ export function newestCommitted({ handover, certificates }: Replica): Hash {
  */
 function finalBy(replica: Replica, certified: Hash): Hash {
   const entry = replica.blocks.get(certified)
+  // mutant: final-filler
   if (!entry?.proposal || entry.body.mark === undefined) return certified
   const target = entry.body.mark.kind === 'filler' ? entry.body.mark.end : certified
   const end = replica.blocks.get(target)?.proposal

@@ -75,6 +75,7 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
     ordering.epoch.kind === 'open' ? HINT_LEAD_MAX : Infinity,
   )
   const closing = closingBodyOf(ordering.epoch, executed.height, replica.parameters)
+  // mutant: closing-orders-1
   if (closing !== null)
     return { parent, body: closing, executed, hasWork: closing.mark?.kind === 'end' }
   const body = chooseBody(replica, parent, ordering, executed.height)

@@ -34,5 +34,6 @@ export function onEpochOpen(replica: Replica, from: number, nonce: number): void
  */
 export function votingEpochOf({ canVote, handover, parameters }: Replica): number | null {
   if (canVote) return parameters.epoch
+  // mutant: unasked-rejoin
   return handover.open.size >= parameters.quorum ? parameters.epoch + 1 : null
 }

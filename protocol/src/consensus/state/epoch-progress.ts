@@ -28,6 +28,7 @@ export function closingBodyOf(
 ): BlockBody | null {
   if (parent.kind === 'open') return null
   if (parent.kind === 'ended') return { ...EMPTY_BODY, mark: { kind: 'filler', end: parent.end } }
+  // mutant: early-end
   if (executedHeight < parent.height) return EMPTY_BODY
   const next = committeeHashOf(committeeAt(committee, epoch + 1))
   return { ...EMPTY_BODY, mark: { kind: 'end', previous: base.hash, committee: next } }
@@ -46,7 +47,9 @@ export function applyProgress(
   { hash, height, executed, body }: Block,
   parameters: ReplicaParameters,
 ): EpochProgress | null {
+  // mutant: any-committee
   const closing = closingBodyOf(parent, executed.height, parameters)
+  // mutant: closing-orders-2
   if (closing !== null && bodyRootOf(closing) !== bodyRootOf(body)) return null
   if (parent.kind !== 'open')
     return body.mark?.kind === 'end' ? { kind: 'ended', end: hash } : parent

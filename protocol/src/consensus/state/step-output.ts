@@ -65,6 +65,7 @@ export class StepOutput {
   /** The next record begins a group, and nothing follows from those before it any more. */
   endEpoch(): void {
     this.#closeGroup()
+    // mutant: old-groups
     this.#groups.length = 0
   }
 
