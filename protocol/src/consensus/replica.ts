@@ -31,6 +31,9 @@ import { Handover } from './state/handover.ts'
 import { genesisOrdering, type Ordering } from './state/ordering.ts'
 import type { EpochStart } from '../wire/epoch-link.ts'
 
+/** The sides of a fork may be so many epochs apart, and the one ahead still notices. */
+const RECENT_EPOCHS = 1_024
+
 /**
  * One validator's protocol state: plain data that `step` changes in place. Safety rests on `own`
  * (what we signed), `committedView` (below it nobody votes) and the three certificate maps.
@@ -40,6 +43,7 @@ export class Replica {
   #clock: Clock = { monotonicMs: 0, wallMs: 0 }
   #isHalted = false
   #nonce: number | null = null
+  readonly #ends = new Map<number, Hash>()
 
   readonly execution: ExecutionState
   readonly imports: ImportPool
@@ -66,9 +70,16 @@ export class Replica {
     // mutant: filler-as-base
     const parameters = parametersAfter(this.parameters, link.header)
     this.#epoch = createEpochParts(parameters, { inNext, acknowledged })
+    this.#ends.set(link.header.epoch, parameters.base.hash)
+    this.#ends.delete(link.header.epoch - RECENT_EPOCHS)
     this.imports.dropNamed()
     this.pacemaker.resumeIn(parameters.base.view)
     this.output.endEpoch()
+  }
+
+  /** Hashes of the last epoch ends that this replica passed, by the epoch that they end. */
+  get ends(): ReadonlyMap<number, Hash> {
+    return this.#ends
   }
 
   /** Of the current epoch, as are the parts that follow. */

@@ -12,11 +12,13 @@ function isBelowFirstEnd(message: PeerMessage): boolean {
 test('blocks that the signers of an end have pruned come from a member that has not', () => {
   const cluster = new Cluster(4, 1, [], { epochBlocks: 4, epochBytes: 2 ** 30 })
   // Validator 3 commits the end without the blocks below it, and 2 is not among the signers.
+  const endView = 6
   cluster.tamper = (from, to, message) => {
-    const isProof = message.kind === 'link' || message.kind === 'certificate'
-    const isCommit = message.kind === 'vote' && message.vote.kind === 'commit'
-    const isLost = isBelowFirstEnd(message) || isProof || (from === 2 && isCommit)
-    return to === 3 && isLost ? [] : [message]
+    if (to !== 3) return [message]
+    if (epochOf(message) !== 0) return []
+    if (message.kind === 'proposal' && message.proposal.body.mark !== undefined) return [message]
+    if (message.kind !== 'vote' || message.vote.view !== endView) return []
+    return from === 2 && message.vote.kind === 'commit' ? [] : [message]
   }
   cluster.run(15_000)
   const { replica, notes } = cluster.machine(3)

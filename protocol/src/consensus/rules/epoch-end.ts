@@ -16,16 +16,15 @@ import { votingEpochOf } from './rejoin.ts'
 /** A link from a peer counts as the commit certificate of the epoch end. */
 export function onEpochLink(replica: Replica, link: EpochLink): string | null {
   const { epoch, base, shard } = replica.parameters
-  const isOfLast = link.header.epoch === epoch - 1
-  if (link.header.epoch !== epoch && !isOfLast) return NOTHING_NEW
+  const ended = link.header.epoch
   const held = replica.handover.link
-  const known = isOfLast ? base.hash : held && blockHashOf(held.header)
-  if (known === blockHashOf(link.header)) return NOTHING_NEW
+  const known = ended === epoch ? held && blockHashOf(held.header) : replica.ends.get(ended)
+  if (known === undefined || known === blockHashOf(link.header)) return NOTHING_NEW
   const fault = checkEpochLink(link, shard, trustOf(replica.parameters))
   // mutant: unchecked-link
   if (fault !== null) return fault
-  if (known !== null) {
-    replica.halt(`epoch ${link.header.epoch} has a second end`, [link.certificate])
+  if (known !== null || link.mark.previous !== base.hash) {
+    replica.halt(`epoch ${known === null ? ended - 1 : ended} has a second end`, [link.certificate])
     return null
   }
   acceptCertificate(replica, link.certificate)
@@ -59,6 +58,8 @@ export function tryHandOver(replica: Replica): void {
   const { link } = replica.handover
   // mutant: early-handover
   if (link === null || replica.final.deliveredHeight < link.header.height) return
+  if (replica.tip.hash !== blockHashOf(link.header))
+    return replica.halt(`epoch ${link.header.epoch} ends on a second chain`, [link.certificate])
   const end = replica.blocks.get(replica.tip.hash)
   const { inNext, acknowledged } = must(end?.ordering, 'the tip has its ordering')
   const start = { link, inNext, acknowledged }

@@ -93,11 +93,17 @@ function wantAncestor(replica: Replica, hash: Hash, child: BlockEntry | undefine
   if (!isNear) askForRange(replica, holders)
 }
 
-/** The other members that signed the newest commit certificate. */
+/**
+ * The other members that signed the newest commit certificate. Once one has pruned our epoch, all
+ * that have not: the other signers may be faulty, and too few may have pruned it for a join.
+ */
 export function holdersOfCommitted(replica: Replica): number[] {
   const certificate = replica.certificates.of('commit').get(replica.committedView)
   const signers = certificate === undefined ? [] : signersOf(certificate.signers)
-  return signers.filter((signer) => signer !== replica.parameters.self)
+  const { committee, self } = replica.parameters
+  const { gone } = replica.handover
+  const holders = gone.size === 0 ? signers : [...committee.members.keys()]
+  return holders.filter((holder) => holder !== self && !gone.has(holder))
 }
 
 /** Requests the blocks above the tip from one peer; the next peer is asked after a pause. */
