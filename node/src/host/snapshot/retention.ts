@@ -57,6 +57,8 @@ export class Retention {
   #frozen: { readonly epoch: number; readonly state: FrozenState } | null = null
   #joined: SnapshotDraft | null = null
   #writing: SnapshotDraft | null = null
+  /** Of the block that the ledger executes next: a start from a checkpoint may be far behind. */
+  #executingEpoch = Infinity
 
   /** @param files what the folder has, ascending. */
   constructor(options: RetentionOptions, files: readonly SnapshotFile[]) {
@@ -86,6 +88,7 @@ export class Retention {
   /** To be called right after each executed block. An end replaces one that still waits. */
   onExecuted({ header, body }: Proposal, ledger: Ledger): void {
     const epoch = header.epoch + 1
+    this.#executingEpoch = body.mark === undefined ? header.epoch : epoch
     if (body.mark?.kind === 'end' && epoch > (this.#files.at(-1)?.epoch ?? 0))
       this.#frozen = { epoch, state: ledger.freeze() }
   }
@@ -96,8 +99,9 @@ export class Retention {
   }
 
   /**
-   * What can be done now. One run at a time; run it at the start, after an epoch end was executed,
-   * an epoch start logged, and a join. A run that is left early gives its snapshot up.
+   * What can be done now. One run at a time; run it when a start has executed its log, after an
+   * epoch end was executed, an epoch start logged, and a join. A run that is left early gives its
+   * snapshot up.
    */
   *steps(): Generator<DiskStep, void, void> {
     for (;;) {
@@ -168,7 +172,7 @@ export class Retention {
       const before = log.earlier.filter(({ number }) => number < placeOf(position).segment)
       const bytes = before.reduce((left, segment) => left - segment.bytes, log.bytesUsed)
       const isSmall = bytes <= diskBytesMax * HISTORY_SHARE && index.parts.length - at <= partsMax
-      return isSmall || epoch >= needed
+      return isSmall || epoch >= Math.min(needed, this.#executingEpoch)
     })
     return (first ?? index.first).epoch
   }
