@@ -6,7 +6,7 @@ import { drawFocusedPlan } from '../src/world/focused-plan.ts'
 import type { Machine } from '../src/world/machine.ts'
 import { World } from '../src/world/world.ts'
 
-const QUIET = { ...drawFocusedPlan(2, { faults: [] }), stormMs: 8_000, checkpointMs: null }
+const QUIET = { ...drawFocusedPlan(2, { faults: [] }), stormMs: 6_000, checkpointMs: null }
 
 const firstOf = (world: World) => must(world.machines[0]?.[0], 'a machine')
 

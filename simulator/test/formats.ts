@@ -41,7 +41,7 @@ interface Format {
 
 /** Enough of each kind to splice, few enough to stay in the processor's cache. */
 const PER_KIND = 40
-const MESSAGE_KINDS = 14
+const MESSAGE_KINDS = 21
 const EVENT_PARTS = ['batches', 'credits', 'reads']
 const SEEDS_MAX = 300
 
@@ -166,6 +166,8 @@ function ownRecords(random: Random): LogRecord[] {
 }
 
 function recordsOf(message: PeerMessage): LogRecord[] {
+  if (message.kind === 'link')
+    return [message, { ...message, kind: 'epochStart', inNext: [0, 7], acknowledged: [0, 3] }]
   const isLogged =
     message.kind === 'vote' ||
     message.kind === 'proposal' ||

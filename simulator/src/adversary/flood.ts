@@ -49,16 +49,23 @@ export function drawFlood(random: Random, flooded: Flooded): PeerMessage {
       return { kind: 'fetchCertificates', first, last: first + random.below(AHEAD_MAX) }
     }
     case 6:
-      return random.pick<PeerMessage>([
-        { kind: 'fetchLink' },
-        { kind: 'gone' },
-        { kind: 'askEpochOpen', nonce: view },
-        { kind: 'epochOpen', nonce: view },
-        { kind: 'fetchState', bytes: new Uint8Array(9) },
-      ])
+      return drawOfEpochs(random)
     default:
       return floodingVote(random, view, digest)
   }
+}
+
+/** What only members send that are far behind or wiped, and answers to them. */
+export function drawOfEpochs(random: Random): PeerMessage {
+  const nonce = random.uint32()
+  return random.pick<PeerMessage>([
+    { kind: 'fetchLink' },
+    { kind: 'gone' },
+    { kind: 'askEpochOpen', nonce },
+    { kind: 'epochOpen', nonce },
+    // For any snapshot.
+    { kind: 'fetchState', bytes: new Uint8Array(9) },
+  ])
 }
 
 function floodingVote(random: Random, view: number, value: Hash): PeerMessage {

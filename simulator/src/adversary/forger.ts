@@ -28,7 +28,7 @@ import type { World } from '../world/world.ts'
 import { Elsewhere, type Place } from './elsewhere.ts'
 import { Crowd } from './crowd.ts'
 import { falseAnswerTo, withWrongEnd, withWrongPiece } from './epoch-lies.ts'
-import { drawFlood } from './flood.ts'
+import { drawFlood, drawOfEpochs } from './flood.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { Spoiler, type BatchMessage } from './spoiler.ts'
 import { onUncertifiedParent } from './uncertified-parent.ts'
@@ -163,7 +163,7 @@ export class Forger implements Actor {
     const { counts } = this.#world
     if (random.chance(replayRate) && this.#heard.size > 0) {
       // What is seldom heard as often as the rest.
-      const kinds = [...this.#heard.values(), [this.#question()]]
+      const kinds = [...this.#heard.values(), [this.#question()], [drawOfEpochs(random)]]
       const heard = random.pick(random.pick(kinds))
       const message = random.chance(0.5) ? heard : this.#stamped(heard)
       counts.add('liar: replayed')

@@ -42,7 +42,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     focus: { faults: [], liars: 'forgers' },
     edits: {
       'any-committee':
-        '$&; if (closing?.mark && body.mark) closing.mark.committee = body.mark.committee',
+        '$&; if (closing?.mark && body.mark?.committee) closing.mark.committee = body.mark.committee',
     },
   },
   {
@@ -62,6 +62,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'epochs: the newest link for everybody',
+    focus: { faults: ['crash of one'] },
     edits: { 'newest-link': ['partOf(request.epoch + 1)', 'parts.at(-1)'] },
   },
   {
@@ -100,6 +101,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'epochs: a snapshot without cells',
+    focus: { faults: ['lost state'] },
     edits: { 'no-cells': 'const count = 0' },
   },
   {

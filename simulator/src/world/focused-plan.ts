@@ -16,7 +16,7 @@ export function drawFocusedPlan(seed: number, { faults, liars = 'none' }: Focus)
   return {
     ...plan,
     epochs: { ...NO_EPOCHS, epochBlocks: 2, partsMax: 1, pieceBytes: 200 },
-    load: { ...plan.load, pauseMs: 700, silentFromMs: null },
+    load: { ...plan.load, pauseMs: 700, cellShare: 0.3, silentFromMs: null },
     network: HEALTHY_NETWORK,
     faults: new Map(faults.map((kind) => [kind, 3_000])),
     liars,

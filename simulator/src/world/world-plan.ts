@@ -153,7 +153,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     isCrowded: new Random(seed, 'crowded').chance(CROWDED_SHARE),
     liars: drawLiars(new Random(seed, 'liars')),
     stormMs,
-    heightsAim: epochs.isFocused ? 15 : shards === 1 ? 45 : random.pick([15, 25, 45]),
+    heightsAim: epochs.isFocused ? 15 : shards === 1 ? 40 : random.pick([15, 25, 40]),
     isCryptoReal: seed % REAL_CRYPTO_ONE_IN === REAL_CRYPTO_ONE_IN - 1,
     isFounded: seed % FOUNDED_ONE_IN === 1,
     isDecodingApart: seed % DECODING_APART_ONE_IN === 0,
