@@ -29,7 +29,7 @@ export function refuseSmallDisks(document: Testnet, known: readonly GenerationSt
   if (problem !== null) throw new LocalError('unsupported', problem)
 }
 
-/** @throws {LocalError} when a genesis is of format 1. A damaged one is for validators to report. */
+/** @throws {LocalError} when a genesis is of format 1. Validators report a damaged one. */
 export function refuseOldData(folder: TestnetFolder, known: readonly GenerationState[]): void {
   const isOld = known
     .map(({ network }) => generationFiles(folder, network).genesisFile)

@@ -79,7 +79,7 @@ export async function growNewDisks(
   }
 }
 
-/** What is kept of a claim, of which each validator has one. Only a deleted one keeps its labels. */
+/** What is kept of a claim: there may be thousands. Only a deleted one keeps its labels. */
 export function claimSummary(claim: KubernetesObject): KubernetesObject {
   const { apiVersion, kind, metadata, spec, status } = claim as Claim
   if (metadata.deletionTimestamp !== undefined) return { apiVersion, kind, metadata }
