@@ -163,8 +163,14 @@ export const figureDefinitions = {
   epochEndP50Ms: { unit: 'ms', text: 'The same over an epoch end.' },
   epochEndP99Ms: { unit: 'ms', text: 'The same, 99th percentile.' },
   epochEndIntervals: { unit: 'ratio', text: 'That percentile in block intervals.', atMost: 10 },
-  withoutEpochsPerSecond: { unit: 'transactions/s', text: 'Committed at saturation without epochs.' },
-  withEpochsPerSecond: { unit: 'transactions/s', text: 'The same over five epochs of two minutes.' },
+  withoutEpochsPerSecond: {
+    unit: 'transactions/s',
+    text: 'Committed at saturation without epochs.',
+  },
+  withEpochsPerSecond: {
+    unit: 'transactions/s',
+    text: 'The same over five epochs of two minutes.',
+  },
   withEpochsShare: { unit: 'ratio', text: 'The second over the first.', atLeast: 0.97 },
   analysisSeconds: {
     unit: 'CPU s',

@@ -31,11 +31,11 @@ files.rename = async (from, to) => {
   reach('snapshot renamed', to, '.state')
 }
 files.unlink = async (path) => {
-  if (String(path).endsWith('.log') && (await files.stat(path)).size > EMPTY_SEGMENT_BYTES)
-    await files.cp(
-      String(path),
-      join(dirname(String(path)), '..', PRUNED_FOLDER, basename(String(path))),
-    )
+  if (String(path).endsWith('.log') && (await files.stat(path)).size > EMPTY_SEGMENT_BYTES) {
+    const pruned = join(dirname(String(path)), '..', PRUNED_FOLDER)
+    await files.mkdir(pruned, { recursive: true })
+    await files.copyFile(path, join(pruned, basename(String(path))))
+  }
   await unlink(path)
   reach('old snapshot removed', path, '.state')
   reach('segment removed', path, '.log')

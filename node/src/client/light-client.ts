@@ -71,7 +71,7 @@ export function fetchTrust(
   })
 }
 
-/** The account at an address of 32 bytes; `account` is null when it is proved that there is none. */
+/** The account at an address of 32 bytes; `account` is null when its absence is proved. */
 export async function verifyAccount(
   address: Uint8Array,
   trust: Trust,

@@ -83,7 +83,7 @@ const mutations: readonly [string, (bundle: ImportBundle) => ImportBundle, Bundl
     'wrongSource',
   ],
   ['header.shard to a third', (b) => ({ ...b, header: { ...b.header, shard: 0 } }), 'wrongContext'],
-  ['header.epoch', (b) => ({ ...b, header: { ...b.header, epoch: 1 } }), 'unknownCommittee'],
+  ['header.epoch', (b) => ({ ...b, header: { ...b.header, epoch: 1 } }), 'wrongContext'],
   ['header.context', (b) => ({ ...b, header: { ...b.header, context: OTHER } }), 'wrongContext'],
   ['header.view', (b) => ({ ...b, header: { ...b.header, view: 13 } }), 'wrongCertificate'],
   ['header.height', (b) => ({ ...b, header: { ...b.header, height: 10 } }), 'wrongCertificate'],
