@@ -2,8 +2,11 @@ import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 
 const POLL_EVERY_MS = 100
-/** Parts differ in size with the load that their epoch met. */
-const GROWTH_MAX = 2
+/**
+ * A quarter of the smallest budget. No factor on the first size would do: the epoch after an outage
+ * orders all that waited, and its part is as large as the machine was slow.
+ */
+const BYTES_MAX = 16 * 1_048_576
 
 /** A validator's log and snapshots, right after a removal. */
 export interface DiskUse {
@@ -45,8 +48,6 @@ export function growthOf(removals: readonly DiskUse[]): readonly string[] {
   const [first] = removals
   if (first === undefined) return ['nothing was ever removed']
   // A snapshot and a part may be under way, and a crash may have left one of each.
-  const grown = removals.find(
-    ({ files, bytes }) => files > first.files + 4 || bytes > GROWTH_MAX * first.bytes,
-  )
+  const grown = removals.find(({ files, bytes }) => files > first.files + 4 || bytes > BYTES_MAX)
   return grown ? [`disk use grew from ${JSON.stringify(first)} to ${JSON.stringify(grown)}`] : []
 }
