@@ -20,25 +20,28 @@ export async function run(
     base: { shard, validator: seat },
   })
   let { peers } = setup
-  const start = () => Validator.start({ ...setup, peers }, { logger, onFatal: die })
-  let validator = await start()
-  const { http, p2p } = validator.addresses
-  logger.info({ http, p2p }, 'ready')
-  if (process.connected) process.send?.({ kind: 'ready', http, p2p })
+  let running: Validator | null = null
   watchAddressBook(setup.config.peersFile, logger, (book) => {
     peers = book
-    validator.updateAddressBook(book)
+    running?.updateAddressBook(book)
   })
-  // A join leaves a snapshot, and a start goes on from there: the same way as after a crash.
-  while ((await Promise.race([stopped, validator.joined])) === undefined) {
-    await validator.stop()
-    validator = await start()
-    validator.updateAddressBook(peers)
+  // A function of its own, so that nothing holds the old ledger while the next one is read.
+  const runOnce = async (isFirst: boolean): Promise<'joined' | 'stopped'> => {
+    running = await Validator.start({ ...setup, peers }, { logger, onFatal: die })
+    running.updateAddressBook(peers)
+    logger.info(running.addresses, 'ready')
+    if (isFirst && process.connected) process.send?.({ kind: 'ready', ...running.addresses })
+    const reason = await Promise.race([stopped, running.joined])
+    logger.info({ reason: reason ?? 'a state was fetched' }, 'stopping')
+    if (reason !== undefined)
+      setTimeout(() => die(new Error(`not stopped within ${STOP_MAX_MS} ms`)), STOP_MAX_MS).unref()
+    await running.stop()
+    running = null
+    return reason === undefined ? 'joined' : 'stopped'
   }
-  const reason = await stopped
-  logger.info({ reason }, 'stopping')
-  setTimeout(() => die(new Error(`not stopped within ${STOP_MAX_MS} ms`)), STOP_MAX_MS).unref()
-  await validator.stop()
+  // A join leaves a snapshot, and a start goes on from there: the same way as after a crash.
+  let end = await runOnce(true)
+  while (end === 'joined') end = await runOnce(false)
 }
 
 function watchAddressBook(

@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises'
 import type { Logger } from 'pino'
 import { LogError } from '@shardnet/protocol/log'
 import { Join, type SnapshotDraft } from '@shardnet/protocol/snapshot'
@@ -18,6 +19,8 @@ import { SnapshotKeeper } from './snapshot-keeper.ts'
 /** A peer has this many network delays for a piece of the state, and at least this time. */
 const TIMEOUT_DELAYS = 20
 const TIMEOUT_MIN_MS = 2_000
+/** A restart reads the file of a join at once. This is about twice the largest state. */
+const JOIN_FILE_BYTES_MAX = 256 * 2 ** 20
 
 interface Reports {
   readonly logger: Logger
@@ -74,6 +77,11 @@ export class SnapshotHost {
     }
     this.#reports.logger.info(facts, 'epoch begun')
     this.work()
+    // Left by a join that was interrupted, if the next start needed none.
+    if (this.#join === null)
+      rm(dataFoldersOf(this.#setup.config.dataDirectory).join, { force: true }).catch(
+        (error: unknown) => this.#reports.logger.warn({ err: error }, 'the file of a join stays'),
+      )
   }
 
   /** The answer to a `fetchState`. @throws LogError when a snapshot cannot be read. */
@@ -92,7 +100,7 @@ export class SnapshotHost {
     this.#reports.logger.warn(`joining from a snapshot: ${why}`)
     this.#join = new JoinHost(new Join({ ...snapshots.context, self, size, epochMin, timeoutMs }), {
       file: dataFoldersOf(config.dataDirectory).join,
-      fileBytesMax: config.diskBytesMax / 3,
+      fileBytesMax: Math.min(config.diskBytesMax / 3, JOIN_FILE_BYTES_MAX),
       send: (to, bytes) => send(to, encodePeerMessage({ kind: 'fetchState', bytes })),
       save: (draft) => this.#save(draft),
     })
