@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { accountTableHashOf } from '../../src/config/accounts.ts'
+import { diskBytesNeeded } from '../../src/config/disk-budget.ts'
 import { formatGenesis, networkIdOf } from '../../src/config/genesis.ts'
 import {
   formatAddressBook,
@@ -119,6 +120,14 @@ test('files that do not belong together are refused', async () => {
   await withValidator({ genesisFile: 'none.json' }, async (file) => {
     await assert.rejects(loadNodeSetup(file), /none\.json: expected a readable file, got ENOENT/)
   })
+})
+
+test('a budget that cannot hold three epochs is refused with the one that can', async () => {
+  const needed = diskBytesNeeded(genesis)
+  await withValidator({ diskBytesMax: needed - 1 }, (file) =>
+    assert.rejects(loadNodeSetup(file), new RegExp(`diskBytesMax: expected at least ${needed} `)),
+  )
+  await withValidator({ diskBytesMax: needed }, (file) => assert.doesNotReject(loadNodeSetup(file)))
 })
 
 test('an address book names each seat once', () => {

@@ -6,26 +6,15 @@ import { dirname, join } from 'node:path'
 import { after, test } from 'node:test'
 import { crc32 } from 'node:zlib'
 import { ZERO_HASH } from '@shardnet/protocol/primitives'
-import { draftSnapshot, SnapshotError } from '@shardnet/protocol/snapshot'
-import { bodyRootOf, EMPTY_BODY } from '@shardnet/protocol/wire'
-import { trustOf } from '../../src/client/commit-proof.ts'
+import { SnapshotError } from '@shardnet/protocol/snapshot'
 import { lockFolder } from '../../src/host/log/folder-lock.ts'
 import { encodeExportHead } from '../../src/host/snapshot/exported-file.ts'
 import { exportSnapshot, importSnapshot, verifySnapshot } from '../../src/host/snapshot/offline.ts'
-import { certify, ledgerOf } from '../client/certified-state.ts'
 import { genesis, networkId } from '../wire/support/fixed-testnet.ts'
+import { snapshotOf } from './epoch-ends.ts'
 
 const parent = await mkdtemp(join(tmpdir(), 'shardnet-offline-'))
 after(() => rm(parent, { recursive: true, force: true }))
-
-function snapshotOf(epoch: number): Buffer {
-  const ledger = ledgerOf(1, 500)
-  const mark = { kind: 'end', previous: ZERO_HASH, committee: ZERO_HASH } as const
-  const end = certify(ledger, { epoch: epoch - 1, bodyRoot: bodyRootOf({ ...EMPTY_BODY, mark }) })
-  const context = { parameters: ledger.parameters, trust: trustOf(genesis), checksum: crc32 }
-  const { chunks } = draftSnapshot(ledger.freeze(), { ...end, mark, filler: null }, context)
-  return Buffer.concat([...chunks])
-}
 
 const snapshot = snapshotOf(5)
 const head = encodeExportHead(genesis)

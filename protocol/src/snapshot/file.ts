@@ -136,11 +136,10 @@ export function readSnapshotHead(front: Uint8Array, checksum: Checksum): Snapsho
 /** @throws SnapshotError */
 export function* readFileIndex(file: SnapshotFile, context: SnapshotContext): FileReads<FileIndex> {
   const { epoch, bytes } = file
+  // Before any refusal: by its reads the caller knows which file is damaged.
+  const front = yield { epoch, offset: 0, length: Math.min(bytes, SNAPSHOT_HEAD_BYTES) }
   if (bytes < SNAPSHOT_HEAD_BYTES + FOOT_BYTES) throw damagedError('it ends too early')
-  const head = readSnapshotHead(
-    yield { epoch, offset: 0, length: SNAPSHOT_HEAD_BYTES },
-    context.checksum,
-  )
+  const head = readSnapshotHead(front, context.checksum)
   refuseForeign(head, context)
   const foot = yield { epoch, offset: bytes - FOOT_BYTES, length: FOOT_BYTES }
   const { length, checksum } = valueOf(

@@ -9,6 +9,7 @@ import { balanceOf, committeesOf, GENESIS_EPOCH } from '../../config/genesis.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto } from '../crypto/crypto.ts'
 import { dataFoldersOf } from '../data-folders.ts'
+import { asLogError } from '../log/disk-error.ts'
 import { WriteAheadLog, type GroupSynced, type OpenedLog } from '../log/write-ahead-log.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
@@ -59,7 +60,10 @@ export async function openChain(
   const folder = new SnapshotFolder(folders.snapshot)
   const context = { parameters: parametersOf(setup), trust: trustOf(options), checksum: crc32 }
   const store = { directory: folders.state, networkId, shard }
-  if ((await folder.open()).length > 0) genesis.pop()
+  const files = await folder
+    .open()
+    .catch((error: unknown) => Promise.reject(asLogError(error, folder.path)))
+  if (files.length > 0) genesis.pop()
   const takeGenesis = () => genesis.pop() ?? createGenesisLedger(setup)
   const state = await openState({ index, store, folder, context, genesis: takeGenesis, join, warn })
   genesis.pop()

@@ -3,6 +3,7 @@ import { LogError } from '@shardnet/protocol/log'
 import { must } from '@shardnet/protocol/primitives'
 import { readSnapshot, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
 import type { EpochStart } from '@shardnet/protocol/wire'
+import { asLogError } from '../log/disk-error.ts'
 import type { CommitNotice } from '../rpc/validator-api.ts'
 import type { SnapshotFile } from '../snapshot/retention.ts'
 import type { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
@@ -101,8 +102,11 @@ async function loadCheckpoint(
 
 async function loadSnapshot({ epoch, bytes }: SnapshotFile, options: StateOptions) {
   const { folder, context } = options
+  const content = await folder
+    .read(epoch, 0, bytes)
+    .catch((error: unknown) => Promise.reject(asLogError(error, folder.pathOf(epoch))))
   try {
-    const restored = readSnapshot(await folder.read(epoch, 0, bytes), context, tableHash)
+    const restored = readSnapshot(content, context, tableHash)
     const named = restored.start.link.header.epoch + 1
     if (named === epoch) return restored
     throw new LogError(

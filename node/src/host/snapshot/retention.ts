@@ -44,7 +44,8 @@ export interface RetentionOptions {
 const SNAPSHOTS_KEPT = 2
 /**
  * Older parts stay for validators that were away and for the safety check, while the log is within
- * this share of the budget and this number of parts: every block costs memory in the index.
+ * this share of what snapshots leave of the budget, and within this number of parts: every block
+ * costs memory in the index.
  */
 const HISTORY_SHARE = 1 / 4
 const PARTS_MAX = 16
@@ -168,10 +169,11 @@ export class Retention {
     const { index, log, diskBytesMax, partsMax = PARTS_MAX } = this.#options
     // mutant: pruned-first
     const needed = this.#files.at(-SNAPSHOTS_KEPT)?.epoch ?? 0
+    const logBytesMax = diskBytesMax - (SNAPSHOTS_KEPT + 1) * (this.#files.at(-1)?.bytes ?? 0)
     const first = index.parts.find(({ epoch, position }, at) => {
       const before = log.earlier.filter(({ number }) => number < placeOf(position).segment)
       const bytes = before.reduce((left, segment) => left - segment.bytes, log.bytesUsed)
-      const isSmall = bytes <= diskBytesMax * HISTORY_SHARE && index.parts.length - at <= partsMax
+      const isSmall = bytes <= logBytesMax * HISTORY_SHARE && index.parts.length - at <= partsMax
       return isSmall || epoch >= Math.min(needed, this.#executingEpoch)
     })
     return (first ?? index.first).epoch

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { must } from '@shardnet/protocol/primitives'
 import type { FilePort, OpenFile } from '../log/file-port.ts'
 import { realFiles } from '../log/real-files.ts'
@@ -59,7 +59,7 @@ export class SnapshotFolder {
       case 'syncNames':
         return this.#files.syncFolder(this.path)
       case 'removeSnapshot':
-        return this.#files.remove(this.pathOf(step.epoch))
+        await removeIfThere(this.#files, this.path, basename(this.pathOf(step.epoch)))
     }
   }
 

@@ -4,7 +4,7 @@ import { StateServer, SnapshotError, type SnapshotContext } from '@shardnet/prot
 import type { PeerMessage } from '@shardnet/protocol/wire'
 import { asLogError } from '../log/disk-error.ts'
 import type { WriteAheadLog } from '../log/write-ahead-log.ts'
-import type { DiskStep, Retention } from './retention.ts'
+import type { DiskStep, Retention, SnapshotFile } from './retention.ts'
 import type { SnapshotFolder } from './snapshot-folder.ts'
 
 /** The snapshots of a data folder, and its log. */
@@ -20,6 +20,8 @@ export class SnapshotKeeper {
   readonly #snapshots: Snapshots
   readonly #server: StateServer
   readonly #warn: (sentence: string) => void
+  /** Not offered any more, so that peers get the other snapshot. */
+  readonly #damaged = new WeakSet<SnapshotFile>()
   #running: Promise<void> = Promise.resolve()
   #isStopped = false
 
@@ -48,12 +50,14 @@ export class SnapshotKeeper {
   /** The answer to a `fetchState`. @throws LogError when a snapshot cannot be read. */
   async answer(request: Uint8Array): Promise<PeerMessage | null> {
     const { folder, retention } = this.#snapshots
-    const { files } = retention
+    const files = retention.files.filter((file) => !this.#damaged.has(file))
+    let read: SnapshotFile | undefined
     try {
       const search = this.#server.answer(request, files)
       let step = search.next(new Uint8Array(0))
       while (step.done !== true) {
         const { epoch, offset, length } = step.value
+        read = files.find((file) => file.epoch === epoch)
         step = search.next(await folder.read(epoch, offset, length))
       }
       return step.value && { kind: 'state', bytes: step.value }
@@ -61,7 +65,11 @@ export class SnapshotKeeper {
       const isPruned = files.some((file) => !retention.files.includes(file))
       if (isPruned) return null
       if (!(error instanceof SnapshotError)) throw asLogError(error, folder.path)
-      throw new LogError('damaged', `${folder.path}: ${error.message}`)
+      if (read !== undefined) this.#damaged.add(read)
+      throw new LogError(
+        'damaged',
+        `${read ? folder.pathOf(read.epoch) : folder.path}: ${error.message}`,
+      )
     }
   }
 

@@ -1,0 +1,116 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
+import { Join, SNAPSHOT_HEAD_BYTES } from '@shardnet/protocol/snapshot'
+import { EMPTY_BODY, type Proposal } from '@shardnet/protocol/wire'
+import { ChainIndex } from '../../src/host/chain/chain-index.ts'
+import { WriteAheadLog } from '../../src/host/log/write-ahead-log.ts'
+import { Retention } from '../../src/host/snapshot/retention.ts'
+import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
+import { SnapshotKeeper } from '../../src/host/snapshot/snapshot-keeper.ts'
+import { diskError, FaultyFiles, KEEPS_ALL } from '../log/faulty-files.ts'
+import { context, ledger, snapshotOf, startOf } from './epoch-ends.ts'
+
+async function keeperOf({ diskBytesMax = 2 ** 20, partsMax = 0, files = new FaultyFiles() } = {}) {
+  const options = { directory: '/log', networkId: ZERO_HASH, diskBytesMax, files }
+  const { log, recovered } = await WriteAheadLog.open(options)
+  assert.ok((await recovered[Symbol.asyncIterator]().next()).done)
+  const [index, folder] = [new ChainIndex(), new SnapshotFolder('/snapshot', files)]
+  const retention = new Retention(
+    { context, index, log, diskBytesMax, partsMax },
+    await folder.open(),
+  )
+  const warnings: string[] = []
+  const keeper = new SnapshotKeeper({ context, folder, retention, log }, (one) =>
+    warnings.push(one),
+  )
+  const endEpochs = async (count: number): Promise<void> => {
+    for (let left = count; left > 0; left--) {
+      const start = startOf(index.height + 1)
+      const { header, mark } = start.link
+      const [position] = await log.append([Uint8Array.of(1)], true)
+      index.addFinal({ height: header.height, hash: ZERO_HASH })
+      index.add({ kind: 'epochStart', ...start }, must(position, 'a position'))
+      retention.onExecuted({ header, body: { ...EMPTY_BODY, mark } } as Proposal, ledger)
+      await keeper.work()
+    }
+  }
+  const names = () => files.list(folder.path)
+  return { files, folder, log, retention, keeper, warnings, endEpochs, names }
+}
+
+for (const kind of ['create', 'write', 'sync', 'rename'])
+  test(`a disk that is full at the ${kind} of a snapshot loses nothing`, async () => {
+    const { files, retention, warnings, endEpochs, names } = await keeperOf()
+    await endEpochs(3)
+    const before = files.snapshot()
+    files.before = (operation) => {
+      if (operation.kind === kind && operation.path.startsWith('/snapshot'))
+        throw diskError('ENOSPC', kind)
+    }
+    await endEpochs(1)
+    assert.match(warnings.join('\n'), /^\/snapshot: a snapshot is left out \(ENOSPC.*$/)
+    assert.partialDeepStrictEqual(files.snapshot(), before)
+    assert.deepEqual(await names(), ['00000002.state', '00000003.state'])
+    assert.ok(!retention.isHoldingCheckpoint)
+    files.before = () => {}
+    await endEpochs(1)
+    assert.deepEqual(await names(), ['00000003.state', '00000005.state'])
+  })
+
+test('half a snapshot is removed by a stop, and by the start after a kill', async () => {
+  const { files, keeper, endEpochs, names } = await keeperOf()
+  let killed = files
+  files.before = ({ kind, path }) => {
+    if (kind !== 'write' || path !== '/snapshot/new') return
+    killed = files.crash(KEEPS_ALL)
+    void keeper.stop()
+  }
+  await endEpochs(1)
+  assert.deepEqual(await names(), [])
+  assert.deepEqual(await killed.list('/snapshot'), ['new'])
+  assert.deepEqual(await new SnapshotFolder('/snapshot', killed).open(), [])
+  assert.deepEqual(await killed.list('/snapshot'), [])
+})
+
+test('a snapshot above the budget is left out with a sentence, and its log stays', async () => {
+  const { log, warnings, endEpochs, names } = await keeperOf({ diskBytesMax: snapshotOf(1).length })
+  await endEpochs(3)
+  assert.match(warnings.join(), /epoch 3 \(\d+ bytes\) does not fit into diskBytesMax/)
+  assert.deepEqual([await names(), log.earlier.length], [[], 2])
+})
+
+test('old parts of the log never take the space of the next snapshot', async () => {
+  const diskBytesMax = Math.floor(3.7 * snapshotOf(1).length)
+  const { warnings, endEpochs } = await keeperOf({ diskBytesMax, partsMax: 16 })
+  await endEpochs(16)
+  assert.deepEqual(warnings, [])
+})
+
+test('a snapshot that somebody removed does not hold up pruning', async () => {
+  const { files, folder, log, warnings, endEpochs } = await keeperOf()
+  await endEpochs(2)
+  await files.remove(folder.pathOf(1))
+  await endEpochs(1)
+  assert.deepEqual([warnings, log.earlier.length], [[], 1])
+})
+
+test('a damaged snapshot is reported once, and a peer joins from the older one', async () => {
+  const rotten = snapshotOf(2).fill(7, SNAPSHOT_HEAD_BYTES, SNAPSHOT_HEAD_BYTES + 8)
+  for (const damaged of [rotten, snapshotOf(2).subarray(0, -1), Buffer.alloc(0)]) {
+    const contents = new Map([
+      ['/snapshot/00000001.state', snapshotOf(1)],
+      ['/snapshot/00000002.state', damaged],
+    ])
+    const { keeper } = await keeperOf({ files: new FaultyFiles(contents) })
+    const join = new Join({ ...context, self: 1, size: 2, epochMin: 1, timeoutMs: 1 })
+    const errors: unknown[] = []
+    for (let nowMs = 0; nowMs < 10; nowMs++)
+      for (const { bytes } of join.requests(nowMs)) {
+        const answer = await keeper.answer(bytes).catch((error: unknown) => void errors.push(error))
+        if (answer?.kind === 'state') join.onAnswer(0, answer.bytes, nowMs)
+      }
+    assert.ok(join.draft !== null)
+    assert.match(errors.join('\n'), /^.*00000002.state: the snapshot is damaged.*$/)
+  }
+})
