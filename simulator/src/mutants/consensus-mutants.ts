@@ -1,4 +1,4 @@
-import type { Mutant } from './mutant.ts'
+import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
 /** Bugs in the rules of consensus, most of which the protocol's design names one by one. */
 export const CONSENSUS_MUTANTS: readonly Mutant[] = [
@@ -77,6 +77,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'PREPARE on a parent that nobody certified',
+    changes: { ...ONE_EPOCH, liars: 'forgers' },
     edits: { 'uncertified-parent-1': '', 'uncertified-parent-2': '' },
   },
   {

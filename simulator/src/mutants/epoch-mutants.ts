@@ -1,3 +1,4 @@
+import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import type { Mutant } from './mutant.ts'
 
 /** Bugs of epoch ends, snapshots, pruning and joins. */
@@ -62,7 +63,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'epochs: the newest link for everybody',
-    focus: { faults: ['crash of one'] },
+    changes: { epochs: { ...NO_EPOCHS, epochBlocks: 1 } },
     edits: { 'newest-link': ['partOf(request.epoch + 1)', 'parts.at(-1)'] },
   },
   {

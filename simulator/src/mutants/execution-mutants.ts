@@ -42,6 +42,7 @@ export const EXECUTION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a checkpoint that forgets the length of a cell',
+    focus: { faults: ['crash of one'] },
     edits: { 'short-cell': ['.slice()', '.slice(0, 1)'] },
   },
   {

@@ -1,4 +1,4 @@
-import type { Mutant } from './mutant.ts'
+import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
 /** Checks of what others say that are left out: bugs that only liars show. */
 export const LIE_MUTANTS: readonly Mutant[] = [
@@ -24,6 +24,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'votes of any view are kept',
+    changes: { ...ONE_EPOCH, liars: 'forgers' },
     edits: { 'votes-of-any-view': ['4 *', '400 *'] },
   },
   {

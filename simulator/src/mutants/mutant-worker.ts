@@ -34,7 +34,7 @@ function inTwins(seed: number): Violation | null {
 
 function inTestnets(seed: number): Violation | null {
   if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
-  return createWorld(drawWorldPlan(seed)).run().violation ?? inTwins(seed)
+  return createWorld(drawWorldPlan(seed, mutant.changes)).run().violation ?? inTwins(seed)
 }
 
 function inLoneVoter(seed: number, rule: string): Violation | null {

@@ -1,4 +1,9 @@
+import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import type { Focus } from '../world/focused-plan.ts'
+import type { PlanChanges } from '../world/world-plan.ts'
+
+/** For bugs whose harm has to add up: each epoch end would empty the tables that show it. */
+export const ONE_EPOCH: PlanChanges = { epochs: NO_EPOCHS, kind: 'liveness', shards: 1, size: 4 }
 
 /**
  * What becomes of the code below a mark: this text instead of it (an empty one leaves it out), or
@@ -15,6 +20,8 @@ export interface Mutant {
   readonly rule?: string
   /** Hunted in worlds with short epochs and these faults alone, which find it sooner. */
   readonly focus?: Focus
+  /** Or in drawn worlds with these changes. */
+  readonly changes?: PlanChanges
   /** Takes more seeds than a gate has: hunted at night. */
   readonly isRare?: boolean
 }

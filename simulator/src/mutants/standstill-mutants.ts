@@ -1,4 +1,4 @@
-import type { Mutant } from './mutant.ts'
+import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
 /**
  * Bugs with which a stranger, one member or f of them stop a shard or fill its disks, one for each
@@ -25,6 +25,7 @@ export const STANDSTILL_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a retry that forgets who answered wrongly',
+    changes: { ...ONE_EPOCH, liars: 'forgers' },
     edits: { 'forgiving-retry-1': 'want.attempts = 0', 'forgiving-retry-2': '' },
   },
   {
@@ -36,6 +37,7 @@ export const STANDSTILL_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'executed heights held back to the slowest member',
+    changes: { ...ONE_EPOCH, isFrozen: true },
     edits: { 'slowest-height': ['.quorum', '.size'] },
   },
   {

@@ -82,6 +82,9 @@ export interface LoadPlan {
 /** What a caller may fix instead of leaving it to the seed. */
 export interface PlanChanges {
   readonly kind?: RunKind
+  readonly epochs?: EpochPlan
+  readonly liars?: LiarKind
+  readonly isFrozen?: boolean
   readonly shards?: number
   readonly size?: number
   readonly heightsAim?: number
@@ -121,7 +124,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
   const kind = random.chance(0.25) ? 'safety' : 'liveness'
   const shards = random.pick(SHARDS)
   const size = random.pick(SIZES[shards] ?? [4])
-  const epochs = drawEpochPlan(new Random(seed, 'epochs'))
+  const epochs = changes.epochs ?? drawEpochPlan(new Random(seed, 'epochs'))
   const stormMs = random.between(5_000, 25_000) + (epochs.isFocused ? 10_000 : 0)
   const drawn: WorldPlan = {
     seed,
