@@ -12,13 +12,14 @@ const MAIN = join(import.meta.dirname, '..', '..', 'chaos', 'main.ts')
 test('everything has its default, and everything can be said', () => {
   const { seed, ...others } = chaosArguments([]) ?? assert.fail()
   assert(Number.isInteger(seed))
-  assert.deepEqual(others, { play: null, lengthMs: 180_000, json: null, rate: 120 })
+  assert.deepEqual(others, { play: null, epochs: 1, lengthMs: 180_000, json: null, rate: 120 })
   const words = ['--seed', '7', '--for', '1m30s', '--json=-', '--rate', '40']
   const said = chaosArguments(words)
-  assert.deepEqual(said, { play: null, seed: 7, lengthMs: 90_000, json: '-', rate: 40 })
+  assert.deepEqual(said, { play: null, epochs: 1, seed: 7, lengthMs: 90_000, json: '-', rate: 40 })
   const played = chaosArguments(['--seed', '7', '--play', 'hostile-member'])
   assert.deepEqual(played, {
     play: 'hostile-member',
+    epochs: 1,
     seed: 7,
     lengthMs: 45_000,
     json: null,

@@ -25,7 +25,7 @@ const POD = {
   shard: 1,
   genesisParts: 2,
   peerHost: 'demo-g1-shard-{shard}-{validator}.demo-g1-shard-{shard}',
-  diskBytesMax: 1_073_741_824,
+  diskBytesMax: 2_147_483_648,
 } as const
 
 /** What kubelet would have mounted for a pod of shard 1. */
