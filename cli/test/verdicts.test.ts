@@ -30,14 +30,19 @@ const UNTOLD = new Set<LoadResult['verdict']['kind']>(['generatorLimited', 'unde
 /**
  * Loads once more when a run has told nothing; a verdict that is wrong both times fails the test.
  */
-async function load(place: Workplace, name: string, spec: string): Promise<LoadResult> {
+async function load(
+  place: Workplace,
+  name: string,
+  spec: string,
+  untold = UNTOLD,
+): Promise<LoadResult> {
   writeFileSync(join(place.home, `${name}.yaml`), loadTest(spec))
   const once = async () => {
     const { output, errors } = await place.run(['load', `${name}.yaml`, '--out', name])
     return resultIn(place, name, errors + output)
   }
   const first = await once()
-  return UNTOLD.has(first.verdict.kind) ? once() : first
+  return untold.has(first.verdict.kind) ? once() : first
 }
 
 function resultIn(place: Workplace, name: string, report: string): LoadResult {
@@ -65,6 +70,8 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
     place,
     'clean',
     `arrivals: {process: constant, schedule: ${LONG}}, criteria: {p99Max: ${EASY}}`,
+    // Other programs that start or end during the run move its backlog, and the verdict says so.
+    new Set([...UNTOLD, 'notSteady']),
   )
   assert.equal(
     clean.verdict.kind,
