@@ -57,9 +57,15 @@ export class RecordedClouds {
     const places = await this.left()
     const entries = places.map(async (place) => {
       const file = join(this.#resources, `${encodeURIComponent(place)}.json`)
-      return [place, JSON.parse(await readFile(file, 'utf8')) as Properties] as const
+      try {
+        return [[place, JSON.parse(await readFile(file, 'utf8')) as Properties] as const]
+      } catch (error) {
+        // The engine may delete a resource after it was listed.
+        if (existsSync(file)) throw error
+        return []
+      }
     })
-    return new Map(await Promise.all(entries))
+    return new Map((await Promise.all(entries)).flat())
   }
 
   /** Places of what is there. */
