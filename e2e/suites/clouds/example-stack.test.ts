@@ -100,11 +100,14 @@ describe('the example stack', () => {
     await stack.configure({ ...config, ...CUT })
   })
   after(async () => {
-    await machines?.stop()
-    // The last one started saw the kernel's settings as the others had left them.
-    for (const { cluster } of sites.toReversed()) await cluster.stop()
-    if (outside !== undefined) await takeDown(outside)
-    await rm(folder, { recursive: true, force: true })
+    try {
+      await machines?.stop()
+    } finally {
+      // The last one started saw the kernel's settings as the others had left them.
+      for (const { cluster } of sites.toReversed()) await cluster.stop()
+      if (outside !== undefined) await takeDown(outside)
+      await rm(folder, { recursive: true, force: true })
+    }
   })
 
   const inHub = (...words: readonly string[]): Promise<string> => {
