@@ -25,7 +25,7 @@ export function hexOf(bytes: Uint8Array): string {
 export function hexOfPart(bytes: Uint8Array, first: number, end: number): string {
   const length = end - first
   if (length > HEX_BYTES_PER_CALL) {
-    const middle = first + HEX_BYTES_PER_CALL
+    const middle = first + (length >>> 1)
     return hexOfPart(bytes, first, middle) + hexOfPart(bytes, middle, end)
   }
   const codes = length === SHARED_BYTES ? codesOfHash : []

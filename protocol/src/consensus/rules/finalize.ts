@@ -139,6 +139,10 @@ function isOnDisk(replica: Replica, body: BlockBody): boolean {
 /** Blocks whose bodies are fetched ahead of the one that is delivered next. */
 const PREFETCHED_BLOCKS = 16
 
+/**
+ * Signers are enough here, also if they prune: who misses a body did not sign, so f + 1 honest
+ * others did, and once all of these have pruned it we join.
+ */
 function wantUndelivered(replica: Replica): void {
   const everybody = replica.parameters.committee.members.map((_, index) => index)
   for (const hash of replica.final.undelivered.slice(0, PREFETCHED_BLOCKS)) {
