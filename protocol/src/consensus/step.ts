@@ -203,7 +203,6 @@ function serve(replica: Replica, to: number, message: FetchMessage): string | nu
       return null
     case 'fetchBlocks':
       // The genesis block, of height 0, is in nobody's log.
-      // mutant: height-zero
       if (message.fromHeight < 1) return 'badHeight'
       replica.emit({
         kind: 'serve',

@@ -72,6 +72,8 @@ interface Habits {
   readonly elsewhereRate: number
   /** Whoever asks it for a batch of others, a state or an epoch gets a wrong answer. */
   readonly isSpoiler: boolean
+  /** Other shards get false money from it, and no cheaper lie that would warn them. */
+  readonly isCounterfeiter: boolean
 }
 
 const PLACES: readonly Place[] = ['epoch', 'shard']
@@ -115,6 +117,7 @@ export class Forger implements Actor {
       floodRate: this.#random.pick([0, 0, 0.02]),
       elsewhereRate: this.#random.pick([0, 0.01, 0.1]),
       isSpoiler: this.#random.chance(0.5),
+      isCounterfeiter: world.plan.shards > 1 && this.#random.chance(0.3),
     }
     const options = world.genesis.replicaOptionsOf(seat)
     this.#facts = new CommitteeFacts(world.genesis, seat.shard)
@@ -158,6 +161,8 @@ export class Forger implements Actor {
   }
 
   #send(to: Seat, frame: Frame): void {
+    if (this.#habits.isCounterfeiter && to.shard !== this.seat.shard)
+      return this.#counterfeit(to, frame)
     const { withholdRate, replayRate } = this.#habits
     const random = this.#random
     const { counts } = this.#world
@@ -281,6 +286,12 @@ export class Forger implements Actor {
     if (bundle === null) return
     const name = `money that nobody ${isProved ? 'committed' : 'sent'}`
     this.#lie(to, name, { kind: 'import', bundle })
+  }
+
+  #counterfeit(to: Seat, frame: Frame): void {
+    const decoded = frame.decode()
+    if (decoded.kind === 'value' && decoded.value.kind === 'import')
+      this.#sayOtherMoney(to, decoded.value)
   }
 
   #frameOf(bytes: Uint8Array): Frame {

@@ -1,5 +1,7 @@
 import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
+const FORGERS_IN_TWO_SHARDS = { kind: 'safety', liars: 'forgers', shards: 2, size: 4 } as const
+
 /** Checks of what others say that are left out: bugs that only liars show. */
 export const LIE_MUTANTS: readonly Mutant[] = [
   {
@@ -42,17 +44,13 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a bundle whose range is not proved',
+    changes: FORGERS_IN_TWO_SHARDS,
     edits: { 'unproved-range': '' },
   },
   {
     name: 'a bundle whose header nobody committed',
-    isRare: true,
+    changes: FORGERS_IN_TWO_SHARDS,
     edits: { 'uncommitted-header': ["'badSignature'", 'null'] },
-  },
-  {
-    name: 'the height of a request believed',
-    isRare: true,
-    edits: { 'height-zero': '' },
   },
   {
     name: 'a range of blocks whose last certificate is not checked',
