@@ -10,6 +10,7 @@ import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
 import { SnapshotKeeper } from '../../src/host/snapshot/snapshot-keeper.ts'
 import { diskError, FaultyFiles, KEEPS_ALL } from '../log/faulty-files.ts'
 import { context, ledger, snapshotOf, startOf } from './epoch-ends.ts'
+import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
 
 async function keeperOf({ diskBytesMax = 2 ** 20, partsMax = 0, files = new FaultyFiles() } = {}) {
   const options = { directory: '/log', networkId: ZERO_HASH, diskBytesMax, files }
@@ -21,7 +22,8 @@ async function keeperOf({ diskBytesMax = 2 ** 20, partsMax = 0, files = new Faul
     await folder.open(),
   )
   const warnings: string[] = []
-  const keeper = new SnapshotKeeper({ context, folder, retention, log }, (one) =>
+  const pace = new SnapshotPace(() => true)
+  const keeper = new SnapshotKeeper({ context, folder, retention, log }, pace, (one) =>
     warnings.push(one),
   )
   const endEpochs = async (count: number): Promise<void> => {
@@ -113,4 +115,15 @@ test('a damaged snapshot is reported once, and a peer joins from the older one',
     assert.ok(join.draft !== null)
     assert.match(errors.join('\n'), /^.*00000002.state: the snapshot is damaged.*$/)
   }
+})
+
+test('a large snapshot takes a sixteenth of the thread until it is urgent, a small one all', () => {
+  let isUrgent = false
+  const pace = new SnapshotPace(() => isUrgent)
+  const write = (workMs: number) => pace.pauseAfter({ kind: 'write' }, workMs)
+  assert.deepEqual([write(200), write(4), write(60_000)], [0, 60, 500])
+  isUrgent = true
+  assert.equal(write(4), 0)
+  isUrgent = false
+  assert.deepEqual([pace.pauseAfter({ kind: 'create' }, 4), write(4)], [0, 0])
 })

@@ -15,6 +15,7 @@ import { dataFoldersOf } from '../data-folders.ts'
 import { asLogError } from '../log/disk-error.ts'
 import { JoinHost } from './join-host.ts'
 import { SnapshotKeeper } from './snapshot-keeper.ts'
+import { isHalfOver, SnapshotPace } from './snapshot-pace.ts'
 
 /** A peer has this many network delays for a piece of the state, and at least this time. */
 const TIMEOUT_DELAYS = 20
@@ -41,7 +42,13 @@ export class SnapshotHost {
     this.#setup = setup
     this.#chain = chain
     this.#reports = reports
-    this.#keeper = new SnapshotKeeper(chain.snapshots, (sentence) => reports.logger.warn(sentence))
+    const dueEpoch = () => (chain.snapshots.retention.files.at(-1)?.epoch ?? 0) + 1
+    const pace = new SnapshotPace(
+      () => this.#join !== null || isHalfOver(dueEpoch(), chain.replica),
+    )
+    this.#keeper = new SnapshotKeeper(chain.snapshots, pace, (sentence) =>
+      reports.logger.warn(sentence),
+    )
     this.#checkpointer = new Checkpointer(chain, reports.onFatal)
   }
 

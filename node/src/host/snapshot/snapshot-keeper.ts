@@ -1,4 +1,4 @@
-import { setImmediate } from 'node:timers/promises'
+import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import { LogError } from '@shardnet/protocol/log'
 import { StateServer, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
 import type { PeerMessage } from '@shardnet/protocol/wire'
@@ -6,6 +6,7 @@ import { asLogError } from '../log/disk-error.ts'
 import type { WriteAheadLog } from '../log/write-ahead-log.ts'
 import type { DiskStep, Retention, SnapshotFile } from './retention.ts'
 import type { SnapshotFolder } from './snapshot-folder.ts'
+import type { SnapshotPace } from './snapshot-pace.ts'
 
 /** The snapshots of a data folder, and its log. */
 export interface Snapshots {
@@ -20,12 +21,14 @@ export class SnapshotKeeper {
   readonly #snapshots: Snapshots
   readonly #server: StateServer
   readonly #warn: (sentence: string) => void
+  readonly #pace: SnapshotPace
   /** Not offered any more, so that peers get the other snapshot. */
   readonly #damaged = new WeakSet<SnapshotFile>()
   #running: Promise<void> = Promise.resolve()
   #isStopped = false
 
-  constructor(snapshots: Snapshots, warn: (sentence: string) => void) {
+  constructor(snapshots: Snapshots, pace: SnapshotPace, warn: (sentence: string) => void) {
+    this.#pace = pace
     this.#snapshots = snapshots
     this.#server = new StateServer(snapshots.context)
     this.#warn = warn
@@ -76,11 +79,15 @@ export class SnapshotKeeper {
   async #run(): Promise<void> {
     const { folder, retention } = this.#snapshots
     try {
+      let begunMs = performance.now()
       for (const step of retention.steps()) {
+        const workMs = performance.now() - begunMs
         if (this.#isStopped) break
         await this.#carryOut(step)
+        const pauseMs = this.#pace.pauseAfter(step, workMs)
         // Votes go first, also between steps that wait for no disk.
-        await setImmediate()
+        await (pauseMs > 0 ? delay(pauseMs) : setImmediate())
+        begunMs = performance.now()
       }
     } catch (error) {
       if (error instanceof LogError || !(error instanceof Error && 'code' in error)) throw error

@@ -1,0 +1,37 @@
+import type { Replica } from '@shardnet/protocol/consensus'
+import type { DiskStep } from './retention.ts'
+
+/** Of the consensus thread's time. */
+const SHARE = 1 / 16
+/** A small state is written at once. */
+const FREE_MS = 200
+/** A process that was frozen in a slice did not work so long, and a stop waits for the pause. */
+const PAUSE_MAX_MS = 500
+
+/** Spreads the writing of a large snapshot, so that throughput has no dip after an epoch end. */
+export class SnapshotPace {
+  readonly #isUrgent: () => boolean
+  #workMs = 0
+
+  constructor(isUrgent: () => boolean) {
+    this.#isUrgent = isUrgent
+  }
+
+  /** Milliseconds to wait after a step that took `workMs` to prepare. */
+  pauseAfter({ kind }: Pick<DiskStep, 'kind'>, workMs: number): number {
+    this.#workMs = kind === 'write' ? this.#workMs + workMs : 0
+    if (this.#workMs <= FREE_MS || this.#isUrgent()) return 0
+    return Math.min(PAUSE_MAX_MS, workMs / SHARE - workMs)
+  }
+}
+
+/** True from the middle of `epoch` on: the disk budget counts on its snapshot before its end. */
+export function isHalfOver(epoch: number, { parameters, blocks, tip }: Replica): boolean {
+  if (parameters.epoch !== epoch) return parameters.epoch > epoch
+  const { epochBlocks, epochBytes } = parameters.epochLimits
+  const progress = blocks.get(tip.hash)?.ordering?.epoch
+  if (progress?.kind !== 'open') return true
+  return (
+    2 * progress.bytes >= epochBytes || 2 * (tip.height - parameters.base.height) >= epochBlocks
+  )
+}
