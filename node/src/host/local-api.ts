@@ -71,6 +71,10 @@ export class LocalApi implements ValidatorApi {
     }
   }
 
+  joining(): string | null {
+    return this.#parts.joining()
+  }
+
   submit(submission: Submission): SubmitAnswer {
     const { replica, joining, transactions } = this.#parts
     if (replica.canVote && joining() === null) return transactions.submit(submission)

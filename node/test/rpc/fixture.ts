@@ -39,6 +39,7 @@ const nothing = Object.fromEntries(
 
 /** A validator that does what the test says. */
 export class FakeApi implements ValidatorApi {
+  joining = (): string | null => null
   readonly identity = {
     networkId: NETWORK_ID,
     shard: 1,

@@ -149,6 +149,18 @@ test('a transaction that is not durable in time is neither a success nor a refus
   assert.equal(errorOf(json).code, -32_006)
 })
 
+test('a validator that joins reports its status, and does not call an account unknown', async () => {
+  const running = await startServer()
+  running.api.joining = () => 'joining: 43 % of the state'
+  const { json } = await post(running, call('shardnet_getAccount', { address: '00'.repeat(32) }))
+  assert.deepEqual(errorOf(json), {
+    code: -32_007,
+    message: 'joining: 43 % of the state; ask another validator',
+  })
+  const status = await post(running, call('shardnet_status', {}))
+  assert.partialDeepStrictEqual(status.json, { result: running.api.identity })
+})
+
 test('what is not JSON-RPC gets the code that the specification names', async () => {
   const running = await startServer()
   const codeOf = async (body: string | Uint8Array): Promise<number> =>

@@ -16,6 +16,8 @@ export const rpcErrorCode = {
   busy: -32_005,
   /** Taken, but not durable in time: it may still be. */
   notAcknowledged: -32_006,
+  /** The validator is fetching the state; another one can answer. */
+  joining: -32_007,
 } as const
 
 export type RpcErrorCode = (typeof rpcErrorCode)[keyof typeof rpcErrorCode]

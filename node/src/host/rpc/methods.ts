@@ -61,16 +61,26 @@ export async function withParams<S extends z.ZodType>(
   return fault(rpcErrorCode.invalidParams, 'the parameters are not as expected', { problems })
 }
 
+/** To all others, a validator without the state would answer that what exists does not. */
+const WITHOUT_STATE: ReadonlySet<LookupMethod> = new Set([
+  'shardnet_status',
+  'shardnet_getNetwork',
+  'shardnet_getPeers',
+  'shardnet_getGenesis',
+])
+
 /** Reads something when it is the client's turn. */
 function lookup<M extends LookupMethod>(
   name: M,
   find: Lookups[M],
   raw: unknown,
-  { reads, client }: CallContext,
+  { api, reads, client }: CallContext,
 ): Promise<RpcResult> {
   return withParams(rpcMethods[name].params, raw, (params) =>
     reads.run(client, async () => {
       if (!client.isOpen) return fault(rpcErrorCode.internal, 'the connection is closed')
+      const joining = WITHOUT_STATE.has(name) ? null : api.joining()
+      if (joining !== null) return fault(rpcErrorCode.joining, `${joining}; ask another validator`)
       const found = find(params)
       if (!(found instanceof Promise)) return ok(found)
       const write = await found

@@ -102,6 +102,8 @@ export type Unsubscribe = () => void
 export interface ValidatorApi {
   readonly identity: ValidatorIdentity
   status(): ValidatorStatus
+  /** How far a join is, as a sentence; null without one. */
+  joining(): string | null
   submit(submission: Submission): SubmitAnswer
   readonly lookups: Lookups
   /** What the live page shows. */
