@@ -25,17 +25,20 @@ export interface LastSegment {
   readonly groups: readonly Group[]
 }
 
-/** Reads the last segment of a data folder's log. */
-export function lastSegmentOf(dataDirectory: string): LastSegment {
+/**
+ * Reads the last segment of a data folder's log that has so many groups: one that an epoch has just
+ * begun may have fewer.
+ */
+export function lastSegmentOf(dataDirectory: string, groupsMin = 0): LastSegment {
   const folder = join(dataDirectory, 'log')
-  const name = readdirSync(folder)
-    .filter((each) => /^\d{8}\.log$/.test(each))
-    .toSorted()
-    .at(-1)
-  if (name === undefined) throw new Error(`${folder} has no segment`)
-  const file = join(folder, name)
-  const bytes = readFileSync(file)
-  return { file, bytes, groups: groupsIn(bytes) }
+  const names = readdirSync(folder).filter((each) => /^\d{8}\.log$/.test(each))
+  for (const name of names.toSorted().toReversed()) {
+    const file = join(folder, name)
+    const bytes = readFileSync(file)
+    const groups = groupsIn(bytes)
+    if (groups.length >= groupsMin) return { file, bytes, groups }
+  }
+  throw new Error(`${folder} has no segment with ${groupsMin} groups`)
 }
 
 /** Whole groups only: what is cut off at the end is none. */
@@ -85,9 +88,9 @@ export function truncateTail(dataDirectory: string, draw: number): number {
 
 /** Flips one bit of a group that has later ones behind it. Returns where. */
 export function flipInTheMiddle(dataDirectory: string, draws: readonly [number, number]): number {
-  const { file, bytes, groups } = lastSegmentOf(dataDirectory)
+  const { file, bytes, groups } = lastSegmentOf(dataDirectory, 2)
   const group = groups[Math.floor(draws[0] * (groups.length - 1))]
-  if (group === undefined || groups.length < 2) throw new Error(`${file} has no middle`)
+  if (group === undefined) throw new Error(`${file} has no middle`)
   const bit = Math.floor(draws[1] * 8 * (group.end - group.offset))
   const at = group.offset + (bit >> 3)
   bytes[at] = (bytes[at] ?? 0) ^ (1 << (bit & 7))
