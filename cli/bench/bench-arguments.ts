@@ -15,9 +15,9 @@ const REPEAT_MAX = 100
 /** Text of `--help`. */
 export const usage = `usage: npm run bench -- [NAME…] [--repeat N] [--json FILE]
 
-Measures this machine; without names all but monitoring, in some two minutes.
+Measures this machine; without names the usual benches, in some two minutes.
 
-${benchNames.map((name) => `  ${name.padEnd(12)}${benches[name].text}`).join('\n')}
+${benchNames.map((name) => `  ${name.padEnd(15)}${benches[name].text}`).join('\n')}
 
   --repeat N    turns of every bench; min, median and max are shown (default 1)
   --json FILE   writes the figures as docs/bench.schema.json says; - is standard output

@@ -13,7 +13,7 @@ import {
   measureSnapshot,
 } from './part-benches.ts'
 import { measureSaturation } from './saturation-bench.ts'
-import { measureEpochCost, measureEpochEnds } from './epoch-bench.ts'
+import { measureEpochCost, measureEpochEnds, measureSnapshotCost } from './epoch-bench.ts'
 
 /** One bench. Those that it rests on run before it in the same turn, asked for or not. */
 export interface Bench {
@@ -39,6 +39,7 @@ export type BenchName =
   | 'epoch-ends'
   | 'epoch-cost'
   | 'snapshot'
+  | 'snapshot-cost'
   | 'monitoring'
 
 /** All benches, in the order in which they run. */
@@ -80,7 +81,7 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     measure: measureEpochEnds,
   },
   'epoch-cost': {
-    text: 'a shard at its limit with and without epochs; only by name, half an hour',
+    text: 'a shard at its limit with and without epochs; only by name, a quarter of an hour',
     needs: ['saturation'],
     isOnlyByName: true,
     measure: measureEpochCost,
@@ -90,6 +91,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     needs: [],
     isOnlyByName: true,
     measure: measureSnapshot,
+  },
+  'snapshot-cost': {
+    text: 'a shard at its limit while it writes 1,000,000 accounts; only by name',
+    needs: ['saturation'],
+    isOnlyByName: true,
+    measure: measureSnapshotCost,
   },
   monitoring: {
     text: 'dashboards, rules, scrapes; only by name, needs Prometheus or Go to build it',

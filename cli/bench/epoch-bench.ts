@@ -6,6 +6,8 @@ import { type BenchTestnet, benchDocument, withBenchTestnet } from './bench-test
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { benchCriteria, benchWorkload } from './load-settings.ts'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 
 /** Enough that every block which may order something does. */
 const RATE = 400
@@ -15,6 +17,11 @@ const ENDS_MS_MAX = 600_000
 
 const LONG_EPOCHS = 5
 const LONG_EPOCH_SECONDS = 120
+const SNAPSHOT_EPOCH_SECONDS = 60
+const LARGE_STATE = 1_000_000
+/** More blocks than a run has, so that bytes end its epochs. */
+const BY_BYTES = 100_000
+const IN_FLIGHT_MAX = 8_000
 const TRANSFER_BYTES = 168
 /** Transactions that are signed ahead for one account; its window has 64. */
 const NONCES = 50
@@ -91,41 +98,104 @@ async function follow(client: RpcClient, signal: AbortSignal): Promise<OrderingB
   return blocks
 }
 
-/** A shard at its limit for five long epochs, and as long without epochs. */
+interface Moment {
+  readonly elapsedMs: number
+  readonly committed: number
+  /** Every validator is writing a snapshot. */
+  readonly isWriting: boolean
+}
+
+/** Keeps a shard at its limit; the moments are those between the warm-up and the last sending. */
+async function saturate(
+  testnet: BenchTestnet,
+  options: { signal: AbortSignal; transactions: number; beforeStart?: () => Promise<void> },
+): Promise<readonly Moment[]> {
+  const drafts = testnet.status.validators.map((each) => join(each.dataDirectory, 'snapshot/new'))
+  const moments: Moment[] = []
+  const { window, counts } = await runSaturation({
+    ...options,
+    network: testnet.network,
+    targets: testnet.targets,
+    workload: benchWorkload(5),
+    criteria: benchCriteria,
+    inFlightMax: IN_FLIGHT_MAX,
+    warmUpMs: 20_000,
+    forMsMax: 2_000 * LONG_EPOCHS * LONG_EPOCH_SECONDS,
+    onProgress: ({ elapsedMs, committed }) =>
+      moments.push({ elapsedMs, committed, isWriting: drafts.every((file) => existsSync(file)) }),
+  })
+  options.signal.throwIfAborted()
+  if (counts.lost > 0) throw new Error(`${counts.lost} transactions were lost`)
+  return moments.filter(({ elapsedMs }) => elapsedMs >= window.fromMs && elapsedMs <= window.toMs)
+}
+
+function rateOf(moments: readonly Moment[]): number {
+  const [first, last] = [moments[0], moments.at(-1)]
+  if (!first || !last || first === last) throw new Error('the measured window is empty')
+  return (1_000 * (last.committed - first.committed)) / (last.elapsedMs - first.elapsedMs)
+}
+
+/**
+ * A shard at its limit for five long epochs, and one without epochs at the same time: from one
+ * minute to the next a machine changes its speed by more than the difference. What one shard leaves
+ * unused goes to the other, so a pause counts up to twice.
+ */
 export async function measureEpochCost(context: BenchContext): Promise<Figures> {
   const { signal, say, committedPerSecond } = context
-  const perEpoch = Math.ceil(committedPerSecond * LONG_EPOCH_SECONDS)
+  const perEpoch = Math.ceil((committedPerSecond / 2) * LONG_EPOCH_SECONDS)
   // Half an epoch more, so that the last snapshot is written under load.
   const transactions = Math.ceil((LONG_EPOCHS + 0.5) * perEpoch)
-  const saturate = async (testnet: BenchTestnet) => {
-    const result = await runSaturation({
-      network: testnet.network,
-      targets: testnet.targets,
-      workload: benchWorkload(5),
-      criteria: benchCriteria,
-      signal,
-      transactions,
-      inFlightMax: 16_000,
-      warmUpMs: 10_000,
-      forMsMax: 2_000 * LONG_EPOCHS * LONG_EPOCH_SECONDS,
-    })
-    signal.throwIfAborted()
-    return { rate: result.committedPerSecond, epochs: (await clientOf(testnet).status()).epoch }
-  }
-  const measure = (epochBlocks: number) => {
-    say(`epoch-cost: ${transactions} transactions ${epochBlocks === 0 ? 'without' : 'with'} epochs`)
-    const limits = { epochBlocks, epochBytes: perEpoch * TRANSFER_BYTES }
-    return withBenchTestnet(
-      signal,
-      saturate,
-      documentWith(limits, Math.ceil(transactions / NONCES)),
+  const documentOf = (epochBlocks: number) =>
+    documentWith(
+      { epochBlocks, epochBytes: perEpoch * TRANSFER_BYTES },
+      Math.ceil(transactions / NONCES),
     )
+  const compare = async (off: BenchTestnet, on: BenchTestnet): Promise<Figures> => {
+    const signed = Promise.withResolvers<void>()
+    let signing = 2
+    const beforeStart = () => {
+      if (--signing === 0) signed.resolve()
+      return signed.promise
+    }
+    const sides = await Promise.all(
+      [off, on].map((each) =>
+        saturate(each, { signal, transactions, beforeStart }).finally(signed.resolve),
+      ),
+    )
+    const toMs = Math.min(...sides.map((moments) => moments.at(-1)?.elapsedMs ?? 0))
+    const [withoutEpochsPerSecond = 0, withEpochsPerSecond = 0] = sides.map((moments) =>
+      rateOf(moments.filter(({ elapsedMs }) => elapsedMs <= toMs)),
+    )
+    const { epoch } = await clientOf(on).status()
+    if (epoch < LONG_EPOCHS) context.object(`only ${epoch} epochs ended`)
+    context.note('epoch-cost', `${epoch} epoch ends in ${Math.round(toMs / 1_000)} s`)
+    const withEpochsShare = withEpochsPerSecond / withoutEpochsPerSecond
+    return { withoutEpochsPerSecond, withEpochsPerSecond, withEpochsShare }
   }
-  const [off, on] = [await measure(0), await measure(100_000)]
-  if (on.epochs < LONG_EPOCHS) context.object(`only ${on.epochs} epochs ended`)
-  return {
-    withoutEpochsPerSecond: off.rate,
-    withEpochsPerSecond: on.rate,
-    withEpochsShare: on.rate / off.rate,
-  }
+  say(`epoch-cost: ${transactions} transactions for each of two shards`)
+  return withBenchTestnet(
+    signal,
+    (off) => withBenchTestnet(signal, (on) => compare(off, on), documentOf(BY_BYTES)),
+    documentOf(0),
+  )
+}
+
+/** A shard of 1,000,000 accounts at its limit: before an epoch end, and while all write its state. */
+export async function measureSnapshotCost(context: BenchContext): Promise<Figures> {
+  const { signal, say, committedPerSecond } = context
+  const perEpoch = Math.ceil(committedPerSecond * SNAPSHOT_EPOCH_SECONDS)
+  // Up to the middle of the second epoch, where writing stops to give way.
+  const transactions = Math.ceil(1.5 * perEpoch)
+  say(`snapshot-cost: ${transactions} transactions among ${LARGE_STATE} accounts`)
+  const moments = await withBenchTestnet(
+    signal,
+    (testnet) => saturate(testnet, { signal, transactions }),
+    documentWith({ epochBlocks: BY_BYTES, epochBytes: perEpoch * TRANSFER_BYTES }, LARGE_STATE),
+  )
+  const writing = moments.filter(({ isWriting }) => isWriting)
+  const before = moments.filter(({ committed }) => committed < perEpoch - IN_FLIGHT_MAX)
+  const beforeSnapshotPerSecond = rateOf(before.slice(-writing.length))
+  const duringSnapshotPerSecond = rateOf(writing)
+  const duringSnapshotShare = duringSnapshotPerSecond / beforeSnapshotPerSecond
+  return { beforeSnapshotPerSecond, duringSnapshotPerSecond, duringSnapshotShare }
 }

@@ -172,6 +172,15 @@ export const figureDefinitions = {
     text: 'The same over five epochs of two minutes.',
   },
   withEpochsShare: { unit: 'ratio', text: 'The second over the first.', atLeast: 0.97 },
+  beforeSnapshotPerSecond: {
+    unit: 'transactions/s',
+    text: 'Committed at saturation among 1,000,000 accounts, before an epoch end.',
+  },
+  duringSnapshotPerSecond: {
+    unit: 'transactions/s',
+    text: 'The same while all validators write the snapshot.',
+  },
+  duringSnapshotShare: { unit: 'ratio', text: 'The second over the first.', atLeast: 0.9 },
   analysisSeconds: {
     unit: 'CPU s',
     text: 'Counting and judging a run of 10 million transactions, in a process of its own.',
