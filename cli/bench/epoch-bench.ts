@@ -180,7 +180,7 @@ export async function measureEpochCost(context: BenchContext): Promise<Figures> 
   )
 }
 
-/** A shard of 1,000,000 accounts at its limit: before an epoch end, and while all write its state. */
+/** A shard of 1,000,000 accounts at its limit: before an epoch end, and while it is written. */
 export async function measureSnapshotCost(context: BenchContext): Promise<Figures> {
   const { signal, say, committedPerSecond } = context
   const perEpoch = Math.ceil(committedPerSecond * SNAPSHOT_EPOCH_SECONDS)
