@@ -169,7 +169,7 @@ export const suites: readonly Suite[] = [
   },
   {
     name: 'epochs on real processes',
-    command: ['npm', 'run', 'chaos', '--', '--seed', '1', '--play', 'epochs'],
+    command: ['npm', 'run', 'chaos', '--', '--seed', '1', '--play', 'epochs', '--rate', '40'],
     ignores: [
       ...allBut('native protocol node load-generator operator e2e tools'),
       ...othersThan('chaos'),

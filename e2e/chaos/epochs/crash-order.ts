@@ -24,3 +24,6 @@ export function crashFileOf(folder: string): string {
 
 /** In the data folder: copies of pruned segments, so that the whole history can be checked too. */
 export const PRUNED_FOLDER = 'pruned'
+
+/** Names the real program. To find it by itself, each validator would load the node's sources. */
+export const PROGRAM_VARIABLE = 'SHARDNET_CHAOS_PROGRAM'

@@ -12,9 +12,10 @@ import { StuckError, TestnetUnderChaos } from '../testnet-under-chaos.ts'
 import { DiskWatch, growthOf } from './disk-watch.ts'
 import { EpochStory, WIPED, WITNESS } from './epoch-story.ts'
 import { auditProblems } from '../verify.ts'
-import { PRUNED_FOLDER } from './crash-order.ts'
+import { PRUNED_FOLDER, PROGRAM_VARIABLE } from './crash-order.ts'
 import { auditTestnet } from '@shardnet/node/audit'
 import { must } from '@shardnet/protocol/primitives'
+import { programFile } from '@shardnet/node/config'
 
 const REMOVALS_MIN = 10
 
@@ -37,6 +38,7 @@ type Say = (line: string) => void
 export async function runEpochs(given: ChaosArguments, say: Say, signal: AbortSignal) {
   const folder = mkdtempSync(join(tmpdir(), 'shardnet-epochs-'))
   const program = fileURLToPath(new URL('validator.ts', import.meta.url))
+  process.env[PROGRAM_VARIABLE] = programFile('node/src/host/main.ts')
   const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts'), program }
   const launched = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
   let isKept = true

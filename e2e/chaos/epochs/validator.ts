@@ -1,11 +1,16 @@
 // The validator's program, unchanged, on a file system that can freeze the testnet between two of
 // its calls, so that `kill -9` meets exactly that moment. No part of what is shipped.
-import { programFile } from '@shardnet/node/config'
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import files from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
 import { dirname, basename, join } from 'node:path'
-import { crashFileOf, type CrashOrder, type CrashStep, PRUNED_FOLDER } from './crash-order.ts'
+import {
+  crashFileOf,
+  type CrashOrder,
+  type CrashStep,
+  PRUNED_FOLDER,
+  PROGRAM_VARIABLE,
+} from './crash-order.ts'
 
 /** A start removes such a segment too, at the end of the log. */
 const EMPTY_SEGMENT_BYTES = 64
@@ -41,4 +46,4 @@ files.unlink = async (path) => {
   reach('segment removed', path, '.log')
 }
 syncBuiltinESMExports()
-await import(programFile('node/src/host/main.ts'))
+await import(process.env[PROGRAM_VARIABLE] ?? '')
