@@ -2,12 +2,13 @@ import { encodeTransactionProof } from '../../client/proof.ts'
 import type { WrittenResult } from '../../client/rpc-methods.ts'
 import type { Genesis } from '../../config/genesis-document.ts'
 import { type Ledger, writeAccountProof, writeCellProof } from '@shardnet/protocol/ledger'
-import { hexOf, must } from '@shardnet/protocol/primitives'
+import { hexOf, type Hash } from '@shardnet/protocol/primitives'
 import { type Certificate, type Proposal, resultNameOf, signersOf } from '@shardnet/protocol/wire'
 import type { ChainReader } from '../chain/chain-reader.ts'
 import type { ReceiptBook } from '../chain/receipt-book.ts'
 import { canonicalText, proofLookups } from './proof-lookups.ts'
 import type { Lookups, PeerAnswer, ValidatorIdentity, ValidatorStatus } from './validator-api.ts'
+import { LogError } from '@shardnet/protocol/log'
 
 /** What a validator's answers are read from. */
 export interface LookupSources {
@@ -34,7 +35,8 @@ export function lookupsOf(sources: LookupSources): Lookups {
     shardnet_getPeers: peers,
     ...stateLookups(ledger),
     ...proofLookups(genesis, ledger, receipts.headers),
-    ...chainLookups(reader, receipts),
+    ...transactionLookups(receipts),
+    ...blockLookups(reader),
   }
 }
 
@@ -65,7 +67,7 @@ function stateLookups(ledger: Ledger) {
   } satisfies Partial<Lookups>
 }
 
-function chainLookups(reader: ChainReader, receipts: ReceiptBook) {
+function transactionLookups(receipts: ReceiptBook) {
   return {
     shardnet_getTransaction: async ({ id, receipt: isWithReceipt }) => {
       const found = await receipts.answerFor(id, isWithReceipt)
@@ -80,19 +82,32 @@ function chainLookups(reader: ChainReader, receipts: ReceiptBook) {
         receipt: receipt && longHexOf(encodeTransactionProof(receipt)),
       })
     },
+  } satisfies Partial<Lookups>
+}
+
+/** A block is final before its record is durable, and may be pruned during a read: null then. */
+export function blockLookups(reader: ChainReader) {
+  const certificateOf = (hash: Hash) => reader.commitCertificate(hash).catch(nullIfPruned)
+  return {
     shardnet_getBlock: async ({ height }) => {
       const hash = reader.index.hashAt(height)
       if (hash === undefined) return () => null
-      const proposal = must(await reader.proposal(hash), 'a final block is in the log')
-      const certificate = await reader.commitCertificate(hash)
+      const proposal = await reader.proposal(hash).catch(nullIfPruned)
+      if (proposal === null) return () => null
+      const certificate = await certificateOf(hash)
       return () => ({ hash, ...proposalView(proposal), certificate: certificateView(certificate) })
     },
     shardnet_getCertificate: async ({ height }) => {
       const hash = reader.index.hashAt(height)
-      const certificate = hash === undefined ? null : await reader.commitCertificate(hash)
+      const certificate = hash === undefined ? null : await certificateOf(hash)
       return () => certificateView(certificate)
     },
   } satisfies Partial<Lookups>
+}
+
+function nullIfPruned(error: unknown): null {
+  if (error instanceof LogError && error.code === 'pruned') return null
+  throw error
 }
 
 function proposalView({ header, body, signature, parentCertificate }: Proposal) {
