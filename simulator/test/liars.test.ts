@@ -5,6 +5,7 @@ import { createWorld } from '../src/adversary/lying-world.ts'
 import { fieldName, fieldsOf, withOneField } from '../src/adversary/one-field.ts'
 import { Random } from '@shardnet/protocol/primitives'
 import { drawWorldPlan, type LiarKind } from '../src/world/world-plan.ts'
+import { NO_EPOCHS } from '../src/world/epoch-plan.ts'
 
 const WORLDS = 240
 
@@ -58,6 +59,8 @@ test('forgers change every field of every message, and nobody honest breaks, is 
       if (name.startsWith('forged: ')) forged.add(name.slice('forged: '.length))
   }
   assert.equal(seen.size, 21, [...seen.keys()].join())
+  // An honest range stops at the epoch end: one with a filler is a lie before any field changes.
+  for (const field of ['kind', 'end']) expected.delete(`blocks.proposals[].body.mark.${field}`)
   assert.deepEqual([...expected].filter((name) => !forged.has(name)).sort(), [])
 })
 
@@ -67,12 +70,15 @@ test('twins among the validators of ordinary worlds break nothing either', () =>
 })
 
 test('forgers fill each table of the honest to the brim, and honest entries get through', () => {
-  // A wide window between two shards, and balances that last.
-  const plan = { ...drawWorldPlan(86), outboxWindow: 16_384, balance: 1_000_000, isCrowded: true }
-  const { violation, faults } = createWorld(plan).run()
-  assert.equal(violation, null)
-  const full = Object.keys(faults).filter((name) => name.startsWith('crowded: '))
-  assert.deepEqual(full.sort(), [
+  // One world without epochs too: their ends empty some tables.
+  const full = [{}, { epochs: NO_EPOCHS }].flatMap((changes) => {
+    // A wide window between two shards, and balances that last.
+    const plan = { ...drawWorldPlan(86, changes), outboxWindow: 16_384, balance: 1_000_000 }
+    const { violation, faults } = createWorld({ ...plan, isCrowded: true }).run()
+    assert.equal(violation, null)
+    return Object.keys(faults).filter((name) => name.startsWith('crowded: '))
+  })
+  assert.deepEqual([...new Set(full)].sort(), [
     'crowded: announcements',
     'crowded: batches',
     'crowded: bundles',
