@@ -36,6 +36,7 @@ import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
 import { createNetwork, type FramePorts } from './peer-frames.ts'
 import { SnapshotHost } from './snapshot/snapshot-host.ts'
+import { CheckedBodies } from './batches/checked-bodies.ts'
 
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
@@ -64,7 +65,7 @@ export class Validator {
   readonly #driver: ReplicaDriver
   readonly #api: LocalApi
   readonly #rpc: RpcServer
-  readonly #checker: BatchChecker
+  readonly #checker: CheckedBodies
   readonly #faults: FaultApi
   readonly #answers: PeerAnswers
   readonly #snapshots: SnapshotHost
@@ -89,7 +90,7 @@ export class Validator {
       onAnswered: (seconds) => metrics.onSignaturesAnswered(seconds),
     })
     const rules = formRulesOf(setup)
-    this.#checker = new BatchChecker(this.#pool, networkId, rules)
+    this.#checker = new CheckedBodies(new BatchChecker(this.#pool, networkId, rules), rules)
     this.#reader = new ChainReader(chain.log, chain.index)
     this.#answers = new PeerAnswers(this.#reader, {
       reply: (to, message) => {

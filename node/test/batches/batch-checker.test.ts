@@ -6,6 +6,8 @@ import { jobOf, signedRows } from '../signatures/signed-rows.ts'
 import { signedBatch } from '../wire/support/block-vectors.ts'
 import { fixedBatchBody } from '../wire/support/transaction-vectors.ts'
 import { formRules } from '../wire/support/transfer-codec.ts'
+import { CheckedBodies } from '../../src/host/batches/checked-bodies.ts'
+import { hashOfBytes, sha256 } from '@shardnet/protocol/primitives'
 
 test('a batch for which the pool has no capacity is neither valid nor wrong, and is checked later', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 1 })
@@ -19,4 +21,27 @@ test('a batch for which the pool has no capacity is neither valid nor wrong, and
   assert.deepEqual(await checker.check(effect), { verdict: 'unchecked', signatures: 0 })
   await Promise.all(earlier)
   assert.equal((await checker.check(effect)).verdict, 'valid')
+})
+
+test('a body that comes again costs no signature, and lends its verdict to no other', async () => {
+  await using pool = SignaturePool.start({ workers: 1, jobsMax: 8 })
+  const { header } = signedBatch
+  const bodies = new CheckedBodies(new BatchChecker(pool, header.networkId, formRules), formRules)
+  const check = async (body: Uint8Array, changes: Partial<typeof header> = {}) => {
+    const signed = { ...signedBatch, header: { ...header, ...changes } }
+    const found = await bodies.check({ kind: 'checkBatch', signed, body, digest: header.networkId })
+    return `${found.verdict} ${found.signatures}`
+  }
+  const good = fixedBatchBody()
+  const forged = good.with(-40, (good.at(-40) ?? 0) ^ 1)
+  assert.equal(await check(forged), 'badBody 0')
+  assert.equal(await check(good), `valid ${header.count}`)
+  assert.equal(await check(good, { epoch: header.epoch + 1 }), 'valid 0')
+  assert.equal(await check(forged), 'badBody 0')
+  assert.equal(await check(good, { count: header.count + 1 }), 'badForm 0')
+  for (const epoch of [0, 1])
+    assert.equal(
+      await check(forged, { epoch, bodyHash: hashOfBytes(sha256(forged)) }),
+      `badSignature ${header.count}`,
+    )
 })
