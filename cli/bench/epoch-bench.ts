@@ -21,7 +21,8 @@ const SNAPSHOT_EPOCH_SECONDS = 60
 const LARGE_STATE = 1_000_000
 /** More blocks than a run has, so that bytes end its epochs. */
 const BY_BYTES = 100_000
-const IN_FLIGHT_MAX = 8_000
+/** With a longer queue clients send again, and the copies are ordered too. */
+const IN_FLIGHT_SECONDS = 2.5
 const TRANSFER_BYTES = 168
 /** Transactions that are signed ahead for one account; its window has 64. */
 const NONCES = 50
@@ -108,7 +109,12 @@ interface Moment {
 /** Keeps a shard at its limit; the moments are those between the warm-up and the last sending. */
 async function saturate(
   testnet: BenchTestnet,
-  options: { signal: AbortSignal; transactions: number; beforeStart?: () => Promise<void> },
+  options: {
+    signal: AbortSignal
+    transactions: number
+    inFlightMax: number
+    beforeStart?: () => Promise<void>
+  },
 ): Promise<readonly Moment[]> {
   const drafts = testnet.status.validators.map((each) => join(each.dataDirectory, 'snapshot/new'))
   const moments: Moment[] = []
@@ -118,7 +124,6 @@ async function saturate(
     targets: testnet.targets,
     workload: benchWorkload(5),
     criteria: benchCriteria,
-    inFlightMax: IN_FLIGHT_MAX,
     warmUpMs: 20_000,
     forMsMax: 2_000 * LONG_EPOCHS * LONG_EPOCH_SECONDS,
     onProgress: ({ elapsedMs, committed }) =>
@@ -145,6 +150,7 @@ export async function measureEpochCost(context: BenchContext): Promise<Figures> 
   const perEpoch = Math.ceil((committedPerSecond / 2) * LONG_EPOCH_SECONDS)
   // Half an epoch more, so that the last snapshot is written under load.
   const transactions = Math.ceil((LONG_EPOCHS + 0.5) * perEpoch)
+  const inFlightMax = Math.ceil((committedPerSecond / 2) * IN_FLIGHT_SECONDS)
   const documentOf = (epochBlocks: number) =>
     documentWith(
       { epochBlocks, epochBytes: perEpoch * TRANSFER_BYTES },
@@ -159,7 +165,7 @@ export async function measureEpochCost(context: BenchContext): Promise<Figures> 
     }
     const sides = await Promise.all(
       [off, on].map((each) =>
-        saturate(each, { signal, transactions, beforeStart }).finally(signed.resolve),
+        saturate(each, { signal, transactions, inFlightMax, beforeStart }).finally(signed.resolve),
       ),
     )
     const toMs = Math.min(...sides.map((moments) => moments.at(-1)?.elapsedMs ?? 0))
@@ -186,14 +192,15 @@ export async function measureSnapshotCost(context: BenchContext): Promise<Figure
   const perEpoch = Math.ceil(committedPerSecond * SNAPSHOT_EPOCH_SECONDS)
   // Up to the middle of the second epoch, where writing stops to give way.
   const transactions = Math.ceil(1.5 * perEpoch)
+  const inFlightMax = Math.ceil(committedPerSecond * IN_FLIGHT_SECONDS)
   say(`snapshot-cost: ${transactions} transactions among ${LARGE_STATE} accounts`)
   const moments = await withBenchTestnet(
     signal,
-    (testnet) => saturate(testnet, { signal, transactions }),
+    (testnet) => saturate(testnet, { signal, transactions, inFlightMax }),
     documentWith({ epochBlocks: BY_BYTES, epochBytes: perEpoch * TRANSFER_BYTES }, LARGE_STATE),
   )
   const writing = moments.filter(({ isWriting }) => isWriting)
-  const before = moments.filter(({ committed }) => committed < perEpoch - IN_FLIGHT_MAX)
+  const before = moments.filter(({ committed }) => committed < perEpoch - inFlightMax)
   const beforeSnapshotPerSecond = rateOf(before.slice(-writing.length))
   const duringSnapshotPerSecond = rateOf(writing)
   const duringSnapshotShare = duringSnapshotPerSecond / beforeSnapshotPerSecond
