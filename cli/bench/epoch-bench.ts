@@ -17,6 +17,7 @@ const ENDS_MS_MAX = 600_000
 
 const LONG_EPOCHS = 5
 const LONG_EPOCH_SECONDS = 120
+const TRIAL_SECONDS = 45
 const SNAPSHOT_EPOCH_SECONDS = 60
 const LARGE_STATE = 1_000_000
 /** More blocks than a run has, so that bytes end its epochs. */
@@ -146,42 +147,43 @@ function rateOf(moments: readonly Moment[]): number {
  * unused goes to the other, so a pause counts up to twice.
  */
 export async function measureEpochCost(context: BenchContext): Promise<Figures> {
-  const { signal, say, committedPerSecond } = context
-  const perEpoch = Math.ceil((committedPerSecond / 2) * LONG_EPOCH_SECONDS)
+  // Each shard has a cost of its own, so two of them commit less than half of what one does.
+  const trial = await sideBySide(context, context.committedPerSecond / 2, TRIAL_SECONDS)
   // Half an epoch more, so that the last snapshot is written under load.
-  const transactions = Math.ceil((LONG_EPOCHS + 0.5) * perEpoch)
-  const inFlightMax = Math.ceil((committedPerSecond / 2) * IN_FLIGHT_SECONDS)
+  const seconds = (LONG_EPOCHS + 0.5) * LONG_EPOCH_SECONDS
+  const { off, on, ends, toMs } = await sideBySide(context, trial.off, seconds)
+  if (ends < LONG_EPOCHS) context.object(`only ${ends} epochs ended`)
+  context.note('epoch-cost', `${ends} epoch ends in ${Math.round(toMs / 1_000)} s`)
+  return { withoutEpochsPerSecond: off, withEpochsPerSecond: on, withEpochsShare: on / off }
+}
+
+/** Sends each of the two shards what it takes in so many seconds at the expected rate. */
+function sideBySide({ signal, say }: BenchContext, perSecond: number, seconds: number) {
+  const transactions = Math.ceil(perSecond * seconds)
+  const inFlightMax = Math.ceil(perSecond * IN_FLIGHT_SECONDS)
+  const epochBytes = Math.ceil(perSecond * LONG_EPOCH_SECONDS) * TRANSFER_BYTES
   const documentOf = (epochBlocks: number) =>
-    documentWith(
-      { epochBlocks, epochBytes: perEpoch * TRANSFER_BYTES },
-      Math.ceil(transactions / NONCES),
-    )
-  const compare = async (off: BenchTestnet, on: BenchTestnet): Promise<Figures> => {
-    const signed = Promise.withResolvers<void>()
-    let signing = 2
-    const beforeStart = () => {
-      if (--signing === 0) signed.resolve()
-      return signed.promise
-    }
-    const sides = await Promise.all(
-      [off, on].map((each) =>
-        saturate(each, { signal, transactions, inFlightMax, beforeStart }).finally(signed.resolve),
-      ),
-    )
+    documentWith({ epochBlocks, epochBytes }, Math.ceil(transactions / NONCES))
+  const signed = Promise.withResolvers<void>()
+  let signing = 2
+  const beforeStart = () => {
+    if (--signing === 0) signed.resolve()
+    return signed.promise
+  }
+  const load = (testnet: BenchTestnet) =>
+    saturate(testnet, { signal, transactions, inFlightMax, beforeStart }).finally(signed.resolve)
+  const compare = async (plain: BenchTestnet, withEpochs: BenchTestnet) => {
+    const sides = await Promise.all([plain, withEpochs].map(load))
     const toMs = Math.min(...sides.map((moments) => moments.at(-1)?.elapsedMs ?? 0))
-    const [withoutEpochsPerSecond = 0, withEpochsPerSecond = 0] = sides.map((moments) =>
+    const [off = 0, on = 0] = sides.map((moments) =>
       rateOf(moments.filter(({ elapsedMs }) => elapsedMs <= toMs)),
     )
-    const { epoch } = await clientOf(on).status()
-    if (epoch < LONG_EPOCHS) context.object(`only ${epoch} epochs ended`)
-    context.note('epoch-cost', `${epoch} epoch ends in ${Math.round(toMs / 1_000)} s`)
-    const withEpochsShare = withEpochsPerSecond / withoutEpochsPerSecond
-    return { withoutEpochsPerSecond, withEpochsPerSecond, withEpochsShare }
+    return { off, on, toMs, ends: (await clientOf(withEpochs).status()).epoch }
   }
   say(`epoch-cost: ${transactions} transactions for each of two shards`)
   return withBenchTestnet(
     signal,
-    (off) => withBenchTestnet(signal, (on) => compare(off, on), documentOf(BY_BYTES)),
+    (plain) => withBenchTestnet(signal, (other) => compare(plain, other), documentOf(BY_BYTES)),
     documentOf(0),
   )
 }
