@@ -1,6 +1,8 @@
 import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
-const FORGERS_IN_TWO_SHARDS = { kind: 'safety', liars: 'forgers', shards: 2, size: 4 } as const
+/** Only one drawn world in nine has forgers. */
+const FORGERS = { kind: 'safety', liars: 'forgers', shards: 1, size: 4 } as const
+const FORGERS_IN_TWO_SHARDS = { ...FORGERS, shards: 2 }
 
 /** Checks of what others say that are left out: bugs that only liars show. */
 export const LIE_MUTANTS: readonly Mutant[] = [
@@ -18,6 +20,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'check cache keyed without the signature',
+    isRare: true,
     edits: { 'unsigned-cache': ['signature', 'signed.message'] },
   },
   {
@@ -36,10 +39,12 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a signature of a peer taken for good',
+    changes: FORGERS,
     edits: { 'unsigned-evidence': '$& || true' },
   },
   {
     name: 'signers outside of the committee',
+    changes: FORGERS,
     edits: { 'foreign-signers': ['>= size', '< 0'] },
   },
   {
@@ -54,6 +59,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a range of blocks whose last certificate is not checked',
+    changes: FORGERS,
     edits: { 'unchecked-range': '' },
   },
   {
