@@ -33,7 +33,7 @@ test('a body that comes again costs no signature, and lends its verdict to no ot
     return `${found.verdict} ${found.signatures}`
   }
   const good = fixedBatchBody()
-  const forged = good.with(-40, (good.at(-40) ?? 0) ^ 1)
+  const forged = good.with(good.length - 40, (good.at(-40) ?? 0) ^ 1)
   assert.equal(await check(forged), 'badBody 0')
   assert.equal(await check(good), `valid ${header.count}`)
   assert.equal(await check(good, { epoch: header.epoch + 1 }), 'valid 0')
