@@ -8,11 +8,14 @@ import { exitCode } from '../src/exit-code.ts'
 import { InputError } from '../src/input-error.ts'
 import { memoryOf } from './process-readings.ts'
 
-const usage = `usage: npm run bench -- --against COMMIT [--repeat N]
+const usage = `usage: npm run bench -- --against COMMIT [--repeat N] [--at-once]
 
 Compares the first minute of these sources with that of a commit: both do the same in turns, so that what disturbs the machine for a while
 disturbs both. The commit is cloned into a temporary folder, and installs its packages there. Two minutes and a half for each of N pairs
 (default 3) on an idle machine.
+
+--at-once compares only the processor time of a transaction, with both sides running at the same time. That shows differences of a few
+per cent on a machine whose speed changes. A minute for each pair.
 `
 
 const root = join(import.meta.dirname, '..', '..')
@@ -21,9 +24,11 @@ const LOAD_SECONDS = 30
 const MEMORY_AT_MS = 20_000
 const SHARED_TESTNET = ['--duration', `${LOAD_SECONDS}s`]
 const ONE_SHARD = [...SHARED_TESTNET, '--shards', '1', '--validators', '4', '--rate', '250']
+const BUSY_SHARD = ['--duration', '45s', '--shards', '1', '--validators', '4', '--rate', '500']
 
 /** What we read of a run's result.json; all versions write it. */
 const Result = z.object({
+  committedPerSecond: z.number(),
   latency: z.object({ summary: z.object({ p50Ms: z.number() }).nullable() }),
   resources: z.object({ fromMs: z.number(), toMs: z.number(), cpuSeconds: z.number() }),
 })
@@ -99,6 +104,31 @@ async function measure(clone: string): Promise<Turn> {
   }
 }
 
+/** Microseconds of all four validators. */
+async function costOf(clone: string): Promise<number> {
+  const { resources, committedPerSecond } = (await start(clone, BUSY_SHARD)).result
+  return (1e9 * resources.cpuSeconds) / (resources.toMs - resources.fromMs) / committedPerSecond
+}
+
+async function compareAtOnce(clone: string, pairsMax: number): Promise<void> {
+  const shares: number[] = []
+  while (shares.length < pairsMax) {
+    const [theirs, ours] = await Promise.all([costOf(clone), costOf(root)])
+    shares.push(ours / theirs)
+    const sides = `commit ${theirs.toFixed(0)}, here ${ours.toFixed(0)}`
+    const share = `${(ours / theirs).toFixed(3)}, median ${medianOf(shares).toFixed(3)}`
+    process.stdout.write(`µs of processor time a transaction: ${sides}; share ${share}\n`)
+  }
+}
+
+async function compareInTurns(clone: string, pairsMax: number): Promise<void> {
+  const pairs: [Turn, Turn][] = []
+  while (pairs.length < pairsMax) {
+    pairs.push([await measure(clone), await measure(root)])
+    process.stdout.write(`${tableOf(pairs)}\n\n`)
+  }
+}
+
 function medianOf(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b)
   const [low = 0, high = 0] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]]
@@ -126,7 +156,7 @@ function tableOf(pairs: readonly (readonly [Turn, Turn])[]): string {
 
 async function main(words: readonly string[]): Promise<number> {
   const [flag, commit = '', repeat = '--repeat', count = '3'] = words.flatMap((word) =>
-    word.split('='),
+    word === '--at-once' ? [] : word.split('='),
   )
   if (words.includes('--help') || flag !== '--against') {
     process.stdout.write(usage)
@@ -153,11 +183,7 @@ async function main(words: readonly string[]): Promise<number> {
     git('-C', clone, 'checkout', '--quiet', hash)
     // Packages, bundles and compiled code are made in the first run of each.
     for (const side of [clone, root]) await start(side, ['--duration', '2s'])
-    const pairs: [Turn, Turn][] = []
-    while (pairs.length < pairsMax) {
-      pairs.push([await measure(clone), await measure(root)])
-      process.stdout.write(`${tableOf(pairs)}\n\n`)
-    }
+    await (words.includes('--at-once') ? compareAtOnce : compareInTurns)(clone, pairsMax)
     return exitCode.passed
   } finally {
     rmSync(clone, { recursive: true, force: true })
