@@ -49,7 +49,10 @@ export function parseExport(
   networkId: Hash,
 ): { readonly genesis: Genesis; readonly snapshot: Uint8Array } {
   if (!equalBytes(bytes.subarray(0, MAGIC.length), MAGIC))
-    throw new SnapshotError('damaged', 'this is no file of shardnet snapshot export')
+    throw new SnapshotError(
+      'damaged',
+      "this is no file of shardnet snapshot export; a validator's own snapshot has to be exported first",
+    )
   const parts = decodeWith(bytes.subarray(MAGIC.length), (reader) => ({
     format: reader.u32(),
     text: reader.sized(GENESIS_BYTES_MAX),
