@@ -36,7 +36,6 @@ import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
 import { createNetwork, type FramePorts } from './peer-frames.ts'
 import { SnapshotHost } from './snapshot/snapshot-host.ts'
-import { CheckedBodies } from './batches/checked-bodies.ts'
 
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
@@ -65,7 +64,7 @@ export class Validator {
   readonly #driver: ReplicaDriver
   readonly #api: LocalApi
   readonly #rpc: RpcServer
-  readonly #checker: CheckedBodies
+  readonly #checker: BatchChecker
   readonly #faults: FaultApi
   readonly #answers: PeerAnswers
   readonly #snapshots: SnapshotHost
@@ -90,7 +89,7 @@ export class Validator {
       onAnswered: (seconds) => metrics.onSignaturesAnswered(seconds),
     })
     const rules = formRulesOf(setup)
-    this.#checker = new CheckedBodies(new BatchChecker(this.#pool, networkId, rules), rules)
+    this.#checker = new BatchChecker(this.#pool, networkId, rules)
     this.#reader = new ChainReader(chain.log, chain.index)
     this.#answers = new PeerAnswers(this.#reader, {
       reply: (to, message) => {

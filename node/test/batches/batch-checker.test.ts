@@ -6,7 +6,6 @@ import { jobOf, signedRows } from '../signatures/signed-rows.ts'
 import { signedBatch } from '../wire/support/block-vectors.ts'
 import { fixedBatchBody } from '../wire/support/transaction-vectors.ts'
 import { formRules } from '../wire/support/transfer-codec.ts'
-import { CheckedBodies } from '../../src/host/batches/checked-bodies.ts'
 import { hashOfBytes, sha256 } from '@shardnet/protocol/primitives'
 
 test('a batch for which the pool has no capacity is neither valid nor wrong, and is checked later', async () => {
@@ -26,7 +25,7 @@ test('a batch for which the pool has no capacity is neither valid nor wrong, and
 test('a body that comes again costs no signature, and lends its verdict to no other', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 8 })
   const { header } = signedBatch
-  const bodies = new CheckedBodies(new BatchChecker(pool, header.networkId, formRules), formRules)
+  const bodies = new BatchChecker(pool, header.networkId, formRules)
   const check = async (body: Uint8Array, changes: Partial<typeof header> = {}) => {
     const signed = { ...signedBatch, header: { ...header, ...changes } }
     const found = await bodies.check({ kind: 'checkBatch', signed, body, digest: header.networkId })

@@ -14,6 +14,9 @@ export interface BatchCheck {
   readonly signatures: number
 }
 
+/** All unordered batches of a committee of 512. A body that was forgotten is checked again. */
+const BODIES_MAX = 4_096
+
 type CheckedBytes = Pick<Extract<Effect, { kind: 'checkBatch' }>, 'signed' | 'body'>
 
 /**
@@ -32,12 +35,15 @@ export function judgeForm(
 
 /**
  * Judges batches of other authors: a pure function of their bytes and the genesis, computed off the
- * consensus thread.
+ * consensus thread. It checks the signatures of a body once: at an epoch end every batch that waits
+ * comes again under a new header, and at saturation these are seconds of work.
  */
 export class BatchChecker {
   readonly #pool: SignaturePool
   readonly #prefix: Uint8Array
   readonly #rules: FormRules
+  /** By the hash that the header claims, oldest first. Only `valid` proves that claim. */
+  readonly #checks = new Map<Hash, Promise<BatchCheck>>()
 
   constructor(pool: SignaturePool, networkId: Hash, rules: FormRules) {
     this.#pool = pool
@@ -46,7 +52,21 @@ export class BatchChecker {
   }
 
   /** @throws SignaturePoolError when the pool ends meanwhile. */
-  async check({ signed, body }: Extract<Effect, { kind: 'checkBatch' }>): Promise<BatchCheck> {
+  async check(batch: CheckedBytes): Promise<BatchCheck> {
+    const { bodyHash } = batch.signed.header
+    const earlier = this.#checks.get(bodyHash)
+    if (earlier !== undefined && (await earlier).verdict === 'valid') {
+      const form = judgeForm(batch, this.#rules)
+      return { verdict: typeof form === 'string' ? form : 'valid', signatures: 0 }
+    }
+    const check = this.#checkAnew(batch)
+    this.#checks.set(bodyHash, check)
+    const [oldest = bodyHash] = this.#checks.keys()
+    if (this.#checks.size > BODIES_MAX) this.#checks.delete(oldest)
+    return check
+  }
+
+  async #checkAnew({ signed, body }: CheckedBytes): Promise<BatchCheck> {
     const rows = judgeForm({ signed, body }, this.#rules)
     if (typeof rows === 'string') return { verdict: rows, signatures: 0 }
     const verdicts = await this.#pool.verify({
