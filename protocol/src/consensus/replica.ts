@@ -41,6 +41,7 @@ const RECENT_EPOCHS = 1_024
 export class Replica {
   #epoch: ReturnType<typeof createEpochParts>
   #clock: Clock = { monotonicMs: 0, wallMs: 0 }
+  #epochBeganAtMs = 0
   #isHalted = false
   #nonce: number | null = null
   readonly #ends = new Map<number, Hash>()
@@ -70,11 +71,17 @@ export class Replica {
     // mutant: filler-as-base
     const parameters = parametersAfter(this.parameters, link.header)
     this.#epoch = createEpochParts(parameters, { inNext, acknowledged })
+    this.#epochBeganAtMs = this.nowMs
     this.#ends.set(link.header.epoch, parameters.base.hash)
     this.#ends.delete(link.header.epoch - RECENT_EPOCHS)
     this.imports.dropNamed()
     this.pacemaker.resumeIn(parameters.base.view)
     this.output.endEpoch()
+  }
+
+  /** Monotonic time of the last handover. */
+  get epochBeganAtMs(): number {
+    return this.#epochBeganAtMs
   }
 
   /** Hashes of the last epoch ends that this replica passed, by the epoch that they end. */

@@ -24,6 +24,9 @@ function recordsOf<Kind extends LogRecord['kind']>({ disk }: Machine, kind: Kind
 const epochOf = (cluster: Cluster, index: number) => cluster.machine(index).replica.parameters.epoch
 const linksOf = (machine: Machine) => recordsOf(machine, 'epochStart').map(({ link }) => link)
 
+const skipsOf = (machine: Machine) =>
+  recordsOf(machine, 'vote').filter(({ vote }) => vote.kind === 'skip')
+
 function chainOf(machine: Machine): Proposal[] {
   const all = recordsOf(machine, 'proposal').map(({ proposal }) => proposal)
   const byHash = new Map(all.map((proposal) => [blockHashOf(proposal.header), proposal]))
@@ -51,9 +54,9 @@ function assertEachBodyOrderedOnce(cluster: Cluster): void {
 
 test('a busy epoch ends right behind its last block, and each end names the one before', () => {
   const cluster = clusterOf(1)
-  load(cluster, 1_500)
+  load(cluster, 3_500)
   const links = linksOf(cluster.machine(0))
-  assert.ok(links.length >= 8, `${links.length} epochs`)
+  assert.ok(links.length >= 4, `${links.length} epochs`)
   let previous = cluster.machine(0).replica.parameters.genesisHash
   for (const [epoch, link] of links.entries()) {
     assert.equal(link.header.height, 5 * (epoch + 1))
@@ -75,6 +78,29 @@ test('an epoch closes with the block that brings its bytes to the limit', () => 
   assert.equal(first.at(-1)?.body.mark?.kind, 'end')
   assert.ok(countOf(first.slice(0, -2)) < 10 && countOf(first) >= 10)
 })
+
+for (const [limit, epochBlocks, epochBytes] of [
+  ['one block', 1, 2 ** 30],
+  ['three blocks', 3, 2 ** 30],
+  ['the bytes of one batch', 1_000, 80 + 256],
+] as const)
+  test(`a fast author does not use up epochs of ${limit} before a slow batch has spread`, () => {
+    const cluster = clusterOf(2, epochBlocks, epochBytes)
+    cluster.tamper = (from, to, message) => {
+      if (from !== 3 || message.kind !== 'batch') return [message]
+      cluster.at(700, () => cluster.feed(to, { kind: 'message', from, message }))
+      return []
+    }
+    for (let ms = 0; ms < 5_000; ms += 10) {
+      cluster.pack(0, `fast ${ms}`)
+      if (ms === 1_000) assert.ok(cluster.pack(3, 'slow'))
+      cluster.run(10)
+    }
+    const named = chainOf(cluster.machine(0)).flatMap(({ body }) => body.batches)
+    assert.equal(named.filter(({ author }) => author === 3).length, 1)
+    assert.ok(epochOf(cluster, 0) >= 4, 'epochs went on')
+    for (const machine of cluster.machines) assert.deepEqual(skipsOf(machine), [])
+  })
 
 test('kills of all and lost messages at epoch ends lose and double no batch', () => {
   for (const seed of [1, 2, 3]) {

@@ -46,11 +46,11 @@ export function tryPropose(replica: Replica): void {
   if (parent === null) return
   const ordering = must(orderingOf(replica, parent), 'chooseParent returns ordered blocks')
   const draft = draftOn(replica, parent, ordering)
-  // The first block is proposed at once: it shows that the committee is up. Not so that of a later
-  // epoch: short epochs would be used up before the batches that were signed anew have spread.
+  const pacedMs = parent.receivedAtMs + timing.blockIntervalMs * replica.pacemaker.stretch
+  // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
     parent.height === 0 || draft.hasWork
-      ? parent.receivedAtMs + timing.blockIntervalMs * replica.pacemaker.stretch
+      ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : replica.pacemaker.enteredAtMs + timing.idleBlockIntervalMs
   if (replica.nowMs >= earliestMs) return propose(replica, draft)
   if (replica.pacemaker.planProposal(earliestMs))
@@ -90,7 +90,24 @@ export function knowsOfWork(replica: Replica): boolean {
   const highest = highestCertified(replica)
   const certificate = replica.certificates.forParent(highest)
   const parent = certificate && replica.blocks.get(certificate.value)
-  return parent?.ordering ? draftOn(replica, parent, parent.ordering).hasWork : false
+  if (!parent?.ordering || replica.nowMs < workDueAtMs(replica, parent, parent.ordering))
+    return false
+  return draftOn(replica, parent, parent.ordering).hasWork
+}
+
+/**
+ * An epoch is not used up in less than an idle interval. Its start makes every waiting batch spread
+ * anew, so the fastest author could close each epoch before a slower batch has its quorum. Every
+ * block waits for its share, not only the last one, whose proposer may always be the same liar.
+ */
+function workDueAtMs(replica: Replica, parent: BlockEntry, { epoch }: Ordering): number {
+  const { base, epochLimits, timing } = replica.parameters
+  if (epoch.kind !== 'open' || base.height === 0) return 0
+  const share = Math.max(
+    (parent.height + 1 - base.height) / epochLimits.epochBlocks,
+    (epoch.bytes + BLOCK_BYTES_AIM) / epochLimits.epochBytes,
+  )
+  return replica.epochBeganAtMs + Math.min(1, share) * timing.idleBlockIntervalMs
 }
 
 /** The highest view below the current one whose block is certified, or that of the base. */
