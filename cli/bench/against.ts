@@ -1,14 +1,15 @@
-import { execFileSync, spawn } from 'node:child_process'
+import { execFile, execFileSync, spawn } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { z } from 'zod'
 import { reportOf } from '../src/edge.ts'
 import { exitCode } from '../src/exit-code.ts'
 import { InputError } from '../src/input-error.ts'
 import { memoryOf } from './process-readings.ts'
 
-const usage = `usage: npm run bench -- --against COMMIT [--repeat N] [--at-once]
+const usage = `usage: npm run bench -- --against COMMIT [--repeat N] [--at-once] [--saturation]
 
 Compares the first minute of these sources with that of a commit: both do the same in turns, so that what disturbs the machine for a while
 disturbs both. The commit is cloned into a temporary folder, and installs its packages there. Two minutes and a half for each of N pairs
@@ -16,6 +17,9 @@ disturbs both. The commit is cloned into a temporary folder, and installs its pa
 
 --at-once compares only the processor time of a transaction, with both sides running at the same time. That shows differences of a few
 per cent on a machine whose speed changes. A minute for each pair.
+
+--saturation compares only cpuMicrosecondsPerTransaction of each side's own \`npm run bench -- saturation\`: in turns, or with --at-once
+at the same time. Two minutes for each pair.
 `
 
 const root = join(import.meta.dirname, '..', '..')
@@ -31,6 +35,11 @@ const Result = z.object({
   committedPerSecond: z.number(),
   latency: z.object({ summary: z.object({ p50Ms: z.number() }).nullable() }),
   resources: z.object({ fromMs: z.number(), toMs: z.number(), cpuSeconds: z.number() }),
+})
+
+/** What we read of the JSON of a bench. */
+const Bench = z.object({
+  figures: z.object({ cpuMicrosecondsPerTransaction: z.object({ median: z.number() }) }),
 })
 
 interface Run {
@@ -110,15 +119,52 @@ async function costOf(clone: string): Promise<number> {
   return (1e9 * resources.cpuSeconds) / (resources.toMs - resources.fromMs) / committedPerSecond
 }
 
-async function compareAtOnce(clone: string, pairsMax: number): Promise<void> {
+/** The same at saturation, by the bench of that clone. */
+async function saturatedCostOf(clone: string): Promise<number> {
+  const out = mkdtempSync(join(tmpdir(), 'shardnet-against-'))
+  const file = join(out, 'bench.json')
+  const words = [join(clone, 'cli', 'launch.cjs'), 'bench', 'saturation', '--json', file]
+  try {
+    await promisify(execFile)('node', words, { cwd: clone })
+    const { figures } = Bench.parse(JSON.parse(readFileSync(file, 'utf8')))
+    return figures.cpuMicrosecondsPerTransaction.median
+  } finally {
+    rmSync(out, { recursive: true })
+  }
+}
+
+interface CostComparison {
+  readonly pairsMax: number
+  readonly isAtOnce: boolean
+  readonly measure: (clone: string) => Promise<number>
+}
+
+async function compareCosts(clone: string, comparison: CostComparison): Promise<void> {
+  const { pairsMax, isAtOnce, measure } = comparison
   const shares: number[] = []
   while (shares.length < pairsMax) {
-    const [theirs, ours] = await Promise.all([costOf(clone), costOf(root)])
+    // Each side begins every other pair, so that a drift of the machine cancels.
+    const sides = shares.length % 2 === 0 ? ([clone, root] as const) : ([root, clone] as const)
+    const costs = isAtOnce
+      ? await Promise.all(sides.map(measure))
+      : [await measure(sides[0]), await measure(sides[1])]
+    const [theirs = 0, ours = 0] = sides[0] === clone ? costs : costs.toReversed()
     shares.push(ours / theirs)
-    const sides = `commit ${theirs.toFixed(0)}, here ${ours.toFixed(0)}`
-    const share = `${(ours / theirs).toFixed(3)}, median ${medianOf(shares).toFixed(3)}`
-    process.stdout.write(`µs of processor time a transaction: ${sides}; share ${share}\n`)
+    const pair = `commit ${theirs.toFixed(0)}, here ${ours.toFixed(0)}`
+    const share = `share ${(ours / theirs).toFixed(3)}${meanTextOf(shares)}`
+    process.stdout.write(`µs of processor time a transaction: ${pair}; ${share}\n`)
   }
+}
+
+/** Geometric, as the values are ratios. */
+function meanTextOf(shares: readonly number[]): string {
+  const { length } = shares
+  if (length < 2) return ''
+  const logs = shares.map(Math.log)
+  const mean = logs.reduce((sum, each) => sum + each, 0) / length
+  const variance = logs.reduce((sum, each) => sum + (each - mean) ** 2, 0) / (length - 1)
+  const error = Math.sqrt(variance / length)
+  return `, mean ${Math.exp(mean).toFixed(3)}, standard error ${error.toFixed(3)}`
 }
 
 async function compareInTurns(clone: string, pairsMax: number): Promise<void> {
@@ -156,7 +202,7 @@ function tableOf(pairs: readonly (readonly [Turn, Turn])[]): string {
 
 async function main(words: readonly string[]): Promise<number> {
   const [flag, commit = '', repeat = '--repeat', count = '3'] = words.flatMap((word) =>
-    word === '--at-once' ? [] : word.split('='),
+    word === '--at-once' || word === '--saturation' ? [] : word.split('='),
   )
   if (words.includes('--help') || flag !== '--against') {
     process.stdout.write(usage)
@@ -183,7 +229,10 @@ async function main(words: readonly string[]): Promise<number> {
     git('-C', clone, 'checkout', '--quiet', hash)
     // Packages, bundles and compiled code are made in the first run of each.
     for (const side of [clone, root]) await start(side, ['--duration', '2s'])
-    await (words.includes('--at-once') ? compareAtOnce : compareInTurns)(clone, pairsMax)
+    const [isAtOnce, isSaturated] = [words.includes('--at-once'), words.includes('--saturation')]
+    const measure = isSaturated ? saturatedCostOf : costOf
+    if (isAtOnce || isSaturated) await compareCosts(clone, { pairsMax, isAtOnce, measure })
+    else await compareInTurns(clone, pairsMax)
     return exitCode.passed
   } finally {
     rmSync(clone, { recursive: true, force: true })
