@@ -7,10 +7,11 @@ import type { HuntMessage, Mutant, MutantResult } from './mutant.ts'
 const NAME_COLUMN = 58
 const CATCHER_COLUMN = 28
 /**
- * A seed and its scenarios take a few seconds; the slowest, in which nothing goes on, a minute or
- * two.
+ * Processor time. A seed and its scenarios take a few seconds; the slowest, in which nothing goes
+ * on, a minute or two.
  */
 const SEED_MS_MAX = 10 * 60_000
+const POLL_MS = 250
 /** The core found its own promise broken, before a checker saw it from outside. */
 const OWN_ASSERTION = /^own assertion/
 
@@ -55,12 +56,17 @@ export async function huntMutant(
     workerData: { mutant, seedsMax },
   })
   const { promise, resolve, reject } = Promise.withResolvers<Omit<MutantResult, 'seconds'>>()
-  const timer = setTimeout(() => {
+  let seedBegan = { seeds, usedMs: 0 }
+  const onUsage = ({ user, system }: NodeJS.CpuUsage): void => {
+    const usedMs = (user + system) / 1_000
+    if (seedBegan.seeds !== seeds) seedBegan = { seeds, usedMs }
+    if (usedMs - seedBegan.usedMs <= seedMsMax) return
     const message = `seed ${seeds + 1} has no end within ${seedMsMax / 60_000} minutes`
     resolve({ name, catcher: null, message, seeds, hasEnded: false })
-  }, seedMsMax)
+  }
+  // A thread that is starting or has ended has no usage; its end is reported below.
+  const timer = setInterval(() => void worker.cpuUsage().then(onUsage, () => {}), POLL_MS)
   worker.on('message', (report: HuntMessage) => {
-    timer.refresh()
     if (report.kind === 'seed') seeds = report.seed
     else resolve(report.result)
   })
@@ -72,7 +78,7 @@ export async function huntMutant(
     const found = await promise
     return { ...found, seconds: (Date.now() - startMs) / 1_000 }
   } finally {
-    clearTimeout(timer)
+    clearInterval(timer)
     await worker.terminate()
   }
 }
