@@ -1,11 +1,12 @@
-import { execFileSync, spawn } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { readCommandLine } from './command-line.ts'
 import { keyOf, planOf, type Due, type Plan } from './gate/plan.ts'
 import { readProofs, writeProofs, type Proofs } from './gate/proofs.ts'
+import { runSuites, type Outcome } from './gate/run-suites.ts'
 import { suites, type Suite } from './gate/suites.ts'
 import { projectRoot } from './run.ts'
-import { countsOf, reasonsOf, type Counts } from './test-counts.ts'
+import type { Counts } from './test-counts.ts'
 
 const USAGE = `usage: npm run gate [-- SUITE…] [--all] [--plan]
 
@@ -19,67 +20,7 @@ install system packages. .ci/run runs the same in a fresh clone.
 `
 const PROOFS = '.ci/proofs.json'
 const proofsFile = join(projectRoot, PROOFS)
-/** Ends a suite that hangs: how long one takes is a matter of the machine. */
-const SUITE_MS_MAX = 45 * 60_000
-/** A process that a suite left behind may hold its output open for ever. */
-const REST_MS = 5_000
 const INTERRUPTED = 130
-
-interface Outcome extends Counts {
-  readonly due: Due
-  readonly seconds: number
-  /** Why it failed; empty when it passed. */
-  readonly reasons: string
-}
-
-let isInterrupted = false
-
-/** Runs a command in a process group of its own and shows what it prints. */
-async function runCommand({ command, environment }: Suite): Promise<{ code: number; log: string }> {
-  const [program, ...words] = command
-  const child = spawn(program, words, {
-    cwd: projectRoot,
-    env: { ...process.env, ...environment },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    detached: true,
-  })
-  let log = ''
-  for (const stream of [child.stdout, child.stderr])
-    stream.setEncoding('utf8').on('data', (text: string) => {
-      log += text
-      process.stdout.write(text)
-    })
-  // To the command alone, which takes down what it started.
-  const handOn = (signal: NodeJS.Signals): void => {
-    isInterrupted = true
-    child.kill(signal)
-  }
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, handOn)
-  const limit = setTimeout(() => process.kill(-(child.pid ?? 0), 'SIGKILL'), SUITE_MS_MAX)
-  const code = await new Promise<number>((resolve, reject) => {
-    child.on('error', reject)
-    child.on('exit', () => {
-      clearTimeout(limit)
-      setTimeout(() => [child.stdout, child.stderr].forEach((stream) => stream.destroy()), REST_MS)
-    })
-    child.on('close', (status) => resolve(status ?? 1))
-  })
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.off(signal, handOn)
-  return { code, log }
-}
-
-async function runSuite(due: Due): Promise<Outcome> {
-  const { name } = due.suite
-  console.log(`\n==== ${name} (${due.reason})`)
-  const began = performance.now()
-  const { code, log } = await runCommand(due.suite)
-  const counts = countsOf(log, code)
-  // A suite that tests nothing would be skipped from now on.
-  const failed = counts.passed + counts.failed === 0 ? 1 : counts.failed
-  const seconds = Math.round((performance.now() - began) / 1_000)
-  console.log(`==== ${name}: ${counts.passed} passed, ${failed} failed, ${seconds} s`)
-  return { due, seconds, passed: counts.passed, failed, reasons: failed > 0 ? reasonsOf(log) : '' }
-}
 
 function git(...words: string[]): string {
   return execFileSync('git', words, { cwd: projectRoot, encoding: 'utf8' }).trim()
@@ -115,7 +56,7 @@ function tableOf(outcomes: readonly Outcome[], { held }: Plan): string {
       `${seconds} s`,
       due.suite.name,
       failed > 0 ? `${failed} FAILED, ${passed} passed` : `${passed} passed`,
-      due.reason,
+      due.suite.isBackground === true ? `${due.reason}, in the background` : due.reason,
     ]),
     ...held.map(({ suite, proof }) => [
       '-',
@@ -140,12 +81,9 @@ async function carryOut(plan: Plan, recorded: Proofs): Promise<number> {
   const commit = git('rev-parse', 'HEAD')
   const proofs = new Map(Object.entries(recorded))
   const outcomes: Outcome[] = []
-  for (const due of plan.due) {
-    const outcome = await runSuite(due)
-    // What was cut off says nothing of the suite.
-    if (isInterrupted) return INTERRUPTED
+  const onOutcome = (outcome: Outcome): void => {
     outcomes.push(outcome)
-    const { key, suite } = due
+    const { key, suite } = outcome.due
     const { passed, failed, seconds } = outcome
     if (failed > 0) proofs.delete(suite.name)
     // Somebody may have changed the files meanwhile. A proof that still holds stays as it is: two
@@ -155,12 +93,18 @@ async function carryOut(plan: Plan, recorded: Proofs): Promise<number> {
         proofs.set(suite.name, { key, commit, passed, seconds })
     writeProofs(proofsFile, Object.fromEntries(proofs))
   }
+  const print = (text: string): void => void process.stdout.write(text)
+  const stop = new AbortController()
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stop.abort(signal))
+  await runSuites(plan.due, { root: projectRoot, print, interruption: stop.signal, onOutcome })
+  if (stop.signal.aborted) return INTERRUPTED
   for (const { due, reasons } of outcomes)
     if (reasons !== '') console.log(`\n==== failed: ${due.suite.name}\n${reasons}`)
   const sum = (pick: (counts: Counts) => number): number =>
     outcomes.reduce((total, each) => total + pick(each), 0)
   const failed = sum((each) => each.failed)
   console.log(`\n${tableOf(outcomes, plan)}\n`)
+  console.log(`The gate took ${(process.uptime() / 60).toFixed(1)} minutes.`)
   console.log(`${sum((each) => each.passed)} passed, ${failed} failed`)
   return failed === 0 ? 0 : 1
 }

@@ -13,6 +13,11 @@ export interface Suite {
    * a suite that runs each time.
    */
   readonly ignores: readonly string[] | null
+  /**
+   * It only computes, installs nothing and has no limit in real time, so it runs beside the other
+   * suites at the lowest priority.
+   */
+  readonly isBackground?: boolean
   /** Commands that print the version of a program that no lock pins. */
   readonly programs?: readonly (readonly [program: string, ...words: string[]])[]
 }
@@ -142,16 +147,19 @@ export const suites: readonly Suite[] = [
   {
     name: 'simulated testnets',
     command: ['npm', 'run', 'sim', '--', '--seeds', '2000'],
+    isBackground: true,
     ignores: [...allBut('native protocol node simulator'), COUNTED],
   },
   {
     name: 'Twins',
     command: ['npm', 'run', 'sim', '--', '--twins', '20000'],
+    isBackground: true,
     ignores: [...allBut('protocol node simulator'), COUNTED],
   },
   {
     name: 'seeded bugs that are found soon',
     command: ['npm', 'run', 'sim', '--', '--mutants', '--quick', '--within', '300'],
+    isBackground: true,
     ignores: [...allBut('native protocol node simulator'), COUNTED],
   },
   {
