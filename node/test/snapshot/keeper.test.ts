@@ -4,6 +4,7 @@ import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { Join, SNAPSHOT_HEAD_BYTES } from '@shardnet/protocol/snapshot'
 import { EMPTY_BODY, type Proposal } from '@shardnet/protocol/wire'
 import { ChainIndex } from '../../src/host/chain/chain-index.ts'
+import { openLog } from '../../src/host/chain/opened-chain.ts'
 import { WriteAheadLog } from '../../src/host/log/write-ahead-log.ts'
 import { Retention } from '../../src/host/snapshot/retention.ts'
 import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
@@ -12,13 +13,18 @@ import { diskError, FaultyFiles, KEEPS_ALL } from '../log/faulty-files.ts'
 import { context, ledger, snapshotOf, startOf } from './epoch-ends.ts'
 import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
 
-async function keeperOf({ diskBytesMax = 2 ** 20, partsMax = 0, files = new FaultyFiles() } = {}) {
+async function keeperOf({
+  diskBytesMax = 2 ** 20,
+  partsMax = 0,
+  files = new FaultyFiles(),
+  freeBytes = (): number => Infinity,
+} = {}) {
   const options = { directory: '/log', networkId: ZERO_HASH, diskBytesMax, files }
   const { log, recovered } = await WriteAheadLog.open(options)
   assert.ok((await recovered[Symbol.asyncIterator]().next()).done)
   const [index, folder] = [new ChainIndex(), new SnapshotFolder('/snapshot', files)]
   const retention = new Retention(
-    { context, index, log, diskBytesMax, partsMax },
+    { context, index, log, diskBytesMax, partsMax, freeBytes },
     await folder.open(),
   )
   const warnings: string[] = []
@@ -80,6 +86,31 @@ test('a snapshot above the budget is left out with a sentence, and its log stays
   await endEpochs(3)
   assert.match(warnings.join(), /epoch 3 \(\d+ bytes\) does not fit into diskBytesMax/)
   assert.deepEqual([await names(), log.earlier.length], [[], 2])
+})
+
+test('a snapshot never takes the last bytes of the disk, which the log needs', async () => {
+  let free = snapshotOf(1).length + 4_096
+  const { files, warnings, endEpochs, names } = await keeperOf({ freeBytes: () => free })
+  files.before = ({ path }) => assert.notEqual(path, '/snapshot/new')
+  await endEpochs(1)
+  assert.match(warnings.join(), /epoch 1 \(\d+ bytes\) does not fit .* onto the disk/)
+  files.before = () => {}
+  free += 2 * 2 ** 20
+  await endEpochs(1)
+  assert.deepEqual(await names(), ['00000002.state'])
+})
+
+test('a start on a disk that half a snapshot has filled removes it, and nothing else', async () => {
+  const kept = ['/snapshot/00000001.state', snapshotOf(1)] as const
+  const files = new FaultyFiles(new Map([kept, ['/snapshot/new', snapshotOf(2)]]))
+  const lock = files.lock.bind(files)
+  files.lock = async (...folder) => {
+    if ((await files.list('/snapshot')).includes('new')) throw diskError('ENOSPC', 'write')
+    return lock(...folder)
+  }
+  const options = { directory: '/log', networkId: ZERO_HASH, diskBytesMax: 2 ** 20, files }
+  await openLog(options, new SnapshotFolder('/snapshot', files))
+  assert.deepEqual(await files.list('/snapshot'), ['00000001.state'])
 })
 
 test('old parts of the log never take the space of the next snapshot', async () => {

@@ -9,8 +9,14 @@ import { balanceOf, committeesOf, GENESIS_EPOCH } from '../../config/genesis.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto } from '../crypto/crypto.ts'
 import { dataFoldersOf } from '../data-folders.ts'
+import { freeBytesOf } from '../log/disk-capacity.ts'
 import { asLogError } from '../log/disk-error.ts'
-import { WriteAheadLog, type GroupSynced, type OpenedLog } from '../log/write-ahead-log.ts'
+import {
+  WriteAheadLog,
+  type GroupSynced,
+  type LogOptions,
+  type OpenedLog,
+} from '../log/write-ahead-log.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
 import type { Snapshots } from '../snapshot/snapshot-keeper.ts'
@@ -51,13 +57,13 @@ export async function openChain(
   const folders = dataFoldersOf(config.dataDirectory)
   let retention: Retention | null = null
   const budget = { diskBytesMax, otherBytes: () => retention?.bytesUsed ?? 0 }
-  const opened = await WriteAheadLog.open({ directory: folders.log, networkId, ...budget, onSync })
+  const folder = new SnapshotFolder(folders.snapshot)
+  const opened = await openLog({ directory: folders.log, networkId, ...budget, onSync }, folder)
   // In a list that is emptied: it may be large, and the functions made here live on.
   const genesis = [createGenesisLedger(setup)]
   const options = replicaOptionsOf(setup, must(genesis[0], 'a genesis').roots)
   const recovery = new Recovery(options, [])
   const { index, summary, join } = await replayLog(opened, recovery, folders.log)
-  const folder = new SnapshotFolder(folders.snapshot)
   const context = { parameters: parametersOf(setup), trust: trustOf(options), checksum: crc32 }
   const store = { directory: folders.state, networkId, shard }
   const files = await folder
@@ -68,12 +74,28 @@ export async function openChain(
   const state = await openState({ index, store, folder, context, genesis: takeGenesis, join, warn })
   genesis.pop()
   const { log } = opened
-  retention = new Retention({ context, index, log, diskBytesMax }, await folder.open())
+  const freeBytes = () => freeBytesOf(folder.path)
+  retention = new Retention({ context, index, log, diskBytesMax, freeBytes }, await folder.open())
   const noteExecuted = (height: number, roots: Roots) => recovery.executed(height, roots)
   for (const { height, roots } of [...state.roots.entries, state.ledger])
     noteExecuted(height, roots)
   const snapshots = { context, folder, retention, log }
   return { ...state, log, index, snapshots, replica: recovery.finish(), noteExecuted, summary }
+}
+
+/**
+ * Opens the log and removes half a snapshot, which may have taken the space that the lock and the
+ * recovery need. Unless the disk is full the lock comes first: another process may be writing it.
+ * @throws LogError.
+ */
+export async function openLog(options: LogOptions, snapshots: SnapshotFolder): Promise<OpenedLog> {
+  const opened = await WriteAheadLog.open(options).catch((error: unknown) => {
+    if (error instanceof LogError && error.code === 'diskFull') return null
+    throw error
+  })
+  // The folder may not exist yet; `SnapshotFolder.open` reports any other error.
+  await snapshots.abandon().catch(() => {})
+  return opened ?? WriteAheadLog.open(options)
 }
 
 async function replayLog({ log, recovered }: OpenedLog, recovery: Recovery, folder: string) {

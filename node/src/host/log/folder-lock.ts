@@ -47,8 +47,8 @@ export async function lockFolder(folder: string): Promise<() => Promise<void>> {
 async function takeLock(folder: string): Promise<void> {
   const lock = join(folder, 'lock')
   const claim = join(folder, `lock.${process.pid}.${randomBytes(4).toString('hex')}`)
-  await writeFile(claim, `${JSON.stringify(await ourselves())}\n`, { flag: 'wx' })
   try {
+    await writeFile(claim, `${JSON.stringify(await ourselves())}\n`, { flag: 'wx' })
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       // A link is made whole or not at all, and only one of two processes can make it.
       if (await linkIfFree(claim, lock)) return
@@ -56,7 +56,8 @@ async function takeLock(folder: string): Promise<void> {
     }
     throw lockedError(folder, null)
   } finally {
-    await unlink(claim)
+    // On a full disk the file may be there without its text, or not at all.
+    await rm(claim, { force: true })
   }
 }
 

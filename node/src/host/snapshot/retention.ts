@@ -26,7 +26,7 @@ export type DiskStep =
   | { readonly kind: 'removeSnapshot'; readonly epoch: number }
   /** Removes the log's first segment durably, so that no crash leaves a hole. */
   | { readonly kind: 'removeSegment' }
-  /** A snapshot is left out, because the budget has no capacity for it. */
+  /** A snapshot is left out, because the budget or the disk has no capacity for it. */
   | { readonly kind: 'overBudget'; readonly epoch: number; readonly bytes: number }
 
 export interface RetentionOptions {
@@ -35,6 +35,8 @@ export interface RetentionOptions {
   readonly log: Pick<LogTail, 'earlier' | 'bytesUsed'>
   /** Of log and snapshots together. */
   readonly diskBytesMax: number
+  /** What the file system has free now; without it only the budget counts. */
+  readonly freeBytes?: () => number
   /** In place of `PARTS_MAX`. */
   readonly partsMax?: number
 }
@@ -49,6 +51,11 @@ const SNAPSHOTS_KEPT = 2
  */
 const HISTORY_SHARE = 1 / 4
 const PARTS_MAX = 16
+/**
+ * A snapshot leaves this much of the disk to the log, which ends the process when it cannot write.
+ * Not more: on a nearly full disk a snapshot is what lets the log be pruned.
+ */
+const LOG_RESERVE_BYTES = 2 ** 20
 
 /** Decides which snapshots are written and what is pruned, in which order. It does no output. */
 export class Retention {
@@ -111,12 +118,16 @@ export class Retention {
       const draft = this.#joined ?? this.#takeFrozen()
       this.#joined = null
       if (draft === null) return
-      const { log, diskBytesMax } = this.#options
       // A join frees the whole log before it.
-      if (isJoined || log.bytesUsed + this.bytesUsed + draft.bytesMax <= diskBytesMax)
-        yield* this.#save(draft)
+      if (isJoined || draft.bytesMax <= this.#capacityBytes()) yield* this.#save(draft)
       else yield { kind: 'overBudget', epoch: draft.epoch, bytes: draft.bytesMax }
     }
+  }
+
+  #capacityBytes(): number {
+    const { log, diskBytesMax, freeBytes } = this.#options
+    const ofDisk = (freeBytes?.() ?? Infinity) - LOG_RESERVE_BYTES
+    return Math.min(diskBytesMax - log.bytesUsed - this.bytesUsed, ofDisk)
   }
 
   /** Not before its epoch start is durable: a snapshot ahead of the log stands for a join. */

@@ -100,7 +100,7 @@ export class SnapshotKeeper {
     if (step.kind === 'removeSegment') return this.#snapshots.log.prune()
     if (step.kind !== 'overBudget') return this.#snapshots.folder.run(step)
     this.#warn(
-      `the snapshot of epoch ${step.epoch} (${step.bytes} bytes) does not fit into diskBytesMax, ${NO_PRUNING}`,
+      `the snapshot of epoch ${step.epoch} (${step.bytes} bytes) does not fit into diskBytesMax or onto the disk, ${NO_PRUNING}`,
     )
   }
 }
