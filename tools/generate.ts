@@ -3,6 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
+import { format } from 'oxfmt'
 import { projectRoot } from './run.ts'
 
 /**
@@ -60,5 +61,12 @@ async function generateAll(): Promise<readonly GeneratedFile[]> {
 
 async function generateWith(path: string): Promise<readonly GeneratedFile[]> {
   const module: { generate: Generate } = await import(pathToFileURL(join(projectRoot, path)).href)
-  return module.generate()
+  return Promise.all((await module.generate()).map(formatted))
+}
+
+/** Pages wrap as those written by hand; `npm run check` fails if the two ways differ. */
+async function formatted({ path, content }: GeneratedFile): Promise<GeneratedFile> {
+  if (!path.endsWith('.md') || typeof content !== 'string') return { path, content }
+  const { code } = await format(path, content, { printWidth: 100, proseWrap: 'always' })
+  return { path, content: code }
 }
