@@ -20,7 +20,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'check cache keyed without the signature',
-    isRare: true,
+    changes: { ...ONE_EPOCH, liars: 'forgers' },
     edits: { 'unsigned-cache': ['signature', 'signed.message'] },
   },
   {
