@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { ApiClient } from '../../src/client/api-client.ts'
 import { Lease } from '../../src/client/lease.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { DeposedError, Writer } from '../../src/client/writer.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from './fake-api-server.ts'
+import { stillClock } from '../still-clock.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const PATH = '/apis/coordination.k8s.io/v1/namespaces/default/leases/operator'
 /** Whole seconds, as a Lease has them. */
-const TIMING = { durationMs: 2_000, renewDeadlineMs: 1_000, retryMs: 100 }
+const TIMING = { durationMs: 2_000, renewDeadlineMs: 1_000, retryMs: 10 }
 
 async function serverFor(context: TestContext): Promise<FakeApiServer> {
   const server = await FakeApiServer.start()
@@ -19,8 +19,24 @@ async function serverFor(context: TestContext): Promise<FakeApiServer> {
   return server
 }
 
-function leaseOf(server: FakeApiServer, identity: string): Lease {
-  return new Lease({
+/** A server, and a clock that only the test moves: no lease runs out and no request is given up. */
+async function stageFor(context: TestContext) {
+  const pass = stillClock(context)
+  context.mock.method(AbortSignal, 'timeout', () => new AbortController().signal)
+  return { server: await serverFor(context), pass }
+}
+
+/**
+ * Until the only one who asks has made a whole attempt from now on. The first request may have been
+ * under way, and the third shows that the answer to the second was dealt with.
+ */
+async function nextAttempt(server: FakeApiServer, isOver = () => false): Promise<void> {
+  const before = server.requests.length
+  await waitUntil(() => server.requests.length >= before + 3 || isOver(), 'another attempt')
+}
+
+function leaseOf(context: TestContext, server: FakeApiServer, identity: string): Lease {
+  const lease = new Lease({
     client: new ApiClient(server.access),
     namespace: 'default',
     name: 'operator',
@@ -28,6 +44,8 @@ function leaseOf(server: FakeApiServer, identity: string): Lease {
     onError: () => undefined,
     timing: TIMING,
   })
+  context.after(() => lease.release())
+  return lease
 }
 
 function holderOf(server: FakeApiServer): unknown {
@@ -36,8 +54,8 @@ function holderOf(server: FakeApiServer): unknown {
 }
 
 test('of two that want it at once, one holds it; released, the other has it soon', async (context) => {
-  const server = await serverFor(context)
-  const [one, two] = [leaseOf(server, 'one'), leaseOf(server, 'two')]
+  const { server } = await stageFor(context)
+  const [one, two] = [leaseOf(context, server, 'one'), leaseOf(context, server, 'two')]
   const first = await Promise.race([
     one.acquire(() => undefined).then(() => one),
     two.acquire(() => undefined).then(() => two),
@@ -52,19 +70,23 @@ test('of two that want it at once, one holds it; released, the other has it soon
 })
 
 test('the holder goes on holding it, longer than a lease lasts', async (context) => {
-  const server = await serverFor(context)
-  const lease = leaseOf(server, 'one')
+  const { server, pass } = await stageFor(context)
+  const lease = leaseOf(context, server, 'one')
   let isLost = false
   await lease.acquire(() => (isLost = true))
-  await delay(TIMING.durationMs + 500)
+  const stepMs = TIMING.renewDeadlineMs / 2
+  for (let passedMs = 0; passedMs <= TIMING.durationMs; passedMs += stepMs) {
+    pass(stepMs)
+    await nextAttempt(server, () => isLost)
+  }
   assert.ok(lease.isHeld)
   assert.equal(isLost, false)
   await lease.release()
 })
 
 test('a renewal reads only after somebody else wrote the lease, and makes it anew when it is gone', async (context) => {
-  const server = await serverFor(context)
-  const lease = leaseOf(server, 'one')
+  const { server } = await stageFor(context)
+  const lease = leaseOf(context, server, 'one')
   await lease.acquire(() => undefined)
   const reads = () => server.requests.filter((request) => request.startsWith('GET')).length
   const writes = () => server.requests.length - reads()
@@ -82,22 +104,24 @@ test('a renewal reads only after somebody else wrote the lease, and makes it ane
 })
 
 test('a holder that is cut off stops before another begins', async (context) => {
-  const server = await serverFor(context)
-  const [old, young] = [leaseOf(server, 'old'), leaseOf(server, 'young')]
+  const { server, pass } = await stageFor(context)
+  const [old, young] = [leaseOf(context, server, 'old'), leaseOf(context, server, 'young')]
   let isCut = false
-  const lost = new Promise<void>((resolve) => {
-    void old.acquire(() => resolve())
-  })
-  await waitUntil(() => old.isHeld, 'the old one holds the lease')
-  // Only the old one's updates fail; both may read.
+  let isLost = false
+  await old.acquire(() => (isLost = true))
+  // Updates fail for as long as the old one is cut off; both may read.
   server.interfere = (method) =>
     isCut && method === 'PUT' && holderOf(server) === 'old' ? { status: 500 } : null
   isCut = true
   const taken = young.acquire(() => undefined)
-  await lost
+  pass(TIMING.renewDeadlineMs)
   assert.ok(!old.isHeld)
-  assert.ok(!young.isHeld, 'there is a time in which nobody writes')
+  await waitUntil(() => isLost, 'the old one is told')
   isCut = false
+  await nextAttempt(server)
+  assert.ok(!young.isHeld, 'there is a time in which nobody writes')
+  pass(TIMING.durationMs + 1)
+  await waitUntil(() => young.isHeld, 'the young one holds the lease')
   await taken
   assert.equal(holderOf(server), 'young')
   await Promise.all([old.release(), young.release()])

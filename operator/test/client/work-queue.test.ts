@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
+import { test, type TestContext } from 'node:test'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { exponential, WorkQueue } from '../../src/client/work-queue.ts'
-import { waitUntil } from '../wait-until.ts'
+import { stillClock } from '../still-clock.ts'
 
 /** Work whose end the test decides about. */
 class Bench {
@@ -22,7 +22,17 @@ class Bench {
   async end(key: string, result: number | Error | null = null): Promise<void> {
     this.#ends.get(key)?.(result)
     this.#ends.delete(key)
-    await delay(0)
+    await nextTurn()
+  }
+}
+
+/** Time passes, for the clock and for timers, only by the returned function. */
+function timeOf(context: TestContext): (milliseconds: number) => void {
+  const pass = stillClock(context)
+  context.mock.timers.enable({ apis: ['setTimeout'] })
+  return (milliseconds) => {
+    pass(milliseconds)
+    context.mock.timers.tick(milliseconds)
   }
 }
 
@@ -60,7 +70,8 @@ test('no more keys are worked on than there are workers, and the first come is t
   assert.deepEqual(bench.begun, ['a', 'b', 'c'])
 })
 
-test('a key that fails comes back after longer and longer waits of its own, others do not wait', async () => {
+test('a key that fails comes back after longer and longer waits of its own, others do not wait', async (context) => {
+  const pass = timeOf(context)
   const bench = new Bench()
   const { queue, errors } = queueOf(bench, 1)
   queue.add('bad')
@@ -68,7 +79,8 @@ test('a key that fails comes back after longer and longer waits of its own, othe
   queue.add('good')
   assert.deepEqual(bench.begun, ['bad', 'good'])
   await bench.end('good')
-  await waitUntil(() => bench.begun.length === 3, 'the third run')
+  pass(10)
+  assert.deepEqual(bench.begun, ['bad', 'good', 'bad'])
   await bench.end('bad', new Error('no'))
   assert.deepEqual(
     errors.map(({ retryMs }) => retryMs),
@@ -76,19 +88,21 @@ test('a key that fails comes back after longer and longer waits of its own, othe
   )
 })
 
-test('what no repetition mends is not repeated, until something happens', async () => {
+test('what no repetition mends is not repeated, until something happens', async (context) => {
+  const pass = timeOf(context)
   const bench = new Bench()
   const { queue, errors } = queueOf(bench, 1)
   queue.add('a')
   await bench.end('a', new RangeError('refused'))
   assert.deepEqual(errors, [{ key: 'a', retryMs: null }])
-  await delay(50)
+  pass(3_600_000)
   assert.deepEqual(bench.begun, ['a'])
   queue.add('a')
   assert.deepEqual(bench.begun, ['a', 'a'])
 })
 
-test('events do not hurry a key that is refused again and again, and none is lost', async () => {
+test('events do not hurry a key that is refused again and again, and none is lost', async (context) => {
+  const pass = timeOf(context)
   const bench = new Bench()
   const { queue } = queueOf(bench, 1)
   queue.add('a')
@@ -99,21 +113,25 @@ test('events do not hurry a key that is refused again and again, and none is los
   await bench.end('a', new RangeError('refused'))
   for (let count = 0; count < 5; count++) queue.add('a')
   assert.equal(bench.begun.length, 2)
-  await waitUntil(() => bench.begun.length === 3, 'the third run')
+  pass(1_000)
+  assert.equal(bench.begun.length, 3)
   await bench.end('a')
   queue.add('a')
   assert.equal(bench.begun.length, 4, 'all is well again')
 })
 
-test('a result asks for another look later; the earliest of several waits counts', async () => {
+test('a result asks for another look later; the earliest of several waits counts', async (context) => {
+  const pass = timeOf(context)
   const bench = new Bench()
   const { queue } = queueOf(bench, 1)
   queue.addAfter('a', 60_000)
   queue.addAfter('a', 5)
   queue.addAfter('a', 60_000)
-  await waitUntil(() => bench.begun.length === 1, 'the first run')
+  pass(5)
+  assert.equal(bench.begun.length, 1)
   await bench.end('a', 5)
-  await waitUntil(() => bench.begun.length === 2, 'the second run')
+  pass(5)
+  assert.equal(bench.begun.length, 2)
 })
 
 test('a queue that stops waits for what is under way and begins nothing more', async () => {
@@ -126,7 +144,7 @@ test('a queue that stops waits for what is under way and begins nothing more', a
     isStopped = true
     return isStopped
   })
-  await delay(5)
+  await nextTurn()
   assert.equal(isStopped, false)
   await bench.end('a')
   assert.ok(await stopped)
