@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { stringify } from 'yaml'
 import { shardSpec } from '../../src/api/rules.ts'
 import type { ClusterStatus } from '../../src/api/testnet-status.ts'
 import { ClusterController } from '../../src/hub/cluster-controller.ts'
+import { isApiError } from '../../src/client/api-error.ts'
 import { ClusterSession, OURS } from '../../src/client/cluster-session.ts'
 import { EventRecorder } from '../../src/client/event-recorder.ts'
 import { MemberClusters } from '../../src/hub/member-clusters.ts'
@@ -13,6 +13,7 @@ import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { testnetLabels } from '../../src/objects/labels.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
 
 const KEY = 'default/west'
 const CLUSTER = '/apis/shardnet.dev/v1alpha1/namespaces/default/clusters/west'
@@ -75,6 +76,17 @@ function putCluster(hub: FakeApiServer, { access }: FakeApiServer, user: object)
   })
 }
 
+/** Gives the controller turn after turn, as its queue would, until a condition holds. */
+function reconcileUntil(controller: ClusterController, holds: () => boolean, what: string) {
+  return waitUntil(async () => {
+    await controller.reconcile(KEY).catch((error: unknown) => {
+      // Its copy of the Cluster may be behind.
+      if (!isApiError(error, 409)) throw error
+    })
+    return holds()
+  }, what)
+}
+
 function readyIn(hub: FakeApiServer) {
   const { conditions = [] } = (hub.get(CLUSTER)?.['status'] ?? {}) as ClusterStatus
   return conditions.find(({ type }) => type === 'Ready')
@@ -87,32 +99,20 @@ test('a Cluster whose kubeconfig runs a program says which field that is, and is
     args: ['-e', ''],
   }
   const { hub, west, controller } = await startController(context, { exec })
-  for (let turn = 0; turn < 200 && readyIn(hub) === undefined; turn++) {
-    await controller.reconcile(KEY)
-    await delay(10)
-  }
+  await reconcileUntil(controller, () => readyIn(hub) !== undefined, 'a condition')
   assert.equal(readyIn(hub)?.status, 'False')
   assert.match(readyIn(hub)?.message ?? '', /users\[0\]\.user\.exec .* put token there instead/)
   assert.deepEqual(west.requests, [], 'nothing was asked in its name')
   putCluster(hub, west, { token: 'secret' })
-  for (let turn = 0; turn < 200 && readyIn(hub)?.status !== 'True'; turn++) {
-    await delay(10)
-    await controller.reconcile(KEY)
-  }
-  assert.equal(readyIn(hub)?.status, 'True')
+  await reconcileUntil(controller, () => readyIn(hub)?.status === 'True', 'Ready')
 })
 
 test('a Cluster counts its validators as they come', async (context) => {
   const { hub, west, controller } = await startController(context, { token: 'secret' })
   const counted = (): number | undefined =>
     (hub.get(CLUSTER)?.['status'] as ClusterStatus | undefined)?.validators
-  const becomes = async (count: number): Promise<void> => {
-    for (let turn = 0; turn < 200 && counted() !== count; turn++) {
-      await controller.reconcile(KEY)
-      await delay(10)
-    }
-    assert.equal(counted(), count)
-  }
+  const becomes = (count: number): Promise<void> =>
+    reconcileUntil(controller, () => counted() === count, `${count} validators`)
   await becomes(0)
   const metadata = { name: 'demo-g1-shard-0', namespace: 'default', labels: testnetLabels('demo') }
   west.put('/apis/shardnet.dev/v1alpha1/namespaces/default/shards/demo-g1-shard-0', {

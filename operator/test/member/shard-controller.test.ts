@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
+import { test, type TestContext } from 'node:test'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
+import { ShardChildren } from '../../src/member/shard-children.ts'
+import { ShardController } from '../../src/member/shard-controller.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { base64, NAME, SECRET, SHARD, startMember } from './member-stage.ts'
+import { stillClock } from '../still-clock.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const SET = `/apis/apps/v1/namespaces/default/statefulsets/${NAME}`
@@ -32,19 +34,36 @@ function becomeReady(server: FakeApiServer, ready: number): void {
   server.put(SET, { ...set, status: { ...ALL_READY, readyReplicas: ready } })
 }
 
+/**
+ * A member that has nothing to write shows nobody that it looked, so its calls are listened to. The
+ * returned function waits for the end of a turn in which it saw so many ready.
+ */
+function followTurns(context: TestContext): (ready: number) => Promise<void> {
+  const reports = context.mock.method(ShardChildren.prototype, 'setReport').mock
+  const turns = context.mock.method(ShardController.prototype, 'reconcile').mock
+  return async (ready) => {
+    const isSeen = () => reports.calls.some(({ result }) => result?.ready === ready)
+    await waitUntil(isSeen, `a look at ${ready} that are ready`)
+    await turns.calls.at(-1)?.result
+  }
+}
+
 function birthsIn(server: FakeApiServer): string {
   const data = server.get(SECRET)?.['data'] as Readonly<Record<string, string>>
   return Buffer.from(data['births'] ?? '', 'base64').toString()
 }
 
 test('a set whose validators come one by one costs two statuses, no list of pods and no event', async (context) => {
+  // Figures and pods become due with time.
+  stillClock(context)
+  const turnWith = followTurns(context)
   const server = await startMember(context)
   await waitUntil(() => server.get(SET) !== undefined, 'the set')
   await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
   for (let ready = 1; ready < VALIDATORS; ready++) {
     assert.equal(server.get(BUDGET), undefined, 'it would allow nothing yet')
     becomeReady(server, ready)
-    await delay(50)
+    await turnWith(ready)
   }
   await waitUntil(() => server.get(BUDGET) !== undefined, 'the budget: one may be away')
   assert.equal(birthsIn(server), 'open')
