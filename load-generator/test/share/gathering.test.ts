@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { request } from 'node:http'
+import { type AddressInfo, createServer } from 'node:net'
 import { test, type TestContext } from 'node:test'
 import { Coordinator } from '../../src/pod/coordinator.ts'
 import { alone, type Gathering } from '../../src/pod/gathering.ts'
@@ -128,8 +130,16 @@ test('a first generator that is stopped notifies the others, and does not wait f
 
 test('a generator that is stopped does not wait long for a first one that is gone', async (t) => {
   const testnet = await fakeTestnet(t)
+  // From the report on, time passes only by attempts that fail.
+  let waitedMs = 0
+  const gone = createServer((socket) => {
+    waitedMs += 3_000
+    socket.destroy()
+  })
+  await once(gone.listen(0, '127.0.0.1'), 'listening')
+  t.after(() => gone.close())
   const lonely = new Member({
-    coordinator: '127.0.0.1:1',
+    coordinator: `127.0.0.1:${(gone.address() as AddressInfo).port}`,
     run: RUN,
     index: 1,
     signal: AbortSignal.abort(),
@@ -137,11 +147,14 @@ test('a generator that is stopped does not wait long for a first one that is gon
   const parted: Gathering = {
     present: () => Promise.resolve(),
     start: () => Promise.resolve(),
-    finish: (request, measured) => lonely.finish(request, measured),
+    finish: (request, measured) => {
+      const startedMs = performance.now()
+      t.mock.method(performance, 'now', () => startedMs + waitedMs)
+      return lonely.finish(request, measured)
+    },
   }
-  const startedMs = performance.now()
   await assert.rejects(loadTogether(testnet, [parted]), /did not answer within 5 s/)
-  assert.ok(performance.now() - startedMs < 20_000, 'a pod is ended after half a minute')
+  assert.ok(waitedMs < 20_000, 'a pod is ended after half a minute')
 })
 
 test('words of another run, or of nobody’s number, count for nothing', async (t) => {
