@@ -82,8 +82,10 @@ test('one validator lies and one is down: the f + 1 others are enough', async (t
 
 test('a validator that restarts during the load costs no transaction', async (t) => {
   const testnet = await fakeTestnet(t)
-  const onProgress = at(300, () => void restartLater(testnet, [0], 400))
+  let restart = Promise.resolve()
+  const onProgress = at(300, () => void (restart = restartLater(testnet, [0], 400)))
   const result = await load(testnet, { onProgress })
+  await restart
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
   assert.ok(result.door.connectionsLost >= 2)
@@ -93,8 +95,10 @@ test('a validator that restarts during the load costs no transaction', async (t)
 
 test('all validators die at once and come back: the load goes on and nothing is lost', async (t) => {
   const testnet = await fakeTestnet(t)
-  const onProgress = at(300, () => void restartLater(testnet, [0, 1, 2, 3], 500))
+  let restart = Promise.resolve()
+  const onProgress = at(300, () => void (restart = restartLater(testnet, [0, 1, 2, 3], 500)))
   const result = await load(testnet, { onProgress })
+  await restart
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
   assert.equal(result.counts.committed, testnet.executedOk.size)

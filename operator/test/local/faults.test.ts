@@ -2,8 +2,6 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { test, type TestContext } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
-import { must } from '@shardnet/protocol/primitives'
 import { FaultPlan } from '../../src/api/index.ts'
 import {
   clearFaults,
@@ -128,12 +126,13 @@ test('a selector beyond the testnet takes no fault at all', async (context) => {
   assert.deepEqual(await faultsOf(place, 'beyond'), [])
 })
 
-test('a fault that begins late lasts as long as it was asked to', async () => {
+test('a fault that begins late lasts as long as it was asked to', async (context) => {
+  context.mock.timers.enable({ apis: ['Date'], now: 1_000_000 })
   const forMs: number[] = []
   const board = new FaultBoard({
-    observe: async (withProposers) => {
-      if (withProposers) await delay(150) // Longer than the fault.
-      return [{ shard: 0, size: 4, proposer: 2 }]
+    observe: (withProposers) => {
+      if (withProposers) context.mock.timers.tick(150) // Longer than the fault.
+      return Promise.resolve([{ shard: 0, size: 4, proposer: 2 }])
     },
     carryOut: (_id, _step, leftMs) => Promise.resolve(void forMs.push(leftMs)),
     undo: () => Promise.resolve(),
@@ -142,5 +141,5 @@ test('a fault that begins late lasts as long as it was asked to', async () => {
   const fault = { action: 'pause', for: '100ms', selector: { role: 'Proposer' } }
   const [status] = await board.add([FaultPlan.parse(fault)])
   assert.deepEqual(status?.targets, ['2'])
-  assert(must(forMs[0], 'it began') > 50, `left: ${forMs.join()} ms`)
+  assert.deepEqual(forMs, [100])
 })
