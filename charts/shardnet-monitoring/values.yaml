@@ -5,7 +5,7 @@ cluster: ''
 runbookBase: ''
 
 scrape:
-  # At most 30s: the rules look back two minutes and need four scrapes in them.
+  # At most 30s: the rules use a window of two minutes and need four scrapes in it.
   interval: 15s
   timeout: 10s
   # A validator exports about 270 samples, or 40 under the lean profile.
@@ -74,5 +74,5 @@ grafana:
   resources:
     requests: { cpu: 100m, memory: 128Mi }
     limits: { memory: 512Mi }
-  # Secret with the keys admin-user and admin-password. Empty: whoever reaches the port looks, nobody changes anything.
+  # Secret with the keys admin-user and admin-password. Empty: anonymous access, read-only.
   adminSecret: ''

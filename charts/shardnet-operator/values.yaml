@@ -17,14 +17,14 @@ validatorImage: ''
 
 imagePullSecrets: []
 
-# Namespaces that it looks after; none means the release's own. It gets a Role in each of them, and no ClusterRole.
+# Namespaces that the operator watches; none means the release's own. It gets a Role in each of them, and no ClusterRole.
 # ['*'] is all of them, with the same rights in the whole cluster: it may then read every Secret that it knows the name of.
 namespaces: []
 
 # For testnets over several clusters: may read the addresses of machines, which needs a ClusterRole.
 gateways: false
 
-# In a member: an account "shardnet-hub" and its token, by which the hub of another cluster asks for shards. `npx shardnet join` hands it over.
+# In a member: an account "shardnet-hub" and its token, by which the hub of another cluster asks for shards. `npx shardnet join` copies it to the hub.
 hubAccess: false
 
 # Range of NodePorts of the member clusters (--service-node-port-range of their API servers).
@@ -33,7 +33,7 @@ nodePorts: 30000-32767
 # How long the lease of the one that writes lasts; longer where the API server may take seconds to answer.
 leaseSeconds: 15
 
-# Objects that are looked at at once.
+# Objects that are reconciled at once.
 workers: 8
 
 # debug, info, warn or error

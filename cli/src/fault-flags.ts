@@ -34,7 +34,7 @@ const flagOfField: Readonly<Record<string, string>> = {
 
 /** Where the words of a document are not those of the flags. */
 const expectationOfFlag: Readonly<Record<string, string>> = {
-  selector: 'one of them, to say who is hit',
+  selector: 'one of them, to select the validators',
   role: 'one of proposer, minority',
 }
 

@@ -89,7 +89,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['report show nothing', [/DIR: expected a folder with a result.json/]],
   ['report rm', [/DIR: expected names of reports, or --all/]],
   ['report rm /', [/DIR: expected a folder with a result.json/]],
-  ['fault kill', [/--role or --all: expected one of them, to say who is hit/]],
+  ['fault kill', [/--role or --all: expected one of them, to select the validators/]],
   ['fault pause', [/--for: expected a length of time: pause is always undone/]],
   [
     'fault delay --for 1x --shard 0,a --role boss',

@@ -48,7 +48,7 @@ export class StuckError extends Error {
 
 /**
  * A testnet of real processes, as the steps of a run handle it: faults through its supervisor,
- * looks through its doors.
+ * polling through its APIs.
  */
 export class TestnetUnderChaos {
   readonly name: string

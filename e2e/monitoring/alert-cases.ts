@@ -293,7 +293,7 @@ export const alertCases: readonly AlertCase[] = [
   },
   {
     alert: 'ShardnetOperatorNotReconciling',
-    title: 'most looks fail',
+    title: 'most reconciles fail',
     series: {
       [`up{${operatorPlace}}`]: '1x120',
       [`shardnet_operator_is_leader{${operatorPlace}}`]: '1x120',

@@ -37,7 +37,7 @@ const Ports = z.object({ ports: z.array(z.int()) })
 const Received = z.object({ received: z.int() })
 
 /**
- * Offers transactions that were signed before to four doors on loopback, at a constant rate, and
+ * Offers transactions that were signed before to four endpoints on loopback, at a fixed rate, and
  * looks at the generator.
  */
 export async function measureGeneratorRates(

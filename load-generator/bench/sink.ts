@@ -28,7 +28,7 @@ interface Session {
 }
 
 /**
- * The doors of one committee with nothing behind them: real sockets, every transaction is
+ * The endpoints of one committee with nothing behind them: real sockets, every transaction is
  * acknowledged at once and stands in the next block, which comes every 50 ms. The least that a load
  * generator can be measured against.
  */
@@ -51,7 +51,7 @@ export class Sink {
     return this.#received
   }
 
-  /** Opens as many doors and begins to make blocks; their ports. */
+  /** Opens as many endpoints and begins to make blocks; their ports. */
   async open(validators: number): Promise<number[]> {
     const ports = await Promise.all(
       Array.from({ length: validators }, (_, validator) => this.#listen(validator)),

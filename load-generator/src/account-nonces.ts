@@ -92,7 +92,7 @@ async function readSome(
   }
   throw new LoadError(
     'accounts',
-    `no validator of shard ${request.shard} says where its accounts stand`,
+    `no validator of shard ${request.shard} reports the nonces of its accounts`,
     { cause },
   )
 }

@@ -39,7 +39,7 @@ export const ArrivalsSpec = z.strictObject({
     .enum(['poisson', 'constant', 'trace'])
     .default('poisson')
     .describe(
-      'Gaps between arrivals: by chance, all the same, or as the file of the profile `trace` says.',
+      'Gaps between arrivals: by chance, all the same, or as the file of the profile `trace` specifies.',
     ),
   schedule: z
     .array(PhaseSpec)

@@ -7,7 +7,7 @@ import { verdictKinds } from './result/verdict-shape.ts'
 const MATRIX_FORMAT = 1
 
 const Cell = z.strictObject({
-  crossShard: z.string().describe('Share of cross-shard transfers, as the document says it.'),
+  crossShard: z.string().describe('Share of cross-shard transfers, as the document specifies it.'),
   hasFaults: z.boolean(),
   folder: z.string().describe('Of its result.json and report.html, beside this file.'),
   verdict: z.enum(verdictKinds),

@@ -15,7 +15,7 @@ export const RESULT_FORMAT = 2
 const Safety = z.strictObject({
   kind: z.enum(['passed', 'failed', 'notChecked']),
   findings: z.array(z.string()).describe('What the check objects to; empty when it passed.'),
-  facts: z.array(Fact).describe('What the check looked at.'),
+  facts: z.array(Fact).describe('What the check inspected.'),
 })
 
 const Window = z
@@ -48,7 +48,7 @@ const Answers = z
     connectionsLost: count,
     contradictions: count.describe('Validators that said two things about one block.'),
   })
-  .describe('What was seen at the doors of the validators.')
+  .describe('What the APIs of the validators answered.')
 
 const Generator = z
   .strictObject({

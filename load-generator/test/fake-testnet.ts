@@ -177,7 +177,7 @@ export class FakeTestnet {
   }
 }
 
-/** One door: accepts, acknowledges at once, and tells of blocks. */
+/** One endpoint: accepts, acknowledges at once, and reports blocks. */
 export class FakeValidator {
   /** After its welcome it neither reads nor says anything, as with SIGSTOP. */
   isPaused = false

@@ -45,7 +45,7 @@ test('a scrape shows the last progress, and after the end the verdict', async ()
   }
 })
 
-test('it is no other door: what is not a scrape is not found, and a stopped meter is closed', async () => {
+test('it has no other endpoint: what is not a scrape is not found, and a stopped meter is closed', async () => {
   const meter = new LoadMeter()
   const address = await meter.start()
   assert.equal((await fetch(`http://${address}/`)).status, 404)

@@ -12,7 +12,7 @@ export const OperatorConfig = z.strictObject({
     .string()
     .default('')
     .transform((text) => text.split(',').filter((name) => name !== ''))
-    .describe('Namespaces that it looks after, separated by commas; none means all of them.'),
+    .describe('Namespaces that the operator watches, separated by commas; none means all of them.'),
   namespace: z.string().min(1).default('default').describe('Where its Lease is.'),
   lease: z.string().min(1).default('shardnet-operator').describe('Name of its Lease.'),
   leaseSeconds: z.coerce
@@ -22,9 +22,15 @@ export const OperatorConfig = z.strictObject({
     .max(600)
     .default(15)
     .describe('How long the Lease lasts; longer where API servers may be slow.'),
-  identity: z.string().min(1).default(hostname()).describe('Tells it from its replicas.'),
+  identity: z.string().min(1).default(hostname()).describe('Identifies this replica.'),
   image: z.string().default('').describe('Image of validators whose Testnet names none.'),
-  workers: z.coerce.number().int().min(1).max(64).default(8).describe('Objects looked at at once.'),
+  workers: z.coerce
+    .number()
+    .int()
+    .min(1)
+    .max(64)
+    .default(8)
+    .describe('Objects reconciled at once.'),
   httpPort: z.coerce
     .number()
     .int()

@@ -148,7 +148,7 @@ spec:
                   properties:
                     all:
                       type: boolean
-                      description: Every validator. A kill, pause or partition names its victims, or says this.
+                      description: Every validator. A kill, pause or partition names its victims, or sets this field.
                     shards:
                       type: array
                       description: Only these shards; all when left out.

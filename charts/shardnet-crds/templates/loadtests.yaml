@@ -305,7 +305,7 @@ spec:
                         - open
                     process:
                       type: string
-                      description: "Gaps between arrivals: by chance, all the same, or as the file of the profile `trace` says."
+                      description: "Gaps between arrivals: by chance, all the same, or as the file of the profile `trace` specifies."
                       default: poisson
                       enum:
                         - poisson
@@ -569,7 +569,7 @@ spec:
                         properties:
                           all:
                             type: boolean
-                            description: Every validator. A kill, pause or partition names its victims, or says this.
+                            description: Every validator. A kill, pause or partition names its victims, or sets this field.
                           shards:
                             type: array
                             description: Only these shards; all when left out.

@@ -1281,7 +1281,7 @@ spec:
                   maxLength: 512
                 draining:
                   type: boolean
-                  description: Whether validators are on cordoned machines or deleted claims, as far as their part of a shard lacks a
+                  description: Whether validators are on cordoned machines or deleted claims, as far as their part of a shard has no
                     budget of its own for it.
                 height:
                   type: integer

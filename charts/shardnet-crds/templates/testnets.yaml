@@ -1489,7 +1489,7 @@ spec:
                         description: Whether the operator reaches its API server.
                 worstShards:
                   type: array
-                  description: The shards that lack most.
+                  description: The least healthy shards.
                   maxItems: 8
                   x-kubernetes-list-type: atomic
                   items:
@@ -1513,7 +1513,7 @@ spec:
                         format: int32
                       message:
                         type: string
-                        description: What it says about itself.
+                        description: What the shard reports about itself.
                         maxLength: 512
                 conditions:
                   type: array

@@ -42,7 +42,7 @@ seccompProfile:
 {{- $alerts }}
 {{- end }}
 
-{{/* Series that nobody measures: price and budget, as the deployment says them. */}}
+{{/* Series that nobody measures: price and budget, as the deployment sets them. */}}
 {{- define "shardnet-monitoring.given" -}}
 groups:
   - name: shardnet-given

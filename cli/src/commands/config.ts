@@ -5,7 +5,7 @@ import { type DocumentFlags, readRun } from '../flags.ts'
 
 /** `shardnet config print`: what would run, with every default written out and explained. */
 export function addConfig(program: Command, end: (code: ExitCode) => void): void {
-  const config = program.command('config').description('look at configurations')
+  const config = program.command('config').description('inspect configurations')
   const print = config
     .command('print')
     .argument('[FILE]', 'YAML file with a Testnet (default: what npm start runs)')

@@ -21,7 +21,7 @@ interface LogFlags extends PlaceFlags {
 export function addKubectl(program: Command, end: (code: ExitCode) => void): void {
   const group = program
     .command('kubectl')
-    .description('look at a testnet in a cluster; as a plugin: kubectl shardnet')
+    .description('inspect a testnet in a cluster; as a plugin: kubectl shardnet')
   const add = (name: string, description: string): Command =>
     group
       .command(name)

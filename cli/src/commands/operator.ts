@@ -6,13 +6,16 @@ import { type ExitCode, exitCode } from '../exit-code.ts'
  */
 const FLAGS: readonly (readonly [flag: string, description: string])[] = [
   ['--role <ROLE>', 'hub, member or both (default: both)'],
-  ['--namespaces <NAMES>', 'namespaces that it looks after, separated by commas (default: all)'],
+  [
+    '--namespaces <NAMES>',
+    'namespaces that the operator watches, separated by commas (default: all)',
+  ],
   ['--namespace <NAME>', 'where its Lease is (default: default)'],
   ['--lease <NAME>', 'name of its Lease'],
   ['--lease-seconds <N>', 'how long it lasts; longer where API servers are slow (default: 15)'],
-  ['--identity <NAME>', 'tells it from its replicas (default: the name of this machine)'],
+  ['--identity <NAME>', 'identifies this replica (default: the name of this machine)'],
   ['--image <REF>', 'image of validators whose Testnet names none'],
-  ['--workers <N>', 'objects that are looked at at once (default: 8)'],
+  ['--workers <N>', 'objects that are reconciled at once (default: 8)'],
   ['--http-port <PORT>', 'port of /livez, /readyz and /metrics (default: 8081)'],
   ['--node-ports <RANGE>', 'NodePorts of the member clusters (default: 30000-32767)'],
   ['--cache-folder <DIR>', 'where tables of accounts are kept'],

@@ -35,7 +35,7 @@ export async function loadNetworkOf(status: TestnetStatus): Promise<LoadNetwork>
   }
 }
 
-/** The doors of all validators. */
+/** The endpoints of all validators. */
 export function targetsOf(status: TestnetStatus): readonly Target[] {
   return status.validators.map(({ shard, validator, httpAddress }) => ({
     shard,

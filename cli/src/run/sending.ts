@@ -49,10 +49,10 @@ export const FEE_MAX = 4_294_967_295
 
 /** A validator of the shard that takes transactions now. */
 export function clientOf(status: TestnetStatus, shard: number): RpcClient {
-  const door = status.validators.find((each) => each.shard === shard && each.state === 'ready')
-  if (door === undefined)
+  const ready = status.validators.find((each) => each.shard === shard && each.state === 'ready')
+  if (ready === undefined)
     throw new LocalError('notRunning', `No validator of shard ${shard} is ready.`)
-  return new RpcClient(door.httpAddress)
+  return new RpcClient(ready.httpAddress)
 }
 
 /** All validators of the shard, ready or not: an outcome is what f + 1 of them agree on. */

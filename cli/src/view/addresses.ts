@@ -12,8 +12,8 @@ export async function addressLines(
   reportFolder?: string,
 ): Promise<readonly string[]> {
   const { networkId, network } = upNetworkOf(status)
-  const doors = status.validators.filter(({ validator }) => validator === 0)
-  const rows = doors.map(({ shard, httpAddress }) => [
+  const endpoints = status.validators.filter(({ validator }) => validator === 0)
+  const rows = endpoints.map(({ shard, httpAddress }) => [
     `  shard ${shard}`,
     `http://${httpAddress}/`,
     `http://${httpAddress}/metrics`,

@@ -24,7 +24,7 @@ export const crossShard: Board = {
           {
             title: 'Amount in flight',
             description:
-              'Sent minus received over all shards. Each shard says it as of its own compared height, so a small negative value is a difference of moments.',
+              'Sent minus received over all shards. Each shard reports it as of its own compared height, so a small negative value is a difference of moments.',
             unit: 'short',
           },
           {

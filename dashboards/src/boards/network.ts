@@ -12,7 +12,7 @@ const { instance } = recorded
 export const network: Board = {
   uid: 'shardnet-network',
   title: 'Network',
-  description: 'Peers, traffic by purpose, queues, injected faults, and the door for clients.',
+  description: 'Peers, traffic by purpose, queues, injected faults, and the client API.',
   rows: [
     {
       title: 'Peers',
@@ -23,7 +23,7 @@ export const network: Board = {
         ),
         plot(
           {
-            title: 'Strangers and broken streams',
+            title: 'Unauthenticated peers and broken streams',
             description: `${validator.strangersRefused.help} And streams: ${validator.streamsRefused.help}`,
             unit: 'cps',
           },

@@ -41,7 +41,7 @@ export const operatorBoard: Board = {
           ],
         ),
         plot(
-          { title: 'Looks that failed', description: operator.reconcileErrors.help, unit: 'cps' },
+          { title: 'Failed reconciles', description: operator.reconcileErrors.help, unit: 'cps' },
           {
             expression: `sum by (cluster, controller, error) (${rate(raw(operator.reconcileErrors))})`,
             legend: '{{cluster}} {{controller}} {{error}}',
@@ -54,8 +54,8 @@ export const operatorBoard: Board = {
       panels: [
         plot(
           {
-            title: 'Looks',
-            description: 'Times that a controller looked at an object and decided what to do.',
+            title: 'Reconciles',
+            description: 'Times that a controller reconciled an object.',
             unit: 'cps',
           },
           {
@@ -65,7 +65,7 @@ export const operatorBoard: Board = {
         ),
         plot(
           {
-            title: 'Time of a look, p99',
+            title: 'Reconcile duration, p99',
             description: `${operator.reconcileSeconds.help} 99 of 100 are quicker.`,
             unit: 's',
           },

@@ -76,7 +76,7 @@ export const ChartValues = z.strictObject({
   cluster: z.string().describe('Name of this cluster: a label of every series.'),
   runbookBase: z.string().describe('Address that docs/runbooks/… is appended to in alerts.'),
   scrape: z.strictObject({
-    interval: duration.describe('At most 30s: the rules look back two minutes.'),
+    interval: duration.describe('At most 30s: the rules use a window of two minutes.'),
     timeout: duration,
     sampleLimit: z.int().min(1).describe('Samples of one scrape; beyond it the scrape fails.'),
     labelLimit: z.int().min(1),

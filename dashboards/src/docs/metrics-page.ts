@@ -29,7 +29,7 @@ ${markdownTable(['Name', 'Meaning'], recordedRows(groups))}
 
 ## Alerts
 
-\`page\` wakes somebody, \`warning\` waits for working hours, \`info\` is for whoever looks. The file is
+\`page\` wakes somebody, \`warning\` waits for working hours, \`info\` needs no action. The file is
 \`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`e2e/monitoring\`.
 
 ${markdownTable(['Alert', 'Severity', 'For', 'Runbook'], alerts.map(alertRow))}

@@ -163,7 +163,7 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
   ]
 }
 
-/** Nobody answers, nobody leads, nothing was heard, or more looks fail than not. */
+/** Nobody answers, nobody leads, nothing was heard, or more reconciles fail than not. */
 function notReconciling(window: string): string {
   const { isLeader, watchAge, reconcileErrors, reconcileSeconds } = operator
   const perCluster = 'by (cluster, job)'

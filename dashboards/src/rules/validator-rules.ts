@@ -98,7 +98,7 @@ function chainRules({ now, steady }: RuleWindows) {
     submitted: {
       record: 'shard:shardnet_submitted:rate',
       unit: 'cps',
-      help: "Transactions per second that clients hand to a shard's validators, copies included.",
+      help: "Transactions per second that clients send to a shard's validators, copies included.",
       expression: `sum ${byShard} (rate(${submitted.name}[${now}]))`,
     },
     skipShare: {

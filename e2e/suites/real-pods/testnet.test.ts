@@ -163,7 +163,7 @@ describe('a testnet of real pods', () => {
     for (const shard of [0, 1]) assert.equal(await linkRules(`demo-g1-shard-${shard}-3`), '0\n')
   })
 
-  /** How many rules shape the links of a validator; its own door for faults says. */
+  /** How many rules shape the links of a validator; its admin API reports it. */
   function linkRules(pod: string): Promise<string> {
     const script = `
       const token = require('node:fs').readFileSync('/etc/shardnet/keys/admin-token', 'utf8').trim()

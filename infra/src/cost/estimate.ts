@@ -52,7 +52,7 @@ interface Machines extends MachineGroup {
 
 const HOUR_MS = 3_600_000
 const TRAFFIC_NOTE =
-  'Traffic between clouds is not in these figures either: it follows the load, and `shardnet cost` tells it for a Layout with `committedPerSecond`.'
+  'Traffic between clouds is not in these figures either: it follows the load, and `shardnet cost` estimates it for a Layout with `committedPerSecond`.'
 
 /** The stack's machines for an hour, as the load generator's function prices them. */
 export function billOf(config: Stack): Bill {

@@ -29,7 +29,7 @@ export const loadExitCode = {
 export const LoadPod = z
   .strictObject({
     format: z.literal(2).describe('Version of this document.'),
-    run: z.string().max(64).describe('Tells this run from others.'),
+    run: z.string().max(64).describe('Distinguishes this run from others.'),
     generators: z.int().min(1).max(GENERATORS_MAX).describe('Pods that share the load.'),
     coordinator: z.string().max(253).describe('Host and port of the first of them.'),
     testnet: z.string().max(63).describe('Name of the testnet, for the report.'),

@@ -67,7 +67,7 @@ function resourceDetails(resources: LoadResult['resources']): Markup {
     ['Written to logs', bytesText(resources.diskWrittenBytes)],
     ['Syncs', `${countText(resources.fsyncs)} in ${seconds(resources.fsyncSeconds)}`],
     ['One sync, 99 %', timeText(resources.fsyncP99Ms)],
-    ['Turned away at the doors', countText(resources.busyTransactions)],
+    ['Refused by full admission queues', countText(resources.busyTransactions)],
     ['Views skipped', countText(resources.skips)],
   ]
   return markup`<details>

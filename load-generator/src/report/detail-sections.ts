@@ -5,7 +5,7 @@ import { markup, type Markup } from './markup.ts'
 import { bar, figureTable, pairTable, section, type Row } from './tables.ts'
 
 /** What became of the transactions, by fate and by code. */
-export function fatesSection({ counts, door }: LoadResult): Markup {
+export function fatesSection({ counts, door: api }: LoadResult): Markup {
   const byCode = (kind: string, codes: Readonly<Record<string, number>>): Row[] =>
     Object.entries(codes)
       .toSorted(([, a], [, b]) => b - a)
@@ -21,12 +21,12 @@ export function fatesSection({ counts, door }: LoadResult): Markup {
     ['Lost', countText(counts.lost)],
   ]
   const answers: Row[] = [
-    ['Acknowledged as durable', countText(door.acknowledged)],
-    ['Sent again', countText(door.resent)],
-    ['Queue full (BUSY)', countText(door.busy)],
-    ...byCode('Single refusals', door.refusalsByCode),
-    ['Connections lost', countText(door.connectionsLost)],
-    ['Validators that contradicted themselves', countText(door.contradictions)],
+    ['Acknowledged as durable', countText(api.acknowledged)],
+    ['Sent again', countText(api.resent)],
+    ['Queue full (BUSY)', countText(api.busy)],
+    ...byCode('Single refusals', api.refusalsByCode),
+    ['Connections lost', countText(api.connectionsLost)],
+    ['Validators that contradicted themselves', countText(api.contradictions)],
   ]
   return section(
     'transactions',
@@ -37,7 +37,7 @@ export function fatesSection({ counts, door }: LoadResult): Markup {
         ${pairTable('Transactions by fate', fates)}
       </div>
       <div>
-        <h3>At the validators’ doors</h3>
+        <h3>At the validators’ APIs</h3>
         ${pairTable('Answers of the validators', answers)}
       </div>
     </div>`,

@@ -77,7 +77,7 @@ function overloadPart({ overload }: Search): Markup {
       `${rateText(overload.goodputAfterPerSecond)}/s, ${percentText(overload.goodputAfterShare)} of ${rateText(overload.afterOfferedPerSecond)}/s offered`,
     ],
     ['Back to 95 % of what is offered', recovered],
-    ['Turned away at the doors', countText(overload.busy)],
+    ['Refused by full admission queues', countText(overload.busy)],
     ['Sent again', countText(overload.resent)],
     ['Lost', countText(overload.lost)],
   ]

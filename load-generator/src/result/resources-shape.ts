@@ -16,7 +16,7 @@ export const Resources = z
     generatorCpuSeconds: amount.nullable(),
     machineCpuSeconds: amount
       .nullable()
-      .describe('Of everything on the machine, where all run on one and it can tell.'),
+      .describe('Of everything on the machine, where all run on one and it can be measured.'),
     eventLoopDelayP99Ms: ms.nullable().describe('Of the validator with the longest.'),
     signatureChecks: count,
     signatureSeconds: amount.describe('Processor time of the signature workers, all validators.'),
@@ -27,7 +27,7 @@ export const Resources = z
     fsyncs: count,
     fsyncSeconds: amount,
     fsyncP99Ms: ms.nullable(),
-    busyTransactions: count.describe('Transactions that doors turned away.'),
+    busyTransactions: count.describe('Transactions that full admission queues refused.'),
     skips: count.describe('Views that were skipped, as all validators counted them.'),
   })
   .describe('Resources used by the validators.')

@@ -42,7 +42,7 @@ export const Overload = z.strictObject({
   recoveredAfterMs: ms
     .nullable()
     .describe('From the end of the overload until 95 % of the offered rate committed again.'),
-  busy: count.describe('Times that a door turned a transaction away.'),
+  busy: count.describe('Times that a full admission queue refused a transaction.'),
   resent: count.describe('Times that the generator sent the same bytes again.'),
   lost: count,
 })

@@ -57,7 +57,9 @@ export const SteadyState = z
           .describe('Of the batch means of the rate; near zero when the intervals hold.'),
         areIndependent: z
           .boolean()
-          .describe('Von Neumann’s test does not tell the batch means from independent ones.'),
+          .describe(
+            'Von Neumann’s test does not distinguish the batch means from independent ones.',
+          ),
         fromMs: z.array(ms).describe('Start of each batch.'),
         committedPerSecond: z.array(z.number().min(0)),
         p50Ms: z.array(ms.nullable()).describe('Null where nothing was scheduled and committed.'),

@@ -42,7 +42,7 @@ export const Verdict = z.strictObject({
       [
         'passed: every criterion was met.',
         'failed: one was missed; a safety finding, a lost transaction or a shard without progress fails every run.',
-        'notSteady: the rate drifted or the backlog grew, so that the figures depend on when one looks.',
+        'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
         'generatorLimited: the load generator could not hold the schedule.',
         'clockJumped: the machine slept or its clock was set during the run.',
         'aborted: it was interrupted, or its budget was used up.',

@@ -41,7 +41,7 @@ export function overloadOf(
   plan: OverloadPlan,
   fromMs: number,
 ): Overload {
-  const { series, door, counts } = result
+  const { series, counts } = result
   const seconds = series.intervalMs / 1_000
   const overMs = plan.beforeMs + plan.forMs
   const endMs = overMs + plan.afterMs
@@ -69,8 +69,8 @@ export function overloadOf(
     goodputAfterPerSecond: after,
     goodputAfterShare: afterOffered > 0 ? after / afterOffered : 0,
     recoveredAfterMs: recoveredAfter(result, plan, knee),
-    busy: door.busy,
-    resent: door.resent,
+    busy: result.door.busy,
+    resent: result.door.resent,
     lost: counts.lost,
   }
 }

@@ -10,7 +10,7 @@ const Refusal = z.looseObject({
     .default([]),
 })
 
-/** The admin door did not do what it was asked: one sentence, for people. */
+/** The admin API did not do what it was asked: one sentence, for people. */
 export class AdminCallError extends Error {
   override readonly name = 'AdminCallError'
   /** HTTP status; null when there was no answer. */
@@ -23,7 +23,7 @@ export class AdminCallError extends Error {
 }
 
 /**
- * Asks a validator's admin door. Every call throws AdminCallError when it is not answered or
+ * Asks a validator's admin API. Every call throws AdminCallError when it is not answered or
  * refused.
  */
 export class AdminClient {
@@ -80,7 +80,7 @@ export class AdminClient {
       })
       answer = await response.json()
     } catch (error) {
-      throw new AdminCallError(null, `no answer from the admin door ${this.#base}`, {
+      throw new AdminCallError(null, `no answer from the admin API ${this.#base}`, {
         cause: error,
       })
     }

@@ -1,5 +1,5 @@
 /**
- * Why a door did not take a transaction, as the byte on the binary stream. Nothing is consumed; the
+ * Why the API refused a transaction, as the byte on the binary stream. Nothing is consumed; the
  * client may correct and send again.
  */
 export const refusalCode = {

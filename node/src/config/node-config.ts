@@ -29,7 +29,7 @@ export const NodeConfig = z
         tokenFile: path().describe('Who shows what is in it may break this validator.'),
       })
       .optional()
-      .describe('Door for faults (docs/faults.md); closed when left out.'),
+      .describe('Admin API for faults (docs/faults.md); closed when left out.'),
     diskBytesMax: z
       .int()
       .min(DISK_BYTES_MIN)
@@ -57,7 +57,7 @@ export const NodeConfig = z
           // About two seconds of work: of a longer queue clients send everything again before its
           // turn comes.
           .default(8_192)
-          .describe('Taken from clients and not yet in a batch; above it the door answers 429.'),
+          .describe('Taken from clients and not yet in a batch; above it the API answers 429.'),
       })
       .prefault({}),
   })

@@ -203,7 +203,7 @@ export class Validator {
     )
     if (!replica.canVote)
       this.#logger.warn(
-        'this validator only observes: its log has no birth record, or lacks what its key signed',
+        'this validator only observes: its log has no birth record, or is missing what its key signed',
       )
     await this.#network.start()
     this.#isRunning = true

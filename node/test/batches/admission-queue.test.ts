@@ -7,7 +7,7 @@ import { addressOf, encodeTransfer, networkTagOf, SIGNATURE_BYTES } from '@shard
 import { type AdmissionPorts, AdmissionQueue } from '../../src/host/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
-const NETWORK_ID = domainHash('test/door', Uint8Array.of(1))
+const NETWORK_ID = domainHash('test/admission', Uint8Array.of(1))
 const SEED_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 
 const pool = SignaturePool.start({ workers: 1, jobsMax: 1_024 })
@@ -50,7 +50,7 @@ function forgedBy(payer: Payer, nonce: number): Uint8Array {
 
 const digestOf = (batch: number) => domainHash('test/batch', Uint8Array.of(batch))
 
-/** A door whose batches are on disk at once. */
+/** An admission queue whose batches are on disk at once. */
 function openQueue(ports: Partial<AdmissionPorts> = {}): AdmissionQueue {
   let sequence = 0
   const queue: AdmissionQueue = new AdmissionQueue(

@@ -52,7 +52,7 @@ function transactions(count: number): Uint8Array {
   return Buffer.concat(parts)
 }
 
-test('an arena reaches the door whole, and every transaction gets its one answer', async () => {
+test('an arena reaches the API whole, and every transaction gets its one answer', async () => {
   const { api, address, metrics } = await startServer()
   api.onSubmit = ({ listener, firstReference }) => {
     setImmediate(() => {
@@ -87,7 +87,7 @@ test('an arena reaches the door whole, and every transaction gets its one answer
   assert.equal(await valueOf(metrics, 'shardnet_rpc_acknowledged_transactions_total'), 3)
 })
 
-test('a full door is BUSY for the whole range, and a tail that is no transaction is MALFORMED', async () => {
+test('a full queue is BUSY for the whole range, and a tail that is no transaction is MALFORMED', async () => {
   const { api, address } = await startServer()
   api.onSubmit = () => ({ kind: 'full', taken: 0, retryAfterMs: 70 })
   const { log, listener, when } = recorder()

@@ -68,7 +68,7 @@ test('a pod makes the configuration of the validator that its name says, from wh
   assert.equal(setup.config.shard, 1)
   assert.equal(setup.config.validator, 2)
   assert.equal(setup.config.diskBytesMax, POD.diskBytesMax)
-  assert.equal(setup.config.admin, undefined, 'the door for faults is closed without a token')
+  assert.equal(setup.config.admin, undefined, 'the admin API is closed without a token')
   assert.equal(setup.peers.length, 8)
   assert.equal(setup.peers[0]?.address, 'demo-g1-shard-0-0.demo-g1-shard-0:9000')
   const { mode } = await stat(join(places.run, 'validator.key'))
@@ -118,7 +118,7 @@ test('with other clusters, those at home are found by name and those abroad by t
   assert.equal((await loadAddressBook(setup.config.peersFile)).length, 5, 'of two books')
 })
 
-test('with a token in its Secret, a pod opens the door for faults', async (context) => {
+test('with a token in its Secret, a pod opens the admin API', async (context) => {
   const places = await mounted(context, 'open')
   await writeFile(join(places.keys, 'admin-token'), 'ab'.repeat(32))
   const pod = await setUpPod(POD, 0, places)

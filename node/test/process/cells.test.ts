@@ -78,7 +78,7 @@ async function isTaken(client: RpcClient, bytes: Uint8Array): Promise<boolean> {
     if (error.failure.kind !== 'rpc') return false
     const code: unknown = Reflect.get(Object(error.failure.data), 'code')
     if (code === 'NONCE_TAKEN' || code === 'NONCE_USED') return true
-    // Our own nonce is right, so everything else that the door refuses is a mistake of the test.
+    // Our own nonce is right, so everything else that the API refuses is a mistake of the test.
     assert.notEqual(error.failure.code, -32_001, error.message)
     return false
   }

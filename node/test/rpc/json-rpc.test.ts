@@ -97,7 +97,7 @@ test('a sent transaction is answered when it is durable, with its id and tag', a
   assert.deepEqual([...(running.api.submissions[0]?.bytes ?? [])], [...bytes])
 })
 
-test('a refused transaction says why; a wrong length never reaches the door', async () => {
+test('a refused transaction says why; a wrong length never reaches the queue', async () => {
   const running = await startServer()
   running.api.onSubmit = ({ listener }) => {
     listener.onRefused(0, refusalCode.NONCE_TAKEN)
@@ -122,7 +122,7 @@ test('a refused transaction says why; a wrong length never reaches the door', as
   assert.equal(running.api.submissions.length, 1)
 })
 
-test('a full door is status 429 with Retry-After, over JSON-RPC too', async () => {
+test('a full queue is status 429 with Retry-After, over JSON-RPC too', async () => {
   const running = await startServer()
   running.api.onSubmit = () => ({ kind: 'full', taken: 0, retryAfterMs: 1500 })
   const { status, headers, json } = await post(

@@ -78,7 +78,7 @@ test('memory grows to the bound and no further, however large and small inputs f
   }
 })
 
-test('fuzz: whatever lies in the input and whatever the lengths say, the door answers with a status', () => {
+test('fuzz: whatever lies in the input and whatever the lengths say, the kernel answers with a status', () => {
   const instance = new WebAssembly.Instance(module).exports as unknown as Kernel
   assert.equal(
     instance.reserve_input(KERNEL_INPUT_BYTES_MAX + 1),

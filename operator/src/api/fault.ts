@@ -15,7 +15,7 @@ const Selector = z.strictObject({
   all: z
     .boolean({ error: 'true or false' })
     .optional()
-    .describe('Every validator. A kill, pause or partition names its victims, or says this.'),
+    .describe('Every validator. A kill, pause or partition names its victims, or sets this field.'),
   shards: z
     .array(wholeNumber(0, SHARDS_MAX - 1))
     .max(64)

@@ -19,7 +19,7 @@ const ClusterPart = z.strictObject({
 const WorstShard = z.strictObject({
   shard: wholeNumber(0, COUNT_MAX).describe('Index of the shard.'),
   readyValidators: wholeNumber(0, COUNT_MAX).describe('Its ready validators.'),
-  message: z.string().max(512).describe('What it says about itself.'),
+  message: z.string().max(512).describe('What the shard reports about itself.'),
 })
 
 const Endpoints = z.strictObject({
@@ -87,7 +87,7 @@ export const TestnetStatus = z.strictObject({
     .max(STATUS_NAMES_MAX)
     .optional()
     .meta({ 'x-kubernetes-list-type': 'atomic' })
-    .describe('The shards that lack most.'),
+    .describe('The least healthy shards.'),
   conditions: conditions(),
 })
 export type TestnetStatus = z.infer<typeof TestnetStatus>
@@ -127,7 +127,7 @@ export const ShardStatus = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Whether validators are on cordoned machines or deleted claims, as far as their part of a shard lacks a budget of its own for it.',
+      'Whether validators are on cordoned machines or deleted claims, as far as their part of a shard has no budget of its own for it.',
     ),
   height: wholeNumber(0, HEIGHT_MAX).optional().describe('Height of its newest committed block.'),
   lag: wholeNumber(0, HEIGHT_MAX)

@@ -18,23 +18,23 @@ const APPLY = ['create', 'patch'] as const
 
 const hub: readonly Right[] = [
   right('hub', 'shardnet.dev/testnets', [...FOLLOW, 'patch'], 'reads them, and sets its finalizer'),
-  right('hub', 'shardnet.dev/testnets/status', ['patch'], 'tells what became of them'),
+  right('hub', 'shardnet.dev/testnets/status', ['patch'], 'reports their status'),
   right(
     'hub',
     'shardnet.dev/clusters',
     [...FOLLOW, 'patch'],
     'joins member clusters, and sets their finalizer',
   ),
-  right('hub', 'shardnet.dev/clusters/status', ['patch'], 'tells whether they answer'),
+  right('hub', 'shardnet.dev/clusters/status', ['patch'], 'reports whether they answer'),
   right('hub', 'shardnet.dev/loadtests', FOLLOW, 'runs them'),
-  right('hub', 'shardnet.dev/loadtests/status', ['patch'], 'tells figures and verdicts'),
+  right('hub', 'shardnet.dev/loadtests/status', ['patch'], 'reports figures and verdicts'),
   right(
     'hub',
     'shardnet.dev/faults',
     ['get', ...FOLLOW, ...APPLY],
     'faults of load tests, and when they were',
   ),
-  right('hub', 'shardnet.dev/faults/status', ['patch'], 'tells that no member takes them'),
+  right('hub', 'shardnet.dev/faults/status', ['patch'], 'reports that no member takes them'),
   right('hub', 'batch/jobs', [...FOLLOW, ...APPLY, 'delete'], 'load generators'),
   right('hub', '/services', [...FOLLOW, ...APPLY], 'where clients and load generators meet'),
   right('hub', '/pods', ['list'], 'finds load generators, and validators of a deleted testnet'),
@@ -60,7 +60,7 @@ const hubEverywhere: readonly Right[] = [
 
 const member: readonly Right[] = [
   right('member', 'shardnet.dev/shards', FOLLOW, 'reads what the hub asks for'),
-  right('member', 'shardnet.dev/shards/status', ['patch'], 'tells what became of them'),
+  right('member', 'shardnet.dev/shards/status', ['patch'], 'reports their status'),
   right('member', 'apps/statefulsets', [...FOLLOW, ...APPLY], 'the validators'),
   right(
     'member',
@@ -70,7 +70,7 @@ const member: readonly Right[] = [
   ),
   right('member', '/services', [...FOLLOW, ...APPLY, 'delete'], 'their names and gateways'),
   right('member', 'policy/poddisruptionbudgets', [...FOLLOW, ...APPLY], 'at most f away'),
-  right('member', '/secrets', ['get', 'patch'], 'says whether an empty disk may be born'),
+  right('member', '/secrets', ['get', 'patch'], 'records whether an empty disk may be born'),
   right('member', '/pods', ['get', 'list'], 'rollouts, and why a validator does not start'),
   right(
     'member',
@@ -78,7 +78,7 @@ const member: readonly Right[] = [
     [...FOLLOW, 'patch'],
     'reads them, and sets its finalizer',
   ),
-  right('member', 'shardnet.dev/faults/status', ['patch'], 'tells what became of them'),
+  right('member', 'shardnet.dev/faults/status', ['patch'], 'reports their status'),
   right('member', '/pods', ['delete'], 'faults that kill, evictions that were cut off'),
   right('member', '/pods/eviction', ['create'], 'replaces validators within the budget'),
   right('member', '/events', ['list'], 'why a StatefulSet gets no pods'),
@@ -95,7 +95,7 @@ const both: readonly Right[] = [
     group: 'events.k8s.io',
     resource: 'events',
     verbs: ['create'],
-    why: 'tells people what happens',
+    why: 'records events for users',
   },
   {
     holders: ['hub', 'member'],

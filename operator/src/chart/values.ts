@@ -22,7 +22,9 @@ const OperatorValues = z.strictObject({
   namespaces: z
     .array(z.string().max(63))
     .max(100)
-    .describe('Namespaces that it looks after: none means the release’s own, "*" all of them.'),
+    .describe(
+      'Namespaces that the operator watches: none means the release’s own, "*" all of them.',
+    ),
   gateways: z
     .boolean()
     .describe('Testnets over several clusters: may read the addresses of machines.'),
@@ -35,8 +37,8 @@ const OperatorValues = z.strictObject({
     .min(5)
     .max(600)
     .describe('How long the lease of the one that writes lasts.'),
-  workers: z.int().min(1).max(64).describe('Objects looked at at once.'),
-  logLevel: z.enum(['debug', 'info', 'warn', 'error']).describe('How much it says.'),
+  workers: z.int().min(1).max(64).describe('Objects reconciled at once.'),
+  logLevel: z.enum(['debug', 'info', 'warn', 'error']).describe('How much the operator logs.'),
   extraEnv: z
     .array(z.looseObject({ name: z.string(), value: z.string().optional() }))
     .describe('Variables of its pods, as Kubernetes writes them: NODE_OPTIONS, for instance.'),

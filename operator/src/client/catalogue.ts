@@ -37,14 +37,14 @@ export const operatorCatalogue = {
   reconcileSeconds: {
     kind: 'histogram',
     name: 'shardnet_operator_reconcile_seconds',
-    help: 'Time that one look at an object took, by controller.',
+    help: 'Time that one reconcile of an object took, by controller.',
     labels: { controller: controllers },
     buckets: [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30],
   },
   reconcileErrors: {
     kind: 'counter',
     name: 'shardnet_operator_reconcile_errors_total',
-    help: 'Looks that failed, by whether another one is worth it without a change.',
+    help: 'Reconciles that failed, by whether another one is worth it without a change.',
     labels: { controller: controllers, error: ['transient', 'terminal'] },
   },
   queueDepth: {

@@ -45,5 +45,5 @@ function versionIn(text: string): readonly [major: number, minor: number] | null
 }
 
 function noKubernetes(server: string): string {
-  return `What answers at ${server} is no API server of Kubernetes: it tells no version.`
+  return `What answers at ${server} is no API server of Kubernetes: it reports no version.`
 }

@@ -29,7 +29,7 @@ export function instanceOf(testnetUid: string, generation: number): string {
   return createHash('sha256').update(words).digest('hex').slice(0, INSTANCE_CHARACTERS)
 }
 
-/** What the admin doors of one shard's validators ask for. */
+/** What the admin APIs of one shard's validators ask for. */
 export function adminTokenOf(rootSecret: Secret, shard: number): Secret {
   const mac = createHmac('sha256', rootSecret.reveal()).update(`shardnet/admin/${shard}`)
   return new Secret(new Uint8Array(mac.digest()))

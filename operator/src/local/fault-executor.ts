@@ -13,7 +13,7 @@ const WATCHDOG_EXTRA_SECONDS = 2
 
 /**
  * Carries faults out on the validators of this machine: signals for processes, their own admin
- * doors for links.
+ * APIs for links.
  */
 export class FaultExecutor implements FaultPorts {
   readonly #folder: TestnetFolder
@@ -90,7 +90,7 @@ export class FaultExecutor implements FaultPorts {
       const name = this.nameOf(step.target)
       throw new LocalError(
         'unsupported',
-        `${name} has no door for faults: its testnet was made by an earlier version.`,
+        `${name} has no admin API: its testnet was made by an earlier version.`,
       )
     }
     return new AdminClient(address, adminTokenOf(this.#folder.adminTokenFile))

@@ -25,8 +25,8 @@ export class IdleWatch {
   async poll({ spec }: Testnet, validators: readonly ValidatorStatus[]): Promise<number> {
     if (spec.idleAfter === undefined) return Number.POSITIVE_INFINITY
     const ready = validators.filter(({ state }) => state === 'ready')
-    const doors = new Map(ready.map(({ shard, httpAddress }) => [shard, httpAddress]))
-    const counts = await Promise.all([...doors.values()].map(resultsOf))
+    const endpoints = new Map(ready.map(({ shard, httpAddress }) => [shard, httpAddress]))
+    const counts = await Promise.all([...endpoints.values()].map(resultsOf))
     const results = counts.reduce((sum, count) => sum + count, 0)
     // One that does not answer, or another one of the shard that lags, tells less: only more is
     // news.

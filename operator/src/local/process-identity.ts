@@ -20,7 +20,7 @@ export function identityOf(pid: number): ProcessIdentity | null {
 /** Identity of this process. */
 export function ownIdentity(): ProcessIdentity {
   const identity = identityOf(process.pid)
-  if (identity === null) throw new Error('the system does not tell about this process itself')
+  if (identity === null) throw new Error('the system reports nothing about this process itself')
   return identity
 }
 

@@ -12,11 +12,11 @@ export interface TestnetFolder {
   readonly stateFile: string
   /** Secret that all validators' keys come from. */
   readonly secretFile: string
-  /** Token of all validators' doors for faults. */
+  /** Token of all validators' admin APIs. */
   readonly adminTokenFile: string
   readonly supervisorLog: string
   readonly logs: string
-  /** The supervisor's door: a Unix socket. */
+  /** The supervisor's API: a Unix socket. */
   readonly controlSocket: string
 }
 

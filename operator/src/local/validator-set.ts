@@ -131,7 +131,7 @@ export class ValidatorSet {
     )
   }
 
-  /** Where a validator takes orders about links, `host:port`; null when it has no such door. */
+  /** Where a validator takes orders about links, `host:port`; null when it has no admin API. */
   adminAddressOf(validator: number): string | null {
     const { adminPort } = this.#seatOf(validator).state
     return adminPort === null ? null : `${LOCAL_HOST}:${adminPort}`

@@ -23,7 +23,7 @@ export type Births = string
 export interface ShardKeys {
   /** All keys of the shard's validators come from it. */
   readonly secret: Secret
-  /** What the admin door of its validators asks for. */
+  /** What the admin API of its validators asks for. */
   readonly adminToken: Secret
 }
 

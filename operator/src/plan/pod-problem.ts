@@ -174,7 +174,7 @@ export function disksCannotGrow({ spec }: Shard, words: string): PodProblem {
 export function podsRefused(words: string): PodProblem {
   return {
     reason: 'PodsRefused',
-    message: `The API server refuses what the Testnet says of its pods: ${short(words)}`,
+    message: `The API server refuses what the Testnet specifies for its pods: ${short(words)}`,
   }
 }
 

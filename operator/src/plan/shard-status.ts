@@ -187,7 +187,7 @@ export function shardStatements({
         : `${set?.updated ?? 0} of ${wanted} validators run what is wanted.`,
     },
     podProblem === null
-      ? { type: 'Degraded', status: 'False', reason: 'AsPlanned', message: 'Nothing lacks.' }
+      ? { type: 'Degraded', status: 'False', reason: 'AsPlanned', message: 'Nothing is missing.' }
       : {
           type: 'Degraded',
           status: 'True',

@@ -215,7 +215,7 @@ function degradedStatement({ hub }: StatusSnapshot, obstacle: Cause | null): Sta
     return { type: 'Degraded', status: 'True', reason, message }
   }
   const planned = hub.plan.conditions.find(({ type }) => type === 'Degraded')
-  const fine = { type: 'Degraded', reason: 'AsPlanned', message: 'Nothing lacks.' }
+  const fine = { type: 'Degraded', reason: 'AsPlanned', message: 'Nothing is missing.' }
   return planned ?? { ...fine, status: 'False' }
 }
 

@@ -54,7 +54,7 @@ export async function joinCluster(
   const access = await hubAccessIn(member, request)
   const client = new ApiClient(hub.access)
   for (const object of clusterObjects(cluster, access, namespace)) await apply(client, object, hub)
-  say(`The hub (context ${hub.context}) was told how to reach ${access.server}.`)
+  say(`The hub (context ${hub.context}) now has the credentials for ${access.server}.`)
   const endMs = performance.now() + request.timeoutMs
   const path = objectPath(RESOURCES.clusters, { namespace, name })
   for (;;) {
@@ -68,7 +68,7 @@ export async function joinCluster(
         isReached: false,
         words:
           ready === undefined || !isNew
-            ? `No hub has looked at it: is an operator with role hub or both at work in namespace ${namespace} of context ${hub.context}?`
+            ? `No hub has reconciled it: is an operator with role hub or both at work in namespace ${namespace} of context ${hub.context}?`
             : ready.message,
       }
     await delay(POLL_EVERY_MS)

@@ -105,7 +105,7 @@ test('a validator that is paused when its supervisor is killed is continued, see
 })
 
 test('a fault on links that nobody takes is tried until its end and then told as failed', async (context) => {
-  const { place, testnet } = await launched(context, 'deaf') // The stand-in has no door for faults.
+  const { place, testnet } = await launched(context, 'deaf') // The stand-in has no admin API.
   const [fault] = await putFaults(place, 'deaf', [
     on(0, { action: 'loss', share: '5%', for: '800ms' }),
   ])
@@ -113,7 +113,7 @@ test('a fault on links that nobody takes is tried until its end and then told as
   const [status] = await faultsOf(place, 'deaf')
   assert.equal(status?.id, fault?.id)
   assert.match(status?.notes.join() ?? '', /could not be reached/)
-  assert.match(readFileSync(testnet.folder.supervisorLog, 'utf8'), /no answer from the admin door/)
+  assert.match(readFileSync(testnet.folder.supervisorLog, 'utf8'), /no answer from the admin API/)
 })
 
 test('a selector beyond the testnet takes no fault at all', async (context) => {

@@ -38,11 +38,11 @@ test('one generator that is ended ends the load, and what befell it is the reaso
 })
 
 test('what a generator says of itself is an error, in its own last words', () => {
-  const message = '10 s of load\nno validator of shard 1 says where its accounts stand\n'
+  const message = '10 s of load\nno validator of shard 1 reports the nonces of its accounts\n'
   const failed = pod(2, { exitCode: 3, reason: 'Error', message, finishedAt: at(1) })
   assert.deepEqual(end(pod(0, { ...orphaned, finishedAt: at(2) }), failed, pod(1, null)), {
     verdict: 'Error',
-    why: 'Load generator 2 of 3 failed: no validator of shard 1 says where its accounts stand',
+    why: 'Load generator 2 of 3 failed: no validator of shard 1 reports the nonces of its accounts',
   })
 })
 

@@ -31,7 +31,7 @@ export function seedsPage({ commit, fingerprint, totals }: Counter<Totals>): str
 export function twinsPage({ commit, fingerprint, totals }: Counter<TwinsTotals>): string {
   return [
     `**${number(totals.scenarios)} Twins scenarios** are clean with the sources of commit \`${commit.slice(0, 7)}\` (fingerprint \`${fingerprint}\`): ` +
-      `in ${number(totals.withEquivocation)} twins really told two things (${number(totals.equivocations)} times), in ${number(totals.withEvidence)} an honest ` +
+      `in ${number(totals.withEquivocation)} twins really sent two values (${number(totals.equivocations)} times), in ${number(totals.withEvidence)} an honest ` +
       `validator found evidence, in ${number(totals.withSkip)} views were skipped (${number(totals.skips)} views); ${number(totals.restarts)} restarts, ` +
       `${number(totals.heights)} blocks, ${number(totals.cut)} messages cut and ${number(totals.dropped)} dropped, ${number(totals.events)} events. By kind:`,
     table('Round, or act of a twin', Object.entries(totals.happened)),

@@ -37,7 +37,7 @@ export class FaultApi {
 
   /** Where it listens, `host:port`; only while started and open. */
   get address(): string {
-    mustHold(this.#server !== null, 'the configuration opens the admin door')
+    mustHold(this.#server !== null, 'the configuration opens the admin API')
     const { host, port } = this.#server.address
     return `${host}:${port}`
   }

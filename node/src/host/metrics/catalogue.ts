@@ -53,7 +53,7 @@ const signatures = {
   signatureCheckSeconds: {
     kind: 'histogram',
     name: 'shardnet_signatures_check_seconds',
-    help: 'From handing signatures to the worker to its verdicts, waiting included.',
+    help: 'From sending signatures to the worker to its verdicts, waiting included.',
     buckets: shortSeconds,
   },
   signatureCpuSeconds: {
@@ -73,13 +73,13 @@ const network = {
   framesSent: {
     kind: 'counter',
     name: 'shardnet_network_sent_frames_total',
-    help: 'Frames handed to the connections of peers.',
+    help: 'Frames written to the connections of peers.',
     labels: { purpose: purposes },
   },
   bytesSent: {
     kind: 'counter',
     name: 'shardnet_network_sent_bytes_total',
-    help: 'Bytes handed to the connections of peers, before encryption.',
+    help: 'Bytes written to the connections of peers, before encryption.',
     labels: { purpose: purposes },
   },
   framesReceived: {
@@ -153,12 +153,12 @@ const rpc = {
     kind: 'counter',
     name: 'shardnet_rpc_submitted_transactions_total',
     isLean: true,
-    help: 'Transactions that clients handed in.',
+    help: 'Transactions that clients submitted.',
   },
   refused: {
     kind: 'counter',
     name: 'shardnet_rpc_refused_transactions_total',
-    help: 'Transactions that the door refused, by code.',
+    help: 'Transactions that the API refused, by code.',
     labels: { code: refusals },
   },
   busy: {
