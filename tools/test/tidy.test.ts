@@ -220,17 +220,35 @@ describe('the rules fire on planted sources', () => {
 
   test('retired words as names of files, in code and in comments', () => {
     const planted = [
-      file('node/src/admin-door.ts'),
-      file('node/src/a.ts', 'class FaultDoor {}'),
       file('node/src/b.ts', '/** As `LiveBook` has it. */'),
       file('cli/src/c.ts', 'const { troubles } = found'),
     ]
-    const good = [file('node/src/d.ts', "// Doors, told by the door.\nconst door = 'FaultDoor'")]
+    const good = [file('node/src/d.ts', "// Troubles, told.\nconst name = 'LiveBook'")]
     assert.deepEqual(wordProblems([...planted, ...good]), [
-      'node/src/admin-door.ts: AdminDoorTs has a retired word; say Api, Server or Queue',
-      'node/src/a.ts: FaultDoor has a retired word; say Api, Server or Queue',
       'node/src/b.ts: LiveBook has a retired word; say LiveStats',
       'cli/src/c.ts: troubles has a retired word; say problem or fault',
+    ])
+  })
+
+  test('"door" in names of any case, strings, comments and pages, but for its exceptions', () => {
+    const planted = [
+      ...['class FaultDoor {}', 'let doors', 'let doorOf', 'let ADMIN_DOOR', "f('a door')"].map(
+        (text) => file('node/src/a.ts', text),
+      ),
+      file('node/src/b.ts', '// Doors answer.'),
+      file('docs/a.md', 'The door answers.'),
+      file('load-generator/src/a.ts', 'const door = result.door'),
+      file('protocol/src/a.ts', 'let door'),
+    ]
+    const good = [
+      file('load-generator/src/b.ts', 'f({ door: answers }, result.door.busy)'),
+      file('docs/b.md', 'The field `door.busy` is no backdoor.'),
+      file('node/src/host/signatures/kernel.ts', 'functions.door_version()'),
+    ]
+    const problem = '"door" is a retired word; say API, admin API, endpoint or admission queue'
+    assert.deepEqual(wordProblems([file('node/src/admin-door.ts'), ...planted, ...good]), [
+      `node/src/admin-door.ts: ${problem}`,
+      ...planted.map(({ path }) => `${path}:1: ${problem}`),
     ])
   })
 

@@ -11,7 +11,6 @@ interface RetiredWord {
 }
 
 const RETIRED: readonly RetiredWord[] = [
-  { name: '^(?:[A-Z]\\w*)?Door', instead: 'Api, Server or Queue' },
   { name: '^[A-Z]\\w*Hands$', instead: 'Executor' },
   { name: 'LiveBook', instead: 'LiveStats' },
   { name: 'NonceBook', instead: 'NonceTracker' },
@@ -29,12 +28,45 @@ const RETIRED: readonly RetiredWord[] = [
   { name: '^tell$|^told|Told', instead: 'report or reported' },
 ]
 
+/** Retired everywhere: as a part of a name in any case, in strings, in comments and on pages. */
+const DOOR = /(?<![A-Za-z])doors?(?![a-z])|Doors?(?![a-z])|(?<![A-Z])DOORS?(?![A-Z])/
+const INSTEAD_OF_DOOR = 'API, admin API, endpoint or admission queue'
+
+/** Where that word stays: in these paths, as far as `use` matches. */
+const DOOR_EXCEPTIONS: readonly { readonly paths: RegExp; readonly use: RegExp }[] = [
+  // The field `door` of result.json is a promise to users: their scripts and old results have it.
+  { paths: /^load-generator\//, use: /\.door\b|\bdoor:(?= \S+[,} ])|\['door'\]/g },
+  { paths: /\.md$/, use: /`door(?:\.\w+)?`/g },
+  // An export of the committed kernel.wasm: another name needs another binary.
+  { paths: /^native\/|^node\/src\/host\/signatures\/kernel\.ts$/, use: /door_version/g },
+  // Comments of the protocol: its sources are in the fingerprint of recorded simulations.
+  { paths: /^protocol\/src\//, use: /^\s*\/?\*.*/g },
+  // The rule and its test have to spell the word.
+  { paths: /^tools\/(?:tidy\/words|test\/tidy\.test)\.ts$/, use: /.+/g },
+]
+
 /** Comments, patterns as arguments, and texts; what is left of a source are its names. */
 const PROSE =
   /\/\*[\s\S]*?\*\/|\/\/.*|(?<=[(,]\s*)\/(?:[^/\\\n]|\\.)+\/|'(?:[^'\\\n]|\\.)*'|"(?:[^"\\\n]|\\.)*"|`(?:[^`\\]|\\.)*`/g
 
-/** Names are those of the field: of files, in code, and where a comment speaks of code. */
+/** Words are those of the field. */
 export function wordProblems(files: readonly SourceFile[]): readonly string[] {
+  return [...files.flatMap(doorProblems), ...retiredNameProblems(files)]
+}
+
+function doorProblems({ path, text }: SourceFile): readonly string[] {
+  if (!/\.(?:ts|cjs|md)$/.test(path)) return []
+  const exceptions = DOOR_EXCEPTIONS.filter(({ paths }) => paths.test(path))
+  const hasWord = (line: string): boolean =>
+    DOOR.test(exceptions.reduce((rest, { use }) => rest.replace(use, ''), line))
+  const lines = text.split('\n').flatMap((line, at) => (hasWord(line) ? [`${path}:${at + 1}`] : []))
+  return [...(DOOR.test(path) ? [path] : []), ...lines].map(
+    (place) => `${place}: "door" is a retired word; say ${INSTEAD_OF_DOOR}`,
+  )
+}
+
+/** Names of files, in code, and where a comment speaks of code. */
+function retiredNameProblems(files: readonly SourceFile[]): readonly string[] {
   const retired = RETIRED.map((word) => ({ ...word, pattern: new RegExp(word.name) }))
   const any = new RegExp(RETIRED.map(({ name }) => name).join('|'))
   return files
