@@ -12,14 +12,13 @@ test('a batch for which the pool has no capacity is neither valid nor wrong, and
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 1 })
   const { networkId } = signedBatch.header
   const checker = new BatchChecker(pool, networkId, formRules)
-  const batch = { kind: 'checkBatch', signed: signedBatch, body: fixedBatchBody() } as const
-  const effect = { ...batch, digest: networkId }
+  const batch = { signed: signedBatch, body: fixedBatchBody() }
   const earlier = Array.from({ length: 4 }, () =>
     pool.verify({ ...jobOf(signedRows(20)), verdict: 'all' }),
   )
-  assert.deepEqual(await checker.check(effect), { verdict: 'unchecked', signatures: 0 })
+  assert.deepEqual(await checker.check(batch), { verdict: 'unchecked', signatures: 0 })
   await Promise.all(earlier)
-  assert.equal((await checker.check(effect)).verdict, 'valid')
+  assert.equal((await checker.check(batch)).verdict, 'valid')
 })
 
 test('a body that comes again costs no signature, and lends its verdict to no other', async () => {
@@ -28,7 +27,7 @@ test('a body that comes again costs no signature, and lends its verdict to no ot
   const bodies = new BatchChecker(pool, header.networkId, formRules)
   const check = async (body: Uint8Array, changes: Partial<typeof header> = {}) => {
     const signed = { ...signedBatch, header: { ...header, ...changes } }
-    const found = await bodies.check({ kind: 'checkBatch', signed, body, digest: header.networkId })
+    const found = await bodies.check({ signed, body })
     return `${found.verdict} ${found.signatures}`
   }
   const good = fixedBatchBody()
