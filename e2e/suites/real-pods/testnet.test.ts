@@ -139,11 +139,18 @@ describe('a testnet of real pods', () => {
         { action: 'partition', selector: { validators: [3] }, at: '15s', for: '5s' },
       ],
     })
-    await stage.until('condition=Succeeded', 'loadtest/broken')
+    await stage.until('jsonpath={.status.verdict}', 'loadtest/broken')
     for (const fault of ['broken-fault-0', 'broken-fault-1'])
       await stage.until('condition=Succeeded', `fault/${fault}`)
     await stage.kubectl('get', 'loadtests,faults')
-    const marks = (await stage.report('broken')).marks.filter(({ kind }) => kind === 'fault')
+    const report = await stage.report('broken')
+    // Where the killed pods are not back before the cut, no quorum is left until the load has
+    // ended. Its window then has no commit, and the verdict no rate to judge.
+    const expected = report.committedPerSecond > 0 ? 'Passed' : 'Undecided'
+    assert.equal((await stage.read('loadtest', 'broken'))['verdict'], expected)
+    assert.ok(report.counts.sent > 1_000)
+    assert.equal(report.counts.committed, report.counts.sent)
+    const marks = report.marks.filter(({ kind }) => kind === 'fault')
     assert.equal(marks.length, 2)
     const [killed, cut] = marks
     // From the start of the load, give or take what it takes to be seen, not from that of its pod.
