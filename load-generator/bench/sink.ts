@@ -147,6 +147,7 @@ function encoded(height: number, tags: Uint8Array): Uint8Array {
     timeMs: height,
     batches: count === 0 ? [] : [batch],
     credits: [],
+    decisions: [],
   }
   const writer = new ByteWriter(1_024)
   writeCommitEvent(writer, event)

@@ -131,6 +131,7 @@ export class FakeTestnet {
       timeMs: height,
       batches,
       credits: creditOutcomes(credits),
+      decisions: [],
     }
     const writer = new ByteWriter(1_024)
     writeCommitEvent(writer, event)

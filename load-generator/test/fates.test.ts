@@ -92,6 +92,7 @@ function eventOf({
     timeMs: height,
     batches: names.length > 0 ? [batch] : [],
     credits: credits.length > 0 ? [credit] : [],
+    decisions: [],
   }
 }
 

@@ -80,7 +80,15 @@ function measure(setting: Setting, blocks: number): ExecutionRate {
       )
       return { author, sequence: i + 1, digest: hashOfBytes(digestOf(`${i} ${author}`)), body }
     })
-    const block = { height: i + 1, view: i + 1, hash: ZERO_HASH, timeMs: i, imports: [], batches }
+    const block = {
+      height: i + 1,
+      view: i + 1,
+      hash: ZERO_HASH,
+      timeMs: i,
+      isClosing: false,
+      imports: [],
+      batches,
+    }
     const start = performance.now()
     const startCpu = process.threadCpuUsage()
     const executed = ledger.executeBlock(block)

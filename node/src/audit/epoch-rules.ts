@@ -49,7 +49,9 @@ export class ClosingCheck {
     if (body.batches.length + body.imports.length > 0)
       return `it orders something above the closing height ${closedAt}`
     if (header.executed.height < closedAt)
-      return mark === undefined ? null : `${mark.kind} before height ${closedAt} is executed`
+      return mark?.kind === 'closing'
+        ? null
+        : `${mark?.kind ?? 'no mark'} before height ${closedAt} is executed`
     if (mark?.kind !== 'end') return `it shows the closing height ${closedAt} and is no end`
     if (mark.previous !== this.#base.hash) return 'it names another end before it'
     return committeeProblem(mark.committee, this.#rules)

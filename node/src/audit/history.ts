@@ -99,7 +99,7 @@ function checkLinks(shard: ShardBook, genesisHash: Hash, findings: FindingLog): 
 function committedEnds({ ballots, blocks }: EpochBook): readonly Hash[] {
   return ballots.certified('commit').flatMap(({ value }) => {
     const mark = blocks.get(value)?.body.mark
-    if (mark === undefined) return []
+    if (mark === undefined || mark.kind === 'closing') return []
     return mark.kind === 'end' ? value : mark.end
   })
 }

@@ -34,7 +34,7 @@ const SEED_CHARACTERS_MAX = 256
  */
 export const GenesisDocument = z
   .strictObject({
-    format: z.literal(2).describe('Version of this document.'),
+    format: z.literal(3).describe('Version of this document.'),
     instance: hexText(INSTANCE_BYTES).describe('Tells two runs of one seed apart.'),
     seed: z
       .string()

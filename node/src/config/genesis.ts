@@ -29,11 +29,11 @@ import { shardSecretOf, validatorKeysOf, type ValidatorKeys } from './validator-
 /** The epoch of the committees in a genesis. */
 export const GENESIS_EPOCH = 0
 
-const BEFORE_EPOCHS = {
-  path: 'format',
-  expected: '2',
-  got: '1, from before epochs; its data is left as it is: start the program that made it, or a new testnet',
-}
+/** What each earlier format lacks. Programs that execute blocks differently must not meet. */
+const EARLIER_FORMATS = new Map<unknown, string>([
+  [1, '1, from before epochs'],
+  [2, '2, from before deals'],
+])
 
 /** The last genesis that was found in order, by the hash of its text. */
 let checked: { readonly textHash: string; readonly genesis: Genesis } | null = null
@@ -48,7 +48,11 @@ export function parseGenesis(text: string, source = 'genesis'): Genesis {
   const textHash = createHash('sha256').update(text).digest('hex')
   if (checked?.textHash === textHash) return checked.genesis
   const document = parseJson(source, text)
-  if (Reflect.get(Object(document), 'format') === 1) throw new ConfigError(source, [BEFORE_EPOCHS])
+  const earlier = EARLIER_FORMATS.get(Reflect.get(Object(document), 'format'))
+  if (earlier !== undefined) {
+    const got = `${earlier}; its data is left as it is: start the program that made it, or a new testnet`
+    throw new ConfigError(source, [{ path: 'format', expected: '3', got }])
+  }
   const parsed = GenesisDocument.safeParse(document)
   const shapeProblems = parsed.success ? [] : problemsOf(parsed.error, document)
   const problems = [...shapeProblems, ...genesisProblems(document)]
@@ -172,7 +176,7 @@ export function draftGenesis(options: Omit<GenesisOptions, 'rootSecret'>): Genes
     validatorsPerShard,
   } = options
   const document = {
-    format: 2 as const,
+    format: 3 as const,
     instance,
     seed,
     shards,

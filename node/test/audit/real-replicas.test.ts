@@ -85,7 +85,7 @@ class Member extends MemoryReplica {
       body: must(this.#bodies.get(one.digest), 'a body'),
     }))
     const block = { ...header, hash: effect.hash, imports: [], batches }
-    this.#roots.set(header.height, this.#ledger.executeBlock(block).roots)
+    this.#roots.set(header.height, this.#ledger.executeBlock({ ...block, isClosing: false }).roots)
   }
 }
 

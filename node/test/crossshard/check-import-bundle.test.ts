@@ -208,13 +208,29 @@ test('an acknowledgement with a proof or messages is refused', () => {
   assert.equal(codeOf({ ...bundle, messages: creditOf(1) }), 'badRange')
 })
 
+const DEPOSIT = { kind: 2, index: 15, deadline: 9 }
+const REFUSAL = { ...DEPOSIT, kind: 3, amount: 0 }
+const ELSEWHERE = testAccount(0, SHARDS, 0).address
+
+test('a bundle carries deposits, refusals and returns beside credits', () => {
+  const messages = [DEPOSIT, REFUSAL, { kind: 4 }, {}].map((fields, i) => creditOf(i, fields))
+  assert.equal(codeOf(makeBundle({ messages, first: 0, count: 4 })), 'valid')
+})
+
 /** What only a captured committee can certify. */
 const forgedMessages: readonly [string, Uint8Array][] = [
   ['of another source', creditOf(0, { source: 0 })],
-  ['to an account of another shard', creditOf(0, { payee: testAccount(0, SHARDS, 0).address })],
+  ['to an account of another shard', creditOf(0, { to: testAccount(0, SHARDS, 0).address })],
   ['of nothing', creditOf(0, { amount: 0 })],
-  ['of an unknown kind', flipped(creditOf(0), 0)],
-  ['with a reserved byte set', flipped(creditOf(0), 5)],
+  ['of an unknown kind', creditOf(0, { kind: 5 })],
+  ['that credits with a deadline', creditOf(0, { deadline: 1 })],
+  ['that returns with a deadline', creditOf(0, { kind: 4, deadline: 1 })],
+  ['that deposits for the first payer', creditOf(0, { ...DEPOSIT, index: 0 })],
+  ['that deposits for a 17th payer', creditOf(0, { ...DEPOSIT, index: 16 })],
+  ['that deposits nothing', creditOf(0, { ...DEPOSIT, amount: 0 })],
+  ['that deposits for an account of a third shard', creditOf(0, { ...DEPOSIT, from: ELSEWHERE })],
+  ['that refuses with an amount', creditOf(0, { ...DEPOSIT, kind: 3 })],
+  ['that refuses for a third shard', creditOf(0, { ...REFUSAL, from: ELSEWHERE })],
   ['of more than 2^53', flipped(creditOf(0), 88)],
 ]
 

@@ -27,7 +27,7 @@ const table = deriveAccountTable(plan, (seeds) => seeds.map((byte) => byte ^ 0xf
 /** A block that orders nothing. */
 function emptyBlock(height: number) {
   const hash = domainHash('shardnet/test/block')
-  return { height, view: height, hash, timeMs: 5, imports: [], batches: [] }
+  return { height, view: height, hash, timeMs: 5, isClosing: false, imports: [], batches: [] }
 }
 
 test('a ledger that was saved comes back with the same roots, and one that lost an entry does not', async () => {

@@ -1,14 +1,19 @@
 import { rootOfPath, merkleDepthOf } from '../ledger/merkle.ts'
 import { decodeWith, type ByteReader } from '../primitives/byte-reader.ts'
 import type { Hash } from '../primitives/hash.ts'
-import { ownerOfSlot } from '../wire/committee.ts'
+import { shardOfKey } from '../wire/committee.ts'
 import {
   importDigestOf,
   MESSAGES_PER_BUNDLE_MAX,
   pairLeafOf,
   type ImportBundle,
 } from '../wire/import-bundle.ts'
-import { OUTBOX_MESSAGE_BYTES, readCreditMessage } from '../wire/outbox-message.ts'
+import {
+  isForPot,
+  isWellFormed,
+  OUTBOX_MESSAGE_BYTES,
+  readOutboxMessage,
+} from '../wire/outbox-message.ts'
 import { messageLeavesOf } from './message-leaf.ts'
 import { rootOfRange } from './range-proof.ts'
 import { checkCommitCertificate, type CommitRejection, type Trust } from '../wire/check-commit.ts'
@@ -99,8 +104,10 @@ function areMessagesGood(bundle: ImportBundle, context: BundleContext): boolean 
 
 /** Reads one message; a bad one leaves the rest unread. */
 function isMessageGood(reader: ByteReader, source: number, context: BundleContext): boolean {
-  const message = readCreditMessage(reader)
-  if (message === null || message.source !== source || message.amount < 1) return false
-  const slot = ((message.payee[0] ?? 0) << 8) | (message.payee[1] ?? 0)
-  return ownerOfSlot(slot, context.committees.length) === context.ourShard
+  const message = readOutboxMessage(reader)
+  const shards = context.committees.length
+  if (!isWellFormed(message) || message.source !== source) return false
+  // No shard pledges or refuses for the accounts of another.
+  if (isForPot(message.kind) && shardOfKey(message.from, shards) !== source) return false
+  return shardOfKey(message.to, shards) === context.ourShard
 }

@@ -5,6 +5,9 @@ import { Accumulator, ACCUMULATOR_SIZE_MAX } from './accumulator.ts'
 import { messageLeavesOf } from './message-leaf.ts'
 import { RowDeque } from './row-deque.ts'
 
+/** Messages that the pots of a shard can owe to one other: 16,384 pots of 16 payees or payers. */
+const OWED_MAX = 2 ** 18
+
 /** What an outbox restarts from. */
 export interface OutboxSnapshot {
   readonly acknowledged: number
@@ -43,9 +46,19 @@ export class Outbox {
     return this.#accumulator.acknowledged
   }
 
-  /** Messages that may still be appended before the other shard acknowledges more. */
+  /**
+   * Messages that transactions may still start before the other shard acknowledges more. What pots
+   * owe comes on top of the window.
+   */
   capacityOf(window: number): number {
-    return Math.min(this.acknowledged + window, ACCUMULATOR_SIZE_MAX) - this.outSequence
+    const end = Math.min(this.acknowledged + window, ACCUMULATOR_SIZE_MAX - 2 * OWED_MAX)
+    return Math.max(0, end - this.outSequence)
+  }
+
+  /** False when the other shard leaves more messages untaken than window and pots explain. */
+  takesReturns(window: number): boolean {
+    const end = Math.min(this.acknowledged + window + 2 * OWED_MAX, ACCUMULATOR_SIZE_MAX - OWED_MAX)
+    return this.outSequence < end
   }
 
   /** Appends one message to be written by the caller into `bytes` at the position returned. */

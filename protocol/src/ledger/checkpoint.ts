@@ -8,6 +8,7 @@ import type { CellTable } from './cell-table.ts'
 import { DirtyRows } from './dirty-rows.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import type { PairTable } from './pair-table.ts'
+import type { PotTable } from './pot-table.ts'
 import type { ExecutedState } from './transaction-executor.ts'
 
 /**
@@ -37,10 +38,11 @@ export const ENTRY_KIND = {
   cell: 0x63,
   head: 0x68,
   message: 0x6d,
+  pot: 0x6f,
   pair: 0x70,
 } as const
 /** Of the entries as a whole; the head carries it. */
-export const STATE_FORMAT_VERSION = 2
+export const STATE_FORMAT_VERSION = 3
 /** Balance (u64), nonce base (u64), nonce bitmap (u64). */
 const ACCOUNT_VALUE_BYTES = 24
 const SLICE_ENTRIES = 4_096
@@ -51,17 +53,19 @@ export class Checkpoint {
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
   readonly #cells: CellTable
+  readonly #pots: PotTable
   readonly #dirtyAccounts = new DirtyRows()
   readonly #dirtyCells = new DirtyRows()
   /** Per shard: messages stored, from .. to - 1. */
   readonly #storedFrom: number[]
   readonly #storedTo: number[]
 
-  constructor(parameters: LedgerParameters, { accounts, pairs, cells }: ExecutedState) {
+  constructor(parameters: LedgerParameters, { accounts, pairs, cells, pots }: ExecutedState) {
     this.#parameters = parameters
     this.#accounts = accounts
     this.#pairs = pairs
     this.#cells = cells
+    this.#pots = pots
     this.#storedFrom = Array.from<number>({ length: parameters.shards }).fill(0)
     this.#storedTo = Array.from<number>({ length: parameters.shards }).fill(0)
   }
@@ -74,6 +78,7 @@ export class Checkpoint {
 
   /** Everything in memory is stored already. */
   noteStored(): void {
+    this.#pots.unstored.clear()
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       this.#storedFrom[other] = outbox?.acknowledged ?? 0
       this.#storedTo[other] = outbox?.outSequence ?? 0
@@ -88,6 +93,11 @@ export class Checkpoint {
       ...this.#dirtyCells.take().map((row) => this.#cellEntry(row)),
     ]
     const deletes: Uint8Array[] = []
+    for (const place of this.#pots.unstored) {
+      const pot = this.#pots.places[place]
+      if (pot) puts.push(potEntry(place, pot))
+      else deletes.push(potKey(place))
+    }
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       if (outbox !== null) this.#takePair(other, outbox, { puts, deletes })
     }
@@ -99,6 +109,9 @@ export class Checkpoint {
   *all(height: number, roots: Roots): Iterable<readonly StateEntry[]> {
     for (const rows of slicesOf(0, this.#accounts.count)) yield this.#accountEntries(rows)
     for (const rows of slicesOf(0, this.#cells.count)) yield rows.map((row) => this.#cellEntry(row))
+    const { places } = this.#pots
+    for (const slice of slicesOf(0, places.length))
+      yield slice.flatMap((place) => (places[place] ? [potEntry(place, places[place])] : []))
     const pairs: StateEntry[] = []
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       if (outbox === null) continue
@@ -190,6 +203,14 @@ function* slicesOf(first: number, end: number): Iterable<number[]> {
 
 function messageEntry(other: number, outbox: Outbox, sequence: number): StateEntry {
   return { key: messageKey(other, sequence), value: outbox.messagesOf(sequence, 1) }
+}
+
+function potEntry(place: number, pot: Uint8Array): StateEntry {
+  return { key: potKey(place), value: pot.slice() }
+}
+
+function potKey(place: number): Uint8Array {
+  return new ByteWriter(3).u8(ENTRY_KIND.pot).u16(place).finish()
 }
 
 /** Writes a u64. */

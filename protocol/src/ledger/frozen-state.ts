@@ -9,6 +9,7 @@ import type { CellTable } from './cell-table.ts'
 import { setSafeInteger } from './checkpoint.ts'
 import type { Row } from './key-table.ts'
 import type { PairTable } from './pair-table.ts'
+import type { PotPlaces } from './pot.ts'
 
 export const KEY_BYTES = 32
 /** Address, balance (u64), nonce base (u64), nonce bitmap. */
@@ -24,6 +25,7 @@ export interface FrozenState {
   readonly cells: FrozenTable
   /** By shard; null for the own. */
   readonly pairs: readonly (FrozenPair | null)[]
+  readonly pots: PotPlaces
 }
 
 /** The first `count` rows of a table. */

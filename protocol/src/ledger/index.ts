@@ -24,6 +24,7 @@ export { stateRootOf } from './key-walk.ts'
 export { ACCOUNTS_MAX, type LedgerParameters, feeAddressOf } from './ledger-parameters.ts'
 export { Ledger } from './ledger.ts'
 export { merklePathOf, merkleRootOf, packHashes, rootOfPath } from './merkle.ts'
+export { POTS_MAX } from './pot.ts'
 export { consumeNonce, judgeNonce } from './nonce-window.ts'
 export {
   type BatchEffects,

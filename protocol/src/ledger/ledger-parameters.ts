@@ -21,6 +21,8 @@ export interface LedgerParameters {
   readonly outboxWindow: number
   /** Accounts that the shard has room for; the last place is the fee account's. */
   readonly accountsMax: number
+  /** Places for pots, `POTS_MAX` by default. For tests, which cannot fill so many. */
+  readonly potsMax?: number
 }
 
 /**

@@ -1,16 +1,22 @@
+import { ByteReader } from '../primitives/byte-reader.ts'
 import { must, mustHold } from '../primitives/errors.ts'
 import { arenaOf, PAYEE_BYTES, TAG_BYTES, ADDRESS_BYTES, amountAt } from '../wire/transaction.ts'
 import { ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import type { Roots } from '../wire/block.ts'
 import type { BatchOutcome, CreditOutcome } from '../wire/commit-event.ts'
-import { ownerOfSlot } from '../wire/committee.ts'
+import { shardOfKey } from '../wire/committee.ts'
 import {
   MESSAGES_PER_BUNDLE_MAX,
   type ImportBundle,
   type PairState,
 } from '../wire/import-bundle.ts'
-import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
+import {
+  isForPot,
+  OUTBOX_MESSAGE_BYTES,
+  outboxMessageKind,
+  readOutboxMessage,
+} from '../wire/outbox-message.ts'
 import { RESULT_CODES } from '../wire/result-code.ts'
 import type { Account } from './account-leaf.ts'
 import type { AccountProof } from './account-proof.ts'
@@ -28,6 +34,7 @@ import { merklePathOf } from './merkle.ts'
 import { NO_ROW } from './key-table.ts'
 import { judgeNonce, type NonceJudgement } from './nonce-window.ts'
 import { PairTable, totalAfter } from './pair-table.ts'
+import { PotTable, type PotSummary } from './pot-table.ts'
 import { batchesRootOf, resultLeafOf, resultRootOf } from './receipt.ts'
 import { accountAt, StateProver } from './state-prover.ts'
 import { StateTree } from './state-tree.ts'
@@ -52,20 +59,22 @@ export interface BundleRange {
 /** Where the shard's money is, for the supply equation. */
 export interface SupplyParts {
   readonly balances: bigint
+  readonly pots: bigint
   readonly totalOut: readonly bigint[]
   readonly totalIn: readonly bigint[]
 }
 
 /**
- * A shard's executed state: accounts, cells, outboxes and what was taken from other shards, with
- * the roots that headers carry. Blocks are executed in place, in height order, once they are
- * committed; the same blocks give the same bytes everywhere.
+ * A shard's executed state: accounts, cells, pots, outboxes and what was taken from other shards,
+ * with the roots that headers carry. Blocks are executed in place, in height order, once they
+ * are committed; the same blocks give the same bytes everywhere.
  */
 export class Ledger {
   readonly parameters: LedgerParameters
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
   readonly #cells: CellTable
+  readonly #pots: PotTable
   readonly #tree: StateTree
   readonly #cellTree: CellTree
   readonly #executor: TransactionExecutor
@@ -79,6 +88,7 @@ export class Ledger {
     this.#accounts = parts.accounts
     this.#pairs = parts.pairs
     this.#cells = parts.cells
+    this.#pots = parts.pots
     this.#height = parts.height
     this.#tree = new StateTree(parameters.shard, parameters.shards, parts.accounts)
     this.#cellTree = new CellTree(parts.cells)
@@ -104,6 +114,7 @@ export class Ledger {
       accounts: genesisTableOf(parameters, accounts, balance, hash),
       pairs,
       cells: new CellTable(hash),
+      pots: new PotTable(parameters.potsMax),
       height: 0,
       resultRoot: ZERO_HASH,
     })
@@ -142,12 +153,13 @@ export class Ledger {
     return this.#roots
   }
 
-  /** Executes the next committed block: imports by source, then batches as named. */
+  /** Executes the next committed block: imports by source, batches as named, deadlines. */
   executeBlock(block: CommittedBlock): ExecutedBlock {
     mustHold(block.height === this.#height + 1, 'blocks execute in order')
     this.#accounts.beginBlock()
     this.#cells.beginBlock()
-    const credits = block.imports.map((bundle) => this.#import(bundle))
+    this.#pots.beginBlock(block.timeMs)
+    const credits = block.imports.map((bundle) => this.#import(bundle, block.height))
     const resultLeaves: Hash[] = []
     const resultCounts = Array.from<number>({ length: RESULT_CODES }).fill(0)
     const batches = block.batches.map((batch) => {
@@ -156,6 +168,8 @@ export class Ledger {
       for (const code of outcome.results) resultCounts[code] = (resultCounts[code] ?? 0) + 1
       return outcome
     })
+    // mutant: deadline-in-closing
+    if (!block.isClosing) this.#executor.deals.timeOut(block.height)
     this.#height = block.height
     this.#roots = this.#seal(resultRootOf(this.#roots.result, batchesRootOf(resultLeaves)))
     this.#checkpoint.noteTouched()
@@ -168,6 +182,7 @@ export class Ledger {
       timeMs,
       batches,
       credits,
+      decisions: this.#executor.deals.takeDecisions(),
     }
     return {
       height,
@@ -181,6 +196,10 @@ export class Ledger {
   /** Accounts that exist; none is ever removed. */
   get accountCount(): number {
     return this.#accounts.count
+  }
+
+  potSummary(): PotSummary {
+    return this.#pots.summary()
   }
 
   accountOf(address: Uint8Array): Account | null {
@@ -270,7 +289,7 @@ export class Ledger {
     return { pair, pairPath, first, count, messages: outbox.messagesOf(first, count), proof }
   }
 
-  /** Balances + sum of totalOut - sum of totalIn = the shard's genesis supply, modulo 2^53. */
+  /** Balances + pots + sum of totalOut - sum of totalIn = the shard's genesis supply, modulo 2^53. */
   supplyParts(): SupplyParts {
     // Exact: no partial sum exceeds the supply, which the genesis bounds by 2^53 - 1.
     let balances = 0
@@ -279,6 +298,7 @@ export class Ledger {
     const totalOut = this.#pairs.outboxes.map((outbox) => BigInt(outbox?.totalOut ?? 0))
     return {
       balances: BigInt(balances),
+      pots: this.#pots.total(),
       totalOut,
       totalIn: Array.from(this.#pairs.totalIn, BigInt),
     }
@@ -312,6 +332,8 @@ export class Ledger {
       accounts: freezeAccounts(this.#accounts, this.#tree.tries.places),
       cells: freezeCells(this.#cells, this.#cellTree.tries.places),
       pairs: freezePairs(this.#pairs, this.#height),
+      // mutant: no-pots
+      pots: this.#pots.places.slice(),
     }
   }
 
@@ -319,7 +341,7 @@ export class Ledger {
    * Ordering made sure that the messages leave no gap and add something; what they repeat is
    * skipped. Nothing in it can fail.
    */
-  #import(bundle: ImportBundle): CreditOutcome {
+  #import(bundle: ImportBundle, height: number): CreditOutcome {
     const { shard: source } = bundle.header
     const outbox = this.#pairs.outboxOf(source)
     const first = must(this.#pairs.inNext[source], 'a source is a shard')
@@ -338,9 +360,17 @@ export class Ledger {
     for (let i = 0; i < count; i++) {
       const at = i * OUTBOX_MESSAGE_BYTES
       const amount = amountAt(arena, at + MESSAGE_AMOUNT)
+      const kind = arena.view.getUint8(at)
+      total = totalAfter(total, amount)
+      if (isForPot(kind)) {
+        const message = readOutboxMessage(new ByteReader(arena.bytes.subarray(at)))
+        this.#executor.deals.onMessage(message, height)
+        continue
+      }
       // mutant: redeemed-twice
       this.#executor.credit(arena.view, at + MESSAGE_PAYEE, amount)
-      total += amount
+      // mutant: return-as-credit
+      if (kind !== outboxMessageKind.credit) continue
       for (let j = 0; j < TAG_BYTES; j++)
         tags[i * TAG_BYTES + j] = arena.bytes[at + MESSAGE_TAG + j] ?? 0
     }
@@ -362,13 +392,12 @@ export class Ledger {
     this.#tree.update()
     this.#cellTree.update()
     const state = stateRootOf(this.#tree.root(), this.#cellTree.root())
-    return { state, outbox: this.#pairs.seal(this.#height), result }
+    return { state, outbox: this.#pairs.seal(this.#height, this.#pots.seal()), result }
   }
 
   /** Whether the slot in front of a key is this shard's. */
   #isOwn(key: Uint8Array): boolean {
-    const slot = arenaOf(key).view.getUint16(0)
-    return ownerOfSlot(slot, this.parameters.shards) === this.parameters.shard
+    return shardOfKey(key, this.parameters.shards) === this.parameters.shard
   }
 
   #rowOf(address: Uint8Array): AccountRow {

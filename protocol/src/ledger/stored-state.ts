@@ -14,6 +14,8 @@ import { CellTable } from './cell-table.ts'
 import { ENTRY_KIND, STATE_FORMAT_VERSION, StateStoreError, type StateEntry } from './checkpoint.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { PairTable } from './pair-table.ts'
+import { decodePot } from './pot.ts'
+import { PotTable } from './pot-table.ts'
 import type { ExecutedState } from './transaction-executor.ts'
 
 /** A state as it was stored, with the roots that it must lead to. */
@@ -43,6 +45,7 @@ export function loadState(
   const cells = new CellTable(hash)
   const pairs = new Map<number, StoredPair>()
   const messages = new Map<number, Map<number, Uint8Array>>()
+  const pots: (Uint8Array | null)[] = []
   let head: { height: number; roots: Roots } | null = null
   try {
     for (const { key, value } of stored) {
@@ -51,6 +54,7 @@ export function loadState(
       const reader = new ByteReader(value)
       if (kind === ENTRY_KIND.account) readAccount(accounts, keyReader, reader)
       else if (kind === ENTRY_KIND.cell) readCell(cells, keyReader.raw(CELL_KEY_BYTES), value)
+      else if (kind === ENTRY_KIND.pot) pots[keyReader.u16()] = checkedPot(value)
       else if (kind === ENTRY_KIND.head) head = readHead(parameters, reader)
       else if (kind === ENTRY_KIND.pair) pairs.set(keyReader.u16(), readPair(reader))
       else if (kind === ENTRY_KIND.message) addMessage(messages, keyReader, value)
@@ -65,6 +69,7 @@ export function loadState(
   return {
     accounts,
     cells,
+    pots: new PotTable(parameters.potsMax, pots),
     pairs: pairTableOf(parameters, pairs, messages),
     height,
     roots,
@@ -76,7 +81,7 @@ function mustMatch(recomputed: Roots, stored: Roots): void {
   if (recomputed.state !== stored.state)
     throw new StateStoreError('the stored accounts and cells have another state root')
   if (recomputed.outbox !== stored.outbox)
-    throw new StateStoreError('the stored outboxes have another root')
+    throw new StateStoreError('the stored outboxes and pots have another root')
 }
 
 function readHead(
@@ -115,6 +120,11 @@ function readCell(cells: CellTable, key: Uint8Array, value: Uint8Array): void {
   const view = new DataView(key.buffer, key.byteOffset, CELL_KEY_BYTES)
   if (cells.freeRows === 0) throw new StateStoreError(`more than ${CELLS_MAX} cells are stored`)
   cells.setValue(cells.findOrAdd(view, 0), value, 0, value.length)
+}
+
+function checkedPot(value: Uint8Array): Uint8Array {
+  decodePot(value)
+  return Uint8Array.from(value)
 }
 
 function readPair(reader: ByteReader): StoredPair {

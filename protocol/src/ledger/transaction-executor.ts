@@ -1,6 +1,12 @@
 import { must } from '../primitives/errors.ts'
-import { ownerOfSlot, slotRangeOf } from '../wire/committee.ts'
-import { OUTBOX_MESSAGE_BYTES, outboxMessageKind } from '../wire/outbox-message.ts'
+import { bytesOfHash } from '../primitives/hash.ts'
+import { ownerOfSlot, shardOfKey, slotRangeOf } from '../wire/committee.ts'
+import { dealIdOf, decodePledge, PLEDGE_FEE, type DealTerms } from '../wire/deal.ts'
+import {
+  OUTBOX_MESSAGE_BYTES,
+  outboxMessageKind,
+  type OutboxMessage,
+} from '../wire/outbox-message.ts'
 import { resultCode, type ResultCode } from '../wire/result-code.ts'
 import {
   ADDRESS_BYTES,
@@ -10,16 +16,19 @@ import {
   PAYEE_BYTES,
   SIGNATURE_BYTES,
   TAG_BYTES,
+  totalOf,
   type Arena,
 } from '../wire/transaction.ts'
 import { transactionKind } from '../wire/transaction-kind.ts'
 import { NO_ACCOUNT, type AccountRow, type AccountTable } from './account-table.ts'
 import { CellExecutor } from './cell-executor.ts'
 import type { CellTable } from './cell-table.ts'
+import { DealExecutor } from './deal-executor.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
 import { consumeNonce, judgeNonce } from './nonce-window.ts'
 import { totalAfter, type PairTable } from './pair-table.ts'
 import { PayerAddresses } from './payer-addresses.ts'
+import type { PotTable } from './pot-table.ts'
 
 const AMOUNT_OFFSET = ADDRESS_BYTES
 
@@ -36,14 +45,27 @@ export interface ExecutedState {
   readonly accounts: AccountTable
   readonly pairs: PairTable
   readonly cells: CellTable
+  readonly pots: PotTable
+}
+
+/** A pledge whose nonce is used and whose fee is paid, with the deposit that it would make. */
+interface PaidPledge {
+  readonly arena: Arena
+  readonly offset: number
+  readonly payer: AccountRow
+  readonly height: number
+  readonly terms: DealTerms
+  readonly deposit: OutboxMessage
 }
 
 /**
- * Executes transactions in place; what is done to cells is the cell executor's. Bodies passed the
+ * Executes transactions in place; cells and pots have executors of their own. Bodies passed the
  * static check when they were ordered, so amounts are 1 .. 2^53 - 1, payers are of this shard, and
  * the sum of a transfer is a safe integer.
  */
 export class TransactionExecutor {
+  readonly deals: DealExecutor
+  readonly #networkId: Uint8Array
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
   readonly #cells: CellExecutor
@@ -55,12 +77,16 @@ export class TransactionExecutor {
   /** Messages that the running transaction needs per destination. */
   readonly #needed: Int32Array
 
-  constructor(parameters: LedgerParameters, { accounts, pairs, cells }: ExecutedState) {
+  constructor(parameters: LedgerParameters, { accounts, pairs, cells, pots }: ExecutedState) {
     const slots = slotRangeOf(parameters.shard, parameters.shards)
     this.#parameters = parameters
     this.#accounts = accounts
     this.#pairs = pairs
     this.#cells = new CellExecutor(cells)
+    const credit = (address: Uint8Array, amount: number) =>
+      this.credit(arenaOf(address).view, 0, amount)
+    this.deals = new DealExecutor(parameters, { pots, pairs, credit })
+    this.#networkId = bytesOfHash(parameters.networkId)
     this.#slotFirst = slots.first
     this.#slotEnd = slots.end
     this.#feeView = new DataView(feeAddressOf(parameters.shard, parameters.shards).buffer)
@@ -113,9 +139,67 @@ export class TransactionExecutor {
     consumeNonce(this.#accounts, payer, nonce)
     this.#accounts.touch(payer)
     const feePaid = this.#payFee(payer, view.getUint32(offset + offsetOf.fee))
-    if (view.getUint8(offset + offsetOf.kind) === transactionKind.transfer)
-      return this.#transfer(arena, i, payer)
-    return this.#cells.execute({ arena, offset, position: i, feePaid })
+    const kind = view.getUint8(offset + offsetOf.kind)
+    if (kind === transactionKind.transfer) return this.#transfer(arena, i, payer)
+    if (kind !== transactionKind.pledge)
+      return this.#cells.execute({ arena, offset, position: i, feePaid })
+    const end = must(this.#payers.offsets[i + 1], 'end of a transaction')
+    const pledge = this.#depositOf(arena.bytes.subarray(offset, end), nonce)
+    return this.#pledge({ arena, offset, payer, height, ...pledge }, feePaid)
+  }
+
+  #depositOf(transaction: Uint8Array, nonce: number): Pick<PaidPledge, 'terms' | 'deposit'> {
+    const { terms, index } = decodePledge(transaction)
+    const { address, amount } = must(terms.payers[index], 'a pledge is of a payer')
+    const deposit = {
+      kind: outboxMessageKind.deposit,
+      index,
+      source: this.#parameters.shard,
+      deadline: terms.deadline,
+      tag: transaction.subarray(-SIGNATURE_BYTES, TAG_BYTES - SIGNATURE_BYTES),
+      nonce,
+      from: address,
+      to: dealIdOf(this.#networkId, terms),
+      amount,
+    }
+    return { terms, deposit }
+  }
+
+  #pledge(pledge: PaidPledge, feePaid: number): ResultCode {
+    const { deposit } = pledge
+    // mutant: cheap-pledge
+    const result = feePaid < PLEDGE_FEE ? resultCode.insufficient : this.#payIn(pledge)
+    if (result !== resultCode.pledged && deposit.index === 0) this.deals.onFirstFailed(deposit)
+    return result
+  }
+
+  /** Sends the deposit to the deciding shard, or offers it to the pot here. */
+  #payIn({ arena, offset, payer, height, terms, deposit }: PaidPledge): ResultCode {
+    const deciding = shardOfKey(deposit.to, this.#parameters.shards)
+    const isHere = deciding === this.#parameters.shard
+    const canSend =
+      !isHere && this.#pairs.outboxOf(deciding).capacityOf(this.#parameters.outboxWindow) > 0
+    const balance = this.#accounts.balances[payer] ?? 0
+    // mutant: pledge-on-credit
+    if (deposit.amount > balance) {
+      if (isHere) this.deals.onRefusal(deposit)
+      if (canSend) this.deals.send({ ...deposit, kind: outboxMessageKind.refusal, amount: 0 })
+      return resultCode.insufficient
+    }
+    const isFirst = deposit.index === 0
+    if (isFirst && !this.#hasPlaces(arena, offset, terms.payees.length)) return resultCode.full
+    // mutant: no-room-for-payees
+    if (isFirst && !this.#hasCapacity(arena, offset, terms.payees.length)) return resultCode.busy
+    if (!isHere && !canSend) return resultCode.busy
+    // Before the pot pays out: the payer may be a payee too.
+    this.#accounts.balances[payer] = balance - deposit.amount
+    if (!isHere) {
+      this.deals.send(deposit)
+      return resultCode.pledged
+    }
+    const result = this.deals.offer(deposit, height, isFirst ? terms : null)
+    if (result !== resultCode.pledged) this.#accounts.balances[payer] = balance
+    return result
   }
 
   /** Takes the fee, or the balance where that is less; returns what it took. */
@@ -133,7 +217,7 @@ export class TransactionExecutor {
   #transfer(arena: Arena, i: number, payer: AccountRow): ResultCode {
     const offset = this.#payers.offsets[i] ?? 0
     const payees = arena.view.getUint8(offset + offsetOf.payeeCount)
-    const total = totalOf(arena, offset, payees)
+    const total = totalOf(arena, offset + offsetOf.items, payees)
     const balance = this.#accounts.balances[payer] ?? 0
     // mutant: unspendable-coin
     if (total > balance) return resultCode.insufficient
@@ -218,12 +302,4 @@ export class TransactionExecutor {
     for (let j = 0; j < PAYEE_BYTES; j++) to[at + 56 + j] = bytes[item + j] ?? 0
     outbox.totalOut = totalAfter(outbox.totalOut, amountAt(arena, item + AMOUNT_OFFSET))
   }
-}
-
-function totalOf(arena: Arena, offset: number, payees: number): number {
-  let total = 0
-  for (let index = 0; index < payees; index++) {
-    total += amountAt(arena, offset + offsetOf.items + index * PAYEE_BYTES + AMOUNT_OFFSET)
-  }
-  return total
 }

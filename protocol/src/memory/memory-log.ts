@@ -51,7 +51,7 @@ export class MemoryLog {
     const after = this.final.slice(fromHeight - 1, fromHeight - 1 + BLOCKS_PER_REPLY_MAX)
     const end = after.findIndex((hash) => {
       const message = this.#messages.get(hash)
-      return message?.kind === 'proposal' && message.proposal.body.mark !== undefined
+      return message?.kind === 'proposal' && message.proposal.body.mark?.kind === 'end'
     })
     if (end >= 0) after.length = end + 1
     const hashes = after.slice(0, after.findLastIndex((hash) => this.#commits.has(hash)) + 1)

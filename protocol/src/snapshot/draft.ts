@@ -1,4 +1,5 @@
 import { KEY_BYTES, type FrozenState, type FrozenTable } from '../ledger/frozen-state.ts'
+import { encodeGroup, GROUP_PLACES, type PotPlaces } from '../ledger/pot.ts'
 import { SLOT_DEPTH } from '../ledger/state-tree.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must, mustHold } from '../primitives/errors.ts'
@@ -13,6 +14,7 @@ import {
   lengthOf,
   messageShapesOf,
   pieceHashOf,
+  potsShapeOf,
   ROW_BYTES,
   rowsMaxOf,
   type PieceShape,
@@ -61,7 +63,8 @@ export function draftSnapshot(
 }
 
 function bytesMaxOf(frozen: FrozenState, context: SnapshotContext): number {
-  let bytes = 0
+  let bytes = 2 + groupCountOf(frozen.pots) * (2 * GROUP_PLACES + PIECE_OVERHEAD_BYTES)
+  for (const pot of frozen.pots) bytes += pot?.length ?? 0
   for (const kind of ['accounts', 'cells'] as const) {
     const { count } = frozen[kind]
     // Forks of one level have different rows below them, and a trie has fewer branches than rows.
@@ -99,6 +102,7 @@ function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotC
     writePairState(manifest, state)
     manifest.list(frontier, (to, hash) => to.hash(hash))
   }
+  yield* cutPots(frozen.pots, manifest)
   for (const kind of ['accounts', 'cells'] as const) {
     const table = frozen[kind]
     const order = new Int32Array(table.count)
@@ -118,6 +122,20 @@ function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotC
       yield* addPiece(manifest, shape, pair.messages.slice(offset, offset + lengthOf(shape)))
       offset += lengthOf(shape)
     }
+  }
+}
+
+function groupCountOf(pots: PotPlaces): number {
+  return Math.ceil((pots.findLastIndex((pot) => pot !== null) + 1) / GROUP_PLACES)
+}
+
+function* cutPots(pots: PotPlaces, manifest: ByteWriter): Steps {
+  const groups = groupCountOf(pots)
+  manifest.u16(groups)
+  for (let group = 0; group < groups; group++) {
+    const bytes = encodeGroup(pots, group)
+    manifest.u32(bytes.length)
+    if (bytes.length > 0) yield* addPiece(manifest, potsShapeOf(bytes.length), bytes)
   }
 }
 

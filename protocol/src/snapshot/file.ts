@@ -10,7 +10,7 @@ import { lengthOf, type Piece } from './piece.ts'
 
 export const SNAPSHOT_HEAD_BYTES = 68
 const MAGIC = asciiBytes('shardsnp')
-const FORMAT = 1
+const FORMAT = 2
 const FOOT_BYTES = 8
 /** So that a damaged foot cannot make a server read the whole file. */
 const TAIL_BYTES_MAX = 16 * 2 ** 20
@@ -120,7 +120,7 @@ export function readSnapshotHead(front: Uint8Array, checksum: Checksum): Snapsho
         'newerFormat',
         `the snapshot has format ${format}, and this program reads only format ${FORMAT}`,
       )
-    if (format < FORMAT) throw new FormatError(`there is no format ${format}`)
+    if (format < FORMAT) throw new FormatError(`it has format ${format}, from before deals`)
     return {
       shard: from.u16(),
       shards: from.u16(),

@@ -3,6 +3,7 @@ import { CELLS_MAX } from '../ledger/cell-limits.ts'
 import { branchHashOf } from '../ledger/key-trie.ts'
 import { stateRootOf } from '../ledger/key-walk.ts'
 import { merkleRootOf, packHashes } from '../ledger/merkle.ts'
+import { GROUP_BYTES_MAX, GROUPS_MAX, potsRootOf } from '../ledger/pot.ts'
 import { SLOT_DEPTH } from '../ledger/state-tree.ts'
 import {
   decodeWith,
@@ -18,6 +19,7 @@ import {
   foldNodes,
   lengthOf,
   messageShapesOf,
+  potsShapeOf,
   readFrontier,
   rowsMaxOf,
   type PairSummary,
@@ -38,6 +40,8 @@ export interface Manifest {
   readonly bytes: Uint8Array
   /** By shard; null for the own. */
   readonly pairs: readonly (PairSummary | null)[]
+  /** By group, up to the last one that has a pot; null for a group without any. */
+  readonly pots: readonly (Piece | null)[]
   /** In the order of the file. */
   readonly pieces: readonly Piece[]
   readonly accounts: number
@@ -59,8 +63,13 @@ export function parseManifest(
   context: SnapshotContext,
 ): Decoded<Manifest> {
   return decodeWith(bytes, (reader) => {
-    const pairs = readPairs(reader, roots, context)
-    const pieces: Piece[] = []
+    const pairs = readPairs(reader, context)
+    const pots = readPots(reader)
+    const potsRoot = potsRootOf(pots.map((piece) => piece?.hash ?? ZERO_HASH))
+    const leaves = pairs.map((pair) => (pair === null ? potsRoot : pairLeafOf(pair.state)))
+    if (merkleRootOf(packHashes(leaves)) !== roots.outbox)
+      throw new FormatError('pairs and pots have another root')
+    const pieces = pots.filter((piece) => piece !== null)
     const reading = { reader, context, pieces }
     const accounts = readNode(reading, 'accounts', ROOT_DEPTHS.accounts)
     const cells = readNode(reading, 'cells', ROOT_DEPTHS.cells)
@@ -68,7 +77,7 @@ export function parseManifest(
       throw new FormatError('accounts and cells have another root')
     for (const pair of pairs) if (pair !== null) readMessagePieces(reading, pair)
     const rowBytes = pieces.reduce((sum, piece) => sum + lengthOf(piece), 0)
-    return { bytes, pairs, pieces, accounts: accounts.count, cells: cells.count, rowBytes }
+    return { bytes, pairs, pots, pieces, accounts: accounts.count, cells: cells.count, rowBytes }
   })
 }
 
@@ -77,20 +86,25 @@ export function treeShapeOf(kind: TreeKind, depth: number, count: number): Piece
   return { kind, count, level: Math.min(depth, SLOT_DEPTH), skipped: 0, frontier: [] }
 }
 
-function readPairs(
-  reader: ByteReader,
-  roots: Roots,
-  { parameters }: SnapshotContext,
-): Manifest['pairs'] {
-  const pairs = Array.from({ length: parameters.shards }, (_, other) => {
+function readPairs(reader: ByteReader, { parameters }: SnapshotContext): Manifest['pairs'] {
+  return Array.from({ length: parameters.shards }, (_, other) => {
     if (other === parameters.shard) return null
     const state = readPairState(reader)
     return { state, frontier: readFrontier(reader, state.acknowledged) }
   })
-  const leaves = pairs.map((pair) => (pair === null ? ZERO_HASH : pairLeafOf(pair.state)))
-  if (merkleRootOf(packHashes(leaves)) !== roots.outbox)
-    throw new FormatError('the pairs have another root')
-  return pairs
+}
+
+function readPots(reader: ByteReader): Manifest['pots'] {
+  const groups = reader.list(GROUPS_MAX, (from) => {
+    const bytes = from.u32()
+    if (bytes === 0) return null
+    const hash = from.hash()
+    if (bytes > GROUP_BYTES_MAX || hash === ZERO_HASH)
+      throw new FormatError(`no group of pots has ${bytes} bytes and this hash`)
+    return { ...potsShapeOf(bytes), hash }
+  })
+  if (groups.at(-1) === null) throw new FormatError('the last group has no pot')
+  return groups
 }
 
 function readNode(reading: Reading, kind: TreeKind, depth: number): Pick<Piece, 'hash' | 'count'> {

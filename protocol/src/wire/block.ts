@@ -82,12 +82,17 @@ interface FillerMark {
   readonly end: Hash
 }
 
+/** A block between the closing height and the epoch end. Executing it changes nothing. */
+interface ClosingMark {
+  readonly kind: 'closing'
+}
+
 /** What a block orders: imports first, by source, then batches, each author's in sequence. */
 export interface BlockBody {
   readonly imports: readonly ImportReference[]
   readonly batches: readonly BatchReference[]
   /** Only on blocks that order nothing. */
-  readonly mark?: EpochEndMark | FillerMark
+  readonly mark?: ClosingMark | EpochEndMark | FillerMark
 }
 
 export const EMPTY_BODY: BlockBody = { imports: [], batches: [] }
@@ -150,7 +155,8 @@ export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   const { mark } = body
   if (mark === undefined) writer.u8(0)
   else if (mark.kind === 'end') writer.u8(1).hash(mark.previous).hash(mark.committee)
-  else writer.u8(2).hash(mark.end)
+  else if (mark.kind === 'filler') writer.u8(2).hash(mark.end)
+  else writer.u8(3)
 }
 
 /** Most blocks of a quiet shard are empty: they share one body, and its root. */
@@ -168,6 +174,7 @@ export function readBlockBody(reader: ByteReader): BlockBody {
   if (mark === 1)
     return { ...body, mark: { kind: 'end', previous: reader.hash(), committee: reader.hash() } }
   if (mark === 2) return { ...body, mark: { kind: 'filler', end: reader.hash() } }
+  if (mark === 3) return { ...body, mark: { kind: 'closing' } }
   if (mark !== 0) throw new FormatError(`block mark ${mark}`)
   return body.imports.length + body.batches.length === 0 ? EMPTY_BODY : body
 }

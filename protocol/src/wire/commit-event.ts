@@ -3,8 +3,9 @@ import type { ByteWriter } from '../primitives/byte-writer.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from './block.ts'
 import { areReadsOf } from './cell-reads.ts'
+import { decisionCode, type Decision } from './deal.ts'
 import { BATCH_BYTES_MAX } from './peer-message.ts'
-import { TAG_BYTES } from './transaction.ts'
+import { ADDRESS_BYTES, TAG_BYTES } from './transaction.ts'
 
 /**
  * What one committed and executed block did, in canonical bytes: every honest validator of the
@@ -19,6 +20,8 @@ export interface CommitEvent {
   readonly timeMs: number
   readonly batches: readonly BatchOutcome[]
   readonly credits: readonly CreditOutcome[]
+  /** In the order in which they were made. */
+  readonly decisions: readonly Decision[]
 }
 
 /**
@@ -35,7 +38,10 @@ export interface BatchOutcome {
   readonly reads: Uint8Array
 }
 
-/** Tags of the transactions whose credits arrived from another shard, in outbox order. */
+/**
+ * Tags of the transactions whose credits arrived from another shard, in outbox order; 8 zero bytes
+ * stand for a message that is no credit.
+ */
 export interface CreditOutcome {
   readonly source: number
   readonly first: number
@@ -52,6 +58,8 @@ export function writeCommitEvent(writer: ByteWriter, event: CommitEvent): void {
   writer.list(event.credits, (to, credit) => {
     to.u16(credit.source).u64(credit.first).u32(credit.count).raw(credit.tags)
   })
+  writer.u32(event.decisions.length)
+  for (const { deal, tag, code } of event.decisions) writer.raw(deal).raw(tag).u8(code)
 }
 
 export function readCommitEvent(reader: ByteReader): CommitEvent {
@@ -63,7 +71,20 @@ export function readCommitEvent(reader: ByteReader): CommitEvent {
     timeMs: reader.u64(),
     batches: reader.list(BATCHES_PER_BLOCK_MAX, readBatchOutcome),
     credits: reader.list(IMPORTS_PER_BLOCK_MAX, readCreditOutcome),
+    decisions: readDecisions(reader),
   }
+}
+
+function readDecisions(reader: ByteReader): Decision[] {
+  const decisions: Decision[] = []
+  for (let left = reader.u32(); left > 0; left--) {
+    const [deal, tag, code] = [reader.raw(ADDRESS_BYTES), reader.raw(TAG_BYTES), reader.u8()]
+    const { settled, refused, timedOut } = decisionCode
+    if (code !== settled && code !== refused && code !== timedOut)
+      throw new FormatError(`decision ${code}`)
+    decisions.push({ deal, tag, code })
+  }
+  return decisions
 }
 
 function readBatchOutcome(reader: ByteReader): BatchOutcome {

@@ -88,3 +88,8 @@ export function ownerOfSlot(slot: number, shards: number): number {
 export function proposerOf(view: number, size: number): number {
   return view % size
 }
+
+/** The shard of an address, a cell's key or a deal's id: each begins with its slot. */
+export function shardOfKey(key: Uint8Array, shards: number): number {
+  return ownerOfSlot(((key[0] ?? 0) << 8) | (key[1] ?? 0), shards)
+}

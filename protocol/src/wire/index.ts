@@ -59,6 +59,7 @@ export {
   committeeHashOf,
   faultyMaxOf,
   ownerOfSlot,
+  shardOfKey,
   proposerOf,
   quorumOf,
   slotRangeOf,
@@ -77,10 +78,11 @@ export {
 } from './import-bundle.ts'
 export { type LogRecord, type VoteEvidence, encodeLogRecord, readLogRecord } from './log-record.ts'
 export {
-  type CreditMessage,
+  type OutboxMessage,
   OUTBOX_MESSAGE_BYTES,
-  readCreditMessage,
-  writeCreditMessage,
+  readOutboxMessage,
+  writeOutboxMessage,
+  outboxMessageKind,
 } from './outbox-message.ts'
 export {
   BATCH_BYTES_MAX,
@@ -106,12 +108,26 @@ export {
   resultCode,
   resultNameOf,
 } from './result-code.ts'
+export {
+  DEADLINE_HEIGHTS_MAX,
+  DECISION_NAMES,
+  type DealTerms,
+  type Decision,
+  type DecisionName,
+  PLEDGE_FEE,
+  dealIdOf,
+  decisionCode,
+  decisionNameOf,
+  decodePledge,
+  encodePledge,
+} from './deal.ts'
 export { transactionKind } from './transaction-kind.ts'
 export {
   ADDRESS_BYTES,
   type Arena,
   type HeaderFields,
   PAYEES_MAX,
+  PLEDGES_MAX,
   PAYEE_BYTES,
   PAYLOAD_BYTES_MAX,
   type Payee,

@@ -1,50 +1,69 @@
 import type { ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
-import { ADDRESS_BYTES, TAG_BYTES } from './transaction.ts'
+import { ADDRESS_BYTES, PLEDGES_MAX, TAG_BYTES } from './transaction.ts'
 
 /**
  * A message from one shard to another, as bytes in an outbox. Fixed layout, 96 bytes, big-endian:
  *
- *     0  u8   kind (1: credit)                    16  u64  nonce
- *     1  u8   index of the payee in its transfer  24  32   payer's address
- *     2  u16  source shard                        56  32   payee's address
- *     4  4    zero                                88  u64  amount
+ *     0  u8   kind                      16  u64  nonce of the transaction
+ *     1  u8   index                     24  32   from
+ *     2  u16  source shard              56  32   to: its slot is of the destination
+ *     4  u32  deadline, or zero         88  u64  amount
  *     8  8    tag of the transaction
  */
 export const OUTBOX_MESSAGE_BYTES = 96
-export const outboxMessageKind = { credit: 1 } as const
 
-export interface CreditMessage {
-  readonly payeeIndex: number
+export const outboxMessageKind = {
+  /** From a payer to the payee of that index, for a transfer or a settled deal. */
+  credit: 1,
+  /** From the payer of that pledge to a deal's id, with the deal's deadline. */
+  deposit: 2,
+  /** Like a deposit without an amount: the payer does not have the money. */
+  refusal: 3,
+  /** From a deal's id back to the payer of that pledge. */
+  return: 4,
+} as const
+
+export interface OutboxMessage {
+  readonly kind: number
+  readonly index: number
   readonly source: number
+  readonly deadline: number
   readonly tag: Uint8Array
   readonly nonce: number
-  readonly payer: Uint8Array
-  readonly payee: Uint8Array
+  readonly from: Uint8Array
+  readonly to: Uint8Array
   readonly amount: number
 }
 
-export function writeCreditMessage(writer: ByteWriter, message: CreditMessage): void {
-  writer
-    .u8(outboxMessageKind.credit)
-    .u8(message.payeeIndex)
-    .u16(message.source)
-    .u32(0)
-    .raw(message.tag)
-  writer.u64(message.nonce).raw(message.payer).raw(message.payee).u64(message.amount)
+export function writeOutboxMessage(writer: ByteWriter, message: OutboxMessage): void {
+  writer.u8(message.kind).u8(message.index).u16(message.source).u32(message.deadline)
+  writer.raw(message.tag).u64(message.nonce).raw(message.from).raw(message.to).u64(message.amount)
 }
 
-/** Returns null for another kind or a non-zero reserved byte; the importer refuses the bundle. */
-export function readCreditMessage(reader: ByteReader): CreditMessage | null {
-  const kind = reader.u8()
-  const payeeIndex = reader.u8()
-  const source = reader.u16()
-  const reserved = reader.u32()
-  const tag = reader.raw(TAG_BYTES)
-  const nonce = reader.u64()
-  const payer = reader.raw(ADDRESS_BYTES)
-  const payee = reader.raw(ADDRESS_BYTES)
-  const amount = reader.u64()
-  if (kind !== outboxMessageKind.credit || reserved !== 0) return null
-  return { payeeIndex, source, tag, nonce, payer, payee, amount }
+/** The fields are views of the reader's bytes. */
+export function readOutboxMessage(reader: ByteReader): OutboxMessage {
+  return {
+    kind: reader.u8(),
+    index: reader.u8(),
+    source: reader.u16(),
+    deadline: reader.u32(),
+    tag: reader.raw(TAG_BYTES),
+    nonce: reader.u64(),
+    from: reader.raw(ADDRESS_BYTES),
+    to: reader.raw(ADDRESS_BYTES),
+    amount: reader.u64(),
+  }
+}
+
+/** Whether the message is for a pot, and not for an account. */
+export function isForPot(kind: number): boolean {
+  return kind === outboxMessageKind.deposit || kind === outboxMessageKind.refusal
+}
+
+/** Whether a shard can have sent it. Pledge 0 executes in the deciding shard and never travels. */
+export function isWellFormed({ kind, index, deadline, amount }: OutboxMessage): boolean {
+  if ((amount === 0) !== (kind === outboxMessageKind.refusal)) return false
+  if (isForPot(kind)) return index >= 1 && index < PLEDGES_MAX
+  return (kind === outboxMessageKind.credit || kind === outboxMessageKind.return) && deadline === 0
 }

@@ -1,7 +1,7 @@
 /**
  * What became of a transaction that a committed block ordered. `expired` to `unknown` leave no
  * trace but the code; with the others the nonce is used up and the fee is paid. Only `ok` counts as
- * committed.
+ * committed; a deal counts by its decision.
  */
 export const resultCode = {
   ok: 0,
@@ -15,13 +15,20 @@ export const resultCode = {
   unknown: 4,
   insufficient: 5,
   casMismatch: 6,
-  /** An outbox that the transfer needs is full; it empties again. */
+  /** An outbox that the transaction needs is full, or no pot is free; that passes. */
   busy: 7,
   /**
    * The shard has no room for an account or a cell that the transaction would bring into being; it
    * gets none again.
    */
   full: 8,
+  /** The money of a pledge is in its deal's pot, or on the way there. */
+  pledged: 9,
+  /**
+   * The pot in the payer's own shard does not take the pledge: the deadline has passed or is too
+   * far, or this payer has paid already. Nothing but the fee was taken.
+   */
+  declined: 10,
 } as const
 
 export type ResultCode = (typeof resultCode)[keyof typeof resultCode]
@@ -41,6 +48,8 @@ const RESULT_NAMES = [
   'CAS_MISMATCH',
   'BUSY',
   'FULL',
+  'PLEDGED',
+  'DECLINED',
 ] as const
 export type ResultName = (typeof RESULT_NAMES)[number]
 

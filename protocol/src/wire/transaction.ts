@@ -1,5 +1,5 @@
 import { sha256, domainHash, type Hash } from '../primitives/hash.ts'
-import { joinBytes } from '../primitives/bytes.ts'
+import { equalBytes, joinBytes } from '../primitives/bytes.ts'
 import { checkCellForm } from './cell-form.ts'
 import type { FormRejection, FormRules } from './form-rules.ts'
 import { transactionKind } from './transaction-kind.ts'
@@ -13,11 +13,12 @@ import { transactionKind } from './transaction-kind.ts'
  *     1  u8   kind                  52  u32  fee
  *     2  u16  payer's slot          56  u32  length of the data behind the items
  *     4  4    network tag           60  u8   payees (transfer: 1..16, else 0)
- *     8  32   payer's ed25519 key   61  3    zero (cells: two lengths, zero)
+ *     8  32   payer's ed25519 key   61  3    zero (cells, pledges: two bytes, zero)
  *    40  u64  nonce                 64       items, data, 64-byte signature
  *
  * An item of a transfer is an address (32) and an amount (u64), its data is the payload; what the
- * data of the other kinds is stands in `cell-form.ts`. The length follows in one way for all kinds.
+ * data of the other kinds is stands in `cell-form.ts` and `deal.ts`. The length follows in one way
+ * for all kinds.
  * The signature is over networkId || bytes before it.
  */
 const TRANSACTION_VERSION = 1
@@ -27,8 +28,16 @@ export const SIGNATURE_BYTES = 64
 export const ADDRESS_BYTES = 32
 export const PAYEES_MAX = 16
 export const PAYLOAD_BYTES_MAX = 65_536
+/** Payers of a deal. */
+export const PLEDGES_MAX = 16
+/** A pledge's data in front of the payers: deadline (u32) and the first payer's nonce (u64). */
+export const DEAL_HEAD_BYTES = 12
 export const TRANSACTION_BYTES_MAX =
-  TRANSACTION_HEADER_BYTES + PAYEES_MAX * PAYEE_BYTES + PAYLOAD_BYTES_MAX + SIGNATURE_BYTES
+  TRANSACTION_HEADER_BYTES +
+  (PAYEES_MAX + PLEDGES_MAX) * PAYEE_BYTES +
+  DEAL_HEAD_BYTES +
+  PAYLOAD_BYTES_MAX +
+  SIGNATURE_BYTES
 
 export const offsetOf = {
   version: 0,
@@ -42,6 +51,8 @@ export const offsetOf = {
   payloadLength: 56,
   payeeCount: 60,
   reserved: 61,
+  pledgeCount: 61,
+  pledgeIndex: 62,
   items: TRANSACTION_HEADER_BYTES,
 } as const
 
@@ -83,15 +94,13 @@ export function checkForm(arena: Arena, offset: number, rules: FormRules): numbe
   if (view.getUint8(offset + offsetOf.version) !== TRANSACTION_VERSION) return 'UNSUPPORTED_VERSION'
   if (view.getUint32(offset + offsetOf.networkTag) !== rules.networkTag) return 'WRONG_NETWORK'
   const kind = view.getUint8(offset + offsetOf.kind)
-  if (kind < transactionKind.transfer || kind > transactionKind.get) return 'UNSUPPORTED_KIND'
+  if (kind < transactionKind.transfer || kind > transactionKind.pledge) return 'UNSUPPORTED_KIND'
   const slot = view.getUint16(offset + offsetOf.payerSlot)
   if (slot < rules.slotFirst || slot >= rules.slotEnd) return 'WRONG_SHARD'
   if (amountAt(arena, offset + offsetOf.nonce) > Number.MAX_SAFE_INTEGER - 64) return 'MALFORMED'
-  const rejection =
-    kind === transactionKind.transfer
-      ? checkTransferForm(arena, offset, rules)
-      : checkCellForm(view, offset, rules)
-  return rejection ?? length
+  if (kind === transactionKind.transfer) return checkTransferForm(arena, offset, rules) ?? length
+  if (kind === transactionKind.pledge) return checkPledgeForm(arena, offset, rules) ?? length
+  return checkCellForm(view, offset, rules) ?? length
 }
 
 function checkTransferForm(arena: Arena, offset: number, rules: FormRules): FormRejection | null {
@@ -101,16 +110,58 @@ function checkTransferForm(arena: Arena, offset: number, rules: FormRules): Form
   if (view.getUint8(reserved) !== 0 || view.getUint16(reserved + 1) !== 0) return 'MALFORMED'
   const payees = arena.view.getUint8(offset + offsetOf.payeeCount)
   if (payees < 1 || payees > PAYEES_MAX) return 'MALFORMED'
-  let total = arena.view.getUint32(offset + offsetOf.fee)
-  for (let i = 0; i < payees; i++) {
-    const amount = amountAt(arena, offset + offsetOf.items + i * PAYEE_BYTES + ADDRESS_BYTES)
-    if (amount === 0) return 'BAD_AMOUNT'
-    total += amount
-  }
-  return total > Number.MAX_SAFE_INTEGER ? 'BAD_AMOUNT' : null
+  const total = totalOf(arena, offset + offsetOf.items, payees)
+  const fee = view.getUint32(offset + offsetOf.fee)
+  return total + fee > Number.MAX_SAFE_INTEGER ? 'BAD_AMOUNT' : null
 }
 
-/** One payee of a transfer. */
+function checkPledgeForm(arena: Arena, offset: number, rules: FormRules): FormRejection | null {
+  const { view } = arena
+  const payees = view.getUint8(offset + offsetOf.payeeCount)
+  const payers = view.getUint8(offset + offsetOf.pledgeCount)
+  const index = view.getUint8(offset + offsetOf.pledgeIndex)
+  if (payees < 1 || payees > PAYEES_MAX || payers < 2 || payers > PLEDGES_MAX) return 'MALFORMED'
+  if (index >= payers || view.getUint8(offset + offsetOf.pledgeIndex + 1) !== 0) return 'MALFORMED'
+  const data = view.getUint32(offset + offsetOf.payloadLength)
+  const payload = data - DEAL_HEAD_BYTES - payers * PAYEE_BYTES
+  if (payload < 0) return 'MALFORMED'
+  if (payload > rules.payloadBytesMax) return 'TOO_LARGE'
+  const payersAt = offset + offsetOf.items + payees * PAYEE_BYTES + DEAL_HEAD_BYTES
+  const total = totalOf(arena, payersAt, payers)
+  if (total > Number.MAX_SAFE_INTEGER) return 'BAD_AMOUNT'
+  if (total !== totalOf(arena, offset + offsetOf.items, payees)) return 'BAD_AMOUNT'
+  const firstNonce = amountAt(arena, payersAt - 8)
+  if (firstNonce > Number.MAX_SAFE_INTEGER) return 'MALFORMED'
+  // mutant: settled-twice
+  if (index === 0 && firstNonce !== amountAt(arena, offset + offsetOf.nonce)) return 'MALFORMED'
+  const key = arena.bytes.subarray(offset + offsetOf.payerKey, offset + offsetOf.nonce)
+  const signer = addressOf(view.getUint16(offset + offsetOf.payerSlot), key)
+  const named = payersAt + index * PAYEE_BYTES
+  if (!equalBytes(signer, arena.bytes.subarray(named, named + ADDRESS_BYTES))) return 'MALFORMED'
+  return hasRepeat(view, payersAt, payers) ? 'MALFORMED' : null
+}
+
+/** Whether an address stands twice among `count` items. */
+function hasRepeat(view: DataView, first: number, count: number): boolean {
+  for (let a = first; a < first + count * PAYEE_BYTES; a += PAYEE_BYTES) {
+    for (let b = first; b < a; b += PAYEE_BYTES) {
+      let same = 0
+      while (same < ADDRESS_BYTES && view.getInt32(a + same) === view.getInt32(b + same)) same += 4
+      if (same === ADDRESS_BYTES) return true
+    }
+  }
+  return false
+}
+
+/** The sum of `count` items from `first` on; Infinity when one of them is zero. */
+export function totalOf(arena: Arena, first: number, count: number): number {
+  let total = 0
+  for (let i = 0; i < count; i++)
+    total += amountAt(arena, first + i * PAYEE_BYTES + ADDRESS_BYTES) || Number.POSITIVE_INFINITY
+  return total
+}
+
+/** One payee of a transfer, or one payer or payee of a deal. */
 export interface Payee {
   readonly address: Uint8Array
   readonly amount: number
@@ -182,7 +233,7 @@ function setAmount(arena: Arena, offset: number, amount: number): void {
 }
 
 /**
- * First 4 bytes of the network id: lets a door say WRONG_NETWORK instead of "bad signature". The
+ * First 4 bytes of the network id: lets the API answer WRONG_NETWORK instead of "bad signature". The
  * signature covers all 32.
  */
 export function networkTagOf(networkId: Hash): number {

@@ -9,7 +9,7 @@ import { blockHashOf, type BlockHeader } from '../../src/wire/block.ts'
 import { bitmapOf, contextHashOf, votePreimage } from '../../src/wire/certificate.ts'
 import { committeeHashOf, type Committee } from '../../src/wire/committee.ts'
 import { pairLeafOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
-import { OUTBOX_MESSAGE_BYTES, writeCreditMessage } from '../../src/wire/outbox-message.ts'
+import { OUTBOX_MESSAGE_BYTES, writeOutboxMessage } from '../../src/wire/outbox-message.ts'
 
 const random = new Random(1, 'neighbour')
 
@@ -43,10 +43,12 @@ export class Neighbour {
     this.#context = contextHashOf(networkId, 1, 0, committeeHashOf(NEIGHBOUR))
     const writer = new ByteWriter(sent * OUTBOX_MESSAGE_BYTES)
     for (let nonce = 0; nonce < sent; nonce++) {
-      const parties = { payer: new Uint8Array(32).fill(0xff), payee: new Uint8Array(32) }
+      const parties = { from: new Uint8Array(32).fill(0xff), to: new Uint8Array(32) }
       const tag = new Uint8Array(8)
-      writeCreditMessage(writer, {
-        payeeIndex: 0,
+      writeOutboxMessage(writer, {
+        kind: 1,
+        index: 0,
+        deadline: 0,
         source: 1,
         tag,
         nonce,

@@ -15,7 +15,7 @@ import {
 } from '../../src/wire/certificate.ts'
 import { committeeHashOf, quorumOf, type Committee } from '../../src/wire/committee.ts'
 import { pairLeafOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
-import { writeCreditMessage, type CreditMessage } from '../../src/wire/outbox-message.ts'
+import { writeOutboxMessage, type OutboxMessage } from '../../src/wire/outbox-message.ts'
 import { NETWORK, seeded, testAccount } from '../ledger/support/world.ts'
 
 export const SHARDS = 3
@@ -53,19 +53,21 @@ export function fakeKey(shard: number, index: number): string {
 }
 
 /** A credit from the source shard to an account of ours. */
-export function creditOf(index: number, changes: Partial<CreditMessage> = {}): Uint8Array {
-  const message: CreditMessage = {
-    payeeIndex: 0,
+export function creditOf(index: number, changes: Partial<OutboxMessage> = {}): Uint8Array {
+  const message: OutboxMessage = {
+    kind: 1,
+    index: 0,
+    deadline: 0,
     source: SOURCE,
     tag: seeded(`tag ${index}`).subarray(0, 8),
     nonce: index,
-    payer: testAccount(SOURCE, SHARDS, index).address,
-    payee: testAccount(OURS, SHARDS, index).address,
+    from: testAccount(SOURCE, SHARDS, index).address,
+    to: testAccount(OURS, SHARDS, index).address,
     amount: 10 + index,
     ...changes,
   }
   const writer = new ByteWriter(96)
-  writeCreditMessage(writer, message)
+  writeOutboxMessage(writer, message)
   return writer.finish()
 }
 

@@ -83,7 +83,8 @@ export class EpochOrder {
     if (header.epoch !== this.epoch) return `is of epoch ${header.epoch}, not ${this.epoch}`
     if (this.#closedAt === null) return mark ? `is an open epoch's ${mark.kind}` : null
     if (batches.length + imports.length > 0) return 'orders something in a closed epoch'
-    if (header.executed.height < this.#closedAt) return mark ? 'ends its epoch too early' : null
+    if (header.executed.height < this.#closedAt)
+      return mark?.kind === 'closing' ? null : 'is no closing block, and its epoch cannot end yet'
     if (mark?.kind !== 'end') return 'does not end its epoch'
     if (mark.previous !== (this.#ends.at(-1)?.hash ?? this.#facts.genesisHash))
       return 'names another end before it'

@@ -192,7 +192,7 @@ class ShardReplay {
   }
 
   execute({ block, effect }: MachineExecution): void {
-    if (effect.proposal.body.mark !== undefined) {
+    if (effect.proposal.body.mark?.kind === 'end') {
       this.ends.add(block.height)
       this.#lastSequence.clear()
     }

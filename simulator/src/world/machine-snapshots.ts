@@ -44,7 +44,7 @@ export class MachineSnapshots {
 
   onExecuted(proposal: Proposal): void {
     this.retention.onExecuted(proposal, this.#opened.ledger)
-    if (proposal.body.mark !== undefined) this.work()
+    if (proposal.body.mark?.kind === 'end') this.work()
   }
 
   /** Writes a state that came from peers; the process stops if it cannot. */

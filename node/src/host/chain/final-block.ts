@@ -59,7 +59,7 @@ export function* gatherBlock(
     bodies.drop(digest)
   }
   const { height, view, timeMs } = header
-  return { height, view, hash, timeMs, imports, batches }
+  return { height, view, hash, timeMs, isClosing: body.mark !== undefined, imports, batches }
 }
 
 /** Executes the next final block; the notice is what clients compare between validators. */

@@ -95,7 +95,7 @@ function* findRange(index: ChainIndex, fromHeight: number): Lookup<PeerMessage |
     if (record.kind !== 'proposal') break
     proposals.push(record.proposal)
     if (index.commitCertificateAt(hash) !== undefined) certified = proposals.length
-    if (record.proposal.body.mark !== undefined) break
+    if (record.proposal.body.mark?.kind === 'end') break
   }
   if (certified === 0) return null
   // mutant: wrong-range-certificate

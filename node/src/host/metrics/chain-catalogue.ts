@@ -185,6 +185,8 @@ const ledger = {
         'CAS_MISMATCH',
         'BUSY',
         'FULL',
+        'PLEDGED',
+        'DECLINED',
       ],
     },
   },

@@ -96,7 +96,7 @@ export class Retention {
   /** To be called right after each executed block. An end replaces one that still waits. */
   onExecuted({ header, body }: Proposal, ledger: Ledger): void {
     const epoch = header.epoch + 1
-    this.#executingEpoch = body.mark === undefined ? header.epoch : epoch
+    this.#executingEpoch = body.mark?.kind === 'end' ? epoch : header.epoch
     if (body.mark?.kind === 'end' && epoch > (this.#files.at(-1)?.epoch ?? 0))
       this.#frozen = { epoch, state: ledger.freeze() }
   }

@@ -71,7 +71,7 @@ export class SnapshotHost {
   onExecuted(proposal: Proposal): void {
     const { retention } = this.#chain.snapshots
     retention.onExecuted(proposal, this.#chain.ledger)
-    if (proposal.body.mark !== undefined) this.work()
+    if (proposal.body.mark?.kind === 'end') this.work()
     if (!retention.isHoldingCheckpoint) this.#checkpointer.consider()
   }
 

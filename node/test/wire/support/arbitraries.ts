@@ -16,7 +16,7 @@ import {
   type PairState,
   type LogRecord,
   type VoteEvidence,
-  type CreditMessage,
+  type OutboxMessage,
   type PeerMessage,
   type Vote,
   type Proposal,
@@ -108,13 +108,15 @@ const proposal: Arbitrary<Proposal> = fc.record({
   signature: bytesOf(64),
 })
 
-const creditMessage: Arbitrary<CreditMessage> = fc.record({
-  payeeIndex: u8,
+const outboxMessage: Arbitrary<OutboxMessage> = fc.record({
+  kind: u8,
+  index: u8,
+  deadline: u32,
   source: u16,
   tag: bytesOf(8),
   nonce: u64,
-  payer: bytesOf(32),
-  payee: bytesOf(32),
+  from: bytesOf(32),
+  to: bytesOf(32),
   amount: u64,
 })
 
@@ -235,6 +237,10 @@ const commitEvent: Arbitrary<CommitEvent> = fc.record({
   view: u64,
   blockHash: hash,
   timeMs: u64,
+  decisions: fc.array(
+    fc.record({ deal: bytesOf(32), tag: bytesOf(8), code: fc.constantFrom(1, 2, 3) }),
+    { maxLength: 3 },
+  ),
   batches: fc.array(
     outcomeCount.chain((count) =>
       fc
@@ -331,7 +337,7 @@ export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K
     .tuple(fc.oneof(...Object.values(messageKinds)), u64)
     .map(([message, epoch]) => stamped(message, epoch)),
   logRecord: fc.oneof(...Object.values(recordKinds)),
-  creditMessage,
+  outboxMessage,
   pairState,
   importBundle,
   commitEvent,

@@ -178,6 +178,7 @@ function proofs(): Vector[] {
   )
   const batch = { author: 0, sequence: 1, digest: hashOfBytes(fixedBytes('batch')), body }
   ledger.executeBlock({
+    isClosing: false,
     height: 1,
     view: 1,
     hash: ZERO_HASH,

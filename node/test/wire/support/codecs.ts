@@ -21,7 +21,6 @@ import {
 } from '@shardnet/protocol/ledger'
 import {
   decodeWith,
-  FormatError,
   type ByteReader,
   type Decoded,
   ByteWriter,
@@ -54,9 +53,9 @@ import {
   encodeLogRecord,
   readLogRecord,
   type LogRecord,
-  readCreditMessage,
-  writeCreditMessage,
-  type CreditMessage,
+  readOutboxMessage,
+  writeOutboxMessage,
+  type OutboxMessage,
   encodePeerMessage,
   readPeerMessage,
   readVote,
@@ -97,7 +96,7 @@ export interface FormatValues {
   readonly epochLink: EpochLink
   readonly peerMessage: PeerMessage
   readonly logRecord: LogRecord
-  readonly creditMessage: CreditMessage
+  readonly outboxMessage: OutboxMessage
   readonly pairState: PairState
   readonly importBundle: ImportBundle
   readonly commitEvent: CommitEvent
@@ -123,12 +122,6 @@ function codecOf<T>(
   }
 }
 
-function mustReadCredit(reader: ByteReader): CreditMessage {
-  const message = readCreditMessage(reader)
-  if (message === null) throw new FormatError('no credit')
-  return message
-}
-
 export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
   transaction: { decode: decodeTransfer, encode: encodeSignedTransfer },
   cellTransaction: { decode: decodeCellTransaction, encode: encodeSignedCellTransaction },
@@ -142,7 +135,7 @@ export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
   epochLink: codecOf(readEpochLink, writeEpochLink),
   peerMessage: { decode: (bytes) => decodeWith(bytes, readPeerMessage), encode: encodePeerMessage },
   logRecord: { decode: (bytes) => decodeWith(bytes, readLogRecord), encode: encodeLogRecord },
-  creditMessage: codecOf(mustReadCredit, writeCreditMessage),
+  outboxMessage: codecOf(readOutboxMessage, writeOutboxMessage),
   pairState: codecOf(readPairState, writePairState),
   importBundle: codecOf(readImportBundle, writeImportBundle),
   commitEvent: codecOf(readCommitEvent, writeCommitEvent),

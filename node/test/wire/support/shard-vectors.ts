@@ -30,7 +30,7 @@ import {
   pairLeafOf,
   type ImportBundle,
   type PairState,
-  type CreditMessage,
+  type OutboxMessage,
 } from '@shardnet/protocol/wire'
 import { accountsOfShard } from '../../../src/config/accounts.ts'
 import { balanceOf } from '../../../src/config/genesis.ts'
@@ -65,16 +65,18 @@ import {
 } from './vector-file.ts'
 
 /** Three messages of shard 0 to shard 1. */
-const credits: readonly CreditMessage[] = [0, 1, 2].map((index) => ({
-  payeeIndex: index,
+const credits: readonly OutboxMessage[] = [0, 1, 2].map((index) => ({
+  kind: 1,
+  index,
+  deadline: 0,
   source: 0,
   tag: fixedBytes(`tag ${index}`, 8),
   nonce: 63,
-  payer: fixedAccount(0, 0).address,
-  payee: fixedAccount(1, index).address,
+  from: fixedAccount(0, 0).address,
+  to: fixedAccount(1, index).address,
   amount: 10 ** index,
 }))
-const messages = credits.map((credit) => codecs.creditMessage.encode(credit))
+const messages = credits.map((credit) => codecs.outboxMessage.encode(credit))
 
 function fixedPair(): { readonly pair: PairState; readonly proof: ImportBundle['proof'] } {
   const accumulator = new Accumulator()
@@ -127,7 +129,7 @@ export function crossShardVectors(): VectorFile & { readonly outboxRoot: string 
       'Three messages of shard 0 to shard 1, their accumulator, the leaf of the pair, the outbox root over both shards (the own leaf is zero), and a bundle with the second message.',
     outboxRoot,
     vectors: [
-      ...credits.map((credit, index) => vectorOf(`message ${index}`, 'creditMessage', credit)),
+      ...credits.map((credit, index) => vectorOf(`message ${index}`, 'outboxMessage', credit)),
       vectorOf('pair', 'pairState', pair),
       vectorOf('bundle', 'importBundle', fixedBundle),
     ],
@@ -150,8 +152,8 @@ export function crossShardVectors(): VectorFile & { readonly outboxRoot: string 
     ],
     signatures: [],
     refused: [
-      refusedOf('message kind 2', 'creditMessage', withByte(must(messages[0], 'one'), 0, 2)),
-      refusedOf('a reserved byte', 'creditMessage', withByte(must(messages[0], 'one'), 7, 1)),
+      refusedOf('message kind 2', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 2)),
+      refusedOf('a reserved byte', 'outboxMessage', withByte(must(messages[0], 'one'), 7, 1)),
       refusedOf('a byte short', 'importBundle', bytes.subarray(0, -1)),
     ],
   }
@@ -175,6 +177,7 @@ export const fixedEvent: CommitEvent = {
     },
   ],
   credits: [{ source: 1, first: 0, count: 2, tags: fixedBytes('credited', 16) }],
+  decisions: [{ deal: fixedBytes('deal', 32), tag: fixedBytes('pledge', 8), code: 1 }],
 }
 
 /** docs/vectors/commit-event.json */

@@ -49,7 +49,8 @@ export function newestCommitted({ handover, certificates }: Replica): Hash {
 function finalBy(replica: Replica, certified: Hash): Hash {
   const entry = replica.blocks.get(certified)
   // mutant: final-filler
-  if (!entry?.proposal || entry.body.mark === undefined) return certified
+  if (!entry?.proposal || entry.body.mark === undefined || entry.body.mark.kind === 'closing')
+    return certified
   const target = entry.body.mark.kind === 'filler' ? entry.body.mark.end : certified
   const end = replica.blocks.get(target)?.proposal
   const certificate = certificateFor(replica, entry)

@@ -29,7 +29,7 @@ export function closingBodyOf(
   if (parent.kind === 'open') return null
   if (parent.kind === 'ended') return { ...EMPTY_BODY, mark: { kind: 'filler', end: parent.end } }
   // mutant: early-end
-  if (executedHeight < parent.height) return EMPTY_BODY
+  if (executedHeight < parent.height) return { ...EMPTY_BODY, mark: { kind: 'closing' } }
   const next = committeeHashOf(committeeAt(committee, epoch + 1))
   return { ...EMPTY_BODY, mark: { kind: 'end', previous: base.hash, committee: next } }
 }

@@ -104,11 +104,12 @@ export function batchOf(
 /** The next block of a ledger. */
 export function blockOf(
   ledger: Ledger,
-  parts: Partial<Pick<CommittedBlock, 'imports' | 'batches'>>,
+  parts: Partial<Pick<CommittedBlock, 'imports' | 'batches' | 'isClosing'>>,
 ): CommittedBlock {
   const height = ledger.height + 1
   const hash = hashOfBytes(seeded(`block ${ledger.parameters.shard} ${height}`))
-  return { height, view: height, hash, timeMs: height * 1000, imports: [], batches: [], ...parts }
+  const empty = { isClosing: false, imports: [], batches: [] }
+  return { height, view: height, hash, timeMs: height * 1000, ...empty, ...parts }
 }
 
 /** Executes one batch as the next block. */

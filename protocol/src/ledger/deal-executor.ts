@@ -1,0 +1,169 @@
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { equalBytes } from '../primitives/bytes.ts'
+import { must } from '../primitives/errors.ts'
+import { shardOfKey } from '../wire/committee.ts'
+import {
+  DEADLINE_HEIGHTS_MAX,
+  decisionCode,
+  type Decision,
+  type DecisionCode,
+  type DealTerms,
+} from '../wire/deal.ts'
+import {
+  outboxMessageKind,
+  writeOutboxMessage,
+  type OutboxMessage,
+} from '../wire/outbox-message.ts'
+import { resultCode, type ResultCode } from '../wire/result-code.ts'
+import type { Payee } from '../wire/transaction.ts'
+import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
+import { totalAfter, type PairTable } from './pair-table.ts'
+import type { Pot } from './pot.ts'
+import type { PotTable } from './pot-table.ts'
+
+/** Pots that one block times out; the others follow in the next blocks. */
+const TIMEOUTS_PER_BLOCK_MAX = 256
+
+/** What the rules of deals change. */
+interface DealPorts {
+  readonly pots: PotTable
+  readonly pairs: PairTable
+  /** Adds to an account of this shard; cannot fail. */
+  credit(address: Uint8Array, amount: number): void
+}
+
+/**
+ * The rules of the deciding shard (docs/protocol.md, "Deals"). A pot pays out what is in it and
+ * goes in the same step, so nothing is remembered of a deal that has ended.
+ */
+export class DealExecutor {
+  readonly #parameters: LedgerParameters
+  readonly #ports: DealPorts
+  #decisions: Decision[] = []
+
+  constructor(parameters: LedgerParameters, ports: DealPorts) {
+    this.#parameters = parameters
+    this.#ports = ports
+  }
+
+  /** What was decided since the last call, in order. */
+  takeDecisions(): readonly Decision[] {
+    return this.#decisions.splice(0)
+  }
+
+  /** A deposit or a refusal from another shard. */
+  onMessage(message: OutboxMessage, height: number): void {
+    if (message.kind === outboxMessageKind.refusal) this.onRefusal(message)
+    else if (this.offer(message, height, null) !== resultCode.pledged) this.#return(message)
+  }
+
+  /**
+   * Takes a deposit into its pot, and settles the deal with the last one. With any other result
+   * than PLEDGED nothing has changed. `terms` come with the first payer's deposit.
+   */
+  offer(deposit: OutboxMessage, height: number, terms: DealTerms | null): ResultCode {
+    const { pots } = this.#ports
+    // mutant: late-deposit
+    if (deposit.deadline < height) return resultCode.declined
+    // mutant: far-deadline
+    if (deposit.deadline > height + DEADLINE_HEIGHTS_MAX) return resultCode.declined
+    const before = pots.find(deposit)
+    // mutant: crowded-pots
+    if (before === null && pots.isFull) return resultCode.busy
+    const { payees = [], payers = [] } = terms ?? before ?? {}
+    const earlier = before?.deposits ?? []
+    if (!isAsAgreed(deposit, payers)) return resultCode.declined
+    // mutant: pledged-twice
+    if (earlier.some(({ index }) => index === deposit.index)) return resultCode.declined
+    for (const other of earlier) if (!isAsAgreed(other, payers)) this.#return(other)
+    const deposits = [...earlier.filter((other) => isAsAgreed(other, payers)), deposit]
+    const pot = { payees, payers, deposits }
+    // mutant: settled-early
+    if (deposits.length === payers.length) this.#settle(pot)
+    else pots.put(pot)
+    return resultCode.pledged
+  }
+
+  /** A payer cannot pay. One whose pledge is in the pot cannot take it back this way. */
+  onRefusal(refusal: OutboxMessage): void {
+    const pot = this.#ports.pots.find(refusal)
+    if (pot === null || pot.deposits.some(({ index }) => index === refusal.index)) return
+    const named = pot.payers[refusal.index]
+    const isPayer = named !== undefined && equalBytes(named.address, refusal.from)
+    if (pot.payers.length === 0 || isPayer) this.#cancel(pot, decisionCode.refused)
+  }
+
+  /** The first payer's pledge has used its nonce and paid nothing: the deal can never settle. */
+  onFirstFailed(deposit: OutboxMessage): void {
+    this.onRefusal(deposit)
+    this.#decide(deposit, decisionCode.refused)
+  }
+
+  /** After the imports and batches of a block. */
+  timeOut(height: number): void {
+    for (const pot of this.#ports.pots.overdueAt(height, TIMEOUTS_PER_BLOCK_MAX))
+      this.#cancel(pot, decisionCode.timedOut)
+  }
+
+  /** Appends a message to the outbox of the shard that it is for, whatever that holds. */
+  send(message: OutboxMessage): void {
+    const { shard, shards } = this.#parameters
+    const outbox = this.#ports.pairs.outboxOf(shardOfKey(message.to, shards))
+    const writer = new ByteWriter()
+    writeOutboxMessage(writer, { ...message, source: shard })
+    const at = outbox.extend()
+    outbox.bytes.set(writer.finish(), at)
+    outbox.totalOut = totalAfter(outbox.totalOut, message.amount)
+  }
+
+  #settle({ payees, deposits }: Pot): void {
+    const first = must(firstOf(deposits), 'the terms came with the first deposit')
+    // mutant: settled-pot-stays
+    this.#ports.pots.remove(first)
+    const credit = { ...first, kind: outboxMessageKind.credit, deadline: 0 }
+    for (const [index, { address, amount }] of payees.entries())
+      this.#pay({ ...credit, index, to: address, amount })
+    this.#decide(first, decisionCode.settled)
+  }
+
+  #cancel({ deposits }: Pot, code: DecisionCode): void {
+    // mutant: returned-pot-stays
+    this.#ports.pots.remove(must(deposits[0], 'a pot has a deposit'))
+    // mutant: unreturned-deposit
+    for (const deposit of deposits) this.#return(deposit)
+    const first = firstOf(deposits)
+    if (first !== undefined) this.#decide(first, code)
+  }
+
+  /**
+   * A captured shard could send deposits for ever and acknowledge no return. Beyond what all pots
+   * together can owe it, its money goes to the fee account.
+   */
+  #return(deposit: OutboxMessage): void {
+    const { shard, shards, outboxWindow } = this.#parameters
+    const { from, to, source, amount } = deposit
+    if (source !== shard && !this.#ports.pairs.outboxOf(source).takesReturns(outboxWindow))
+      this.#ports.credit(feeAddressOf(shard, shards), amount)
+    else this.#pay({ ...deposit, kind: outboxMessageKind.return, deadline: 0, from: to, to: from })
+  }
+
+  #pay(message: OutboxMessage): void {
+    const { shard, shards } = this.#parameters
+    if (shardOfKey(message.to, shards) === shard) this.#ports.credit(message.to, message.amount)
+    else this.send(message)
+  }
+
+  #decide({ to, tag }: OutboxMessage, code: DecisionCode): void {
+    this.#decisions.push({ deal: Uint8Array.from(to), tag: Uint8Array.from(tag), code })
+  }
+}
+
+function firstOf(deposits: readonly OutboxMessage[]): OutboxMessage | undefined {
+  return deposits.find(({ index }) => index === 0)
+}
+
+/** True also while the terms are not known. Only a captured shard sends another deposit. */
+function isAsAgreed({ index, from, amount }: OutboxMessage, payers: readonly Payee[]): boolean {
+  const named = payers[index]
+  return payers.length === 0 || (named?.amount === amount && equalBytes(named.address, from))
+}

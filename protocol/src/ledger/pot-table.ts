@@ -1,0 +1,177 @@
+import { hexOf } from '../primitives/bytes.ts'
+import { must } from '../primitives/errors.ts'
+import { HASH_BYTES, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import type { OutboxMessage } from '../wire/outbox-message.ts'
+import {
+  decodePot,
+  encodePot,
+  GROUP_PLACES,
+  groupHashOf,
+  potLeafOf,
+  POTS_MAX,
+  potsRootOf,
+  type Pot,
+  type PotPlaces,
+} from './pot.ts'
+
+/** A shard's open pots, for metrics. */
+export interface PotSummary {
+  readonly count: number
+  /** Block time since the oldest pot was opened, or since this ledger was loaded; 0 without one. */
+  readonly oldestAgeMs: number
+}
+
+interface Entry {
+  readonly place: number
+  readonly deadline: number
+  /** Not part of the state. */
+  readonly openedAtMs: number
+}
+
+/**
+ * A pot belongs to a deal's id and a deadline. The id covers the deadline, so only a captured shard
+ * can name another one, and then it holds no money but its own.
+ */
+function keyOf({ to, deadline }: OutboxMessage): string {
+  return hexOf(to) + String(deadline)
+}
+
+/** The pots of a shard, each at a place, and the root over them. */
+export class PotTable {
+  readonly #placesMax: number
+  /** Encoded, so that a pot keeps no batch or bundle in memory. A change replaces the bytes. */
+  readonly #places: (Uint8Array | null)[] = []
+  /** Oldest first. */
+  readonly #entries = new Map<string, Entry>()
+  readonly #leaves: Uint8Array[] = []
+  readonly #groups: Hash[] = []
+  readonly #unsealed = new Set<number>()
+  #root = ZERO_HASH
+  /** No place below it is free. */
+  #freeFrom = 0
+  /** No pot has an earlier deadline. */
+  #deadlineMin = Infinity
+  #firstBlockAtMs: number | null = null
+  #nowMs = 0
+  /** Places that changed since a checkpoint took them. */
+  readonly unstored = new Set<number>()
+
+  /** @throws FormatError for stored bytes that are no pot. */
+  constructor(placesMax = POTS_MAX, stored: PotPlaces = []) {
+    this.#placesMax = placesMax
+    for (const [place, bytes] of stored.entries()) {
+      this.#places.push(null)
+      if (!bytes) continue
+      this.#open(must(decodePot(bytes).deposits[0], 'a pot has a deposit'), place)
+      this.#write(place, bytes)
+    }
+  }
+
+  get places(): PotPlaces {
+    return this.#places
+  }
+
+  get isFull(): boolean {
+    return this.#entries.size >= this.#placesMax
+  }
+
+  beginBlock(timeMs: number): void {
+    this.#firstBlockAtMs ??= timeMs
+    this.#nowMs = timeMs
+  }
+
+  /** The pot that a deposit or a refusal is meant for. */
+  find(message: OutboxMessage): Pot | null {
+    const entry = this.#entries.get(keyOf(message))
+    return entry === undefined ? null : this.#potAt(entry.place)
+  }
+
+  /** Replaces the pot of that deal. A new one takes the lowest free place; there has to be one. */
+  put(pot: Pot): void {
+    const first = must(pot.deposits[0], 'a pot has a deposit')
+    const { place } = this.#entries.get(keyOf(first)) ?? this.#open(first, this.#takePlace())
+    this.#write(place, encodePot(pot))
+  }
+
+  /** Frees the place of the pot that the message is meant for, if there is one. */
+  remove(message: OutboxMessage): void {
+    const key = keyOf(message)
+    const entry = this.#entries.get(key)
+    if (entry === undefined) return
+    this.#entries.delete(key)
+    this.#freeFrom = Math.min(this.#freeFrom, entry.place)
+    this.#write(entry.place, null)
+  }
+
+  /** The first pots whose deadline is below a height, by deadline and then by place. */
+  overdueAt(height: number, countMax: number): Pot[] {
+    if (height <= this.#deadlineMin) return []
+    const overdue: Entry[] = []
+    this.#deadlineMin = Infinity
+    for (const entry of this.#entries.values()) {
+      this.#deadlineMin = Math.min(this.#deadlineMin, entry.deadline)
+      // mutant: early-deadline
+      if (entry.deadline < height) overdue.push(entry)
+    }
+    overdue.sort((a, b) => a.deadline - b.deadline || a.place - b.place)
+    return overdue.slice(0, countMax).map(({ place }) => this.#potAt(place))
+  }
+
+  /** Hashes what changed; returns the root. */
+  seal(): Hash {
+    if (this.#unsealed.size === 0) return this.#root
+    const changed = new Map<number, Uint8Array>()
+    for (const place of this.#unsealed) {
+      const group = Math.floor(place / GROUP_PLACES)
+      const leaves = (this.#leaves[group] ??= new Uint8Array(GROUP_PLACES * HASH_BYTES))
+      // Memory of its own: an encoded value shares 8 KiB with others, and a pot may stay long.
+      const pot = (this.#places[place] = this.#places[place]?.slice() ?? null)
+      leaves.set(potLeafOf(pot), (place % GROUP_PLACES) * HASH_BYTES)
+      changed.set(group, leaves)
+    }
+    this.#unsealed.clear()
+    while (this.#groups.length < this.#leaves.length) this.#groups.push(ZERO_HASH)
+    for (const [group, leaves] of changed) this.#groups[group] = groupHashOf(leaves)
+    this.#root = potsRootOf(this.#groups)
+    return this.#root
+  }
+
+  /** The money in all pots. */
+  total(): bigint {
+    let total = 0n
+    for (const { place } of this.#entries.values())
+      for (const { amount } of this.#potAt(place).deposits) total += BigInt(amount)
+    return total
+  }
+
+  summary(): PotSummary {
+    const [oldest] = this.#entries.values()
+    const sinceMs = Math.max(oldest?.openedAtMs ?? this.#nowMs, this.#firstBlockAtMs ?? 0)
+    return { count: this.#entries.size, oldestAgeMs: this.#nowMs - sinceMs }
+  }
+
+  #potAt(place: number): Pot {
+    return decodePot(must(this.#places[place], 'the place has a pot'))
+  }
+
+  #takePlace(): number {
+    const free = this.#places.indexOf(null, this.#freeFrom)
+    const place = free === -1 ? this.#places.length : free
+    this.#freeFrom = place + 1
+    return place
+  }
+
+  #open(deposit: OutboxMessage, place: number): Entry {
+    const entry = { place, deadline: deposit.deadline, openedAtMs: this.#nowMs }
+    this.#entries.set(keyOf(deposit), entry)
+    this.#deadlineMin = Math.min(this.#deadlineMin, entry.deadline)
+    return entry
+  }
+
+  #write(place: number, bytes: Uint8Array | null): void {
+    this.#places[place] = bytes
+    this.#unsealed.add(place)
+    // mutant: stored-pot-stays
+    this.unstored.add(place)
+  }
+}

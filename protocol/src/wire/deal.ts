@@ -1,0 +1,117 @@
+import { ByteReader } from '../primitives/byte-reader.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { bytesOfHash, domainHash } from '../primitives/hash.ts'
+import {
+  ADDRESS_BYTES,
+  arenaOf,
+  DEAL_HEAD_BYTES,
+  offsetOf,
+  PAYEE_BYTES,
+  SIGNATURE_BYTES,
+  writeTransactionHeader,
+  type HeaderFields,
+  type Payee,
+} from './transaction.ts'
+import { transactionKind } from './transaction-kind.ts'
+
+/** A deadline may lie this many heights above the block in which a deposit arrives. */
+export const DEADLINE_HEIGHTS_MAX = 1_000
+/** The least fee of a pledge: it may hold one of a shard's pots until the deadline. */
+export const PLEDGE_FEE = 100
+
+/** What all payers of a deal sign. The sums of payers and payees are equal. */
+export interface DealTerms {
+  /** 2 to 16 different accounts. The shard of the first one decides. */
+  readonly payers: readonly Payee[]
+  /** 1 to 16. */
+  readonly payees: readonly Payee[]
+  /** Last height of the deciding shard at which the deal may settle. */
+  readonly deadline: number
+  /** The nonce of the first payer's pledge. It is used once, so a deal settles once at most. */
+  readonly firstNonce: number
+  readonly payload: Uint8Array
+}
+
+/** One payer's transaction for a deal. */
+export interface Pledge {
+  readonly terms: DealTerms
+  /** The payer's place in `terms.payers`. */
+  readonly index: number
+}
+
+/** How a deal ended. Only `settled` pays the payees; the others return every deposit. */
+export const decisionCode = { settled: 1, refused: 2, timedOut: 3 } as const
+export type DecisionCode = (typeof decisionCode)[keyof typeof decisionCode]
+
+export const DECISION_NAMES = ['SETTLED', 'REFUSED', 'TIMED_OUT'] as const
+export type DecisionName = (typeof DECISION_NAMES)[number]
+
+/** The name that people, RPC and reports see. */
+export function decisionNameOf(code: DecisionCode): DecisionName {
+  const name = DECISION_NAMES[code - 1]
+  if (name === undefined) throw new RangeError(`no decision has the code ${code}`)
+  return name
+}
+
+/** The end of a deal. A deal has exactly one once the first payer's pledge has used its nonce. */
+export interface Decision {
+  /** 32 bytes. */
+  readonly deal: Uint8Array
+  /** Of the first payer's pledge; the credits of a settled deal carry it. */
+  readonly tag: Uint8Array
+  readonly code: DecisionCode
+}
+
+/** Encodes a pledge with its signature bytes left zero, as `encodeTransfer` does for a transfer. */
+export function encodePledge(header: HeaderFields, { terms, index }: Pledge): Uint8Array {
+  const writer = new ByteWriter().raw(new Uint8Array(offsetOf.items))
+  const bytes = writeTerms(writer, terms).raw(new Uint8Array(SIGNATURE_BYTES)).finish()
+  const { view } = arenaOf(bytes)
+  writeTransactionHeader(bytes, transactionKind.pledge, header)
+  const data = DEAL_HEAD_BYTES + terms.payers.length * PAYEE_BYTES + terms.payload.length
+  view.setUint32(offsetOf.payloadLength, data)
+  view.setUint8(offsetOf.payeeCount, terms.payees.length)
+  view.setUint8(offsetOf.pledgeCount, terms.payers.length)
+  view.setUint8(offsetOf.pledgeIndex, index)
+  return bytes
+}
+
+/** Reads one whole pledge that passed `checkForm`. The fields are views of its bytes. */
+export function decodePledge(transaction: Uint8Array): Pledge {
+  const reader = new ByteReader(transaction.subarray(offsetOf.items, -SIGNATURE_BYTES))
+  const payees = readParties(reader, transaction[offsetOf.payeeCount] ?? 0)
+  const deadline = reader.u32()
+  const firstNonce = reader.u64()
+  const payers = readParties(reader, transaction[offsetOf.pledgeCount] ?? 0)
+  const terms = { payers, payees, deadline, firstNonce, payload: reader.raw(reader.left) }
+  return { terms, index: transaction[offsetOf.pledgeIndex] ?? 0 }
+}
+
+/**
+ * A deal's id, 32 bytes: the slot of the first payer, then 30 bytes of a hash over the network id
+ * and the terms.
+ */
+export function dealIdOf(networkId: Uint8Array, terms: DealTerms): Uint8Array {
+  const writer = new ByteWriter().raw(networkId).u8(terms.payees.length).u8(terms.payers.length)
+  const id = bytesOfHash(domainHash('shardnet/deal/v1', writeTerms(writer, terms).finish()))
+  id.copyWithin(2, 0)
+  id.set(terms.payers[0]?.address.subarray(0, 2) ?? [])
+  return id
+}
+
+export function writeParties(writer: ByteWriter, parties: readonly Payee[]): ByteWriter {
+  for (const { address, amount } of parties) writer.raw(address).u64(amount)
+  return writer
+}
+
+export function readParties(reader: ByteReader, count: number): Payee[] {
+  const parties: Payee[] = []
+  while (parties.length < count)
+    parties.push({ address: reader.raw(ADDRESS_BYTES), amount: reader.u64() })
+  return parties
+}
+
+function writeTerms(writer: ByteWriter, terms: DealTerms): ByteWriter {
+  writeParties(writer, terms.payees).u32(terms.deadline).u64(terms.firstNonce)
+  return writeParties(writer, terms.payers).raw(terms.payload)
+}
