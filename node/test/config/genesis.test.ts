@@ -80,7 +80,7 @@ test('the network id is the hash of these bytes, proofs left out', () => {
   )
   const expected = domainHash(
     'shardnet/genesis/v1',
-    u(2, 4),
+    u(3, 4),
     bytesOfHex('00112233445566778899aabbccddeeff'),
     u(4, 4),
     new TextEncoder().encode('demo'),
@@ -148,7 +148,7 @@ test('all problems of a file are told at once, each with its path', () => {
   const { seed: _, ...rest } = genesis
   const found = problemsOf({
     ...rest,
-    format: 3,
+    format: 4,
     instance: 'XYZ',
     shards: 3,
     colour: 'blue',
@@ -160,7 +160,7 @@ test('all problems of a file are told at once, each with its path', () => {
     })),
   })
   assert.deepEqual(found, [
-    'format: expected 2, got 3',
+    'format: expected 3, got 4',
     'instance: expected 32 lower-case hexadecimal characters, got "XYZ"',
     'seed: expected a string, got nothing',
     'protocol.batchAgeMs: expected at least 1, got 0',
@@ -174,10 +174,11 @@ test('all problems of a file are told at once, each with its path', () => {
   ])
 })
 
-test('a genesis from before epochs is refused with one sentence', () => {
+test('a genesis from before epochs or deals is refused with one sentence', () => {
   const found = problemsOf({ ...genesis, format: 1, colour: 'blue' })
   assert.equal(found.length, 1)
-  assert.match(found.join(), /^format: expected 2, got 1, from before epochs; its data is left/)
+  assert.match(found.join(), /^format: expected 3, got 1, from before epochs; its data is left/)
+  assert.match(problemsOf({ ...genesis, format: 2 }).join(), /got 2, from before deals; its data/)
 })
 
 test('text that is no JSON is told with its place and without its content', () => {

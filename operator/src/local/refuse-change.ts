@@ -29,12 +29,12 @@ export function refuseSmallDisks(document: Testnet, known: readonly GenerationSt
   if (problem !== null) throw new LocalError('unsupported', problem)
 }
 
-/** @throws {LocalError} when a genesis is of format 1. Validators report a damaged one. */
+/** @throws {LocalError} when a genesis is of format 1 or 2. Validators report a damaged one. */
 export function refuseOldData(folder: TestnetFolder, known: readonly GenerationState[]): void {
   const isOld = known
     .map(({ network }) => generationFiles(folder, network).genesisFile)
-    .some((file) => existsSync(file) && /"format":\s*1\b/.test(readFileSync(file, 'utf8')))
+    .some((file) => existsSync(file) && /"format":\s*[12]\b/.test(readFileSync(file, 'utf8')))
   if (!isOld) return
-  const message = `Testnet ${folder.name} is from before epochs, and its data is left as it is: start it with the version that made it, take another name, or remove ${folder.root}.`
+  const message = `Testnet ${folder.name} is from before deals, and its data is left as it is: start it with the version that made it, take another name, or remove ${folder.root}.`
   throw new LocalError('unsupported', message)
 }

@@ -133,7 +133,7 @@ function* cutPots(pots: PotPlaces, manifest: ByteWriter): Steps {
   const groups = groupCountOf(pots)
   manifest.u16(groups)
   for (let group = 0; group < groups; group++) {
-    const bytes = encodeGroup(pots, group)
+    const bytes = encodeGroup(pots, group).slice()
     manifest.u32(bytes.length)
     if (bytes.length > 0) yield* addPiece(manifest, potsShapeOf(bytes.length), bytes)
   }

@@ -82,6 +82,7 @@ export {
   OUTBOX_MESSAGE_BYTES,
   readOutboxMessage,
   writeOutboxMessage,
+  isWellFormed,
   outboxMessageKind,
 } from './outbox-message.ts'
 export {
@@ -115,6 +116,7 @@ export {
   type Decision,
   type DecisionName,
   PLEDGE_FEE,
+  type Pledge,
   dealIdOf,
   decisionCode,
   decisionNameOf,

@@ -16,7 +16,7 @@ import {
   snapshotLinkOf,
 } from './support.ts'
 
-const small = ledgerOf({ count: 3, cells: 2, sent: 5 })
+const small = ledgerOf({ count: 3, cells: 2, sent: 5, pots: 1 })
 const smallContext = snapshotContextOf(small, 192)
 
 test('a file gives a ledger with the same roots, file, checkpoint and further execution', () => {
@@ -26,6 +26,7 @@ test('a file gives a ledger with the same roots, file, checkpoint and further ex
     cells: fc.nat(12),
     sent: fc.nat(40),
     taken: fc.nat(40),
+    pots: fc.constantFrom(0, 1, 33),
   })
   const property = fc.property(
     shapes,
@@ -124,7 +125,7 @@ test('another network, shard, committee, cut or format has its code', () => {
     ['unproved', { pieceBytes: 330 }],
   ] as const)
     assert.throws(() => readSnapshot(file, { ...smallContext, ...changes }, TABLE_HASH), { code })
-  file[11] = 2
+  file[11] = 3
   new DataView(file.buffer).setUint32(64, crc32(file.subarray(0, 64)))
   assert.throws(() => readSnapshot(file, smallContext, TABLE_HASH), { code: 'newerFormat' })
 })

@@ -78,7 +78,7 @@ const refused: readonly (readonly [string, FormRejection, Uint8Array])[] = [
   ['a cell transaction with a payee', 'MALFORMED', withPayee()],
   ['a reserved byte', 'MALFORMED', changed(bytesOf(put), 63, 1)],
   ['a nonce near 2^53', 'MALFORMED', changed(bytesOf(put), 41, 0x1f).fill(0xff, 42, 48)],
-  ['several payers', 'UNSUPPORTED_KIND', changed(bytesOf(put), 1, 5)],
+  ['kind 6', 'UNSUPPORTED_KIND', changed(bytesOf(put), 1, 6)],
   ['kind 0', 'UNSUPPORTED_KIND', changed(bytesOf(put), 1, 0)],
 ]
 

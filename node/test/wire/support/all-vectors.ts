@@ -1,5 +1,6 @@
 import { batchVectors, blockVectors, certificateVectors } from './block-vectors.ts'
 import { cellVectors } from './cell-vectors.ts'
+import { dealVectors } from './deal-vectors.ts'
 import { epochVectors } from './epoch-vectors.ts'
 import { jsonOf, jsonText } from './json-form.ts'
 import { clientStreamVectors, logRecordVectors, peerMessageVectors } from './message-vectors.ts'
@@ -17,6 +18,7 @@ export function allVectors(): Readonly<Record<string, VectorFile>> {
     'client-stream.json': clientStreamVectors(),
     'commit-event.json': commitEventVectors(),
     'cross-shard.json': crossShardVectors(),
+    'deal.json': dealVectors(),
     'epoch.json': epochVectors(),
     'genesis.json': genesisVectors(),
     'log-record.json': logRecordVectors(),

@@ -2,6 +2,7 @@ import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
 import type { TransactionProof } from '../../../src/client/proof.ts'
 import type { AccountProof } from '@shardnet/protocol/ledger'
+import { pledge } from './pledge-codec.ts'
 import { ZERO_HASH } from '@shardnet/protocol/primitives'
 import {
   type BatchHeader,
@@ -16,6 +17,7 @@ import {
   type PairState,
   type LogRecord,
   type VoteEvidence,
+  isWellFormed,
   type OutboxMessage,
   type PeerMessage,
   type Vote,
@@ -76,7 +78,11 @@ const blockBody: Arbitrary<BlockBody> = fc.record(
     batches: fc.array(fc.record({ author: u16, sequence: u64, length: u32, digest: hash }), {
       maxLength: 5,
     }),
-    mark: fc.oneof(endMark, fc.record({ kind: fc.constant('filler'), end: hash })),
+    mark: fc.oneof(
+      fc.record({ kind: fc.constant('closing') }),
+      endMark,
+      fc.record({ kind: fc.constant('filler'), end: hash }),
+    ),
   },
   { requiredKeys: ['imports', 'batches'] },
 )
@@ -108,17 +114,19 @@ const proposal: Arbitrary<Proposal> = fc.record({
   signature: bytesOf(64),
 })
 
-const outboxMessage: Arbitrary<OutboxMessage> = fc.record({
-  kind: u8,
-  index: u8,
-  deadline: u32,
-  source: u16,
-  tag: bytesOf(8),
-  nonce: u64,
-  from: bytesOf(32),
-  to: bytesOf(32),
-  amount: u64,
-})
+const outboxMessage: Arbitrary<OutboxMessage> = fc
+  .record({
+    kind: fc.integer({ min: 1, max: 4 }),
+    index: fc.nat(15),
+    deadline: fc.oneof(fc.constant(0), u32),
+    source: u16,
+    tag: bytesOf(8),
+    nonce: u64,
+    from: bytesOf(32),
+    to: bytesOf(32),
+    amount: fc.oneof(fc.constant(0), u64),
+  })
+  .filter(isWellFormed)
 
 const pairState: Arbitrary<PairState> = fc.record({
   accumulator: hash,
@@ -325,6 +333,7 @@ const transactionProof: Arbitrary<TransactionProof> = fc.record({
 export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K]> } = {
   transaction,
   cellTransaction,
+  pledge,
   batchHeader,
   signedBatchHeader,
   blockHeader,

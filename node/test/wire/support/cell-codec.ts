@@ -19,7 +19,7 @@ export function decodeCellTransaction(bytes: Uint8Array): Decoded<SignedCellTran
   const verdict = checkForm(arenaOf(bytes), 0, formRules)
   if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
   if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
-  if (bytes[1] === 1) return { kind: 'malformed', reason: 'a transfer' }
+  if (bytes[1] === 1 || bytes[1] === 5) return { kind: 'malformed', reason: 'not on a cell' }
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const valueStart = 96 + view.getUint8(61)
   const payloadStart = valueStart + view.getUint8(62)

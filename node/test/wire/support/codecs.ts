@@ -21,6 +21,7 @@ import {
 } from '@shardnet/protocol/ledger'
 import {
   decodeWith,
+  FormatError,
   type ByteReader,
   type Decoded,
   ByteWriter,
@@ -53,6 +54,7 @@ import {
   encodeLogRecord,
   readLogRecord,
   type LogRecord,
+  isWellFormed,
   readOutboxMessage,
   writeOutboxMessage,
   type OutboxMessage,
@@ -74,6 +76,7 @@ import {
   encodeSignedCellTransaction,
   type SignedCellTransaction,
 } from './cell-codec.ts'
+import { decodeSignedPledge, encodeSignedPledge, type SignedPledge } from './pledge-codec.ts'
 import { decodeTransfer, encodeSignedTransfer, type SignedTransfer } from './transfer-codec.ts'
 
 /** Both directions of one format. */
@@ -86,6 +89,7 @@ export interface Codec<T> {
 export interface FormatValues {
   readonly transaction: SignedTransfer
   readonly cellTransaction: SignedCellTransaction
+  readonly pledge: SignedPledge
   readonly batchHeader: BatchHeader
   readonly signedBatchHeader: SignedBatchHeader
   readonly blockHeader: BlockHeader
@@ -122,9 +126,16 @@ function codecOf<T>(
   }
 }
 
+function mustReadMessage(reader: ByteReader): OutboxMessage {
+  const message = readOutboxMessage(reader)
+  if (!isWellFormed(message)) throw new FormatError('no shard sends this message')
+  return message
+}
+
 export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
   transaction: { decode: decodeTransfer, encode: encodeSignedTransfer },
   cellTransaction: { decode: decodeCellTransaction, encode: encodeSignedCellTransaction },
+  pledge: { decode: decodeSignedPledge, encode: encodeSignedPledge },
   batchHeader: codecOf(readBatchHeader, writeBatchHeader),
   signedBatchHeader: codecOf(readSignedBatchHeader, writeSignedBatchHeader),
   blockHeader: codecOf(readBlockHeader, writeBlockHeader),
@@ -135,7 +146,7 @@ export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
   epochLink: codecOf(readEpochLink, writeEpochLink),
   peerMessage: { decode: (bytes) => decodeWith(bytes, readPeerMessage), encode: encodePeerMessage },
   logRecord: { decode: (bytes) => decodeWith(bytes, readLogRecord), encode: encodeLogRecord },
-  outboxMessage: codecOf(readOutboxMessage, writeOutboxMessage),
+  outboxMessage: codecOf(mustReadMessage, writeOutboxMessage),
   pairState: codecOf(readPairState, writePairState),
   importBundle: codecOf(readImportBundle, writeImportBundle),
   commitEvent: codecOf(readCommitEvent, writeCommitEvent),

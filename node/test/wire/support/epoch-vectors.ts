@@ -55,6 +55,11 @@ export function epochVectors(): VectorFile {
     about:
       'The end of the first epoch of shard 0, a filler above it, and both links that prove the end.',
     vectors: [
+      vectorOf('a closing block', 'blockBody', {
+        imports: [],
+        batches: [],
+        mark: { kind: 'closing' },
+      }),
       ...bodies.map(([name, body]) => vectorOf(`body of ${name}`, 'blockBody', body)),
       vectorOf('link by its own certificate', 'epochLink', fixedLink),
       vectorOf('link by a filler', 'epochLink', {
@@ -72,7 +77,7 @@ export function epochVectors(): VectorFile {
     ),
     signatures: [],
     refused: [
-      refusedOf('mark 3', 'blockBody', Uint8Array.of(0, 0, 0, 0, 3)),
+      refusedOf('mark 4', 'blockBody', Uint8Array.of(0, 0, 0, 0, 4)),
       refusedOf('an empty body of format 1', 'blockBody', new Uint8Array(4)),
       refusedOf('a presence byte of 2', 'epochLink', withByte(bytes, 348, 2)),
       refusedOf('a byte short', 'epochLink', bytes.subarray(0, -1)),

@@ -152,8 +152,13 @@ export function crossShardVectors(): VectorFile & { readonly outboxRoot: string 
     ],
     signatures: [],
     refused: [
-      refusedOf('message kind 2', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 2)),
-      refusedOf('a reserved byte', 'outboxMessage', withByte(must(messages[0], 'one'), 7, 1)),
+      refusedOf('message kind 5', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 5)),
+      refusedOf('a deposit of pledge 0', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 2)),
+      refusedOf(
+        'a credit with a deadline',
+        'outboxMessage',
+        withByte(must(messages[0], 'one'), 7, 1),
+      ),
       refusedOf('a byte short', 'importBundle', bytes.subarray(0, -1)),
     ],
   }

@@ -208,7 +208,7 @@ function committeeHash(): string {
 function genesisPreimage(): Uint8Array {
   const { protocol, accounts } = genesis
   const writer = new ByteWriter(1024)
-    .u32(2)
+    .u32(3)
     .raw(bytesOfHex(genesis.instance))
     .sized(asciiBytes(genesis.seed))
     .u16(genesis.shards)

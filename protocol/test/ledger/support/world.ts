@@ -6,6 +6,7 @@ import type {
   ExecutedBlock,
 } from '../../../src/ledger/executed-block.ts'
 import type { LedgerParameters } from '../../../src/ledger/ledger-parameters.ts'
+import { POTS_MAX } from '../../../src/ledger/pot.ts'
 import { hexOf, joinBytes } from '../../../src/primitives/bytes.ts'
 import { hashOfBytes, ZERO_HASH, type Hash } from '../../../src/primitives/hash.ts'
 import { KeyedHash } from '../../../src/primitives/keyed-hash.ts'
@@ -13,6 +14,7 @@ import type { BlockHeader } from '../../../src/wire/block.ts'
 import { encodeCellTransaction, type CellOperation } from '../../../src/wire/cell-operation.ts'
 import { readsIn } from '../../../src/wire/cell-reads.ts'
 import { slotRangeOf } from '../../../src/wire/committee.ts'
+import { encodePledge, type DealTerms, type Pledge } from '../../../src/wire/deal.ts'
 import type { ImportBundle } from '../../../src/wire/import-bundle.ts'
 import { resultNameOf, type ResultName } from '../../../src/wire/result-code.ts'
 import { addressOf, encodeTransfer } from '../../../src/wire/transaction.ts'
@@ -61,10 +63,29 @@ export interface TestTransfer extends TestHeader {
 export interface TestCellTransaction extends TestHeader {
   readonly operation: CellOperation
 }
-export type TestTransaction = TestTransfer | TestCellTransaction
+export interface TestPledge extends TestHeader {
+  readonly pledge: Pledge
+}
+export type TestTransaction = TestTransfer | TestCellTransaction | TestPledge
+
+/** Each payer pays 10 for each payee, and each payee gets 10 of each payer. */
+export function termsOf(
+  payers: readonly Pick<TestAccount, 'address'>[],
+  payees: readonly Pick<TestAccount, 'address'>[],
+  changes: Partial<DealTerms> = {},
+): DealTerms {
+  return {
+    payers: payers.map(({ address }) => ({ address, amount: 10 * payees.length })),
+    payees: payees.map(({ address }) => ({ address, amount: 10 * payers.length })),
+    deadline: 10,
+    firstNonce: 0,
+    payload: new Uint8Array(0),
+    ...changes,
+  }
+}
 
 /** Bytes of a transaction with a made-up signature, whose first 8 bytes are the tag. */
-function transactionBytes(transaction: TestTransaction): Uint8Array {
+export function transactionBytes(transaction: TestTransaction): Uint8Array {
   const header = {
     networkId: NETWORK,
     payerSlot: transaction.from.slot,
@@ -77,7 +98,9 @@ function transactionBytes(transaction: TestTransaction): Uint8Array {
   const bytes =
     'to' in transaction
       ? encodeTransfer({ ...header, payees: transaction.to })
-      : encodeCellTransaction({ ...header, operation: transaction.operation })
+      : 'pledge' in transaction
+        ? encodePledge(header, transaction.pledge)
+        : encodeCellTransaction({ ...header, operation: transaction.operation })
   bytes.set(tagOf(transaction), bytes.length - 64)
   return bytes
 }
@@ -137,9 +160,9 @@ export function resultsOf(executed: ExecutedBlock): ResultName[] {
 export function parametersOf(
   shard: number,
   shards: number,
-  { window = 64, accountsMax = 10_000 }: Pick<GenesisOptions, 'window' | 'accountsMax'> = {},
+  { window = 64, accountsMax = 10_000, potsMax = POTS_MAX }: GenesisOptions = {},
 ): LedgerParameters {
-  return { networkId: NETWORK, shard, shards, outboxWindow: window, accountsMax }
+  return { networkId: NETWORK, shard, shards, outboxWindow: window, accountsMax, potsMax }
 }
 
 /** A shard's ledger with `count` accounts. */
@@ -159,6 +182,7 @@ export interface GenesisOptions {
   readonly reversed?: boolean
   readonly hash?: KeyedHash
   readonly accountsMax?: number
+  readonly potsMax?: number
 }
 
 /**

@@ -1,0 +1,135 @@
+import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
+import {
+  asciiBytes,
+  bytesOfHash,
+  hexOf,
+  joinBytes,
+  KeyedHash,
+  must,
+  sha256,
+} from '@shardnet/protocol/primitives'
+import { dealIdOf, type DealTerms } from '@shardnet/protocol/wire'
+import { accountsOfShard } from '../../../src/config/accounts.ts'
+import { codecs } from './codecs.ts'
+import {
+  accountTable,
+  ACCOUNTS_PER_SHARD,
+  fixedAccount,
+  fixedHash,
+  networkId,
+  SHARDS,
+  signWith,
+} from './fixed-testnet.ts'
+import { encodeSignedPledge, type SignedPledge } from './pledge-codec.ts'
+import {
+  digestOf,
+  domainOf,
+  refusedOf,
+  vectorOf,
+  withByte,
+  type DigestVector,
+  type VectorFile,
+} from './vector-file.ts'
+
+const payers = [fixedAccount(0, 0), fixedAccount(0, 1)]
+const terms: DealTerms = {
+  payers: payers.map(({ address }, index) => ({ address, amount: 10 + index })),
+  payees: [{ address: fixedAccount(1, 0).address, amount: 21 }],
+  deadline: 200,
+  firstNonce: 3,
+  payload: asciiBytes('hello'),
+}
+const id = dealIdOf(bytesOfHash(networkId), terms)
+
+function signedBytesOf(pledge: SignedPledge): Uint8Array {
+  return joinBytes([bytesOfHash(networkId), encodeSignedPledge(pledge).subarray(0, -64)])
+}
+
+const pledges = payers.map(({ slot, key, seed }, index): SignedPledge => {
+  const header = { payerSlot: slot, payerKey: key, nonce: 3 + index, validUntil: 100, fee: 100 }
+  const unsigned = { ...header, terms, index, signature: new Uint8Array(64) }
+  return { ...unsigned, signature: signWith(seed, signedBytesOf(unsigned)) }
+})
+const first = must(pledges[0], 'pledge 0')
+const bytes = encodeSignedPledge(first)
+const deposit = {
+  kind: 2,
+  index: 0,
+  source: 0,
+  deadline: terms.deadline,
+  tag: first.signature.subarray(0, 8),
+  nonce: first.nonce,
+  from: fixedAccount(0, 0).address,
+  to: id,
+  amount: 10,
+}
+
+/** docs/vectors/deal.json */
+export function dealVectors(): VectorFile {
+  const preimage = [
+    domainOf('shardnet/deal/v1'),
+    bytesOfHash(networkId),
+    Uint8Array.of(1, 2),
+    bytes.subarray(64, -64),
+  ]
+  const lastBytes = hexOf(sha256(joinBytes(preimage)).subarray(30))
+  const twice = { ...terms, payers: terms.payers.map((one) => ({ ...one, address: deposit.from })) }
+  return {
+    about:
+      'A deal of accounts 0 and 1 of shard 0, and the pot that its pledge 0 opens in that shard at height 1.',
+    vectors: [
+      ...pledges.map((pledge) => vectorOf(`pledge ${pledge.index}`, 'pledge', pledge)),
+      vectorOf('a deposit of pledge 1', 'outboxMessage', { ...deposit, index: 1 }),
+    ],
+    digests: [
+      digestOf(
+        'deal id behind its slot, and 2 more bytes',
+        hexOf(id).slice(4) + lastBytes,
+        preimage,
+      ),
+      ...potDigests(),
+    ],
+    signatures: pledges.map((pledge) => ({
+      name: `pledge ${pledge.index}`,
+      scheme: 'ed25519',
+      keys: [hexOf(pledge.payerKey)],
+      message: hexOf(signedBytesOf(pledge)),
+      signature: hexOf(pledge.signature),
+    })),
+    refused: [
+      refusedOf('one payer', 'pledge', withByte(bytes, 61, 1)),
+      refusedOf('the index of another payer', 'pledge', withByte(bytes, 62, 1)),
+      refusedOf('a reserved byte', 'pledge', withByte(bytes, 63, 1)),
+      refusedOf('sums that differ', 'pledge', withByte(bytes, 103, 22)),
+      refusedOf('pledge 0 with another nonce', 'pledge', withByte(bytes, 47, 4)),
+      refusedOf('one payer twice', 'pledge', encodeSignedPledge({ ...first, terms: twice })),
+    ],
+  }
+}
+
+/** Each preimage is put together from the digest before it; the last digest is the ledger's. */
+function potDigests(): DigestVector[] {
+  const digests: DigestVector[] = []
+  const hashOf = (name: string, ...parts: Uint8Array[]): Uint8Array => {
+    const digest = sha256(joinBytes(parts))
+    digests.push(digestOf(name, hexOf(digest), parts))
+    return digest
+  }
+  const parties = [Uint8Array.of(1, 2), bytes.subarray(64, 104), bytes.subarray(116, 196)]
+  const pot = joinBytes([...parties, codecs.outboxMessage.encode(deposit)])
+  const leaf = hashOf('leaf of the pot', domainOf('shardnet/pot/v1'), pot)
+  const group = hashOf('group 0', domainOf('shardnet/pot-group/v1'), leaf, new Uint8Array(31 * 32))
+  const root = hashOf('root of the pots', domainOf('shardnet/pots/v1'), group)
+  const ledger = Ledger.genesis(
+    { networkId, shard: 0, shards: SHARDS, outboxWindow: 16, accountsMax: ACCOUNTS_MAX },
+    accountsOfShard(accountTable, ACCOUNTS_PER_SHARD, 0),
+    1_000,
+    new KeyedHash(1, 2),
+  )
+  const batches = [{ author: 0, sequence: 1, digest: fixedHash('batch'), body: bytes }]
+  const block = { height: 1, view: 1, hash: fixedHash('block'), timeMs: 1, isClosing: false }
+  const { roots } = ledger.executeBlock({ ...block, imports: [], batches })
+  const pair = must(ledger.pairAt(1, 1), 'the pair with shard 1')
+  const pairLeaf = sha256(joinBytes([domainOf('shardnet/pair/v1'), codecs.pairState.encode(pair)]))
+  return [...digests, digestOf('outbox root', roots.outbox, [root, pairLeaf])]
+}

@@ -1,0 +1,76 @@
+import * as fc from 'fast-check'
+import type { Decoded } from '@shardnet/protocol/primitives'
+import {
+  addressOf,
+  arenaOf,
+  checkForm,
+  decodePledge,
+  encodePledge,
+  type DealTerms,
+  type HeaderFields,
+} from '@shardnet/protocol/wire'
+import { networkId } from './fixed-testnet.ts'
+import { formRules } from './transfer-codec.ts'
+
+/** A pledge with its signature, as its bytes stand for it. */
+export interface SignedPledge extends Omit<HeaderFields, 'networkId'> {
+  readonly terms: DealTerms
+  readonly index: number
+  readonly signature: Uint8Array
+}
+
+export function decodeSignedPledge(bytes: Uint8Array): Decoded<SignedPledge> {
+  const verdict = checkForm(arenaOf(bytes), 0, formRules)
+  if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
+  if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
+  if (bytes[1] !== 5) return { kind: 'malformed', reason: 'no pledge' }
+  const { view } = arenaOf(bytes)
+  const header = {
+    payerSlot: view.getUint16(2),
+    payerKey: bytes.slice(8, 40),
+    nonce: Number(view.getBigUint64(40)),
+    validUntil: view.getUint32(48),
+    fee: view.getUint32(52),
+  }
+  return {
+    kind: 'value',
+    value: { ...header, ...decodePledge(bytes), signature: bytes.slice(-64) },
+  }
+}
+
+export function encodeSignedPledge({ signature, ...fields }: SignedPledge): Uint8Array {
+  const bytes = encodePledge({ networkId, ...fields }, fields)
+  bytes.set(signature, bytes.length - signature.length)
+  return bytes
+}
+
+const u32 = fc.nat(0xffff_ffff)
+const bytesOf = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
+const party = fc.record({ address: bytesOf(32), amount: fc.integer({ min: 1, max: 2 ** 40 }) })
+
+/** Any pledge of shard 0. Its payees get what its payers pay, in the reverse order. */
+export const pledge: fc.Arbitrary<SignedPledge> = fc
+  .record({
+    payerSlot: fc.nat(32_767),
+    payerKey: bytesOf(32),
+    nonce: fc.nat(2 ** 53 - 65),
+    validUntil: u32,
+    fee: u32,
+    signature: bytesOf(64),
+    others: fc.uniqueArray(party, {
+      minLength: 1,
+      maxLength: 15,
+      selector: ({ address }) => address.join(),
+    }),
+    place: fc.nat(15),
+    deadline: u32,
+    payload: fc.uint8Array({ maxLength: 40 }),
+  })
+  .map(({ others, place, deadline, payload, ...header }) => {
+    const index = Math.min(place, others.length)
+    const own = { address: addressOf(header.payerSlot, header.payerKey), amount: 7 }
+    const payers = others.map((other) => ({ ...other })).toSpliced(index, 0, own)
+    const firstNonce = index === 0 ? header.nonce : deadline
+    const terms = { payers, payees: payers.toReversed(), deadline, firstNonce, payload }
+    return { ...header, terms, index }
+  })
