@@ -20,6 +20,7 @@ const steps = [
         ['e2e/chaos/main.ts', '--play', 'hostile-clients'],
         ['e2e/chaos/main.ts', '--play', 'hostile-member'],
         ['e2e/chaos/main.ts', '--play', 'epochs', '--epochs', '200'],
+        ['e2e/chaos/main.ts', '--play', 'deals'],
         ['e2e/main.ts', '--exhaustive'],
       ]
     : []),

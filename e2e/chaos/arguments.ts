@@ -2,7 +2,7 @@ import { parseArgs } from 'node:util'
 import { durationMs, FaultPlan } from '@shardnet/operator/api'
 import { ATTACKS } from './attack/attack-result.ts'
 
-const PLAYS = [...ATTACKS, 'epochs'] as const
+const PLAYS = [...ATTACKS, 'epochs', 'deals'] as const
 type Play = (typeof PLAYS)[number]
 
 /** What a run is told. */
@@ -38,6 +38,7 @@ fails their disks; then holds the client's ledger against the files. A play atta
   --play hostile-clients   floods of wrong signatures, deep JSON, idle connections, subscriptions, costly requests
   --play hostile-member    one of the four abuses its key: false blocks and answers, batches of nobody, floods
   --play epochs            no attack: 2 shards with the smallest disks prune their logs, validators lose their disks and join
+  --play deals             no attack: 3 shards with 20 % deals; all are killed, and one stands still beyond the deadlines
 
   --seed N     seed of schedule and load (default: drawn, and printed)
   --for TIME   how long at least, such as 3m (default); below 3m it is the short form, which does not count as a run;
@@ -73,7 +74,7 @@ export function chaosArguments(words: readonly string[]): ChaosArguments | null 
     seed: seed ?? Math.floor(Math.random() * SEED_MAX),
     lengthMs: lengthMs ?? (play === null ? 180_000 : 45_000),
     json: typeof json === 'string' ? json : null,
-    rate: rate ?? (play === null || play === 'epochs' ? 120 : 400),
+    rate: rate ?? (ATTACKS.some((name) => name === play) ? 400 : 120),
   }
 }
 

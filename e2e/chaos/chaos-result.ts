@@ -31,6 +31,8 @@ export interface CheckedFigures {
   readonly validatorsRead: number
   readonly cellOperations: number
   readonly cellsJudged: number
+  /** Absent from a run without deals. */
+  readonly deals?: { readonly sent: number; readonly paid: number }
   /** Where the replay began, and the client's transactions below that; absent from the genesis. */
   readonly pruned?: { readonly replayedFrom: string; readonly transactions: number }
 }
@@ -125,7 +127,7 @@ export function resultText(result: ChaosResult): string {
     `Faults that happened: ${faults}.`,
     checked === null
       ? 'Nothing was checked.'
-      : `Transactions: ${checked.sent} sent, ${checked.acknowledged} acknowledged, ${checked.committed} seen committed, ${checked.foundInFiles} found in the files of ${checked.validatorsRead} validators (${checked.blocks} blocks). Cells: ${checked.cellOperations} operations on ${checked.cellsJudged} cells judged.`,
+      : `Transactions: ${checked.sent} sent, ${checked.acknowledged} acknowledged, ${checked.committed} seen committed, ${checked.foundInFiles} found in the files of ${checked.validatorsRead} validators (${checked.blocks} blocks). Cells: ${checked.cellOperations} operations on ${checked.cellsJudged} cells judged. Deals: ${checked.deals?.sent ?? 0} sent, ${checked.deals?.paid ?? 0} paid.`,
     ...prunedLines(checked),
     `Killed proposer, longest time without a block until its turn is over: ${spreadText(recovery.killedProposerLongestGap)}`,
     `Killed validator to in sync: ${spreadText(recovery.restartedToInSync)}`,

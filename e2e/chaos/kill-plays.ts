@@ -42,7 +42,10 @@ export async function killProposer({ shard }: Step, { testnet }: StepTools): Pro
   }
 }
 
-export async function killAll(_step: Step, { testnet }: StepTools): Promise<StepOutcome> {
+export async function killAll(
+  _step: Step | null,
+  { testnet }: Pick<StepTools, 'testnet'>,
+): Promise<StepOutcome> {
   const { validators } = await testnet.status()
   const shards = [...new Set(validators.map(({ shard }) => shard))]
   await testnet.put({ action: 'kill', selector: { all: true } })

@@ -1,22 +1,19 @@
 import { readFileSync } from 'node:fs'
-import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
+import { hashOfBytes, must, Random } from '@shardnet/protocol/primitives'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { CellLoad } from './cell-load.ts'
+import { DealLoad } from './deal-load.ts'
 import { judgeCells } from './judge-cells.ts'
 import { LedgerClient } from './ledger-client.ts'
 import type { SigningNetwork } from './signer.ts'
-import {
-  nameOf,
-  type Seat,
-  StuckError,
-  type TestnetUnderChaos,
-  WAIT_MS_MAX,
-} from './testnet-under-chaos.ts'
+import { nameOf, type Seat, StuckError, type TestnetUnderChaos } from './testnet-under-chaos.ts'
 import { TransferLoad } from './transfer-load.ts'
 import { verifyFiles } from './verify.ts'
 import type { CheckedFigures } from './chaos-result.ts'
 
 const CROSS_SHARD = 0.3
+const IN_FLIGHT_METRIC = 'shardnet_crossshard_outbox_in_flight'
+export const POTS_METRIC = 'shardnet_ledger_pots'
 
 /** How the honest load works. */
 export interface LedgerLoadOptions {
@@ -27,21 +24,25 @@ export interface LedgerLoadOptions {
   readonly faulty: readonly Seat[]
   /** Validators that may lose what they acknowledged; by default the faulty ones. */
   readonly forgetful?: readonly Seat[]
+  /** A fifth of the rate are deals. Needs two shards or more. */
+  readonly hasDeals?: boolean
 }
 
 /**
- * An honest client with a ledger of what it was told: it transfers, uses cells, and in the end
- * holds the files against its ledger.
+ * An honest client with a ledger of what it was told: it transfers, makes deals, uses cells, and in
+ * the end holds the files against its ledger.
  */
 export class LedgerLoad {
   readonly client: LedgerClient
   readonly #faulty: readonly Seat[]
   readonly #transfers: TransferLoad
   readonly #cells: CellLoad
+  readonly #deals: DealLoad | null
+  #dealVerdict: Awaited<ReturnType<DealLoad['judge']>> | null = null
 
   constructor(
     status: TestnetStatus,
-    { seed, rate, faulty, forgetful = faulty }: LedgerLoadOptions,
+    { seed, rate, faulty, forgetful = faulty, hasDeals = false }: LedgerLoadOptions,
   ) {
     const { validators } = status
     const shards = 1 + Math.max(...validators.map(({ shard }) => shard))
@@ -53,11 +54,15 @@ export class LedgerLoad {
       random: new Random(seed, 'client'),
     })
     const shared = { client: this.client, network: signingNetworkOf(status), shards }
+    const balance = Number(must(status.network, 'a network').accounts.balance)
+    const random = new Random(seed, 'deals')
+    this.#deals = hasDeals ? new DealLoad({ ...shared, random, balance }) : null
     this.#transfers = new TransferLoad({
       ...shared,
       seed,
       rate,
       crossShard: CROSS_SHARD,
+      deals: this.#deals,
     })
     this.#cells = new CellLoad({ ...shared, random: new Random(seed, 'cells') })
   }
@@ -80,8 +85,8 @@ export class LedgerLoad {
   }
 
   /**
-   * Ends the sending; waits until everything that was sent is committed and these validators are in
-   * sync.
+   * Ends the sending; waits until everything that was sent is committed, no pot is left, and these
+   * validators are in sync. Then it reads what the deals paid.
    * @throws {StuckError} when it does not come to that.
    */
   async comeToRest(testnet: TestnetUnderChaos, seats: readonly Seat[]): Promise<void> {
@@ -90,8 +95,24 @@ export class LedgerLoad {
     const isAll = (): Promise<boolean> => Promise.resolve(this.client.underWay === 0)
     await testnet.until('everything sent is committed', isAll, left)
     for (const seat of seats) await testnet.untilInSync(seat)
-    await untilCredited(testnet, seats)
+    // Deposits arrive, their pots end, and what those pay arrives.
+    for (const metric of [IN_FLIGHT_METRIC, POTS_METRIC, IN_FLIGHT_METRIC])
+      await untilZero(testnet, seats, metric)
     for (const seat of seats) await testnet.untilInSync(seat)
+    const faulty = new Set(this.#faulty.map(nameOf))
+    const honest = await validatorsAt(
+      testnet,
+      seats.filter((seat) => !faulty.has(nameOf(seat))),
+    )
+    const balanceOf = (shard: number, address: string) =>
+      testnet.balanceOf(
+        must(
+          honest.find((one) => one.shard === shard),
+          'a validator',
+        ),
+        address,
+      )
+    this.#dealVerdict = (await this.#deals?.judge(balanceOf)) ?? null
   }
 
   /** Holds everything that the client was told against the files of the stopped validators. */
@@ -101,7 +122,9 @@ export class LedgerLoad {
     const { client } = this
     const { violations, ...found } = await verifyFiles(last, client.entries, this.#faulty)
     const cells = judgeCells(this.#cells.histories)
+    const deals = this.#dealVerdict
     return {
+      ...(deals === null ? {} : { deals: { sent: deals.sent, paid: deals.paid } }),
       sent: client.entries.length,
       acknowledged: client.acknowledged,
       committed: client.committed,
@@ -111,6 +134,7 @@ export class LedgerLoad {
       violations: [
         ...violations,
         ...cells.violations,
+        ...(deals?.violations ?? []),
         ...this.#cells.problems,
         ...client.refusals.map((refusal) => `an honest client was refused: ${refusal}`),
       ],
@@ -134,13 +158,19 @@ export function signingNetworkOf({
   }
 }
 
-/** Messages between the shards have arrived when none is in flight. */
-async function untilCredited(testnet: TestnetUnderChaos, seats: readonly Seat[]): Promise<void> {
+async function validatorsAt(testnet: TestnetUnderChaos, seats: readonly Seat[]) {
   const names = new Set(seats.map(nameOf))
-  await testnet.until(`no message is in flight, within ${WAIT_MS_MAX / 1_000} s`, async () => {
-    const { validators } = await testnet.status()
-    const asked = validators.filter((each) => names.has(nameOf(each)))
-    const inFlight = await Promise.all(asked.map((each) => testnet.inFlight(each)))
-    return inFlight.every((count) => count === 0)
+  return (await testnet.status()).validators.filter((each) => names.has(nameOf(each)))
+}
+
+function untilZero(
+  testnet: TestnetUnderChaos,
+  seats: readonly Seat[],
+  metric: string,
+): Promise<void> {
+  return testnet.until(`${metric} is 0`, async () => {
+    const asked = await validatorsAt(testnet, seats)
+    const values = await Promise.all(asked.map((each) => testnet.metric(each.httpAddress, metric)))
+    return values.every((value) => value === 0)
   })
 }

@@ -42,6 +42,10 @@ async function play(given: ChaosArguments, say: (line: string) => void, signal: 
     say(`epochs with seed ${seed}: 2 shards x 4 validators`)
     return (await import('./epochs/epoch-run.ts')).runEpochs(given, say, signal)
   }
+  if (attack === 'deals') {
+    say(`deals with seed ${seed}: 3 shards x 4 validators`)
+    return (await import('./deal-run.ts')).runDeals(given, say, signal)
+  }
   const [name, shards] = attack === null ? ['Chaos', '2 shards'] : [attack, '1 shard']
   say(`${name} with seed ${seed} for ${lengthMs / 1_000} s: ${shards} x 4 validators`)
   if (attack === null) {

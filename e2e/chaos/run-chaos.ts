@@ -107,7 +107,7 @@ export class ChaosRun {
   async #underLoad(launched: LaunchedTestnet, status: TestnetStatus): Promise<CheckedFigures> {
     const testnet = new TestnetUnderChaos(this.#place(), launched.name, this.#signal)
     const { seed, rate } = this.#given
-    const load = new LedgerLoad(status, { seed, rate, faulty: this.#forgetful })
+    const load = new LedgerLoad(status, { seed, rate, faulty: this.#forgetful, hasDeals: true })
     load.start()
     const ends = new EndWatch(testnet, (violation) => void this.#violations.push(violation))
     try {

@@ -3,7 +3,13 @@ import { AccountSigner, slotOf } from '@shardnet/node/client'
 import { ACCOUNT_ROW_BYTES, accountSeed, accountsOfShard } from '@shardnet/node/config'
 import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
 import { type Hash, hexOf } from '@shardnet/protocol/primitives'
-import { type CellOperation, SIGNATURE_BYTES, TAG_BYTES } from '@shardnet/protocol/wire'
+import {
+  type CellOperation,
+  type Pledge,
+  PLEDGE_FEE,
+  SIGNATURE_BYTES,
+  TAG_BYTES,
+} from '@shardnet/protocol/wire'
 
 const KEY_BYTES = 32
 
@@ -43,6 +49,10 @@ export class Payer {
     this.#signer = new AccountSigner(network.networkId, seed, slotOf(this.address))
   }
 
+  get nextNonce(): number {
+    return this.#nonce
+  }
+
   /** The key of a named cell in this account's slot. */
   cell(name: string): Uint8Array {
     return this.#signer.ownCell(name)
@@ -52,6 +62,12 @@ export class Payer {
   transfer(payee: Uint8Array, validUntil: number, nonce = this.#nonce++): SignedTransaction {
     const terms = { nonce, validUntil, fee: 1 }
     return signed(this.#signer.transfer(terms, [{ address: payee, amount: 1 }]))
+  }
+
+  /** This account's part of a deal. */
+  pledge(pledge: Pledge, validUntil: number): SignedTransaction {
+    const terms = { nonce: this.#nonce++, validUntil, fee: PLEDGE_FEE }
+    return signed(this.#signer.pledge(terms, pledge))
   }
 
   /** An operation on a cell of this account's shard. */

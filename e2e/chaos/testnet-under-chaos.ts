@@ -226,9 +226,21 @@ export class TestnetUnderChaos {
     })
   }
 
-  /** Messages to other shards that a validator knows no end of; null when it does not answer. */
-  inFlight({ httpAddress }: Pick<ValidatorStatus, 'httpAddress'>): Promise<number | null> {
-    return this.metric(httpAddress, 'shardnet_crossshard_outbox_in_flight')
+  /** 0 without such an account. The validator is asked until it answers. */
+  balanceOf(
+    { httpAddress }: Pick<ValidatorStatus, 'httpAddress'>,
+    address: string,
+  ): Promise<number> {
+    const client = new RpcClient(httpAddress)
+    const ask = async (): Promise<number> => {
+      const account = await client.call(
+        'shardnet_getAccount',
+        { address },
+        { timeoutMs: ANSWER_MS },
+      )
+      return Number(account?.balance ?? 0)
+    }
+    return this.poll(`the balance of ${address}`, () => orNull(ask()))
   }
 
   /** Sum of a metric over its labels; null when there is no answer, or it is not in it. */

@@ -1,4 +1,5 @@
 import { NonceTracker, PaymentSource } from '@shardnet/load-generator'
+import type { DealLoad } from './deal-load.ts'
 import type { LedgerClient } from './ledger-client.ts'
 import { Payer, type SigningNetwork } from './signer.ts'
 
@@ -12,6 +13,8 @@ export interface TransferLoadOptions {
   readonly rate: number
   /** Share of transfers that go to another shard. */
   readonly crossShard: number
+  /** Makes every fifth transaction a deal; null for transfers alone. */
+  readonly deals: Pick<DealLoad, 'create'> | null
 }
 
 /** Accounts of each shard that pay transfers, from the first. */
@@ -19,6 +22,7 @@ export const TRANSFER_PAYERS = 96
 /** Of the 64 nonces of a window; the rest is for those that come back late. */
 const IN_FLIGHT_MAX = 24
 const VALID_FOR_HEIGHTS = 9_000
+const DEAL_ONE_IN = 5
 const TICK_MS = 25
 
 /** Transfers of one token at a steady rate, as far as the payers' nonce windows let them. */
@@ -30,6 +34,7 @@ export class TransferLoad {
   #timer: NodeJS.Timeout | null = null
   #lastMs = 0
   #credit = 0
+  #turn = 0
 
   constructor(options: TransferLoadOptions) {
     const { network, shards, seed, crossShard } = options
@@ -65,7 +70,8 @@ export class TransferLoad {
   }
 
   #create(): void {
-    const { client } = this.#options
+    const { client, deals } = this.#options
+    if (deals !== null && ++this.#turn % DEAL_ONE_IN === 0) return deals.create()
     const { payerShard, payerIndex, payeeShard, payeeIndex } = this.#source.next()
     const account = payerShard * TRANSFER_PAYERS + payerIndex
     const payer = this.#payers[account]

@@ -64,7 +64,13 @@ async function underLoad(
   const status = await testnet.status()
   const problems: string[] = []
   const disk = new DiskWatch((await testnet.validator(WITNESS)).dataDirectory)
-  const load = new LedgerLoad(status, { seed, rate, faulty: [], forgetful: [WIPED] })
+  const load = new LedgerLoad(status, {
+    seed,
+    rate,
+    faulty: [],
+    forgetful: [WIPED],
+    hasDeals: true,
+  })
   const ends = new EndWatch(testnet, (violation) => void problems.push(violation))
   const story = new EpochStory(testnet, ends, say)
   const { removals } = disk
@@ -112,6 +118,7 @@ function textOf(
   return [
     `Log and snapshots after ${removals.length} removals: ${kilobytes[0] ?? 0} kB at the first, ${Math.max(0, ...kilobytes)} kB at most, ${kilobytes.at(-1) ?? 0} kB at the last.`,
     `Transactions: ${checked.acknowledged} acknowledged, ${checked.committed} committed, ${checked.foundInFiles} of them in the ${checked.blocks} blocks that were replayed.`,
+    `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid.`,
     ...(violations.length > 0 ? verdict : ['CLEAN']),
   ].join('\n')
 }

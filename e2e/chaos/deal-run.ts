@@ -1,0 +1,105 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Testnet } from '@shardnet/operator/api'
+import { launchTestnet, type LaunchedTestnet } from '@shardnet/operator/local'
+import type { ChaosArguments } from './arguments.ts'
+import { commitOfClone } from './commit.ts'
+import { DEADLINE_HEIGHTS } from './deal-load.ts'
+import { EndWatch } from './end-watch.ts'
+import { killAll } from './kill-plays.ts'
+import { LedgerLoad, POTS_METRIC } from './ledger-load.ts'
+import { StuckError, TestnetUnderChaos } from './testnet-under-chaos.ts'
+
+const STILL_SHARD = 1
+
+const document = Testnet.parse({
+  apiVersion: 'shardnet.dev/v1alpha1',
+  kind: 'Testnet',
+  metadata: { name: 'deals' },
+  spec: { shards: 3, validatorsPerShard: 4, genesis: { accountsPerShard: 256 } },
+})
+
+type Say = (line: string) => void
+
+/** Three shards under load with deals: all are killed, and one stands still beyond the deadlines. */
+export async function runDeals(given: ChaosArguments, say: Say, signal: AbortSignal) {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-deals-'))
+  const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts') }
+  const launched = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
+  let isKept = true
+  try {
+    await launched.waitUntilReady(signal)
+    const testnet = new TestnetUnderChaos(place, launched.name, signal)
+    const { violations, ...checked } = await underLoad(launched, testnet, given, say)
+    isKept = violations.length > 0
+    const run = { format: 1, play: 'deals', seed: given.seed, commit: commitOfClone() }
+    const text = [
+      `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
+      `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid.`,
+      ...(isKept ? ['VIOLATION:', ...violations.slice(0, 20), `Kept in ${folder}`] : ['CLEAN']),
+    ].join('\n')
+    return { result: { ...run, checked, violations, missing: [] }, text }
+  } finally {
+    await launched.stop()
+    if (!isKept || signal.aborted) rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+async function underLoad(
+  launched: LaunchedTestnet,
+  testnet: TestnetUnderChaos,
+  { seed, rate }: ChaosArguments,
+  say: Say,
+) {
+  const status = await testnet.status()
+  const problems: string[] = []
+  const load = new LedgerLoad(status, { seed, rate, faulty: [], hasDeals: true })
+  const ends = new EndWatch(testnet, (violation) => void problems.push(violation))
+  load.start()
+  try {
+    await play(testnet, ends, say)
+    await load.comeToRest(testnet, status.validators)
+  } catch (error) {
+    if (!(error instanceof StuckError)) throw error
+    problems.push(error.message)
+  } finally {
+    load.close()
+    await ends.close()
+  }
+  const last = await testnet.status()
+  await launched.stop()
+  say('Reading the files of all validators')
+  const checked = await load.verify(last)
+  return { ...checked, violations: [...problems, ...checked.violations] }
+}
+
+async function play(testnet: TestnetUnderChaos, ends: EndWatch, say: Say): Promise<void> {
+  const witness = { shard: 0, validator: 0 }
+  const pots = async () =>
+    testnet.metric((await testnet.validator(witness)).httpAddress, POTS_METRIC)
+  await untilHigher(testnet, 0, DEADLINE_HEIGHTS)
+  say(
+    `Killing all, with ${await testnet.poll('pots', async () => (await pots()) || null)} pots open`,
+  )
+  const kills = { killsOfEach: 1, killsOfAll: Infinity, sentence: null }
+  const release = ends.expect({ shard: null, validator: null, ...kills })
+  await killAll(null, { testnet })
+  release()
+  await untilHigher(testnet, 0, DEADLINE_HEIGHTS)
+  const selector = { shards: [STILL_SHARD] }
+  const { id } = await testnet.put({ action: 'pause', for: '2h', selector })
+  await untilHigher(testnet, 0, 2 * DEADLINE_HEIGHTS)
+  if ((await testnet.heightOf(STILL_SHARD)) > 0) throw new StuckError('the paused shard answers')
+  say(`Shard ${STILL_SHARD} stood still for two deadlines; shard 0 has ${await pots()} pots`)
+  await testnet.clear(id)
+  await testnet.until('the shard answers', async () => (await testnet.heightOf(STILL_SHARD)) > 0)
+  await untilHigher(testnet, STILL_SHARD, DEADLINE_HEIGHTS)
+}
+
+async function untilHigher(testnet: TestnetUnderChaos, shard: number, by: number): Promise<void> {
+  let height = await testnet.poll('a height', async () => (await testnet.heightOf(shard)) || null)
+  const target = height + by
+  const isReached = async () => (height = await testnet.heightOf(shard)) >= target
+  await testnet.until(`shard ${shard} reaches height ${target}`, isReached, () => `(${height})`)
+}
