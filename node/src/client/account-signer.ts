@@ -4,7 +4,10 @@ import {
   cellKeyOf,
   encodeCellTransaction,
   type CellOperation,
+  type DealTerms,
+  encodePledge,
   encodeTransfer,
+  NONCE_WINDOW,
   SIGNATURE_BYTES,
   type Payee,
 } from '@shardnet/protocol/wire'
@@ -28,6 +31,17 @@ export function slotOf(address: Uint8Array): number {
   return ((address[0] ?? 0) << 8) | (address[1] ?? 0)
 }
 
+/** The first nonce of an account's window that no executed transaction has used. */
+export function freeNonceOf(account: {
+  readonly nonceBase: number
+  readonly nonceBitmap: bigint
+}): number {
+  for (let offset = 0; offset < NONCE_WINDOW; offset++) {
+    if (((account.nonceBitmap >> BigInt(offset)) & 1n) === 0n) return account.nonceBase + offset
+  }
+  return account.nonceBase
+}
+
 /**
  * Makes signed transactions of one account: bytes for `RpcClient.sendTransaction` or a stream's
  * `submit`.
@@ -36,7 +50,7 @@ export class AccountSigner {
   /** The account's ed25519 key. */
   readonly key: Uint8Array
   readonly slot: number
-  readonly #networkId: Hash
+  readonly networkId: Hash
   readonly #networkBytes: Uint8Array
   readonly #privateKey: KeyObject
 
@@ -46,7 +60,7 @@ export class AccountSigner {
    */
   constructor(networkId: Hash, seed: Uint8Array, slot: number) {
     this.slot = slot
-    this.#networkId = networkId
+    this.networkId = networkId
     this.#networkBytes = bytesOfHash(networkId)
     const der = Buffer.concat([SEED_PREFIX, seed])
     this.#privateKey = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' })
@@ -63,13 +77,21 @@ export class AccountSigner {
     return this.#signed(encodeCellTransaction({ ...this.#headerOf(terms), operation }))
   }
 
+  /** A pledge as it is given; `signPledge` finds the index and checks it first. */
+  pledge(
+    terms: Omit<TransactionTerms, 'payload'>,
+    pledge: { readonly terms: DealTerms; readonly index: number },
+  ): Uint8Array {
+    return this.#signed(encodePledge(this.#headerOf(terms), pledge))
+  }
+
   /** The key of a named cell in the account's own slot, which is always of its shard. */
   ownCell(name: string): Uint8Array {
     return cellKeyOf(this.slot, Buffer.from(name))
   }
 
   #headerOf({ nonce, validUntil, fee, payload = NO_PAYLOAD }: TransactionTerms) {
-    const payer = { networkId: this.#networkId, payerSlot: this.slot, payerKey: this.key }
+    const payer = { networkId: this.networkId, payerSlot: this.slot, payerKey: this.key }
     return { ...payer, nonce, validUntil, fee, payload }
   }
 

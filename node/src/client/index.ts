@@ -5,9 +5,20 @@
 export { AdminCallError, AdminClient } from './admin-client.ts'
 export { LINK_RULE_MS_MAX, type LinkRule, type LinkRuleOrder } from './link-rule.ts'
 export { verifyCellProof, type CellProof, type CellVerdict } from '@shardnet/protocol/ledger'
-export { AccountSigner, slotOf, type TransactionTerms } from './account-signer.ts'
+export { AccountSigner, freeNonceOf, slotOf, type TransactionTerms } from './account-signer.ts'
+export type { OutcomeQuestion } from './agreement.ts'
 export { decodeCellProof } from './cell-proof.ts'
 export { commitProblemOf, type ProofProblem, trustOf } from './commit-proof.ts'
+export {
+  awaitDecision,
+  createDeal,
+  type Deal,
+  type DealDecision,
+  DealError,
+  type DealOrder,
+  type PledgeOptions,
+  signPledge,
+} from './deal.ts'
 export {
   fetchTrust,
   type ProofSource,
@@ -16,12 +27,7 @@ export {
   verifyCell,
   verifyTransaction,
 } from './light-client.ts'
-export {
-  agreedOutcome,
-  awaitOutcome,
-  type OutcomeQuestion,
-  type TransactionOutcome,
-} from './outcome.ts'
+export { agreedOutcome, awaitOutcome, type TransactionOutcome } from './outcome.ts'
 export {
   decodeTransactionProof,
   verifyTransactionProof,

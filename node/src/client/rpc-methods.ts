@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { TRANSACTION_BYTES_MAX } from '@shardnet/protocol/wire'
 import { GenesisDocument } from '../config/genesis-document.ts'
+import { dealMethods, dealOfPledge } from './deal-methods.ts'
 import { proofMethods } from './proof-methods.ts'
 import { amount, bits, bytes32, bytesUpTo, hash, hex, listOf, whole } from './rpc-shapes.ts'
 
@@ -164,6 +165,7 @@ const methods = {
           read: hex
             .nullable()
             .describe('what a `get` that ended OK read, empty: no such cell; null for all others'),
+          deal: dealOfPledge(),
           receipt: hex
             .nullable()
             .describe(
@@ -174,6 +176,7 @@ const methods = {
         .describe('null when this validator does not know it'),
     ),
   },
+  ...dealMethods,
   shardnet_getBlock: {
     text: 'A committed block with everything that it orders ([its fields](wire-format.md#block)).',
     example: '{"height":5}',
@@ -250,7 +253,9 @@ export const subscriptionMethods = {
           height: whole,
           blockHash: hash,
           digest: hash.describe('of the event'),
-          event: hex.describe('a [commit event](wire-format.md#commit-event)'),
+          event: hex.describe(
+            'a [commit event](wire-format.md#commit-event), with results, credits and the decisions of deals',
+          ),
         }),
       ),
       prepared: z.lazy(() => z.object({ height: whole, view: whole, blockHash: hash })),

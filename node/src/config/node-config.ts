@@ -43,7 +43,7 @@ export const NodeConfig = z
           .enum(['auto', 'full', 'lean'])
           .default('auto')
           .describe(
-            'Series at /metrics: all of them, or at most 40 for large networks. auto: lean above 1,000 validators, where seat 0 of each shard stays full.',
+            'Series at /metrics: all of them, or at most 46 for large networks. auto: lean above 1,000 validators, where seat 0 of each shard stays full.',
           ),
       })
       .prefault({}),

@@ -73,7 +73,10 @@ export type ProtocolParameters = z.infer<typeof ProtocolParameters>
 /** The parameters of a document that names none. */
 export const DEFAULT_PROTOCOL: ProtocolParameters = ProtocolParameters.parse({})
 
-/** Length of a transfer with the given payload and as many payees as it may have. */
+/**
+ * Length of a transfer with the given payload and as many payees as it may have. A pledge may be
+ * longer; the admission queue refuses one that fits no batch.
+ */
 export function transferBytesMax(payloadBytesMax: number): number {
   return TRANSACTION_HEADER_BYTES + PAYEES_MAX * PAYEE_BYTES + payloadBytesMax + SIGNATURE_BYTES
 }

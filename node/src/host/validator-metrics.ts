@@ -3,7 +3,12 @@ import type { NodeSetup } from '../config/node-setup.ts'
 import { profileOf } from './metrics/profile.ts'
 import type { Effect, Note, BatchVerdict } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
-import { type BlockHeader, resultNameOf } from '@shardnet/protocol/wire'
+import {
+  type BlockHeader,
+  DECISION_NAMES,
+  decisionNameOf,
+  resultNameOf,
+} from '@shardnet/protocol/wire'
 import type { AdmissionObserver, AdmissionQueue } from './batches/admission-queue.ts'
 import type { Execution } from './chain/block-executor.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
@@ -74,6 +79,9 @@ export class ValidatorMetrics {
     this.metrics.onScrape(() => {
       const { replica, ledger } = chain
       handles.accounts.set(ledger.accountCount)
+      const pots = ledger.potSummary()
+      handles.pots.set(pots.count)
+      handles.potAge.set(pots.oldestAgeMs / 1000)
       handles.signatureCpuSeconds.total(signatures.cpuSeconds)
       handles.headerAge.set(this.#headerAges.median)
       handles.pendingTransactions.set(transactions.pending)
@@ -194,6 +202,11 @@ export class ValidatorMetrics {
     for (const [code, count] of executed.resultCounts.entries()) {
       if (count > 0) handles.results.add(count, { result: resultNameOf(code) })
     }
+    const decided = executed.event.decisions.map(({ code }) => decisionNameOf(code))
+    for (const decision of DECISION_NAMES) {
+      const count = decided.filter((name) => name === decision).length
+      if (count > 0) handles.decisions.add(count, { decision })
+    }
     handles.imports.add(imports.length)
     for (const { count } of executed.event.credits) handles.importedMessages.add(count)
   }
@@ -222,12 +235,13 @@ export class ValidatorMetrics {
       if (pair !== null) this.#outboxAges.note(other, height, pair.outSequence)
     if (!isCompared(height)) return
     const { handles } = this.metrics
-    const { balances, totalOut, totalIn } = ledger.supplyParts()
+    const { balances, pots, totalOut, totalIn } = ledger.supplyParts()
     const sent = totalOut.reduce((sum, amount) => sum + amount, 0n)
     const received = totalIn.reduce((sum, amount) => sum + amount, 0n)
     handles.comparedHeight.set(height)
     handles.comparedFingerprint.set(Number.parseInt(roots.state.slice(0, FINGERPRINT_DIGITS), 16))
-    handles.supply.set(Number(BigInt.asUintN(53, balances + sent - received)))
+    handles.supply.set(Number(BigInt.asUintN(53, balances + pots + sent - received)))
+    handles.potAmount.set(Number(pots))
     handles.sentAmount.total(Number(sent))
     handles.receivedAmount.total(Number(received))
   }

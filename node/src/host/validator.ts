@@ -16,6 +16,8 @@ import { AdmissionQueue } from './batches/admission-queue.ts'
 import { BlockExecutor, type Execution } from './chain/block-executor.ts'
 import { BodyCache } from './chain/body-cache.ts'
 import { ChainReader } from './chain/chain-reader.ts'
+import { DecisionBook } from './chain/decision-book.ts'
+import { decodeStoredEvent } from './chain/event-history.ts'
 import { executedInputOf } from './chain/final-block.ts'
 import { openChain, type OpenedChain } from './chain/opened-chain.ts'
 import { PeerAnswers } from './chain/peer-answers.ts'
@@ -55,6 +57,7 @@ export class Validator {
   readonly #bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
   readonly #ring = new CommitRing({ noticesMax: RING_NOTICES_MAX, bytesMax: RING_BYTES_MAX })
   readonly #live = new LiveStats()
+  readonly #decisions = new DecisionBook()
   readonly #receipts: ReceiptBook
   readonly #reader: ChainReader
   readonly #executor: BlockExecutor
@@ -194,7 +197,10 @@ export class Validator {
         { bytes: summary.tornBytes },
         'dropped a cut-off write at the end of the log',
       )
-    for (const notice of this.#chain.notices) this.#ring.push(notice)
+    for (const notice of this.#chain.notices) {
+      this.#ring.push(notice)
+      this.#decisions.add(decodeStoredEvent(notice.event))
+    }
     await this.#executor.catchUp()
     this.#snapshots.work()
     this.#logger.info(
@@ -305,6 +311,7 @@ export class Validator {
   #onExecuted(execution: Execution): void {
     const { executed, notice } = execution
     this.#receipts.add(execution)
+    this.#decisions.add(executed.event)
     this.#ring.push(notice)
     this.#chain.roots.add({ height: executed.height, roots: executed.roots })
     this.#chain.events.add(notice)
@@ -365,6 +372,7 @@ export class Validator {
       network: this.#network,
       reader: this.#reader,
       receipts: this.#receipts,
+      decisions: this.#decisions,
       ring: this.#ring,
       live: this.#live,
       joining: () => this.#snapshots.joining,

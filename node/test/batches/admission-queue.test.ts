@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto'
 import { after, test } from 'node:test'
+import { AccountSigner } from '../../src/client/account-signer.ts'
 import { refusalNameOf } from '../../src/client/refusal-code.ts'
 import { joinBytes, bytesOfHash, domainHash, sha256 } from '@shardnet/protocol/primitives'
 import { addressOf, encodeTransfer, networkTagOf, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
@@ -51,7 +52,7 @@ function forgedBy(payer: Payer, nonce: number): Uint8Array {
 const digestOf = (batch: number) => domainHash('test/batch', Uint8Array.of(batch))
 
 /** An admission queue whose batches are on disk at once. */
-function openQueue(ports: Partial<AdmissionPorts> = {}): AdmissionQueue {
+function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288): AdmissionQueue {
   let sequence = 0
   const queue: AdmissionQueue = new AdmissionQueue(
     {
@@ -62,7 +63,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}): AdmissionQueue {
         slotEnd: 65_536,
         payloadBytesMax: 0,
       },
-      batchBytesMax: 524_288,
+      batchBytesMax,
       batchAgeMs: 1,
       pendingTransactionsMax: 8_192,
     },
@@ -192,5 +193,27 @@ test('a renewed batch from before a restart is not taken for one that waits for 
   assert.equal(queue.onBatchExecuted(digestOf(101), Uint8Array.of(0)), null)
   queue.onBatchLogged(digestOf(1), null)
   assert.deepEqual(await fates, ['acknowledged'])
+  queue.close()
+})
+
+test('a pledge that fits no batch is refused, and one that fills a batch is packed', async () => {
+  const signer = new AccountSigner(NETWORK_ID, sha256(Uint8Array.of(9)), 7)
+  const pledgeOf = (count: number, nonce: number) => {
+    const payers = Array.from({ length: count }, (_, i) => ({
+      address: addressOf(7 + i, signer.key),
+      amount: 1,
+    }))
+    const terms = {
+      payers,
+      payees: payers,
+      deadline: 9,
+      firstNonce: nonce,
+      payload: new Uint8Array(0),
+    }
+    return signer.pledge({ nonce, validUntil: 100, fee: 100 }, { terms, index: 0 })
+  }
+  const [large, fitting] = [pledgeOf(16, 0), pledgeOf(15, 1)]
+  const queue = openQueue({}, fitting.length)
+  assert.deepEqual(await submit(queue, [large, fitting]), ['TOO_LARGE', 'acknowledged'])
   queue.close()
 })

@@ -16,7 +16,7 @@ const said = (
   read: string | null = null,
   height = 5,
   receipt: string | null = null,
-): Executed => ({ status: 'executed', height, blockHash: BLOCK, result, read, receipt })
+): Executed => ({ status: 'executed', height, blockHash: BLOCK, result, read, deal: null, receipt })
 
 test('an outcome is believed when enough validators say the same, whatever their receipts', () => {
   const right = [said('OK', '6f6e65'), null, said('OK', '6f6e65', 5, 'aa')]

@@ -28,6 +28,7 @@ export function executionOf(
       event: {
         batches: count === 0 ? [] : [{ author: 3, count, tags, results }],
         credits: importsFrom === undefined ? [] : [credit],
+        decisions: [],
       },
       resultCounts,
     },

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { decisionCode, resultCode } from '@shardnet/protocol/wire'
 import { BLOCK_ROWS_MAX, LiveStats, TRANSACTION_ROWS_MAX } from '../../src/host/live/live-stats.ts'
 import { liveView } from '../../src/host/live/live-view.ts'
 import type { LiveReading } from '../../src/host/rpc/validator-api.ts'
@@ -141,4 +142,28 @@ test('an answer stays below 64 KiB, whatever the size of the network and of its 
   const reading = readingOf(book, { identity, peers: committee })
   assert.ok(JSON.stringify(liveView(reading)).length < 65_536)
   assert.equal(shown(reading).peers[0]?.['validator'], 251, 'who is gone is never left out')
+})
+
+test('a settled deal is one committed transaction; a pledge is none, and no failure', () => {
+  const book = new LiveStats(() => 0)
+  const results = Uint8Array.of(
+    resultCode.ok,
+    resultCode.pledged,
+    resultCode.pledged,
+    resultCode.pledged,
+    resultCode.declined,
+  )
+  const resultCounts = Object.values(resultCode).map(
+    (code) => results.filter((result) => result === code).length,
+  )
+  const event = {
+    batches: [{ author: 3, count: 5, tags: new Uint8Array(40).fill(1), results }],
+    credits: [{ source: 2, count: 1, tags: new Uint8Array(8) }],
+    decisions: Object.values(decisionCode).map((code) => ({ code })),
+  }
+  book.onExecuted({ ...executionOf(1, 0), executed: { height: 1, event, resultCounts } })
+  const { blocks, transactions, throughput } = shown(readingOf(book))
+  assert.partialDeepStrictEqual(blocks[0], { transactions: 5, committed: 2, failed: 1 })
+  assert.equal(throughput.committedTotal, 2)
+  assert.equal(transactions.at(-1)?.['kind'], 'dealMessage')
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { REFUSAL_NAMES } from '../../src/client/refusal-code.ts'
-import { resultNameOf } from '@shardnet/protocol/wire'
+import { DECISION_NAMES, resultNameOf } from '@shardnet/protocol/wire'
 import { catalogue } from '../../src/host/metrics/catalogue.ts'
 import { createMetrics } from '../../src/host/metrics/create-metrics.ts'
 import type { MetricDefinition } from '../../src/host/metrics/metric-definition.ts'
@@ -50,6 +50,7 @@ test('every label value is there at zero before anything happened', async () => 
     results.map((_name, code) => resultNameOf(code)),
   )
   assert.throws(() => resultNameOf(results.length))
+  assert.deepEqual(catalogue.decisions.labels.decision, DECISION_NAMES)
   assert.deepEqual(catalogue.refused.labels.code, REFUSAL_NAMES)
 })
 

@@ -242,6 +242,8 @@ export class AdmissionQueue {
   #refusalOf(arena: Arena, buffer: Buffer, offset: number): RefusalCode | null {
     const form = checkForm(arena, offset, this.#options.rules)
     if (typeof form === 'string') return refusalCode[form]
+    // The genesis makes every transfer fit a batch, but a pledge may be 652 bytes longer.
+    if (form > this.#options.batchBytesMax) return refusalCode.TOO_LARGE
     const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
     const height = this.#ports.executedHeight()
     if (validUntil <= height) return refusalCode.EXPIRED

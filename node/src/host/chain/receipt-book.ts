@@ -5,7 +5,11 @@ import { must, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   readAt,
   type LogRecord,
-  resultCode,
+  isWithoutTrace,
+  dealIdOf,
+  decodePledge,
+  offsetOf,
+  transactionKind,
   type ResultCode,
   arenaOf,
   transactionIdOf,
@@ -43,6 +47,8 @@ export interface TransactionFate {
    * transaction.
    */
   readonly read: Uint8Array | null
+  /** The id of the deal of a pledge; null for every other transaction. */
+  readonly deal: Uint8Array | null
   /**
    * For anybody who knows the committee; null when not asked for, or when no header shows the
    * result yet.
@@ -109,13 +115,17 @@ export class ReceiptBook {
     }
     const batch = must(block.batches[place.batch], 'the batch of an indexed transaction')
     const record = await this.#batchOf(place.height, batch.digest)
-    if (record === null || idAt(this.#networkId, record.body, place.position) !== id) return null
+    if (record === null) return null
+    const transaction = transactionAt(record.body, place.position)
+    if (transaction === null || transactionIdOf(this.#networkId, transaction) !== id) return null
+    const isPledge = transaction[offsetOf.kind] === transactionKind.pledge
     // Codes come from our own ledger.
     return {
       height: place.height,
       blockHash: block.hash,
       result: place.result as ResultCode,
       read: readAt(batch.reads, place.position),
+      deal: isPledge ? dealIdOf(this.#networkId, decodePledge(transaction).terms) : null,
       receipt: withReceipt ? this.#receiptOf(place, block, record) : null,
     }
   }
@@ -217,9 +227,7 @@ export class ReceiptBook {
   #put(id: Hash, place: TransactionPlace): void {
     const [high, low] = wordsOf(id)
     const known = this.#index.get(high, low)
-    const isSettled =
-      known !== null && (known.result === resultCode.ok || known.result >= resultCode.insufficient)
-    if (!isSettled) this.#index.put(high, low, place)
+    if (known === null || isWithoutTrace(known.result)) this.#index.put(high, low, place)
   }
 }
 
@@ -227,11 +235,9 @@ function wordsOf(id: Hash): readonly [high: number, low: number] {
   return [Number.parseInt(id.slice(0, 8), 16), Number.parseInt(id.slice(8, 16), 16)]
 }
 
-/** Of one transaction alone: the others of its batch are not hashed for it. */
-function idAt(networkId: Uint8Array, body: Uint8Array, position: number): Hash | null {
+function transactionAt(body: Uint8Array, position: number): Uint8Array | null {
   let at = 0
-  for (const transaction of transactionsOf(body))
-    if (at++ === position) return transactionIdOf(networkId, transaction)
+  for (const transaction of transactionsOf(body)) if (at++ === position) return transaction
   return null
 }
 

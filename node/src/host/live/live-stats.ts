@@ -4,6 +4,8 @@ import {
   type BlockHeader,
   type BatchOutcome,
   type CreditOutcome,
+  type Decision,
+  decisionCode,
   resultCode,
   resultNameOf,
   type ResultName,
@@ -19,20 +21,25 @@ export interface BlockRow {
   /** The time of its proposer's clock. */
   readonly timeMs: number
   readonly transactions: number
-  /** Of these, with the result OK. */
+  /** Transactions with the result OK, and deals that settled. */
   readonly committed: number
+  /** Transactions that ended neither OK nor PLEDGED. */
+  readonly failed: number
   readonly batches: number
   readonly imports: number
 }
 
-/** One transaction of an executed block, or the part of one that arrived from another shard. */
+/**
+ * One transaction of an executed block, or the part of one that arrived from another shard: a
+ * credit, or a deposit, refusal or return of a deal.
+ */
 export type TransactionRow = {
   /** First 8 bytes of its signature. */
   readonly tag: string
   readonly height: number
 } & (
   | { readonly kind: 'ordered'; readonly author: number; readonly result: ResultName }
-  | { readonly kind: 'credit'; readonly source: number }
+  | { readonly kind: 'credit' | 'dealMessage'; readonly source: number }
 )
 
 /** A duration and when it ended, in monotonic milliseconds. */
@@ -62,6 +69,7 @@ export interface LiveExecution {
 interface LiveEvent {
   readonly batches: readonly Pick<BatchOutcome, 'author' | 'count' | 'tags' | 'results'>[]
   readonly credits: readonly Pick<CreditOutcome, 'source' | 'count' | 'tags'>[]
+  readonly decisions: readonly Pick<Decision, 'code'>[]
 }
 
 /** What the book holds at one moment. Newest first, but for the samples. */
@@ -71,7 +79,7 @@ export interface LiveRecord {
   readonly blocks: readonly BlockRow[]
   readonly transactions: readonly TransactionRow[]
   /**
-   * Transactions with the result OK, by whole second of `nowMs`; seconds without any are missing.
+   * Committed transactions, by whole second of `nowMs`; seconds without any are missing.
    */
   readonly committedBySecond: ReadonlyMap<number, number>
   readonly committedTotal: number
@@ -87,6 +95,8 @@ export const TRANSACTION_ROWS_MAX = 16
 /** Seconds of throughput that are kept; the last one is still under way. */
 export const SECONDS_MAX = 61
 const SAMPLES_MAX = 512
+/** What a commit event has for a message that is no credit. */
+const NO_TAG = '00'.repeat(TAG_BYTES)
 
 /**
  * The data for a validator's live page, gathered while it runs: a few fixed lists, so that a block
@@ -113,7 +123,9 @@ export class LiveStats {
   /** A block was executed for the first time. */
   onExecuted({ hash, proposal: { header }, imports, executed }: LiveExecution): void {
     const { height, event, resultCounts } = executed
-    const committed = resultCounts[resultCode.ok] ?? 0
+    const ok = resultCounts[resultCode.ok] ?? 0
+    const settled = event.decisions.filter(({ code }) => code === decisionCode.settled).length
+    const committed = ok + settled
     const transactions = resultCounts.reduce((sum, count) => sum + count, 0)
     this.#blocks.unshift({
       height,
@@ -123,6 +135,7 @@ export class LiveStats {
       timeMs: header.timeMs,
       transactions,
       committed,
+      failed: transactions - ok - (resultCounts[resultCode.pledged] ?? 0),
       batches: event.batches.length,
       imports: imports.length,
     })
@@ -193,8 +206,10 @@ function newestOf(event: LiveEvent, height: number): TransactionRow[] {
     }
   }
   for (const { source, count, tags } of event.credits.toReversed()) {
-    for (let at = count - 1; at >= 0 && !isFull(); at--)
-      rows.push({ kind: 'credit', tag: tagAt(tags, at), height, source })
+    for (let at = count - 1; at >= 0 && !isFull(); at--) {
+      const tag = tagAt(tags, at)
+      rows.push({ kind: tag === NO_TAG ? 'dealMessage' : 'credit', tag, height, source })
+    }
   }
   return rows
 }

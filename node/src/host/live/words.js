@@ -132,8 +132,7 @@ export function peersNote({ peers, validatorsPerShard }) {
   return left > 0 ? `${count(left)} more that are connected.` : ''
 }
 
-export function blockCells({ height, hash, proposer, ...row }, nowMs) {
-  const failed = row.transactions - row.committed
+export function blockCells({ height, hash, proposer, failed, ...row }, nowMs) {
   return [
     { text: count(height), kind: 'number' },
     { text: `${hash.slice(0, 12)}…`, kind: 'code' },
@@ -148,14 +147,18 @@ export function blockCells({ height, hash, proposer, ...row }, nowMs) {
   ]
 }
 
+/** A pledge that paid is neither committed nor failed: the decision of its deal comes later. */
+const RESULT_STATES = { OK: { state: 'good' }, PLEDGED: {} }
+
 export function transactionCells({ tag, height, kind, ...row }) {
+  const arrived = kind === 'credit' ? { text: 'credit', state: 'good' } : { text: 'part of a deal' }
   return [
-    { text: tag, kind: 'code' },
+    { text: kind === 'dealMessage' ? '–' : tag, kind: 'code' },
     { text: count(height), kind: 'number' },
-    kind === 'credit'
-      ? { text: 'credit', state: 'good' }
-      : { text: row.result, state: row.result === 'OK' ? 'good' : 'bad' },
-    { text: kind === 'credit' ? `shard ${row.source}` : `validator ${row.author}` },
+    kind === 'ordered'
+      ? { text: row.result, ...(RESULT_STATES[row.result] ?? { state: 'bad' }) }
+      : arrived,
+    { text: kind === 'ordered' ? `validator ${row.author}` : `shard ${row.source}` },
   ]
 }
 

@@ -173,7 +173,7 @@ const ledger = {
     kind: 'counter',
     name: 'shardnet_ledger_results_total',
     isLean: true,
-    help: 'Transactions that committed blocks ordered, by what became of them.',
+    help: 'Transactions that committed blocks ordered, by what became of them. PLEDGED is neither committed nor failed: a deal counts by its decision.',
     labels: {
       result: [
         'OK',
@@ -213,13 +213,39 @@ const ledger = {
     kind: 'gauge',
     name: 'shardnet_ledger_supply_amount',
     isLean: true,
-    help: 'Balances plus amounts sent to other shards minus amounts received, modulo 2^53, at the compared height. It never changes.',
+    help: 'Balances plus pots plus amounts sent to other shards minus amounts received, modulo 2^53, at the compared height. It never changes.',
   },
   executeSeconds: {
     kind: 'histogram',
     name: 'shardnet_ledger_execute_seconds',
     help: 'Time to execute one block and hash its state.',
     buckets: shortSeconds,
+  },
+} as const satisfies MetricCatalogue
+
+const deals = {
+  decisions: {
+    kind: 'counter',
+    name: 'shardnet_ledger_decisions_total',
+    isLean: true,
+    help: 'Deals that this shard decided, by how they ended. SETTLED counts as one committed transaction.',
+    labels: { decision: ['SETTLED', 'REFUSED', 'TIMED_OUT'] },
+  },
+  pots: {
+    kind: 'gauge',
+    name: 'shardnet_ledger_pots',
+    help: 'Pots of deals that wait for a payer; a shard has places for 16,384.',
+  },
+  potAge: {
+    kind: 'gauge',
+    name: 'shardnet_ledger_oldest_pot_age_seconds',
+    isLean: true,
+    help: 'Age of the oldest pot by the times in blocks; 0 without one. Ages begin anew with the process.',
+  },
+  potAmount: {
+    kind: 'gauge',
+    name: 'shardnet_ledger_pots_amount',
+    help: 'Money in all pots at the compared height.',
   },
 } as const satisfies MetricCatalogue
 
@@ -244,7 +270,7 @@ const crossShard = {
   importedMessages: {
     kind: 'counter',
     name: 'shardnet_crossshard_imported_messages_total',
-    help: 'Credits taken from other shards.',
+    help: 'Messages taken from other shards: credits, and deposits, refusals and returns of deals.',
   },
   bundles: {
     kind: 'counter',
@@ -255,13 +281,13 @@ const crossShard = {
     kind: 'counter',
     name: 'shardnet_crossshard_sent_amount_total',
     isLean: true,
-    help: 'Amounts debited here for payees of other shards, up to the compared height. Exact only below 2^53.',
+    help: 'Amounts sent from here to other shards, up to the compared height. Exact only below 2^53.',
   },
   receivedAmount: {
     kind: 'counter',
     name: 'shardnet_crossshard_received_amount_total',
     isLean: true,
-    help: 'Amounts credited here from other shards, up to the compared height. Exact only below 2^53.',
+    help: 'Amounts received here from other shards, up to the compared height. Exact only below 2^53.',
   },
 } as const satisfies MetricCatalogue
 
@@ -274,5 +300,6 @@ export const chainCatalogue = {
   ...epochs,
   ...batches,
   ...ledger,
+  ...deals,
   ...crossShard,
 } as const satisfies MetricCatalogue

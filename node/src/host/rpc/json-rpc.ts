@@ -18,6 +18,8 @@ export const rpcErrorCode = {
   notAcknowledged: -32_006,
   /** The validator is fetching the state; another one can answer. */
   joining: -32_007,
+  /** Only another shard can answer; `data.shard` names it. */
+  wrongShard: -32_008,
 } as const
 
 export type RpcErrorCode = (typeof rpcErrorCode)[keyof typeof rpcErrorCode]

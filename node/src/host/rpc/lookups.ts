@@ -3,11 +3,19 @@ import type { WrittenResult } from '../../client/rpc-methods.ts'
 import type { Genesis } from '../../config/genesis-document.ts'
 import { type Ledger, writeAccountProof, writeCellProof } from '@shardnet/protocol/ledger'
 import { hexOf, type Hash } from '@shardnet/protocol/primitives'
-import { type Certificate, type Proposal, resultNameOf, signersOf } from '@shardnet/protocol/wire'
+import {
+  type Certificate,
+  type Proposal,
+  resultNameOf,
+  shardOfKey,
+  signersOf,
+} from '@shardnet/protocol/wire'
 import type { ChainReader } from '../chain/chain-reader.ts'
+import type { DecisionBook } from '../chain/decision-book.ts'
 import type { ReceiptBook } from '../chain/receipt-book.ts'
 import { canonicalText, proofLookups } from './proof-lookups.ts'
 import type { Lookups, PeerAnswer, ValidatorIdentity, ValidatorStatus } from './validator-api.ts'
+import { WrongShardError } from './wrong-shard-error.ts'
 import { LogError } from '@shardnet/protocol/log'
 
 /** What a validator's answers are read from. */
@@ -19,13 +27,14 @@ export interface LookupSources {
   readonly ledger: Ledger
   readonly reader: ChainReader
   readonly receipts: ReceiptBook
+  readonly decisions: DecisionBook
 }
 
 /**
  * A validator's answers to the methods that only read, in the shapes of `client/rpc-methods.ts`.
  */
 export function lookupsOf(sources: LookupSources): Lookups {
-  const { identity, genesis, status, peers, ledger, reader, receipts } = sources
+  const { identity, genesis, status, peers, ledger, reader, receipts, decisions } = sources
   const { networkId, shards, validatorsPerShard } = identity
   const { protocol, accounts, seed, instance } = genesis
   const parameters = { protocol, accounts, seed, instance }
@@ -35,7 +44,8 @@ export function lookupsOf(sources: LookupSources): Lookups {
     shardnet_getPeers: peers,
     ...stateLookups(ledger),
     ...proofLookups(genesis, ledger, receipts.headers),
-    ...transactionLookups(receipts),
+    ...transactionLookups(receipts, decisions),
+    ...dealLookups(identity, decisions),
     ...blockLookups(reader),
   }
 }
@@ -67,20 +77,33 @@ function stateLookups(ledger: Ledger) {
   } satisfies Partial<Lookups>
 }
 
-function transactionLookups(receipts: ReceiptBook) {
+function transactionLookups(receipts: ReceiptBook, decisions: DecisionBook) {
   return {
     shardnet_getTransaction: async ({ id, receipt: isWithReceipt }) => {
       const found = await receipts.answerFor(id, isWithReceipt)
       if (found === null) return () => null
-      const { height, blockHash, result, read, receipt } = found
+      const { height, blockHash, result, read, deal, receipt } = found
       return () => ({
         status: 'executed',
         height,
         blockHash,
         result: resultNameOf(result),
         read: read && hexOf(read),
+        deal: deal && { id: hexOf(deal), decision: decisions.find(deal)?.decision ?? null },
         receipt: receipt && longHexOf(encodeTransactionProof(receipt)),
       })
+    },
+  } satisfies Partial<Lookups>
+}
+
+/** A deal's id begins with the slot of its first payer, so it names the deciding shard. */
+export function dealLookups({ shard, shards }: ValidatorIdentity, decisions: DecisionBook) {
+  return {
+    shardnet_getDeal: ({ id }) => {
+      const deciding = shardOfKey(id, shards)
+      if (deciding === shard) return decisions.find(id)
+      const message = `shard ${deciding} decides this deal, and this validator is of shard ${shard}`
+      throw new WrongShardError(deciding, message)
     },
   } satisfies Partial<Lookups>
 }

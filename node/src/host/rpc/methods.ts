@@ -15,6 +15,7 @@ import type { Json } from './json.ts'
 import { rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import type { RpcMeter } from './rpc-meter.ts'
 import type { ClientConnection, LookupMethod, Lookups, ValidatorApi } from './validator-api.ts'
+import { WrongShardError } from './wrong-shard-error.ts'
 
 /** What the methods need. */
 export interface MethodContext {
@@ -81,10 +82,16 @@ function lookup<M extends LookupMethod>(
       if (!client.isOpen) return fault(rpcErrorCode.internal, 'the connection is closed')
       const joining = WITHOUT_STATE.has(name) ? null : api.joining()
       if (joining !== null) return fault(rpcErrorCode.joining, `${joining}; ask another validator`)
-      const found = find(params)
-      if (!(found instanceof Promise)) return ok(found)
-      const write = await found
-      return reads.timed(client, () => ok(write()))
+      try {
+        const found = find(params)
+        if (!(found instanceof Promise)) return ok(found)
+        const write = await found
+        return reads.timed(client, () => ok(write()))
+      } catch (error) {
+        if (!(error instanceof WrongShardError)) throw error
+        const { message, shard } = error
+        return fault(rpcErrorCode.wrongShard, message, { code: 'WRONG_SHARD', shard })
+      }
     }),
   )
 }

@@ -1,0 +1,69 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import { RpcCallError, type RpcClient } from './rpc-client.ts'
+
+/** Whom to ask, and for how long. */
+export interface OutcomeQuestion {
+  /** All validators of the shard that knows the answer, in any order, each once. */
+  readonly validators: readonly RpcClient[]
+  /** Ends the waiting. */
+  readonly signal: AbortSignal
+  readonly pauseMs?: number
+}
+
+const PAUSE_MS = 50
+
+/** The first reply whose word `needed` replies have; null while there is none. */
+export function agreedReply<Reply>(
+  replies: readonly (Reply | null)[],
+  needed: number,
+  wordOf: (reply: Reply) => string,
+): Reply | null {
+  const counts = new Map<string, number>()
+  for (const reply of replies) {
+    if (reply === null) continue
+    const word = wordOf(reply)
+    const count = (counts.get(word) ?? 0) + 1
+    if (count >= needed) return reply
+    counts.set(word, count)
+  }
+  return null
+}
+
+/**
+ * Polls every validator until `agreed` finds a result in their latest replies that f + 1 of them
+ * share; null when `signal` ends it first. An RpcCallError of `ask` counts as no reply.
+ */
+export async function awaitAgreement<Reply, Result>(
+  { validators, signal, pauseMs = PAUSE_MS }: OutcomeQuestion,
+  ask: (client: RpcClient, signal: AbortSignal) => Promise<Reply | null>,
+  agreed: (replies: readonly (Reply | null)[], needed: number) => Result | null,
+): Promise<Result | null> {
+  const needed = faultyMaxOf(validators.length) + 1
+  const replies: (Reply | null)[] = validators.map(() => null)
+  const over = new AbortController()
+  const either = AbortSignal.any([signal, over.signal])
+  let result: Result | null = null
+  const poll = async (client: RpcClient, index: number): Promise<void> => {
+    while (!either.aborted) {
+      const reply = await ask(client, either).catch((error: unknown) => {
+        if (error instanceof RpcCallError || either.aborted) return null
+        throw error
+      })
+      if (reply !== null) replies[index] = reply
+      result ??= agreed(replies, needed)
+      if (result !== null) over.abort()
+      else await pause(pauseMs, either)
+    }
+  }
+  await Promise.all(validators.map(poll))
+  return result
+}
+
+async function pause(pauseMs: number, signal: AbortSignal): Promise<void> {
+  try {
+    await delay(pauseMs, undefined, { signal })
+  } catch (error) {
+    if (!signal.aborted) throw error
+  }
+}

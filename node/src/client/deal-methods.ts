@@ -1,0 +1,36 @@
+import { z } from 'zod'
+import { DECISION_NAMES } from '@shardnet/protocol/wire'
+import { bytes32, hash, whole } from './rpc-shapes.ts'
+
+/** What `shardnet_getTransaction` adds for a pledge. */
+export const dealOfPledge = () =>
+  z
+    .object({ id: hash, decision: z.enum(DECISION_NAMES).nullable() })
+    .nullable()
+    .describe(
+      'of a pledge, null for all others. Only the deciding shard knows the decision: in ' +
+        "another one it stays null, so ask the first payer's shard with `shardnet_getDeal`",
+    )
+
+/** The methods of `rpc-methods.ts` for deals. */
+export const dealMethods = {
+  shardnet_getDeal: {
+    text:
+      'How a [deal](deals.md) ended. Ask the deciding shard, that of the first payer: any ' +
+      'other one answers `-32008` with the right shard in `data.shard`. At least the latest ' +
+      '32,768 decisions are remembered; after a restart those of the last 256 heights, after a ' +
+      'join none. A decision has no proof: `awaitDecision` of `@shardnet/node/client` waits ' +
+      'until f + 1 validators report the same.',
+    example: '{"id":"…64 digits…"}',
+    params: z.strictObject({ id: bytes32 }),
+    result: z.lazy(() =>
+      z
+        .object({
+          decision: z.enum(DECISION_NAMES),
+          height: whole.describe('of the block that decided'),
+        })
+        .nullable()
+        .describe('null when the deal is open, unknown or forgotten'),
+    ),
+  },
+} as const
