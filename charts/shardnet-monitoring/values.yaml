@@ -8,7 +8,7 @@ scrape:
   # At most 30s: the rules use a window of two minutes and need four scrapes in it.
   interval: 15s
   timeout: 10s
-  # A validator exports about 270 samples, or 40 under the lean profile.
+  # A validator exports about 300 samples, or 46 under the lean profile.
   sampleLimit: 2000
   labelLimit: 30
 

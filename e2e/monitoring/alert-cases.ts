@@ -197,6 +197,33 @@ export const alertCases: readonly AlertCase[] = [
     ],
   },
   {
+    alert: 'ShardnetPotOld',
+    title: 'a pot outlives every deadline in a slow shard, then it times out',
+    series: shardOf(
+      'shardnet_ledger_oldest_pot_age_seconds',
+      Array.from({ length: 4 }, () => '1000+15x30 0x40'),
+    ),
+    expected: [
+      ['3m', 0],
+      ['6m', 1],
+      ['12m', 0],
+    ],
+  },
+  {
+    alert: 'ShardnetPotOld',
+    title: 'a payer stays away until the farthest deadline, and one validator reports nonsense',
+    series: shardOf('shardnet_ledger_oldest_pot_age_seconds', [
+      '0+15x70 0x20',
+      '0+15x70 0x20',
+      '0+15x70 0x20',
+      '9000x90',
+    ]),
+    expected: [
+      ['17m', 0],
+      ['20m', 0],
+    ],
+  },
+  {
     alert: 'ShardnetClockOffset',
     title: 'one clock is three seconds ahead',
     series: shardOf('shardnet_consensus_header_age_seconds', [

@@ -38,6 +38,12 @@ groups:
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_sent_amount_total)
       - record: shard:shardnet_received_amount:max
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_crossshard_received_amount_total)
+      - record: shard:shardnet_decisions:rate
+        expr: quantile by (namespace, testnet, generation, job, shard, decision) (0.5, rate(shardnet_ledger_decisions_total[2m]))
+      - record: shard:shardnet_committed:rate
+        expr: sum by (namespace, testnet, generation, job, shard) (shard:shardnet_results:rate{result="OK"} or shard:shardnet_decisions:rate{decision="SETTLED"})
+      - record: shard:shardnet_oldest_pot_age:seconds
+        expr: quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_ledger_oldest_pot_age_seconds)
       - record: instance:shardnet_behind:seconds
         expr: (shard:shardnet_height:max - on (namespace, testnet, generation, job, shard) group_right () shardnet_consensus_committed_height) / on (namespace, testnet, generation, job, shard) group_left () clamp_min(shard:shardnet_height:rate, 0.2)
       - record: instance:shardnet_clock_offset:seconds
@@ -51,7 +57,7 @@ groups:
       - record: instance:shardnet_dropped_frames:rate
         expr: sum without (purpose, reason) (rate(shardnet_network_dropped_frames_total{reason="queueFull"}[2m]))
       - record: testnet:shardnet_committed:rate
-        expr: sum by (namespace, testnet, job) (shard:shardnet_results:rate{result="OK"})
+        expr: sum by (namespace, testnet, job) (shard:shardnet_committed:rate)
       - record: testnet:shardnet_shards:count
         expr: count by (namespace, testnet, job) (shard:shardnet_validators:count)
       - record: testnet:shardnet_shards_committing:count

@@ -11,7 +11,7 @@ export const crossShard: Board = {
   uid: 'shardnet-cross-shard',
   title: 'Cross-shard',
   description:
-    'Transfers between shards: how long they wait, and that no money appears or vanishes.',
+    'Transfers and deals between shards: how long they wait, and that no money appears or vanishes.',
   rows: [
     {
       title: 'Conservation',
@@ -39,8 +39,7 @@ export const crossShard: Board = {
         plot(
           {
             title: 'Amounts sent and received',
-            description:
-              'Running totals of what a shard debited for others and credited from them.',
+            description: 'Running totals of what a shard sent to others and received from them.',
             unit: 'short',
           },
           { expression: from(shard.sentAmount), legend: 'shard {{shard}} sent' },
@@ -70,10 +69,31 @@ export const crossShard: Board = {
       ],
     },
     {
+      title: 'Deals',
+      panels: [
+        plot(
+          { title: 'Decisions', description: shard.decisions.help, unit: 'cps' },
+          { expression: from(shard.decisions), legend: 'shard {{shard}} {{decision}}' },
+        ),
+        plot(
+          { title: 'Oldest pot', description: shard.potAge.help, unit: 's' },
+          { expression: from(shard.potAge), legend: 'shard {{shard}}' },
+        ),
+        plot(
+          { title: 'Open pots', description: validator.pots.help, unit: 'short' },
+          { expression: `max by (shard) (${raw(validator.pots)})`, legend: 'shard {{shard}}' },
+        ),
+        plot(
+          { title: 'Money in pots', description: validator.potAmount.help, unit: 'short' },
+          { expression: `max by (shard) (${raw(validator.potAmount)})`, legend: 'shard {{shard}}' },
+        ),
+      ],
+    },
+    {
       title: 'Imports',
       panels: [
         plot(
-          { title: 'Credits taken', description: shard.imported.help, unit: 'cps' },
+          { title: 'Messages taken', description: shard.imported.help, unit: 'cps' },
           { expression: from(shard.imported), legend: 'shard {{shard}}' },
         ),
         plot(

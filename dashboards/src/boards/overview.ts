@@ -80,7 +80,7 @@ export const overview: Board = {
         plot(
           { title: 'Transactions by shard', description: testnet.committed.help, unit: 'cps' },
           {
-            expression: `sum by (namespace, testnet, shard) (${from(shard.results, 'result="OK"')})`,
+            expression: from(shard.committed),
             legend: '{{testnet}} shard {{shard}}',
           },
         ),

@@ -14,6 +14,7 @@ export function alerts(pace: AlertPace = defaultPace): readonly Alert[] {
   return [
     ...safetyAlerts(pace),
     ...chainAlerts(pace),
+    ...dealAlerts(pace),
     ...resourceAlerts(pace),
     ...measurementAlerts(pace),
   ]
@@ -87,6 +88,23 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       description:
         'Safety does not depend on clocks, but the times in blocks do, and with them what reports say about latency.',
       page: 'clock-offset',
+    },
+  ]
+}
+
+function dealAlerts({ short }: AlertPace): readonly Alert[] {
+  return [
+    {
+      name: 'ShardnetPotOld',
+      severity: 'warning',
+      for: short,
+      // The farthest deadline is 1,000 heights, 1,000 s in an idle shard: a payer who stays away
+      // is no reason for an alert.
+      expression: `${shard.potAge.record} > 1200`,
+      summary: `A deal has held money for {{ $value | humanizeDuration }} in ${ofShard}`,
+      description:
+        'No deadline is that far at a block a second. Nothing is lost: the deposits return when the shard passes the height of the deadline.',
+      page: 'pot-old',
     },
   ]
 }

@@ -59,6 +59,7 @@ export function shardRules(windows: RuleWindows) {
     ...latencyRules(windows),
     ...safetyRules(),
     ...outboxRules(windows),
+    ...dealRules(windows),
   }
 }
 
@@ -159,7 +160,7 @@ function safetyRules() {
     supply: {
       record: 'shard:shardnet_supply:amount',
       unit: 'short',
-      help: 'Balances of a shard plus what it sent minus what it received: never changes.',
+      help: 'Balances and pots of a shard plus what it sent minus what it received: never changes.',
       expression: middle(byShard, `(${supply.name} > 0)`),
     },
   } as const satisfies Record<string, RecordingRule>
@@ -184,20 +185,44 @@ function outboxRules({ now }: RuleWindows) {
     imported: {
       record: 'shard:shardnet_imported:rate',
       unit: 'cps',
-      help: 'Credits per second that a shard takes from others.',
+      help: 'Messages per second that a shard takes from others.',
       expression: middle(byShard, `rate(${importedMessages.name}[${now}])`),
     },
     sentAmount: {
       record: 'shard:shardnet_sent_amount:max',
       unit: 'short',
-      help: 'Amounts that a shard debited for payees of other shards.',
+      help: 'Amounts that a shard sent to other shards.',
       expression: `max ${byShard} (${sentAmount.name})`,
     },
     receivedAmount: {
       record: 'shard:shardnet_received_amount:max',
       unit: 'short',
-      help: 'Amounts that a shard credited from others.',
+      help: 'Amounts that a shard received from others.',
       expression: `max ${byShard} (${receivedAmount.name})`,
+    },
+  } as const satisfies Record<string, RecordingRule>
+}
+
+function dealRules({ now }: RuleWindows) {
+  const { decisions, potAge } = validator
+  return {
+    decisions: {
+      record: 'shard:shardnet_decisions:rate',
+      unit: 'cps',
+      help: 'Deals per second that a shard decides, by how they ended.',
+      expression: middle(byLevel('by', 'shard', 'decision'), `rate(${decisions.name}[${now}])`),
+    },
+    committed: {
+      record: 'shard:shardnet_committed:rate',
+      unit: 'cps',
+      help: 'Transactions per second that a shard commits: results OK, and one for each deal that it settles.',
+      expression: `sum ${byShard} (shard:shardnet_results:rate{result="OK"} or shard:shardnet_decisions:rate{decision="SETTLED"})`,
+    },
+    potAge: {
+      record: 'shard:shardnet_oldest_pot_age:seconds',
+      unit: 's',
+      help: 'Age of the oldest pot of a shard: how long a deal has waited for a payer.',
+      expression: middle(byShard, potAge.name),
     },
   } as const satisfies Record<string, RecordingRule>
 }
@@ -205,13 +230,12 @@ function outboxRules({ now }: RuleWindows) {
 /** Series of a whole testnet. */
 export function testnetRules({ now }: RuleWindows) {
   const { residentBytes, logUsed, bytesSent, startTimeSeconds } = validator
-  const ok = 'shard:shardnet_results:rate{result="OK"}'
   return {
     committed: {
       record: 'testnet:shardnet_committed:rate',
       unit: 'cps',
-      help: 'Transactions per second executed with result OK, counted once, in the shard that paid.',
-      expression: `sum ${byTestnet} (${ok})`,
+      help: 'Transactions per second executed with result OK, and settled deals; each counts once, in the shard that paid or decided.',
+      expression: `sum ${byTestnet} (shard:shardnet_committed:rate)`,
     },
     shards: {
       record: 'testnet:shardnet_shards:count',
@@ -228,7 +252,7 @@ export function testnetRules({ now }: RuleWindows) {
     supply: {
       record: 'testnet:shardnet_supply:amount',
       unit: 'short',
-      help: 'Sum over the shards of balances plus sent minus received: the supply of the genesis, always.',
+      help: 'Sum over the shards of balances and pots plus sent minus received: the supply of the genesis, always.',
       expression: `sum ${byTestnet} (shard:shardnet_supply:amount)`,
     },
     cpu: {
