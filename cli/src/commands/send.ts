@@ -1,35 +1,39 @@
 import { Argument, type Command } from 'commander'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { type ExitCode, exitCode } from '../exit-code.ts'
+import type { TypedDeal } from '../run/deal-input.ts'
 
-interface SendFlags {
+interface SendFlags extends TypedDeal {
   readonly name?: string
-  readonly from: string
+  readonly from?: string
   readonly to?: string
   readonly amount?: string
   readonly cell?: string
   readonly value?: string
   readonly expect?: string
-  readonly fee?: string
   readonly json?: string
 }
 
-type Kind = 'transfer' | 'put' | 'compareAndSet' | 'get'
+type Kind = 'transfer' | 'put' | 'compareAndSet' | 'get' | 'deal'
 
-/** `shardnet send`: one transaction of an account of the genesis. */
+const DEFAULT_PAYER = '0/0'
+
+const collect = (text: string, earlier: readonly string[] = []) => [...earlier, text]
+
+/** `shardnet send`: one transaction, or one deal, of accounts of the genesis. */
 export function addSend(program: Command, end: (code: ExitCode) => void): void {
   program
     .command('send')
     .description(
-      'send one transaction and wait until f + 1 validators of each shard it touches say that it is committed',
+      'send one transaction and wait until f + 1 validators of each shard it touches say that it is committed, or send a deal and wait for its decision',
     )
     .addArgument(
       new Argument('[KIND]', 'kind of the transaction')
-        .choices(['transfer', 'put', 'compareAndSet', 'get'])
+        .choices(['transfer', 'put', 'compareAndSet', 'get', 'deal'])
         .default('transfer'),
     )
     .option('--name <NAME>', 'testnet (default: the one that runs)')
-    .option('--from <ACCOUNT>', 'payer, as shard/index', '0/0')
+    .option('--from <ACCOUNT>', `payer, as shard/index (default: ${DEFAULT_PAYER})`)
     .option(
       '--to <ACCOUNT>',
       'transfer: payee, as shard/index or as an address of 64 hexadecimal characters (default: 1/0)',
@@ -44,9 +48,16 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
       'put, compareAndSet: what to write, as text or as hexadecimal digits behind 0x',
     )
     .option('--expect <VALUE>', 'compareAndSet: what the cell must hold; "" for no cell')
+    .option('--payer <ACCOUNT=AMOUNT>', 'deal: a payer, such as 0/1=10; 2 to 16 times', collect)
+    .option('--payee <ACCOUNT=AMOUNT>', 'deal: a payee, also by address; 1 to 16 times', collect)
+    .option('--file <FILE>', 'deal: payers and payees as YAML or JSON (docs/deals.md)')
+    .option(
+      '--deadline <HEIGHT>',
+      "deal: last height of the first payer's shard at which it may settle (default: 200 from now)",
+    )
     .option(
       '--fee <N>',
-      'fee (default: 1, and the price of a new cell, 100, for put and compareAndSet)',
+      'fee (default: 1; 100 for put and compareAndSet, the price of a new cell, and for each pledge of a deal)',
     )
     .option('--json <FILE>', 'write the outcome to FILE; - is standard output')
     .action(async (kind: Kind, flags: SendFlags) => end(await send(kind, flags)))
@@ -58,12 +69,13 @@ async function send(kind: Kind, flags: SendFlags): Promise<ExitCode> {
   const { testnetName } = await import('../testnet-name.ts')
   const place = localPlace()
   const status: TestnetStatus = await statusOf(place, testnetName(place, flags.name))
+  if (kind === 'deal') return sendDeal(status, flags)
   return kind === 'transfer' ? sendTransfer(status, flags) : sendOperation(status, kind, flags)
 }
 
 async function sendTransfer(status: TestnetStatus, flags: SendFlags): Promise<ExitCode> {
   const run = await import('../run/send.ts')
-  const order = run.checkTransfer(status, flags)
+  const order = run.checkTransfer(status, { from: DEFAULT_PAYER, ...flags })
   await mustRun(status)
   const outcome = await run.sendTransfer(status, order)
   const credit =
@@ -75,15 +87,31 @@ async function sendTransfer(status: TestnetStatus, flags: SendFlags): Promise<Ex
 
 async function sendOperation(
   status: TestnetStatus,
-  kind: Exclude<Kind, 'transfer'>,
+  kind: Exclude<Kind, 'transfer' | 'deal'>,
   flags: SendFlags,
 ): Promise<ExitCode> {
   const run = await import('../run/send-cell.ts')
-  const order = run.checkOperation(status, kind, flags)
+  const order = run.checkOperation(status, kind, { from: DEFAULT_PAYER, ...flags })
   await mustRun(status)
   const outcome = await run.sendOperation(status, order)
   const read = outcome.read === null ? '' : `, read ${valueText(outcome.read)}`
   return report(flags, outcome, `${placeOf(outcome.height, order.from.shard)}${read}`)
+}
+
+async function sendDeal(status: TestnetStatus, flags: SendFlags): Promise<ExitCode> {
+  const { parseDeal } = await import('../run/deal-input.ts')
+  const run = await import('../run/send-deal.ts')
+  const input = parseDeal(status, flags)
+  await mustRun(status)
+  const outcome = await run.sendDeal(status, input)
+  const lines = outcome.pledges.map(({ payer, id, result, height, shard }) => {
+    return `Pledge of ${payer}${id === null ? '' : `, ${id}`}: ${result}${placeOf(height, shard)}`
+  })
+  const { id, result, height, shard, deadline } = outcome
+  const open = `; unless it settles, the deposits return after block ${deadline} of shard ${shard}`
+  lines.push(`Deal ${id}: ${result}${result === 'PENDING' ? open : placeOf(height, shard)}`)
+  await print(flags, outcome, lines.join('\n'))
+  return result === 'SETTLED' ? exitCode.passed : exitCode.failed
 }
 
 async function mustRun({ name, state, supervisor }: TestnetStatus): Promise<void> {
@@ -108,8 +136,12 @@ async function report(
   outcome: { readonly id: string; readonly result: string },
   details: string,
 ): Promise<ExitCode> {
-  const { peopleStream, writeJson } = await import('../output.ts')
-  if (flags.json !== undefined) writeJson(flags.json, outcome)
-  peopleStream(flags.json).write(`Transaction ${outcome.id}: ${outcome.result}${details}\n`)
+  await print(flags, outcome, `Transaction ${outcome.id}: ${outcome.result}${details}`)
   return outcome.result === 'OK' ? exitCode.passed : exitCode.failed
+}
+
+async function print({ json }: SendFlags, outcome: object, text: string): Promise<void> {
+  const { peopleStream, writeJson } = await import('../output.ts')
+  if (json !== undefined) writeJson(json, outcome)
+  peopleStream(json).write(`${text}\n`)
 }

@@ -17,6 +17,7 @@ import {
   clientOf,
   committeeClients,
   FEE_MAX,
+  foreignFlagProblems,
   readyPayer,
   refusalOf,
   wholeOf,
@@ -26,8 +27,6 @@ import {
 /** What was typed for an operation on a cell. */
 interface TypedOperation {
   readonly from: string
-  readonly to?: string
-  readonly amount?: string
   readonly cell?: string
   readonly value?: string
   readonly expect?: string
@@ -65,9 +64,7 @@ export function checkOperation(
   kind: CellOperation['kind'],
   typed: TypedOperation,
 ): CellOrder {
-  const problems: string[] = []
-  for (const flag of ['to', 'amount'] as const)
-    if (typed[flag] !== undefined) problems.push(`--${flag}: expected nothing for ${kind}`)
+  const problems = foreignFlagProblems(typed, 'cell', kind)
   const from = accountNamed(status, typed.from)
   if (from === null)
     problems.push(`--from: expected ${accountsExpected(status)}, got ${JSON.stringify(typed.from)}`)

@@ -1,28 +1,30 @@
 import { awaitOutcome, slotOf } from '@shardnet/node/client'
-import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { slotRangeOf } from '@shardnet/protocol/wire'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { setTimeout as delay } from 'node:timers/promises'
 import { InputError } from '../input-error.ts'
-import { fundedAccount } from './funded-account.ts'
 import { upNetworkOf } from './load-network.ts'
 import {
   accountNamed,
   accountsExpected,
+  addressOf,
   ANSWER_MS,
   clientOf,
   committeeClients,
   FEE_MAX,
+  foreignFlagProblems,
+  payeeNamed,
   readyPayer,
   refusalOf,
   wholeOf,
   type AccountName,
+  type PayeeName,
 } from './sending.ts'
 
 /** A transfer that can be tried. */
 export interface TransferOrder {
   readonly from: AccountName
-  readonly to: AccountName | { readonly address: Uint8Array }
+  readonly to: PayeeName
   readonly amount: number
   readonly fee: number
 }
@@ -47,22 +49,14 @@ interface TypedTransfer {
   readonly to?: string
   readonly amount?: string
   readonly fee?: string
-  readonly cell?: string
-  readonly value?: string
-  readonly expect?: string
 }
 
 /** @throws {InputError} with every problem of the flags. */
 export function checkTransfer(status: TestnetStatus, typed: TypedTransfer): TransferOrder {
   const { to: toText = '1/0', amount: amountText = '1', fee: feeText = '1' } = typed
-  const problems = (['cell', 'value', 'expect'] as const).flatMap((flag) =>
-    typed[flag] === undefined ? [] : `--${flag}: expected nothing for a transfer`,
-  )
+  const problems = foreignFlagProblems(typed, 'transfer')
   const from = accountNamed(status, typed.from)
-  const isAddress = /^[0-9a-fA-F]{64}$/.test(toText)
-  const to = isAddress
-    ? { address: bytesOfHex(toText.toLowerCase()) }
-    : accountNamed(status, toText)
+  const to = payeeNamed(status, toText)
   const expected = accountsExpected(status)
   if (from === null)
     problems.push(`--from: expected ${expected}, got ${JSON.stringify(typed.from)}`)
@@ -88,7 +82,7 @@ export async function sendTransfer(
 ): Promise<TransferOutcome> {
   const signal = AbortSignal.timeout(ANSWER_MS)
   const client = clientOf(status, order.from.shard)
-  const payee = 'address' in order.to ? order.to.address : await addressOf(status, order.to)
+  const payee = await addressOf(status, order.to)
   const payeeShard = shardOfAddress(status, payee)
   const before = await balanceAt(status, payeeShard, payee)
   const { signer, terms } = await readyPayer(status, order.from, { client, fee: order.fee })
@@ -110,13 +104,6 @@ export async function sendTransfer(
     if (code === null) throw error
     return { id: '(refused)', result: code, height: null, payeeShard, creditedAt: null }
   }
-}
-
-async function addressOf(
-  status: TestnetStatus,
-  { shard, index }: AccountName,
-): Promise<Uint8Array> {
-  return (await fundedAccount(status, shard, index)).address
 }
 
 function shardOfAddress(status: TestnetStatus, address: Uint8Array): number {

@@ -1,12 +1,12 @@
 import {
   AccountSigner,
+  freeNonceOf,
   RpcCallError,
   RpcClient,
   type TransactionTerms,
   slotOf,
 } from '@shardnet/node/client'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
-import { NONCE_WINDOW } from '@shardnet/protocol/wire'
 import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
 import { type FundedAccount, fundedAccount } from './funded-account.ts'
 import { upNetworkOf } from './load-network.ts'
@@ -30,6 +30,37 @@ export function accountNamed(status: TestnetStatus, text: string): AccountName |
   return match !== null && shard < network.shards && index < network.accounts.perShard
     ? { shard, index }
     : null
+}
+
+/** An account of the genesis, or any address. */
+export type PayeeName = AccountName | { readonly address: Uint8Array }
+
+/** As `accountNamed`, or an address of 64 hexadecimal characters. */
+export function payeeNamed(status: TestnetStatus, text: string): PayeeName | null {
+  const isAddress = /^[0-9a-fA-F]{64}$/.test(text)
+  return isAddress ? { address: bytesOfHex(text.toLowerCase()) } : accountNamed(status, text)
+}
+
+export async function addressOf(status: TestnetStatus, name: PayeeName): Promise<Uint8Array> {
+  return ('address' in name ? name : await fundedAccount(status, name.shard, name.index)).address
+}
+
+/** The flags that belong to one family of transactions. */
+const FLAGS_OF = {
+  transfer: ['from', 'to', 'amount'],
+  cell: ['from', 'cell', 'value', 'expect'],
+  deal: ['payer', 'payee', 'file', 'deadline'],
+}
+
+/** A line for each typed flag that only other families have. */
+export function foreignFlagProblems(
+  typed: object,
+  family: keyof typeof FLAGS_OF,
+  kind = `a ${family}`,
+): string[] {
+  return [...new Set(Object.values(FLAGS_OF).flat())]
+    .filter((flag) => !FLAGS_OF[family].includes(flag) && Reflect.get(typed, flag) !== undefined)
+    .map((flag) => `--${flag}: expected nothing for ${kind}`)
 }
 
 /** What `accountNamed` takes, for people. */
@@ -79,20 +110,12 @@ export async function readyPayer(
   const slot = slotOf(account.address)
   const { executedHeight } = await client.status()
   const state = await client.account(Buffer.from(account.address).toString('hex'))
-  const nonce = freeNonce(state?.nonceBase ?? 0, state?.nonceBitmap ?? 0n)
+  const nonce = state === null ? 0 : freeNonceOf(state)
   return {
     account,
     signer: new AccountSigner(networkId, account.seed, slot),
     terms: { nonce, fee, validUntil: executedHeight + VALID_FOR_HEIGHTS },
   }
-}
-
-/** The first nonce of the window that no transaction has used. */
-function freeNonce(base: number, bitmap: bigint): number {
-  for (let offset = 0; offset < NONCE_WINDOW; offset++) {
-    if (((bitmap >> BigInt(offset)) & 1n) === 0n) return base + offset
-  }
-  return base
 }
 
 /** Why a validator did not take a transaction; null when the error is another one. */

@@ -4,6 +4,7 @@ interface Words {
   readonly command: string
   readonly summary: string
   readonly flags: readonly { readonly flag: string; readonly summary: string }[]
+  /** With the choices of its arguments. */
   readonly subcommands: readonly string[]
 }
 
@@ -13,7 +14,10 @@ export function completionScript(program: Command, shell: 'bash' | 'zsh' | 'fish
     command: command.name(),
     summary: command.description(),
     flags: flagsOf(command),
-    subcommands: command.commands.map((each) => each.name()),
+    subcommands: [
+      ...command.commands.map((each) => each.name()),
+      ...command.registeredArguments.flatMap(({ argChoices = [] }) => argChoices),
+    ],
   }))
   return shell === 'fish' ? fishScript(words) : bashScript(words, shell === 'zsh')
 }

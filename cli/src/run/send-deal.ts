@@ -1,0 +1,131 @@
+import {
+  awaitDecision,
+  awaitOutcome,
+  createDeal,
+  type Deal,
+  DealError,
+  signPledge,
+} from '@shardnet/node/client'
+import type { TestnetStatus } from '@shardnet/operator/local'
+import { must } from '@shardnet/protocol/primitives'
+import { flagProblem, InputError } from '../input-error.ts'
+import type { DealInput } from './deal-input.ts'
+import {
+  type AccountName,
+  addressOf,
+  ANSWER_MS,
+  clientOf,
+  committeeClients,
+  readyPayer,
+  refusalOf,
+} from './sending.ts'
+
+/** What became of one payer's pledge. */
+interface PledgeOutcome {
+  /** As shard/index. */
+  readonly payer: string
+  readonly shard: number
+  /** Null when no validator took it. */
+  readonly id: string | null
+  /** Result code, why it was refused, PENDING, or NOT_SENT after a first pledge that failed. */
+  readonly result: string
+  readonly height: number | null
+}
+
+/** What became of a deal. */
+export interface DealOutcome {
+  readonly id: string
+  /**
+   * The decision; PENDING when f + 1 validators did not agree on one in time; NOT_SENT when the
+   * first pledge was refused.
+   */
+  readonly result: string
+  /** The deciding shard, of which `height` and `deadline` are. */
+  readonly shard: number
+  readonly height: number | null
+  readonly deadline: number
+  readonly pledges: readonly PledgeOutcome[]
+}
+
+/**
+ * Signs and sends all pledges, and follows the deal to its decision. The first pledge goes ahead: a
+ * refusal that arrives before the pot exists has no effect, and the deal would time out.
+ * @throws {InputError} before anything is sent.
+ */
+export async function sendDeal(status: TestnetStatus, input: DealInput): Promise<DealOutcome> {
+  const signal = AbortSignal.timeout(ANSWER_MS)
+  const deal = await dealOf(status, input)
+  const [head, ...rest] = await Promise.all(
+    input.payers.map(async ({ account }, index) => {
+      const client = clientOf(status, account.shard)
+      const { signer, terms } = await readyPayer(status, account, { client, fee: input.fee })
+      const nonce = index === 0 ? deal.terms.firstNonce : terms.nonce
+      return { account, bytes: signPledge(deal, signer, { ...terms, nonce }) }
+    }),
+  )
+  const first = await sendPledge(status, must(head, 'a deal has payers'), signal)
+  const others =
+    first.result === 'PLEDGED'
+      ? await Promise.all(rest.map((pledge) => sendPledge(status, pledge, signal)))
+      : rest.map(({ account }) => untaken(account, 'NOT_SENT'))
+  const { shard } = first
+  const validators = committeeClients(status, shard)
+  const decided = first.id === null ? null : await awaitDecision(deal.id, { validators, signal })
+  return {
+    id: deal.id,
+    result: decided?.decision ?? (first.id === null ? 'NOT_SENT' : 'PENDING'),
+    shard,
+    height: decided?.height ?? null,
+    deadline: deal.terms.deadline,
+    pledges: [first, ...others],
+  }
+}
+
+async function dealOf(status: TestnetStatus, input: DealInput): Promise<Deal> {
+  const addressed = (parties: DealInput['payees']) =>
+    Promise.all(
+      parties.map(async ({ account, amount }) => {
+        return { address: await addressOf(status, account), amount }
+      }),
+    )
+  const order = {
+    ...input,
+    payers: await addressed(input.payers),
+    payees: await addressed(input.payees),
+  }
+  try {
+    return await createDeal(order, clientOf(status, input.payers[0]?.account.shard ?? 0))
+  } catch (error) {
+    if (!(error instanceof DealError)) throw error
+    throw new InputError(
+      error.problems.map(({ path, expected, got }) =>
+        flagProblem(input.fieldOf(path), expected, got),
+      ),
+    )
+  }
+}
+
+async function sendPledge(
+  status: TestnetStatus,
+  { account, bytes }: { readonly account: AccountName; readonly bytes: Uint8Array },
+  signal: AbortSignal,
+): Promise<PledgeOutcome> {
+  try {
+    const { id } = await clientOf(status, account.shard).sendTransaction(bytes, { signal })
+    const validators = committeeClients(status, account.shard)
+    const outcome = await awaitOutcome(id, { validators, signal })
+    return {
+      ...untaken(account, outcome?.result ?? 'PENDING'),
+      id,
+      height: outcome?.height ?? null,
+    }
+  } catch (error) {
+    const code = refusalOf(error)
+    if (code === null) throw error
+    return untaken(account, code)
+  }
+}
+
+function untaken({ shard, index }: AccountName, result: string): PledgeOutcome {
+  return { payer: `${shard}/${index}`, shard, id: null, result, height: null }
+}
