@@ -24,6 +24,7 @@ export interface DocumentFlags {
   readonly duration?: string
   readonly rate?: string
   readonly crossShard?: string
+  readonly atomic?: string
   readonly seed?: string
   readonly profile?: string
   readonly trace?: string
@@ -38,6 +39,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.arrivals.schedule[0].for': '--duration',
   'spec.arrivals.schedule[0].rate': '--rate',
   'spec.workload.crossShard': '--cross-shard',
+  'spec.workload.atomic': '--atomic',
   'spec.workload.seed': '--seed',
   'spec.workload.profile': '--profile',
   'spec.workload.file': '--trace',
@@ -125,7 +127,7 @@ type ArrivalsSpec = LoadTest['spec']['arrivals']
 /** Another profile than the document's begins with its own fields. */
 function workloadWith(
   workload: WorkloadSpec,
-  { profile, trace, crossShard, seed }: DocumentFlags,
+  { profile, trace, crossShard, atomic, seed }: DocumentFlags,
 ): { readonly profile: string; readonly [field: string]: unknown } {
   const { fee, validityHeights } = workload
   const chosen = profile ?? (trace === undefined ? workload.profile : 'trace')
@@ -133,6 +135,7 @@ function workloadWith(
   return {
     ...base,
     ...(crossShard === undefined ? {} : { crossShard }),
+    ...(atomic === undefined ? {} : { atomic }),
     ...(trace === undefined ? {} : { file: trace }),
     seed: numberOr(seed, workload.seed),
   }

@@ -19,6 +19,7 @@ export interface LoadPlace {
   readonly accountsPerShard: number
   readonly payloadBytesMax: number
   readonly blockIntervalMs: number
+  readonly balance?: number
 }
 
 /**
@@ -50,5 +51,6 @@ export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly str
 export function placeOf({ spec }: Testnet): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = spec.protocol
   const { accountsPerShard } = spec.genesis
-  return { shards: spec.shards, accountsPerShard, payloadBytesMax, blockIntervalMs }
+  const balance = Number(spec.genesis.balance)
+  return { shards: spec.shards, accountsPerShard, payloadBytesMax, blockIntervalMs, balance }
 }

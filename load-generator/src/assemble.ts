@@ -177,6 +177,8 @@ function countsOf(tally: Tally): LoadResult['counts'] {
     sent: tally.sent,
     committed: tally.committed,
     committedCrossShard: tally.committedCrossShard,
+    sentDeals: tally.sentDeals,
+    committedDeals: tally.committedDeals,
     failed: totalOf(tally.failedByCode),
     refused: totalOf(tally.refusedByCode),
     expired: tally.expired,

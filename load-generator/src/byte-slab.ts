@@ -49,9 +49,10 @@ export class ByteSlab {
     }
   }
 
-  hasCapacityFor(length: number): boolean {
+  /** For one or two strings of that length: a chunk holds more than one. */
+  hasCapacityFor(length: number, count = 1): boolean {
     const each = this.#classAt(this.#sizeClassOf(length))
-    return each.free.length > 0 || each.chunks.length === 0 || this.#bytes < this.#bytesMax
+    return each.free.length >= count || each.chunks.length === 0 || this.#bytes < this.#bytesMax
   }
 
   /** Size class of a string of that length. */

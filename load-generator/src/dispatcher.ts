@@ -2,7 +2,7 @@ import { refusalNameOf, type RefusalName } from '@shardnet/node/client'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import type { FateCounter } from './fates.ts'
 import type { ValidatorAnswer, Fleet } from './fleet.ts'
-import { flightState, NO_ROW, type FlightTable } from './flight-table.ts'
+import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
 import type { Tally } from './tally.ts'
 import type { ValidatorLink } from './validator-link.ts'
 
@@ -148,7 +148,7 @@ export class Dispatcher {
     flight.retryMs[row] = nowMs() + pauses.acknowledgedMs
     if (flight.acknowledged[row] === 1) return
     flight.acknowledged[row] = 1
-    tally.acknowledged += 1
+    if (flight.role[row] !== flightRole.secondPledge) tally.acknowledged += 1
   }
 
   /**

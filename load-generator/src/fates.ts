@@ -1,16 +1,20 @@
 import { mustHold } from '@shardnet/protocol/primitives'
 import {
+  decisionNameOf,
+  isWithoutTrace,
   resultCode,
   resultNameOf,
   type CommitEvent,
+  type Decision,
+  type DecisionName,
   type ResultName,
 } from '@shardnet/protocol/wire'
-import { flightState, NO_ROW, type FlightTable } from './flight-table.ts'
+import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
 
 /** How a transaction ended. `refused`: f + 1 validators would not take it, with their code. */
 export type Fate =
   | { readonly kind: 'committed' }
-  | { readonly kind: 'failed'; readonly code: ResultName }
+  | { readonly kind: 'failed'; readonly code: ResultName | Exclude<DecisionName, 'SETTLED'> }
   | { readonly kind: 'refused'; readonly code: string }
   | { readonly kind: 'expired' }
   | { readonly kind: 'lost' }
@@ -19,6 +23,7 @@ export type Fate =
 export interface FateListener {
   /** The payer's shard is done with it: its nonce is used up, or free again. */
   onNonce(row: number, spent: boolean): void
+  /** Also for the second pledge of a deal, whose fate is none of the load. */
   onFate(row: number, fate: Fate): void
   /**
    * A block ordered it with a result that left no trace and that may change: worth sending again.
@@ -34,11 +39,14 @@ const LOST: Fate = { kind: 'lost' }
  * Gives every transaction in flight exactly one fate, from believed events alone: *committed* when
  * its debit and all of its credits were reported, *failed* when a block ordered it with another
  * result, *expired* when the believed blocks passed validUntil without it, *lost* when none of
- * these came in time.
+ * these came in time. A deal is committed when it is SETTLED and all of its credits were reported,
+ * and failed with the name of any other decision.
  */
 export class FateCounter {
   readonly #flight: FlightTable
   readonly #listener: FateListener
+  /** By the row of a deal: how its second pledge ended without paying. It cannot settle then. */
+  readonly #unpaid = new Map<number, Fate>()
 
   constructor(flight: FlightTable, listener: FateListener) {
     this.#flight = flight
@@ -63,6 +71,7 @@ export class FateCounter {
         if (row !== NO_ROW) this.#onCredit(row, event, credit.source)
       }
     }
+    for (const decision of event.decisions) this.#onDecision(decision, event.shard)
   }
 
   /**
@@ -84,11 +93,19 @@ export class FateCounter {
     this.#end(row, { kind: 'refused', code })
   }
 
-  /** The run is over: what has no fate is lost. */
+  /**
+   * The run is over: what has no fate is lost. A deal that only waits for its deadline ends as its
+   * second pledge did.
+   */
   close(): void {
     for (let row = 0; row < this.#flight.rowsUsed; row++) {
-      if (this.#flight.state[row] === flightState.pending) this.#endWithoutTrace(row, LOST)
-      else if (this.#flight.state[row] === flightState.debited) this.#end(row, LOST)
+      const state = this.#flight.state[row]
+      if (state === flightState.pending) this.#endWithoutTrace(row, LOST)
+      else if (state === flightState.debited) this.#end(row, LOST)
+    }
+    for (let row = 0; row < this.#flight.rowsUsed; row++) {
+      if (this.#flight.state[row] === flightState.pledged)
+        this.#end(row, this.#unpaid.get(row) ?? LOST)
     }
   }
 
@@ -101,11 +118,22 @@ export class FateCounter {
       this.#flight.payerShard[row] === event.shard &&
       this.#flight.state[row] === flightState.pending
     if (!isOurs) return
+    if (this.#flight.role[row] === flightRole.deal && !isWithoutTrace(code)) {
+      // A first pledge that uses its nonce leads to exactly one decision, whatever its result.
+      this.#flight.state[row] = flightState.pledged
+      this.#listener.onNonce(row, true)
+      return
+    }
     switch (code) {
       case resultCode.ok:
         this.#flight.state[row] = flightState.debited
         this.#listener.onNonce(row, true)
         if (this.#flight.creditsLeft[row] === 0) this.#end(row, COMMITTED)
+        return
+      case resultCode.pledged:
+        // Of a second pledge: its part is done.
+        this.#listener.onNonce(row, true)
+        this.#end(row, COMMITTED)
         return
       case resultCode.ahead:
       case resultCode.unknown:
@@ -124,6 +152,16 @@ export class FateCounter {
     }
   }
 
+  #onDecision({ tag, code }: Decision, shard: number): void {
+    const row = this.#rowAt(viewOf(tag), 0)
+    if (row === NO_ROW || this.#flight.payerShard[row] !== shard) return
+    if (this.#flight.state[row] !== flightState.pledged) return
+    const name = decisionNameOf(code)
+    if (name !== 'SETTLED') return this.#end(row, { kind: 'failed', code: name })
+    this.#flight.state[row] = flightState.debited
+    if (this.#flight.creditsLeft[row] === 0) this.#end(row, COMMITTED)
+  }
+
   #onCredit(row: number, event: CommitEvent, source: number): void {
     const left = this.#flight.creditsLeft[row] ?? 0
     if (this.#flight.payerShard[row] !== source || source === event.shard || left === 0) return
@@ -139,6 +177,10 @@ export class FateCounter {
 
   #end(row: number, fate: Fate): void {
     mustHold(this.#flight.state[row] !== flightState.free, 'a transaction has one fate')
+    const partner = this.#flight.partner[row] ?? NO_ROW
+    const isSecond = this.#flight.role[row] === flightRole.secondPledge
+    if (isSecond && partner !== NO_ROW && fate !== COMMITTED) this.#unpaid.set(partner, fate)
+    this.#unpaid.delete(row)
     this.#listener.onFate(row, fate)
     this.#flight.remove(row)
   }

@@ -1,3 +1,4 @@
+import { PLEDGE_FEE } from '@shardnet/protocol/wire'
 import { expectedCount, peakRate, scheduleMs, type Arrivals } from './arrivals.ts'
 import {
   SIGNATURES_PER_WORKER,
@@ -6,7 +7,7 @@ import {
   windowsOf,
 } from './signing-plan.ts'
 import { transactionBytesMaxOf } from './transaction-bytes.ts'
-import { payloadBytesMaxOf, type Workload } from './workload.ts'
+import { dealShareOf, payloadBytesMaxOf, type Workload } from './workload.ts'
 
 /** A load that cannot be made: the field of the LoadTest that would have to change. */
 export interface LoadProblem {
@@ -23,6 +24,8 @@ export interface LoadSurroundings {
   /** Least time from one block to the next. */
   readonly blockIntervalMs: number
   readonly cores: number
+  /** Of each account in the genesis; not known of every testnet. */
+  readonly balance?: number
 }
 
 /** Everything that makes a load impossible there, at once; empty when it can be made. Pure. */
@@ -47,7 +50,45 @@ export function problemsOfLoad(
       got: String(surroundings.accountsPerShard),
     })
   }
-  return [...problems, ...rateProblems(workload, arrivals, surroundings)]
+  const more = dealShareOf(workload) > 0 ? dealProblems : rateProblems
+  return [...problems, ...more(workload, arrivals, surroundings)]
+}
+
+/** Deals are signed as the run goes, and each of their pledges pays a fee that accounts notice. */
+function dealProblems(
+  workload: Workload,
+  arrivals: Arrivals,
+  surroundings: LoadSurroundings,
+): LoadProblem[] {
+  const { cores, balance = Number.POSITIVE_INFINITY } = surroundings
+  const share = dealShareOf(workload)
+  const problems: LoadProblem[] = []
+  const rateMax = Math.floor((cores * SIGNATURES_PER_WORKER) / (1 + share))
+  if (peakRate(arrivals) > rateMax) {
+    problems.push({
+      path: 'spec.arrivals.schedule',
+      expected: `a rate of at most ${rateMax}/s, which ${cores} cores sign as they go: deals that are signed before would miss their deadlines`,
+      got: `${Math.round(peakRate(arrivals))}/s`,
+    })
+  }
+  const pledges = 2 * share * expectedCount(arrivals) * busiestShareOf(workload, surroundings)
+  const fees = Math.ceil(pledges) * Math.max(workload.fee, PLEDGE_FEE)
+  if (fees > balance) {
+    problems.push({
+      path: 'spec.workload',
+      expected: `deals whose fees a balance of ${balance} covers (a pledge pays ${PLEDGE_FEE} at least)`,
+      got: `about ${fees} in fees from one account`,
+    })
+  }
+  return problems
+}
+
+/** Part of all payments that the most popular account makes. */
+function busiestShareOf({ accounts }: Workload, space: LoadSurroundings): number {
+  // The harmonic number of n is at least ln n + 0.577.
+  const among =
+    accounts === 'zipf' ? Math.log(space.accountsPerShard) + 0.577 : space.accountsPerShard
+  return 1 / (space.shards * among)
 }
 
 function payloadFieldOf({ profile }: Workload): string {

@@ -2,8 +2,14 @@ import { mustHold } from '@shardnet/protocol/primitives'
 import { SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import { ByteSlab } from './byte-slab.ts'
 
-/** What a transaction in flight waits for. */
-export const flightState = { free: 0, pending: 1, debited: 2 } as const
+/** What a transaction in flight waits for: a block, its credits, or the decision of its deal. */
+export const flightState = { free: 0, pending: 1, debited: 2, pledged: 3 } as const
+
+/**
+ * A deal is one transaction of the load, in the row of its first pledge. The second pledge has a
+ * row in order to be sent and to settle its nonce.
+ */
+export const flightRole = { single: 0, deal: 1, secondPledge: 2 } as const
 
 /** No row has this number. */
 export const NO_ROW = -1
@@ -20,6 +26,8 @@ export interface Departure {
   readonly validUntil: number
   /** Credits that other shards must report. */
   readonly creditsLeft: number
+  /** The second pledge, where this is the first one of a deal. */
+  readonly second?: Departure
 }
 
 /** What a table may hold. */
@@ -38,6 +46,9 @@ export interface FlightLimits {
 export class FlightTable {
   readonly capacity: number
   readonly state: Uint8Array
+  readonly role: Uint8Array
+  /** Row of the other pledge of a deal while both are in flight, else `NO_ROW`. */
+  readonly partner: Int32Array
   /**
    * Grows each time a row is freed: it distinguishes a late answer from one to the row's present
    * transaction.
@@ -69,6 +80,7 @@ export class FlightTable {
   readonly #slab: ByteSlab
   readonly #freeRows: Int32Array
   #freeCount: number
+  #secondPledges = 0
   /** Rows that were in use at some time: all others are behind them. */
   #rowsTouched = 0
   readonly #index: Int32Array
@@ -78,6 +90,8 @@ export class FlightTable {
   constructor({ capacity, transactionBytesMax, bytesMax }: FlightLimits) {
     this.capacity = capacity
     this.state = new Uint8Array(capacity)
+    this.role = new Uint8Array(capacity)
+    this.partner = new Int32Array(capacity)
     this.generation = new Uint32Array(capacity)
     this.account = new Uint32Array(capacity)
     this.payerShard = new Uint16Array(capacity)
@@ -104,7 +118,12 @@ export class FlightTable {
     this.#index = new Int32Array(2 ** Math.ceil(Math.log2(Math.max(4, capacity * 2))))
   }
 
-  /** Transactions in flight. */
+  /** Transactions of the load without a fate: a deal is one. */
+  get openCount(): number {
+    return this.count - this.#secondPledges
+  }
+
+  /** Rows in use. */
   get count(): number {
     return this.#rowsTouched - this.#freeCount
   }
@@ -114,9 +133,9 @@ export class FlightTable {
     return this.#rowsTouched
   }
 
-  /** Whether one more transaction of that length can leave. */
-  hasCapacityFor(length: number): boolean {
-    return this.count < this.capacity && this.#slab.hasCapacityFor(length)
+  /** Whether one more transaction of that length can leave, or the two pledges of a deal. */
+  hasCapacityFor(length: number, count = 1): boolean {
+    return this.count + count <= this.capacity && this.#slab.hasCapacityFor(length, count)
   }
 
   /** Rows in use, of those that hold the condition. */
@@ -128,12 +147,26 @@ export class FlightTable {
     return count
   }
 
-  /** Takes a row for a transaction that is about to be sent. */
+  /** Takes a row for a transaction that is about to be sent, and its `partner` for a deal. */
   add(departure: Departure, scheduledMs: number): number {
+    const row = this.#take(departure, scheduledMs)
+    if (departure.second === undefined) return row
+    const second = this.#take(departure.second, scheduledMs)
+    this.role[row] = flightRole.deal
+    this.role[second] = flightRole.secondPledge
+    this.partner[row] = second
+    this.partner[second] = row
+    this.#secondPledges += 1
+    return row
+  }
+
+  #take(departure: Departure, scheduledMs: number): number {
     const { bytes, offset, length } = departure
     mustHold(this.count < this.capacity, 'a full flight table takes nothing')
     const row = this.#freeCount > 0 ? (this.#freeRows[--this.#freeCount] ?? 0) : this.#rowsTouched++
     this.state[row] = flightState.pending
+    this.role[row] = flightRole.single
+    this.partner[row] = NO_ROW
     this.account[row] = departure.account
     this.payerShard[row] = departure.payerShard
     this.nonce[row] = departure.nonce
@@ -161,6 +194,9 @@ export class FlightTable {
   /** Frees the row of a transaction that has its fate. */
   remove(row: number): void {
     mustHold(this.state[row] !== flightState.free, 'a free row is not freed again')
+    const partner = this.partner[row] ?? NO_ROW
+    if (partner !== NO_ROW) this.partner[partner] = NO_ROW
+    if (this.role[row] === flightRole.secondPledge) this.#secondPledges -= 1
     this.#delete(row)
     this.#slab.giveBack(this.#sizeClass[row] ?? 0, this.#slot[row] ?? 0)
     this.state[row] = flightState.free

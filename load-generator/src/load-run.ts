@@ -5,7 +5,7 @@ import { ClockWatch, type ClockJump } from './analysis/clock-watch.ts'
 import { Dispatcher, type RetryPauses } from './dispatcher.ts'
 import { FateCounter, type Fate } from './fates.ts'
 import { Fleet } from './fleet.ts'
-import { flightState, type FlightTable } from './flight-table.ts'
+import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
 import { generatorReasons } from './generator-limit.ts'
 import { ACCOUNT_ROW_BYTES, type LoadNetwork, type Target } from './network.ts'
 import type { NonceTracker } from './nonces.ts'
@@ -33,6 +33,9 @@ export interface LoadProgress {
   /** Over the last two seconds. */
   readonly committedPerSecond: number
   readonly failed: number
+  /** Of these, deals by their decision. */
+  readonly dealsRefused: number
+  readonly dealsTimedOut: number
   readonly inFlight: number
   /** Durable at a validator, and in no block yet. */
   readonly acknowledgedInFlight: number
@@ -199,7 +202,7 @@ export class LoadRun {
     const { flight, tally } = this.#parts
     const left = supply.readyCount(SENDS_PER_TICK_MAX)
     let sent = 0
-    for (; sent < left && flight.hasCapacityFor(supply.nextBytes); sent++) {
+    for (; sent < left && supply.fitsInto(flight); sent++) {
       const scheduledMs = pace.take(this.#now())
       if (scheduledMs === NOTHING_DUE) break
       const transaction = must(supply.take(), 'what is ready can be taken')
@@ -207,6 +210,10 @@ export class LoadRun {
       const row = flight.add(transaction, scheduledMs)
       this.#leaving[sent] = row
       this.#dispatcher.dispatch(row)
+      const second = flight.partner[row] ?? NO_ROW
+      if (second === NO_ROW) continue
+      this.#dispatcher.dispatch(second)
+      tally.sentDeals += 1
     }
     this.#fleet.flush()
     // They left with the flush and not before: lateness is not flattered.
@@ -226,7 +233,7 @@ export class LoadRun {
     this.#fleet.tick(now)
     this.#fates.expire(heights)
     this.#dispatcher.resendDue(heights)
-    tally.series.gauge(now, flight.count, heights)
+    tally.series.gauge(now, flight.openCount, heights)
     if (now - this.#progressMs < PROGRESS_MS) return
     this.#progressMs = now
     this.#parts.onProgress(this.#progress(now, heights))
@@ -245,8 +252,10 @@ export class LoadRun {
       sent: tally.sent,
       committed: tally.committed,
       committedPerSecond: spanMs > 0 ? ((tally.committed - oldest.committed) * 1_000) / spanMs : 0,
-      failed: tally.sent - tally.committed - flight.count,
-      inFlight: flight.count,
+      failed: tally.sent - tally.committed - flight.openCount,
+      dealsRefused: tally.failedByCode.get('REFUSED') ?? 0,
+      dealsTimedOut: tally.failedByCode.get('TIMED_OUT') ?? 0,
+      inFlight: flight.openCount,
       acknowledgedInFlight: flight.countWhere(
         (row) => isPending(flight, row) && flight.acknowledged[row] === 1,
       ),
@@ -280,8 +289,10 @@ export class LoadRun {
   #onFate(row: number, fate: Fate): void {
     const { flight, tally } = this.#parts
     this.#dispatcher.forget(row)
+    if (flight.role[row] === flightRole.secondPledge) return
     tally.onFate({
       fate,
+      isDeal: flight.role[row] === flightRole.deal,
       payerShard: flight.payerShard[row] ?? 0,
       crossShard: flight.crossShard[row] === 1,
       scheduledMs: flight.scheduledMs[row] ?? 0,
@@ -291,7 +302,7 @@ export class LoadRun {
 }
 
 function isPending(flight: FlightTable, row: number): boolean {
-  return flight.state[row] === flightState.pending
+  return flight.state[row] === flightState.pending && flight.role[row] !== flightRole.secondPledge
 }
 
 /**

@@ -25,6 +25,7 @@ export const DRAIN_MS_MAX = 60_000
 /** Readings of metrics: often enough for the ends of any window, seldom enough to cost nothing. */
 const READINGS_PER_RUN = 12
 const READ_EVERY_MS_MIN = 2_000
+const HORIZON_STEPS = 10
 
 /** What a run is measured with. */
 export interface MeasureOptions {
@@ -70,6 +71,8 @@ export interface RunPlan {
    * pace.
    */
   readonly drafts: Pick<PlannerOptions, 'nextMs' | 'part'>
+  /** Nothing is signed longer than this before its time; the limits alone decide, if not said. */
+  readonly aheadMs?: number
   readonly onSigned?: () => void
 }
 
@@ -110,7 +113,11 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
   const metrics = new MetricsWatch(targets, () => run.elapsedMs)
   try {
     await run.connect()
-    const planner = new Planner(workload, network, { nonces, ...plan.drafts })
+    const planner = new Planner(workload, network, {
+      nonces,
+      ...plan.drafts,
+      ...horizonOf(plan, run),
+    })
     const supply = new SignedSupply(
       planner,
       (rows) => pool.sign(rows),
@@ -137,6 +144,13 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
     run.close()
     await pool.close()
   }
+}
+
+/** Moves in steps, so that what is signed comes in lots. */
+function horizonOf({ aheadMs }: RunPlan, run: LoadRun): Pick<PlannerOptions, 'horizonMs'> {
+  if (aheadMs === undefined) return {}
+  const stepMs = aheadMs / HORIZON_STEPS
+  return { horizonMs: () => Math.floor(run.elapsedMs / stepMs) * stepMs + aheadMs }
 }
 
 /** The pace until the money is gone. */

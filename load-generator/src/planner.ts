@@ -1,3 +1,4 @@
+import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
 import { NonceTracker } from './nonces.ts'
 import {
   draftBytes,
@@ -6,13 +7,17 @@ import {
   type PlanRows,
   type PlannedPayer,
 } from './plan-row.ts'
-import { draftKind, type AccountSpace, type Draft } from './profiles/profile.ts'
-import type { SchedulePart } from './share/schedule-part.ts'
+import { draftKind, type AccountSpace, type Draft, type DraftSource } from './profiles/profile.ts'
+import type { ScheduledDraft, SchedulePart } from './share/schedule-part.ts'
 import { owns, type Share } from './share/share.ts'
 import { sourceOf, type Workload } from './workload.ts'
 
 /** How many accounts are searched for a substitute when the window of the drawn payer is full. */
 const SUBSTITUTES_MAX = 1_024
+/** No account has this index. */
+const NOBODY = -1
+
+type NextDraft = (horizonMs: number) => ScheduledDraft | null
 
 /** What a planner may be given beside the workload. */
 export interface PlannerOptions {
@@ -23,27 +28,31 @@ export interface PlannerOptions {
   readonly nextMs?: () => number
   /** What to plan, for one of several generators; the whole, if not said. */
   readonly part?: SchedulePart
+  /** What is to be sent after this time of the run is not planned yet; no bound, if not said. */
+  readonly horizonMs?: () => number
 }
 
 /**
  * Turns what was drawn into rows that a worker signs: adds nonce and validity. Where the drawn
  * payer has 64 in flight, the next account of its shard with room pays instead, and that is
- * counted: an open loop does not wait.
+ * counted: an open loop does not wait. Both payers of a deal are accounts of this generator. Its
+ * deadline counts from a believed height, which no block lies below: it is never too far.
  */
 export class Planner {
   readonly nonces: NonceTracker
   substitutions = 0
-  readonly #next: () => Draft | null
+  readonly #next: NextDraft
+  readonly #horizonMs: (() => number) | null
   readonly #share: Share | null
-  /** Of a part, whose drafts are counted: one that nobody could pay for comes again. */
-  #held: Draft | null = null
+  /** Drawn and not planned yet. */
+  #held: ScheduledDraft | null = null
   readonly #space: AccountSpace
   readonly #validityHeights: number
 
   constructor(workload: Workload, space: AccountSpace, options: PlannerOptions = {}) {
     const { part, nextMs = () => 0 } = options
-    const source = part === undefined ? sourceOf(workload, space) : null
-    this.#next = () => (source === null ? (part?.next()?.draft ?? null) : source.next(nextMs()))
+    this.#next = part === undefined ? drawing(sourceOf(workload, space), nextMs) : () => part.next()
+    this.#horizonMs = options.horizonMs ?? null
     this.#share = part?.share ?? null
     this.#space = space
     this.#validityHeights = workload.validityHeights
@@ -57,7 +66,7 @@ export class Planner {
 
   /**
    * Up to `countMax` rows; less when they reach `bytesMax` signed bytes, or when every account near
-   * a drawn payer has its window full, or when the schedule of a part is over. `heights` holds the
+   * a drawn payer has its window full, or when the schedule of a part is over or the horizon is reached. `heights` holds the
    * newest believed height of each shard.
    */
   plan(
@@ -65,17 +74,17 @@ export class Planner {
     heights: readonly number[],
     bytesMax = Number.POSITIVE_INFINITY,
   ): PlanRows {
+    if (this.#due() === null) return new Float64Array(0)
     const rows = new Float64Array(countMax * PLAN_COLUMNS)
     let count = 0
     let bytes = 0
     while (count < countMax && bytes < bytesMax) {
-      const draft = this.#held ?? this.#next()
-      this.#held = null
-      const payer = draft === null ? null : this.#payerFor(draft, heights)
-      if (draft === null || payer === null) {
-        if (this.#share !== null) this.#held = draft
-        break
-      }
+      const draft = this.#due()
+      if (draft === null) break
+      const payer = this.#payersFor(draft, heights)
+      // Where each draft has a time of its own, one that nobody could pay for comes again.
+      if (payer !== null || (this.#share === null && this.#horizonMs === null)) this.#held = null
+      if (payer === null) break
       writePlanRow(rows, count, draft, payer)
       bytes += draftBytes(draft)
       count += 1
@@ -83,19 +92,54 @@ export class Planner {
     return rows.slice(0, count * PLAN_COLUMNS)
   }
 
-  #payerFor(draft: Draft, heights: readonly number[]): PlannedPayer | null {
+  /** The next draft, once its time is near enough; null before that, and at the end of a part. */
+  #due(): Draft | null {
+    const horizonMs = this.#horizonMs?.() ?? Number.POSITIVE_INFINITY
+    if (this.#held === null) this.#held = this.#next(horizonMs)
+    return this.#held !== null && this.#held.scheduledMs <= horizonMs ? this.#held.draft : null
+  }
+
+  #payersFor(draft: Draft, heights: readonly number[]): PlannedPayer | null {
+    const { kind, payerShard, payerIndex, payeeShard, payeeIndex } = draft
+    const isDeal = kind === draftKind.deal
+    const isLocal = (isDeal || kind === draftKind.transfer) && payerShard === payeeShard
+    const validity = Math.min(this.#validityHeights, isDeal ? DEADLINE_HEIGHTS_MAX : Infinity)
+    const untilIn = (shard: number): number => (heights[shard] ?? 0) + validity
+    // The second payer of a deal gives way to the first.
+    const taboo = isLocal && !isDeal ? payeeIndex : NOBODY
+    const first = this.#payerNear(payerShard, payerIndex, taboo, untilIn(payerShard))
+    if (first === null) return null
+    const other = isLocal ? first.index : NOBODY
+    const second = isDeal && this.#payerNear(payeeShard, payeeIndex, other, untilIn(payeeShard))
+    if (second === null) {
+      this.nonces.giveBack(this.accountOf(payerShard, first.index), first.nonce)
+      return null
+    }
+    if (first.index !== payerIndex) this.substitutions += 1
+    return second === false ? first : { ...first, second }
+  }
+
+  /** The first account from `from` on, other than `taboo`, that is ours and has a nonce. */
+  #payerNear(shard: number, from: number, taboo: number, validUntil: number): PlannedPayer | null {
     const { accountsPerShard } = this.#space
-    const isLocal = draft.kind === draftKind.transfer && draft.payerShard === draft.payeeShard
     const tries = Math.min(SUBSTITUTES_MAX, accountsPerShard)
     for (let step = 0; step < tries; step++) {
-      const index = (draft.payerIndex + step) % accountsPerShard
-      if (isLocal && index === draft.payeeIndex) continue
-      if (this.#share !== null && !owns(this.#share, draft.payerShard, index)) continue
-      const nonce = this.nonces.take(this.accountOf(draft.payerShard, index))
-      if (nonce === null) continue
-      if (step > 0) this.substitutions += 1
-      return { index, nonce, validUntil: (heights[draft.payerShard] ?? 0) + this.#validityHeights }
+      const index = (from + step) % accountsPerShard
+      if (index === taboo) continue
+      if (this.#share !== null && !owns(this.#share, shard, index)) continue
+      const nonce = this.nonces.take(this.accountOf(shard, index))
+      if (nonce !== null) return { index, nonce, validUntil }
     }
     return null
+  }
+}
+
+/** Draws each draft when its time is within the horizon, and no sooner. */
+function drawing(source: DraftSource, nextMs: () => number): NextDraft {
+  let waitingMs: number | null = null
+  return (horizonMs) => {
+    const scheduledMs = waitingMs ?? nextMs()
+    waitingMs = scheduledMs > horizonMs ? scheduledMs : null
+    return waitingMs === null ? { scheduledMs, draft: source.next(scheduledMs) } : null
   }
 }

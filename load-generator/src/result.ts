@@ -29,7 +29,13 @@ const Counts = z.strictObject({
   sent: count.describe('Distinct transactions that left the generator.'),
   committed: count.describe('Committed in every shard that they touch; each once.'),
   committedCrossShard: count,
-  failed: count.describe('Ordered by a block with another result than OK, by code below.'),
+  sentDeals: count.default(0).describe('Of those sent, deals: one for both pledges.'),
+  committedDeals: count
+    .default(0)
+    .describe('Of those committed, deals: settled, and every payee paid.'),
+  failed: count.describe(
+    'Ordered by a block with another result than OK, or a deal that was REFUSED or TIMED_OUT; by code below.',
+  ),
   refused: count.describe('Refused by f + 1 validators for a reason that stays, by code below.'),
   expired: count.describe('In no block up to a certified one above validUntil.'),
   lost: count.describe('Without a fate when the run ended.'),

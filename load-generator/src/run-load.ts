@@ -12,8 +12,9 @@ import type { LoadResult } from './result.ts'
 import type { ResultFact } from './result/shapes.ts'
 import { SchedulePart } from './share/schedule-part.ts'
 import { type Share, WHOLE } from './share/share.ts'
-import { signingPlanOf, windowsOf } from './signing-plan.ts'
+import { AHEAD_MS, signingPlanOf, windowsOf } from './signing-plan.ts'
 import { judgedAgain } from './verdict.ts'
+import { dealShareOf } from './workload.ts'
 
 const IN_FLIGHT_MAX = 200_000
 
@@ -70,7 +71,7 @@ export async function runLoad(options: LoadOptions): Promise<LoadResult> {
  */
 export async function runSaturation(options: SaturationOptions): Promise<LoadResult> {
   const { network, transactions, forMsMax } = options
-  const holds = windowsOf(network)
+  const holds = Math.floor(windowsOf(network) / (1 + dealShareOf(options.workload)))
   if (transactions > holds) {
     throw new LoadError(
       'tooManyTransactions',
@@ -108,9 +109,12 @@ export async function runPart(options: LoadOptions, share: Share): Promise<Measu
 export function openPlan(options: LoadOptions, share: Share = WHOLE): RunPlan {
   const { arrivals, workload, network } = options
   const endMs = scheduleMs(arrivals)
+  const dealShare = dealShareOf(workload)
+  if (dealShare > 0) mustHavePayers(network, share)
   const signing = signingPlanOf(arrivals, network, availableParallelism(), {
     wantsBefore: options.signs === 'before',
     generators: share.of,
+    dealShare,
   })
   const isWhole = share.of === 1
   const part = () => new SchedulePart(workload, arrivals, network, share)
@@ -130,7 +134,18 @@ export function openPlan(options: LoadOptions, share: Share = WHOLE): RunPlan {
     workers: signing.workers,
     pace: isWhole ? openPace(arrivals, workload.seed) : partPace(arrivals, part()),
     drafts: isWhole ? { nextMs: plannedTimes(arrivals, workload.seed) } : { part: part() },
+    ...(dealShare > 0 ? { aheadMs: AHEAD_MS } : {}),
   }
+}
+
+/** A generator signs both pledges of its deals, so it needs two accounts wherever they are drawn. */
+function mustHavePayers({ shards, accountsPerShard }: LoadNetwork, { of }: Share): void {
+  const needed = shards > 1 ? of : 2 * of
+  if (accountsPerShard >= needed) return
+  throw new LoadError(
+    'accounts',
+    `deals from ${of} generators need ${needed} accounts in each shard, and the testnet has ${accountsPerShard}`,
+  )
 }
 
 async function runWith(options: RunOptions, plan: RunPlan): Promise<LoadResult> {
@@ -147,9 +162,9 @@ export function requestOf(options: RunOptions, plan: RunPlan): RunRequest {
   return { network, workload, arrivals, criteria, mode, warmUpMs, facts, command }
 }
 
-/** Bounded by the accounts' windows; memory bounds it too, transaction by transaction. */
+/** Bounded by the accounts' windows; memory bounds it too, transaction by transaction. A deal takes two rows. */
 function inFlightLimit(network: LoadNetwork, wanted: number): number {
-  return Math.max(1, Math.min(wanted, windowsOf(network)))
+  return Math.max(2, Math.min(wanted, windowsOf(network)))
 }
 
 /** The same times as the pace will give out: a second clock of one schedule and seed. */
@@ -165,12 +180,13 @@ function withCost(
   readings: readonly Reading[],
 ): LoadResult {
   const { shards, validatorsPerShard } = result.configuration
-  const { committed, committedCrossShard } = result.counts
+  const { committed, committedCrossShard, committedDeals } = result.counts
   const cost = runCost(prices, {
     shards,
     validatorsPerShard,
     transactionBytes: result.counting.clientBytesPerTransaction ?? 0,
-    crossShard: committed > 0 ? committedCrossShard / committed : 0,
+    // A deal sends a deposit as well as a credit.
+    crossShard: committed > 0 ? (committedCrossShard + committedDeals) / committed : 0,
     plannedMs: endMs,
     plannedTransactions: arrivals.schedule.reduce(
       (sum, { rate, toRate = rate, forMs }) => sum + ((rate + toRate) / 2) * (forMs / 1_000),

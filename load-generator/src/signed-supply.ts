@@ -1,8 +1,15 @@
 import { mustHold } from '@shardnet/protocol/primitives'
 import { LoadError } from './network.ts'
-import { PLAN_COLUMNS, planColumn, planned, plannedBytes, type PlanRows } from './plan-row.ts'
+import {
+  isPlannedDeal,
+  PLAN_COLUMNS,
+  planColumn,
+  planned,
+  plannedBytes,
+  type PlanRows,
+} from './plan-row.ts'
 import type { Planner } from './planner.ts'
-import type { Departure } from './flight-table.ts'
+import type { Departure, FlightTable } from './flight-table.ts'
 
 /** Signs a plan; the pool in production, a plain function in tests. */
 export type Sign = (rows: PlanRows) => Promise<Uint8Array<ArrayBuffer>>
@@ -24,6 +31,21 @@ interface Lot {
   transactions: Uint8Array | null
   taken: number
   takenBytes: number
+}
+
+/** Where a row of a plan has a payer. */
+type PayerColumns = Readonly<Record<'shard' | 'index' | 'nonce' | 'validUntil', number>>
+const FIRST_PAYER: PayerColumns = {
+  shard: planColumn.payerShard,
+  index: planColumn.payerIndex,
+  nonce: planColumn.nonce,
+  validUntil: planColumn.validUntil,
+}
+const SECOND_PAYER: PayerColumns = {
+  shard: planColumn.payeeShard,
+  index: planColumn.payeeIndex,
+  nonce: planColumn.secondNonce,
+  validUntil: planColumn.secondValidUntil,
 }
 
 const LOT_ROWS = 256
@@ -104,10 +126,12 @@ export class SignedSupply {
     }
   }
 
-  /** Length of the next transaction in bytes; 0 while its lot is not signed. */
-  get nextBytes(): number {
+  /** Whether the table has room for the next transaction, with both pledges if it is a deal. */
+  fitsInto(flight: FlightTable): boolean {
     const lot = this.#lots[0]
-    return lot === undefined || lot.transactions === null ? 0 : plannedBytes(lot.rows, lot.taken)
+    if (lot === undefined) return false
+    const count = isPlannedDeal(lot.rows, lot.taken) ? 2 : 1
+    return flight.hasCapacityFor(plannedBytes(lot.rows, lot.taken) / count, count)
   }
 
   /**
@@ -119,22 +143,38 @@ export class SignedSupply {
     if (lot === undefined || lot.transactions === null) return null
     const { rows, taken, transactions: bytes, takenBytes: offset } = lot
     const length = plannedBytes(rows, taken)
-    const payerShard = planned(rows, taken, planColumn.payerShard)
     lot.taken += 1
     lot.takenBytes += length
     if (lot.taken === lot.count) this.#lots.shift()
     this.#ready -= 1
     this.#untaken -= 1
     this.#untakenBytes -= length
+    const first = this.#departureOf(rows, taken, FIRST_PAYER, { bytes, offset, length })
+    if (!isPlannedDeal(rows, taken)) return first
+    const half = { bytes, offset: offset + length / 2, length: length / 2 }
+    return {
+      ...first,
+      length: half.length,
+      second: this.#departureOf(rows, taken, SECOND_PAYER, half),
+    }
+  }
+
+  #departureOf(
+    rows: Float64Array,
+    i: number,
+    payer: PayerColumns,
+    { bytes, offset, length }: Pick<Departure, 'bytes' | 'offset' | 'length'>,
+  ): Departure {
+    const payerShard = planned(rows, i, payer.shard)
     return {
       bytes,
       offset,
       length,
-      account: this.#planner.accountOf(payerShard, planned(rows, taken, planColumn.payerIndex)),
+      account: this.#planner.accountOf(payerShard, planned(rows, i, payer.index)),
       payerShard,
-      nonce: planned(rows, taken, planColumn.nonce),
-      validUntil: planned(rows, taken, planColumn.validUntil),
-      creditsLeft: payerShard === planned(rows, taken, planColumn.payeeShard) ? 0 : 1,
+      nonce: planned(rows, i, payer.nonce),
+      validUntil: planned(rows, i, payer.validUntil),
+      creditsLeft: payerShard === planned(rows, i, planColumn.payeeShard) ? 0 : 1,
     }
   }
 
@@ -145,13 +185,17 @@ export class SignedSupply {
   dispose(): void {
     for (const { rows, taken, count } of this.#lots.splice(0)) {
       for (let index = taken; index < count; index++) {
-        const shard = planned(rows, index, planColumn.payerShard)
-        const account = this.#planner.accountOf(shard, planned(rows, index, planColumn.payerIndex))
-        this.#planner.nonces.giveBack(account, planned(rows, index, planColumn.nonce))
+        this.#giveBack(rows, index, FIRST_PAYER)
+        if (isPlannedDeal(rows, index)) this.#giveBack(rows, index, SECOND_PAYER)
       }
     }
     this.#untaken = 0
     this.#untakenBytes = 0
+  }
+
+  #giveBack(rows: Float64Array, i: number, { shard, index, nonce }: PayerColumns): void {
+    const account = this.#planner.accountOf(planned(rows, i, shard), planned(rows, i, index))
+    this.#planner.nonces.giveBack(account, planned(rows, i, nonce))
   }
 
   #start(rows: PlanRows): void {

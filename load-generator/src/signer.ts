@@ -13,13 +13,17 @@ import {
   encodeTransfer,
   cellKeyOf,
   encodeCellTransaction,
+  encodePledge,
+  PLEDGE_FEE,
   SIGNATURE_BYTES,
   slotRangeOf,
   type CellOperation,
+  type HeaderFields,
 } from '@shardnet/protocol/wire'
 import { ACCOUNT_ROW_BYTES } from './network.ts'
 import {
   CELL_VALUE_BYTES,
+  isPlannedDeal,
   PLAN_COLUMNS,
   planColumn,
   planned,
@@ -33,7 +37,12 @@ const KEY_BYTES = 32
 /** Keys kept ready: a key object costs as much to make as a signature. */
 const KEYS_MAX = 65_536
 
-/** Encodes and signs planned transfers: same plan, same bytes. */
+interface Unsigned {
+  readonly payer: number
+  readonly transaction: Uint8Array
+}
+
+/** Encodes and signs planned transactions: same plan, same bytes. */
 export class Signer {
   readonly #settings: SigningSettings
   readonly #networkId: Hash
@@ -57,39 +66,64 @@ export class Signer {
     for (let i = 0; i < count; i++) bytes += plannedBytes(rows, i)
     const transactions = new Uint8Array(bytes)
     let offset = 0
+    let seedAt = 0
     for (let i = 0; i < count; i++) {
-      const signed = this.#signOne(rows, i, seeds.subarray(i * KEY_BYTES, (i + 1) * KEY_BYTES))
-      transactions.set(signed, offset)
-      offset += signed.length
+      for (const { payer, transaction } of this.#unsigned(rows, i)) {
+        const key = this.#keyOf(payer, seeds.subarray(seedAt, (seedAt += KEY_BYTES)))
+        const signedBytes = transaction.subarray(0, -SIGNATURE_BYTES)
+        const message = Buffer.concat([this.#networkBytes, signedBytes])
+        transaction.set(sign(null, message, key), signedBytes.length)
+        transactions.set(transaction, offset)
+        offset += transaction.length
+      }
     }
     return transactions
   }
 
-  #signOne(rows: PlanRows, i: number, seed: Uint8Array): Uint8Array {
-    const payer = this.#accountNumber(
-      planned(rows, i, planColumn.payerShard),
-      planned(rows, i, planColumn.payerIndex),
+  #unsigned(rows: PlanRows, i: number): readonly Unsigned[] {
+    const at = (column: number): number => planned(rows, i, column)
+    const payer = this.#accountNumber(at(planColumn.payerShard), at(planColumn.payerIndex))
+    const header = this.#headerOf(payer, at(planColumn.nonce), at(planColumn.validUntil))
+    const payload = this.#payloadOf(at(planColumn.salt), at(planColumn.payloadBytes))
+    if (!isPlannedDeal(rows, i))
+      return [{ payer, transaction: this.#encoded(rows, i, header, payload) }]
+    const second = this.#accountNumber(at(planColumn.payeeShard), at(planColumn.payeeIndex))
+    const party = (account: number, column: number) => ({
+      address: this.#addressOf(account),
+      amount: at(column),
+    })
+    const terms = {
+      payers: [party(payer, planColumn.amount), party(second, planColumn.value)],
+      payees: [party(second, planColumn.amount), party(payer, planColumn.value)],
+      deadline: header.validUntil,
+      firstNonce: header.nonce,
+      payload,
+    }
+    const pledge = (fields: HeaderFields, index: number): Uint8Array =>
+      encodePledge({ ...fields, fee: Math.max(fields.fee, PLEDGE_FEE) }, { terms, index })
+    const other = this.#headerOf(
+      second,
+      at(planColumn.secondNonce),
+      at(planColumn.secondValidUntil),
     )
-    const transaction = this.#encoded(rows, i, payer)
-    const signedBytes = transaction.subarray(0, -SIGNATURE_BYTES)
-    const message = Buffer.concat([this.#networkBytes, signedBytes])
-    transaction.set(sign(null, message, this.#keyOf(payer, seed)), signedBytes.length)
-    return transaction
+    return [
+      { payer, transaction: pledge(header, 0) },
+      { payer: second, transaction: pledge(other, 1) },
+    ]
   }
 
-  #encoded(rows: PlanRows, i: number, payer: number): Uint8Array {
-    const header = {
+  #headerOf(payer: number, nonce: number, validUntil: number): HeaderFields {
+    return {
       networkId: this.#networkId,
       payerSlot: slotOf(this.#addressOf(payer)),
       payerKey: this.#publicKeyOf(payer),
-      nonce: planned(rows, i, planColumn.nonce),
-      validUntil: planned(rows, i, planColumn.validUntil),
+      nonce,
+      validUntil,
       fee: this.#settings.fee,
     }
-    const payload = this.#payloadOf(
-      planned(rows, i, planColumn.salt),
-      planned(rows, i, planColumn.payloadBytes),
-    )
+  }
+
+  #encoded(rows: PlanRows, i: number, header: HeaderFields, payload: Uint8Array): Uint8Array {
     const kind = planned(rows, i, planColumn.kind)
     if (kind !== draftKind.transfer) {
       const operation = this.#operationOf(rows, i)

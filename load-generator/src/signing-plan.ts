@@ -5,7 +5,7 @@ import { expectedCount, peakRate } from './arrivals.ts'
 const NONCES_PER_ACCOUNT = 60
 /** Signatures per second that one worker is sure to make beside busy validators. */
 export const SIGNATURES_PER_WORKER = 8_000
-const AHEAD_MS = 2_000
+export const AHEAD_MS = 2_000
 const AHEAD_COUNT_MIN = 512
 const AHEAD_BYTES_MAX = 64 * 1_024 * 1_024
 /** Signed before the start, for rates that no worker keeps up with. */
@@ -35,21 +35,25 @@ export interface SigningWishes {
    * bounded by the whole.
    */
   readonly generators?: number
+  /** Part of the transactions that are deals, with two signatures and a near deadline. */
+  readonly dealShare?: number
 }
 
 /**
  * Signs two seconds ahead where the workers keep up with the rate, and everything before the start
- * where they do not, or when that is wanted.
+ * where they do not, or when that is wanted. Deals are never signed before the start: their
+ * deadlines would pass.
  */
 export function signingPlanOf(
   arrivals: Arrivals,
   accounts: PayingAccounts,
   cores: number,
-  { wantsBefore = false, generators = 1 }: SigningWishes = {},
+  { wantsBefore = false, generators = 1, dealShare = 0 }: SigningWishes = {},
 ): SigningPlan {
   const rate = peakRate(arrivals) / generators
-  const workers = Math.max(1, Math.min(cores, Math.ceil(rate / SIGNATURES_PER_WORKER)))
-  const isBefore = wantsBefore || rate > workers * SIGNATURES_PER_WORKER
+  const signatures = rate * (1 + dealShare)
+  const workers = Math.max(1, Math.min(cores, Math.ceil(signatures / SIGNATURES_PER_WORKER)))
+  const isBefore = dealShare === 0 && (wantsBefore || rate > workers * SIGNATURES_PER_WORKER)
   // A Poisson schedule has more arrivals than its average now and then: six standard deviations
   // more are never seen.
   const average = expectedCount(arrivals)

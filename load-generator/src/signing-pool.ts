@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { accountSeed } from '@shardnet/node/config'
 import { must } from '@shardnet/protocol/primitives'
 import { LoadError, type LoadNetwork } from './network.ts'
-import { PLAN_COLUMNS, planColumn, planned, type PlanRows } from './plan-row.ts'
+import { isPlannedDeal, PLAN_COLUMNS, planColumn, planned, type PlanRows } from './plan-row.ts'
 import type { SigningAnswer, SigningJob, SigningSettings } from './signing-job.ts'
 import { payloadBytesMaxOf, type Workload } from './workload.ts'
 
@@ -53,13 +53,16 @@ export class SigningPool {
 
   #seedsOf(rows: Float64Array): Uint8Array<ArrayBuffer> {
     const count = rows.length / PLAN_COLUMNS
-    const seeds = new Uint8Array(count * 32)
+    const seeds: Uint8Array[] = []
+    const seedAt = (i: number, shard: number, index: number): Uint8Array =>
+      accountSeed(this.#network.genesisSeed, planned(rows, i, shard), planned(rows, i, index))
     for (let i = 0; i < count; i++) {
-      const shard = planned(rows, i, planColumn.payerShard)
-      const index = planned(rows, i, planColumn.payerIndex)
-      seeds.set(accountSeed(this.#network.genesisSeed, shard, index), i * 32)
+      seeds.push(seedAt(i, planColumn.payerShard, planColumn.payerIndex))
+      if (isPlannedDeal(rows, i))
+        seeds.push(seedAt(i, planColumn.payeeShard, planColumn.payeeIndex))
     }
-    return seeds
+    // A copy: the buffer is handed to a worker, and a short `Buffer` shares its own with others.
+    return new Uint8Array(Buffer.concat(seeds))
   }
 
   #onAnswer(answer: SigningAnswer): void {

@@ -8,6 +8,7 @@ export interface Ending {
   readonly fate: Fate
   readonly payerShard: number
   readonly crossShard: boolean
+  readonly isDeal?: boolean
   readonly scheduledMs: number
   readonly nowMs: number
 }
@@ -26,6 +27,8 @@ export const counters = [
   'committed',
   'committedCrossShard',
   'committedInWindow',
+  'sentDeals',
+  'committedDeals',
   'expired',
   'lost',
   'acknowledged',
@@ -63,6 +66,8 @@ export class Tally {
   committed = 0
   committedCrossShard = 0
   committedInWindow = 0
+  sentDeals = 0
+  committedDeals = 0
   expired = 0
   lost = 0
   acknowledged = 0
@@ -175,10 +180,11 @@ export class Tally {
    * Rate is counted by when a transaction committed, latency by when it was scheduled: neither
    * favours the quick.
    */
-  #onCommitted({ payerShard, crossShard, scheduledMs, nowMs }: Ending): void {
+  #onCommitted({ payerShard, crossShard, isDeal, scheduledMs, nowMs }: Ending): void {
     this.committed += 1
     this.committedByShard[payerShard] = (this.committedByShard[payerShard] ?? 0) + 1
     if (crossShard) this.committedCrossShard += 1
+    if (isDeal === true) this.committedDeals += 1
     if (this.#holds(nowMs)) this.committedInWindow += 1
     if (this.#holds(scheduledMs)) this.latency.recordMs(nowMs - scheduledMs)
     this.slices.committed(scheduledMs, nowMs)

@@ -154,3 +154,8 @@ export function payloadBytesMaxOf(workload: Workload): number {
   const profile: Profile = profiles[workload.profile]
   return profile.payloadBytesMax(settingsOf(workload))
 }
+
+/** Part of a workload's transactions that are deals, at most; from 0 to 1. */
+export function dealShareOf(workload: Workload): number {
+  return workload.atomic ?? 0
+}

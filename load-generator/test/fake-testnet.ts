@@ -18,11 +18,16 @@ import {
   must,
   type Hash,
 } from '@shardnet/protocol/primitives'
-import { writeCommitEvent, type CommitEvent } from '@shardnet/protocol/wire'
+import {
+  arenaOf,
+  transactionLengthAt,
+  writeCommitEvent,
+  type CommitEvent,
+} from '@shardnet/protocol/wire'
 import type { LoadNetwork, Target } from '../src/network.ts'
+import { LedgerShards } from './ledger-shards.ts'
 
 const TRANSACTION_HEAD = 64
-const ITEM = 40
 const SIGNATURE = 64
 
 export interface FakeOptions {
@@ -32,6 +37,8 @@ export interface FakeOptions {
   readonly blockMs: number
   /** Validators (of every shard) whose digests and events are wrong. */
   readonly liars?: readonly number[]
+  /** With it, real ledgers execute, whose accounts begin with so much. */
+  readonly balance?: number
 }
 
 interface Session {
@@ -59,6 +66,7 @@ export class FakeTestnet {
   readonly targets: Target[] = []
   readonly executedOk = new Set<string>()
   readonly noncesSeen = new Map<string, number[]>()
+  readonly shards: LedgerShards | null
   isStalled = false
   readonly #options: FakeOptions
   readonly #validators: FakeValidator[][] = []
@@ -79,6 +87,8 @@ export class FakeTestnet {
       genesisSeed: 'fake',
       accountTable: tableOf(shards, accountsPerShard),
     }
+    const { balance } = options
+    this.shards = balance === undefined ? null : new LedgerShards(this.network, balance)
     this.#chains = Array.from({ length: shards }, () => [])
     this.#credits = Array.from({ length: shards }, () => [])
   }
@@ -119,11 +129,20 @@ export class FakeTestnet {
     if (this.isStalled || running.length * 3 <= committee.length * 2) return
     const chain = must(this.#chains[shard], 'a chain')
     const height = chain.length + 1
-    const batches = running.flatMap((validator) =>
-      this.#batchOf(shard, height, validator.takePool()),
-    )
+    const pools = running.map((validator) => validator.takePool())
+    const transactions = pools.flat().map(({ bytes }) => bytes)
+    const event = this.shards?.execute(shard, transactions) ?? this.#eventOf(shard, height, pools)
+    const writer = new ByteWriter(1_024)
+    writeCommitEvent(writer, event)
+    const block = { height, bytes: writer.finish() }
+    chain.push(block)
+    for (const validator of running) validator.announce(block)
+  }
+
+  #eventOf(shard: number, height: number, pools: readonly (readonly Pooled[])[]): CommitEvent {
+    const batches = pools.flatMap((pool) => this.#batchOf(shard, height, pool))
     const credits = must(this.#credits[shard], 'credits').splice(0)
-    const event: CommitEvent = {
+    return {
       shard,
       height,
       view: height,
@@ -133,11 +152,6 @@ export class FakeTestnet {
       credits: creditOutcomes(credits),
       decisions: [],
     }
-    const writer = new ByteWriter(1_024)
-    writeCommitEvent(writer, event)
-    const block = { height, bytes: writer.finish() }
-    chain.push(block)
-    for (const validator of running) validator.announce(block)
   }
 
   #batchOf(
@@ -291,8 +305,10 @@ export class FakeValidator {
   }
 
   #onSubmit(session: Session, firstReference: number, bytes: Uint8Array): void {
-    const size = TRANSACTION_HEAD + ITEM + SIGNATURE
-    const count = bytes.length / size
+    const transactions: Uint8Array[] = []
+    for (let at = 0; at < bytes.length;)
+      transactions.push(bytes.slice(at, (at += transactionLengthAt(arenaOf(bytes), at))))
+    const count = transactions.length
     if (this.busyLeft > 0) {
       this.busyLeft -= 1
       return send(session, { kind: 'busy', firstReference, count, retryAfterMs: 50 })
@@ -305,9 +321,7 @@ export class FakeValidator {
       }))
       return send(session, { kind: 'refused', refusals })
     }
-    for (let i = 0; i < count; i++) {
-      this.#pool.push({ bytes: bytes.slice(i * size, (i + 1) * size), validator: this.#validator })
-    }
+    for (const each of transactions) this.#pool.push({ bytes: each, validator: this.#validator })
     this.#onPooled()
     send(session, { kind: 'acknowledged', ranges: [{ firstReference, count }] })
   }

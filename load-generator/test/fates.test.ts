@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { hash } from 'node:crypto'
 import { ByteWriter, hashOfBytes } from '@shardnet/protocol/primitives'
-import { resultCode, writeCommitEvent, type CommitEvent } from '@shardnet/protocol/wire'
+import {
+  decisionCode,
+  resultCode,
+  writeCommitEvent,
+  type CommitEvent,
+} from '@shardnet/protocol/wire'
 import { ShardBelief } from '../src/beliefs.ts'
 import { FateCounter, type Fate } from '../src/fates.ts'
 import { FlightTable } from '../src/flight-table.ts'
@@ -40,6 +45,18 @@ class Story {
     const departure = { bytes, offset: 0, length: BYTES, account: 0, payerShard: shard, nonce: 0 }
     const row = this.flight.add({ ...departure, validUntil, creditsLeft: credits }, 0)
     this.#names.set(row, name)
+  }
+
+  /** The first payer lives in shard 0, the second one, who is paid too, in shard 1. */
+  sendDeal(name: string): void {
+    const pledge = (label: string, payerShard: number) => {
+      const bytes = new Uint8Array(BYTES)
+      bytes.set(tag(label), BYTES - 64)
+      const signed = { bytes, offset: 0, length: BYTES, account: payerShard, nonce: 0 }
+      return { ...signed, payerShard, validUntil: 100, creditsLeft: 1 - payerShard }
+    }
+    const row = this.flight.add({ ...pledge(name, 0), second: pledge('second', 1) }, 0)
+    this.#names.set(row, name).set(this.flight.partner[row] ?? 0, 'second')
   }
 
   fatesInWords(): string[] {
@@ -283,4 +300,55 @@ test('what has no fate at the end is lost, each once', () => {
   story.counter.close()
   story.counter.close()
   assert.deepEqual(story.fatesInWords(), ['a lost', 'b lost'])
+})
+
+function decided(name: string, code: keyof typeof decisionCode, shard = 0): CommitEvent {
+  const decision = { deal: new Uint8Array(32), tag: tag(name), code: decisionCode[code] }
+  return { ...eventOf({ shard }), decisions: [decision] }
+}
+
+const PLEDGED = eventOf({ orders: { deal: resultCode.pledged } })
+const PAID = eventOf({ shard: 1, credits: ['deal'], from: 0 })
+
+test('a deal commits with the last of pledge, decision and credit, in any order of shards', () => {
+  const settled = decided('deal', 'settled')
+  const orders = [
+    [PLEDGED, settled, PAID],
+    [PLEDGED, PAID, settled],
+    [PAID, PLEDGED, settled],
+  ]
+  for (const events of orders) {
+    const story = new Story()
+    story.sendDeal('deal')
+    for (const event of events) {
+      assert.deepEqual(story.fatesInWords(), [])
+      story.counter.onEvent(event)
+    }
+    assert.deepEqual(story.fatesInWords(), ['deal committed'])
+  }
+})
+
+test('money that arrives under the tag of a deal that is not settled is no credit', () => {
+  const story = new Story()
+  story.sendDeal('deal')
+  for (const event of [PLEDGED, PAID, decided('deal', 'settled', 1), decided('deal', 'timedOut')])
+    story.counter.onEvent(event)
+  assert.deepEqual(story.fatesInWords(), ['deal failed TIMED_OUT'])
+})
+
+test('a deal without a decision is lost, or ends as the pledge that can never pay', () => {
+  const ends = [
+    [resultCode.pledged, 'deal lost'],
+    [resultCode.busy, 'deal failed BUSY'],
+  ] as const
+  for (const [code, fate] of ends) {
+    const story = new Story()
+    story.sendDeal('deal')
+    story.counter.onEvent(PLEDGED)
+    story.counter.onEvent(eventOf({ shard: 1, orders: { second: code } }))
+    assert.equal(story.flight.openCount, 1)
+    story.counter.close()
+    assert.equal(story.fatesInWords().at(-1), fate)
+    assert.deepEqual(story.nonces, ['deal spent', 'second spent'])
+  }
 })

@@ -11,6 +11,8 @@ const progress: LoadProgress = {
   committed: 80,
   committedPerSecond: 40,
   failed: 3,
+  dealsRefused: 2,
+  dealsTimedOut: 1,
   inFlight: 17,
   acknowledgedInFlight: 5,
   receiptsInFlight: 4,

@@ -226,6 +226,7 @@ test('a workload document has the fields of its profile with their fallbacks, an
   assert.deepEqual(WorkloadSpec.parse({}), {
     profile: 'payments',
     crossShard: '30%',
+    atomic: '0%',
     accounts: 'uniform',
     payloadBytes: 0,
     fee: 1,

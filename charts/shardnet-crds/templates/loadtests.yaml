@@ -154,6 +154,14 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
                           message: a percentage from 0% to 100%, such as 30%
+                    atomic:
+                      type: string
+                      description: "Share of transfers that are deals instead: two payers, in two shards where there are several, pay each
+                        other. 0% if left out."
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
+                          message: a percentage from 0% to 100%, such as 30%
                     accounts:
                       type: string
                       description: How often each account takes part. uniform if left out.

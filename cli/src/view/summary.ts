@@ -34,6 +34,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
       'Transactions',
       `${countText(counts.sent)} sent, ${countText(counts.committed)} committed (${share.toFixed(1)} % cross-shard), ${countText(counts.failed)} failed, ${countText(counts.refused)} refused, ${countText(counts.expired)} expired, ${countText(counts.lost)} lost`,
     ],
+    ...dealRows(counts),
     [
       'Heights',
       result.shards.map(({ heightFirst, heightLast }) => `${heightFirst}–${heightLast}`).join('  '),
@@ -56,6 +57,16 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   const findings = safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => `  ${finding}`)
   const search = result.search === null ? [] : ['', searchText(result.search)]
   return [tableText(rows), ...findings, ...search].join('\n')
+}
+
+function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] {
+  const { sentDeals, committedDeals, failedByCode } = counts
+  if (sentDeals === 0) return []
+  const failed = ['REFUSED', 'TIMED_OUT'].map(
+    (name) => `${countText(failedByCode[name] ?? 0)} ${name}`,
+  )
+  const text = `${countText(sentDeals)} sent, ${countText(committedDeals)} committed, ${failed.join(', ')}`
+  return [['Deals', text]]
 }
 
 /** Validators that ended by themselves: the first with its reason. */

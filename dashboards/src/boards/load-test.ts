@@ -2,7 +2,7 @@ import { load } from '../catalogues.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
 import { plot, stat } from './panel.ts'
-import { from, raw } from './select.ts'
+import { from, rate, raw } from './select.ts'
 
 const { testnet, shard } = recorded
 
@@ -83,6 +83,7 @@ export const loadTest: Board = {
         plot(
           { title: 'Without success', description: recorded.load.unsuccessful.help, unit: 'cps' },
           { expression: from(recorded.load.unsuccessful), legend: '{{testnet}}' },
+          { expression: rate(raw(load.failedDeals)), legend: '{{testnet}} deals {{decision}}' },
         ),
         plot(
           {

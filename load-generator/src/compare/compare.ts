@@ -239,7 +239,12 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
     if (values.size > 1) warnings.push(`The runs differ in ${what}`)
   }
   differing('size', ({ configuration }) => [configuration.shards, configuration.validatorsPerShard])
-  differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
+  differing('workload', ({ configuration: { workload } }) => ({
+    ...workload,
+    seed: 0,
+    // Results from before there were deals do not have the field.
+    settings: { atomic: 0, ...workload.settings },
+  }))
   differing('arrivals', ({ configuration }) => configuration.arrivals)
   differing('machine', ({ configuration }) => factOf(configuration.facts, 'processor'))
   return warnings

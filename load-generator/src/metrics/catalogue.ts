@@ -28,6 +28,12 @@ export const loadCatalogue = {
     name: 'shardnet_load_unsuccessful_transactions_total',
     help: 'Transactions that ended failed, refused or expired.',
   },
+  failedDeals: {
+    kind: 'counter',
+    name: 'shardnet_load_failed_deals_total',
+    help: 'Deals of the load that returned their deposits, by decision.',
+    labels: { decision: ['REFUSED', 'TIMED_OUT'] },
+  },
   inFlight: {
     kind: 'gauge',
     name: 'shardnet_load_in_flight_transactions',

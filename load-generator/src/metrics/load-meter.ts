@@ -54,6 +54,8 @@ export class LoadMeter {
     handles.sent.total(progress.sent)
     handles.committed.total(progress.committed)
     handles.unsuccessful.total(progress.failed)
+    handles.failedDeals.total(progress.dealsRefused, { decision: 'REFUSED' })
+    handles.failedDeals.total(progress.dealsTimedOut, { decision: 'TIMED_OUT' })
     handles.inFlight.set(progress.inFlight)
     handles.receiptsInFlight.set(progress.receiptsInFlight)
     handles.latency.set((progress.p50Ms ?? 0) / 1_000, { quantile: '0.5' })

@@ -1,5 +1,11 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { accountsField, countField, crossShardField, PAYLOAD_BYTES_MAX } from './fields.ts'
+import {
+  accountsField,
+  atomicField,
+  countField,
+  crossShardField,
+  PAYLOAD_BYTES_MAX,
+} from './fields.ts'
 import { PaymentSource } from './payments.ts'
 import { profileOf } from './profile.ts'
 
@@ -18,6 +24,7 @@ export const blob = profileOf({
       'Most payload of a transaction; the genesis may allow less.',
     ),
     crossShard: crossShardField,
+    atomic: atomicField,
     accounts: accountsField,
   },
   source: (settings, context) => {

@@ -55,5 +55,10 @@ export const crossShardField = shareField(
   '30%',
   'Share of transfers whose payee lives in another shard.',
 )
+/** Share of transfers that are deals instead: a field wherever `crossShard` is one. */
+export const atomicField = shareField(
+  '0%',
+  'Share of transfers that are deals instead: two payers, in two shards where there are several, pay each other.',
+)
 /** How accounts take part: one field of all profiles that draw them. */
 export const accountsField = popularityField('How often each account takes part.')

@@ -1,7 +1,13 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { accountsField, crossShardField, shareField } from './fields.ts'
+import { accountsField, atomicField, crossShardField, shareField } from './fields.ts'
 import { PaymentSource } from './payments.ts'
-import { profileOf, type Draft, type DraftSource, type SourceContext } from './profile.ts'
+import {
+  draftKind,
+  profileOf,
+  type Draft,
+  type DraftSource,
+  type SourceContext,
+} from './profile.ts'
 
 /** Bids go up to here and begin anew: accounts last longer than a game. */
 const BID_MAX = 1_000
@@ -16,6 +22,7 @@ export const hotAccount = profileOf({
   fields: {
     hotShare: shareField('80%', 'Share of transactions that are bids to the one hot account.'),
     crossShard: crossShardField,
+    atomic: atomicField,
     accounts: accountsField,
   },
   source: (settings, context) => new BidSource(settings, context),
@@ -26,6 +33,7 @@ interface BidSettings {
   /** Share from 0 to 1. */
   readonly hotShare: number
   readonly crossShard: number
+  readonly atomic: number
   readonly accounts: 'uniform' | 'zipf'
 }
 
@@ -55,6 +63,8 @@ class BidSource implements DraftSource {
     this.#bids += 1
     return {
       ...draft,
+      kind: draftKind.transfer,
+      value: 0,
       // The game does not bid in itself.
       payerIndex: isHot ? 1 + (draft.salt % (this.#accountsPerShard - 1)) : draft.payerIndex,
       payeeShard: this.#hotShard,

@@ -1,5 +1,11 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { accountsField, countField, crossShardField, PAYLOAD_BYTES_MAX } from './fields.ts'
+import {
+  accountsField,
+  atomicField,
+  countField,
+  crossShardField,
+  PAYLOAD_BYTES_MAX,
+} from './fields.ts'
 import { popularityOf, type Popularity } from './popularity.ts'
 import {
   draftKind,
@@ -17,6 +23,7 @@ export const payments = profileOf({
   summary: 'random transfers between the accounts of the genesis',
   fields: {
     crossShard: crossShardField,
+    atomic: atomicField,
     accounts: accountsField,
     payloadBytes: countField(
       { min: 0, max: PAYLOAD_BYTES_MAX },
@@ -29,8 +36,9 @@ export const payments = profileOf({
 })
 
 interface PaymentSettings {
-  /** Share from 0 to 1. */
+  /** Shares from 0 to 1. */
   readonly crossShard: number
+  readonly atomic?: number
   readonly accounts: 'uniform' | 'zipf'
   readonly payloadBytes: number
 }
@@ -40,7 +48,10 @@ export class PaymentSource implements DraftSource {
   readonly #space: AccountSpace
   readonly #crossShard: number
   readonly #payloadBytes: number
+  readonly #atomic: number
   readonly #random: Random
+  /** Apart from the other: the transfers that stay are those of the same load without deals. */
+  readonly #dealRandom: Random
   readonly #popularity: Popularity
 
   /** `label`: independent of all sources with another one. */
@@ -49,11 +60,28 @@ export class PaymentSource implements DraftSource {
     this.#space = space
     this.#crossShard = space.shards > 1 ? settings.crossShard : 0
     this.#payloadBytes = settings.payloadBytes
+    this.#atomic = settings.atomic ?? 0
     this.#random = new Random(seed, label)
+    this.#dealRandom = new Random(seed, `${label} deals`)
     this.#popularity = popularityOf(settings.accounts, space.accountsPerShard)
   }
 
   next(): Draft {
+    const transfer = this.#transfer()
+    const isDeal = this.#atomic > 0 && this.#dealRandom.float() < this.#atomic
+    return isDeal ? this.#dealOf(transfer) : transfer
+  }
+
+  /** The payee pays something back, from another shard where there is one. */
+  #dealOf(transfer: Draft): Draft {
+    const random = this.#dealRandom
+    const { shards } = this.#space
+    const payeeShard =
+      shards > 1 ? (transfer.payerShard + 1 + random.below(shards - 1)) % shards : 0
+    return { ...transfer, kind: draftKind.deal, payeeShard, value: 1 + random.below(AMOUNT_MAX) }
+  }
+
+  #transfer(): Draft {
     const random = this.#random
     const { shards, accountsPerShard } = this.#space
     const payerShard = random.below(shards)

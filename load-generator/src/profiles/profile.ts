@@ -8,9 +8,9 @@ export interface AccountSpace {
   readonly accountsPerShard: number
 }
 
-const { transfer, put, compareAndSet, get } = transactionKind
-/** What a transaction does, by the number that it has on the wire. */
-export const draftKind = { transfer, put, compareAndSet, get } as const
+const { transfer, put, compareAndSet, get, pledge } = transactionKind
+/** What a transaction does, by the number that it has on the wire; a deal is two pledges. */
+export const draftKind = { transfer, put, compareAndSet, get, deal: pledge } as const
 export type DraftKind = (typeof draftKind)[keyof typeof draftKind]
 
 /** One transaction as drawn: who does what, before nonce, validity and signature. */
@@ -18,14 +18,14 @@ export interface Draft {
   readonly kind: DraftKind
   readonly payerShard: number
   readonly payerIndex: number
-  /** Of a transfer; the payer's own else. */
+  /** Of a transfer, or the second payer of a deal; the payer's own else. */
   readonly payeeShard: number
   readonly payeeIndex: number
-  /** Of a transfer; 0 else. */
+  /** What the payer pays the payee; 0 for a cell. */
   readonly amount: number
   /** Number of the cell among those of the payer's shard; 0 for a transfer. */
   readonly cell: number
-  /** What a cell is to hold, 1 or more; 0 when nothing is written. */
+  /** What a cell is to hold, or what a deal's second payer pays the first; 0 for nothing. */
   readonly value: number
   /** What a compareAndSet expects; 0 for a cell that does not exist yet. */
   readonly expected: number

@@ -15,6 +15,7 @@ export function fatesSection({ counts, door: api }: LoadResult): Markup {
     ['Sent', countText(counts.sent)],
     ['Committed', countText(counts.committed)],
     ['Committed across shards', countText(counts.committedCrossShard)],
+    ...dealRows(counts),
     ...byCode('Failed', counts.failedByCode),
     ...byCode('Refused', counts.refusedByCode),
     ['Expired', countText(counts.expired)],
@@ -209,4 +210,12 @@ function textOf(value: unknown): string {
 
 function scheduleWord(process: LoadResult['configuration']['arrivals']['process']): string {
   return process === 'trace' ? 'the times of the trace' : 'as fast as the validators take'
+}
+
+function dealRows({ sentDeals, committedDeals }: LoadResult['counts']): readonly Row[] {
+  if (sentDeals === 0) return []
+  return [
+    ['Deals sent', countText(sentDeals)],
+    ['Deals settled and paid out', countText(committedDeals)],
+  ]
 }

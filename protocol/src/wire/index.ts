@@ -127,6 +127,7 @@ export { transactionKind } from './transaction-kind.ts'
 export {
   ADDRESS_BYTES,
   type Arena,
+  DEAL_HEAD_BYTES,
   type HeaderFields,
   PAYEES_MAX,
   PLEDGES_MAX,

@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { problemsOfLoad } from '../src/feasibility.ts'
+import { PLAN_COLUMNS, planColumn, planned } from '../src/plan-row.ts'
+import { Planner } from '../src/planner.ts'
+import { draftKind } from '../src/profiles/profile.ts'
+import { sourceOf, workloadOf, WorkloadSpec } from '../src/workload.ts'
+
+const SPACE = { shards: 3, accountsPerShard: 100 }
+const workload = (fields: object) => workloadOf(WorkloadSpec.parse(fields))
+
+test('deals take the place of some transfers, cross shards, and leave the rest as drawn', () => {
+  for (const profile of ['payments', 'blob', 'hot-account', 'mix']) {
+    const plain = sourceOf(workload({ profile }), SPACE)
+    const mixed = sourceOf(workload({ profile, atomic: '20%' }), SPACE)
+    let deals = 0
+    for (let i = 0; i < 2_000; i++) {
+      const [without, draft] = [plain.next(i), mixed.next(i)]
+      assert.notEqual(without.kind, draftKind.deal)
+      if (draft.kind !== draftKind.deal) assert.deepEqual(draft, without)
+      else assert.notEqual(draft.payerShard, draft.payeeShard)
+      deals += Number(draft.kind === draftKind.deal)
+    }
+    assert.ok(deals > (profile === 'hot-account' ? 50 : 280) && deals < 460, `${profile} ${deals}`)
+  }
+})
+
+test('a deal is planned shortly before its time, with a deadline from the height of then', () => {
+  const clock = { nextMs: 0, horizonMs: 2_000 }
+  const planner = new Planner(workload({ atomic: '100%' }), SPACE, {
+    nextMs: () => (clock.nextMs += 1_000),
+    horizonMs: () => clock.horizonMs,
+  })
+  assert.equal(planner.plan(256, [0, 0, 0]).length, 2 * PLAN_COLUMNS)
+  assert.equal(planner.plan(256, [0, 0, 0]).length, 0)
+  clock.horizonMs = 3_000
+  const rows = planner.plan(256, [70, 70, 70])
+  assert.equal(rows.length, PLAN_COLUMNS)
+  assert.equal(planned(rows, 0, planColumn.validUntil), 1_070)
+})
+
+test('deals beyond the signers or the balances are refused before the start', () => {
+  const place = { ...SPACE, payloadBytesMax: 0, blockIntervalMs: 50, cores: 1, balance: 10_000 }
+  const expected = (rate: number, forMs: number) =>
+    problemsOfLoad(
+      workload({ atomic: '100%' }),
+      { process: 'constant', schedule: [{ rate, forMs }] },
+      place,
+    )
+      .map((problem) => problem.expected)
+      .join()
+  assert.equal(expected(100, 100_000), '')
+  assert.match(expected(100, 200_000), /^deals whose fees a balance of 10000 covers/)
+  assert.match(expected(5_000, 1_000), /^a rate of at most 4000\/s/)
+})

@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict'
+import type { TestContext } from 'node:test'
+import { must } from '@shardnet/protocol/primitives'
+import { LoadResult } from '../src/result.ts'
+import { runLoad, type LoadOptions } from '../src/run-load.ts'
+import type { Workload } from '../src/workload.ts'
+import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
+
+/** A fake testnet with real ledgers behind it, and a short load on it. */
+export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions> = {}) {
+  const size = { shards: 2, validatorsPerShard: 1, accountsPerShard: 20 }
+  const testnet = new FakeTestnet({ ...size, blockMs: 10, balance: 1_000_000, ...options })
+  await testnet.start()
+  t.after(() => testnet.stop())
+  const optionsOf = (workload: Partial<Workload>): LoadOptions => ({
+    network: testnet.network,
+    targets: testnet.targets,
+    workload: { profile: 'payments', fee: 1, validityHeights: 1_200, seed: 7, ...workload },
+    arrivals: { process: 'constant', schedule: [{ rate: 200, forMs: 500 }] },
+    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    signal: new AbortController().signal,
+    warmUpMs: 0,
+  })
+  const load = async (workload: Partial<Workload>, more: Partial<LoadOptions> = {}) => {
+    const result = await runLoad({ ...optionsOf(workload), ...more })
+    const { sent, committed, failed, refused, expired, lost } = result.counts
+    assert.equal(committed + failed + refused + expired + lost, sent, 'the books close')
+    assert.deepEqual(LoadResult.parse(result), result)
+    return result
+  }
+  return { testnet, shards: must(testnet.shards, 'ledgers'), optionsOf, load }
+}
