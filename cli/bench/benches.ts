@@ -1,5 +1,6 @@
 import { measureAnalysis } from './analysis-bench.ts'
 import type { BenchContext } from './context.ts'
+import { measureDeals } from './deals-bench.ts'
 import type { Figures } from './figures.ts'
 import { measureHalfLoad } from './half-load-bench.ts'
 import { measureGenerator } from './generator-bench.ts'
@@ -36,6 +37,7 @@ export type BenchName =
   | 'latency'
   | 'memory'
   | 'outage'
+  | 'deals'
   | 'epoch-ends'
   | 'epoch-cost'
   | 'snapshot'
@@ -73,6 +75,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     text: 'a shard with one of four validators dead, beside the same with all',
     needs: [],
     measure: measureOutage,
+  },
+  deals: {
+    text: 'deals beside transfers on two shards; only by name, three minutes',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureDeals,
   },
   'epoch-ends': {
     text: 'the pause at an epoch end; only by name',

@@ -181,6 +181,28 @@ export const figureDefinitions = {
     text: 'The same while all validators write the snapshot.',
   },
   duringSnapshotShare: { unit: 'ratio', text: 'The second over the first.', atLeast: 0.9 },
+  crossShardPerSecond: {
+    unit: 'transactions/s',
+    text: 'Transfers between two shards at saturation, debited and credited.',
+  },
+  dealsPerSecond: {
+    unit: 'deals/s',
+    text: 'Deals of two payers at saturation of the same testnet, settled and paid out.',
+  },
+  dealsToCrossShard: {
+    unit: 'ratio',
+    text: 'The second over the first; twice as much in payers.',
+    atLeast: 0.45,
+  },
+  localP50Ms: { unit: 'ms', text: 'A transfer inside one shard at 50 a second, median.' },
+  dealP50Ms: { unit: 'ms', text: 'A deal over two shards at that rate, median.' },
+  dealToLocalP50: { unit: 'ratio', text: 'The second over the first.', atMost: 5 },
+  stateRootShareOfTransfers: {
+    unit: 'ratio',
+    text: 'Part of the validators’ processor time that updates the roots, at saturation with those transfers.',
+    atMost: 0.15,
+  },
+  stateRootShareOfDeals: { unit: 'ratio', text: 'The same with deals.', atMost: 0.15 },
   analysisSeconds: {
     unit: 'CPU s',
     text: 'Counting and judging a run of 10 million transactions, in a process of its own.',

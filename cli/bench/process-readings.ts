@@ -8,7 +8,16 @@ const SYSTEM_TICKS = 12
 
 /** Processor time of a process, all of its threads included, in microseconds. */
 export function cpuMicrosecondsOf(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1')
+  return microsecondsIn(`/proc/${pid}/stat`)
+}
+
+/** The same of its main thread alone. */
+export function mainThreadMicrosecondsOf(pid: number): number {
+  return microsecondsIn(`/proc/${pid}/task/${pid}/stat`)
+}
+
+function microsecondsIn(file: string): number {
+  const stat = readFileSync(file, 'latin1')
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   const ticks = Number(fields[USER_TICKS]) + Number(fields[SYSTEM_TICKS])
   return (ticks * 1_000_000) / TICKS_PER_SECOND
