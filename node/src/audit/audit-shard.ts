@@ -6,7 +6,7 @@ import type { FindingLog } from './finding-log.ts'
 import type { FolderFacts } from './folder.ts'
 import { checkHistory, unbrokenFrom, type KeptEpoch } from './history.ts'
 import type { PlaceReader } from './place-reader.ts'
-import { Replay, type ExecutedTransaction } from './replay.ts'
+import { Replay, type ReplayHooks } from './replay.ts'
 import type { ShardReport } from './report.ts'
 import type { ShardBook } from './shard-book.ts'
 import { loadSnapshot, type Snapshot } from './snapshot-reader.ts'
@@ -14,7 +14,7 @@ import { loadSnapshot, type Snapshot } from './snapshot-reader.ts'
 interface ShardTools {
   readonly findings: FindingLog
   readonly reader: PlaceReader
-  readonly onExecuted: ((executed: ExecutedTransaction) => void) | undefined
+  readonly hooks: ReplayHooks
 }
 
 /** Checks what one shard's folders hold, and replays it from the oldest state that allows it. */
@@ -23,11 +23,11 @@ export function auditShard(
   folders: readonly FolderFacts[],
   tools: ShardTools,
 ): ReplayedShard & { readonly report: ShardReport } {
-  const { findings, onExecuted } = tools
+  const { findings, hooks } = tools
   const { shard, context } = book.rules
   if (folders.length === 0)
     findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
-  const genesis = new Replay(book.rules, onExecuted)
+  const genesis = new Replay(book.rules, hooks)
   const kept = checkHistory(book, folders, genesisBlockHashOf(context, genesis.roots()), findings)
   if (kept.every(({ chain }) => chain.blocks.length === 0))
     findings.add({
@@ -37,7 +37,7 @@ export function auditShard(
     })
   const last = kept.at(-1)
   const snapshot = snapshotToBeginWith(book, folders, kept)
-  const replay = snapshot === null ? genesis : new Replay(book.rules, onExecuted, snapshot)
+  const replay = snapshot === null ? genesis : new Replay(book.rules, hooks, snapshot)
   const epoch = snapshot === null ? 0 : snapshot.link.header.epoch + 1
   const replayedFrom = { epoch, height: replay.height }
   const replayed = unbrokenFrom(kept, epoch)
@@ -87,6 +87,8 @@ function reportOf(
     blocksWithContent: bodies.filter((one) => one.imports.length + one.batches.length > 0).length,
     transactions: Object.values(replay.results).reduce((sum, count) => sum + count, 0),
     results: { ...replay.results },
+    decisions: { ...replay.deals.decisions },
+    openPots: replay.deals.pots.count,
     roots: execution.roots,
     rootsConfirmedTo: execution.confirmedTo,
     accounts: replay.accounts.count,

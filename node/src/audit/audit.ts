@@ -5,7 +5,7 @@ import { FindingLog } from './finding-log.ts'
 import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
 import { shardRulesOf, type NetworkFacts } from './network.ts'
 import { PlaceReader } from './place-reader.ts'
-import type { ExecutedTransaction } from './replay.ts'
+import type { ReplayHooks } from './replay.ts'
 import type { AuditReport } from './report.ts'
 import { ShardBook } from './shard-book.ts'
 import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
@@ -21,15 +21,10 @@ export interface FaultyValidator {
 }
 
 /** What the caller may choose. */
-export interface AuditOptions {
+export interface AuditOptions extends ReplayHooks {
   /** Checks transaction signatures; the audit's own, on all of them, when absent. */
   readonly verifier?: TransactionVerifier
   readonly faulty?: readonly FaultyValidator[]
-  /**
-   * Told of every transaction of every committed chain as the audit executes it, by shard and in
-   * order: those above `replayedFrom`.
-   */
-  readonly onExecuted?: (executed: ExecutedTransaction) => void
 }
 
 /**
@@ -56,7 +51,7 @@ export async function auditNetwork(
       auditShard(book, must(folderFacts[book.rules.shard], 'facts'), {
         findings,
         reader,
-        onExecuted: options.onExecuted,
+        hooks: options,
       }),
     )
     checkImports(shards, findings)

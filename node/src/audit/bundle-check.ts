@@ -3,8 +3,15 @@ import { blockHashOf, pairLeafOf, type ImportBundle } from '@shardnet/protocol/w
 import { messageLeafOf, rootOfMessages } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
 import { rootOfBranch } from './own-hash.ts'
+import {
+  MESSAGE_BYTES,
+  messageKinds,
+  readMessage,
+  shardOf,
+  type Message,
+} from './replay-message.ts'
 
-const MESSAGE_BYTES = 96
+const PAYERS_MAX = 16
 
 /** What a bundle breaks by its bytes alone. */
 interface BundleProblem {
@@ -69,18 +76,26 @@ function messagesProblem(
   destination: ShardRules,
 ): string | null {
   for (let at = 0; at < messages.length; at += MESSAGE_BYTES) {
-    const name = `message ${bundle.first + at / MESSAGE_BYTES}`
-    if (messages.readUInt8(at) !== 1 || messages.readUInt32BE(at + 4) !== 0)
-      return `${name} is no credit`
-    if (messages.readUInt16BE(at + 2) !== bundle.header.shard) return `${name} names another source`
-    const slot = messages.readUInt16BE(at + 56)
-    if (slot < destination.slotFirst || slot >= destination.slotEnd)
-      return `${name} pays another shard`
-    const amount = messages.readBigUInt64BE(at + 88)
-    if (amount === 0n || amount > BigInt(Number.MAX_SAFE_INTEGER))
-      return `${name} has the amount ${amount}`
+    const problem = messageProblem(readMessage(messages.subarray(at)), bundle, destination)
+    if (problem !== null) return `message ${bundle.first + at / MESSAGE_BYTES} ${problem}`
   }
   return null
+}
+
+function messageProblem(
+  { kind, index, source, deadline, from, to, amount }: Message,
+  { header }: ImportBundle,
+  { shard, shards }: ShardRules,
+): string | null {
+  if (kind < messageKinds.credit || kind > messageKinds.return) return `has the kind ${kind}`
+  if (source !== header.shard) return 'names another source'
+  if (shardOf(to, shards) !== shard) return 'pays another shard'
+  if ((amount === 0n) !== (kind === messageKinds.refusal) || amount > Number.MAX_SAFE_INTEGER)
+    return `has the amount ${amount}`
+  if (kind === messageKinds.credit || kind === messageKinds.return)
+    return deadline === 0 ? null : 'has a deadline, and is not meant for a pot'
+  if (index < 1 || index >= PAYERS_MAX) return `is of pledge ${index}`
+  return shardOf(from, shards) === source ? null : 'names a payer of another shard'
 }
 
 function proofProblem(

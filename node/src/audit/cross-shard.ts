@@ -91,7 +91,7 @@ function isSamePair(a: PairState, b: PairState): boolean {
 }
 
 /**
- * I7: balances (fee accounts included) + in flight = genesis supply, at the cut where every shard's
+ * I7: balances (fee accounts included) + pots + in flight = genesis supply, at the cut where every shard's
  * chain ends. In flight is what the source sent and the destination's next number says is not
  * taken: a message taken with another amount breaks the sum. A snapshot has every message that is
  * not acknowledged, so the sum is exact wherever each replay began.
@@ -99,11 +99,13 @@ function isSamePair(a: PairState, b: PairState): boolean {
 export function checkSupply(shards: readonly ReplayedShard[], findings: FindingLog): SupplyReport {
   let genesis = 0n
   let balances = 0n
+  let pots = 0n
   let inFlight = 0n
   for (const { replay } of shards) {
     const { rules } = replay
     genesis += rules.balance * BigInt(rules.accounts.length / 64)
     balances += replay.accounts.balances()
+    pots += replay.deals.pots.total()
     for (const [other, channel] of replay.channels.entries()) {
       if (other === rules.shard) continue
       const taken = shards[other]?.replay.channels[rules.shard]?.taken ?? 0
@@ -116,12 +118,18 @@ export function checkSupply(shards: readonly ReplayedShard[], findings: FindingL
     }
   }
   const isKnown = shards.every(({ isWhole }) => isWhole)
-  const holds = isKnown && balances + inFlight === genesis
+  const holds = isKnown && balances + pots + inFlight === genesis
   if (!holds) {
     const message = isKnown
-      ? `balances ${balances} + in flight ${inFlight} are not the genesis supply ${genesis}`
+      ? `balances ${balances} + pots ${pots} + in flight ${inFlight} are not the genesis supply ${genesis}`
       : 'the supply is not proved: the replay of a shard ended before its chain'
     findings.add({ code: 'supplyBroken', shard: 0, message })
   }
-  return { genesis: String(genesis), balances: String(balances), inFlight: String(inFlight), holds }
+  return {
+    genesis: String(genesis),
+    balances: String(balances),
+    pots: String(pots),
+    inFlight: String(inFlight),
+    holds,
+  }
 }

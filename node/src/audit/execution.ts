@@ -3,6 +3,7 @@ import type { FindingLog } from './finding-log.ts'
 import type { KeptEpoch } from './history.ts'
 import type { OrderedBlock } from './ordering.ts'
 import type { PlaceReader } from './place-reader.ts'
+import { MESSAGE_BYTES } from './replay-message.ts'
 import type { Replay, ReplayBlock } from './replay.ts'
 import type { FindingCode } from './report.ts'
 
@@ -39,6 +40,8 @@ export function executeEpochs(
     const message = `account ${broken.address.toString('hex')}: ${broken.noncesUsed} transactions, window at ${broken.nonceBase}`
     tools.findings.add({ code: 'executedTwice', shard, message })
   }
+  for (const message of replay.deals.problems())
+    tools.findings.add({ code: 'dealBroken', shard: replay.rules.shard, message })
   return { roots: replay.roots(), confirmedTo: comparison.confirmedTo }
 }
 
@@ -59,12 +62,11 @@ function checkStarts({ epoch, parts }: KeptEpoch, replay: Replay, findings: Find
   }
 }
 
-const MESSAGE_BYTES = 96
-
 /** Reads what a block names from the folders in which it was found. */
 function loaded({ block, imports, batches }: OrderedBlock, reader: PlaceReader): ReplayBlock {
   return {
     height: block.header.height,
+    hasMark: block.body.mark !== undefined,
     imports: imports.map(({ header, pair, place, first, count, bytesBehindMessages }) => {
       const record = reader.read(place)
       const end = record.length - bytesBehindMessages

@@ -10,6 +10,19 @@ export function sha256Of(bytes: Uint8Array): Uint8Array {
   return hash('sha256', bytes, 'buffer')
 }
 
+/** D(domain, parts) of docs/wire-format.md: the domain stands first, behind its length. */
+export function domainHashOf(domain: string, parts: readonly Uint8Array[]): Uint8Array {
+  return sha256Of(Buffer.concat([Uint8Array.of(domain.length), Buffer.from(domain), ...parts]))
+}
+
+const ADDRESS_TAG = Buffer.from('shardnet/address/v1'.padEnd(30, '\0'), 'latin1')
+
+/** The address of a key (32 bytes) in a slot (2 bytes), as latin1 text. */
+export function addressOfKey(slot: Uint8Array, key: Uint8Array): string {
+  const digest = sha256Of(Buffer.concat([ADDRESS_TAG, slot, key]))
+  return Buffer.concat([slot, digest.subarray(0, 30)]).toString('latin1')
+}
+
 const pair = new Uint8Array(64)
 
 /** SHA-256 of two 32-byte nodes side by side. */

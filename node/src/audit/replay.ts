@@ -1,12 +1,16 @@
 import { must, bytesOfHash, hashOfBytes, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
 import { type Roots, pairLeafOf, type PairState } from '@shardnet/protocol/wire'
-import { messageLeafOf } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
-import { nodeOf, rootOfLeaves, sha256Of, ZERO_NODE } from './own-hash.ts'
+import { addressOfKey, nodeOf, rootOfLeaves, ZERO_NODE } from './own-hash.ts'
+import { cut } from './pledge-form.ts'
 import { ReplayAccounts, type ReplayAccount } from './replay-accounts.ts'
 import { channelOf, pairOf, type Channel, type ChannelState } from './replay-channel.ts'
 import { resultAfter, type BatchResult } from './replay-results.ts'
 import { ReplayCells } from './replay-cells.ts'
+import { ReplayDeals, type DealRules, type ExecutedDecision } from './replay-deals.ts'
+import { MESSAGE_BYTES, messageKinds, readMessage } from './replay-message.ts'
+import { ReplayPayments, type PaymentRules } from './replay-payments.ts'
+import type { Pot } from './replay-pots.ts'
 import { kinds, transactionLayout } from './transaction-form.ts'
 
 /** Results in the order of their codes. */
@@ -20,15 +24,13 @@ const RESULTS = [
   'CAS_MISMATCH',
   'BUSY',
   'FULL',
+  'PLEDGED',
+  'DECLINED',
 ] as const
 type Result = (typeof RESULTS)[number]
 
 const WINDOW = 64n
-const SLOTS = 65_536
-const MESSAGE_BYTES = 96
-/** A pair's tree has 32 levels; its last place stays free. */
-const MESSAGES_MAX = 2 ** 32 - 1
-const ADDRESS_TAG = Buffer.from('shardnet/address/v1'.padEnd(30, '\0'), 'latin1')
+const NO_TAG = '\0'.repeat(8)
 
 /** One transaction of a committed block, as the audit executed it. */
 export interface ExecutedTransaction {
@@ -44,15 +46,29 @@ export interface ExecutedTransaction {
   readonly read: Uint8Array | null
 }
 
+/** Who is told what the replay executes, by shard and in order. */
+export interface ReplayHooks {
+  /** Of every transaction above the state that the replay began with. */
+  readonly onExecuted?: (executed: ExecutedTransaction) => void
+  /** Of every decision on a deal, after the transactions of its block. */
+  readonly onDecided?: (decided: ExecutedDecision) => void
+}
+
+/** What a block's commit event has to show beside the results. */
+interface BlockEffects {
+  readonly decisions: readonly ExecutedDecision[]
+  /** 8 bytes for each message that was taken; zeros for one that is no credit. */
+  readonly creditTags: Buffer
+}
+
 /** The rules of a shard that execution depends on. */
-export type ReplayRules = Pick<
-  ShardRules,
-  'shard' | 'shards' | 'slotFirst' | 'outboxWindow' | 'accountsMax' | 'balance' | 'accounts'
->
+export type ReplayRules = PaymentRules & DealRules & Pick<ShardRules, 'balance' | 'accounts'>
 
 /** A committed block with the bytes of all that it names. */
 export interface ReplayBlock {
   readonly height: number
+  /** A closing block or an epoch end: no deadline passes in it. */
+  readonly hasMark: boolean
   readonly imports: readonly {
     readonly source: number
     /** Messages of ours that the source says to have taken. */
@@ -75,6 +91,7 @@ export interface ReplayState {
   readonly result: Hash
   readonly accounts: Iterable<Buffer>
   readonly cells: Iterable<Buffer>
+  readonly pots: readonly Pot[]
   /** By shard; null in the own place. */
   readonly channels: readonly (ChannelState | null)[]
 }
@@ -93,6 +110,7 @@ export class Replay {
   readonly rules: ReplayRules
   readonly accounts = new ReplayAccounts()
   readonly cells = new ReplayCells()
+  readonly deals: ReplayDeals
   /** By shard; the own place stays unused. */
   readonly channels: readonly Channel[]
   readonly results: Record<Result, number>
@@ -100,19 +118,15 @@ export class Replay {
   #lastBatches: readonly BatchResult[] = []
   #result: Hash
   #resultBefore: Hash = ZERO_HASH
-  readonly #feeKey: string
-  readonly #onExecuted: ((executed: ExecutedTransaction) => void) | undefined
+  readonly #payments: ReplayPayments
+  readonly #hooks: ReplayHooks
   readonly #addressOfPayer = new Map<string, string>()
   readonly #pairsAt = new Map<number, readonly (PairState | null)[]>()
 
   /** Begins with the genesis accounts, or with `state`. */
-  constructor(
-    rules: ReplayRules,
-    onExecuted?: (executed: ExecutedTransaction) => void,
-    state?: ReplayState,
-  ) {
+  constructor(rules: ReplayRules, hooks: ReplayHooks = {}, state?: ReplayState) {
     this.rules = rules
-    this.#onExecuted = onExecuted
+    this.#hooks = hooks
     this.channels = Array.from({ length: rules.shards }, (_, at) =>
       channelOf(state?.channels[at] ?? null),
     )
@@ -126,11 +140,11 @@ export class Replay {
       CAS_MISMATCH: 0,
       BUSY: 0,
       FULL: 0,
+      PLEDGED: 0,
+      DECLINED: 0,
     }
-    const fee = Buffer.alloc(32)
-    fee.writeUInt16BE(rules.slotFirst)
-    fee.write('shardnet/fees/v1', 2, 'latin1')
-    this.#feeKey = fee.toString('latin1')
+    this.#payments = new ReplayPayments(rules, this.accounts, this.channels)
+    this.deals = new ReplayDeals(rules, this.#payments, state?.pots ?? [])
     this.height = state?.height ?? 0
     this.#result = state?.result ?? ZERO_HASH
     if (state === undefined) this.accounts.addGenesis(rules.accounts, rules.balance)
@@ -139,9 +153,10 @@ export class Replay {
   }
 
   /** Executes the next committed block. */
-  execute({ height, imports, batches }: ReplayBlock): void {
+  execute({ height, hasMark, imports, batches }: ReplayBlock): BlockEffects {
     this.height = height
-    for (const item of imports) this.#takeImport(item)
+    this.deals.beginBlock(height)
+    const tags = imports.map((item) => this.#takeImport(item))
     this.#lastBatches = batches.map(({ digest, body, rows }) => {
       const nothing = { results: new Uint8Array(0), reads: new Uint8Array(0) }
       const effects = rows === null ? nothing : this.#executeBatch(body, rows, height)
@@ -149,6 +164,9 @@ export class Replay {
     })
     this.#resultBefore = this.#result
     this.#result = resultAfter(this.#result, this.#lastBatches)
+    const decisions = this.deals.endBlock(hasMark)
+    for (const decision of decisions) this.#hooks.onDecided?.(decision)
+    return { decisions, creditTags: Buffer.from(tags.join(''), 'latin1') }
   }
 
   /** Roots after the last executed block; pair summaries are remembered for `pairAt`. */
@@ -157,7 +175,9 @@ export class Replay {
       shard === this.rules.shard ? null : pairOf(channel),
     )
     this.#pairsAt.set(this.height, pairs)
-    const leaves = pairs.map((pair) => (pair === null ? ZERO_NODE : bytesOfHash(pairLeafOf(pair))))
+    const leaves = pairs.map((pair) =>
+      pair === null ? this.deals.pots.root() : bytesOfHash(pairLeafOf(pair)),
+    )
     return {
       state: hashOfBytes(this.#stateRoot()),
       outbox: hashOfBytes(rootOfLeaves(leaves)),
@@ -190,18 +210,22 @@ export class Replay {
     return accounts === ZERO_NODE && cells === ZERO_NODE ? ZERO_NODE : nodeOf(accounts, cells)
   }
 
-  #takeImport({ source, acknowledged, first, messages }: ReplayBlock['imports'][number]): void {
+  /** Returns the credit tags of the messages that are new, as latin1 text. */
+  #takeImport({ source, acknowledged, first, messages }: ReplayBlock['imports'][number]): string {
     const channel = must(this.channels[source], 'an import comes from a shard')
     channel.acknowledged = Math.min(Math.max(channel.acknowledged, acknowledged), channel.sent.size)
     const repeated = Math.max(0, channel.taken - first)
+    let tags = ''
     for (let at = repeated * MESSAGE_BYTES; at < messages.length; at += MESSAGE_BYTES) {
-      const amount = messages.readBigUInt64BE(at + 88)
-      const payee = messages.toString('latin1', at + 56, at + 88)
-      const hasPlace = this.accounts.find(payee) !== undefined || this.#placesLeft() > 0
-      this.#credit(hasPlace ? payee : this.#feeKey, amount)
+      const message = readMessage(messages.subarray(at))
+      const isCredit = message.kind === messageKinds.credit
+      if (isCredit || message.kind === messageKinds.return) this.#payments.arrive(message)
+      else this.deals.takeMessage(message)
+      tags += isCredit ? message.tag : NO_TAG
       channel.taken += 1
-      channel.totalTaken += amount
+      channel.totalTaken += message.amount
     }
+    return tags
   }
 
   #executeBatch(
@@ -218,7 +242,7 @@ export class Replay {
       const { result, read } = this.#execute(transaction, height)
       this.results[result] += 1
       results[index] = RESULTS.indexOf(result)
-      this.#onExecuted?.({ shard: this.rules.shard, height, transaction, result, read })
+      this.#hooks.onExecuted?.({ shard: this.rules.shard, height, transaction, result, read })
       if (read === null) continue
       const head = Buffer.alloc(5)
       head.writeUInt32BE(index)
@@ -229,122 +253,38 @@ export class Replay {
   }
 
   #execute(transaction: Buffer, height: number): Effect {
-    const payer = this.accounts.find(this.#payerKeyOf(transaction))
+    const from = this.#payerKeyOf(transaction)
+    const payer = this.accounts.find(from)
     const traceless = whyTraceless(payer, transaction, height)
     if (traceless !== null || payer === undefined)
       return { result: traceless ?? 'UNKNOWN', read: null }
-    useNonce(payer, transaction.readBigUInt64BE(transactionLayout.nonce) - payer.nonceBase)
+    const nonce = transaction.readBigUInt64BE(transactionLayout.nonce)
+    useNonce(payer, nonce - payer.nonceBase)
     this.accounts.touch(payer)
-    const fee = this.#payFee(payer, BigInt(transaction.readUInt32BE(transactionLayout.fee)))
-    if (transaction.readUInt8(transactionLayout.kind) !== kinds.transfer)
+    const fee = this.#payments.payFee(
+      payer,
+      BigInt(transaction.readUInt32BE(transactionLayout.fee)),
+    )
+    const kind = transaction.readUInt8(transactionLayout.kind)
+    if (kind !== kinds.transfer && kind !== kinds.pledge)
       return this.cells.execute(transaction, fee)
-    return { result: this.#pay(payer, transaction), read: null }
-  }
-
-  /** What counts from here on is the balance after the fee. */
-  #pay(payer: ReplayAccount, transfer: Buffer): Result {
-    const { payees, payeeBytes, amountInPayee } = transactionLayout
-    const count = transfer.readUInt8(60)
-    let total = 0n
-    const needed = new Map<number, number>()
-    for (let index = 0; index < count; index++) {
-      const at = payees + index * payeeBytes
-      const amount = transfer.readBigUInt64BE(at + amountInPayee)
-      total += amount
-      const shard = this.#shardOf(transfer.readUInt16BE(at))
-      if (shard === this.rules.shard) continue
-      needed.set(shard, (needed.get(shard) ?? 0) + 1)
-    }
-    if (total > payer.balance) return 'INSUFFICIENT'
-    if (this.#newPayeesOf(transfer) > Math.max(0, this.#placesLeft())) return 'FULL'
-    for (const [shard, item] of needed) if (!this.#hasCapacity(shard, item)) return 'BUSY'
-    payer.balance -= total
-    for (let index = 0; index < count; index++) this.#payOne(payer, transfer, index)
-    return 'OK'
-  }
-
-  /** Accounts that may still come into being; the last place is the fee account's. */
-  #placesLeft(): number {
-    return this.rules.accountsMax - 1 - this.accounts.count
-  }
-
-  /** How often a transfer names an address of this shard that has no account. */
-  #newPayeesOf(transfer: Buffer): number {
+    const signature = transaction.length - transactionLayout.signatureBytes
+    const origin = { tag: transaction.toString('latin1', signature, signature + 8), nonce, from }
+    if (kind === kinds.pledge)
+      return { result: this.deals.pledge(payer, transaction, origin, fee), read: null }
     const { payees, payeeBytes } = transactionLayout
-    let count = 0
-    for (let at = payees; at < payees + transfer.readUInt8(60) * payeeBytes; at += payeeBytes) {
-      const isOwn = this.#shardOf(transfer.readUInt16BE(at)) === this.rules.shard
-      if (isOwn && this.accounts.find(transfer.toString('latin1', at, at + 32)) === undefined)
-        count += 1
-    }
-    return count
+    const parties = cut(transaction.subarray(payees), transaction.readUInt8(60), payeeBytes)
+    return { result: this.#payments.transfer(payer, parties, origin), read: null }
   }
 
-  #hasCapacity(shard: number, messages: number): boolean {
-    const { sent, acknowledged } = must(this.channels[shard], 'a payee is in a shard')
-    const end = sent.size + messages
-    return end - acknowledged <= this.rules.outboxWindow && end <= MESSAGES_MAX
-  }
-
-  #payOne(payer: ReplayAccount, transfer: Buffer, index: number): void {
-    const at = transactionLayout.payees + index * transactionLayout.payeeBytes
-    const amount = transfer.readBigUInt64BE(at + transactionLayout.amountInPayee)
-    const shard = this.#shardOf(transfer.readUInt16BE(at))
-    if (shard === this.rules.shard) {
-      this.#credit(transfer.toString('latin1', at, at + 32), amount)
-      return
-    }
-    const message = Buffer.alloc(MESSAGE_BYTES)
-    message[0] = 1
-    message[1] = index
-    message.writeUInt16BE(this.rules.shard, 2)
-    const signature = transfer.length - transactionLayout.signatureBytes
-    message.set(transfer.subarray(signature, signature + 8), 8)
-    message.set(transfer.subarray(transactionLayout.nonce, transactionLayout.nonce + 8), 16)
-    message.set(payer.address, 24)
-    message.set(transfer.subarray(at, at + 40), 56)
-    const channel = must(this.channels[shard], 'a payee is in a shard')
-    channel.sent.append(messageLeafOf(message))
-    channel.amounts.push(Number(amount))
-    channel.totalSent += amount
-  }
-
-  #payFee(payer: ReplayAccount, asked: bigint): bigint {
-    const fee = asked < payer.balance ? asked : payer.balance
-    if (fee === 0n) return fee
-    payer.balance -= fee
-    this.#credit(this.#feeKey, fee)
-    return fee
-  }
-
-  #credit(key: string, amount: bigint): void {
-    const account = this.accounts.findOrAdd(key)
-    account.balance += amount
-    this.accounts.touch(account)
-  }
-
-  #payerKeyOf(transfer: Buffer): string {
-    const slot = transfer.toString(
-      'latin1',
-      transactionLayout.payerSlot,
-      transactionLayout.payerSlot + 2,
-    )
-    const key = transfer.toString(
-      'latin1',
-      transactionLayout.payerKey,
-      transactionLayout.payerKey + transactionLayout.keyBytes,
-    )
-    const name = slot + key
-    const known = this.#addressOfPayer.get(name)
-    if (known !== undefined) return known
-    const rest = sha256Of(Buffer.concat([ADDRESS_TAG, Buffer.from(name, 'latin1')])).subarray(0, 30)
-    const address = slot + Buffer.from(rest).toString('latin1')
+  #payerKeyOf(transaction: Buffer): string {
+    const { payerSlot, payerKey, keyBytes } = transactionLayout
+    const slot = transaction.subarray(payerSlot, payerSlot + 2)
+    const key = transaction.subarray(payerKey, payerKey + keyBytes)
+    const name = slot.toString('latin1') + key.toString('latin1')
+    const address = this.#addressOfPayer.get(name) ?? addressOfKey(slot, key)
     this.#addressOfPayer.set(name, address)
     return address
-  }
-
-  #shardOf(slot: number): number {
-    return Math.floor((slot * this.rules.shards) / SLOTS)
   }
 }
 

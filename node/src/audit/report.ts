@@ -1,4 +1,5 @@
 import type { Roots } from '@shardnet/protocol/wire'
+import type { ExecutedDecision } from './replay-deals.ts'
 
 /** Everything that the audit can find wrong: one code per broken promise. */
 export type FindingCode =
@@ -112,6 +113,8 @@ type ExecutionCode =
   | 'resultRootWrong'
   | 'executedTwice'
   | 'supplyBroken'
+  /** A deal was decided twice, or did not pay all or nobody. */
+  | 'dealBroken'
 
 /** I8: what a shard took is what its source committed and sent. */
 type CrossShardCode =
@@ -165,7 +168,7 @@ export interface ShardReport {
   readonly height: number
   /**
    * The state that the replay began with: zeros for the genesis, else a snapshot. Blocks,
-   * transactions and results are those above its height.
+   * transactions, results and decisions are those above its height.
    */
   readonly replayedFrom: { readonly epoch: number; readonly height: number }
   readonly blocks: number
@@ -173,6 +176,10 @@ export interface ShardReport {
   readonly blocksWithContent: number
   readonly transactions: number
   readonly results: ResultCounts
+  /** Of the deals that this shard decided. */
+  readonly decisions: Readonly<Record<ExecutedDecision['decision'], number>>
+  /** Pots after the last committed block. */
+  readonly openPots: number
   /** Roots after the last committed block, from the audit's own execution. */
   readonly roots: Roots
   /** Greatest height whose roots a header named and the audit confirmed. */
@@ -198,10 +205,11 @@ interface ValidatorReport {
   readonly isObserver: boolean
 }
 
-/** The supply equation: balances (fee accounts included) + in flight = genesis. Decimal. */
+/** The supply equation: balances (fee accounts included) + pots + in flight = genesis. Decimal. */
 export interface SupplyReport {
   readonly genesis: string
   readonly balances: string
+  readonly pots: string
   readonly inFlight: string
   readonly holds: boolean
 }

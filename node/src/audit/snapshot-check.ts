@@ -39,7 +39,7 @@ export class SnapshotCheck {
   #check(file: string): SnapshotFile {
     const snapshot = loadSnapshot(file, this.#rules)
     const { link, digest } = snapshot
-    const own = this.#roots.get(digest) ?? new Replay(this.#rules, undefined, snapshot).roots()
+    const own = this.#roots.get(digest) ?? new Replay(this.#rules, {}, snapshot).roots()
     this.#roots.set(digest, own)
     for (const root of ['state', 'outbox'] as const) {
       const named = link.header.executed.roots[root]

@@ -5,9 +5,10 @@ import { ByteReader, FormatError } from '@shardnet/protocol/primitives'
 import { readEpochLink, readPairState, type EpochLink } from '@shardnet/protocol/wire'
 import type { ShardRules } from './network.ts'
 import { sha256Of } from './own-hash.ts'
+import { GROUP_PLACES, readPot, type Pot } from './replay-pots.ts'
 import type { ReplayState } from './replay.ts'
 
-const FORMAT_VERSION = 1
+const FORMAT_VERSION = 2
 const HEAD_BYTES = 68
 const FOOT_BYTES = 8
 const ROW_BYTES = { account: 56, cell: 161, message: 96 }
@@ -21,7 +22,7 @@ export interface Snapshot extends ReplayState {
 
 /**
  * Reads a file as docs/snapshot-format.md describes it; shares no code with the writer. Of the
- * manifest it reads only the pairs: the rows are hashed anew.
+ * manifest it reads only the pairs and the lengths of the pots' groups: the rows are hashed anew.
  * @throws FormatError when it is no snapshot of this shard, and errors of the file system.
  */
 export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
@@ -38,9 +39,12 @@ export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
     throw new FormatError('name, head and link are not of one epoch')
   const manifest = parts.sized(parts.left)
   const rows = new ByteReader(bytes.subarray(HEAD_BYTES, linkAt))
+  const top = new ByteReader(manifest)
+  const pairs = readPairs(top, rules)
+  const pots = readPots(top, rows, rules)
   const accounts = take(rows, counts.accounts * ROW_BYTES.account)
   const cells = take(rows, counts.cells * ROW_BYTES.cell)
-  const channels = readChannels(new ByteReader(manifest), rows, rules)
+  const channels = readChannels(pairs, rows)
   if (rows.left > 0) throw new FormatError(`${rows.left} bytes behind the messages`)
   const digest = Buffer.concat([bytes.subarray(0, linkAt), manifest].map(sha256Of)).toString('hex')
   return {
@@ -50,6 +54,7 @@ export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
     result: link.header.executed.roots.result,
     accounts: rowsOf(accounts, ROW_BYTES.account),
     cells: rowsOf(cells, ROW_BYTES.cell),
+    pots,
     channels,
   }
 }
@@ -67,15 +72,39 @@ function readHead(bytes: Buffer, { shard, shards, networkId }: ShardRules) {
   return { epoch: head.u64(), accounts: head.u32(), cells: head.u32() }
 }
 
-function readChannels(
-  manifest: ByteReader,
-  rows: ByteReader,
-  rules: ShardRules,
-): ReplayState['channels'] {
+function readPairs(manifest: ByteReader, rules: ShardRules) {
   return Array.from({ length: rules.shards }, (_, other) => {
     if (other === rules.shard) return null
-    const pair = readPairState(manifest)
-    const frontier = manifest.list(32, (from) => from.copy(32))
+    return { pair: readPairState(manifest), frontier: manifest.list(32, (from) => from.copy(32)) }
+  })
+}
+
+function readPots(manifest: ByteReader, rows: ByteReader, rules: ShardRules): Pot[] {
+  const lengths = manifest.list(rules.potsMax / GROUP_PLACES, (from) => {
+    const length = from.u32()
+    if (length > 0) from.hash()
+    return length
+  })
+  const pots: Pot[] = []
+  for (const [group, length] of lengths.entries()) {
+    if (length === 0) continue
+    const places = new ByteReader(take(rows, length))
+    for (let at = 0; at < GROUP_PLACES; at++) {
+      const bytes = take(places, places.u16())
+      if (bytes.length > 0) pots.push(readPot(group * GROUP_PLACES + at, bytes))
+    }
+    if (places.left > 0) throw new FormatError(`${places.left} bytes behind group ${group} of pots`)
+  }
+  return pots
+}
+
+function readChannels(
+  pairs: ReturnType<typeof readPairs>,
+  rows: ByteReader,
+): ReplayState['channels'] {
+  return pairs.map((one, other) => {
+    if (one === null) return null
+    const { pair, frontier } = one
     const count = pair.outSequence - pair.acknowledged
     if (count < 0) throw new FormatError(`shard ${other} acknowledged more than was sent`)
     const messages = rowsOf(take(rows, count * ROW_BYTES.message), ROW_BYTES.message)

@@ -1,4 +1,5 @@
 import type { ShardRules } from './network.ts'
+import { pledgeProblem } from './pledge-form.ts'
 
 /**
  * The layout of a version 1 transaction, read here from its description and not through
@@ -15,7 +16,7 @@ const CELL_VALUE_BYTES_MAX = 128
 const SAFE_MAX = 9_007_199_254_740_991n
 const NONCES_ABOVE_BASE = 64n
 
-export const kinds = { transfer: 1, put: 2, compareAndSet: 3, get: 4 } as const
+export const kinds = { transfer: 1, put: 2, compareAndSet: 3, get: 4, pledge: 5 } as const
 
 /** Where the parts of a transaction begin, counted from its own start. */
 export const transactionLayout = {
@@ -27,7 +28,6 @@ export const transactionLayout = {
   fee: 52,
   payees: HEADER_BYTES,
   payeeBytes: PAYEE_BYTES,
-  amountInPayee: 32,
   keyBytes: 32,
   signatureBytes: SIGNATURE_BYTES,
   expectedLength: 61,
@@ -67,7 +67,7 @@ export function checkBatchForm(
     const length = lengthAt(view, offset)
     if (length === null)
       return { kind: 'invalid', message: `transaction ${index} of ${count} is cut off` }
-    const problem = problemAt(view, offset, rules)
+    const problem = problemAt(view, offset, length, rules)
     if (problem !== null) return { kind: 'invalid', message: `transaction ${index}: ${problem}` }
     rows[2 * index] = offset
     rows[2 * index + 1] = length
@@ -88,14 +88,23 @@ function lengthAt(view: DataView, offset: number): number | null {
   return offset + length > view.byteLength ? null : length
 }
 
-function problemAt(view: DataView, offset: number, rules: FormFacts): string | null {
+function problemAt(
+  view: DataView,
+  offset: number,
+  length: number,
+  rules: FormFacts,
+): string | null {
   if (view.getUint8(offset) !== 1) return `version ${view.getUint8(offset)}`
   const kind = view.getUint8(offset + 1)
-  if (kind < kinds.transfer || kind > kinds.get) return `kind ${kind}`
+  if (kind < kinds.transfer || kind > kinds.pledge) return `kind ${kind}`
   if (view.getUint32(offset + 4) !== rules.networkTag) return 'tag of another network'
   const slot = view.getUint16(offset + 2)
   if (slot < rules.slotFirst || slot >= rules.slotEnd) return `payer slot ${slot} of another shard`
   if (view.getBigUint64(offset + 40) > SAFE_MAX - NONCES_ABOVE_BASE) return 'nonce too large'
+  if (kind === kinds.pledge) {
+    const pledge = Buffer.from(view.buffer, view.byteOffset + offset, length)
+    return pledgeProblem(pledge, rules.payloadBytesMax)
+  }
   return kind === kinds.transfer
     ? transferProblemAt(view, offset, rules)
     : cellProblemAt(view, offset, rules)

@@ -119,7 +119,7 @@ const malformed: Readonly<Record<string, { at: number; change: (one: Buffer) => 
   'an empty value': { at: 0, change: (put) => put.writeUInt8(0, 62) },
   'values longer than their data': { at: 2, change: (set) => set.writeUInt8(4, 61) },
   'a reserved byte': { at: 0, change: (put) => put.writeUInt8(1, 63) },
-  'a kind that is not there yet': { at: 0, change: (put) => put.writeUInt8(5, 1) },
+  'a kind that is not there yet': { at: 0, change: (put) => put.writeUInt8(6, 1) },
 }
 
 for (const [title, { at, change }] of Object.entries(malformed)) {

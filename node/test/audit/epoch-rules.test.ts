@@ -54,6 +54,14 @@ finds('an end before the execution', /epochEndWrong.*before height 1/, (shard) =
     bend: { ...marked(endMarkOf(shard)).bend, header: (end) => ({ ...end, executed }) },
   })
 })
+finds('a closing block without its mark', /epochEndWrong.*no mark before/, (shard) => {
+  const { executed } = must(shard.tip.header, 'a block')
+  shard.extend({ bend: { header: (header) => ({ ...header, executed }) } })
+})
+finds('a closing block in an open epoch', /epochEndWrong.*closing of an open/, (shard) => {
+  handOver(shard)
+  shard.extend(marked({ kind: 'closing' }))
+})
 finds('an end of an open epoch', /epochEndWrong.*open epoch/, (shard) => {
   handOver(shard)
   commitEnd(shard)

@@ -85,7 +85,8 @@ class Member extends MemoryReplica {
       body: must(this.#bodies.get(one.digest), 'a body'),
     }))
     const block = { ...header, hash: effect.hash, imports: [], batches }
-    this.#roots.set(header.height, this.#ledger.executeBlock({ ...block, isClosing: false }).roots)
+    const isClosing = effect.proposal.body.mark !== undefined
+    this.#roots.set(header.height, this.#ledger.executeBlock({ ...block, isClosing }).roots)
   }
 }
 

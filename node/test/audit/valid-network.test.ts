@@ -17,6 +17,7 @@ test('a valid network passes, and every check had something to check', async () 
   assert.deepEqual(report.supply, {
     genesis: '16000000',
     balances: '15999966',
+    pots: '0',
     inFlight: '34',
     holds: true,
   })

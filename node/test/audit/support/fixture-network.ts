@@ -24,6 +24,7 @@ import {
   cellKeyOf,
   encodeCellTransaction,
   type CellOperation,
+  encodePledge,
   encodeTransfer,
 } from '@shardnet/protocol/wire'
 import type { ValidatorFolder } from '../../../src/audit/index.ts'
@@ -50,6 +51,16 @@ export interface TransferPlan {
   readonly fee?: number
   readonly validUntil?: number
   readonly payload?: Uint8Array
+}
+
+export interface PledgePlan {
+  readonly payers: TransferPlan['payees']
+  readonly payees: TransferPlan['payees']
+  readonly deadline: number
+  readonly index: number
+  /** Of this pledge and of pledge 0. */
+  readonly nonce?: number
+  readonly fee?: number
 }
 
 export interface CellPlan {
@@ -152,11 +163,17 @@ export class FixtureNetwork {
 
   /** A signed transfer. */
   transfer(plan: TransferPlan): Uint8Array {
-    const payees = plan.payees.map((payee) => ({
-      address: this.addressOf(payee),
-      amount: payee.amount,
-    }))
+    const payees = this.#partiesOf(plan.payees)
     return this.#signed(plan.payer, encodeTransfer({ ...this.#headerOf(plan), payees }))
+  }
+
+  /** A signed pledge. */
+  pledge({ index, deadline, nonce = 0, fee = 100, ...plan }: PledgePlan): Uint8Array {
+    const payer = must(plan.payers[index], 'a payer')
+    const { payload, ...header } = this.#headerOf({ payer, nonce, fee })
+    const [payers, payees] = [this.#partiesOf(plan.payers), this.#partiesOf(plan.payees)]
+    const terms = { payers, payees, deadline, firstNonce: nonce, payload }
+    return this.#signed(payer, encodePledge(header, { terms, index }))
   }
 
   /** A signed transaction on a cell. */
@@ -174,6 +191,10 @@ export class FixtureNetwork {
   /** Signs what a test changed, as its payer would. */
   signedAgain(payer: AccountName, transaction: Uint8Array): Uint8Array {
     return this.#signed(payer, transaction.slice())
+  }
+
+  #partiesOf(parties: TransferPlan['payees']) {
+    return parties.map((one) => ({ address: this.addressOf(one), amount: one.amount }))
   }
 
   #headerOf({ payer, nonce, validUntil, fee, payload }: Omit<CellPlan, 'operation'>) {

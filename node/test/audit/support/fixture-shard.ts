@@ -266,7 +266,7 @@ export class FixtureShard {
     })
     if (height === this.ledger.height + 1 && proposal.body.mark?.kind !== 'filler') {
       this.#roots = this.ledger.executeBlock({
-        isClosing: false,
+        isClosing: proposal.body.mark !== undefined,
         height,
         view,
         hash: value,

@@ -1,0 +1,188 @@
+import { must } from '@shardnet/protocol/primitives'
+import { DealCheck } from './deal-check.ts'
+import type { ShardRules } from './network.ts'
+import { addressOf, amountOf, dealOf, readPledge } from './pledge-form.ts'
+import type { ReplayAccount } from './replay-accounts.ts'
+import { hexOfText, messageKinds, type Message } from './replay-message.ts'
+import type { Origin, ReplayPayments } from './replay-payments.ts'
+import { ReplayPots, type Pot } from './replay-pots.ts'
+
+/** Once more, from docs/protocol.md. */
+const PLEDGE_FEE = 100n
+const DEADLINE_HEIGHTS_MAX = 1_000
+const TIMEOUTS_PER_BLOCK_MAX = 256
+
+export type DealRules = Pick<ShardRules, 'shard' | 'networkIdBytes' | 'potsMax'>
+
+/** The end of one deal, as the audit executed it. */
+export interface ExecutedDecision {
+  /** The deciding shard. */
+  readonly shard: number
+  readonly height: number
+  /** The deal's id and the tag of its pledge 0, in hexadecimal. */
+  readonly deal: string
+  readonly tag: string
+  readonly decision: 'SETTLED' | 'REFUSED' | 'TIMED_OUT'
+}
+
+type Terms = Pick<Pot, 'payees' | 'payers'>
+type PledgeResult = 'PLEDGED' | 'INSUFFICIENT' | 'FULL' | 'BUSY' | 'DECLINED'
+
+/** The rules of docs/protocol.md, "Deals", in the audit's own execution of one shard. */
+export class ReplayDeals {
+  readonly pots = new ReplayPots()
+  readonly decisions = { SETTLED: 0, REFUSED: 0, TIMED_OUT: 0 }
+  readonly #check = new DealCheck()
+  readonly #rules: DealRules
+  readonly #payments: ReplayPayments
+  #height = 0
+  #ofBlock: ExecutedDecision[] = []
+
+  /** `pots` are those of a snapshot. */
+  constructor(rules: DealRules, payments: ReplayPayments, pots: readonly Pot[]) {
+    this.#rules = rules
+    this.#payments = payments
+    for (const pot of pots) {
+      this.pots.put(pot)
+      for (const deposit of pot.deposits) this.#check.onDeposit(deposit)
+    }
+  }
+
+  /** The deals that did not pay all or nobody so far, or were decided twice. */
+  problems(): string[] {
+    return this.#check.problems(this.pots.all())
+  }
+
+  beginBlock(height: number): void {
+    this.#height = height
+    this.#ofBlock = []
+  }
+
+  /** Lets deadlines pass, unless the block has a mark. Returns the block's decisions in order. */
+  endBlock(hasMark: boolean): readonly ExecutedDecision[] {
+    const due = hasMark ? [] : this.pots.all().filter(({ deadline }) => deadline < this.#height)
+    due.sort((a, b) => a.deadline - b.deadline || a.place - b.place)
+    for (const pot of due.slice(0, TIMEOUTS_PER_BLOCK_MAX)) this.#dissolve(pot, 'TIMED_OUT')
+    return this.#ofBlock
+  }
+
+  /** Takes a deposit or a refusal from another shard. */
+  takeMessage(message: Message): void {
+    if (message.kind === messageKinds.refusal) return this.#refuse(message)
+    this.#check.onDeposit(message)
+    if (this.#obstacleTo(message) === null) this.#keep(message, null)
+    else this.#return(message)
+  }
+
+  /** Executes a pledge that has used its nonce and paid `fee`. */
+  pledge(payer: ReplayAccount, transaction: Buffer, origin: Origin, fee: bigint): PledgeResult {
+    const { index, deadline, payees, payers } = readPledge(Buffer.from(transaction))
+    const to = dealOf(transaction, this.#rules.networkIdBytes).toString('latin1')
+    const amount = amountOf(must(payers[index], 'a pledge is of one of its payers'))
+    const [kind, source] = [messageKinds.deposit, this.#rules.shard]
+    const deposit = { ...origin, kind, index, source, deadline, to, amount }
+    const terms = index === 0 ? { payees, payers } : null
+    const result = fee < PLEDGE_FEE ? 'INSUFFICIENT' : this.#pay(payer, deposit, terms)
+    if (index === 0 && result !== 'PLEDGED') {
+      const pot = this.pots.find(to, deadline)
+      if (pot !== undefined) this.#dissolve(pot, 'REFUSED')
+      this.#decide(deposit, 'REFUSED', null)
+    }
+    return result
+  }
+
+  #pay(payer: ReplayAccount, deposit: Message, terms: Terms | null): PledgeResult {
+    const payments = this.#payments
+    const isHere = payments.isOwn(deposit.to)
+    if (payer.balance < deposit.amount) {
+      const refusal = { ...deposit, kind: messageKinds.refusal, amount: 0n }
+      if (isHere) this.#refuse(refusal)
+      else if (payments.hasCapacity(deposit.to)) payments.deliver(refusal)
+      return 'INSUFFICIENT'
+    }
+    if (!isHere) {
+      if (!payments.hasCapacity(deposit.to)) return 'BUSY'
+      payer.balance -= deposit.amount
+      payments.deliver(deposit)
+      return 'PLEDGED'
+    }
+    const obstacle = payments.obstacleTo(terms?.payees ?? []) ?? this.#obstacleTo(deposit)
+    if (obstacle !== null) return obstacle
+    payer.balance -= deposit.amount
+    this.#check.onDeposit(deposit)
+    this.#keep(deposit, terms)
+    return 'PLEDGED'
+  }
+
+  /** Why no pot takes the deposit; null when one does. */
+  #obstacleTo(deposit: Message): 'BUSY' | 'DECLINED' | null {
+    const { to, deadline, index } = deposit
+    if (deadline < this.#height || deadline > this.#height + DEADLINE_HEIGHTS_MAX) return 'DECLINED'
+    const pot = this.pots.find(to, deadline)
+    if (pot === undefined) return this.pots.count < this.#rules.potsMax ? null : 'BUSY'
+    return agrees(pot, deposit) && depositOf(pot, index) === undefined ? null : 'DECLINED'
+  }
+
+  #keep(deposit: Message, terms: Terms | null): void {
+    const { to: deal, deadline } = deposit
+    const before = this.pots.find(deal, deadline)
+    const { payees = [], payers = [] } = terms ?? before ?? {}
+    const offered = [...(before?.deposits ?? []), deposit]
+    for (const one of offered) if (!agrees({ payers }, one)) this.#return(one)
+    const deposits = offered.filter((one) => agrees({ payers }, one))
+    const place = before?.place ?? this.pots.lowestFreePlace()
+    const pot = { place, deal, deadline, payees, payers, deposits }
+    if (deposits.length === payers.length) this.#settle(pot)
+    else this.pots.put(pot)
+  }
+
+  #settle(pot: Pot): void {
+    const first = must(depositOf(pot, 0), 'the payers come with pledge 0')
+    this.pots.remove(pot)
+    for (const credit of this.#payments.creditsOf(pot.payees, first)) {
+      this.#check.onCredit(pot.deal, credit)
+      this.#payments.deliver(credit)
+    }
+    this.#decide(first, 'SETTLED', pot)
+  }
+
+  #refuse({ to, deadline, index, from }: Message): void {
+    const pot = this.pots.find(to, deadline)
+    if (pot === undefined || depositOf(pot, index) !== undefined) return
+    const payer = pot.payers[index]
+    const isPayer = payer === undefined ? pot.payers.length === 0 : addressOf(payer) === from
+    if (isPayer) this.#dissolve(pot, 'REFUSED')
+  }
+
+  #dissolve(pot: Pot, decision: 'REFUSED' | 'TIMED_OUT'): void {
+    this.pots.remove(pot)
+    for (const deposit of pot.deposits) this.#return(deposit)
+    const first = depositOf(pot, 0)
+    if (first !== undefined) this.#decide(first, decision, null)
+  }
+
+  #return(deposit: Message): void {
+    const [kind, source] = [messageKinds.return, this.#rules.shard]
+    const message = { ...deposit, kind, source, deadline: 0, from: deposit.to, to: deposit.from }
+    this.#check.onReturn(message)
+    this.#payments.deliver(message)
+  }
+
+  #decide(first: Message, decision: ExecutedDecision['decision'], settled: Terms | null): void {
+    this.decisions[decision] += 1
+    this.#check.onDecision(first.to, settled)
+    const [deal, tag] = [hexOfText(first.to), hexOfText(first.tag)]
+    this.#ofBlock.push({ shard: this.#rules.shard, height: this.#height, deal, tag, decision })
+  }
+}
+
+function depositOf({ deposits }: Pot, index: number): Message | undefined {
+  return deposits.find((deposit) => deposit.index === index)
+}
+
+/** Any deposit agrees with payers that are not known yet. */
+function agrees({ payers }: Pick<Pot, 'payers'>, { index, from, amount }: Message): boolean {
+  const payer = payers[index]
+  if (payer === undefined) return payers.length === 0
+  return addressOf(payer) === from && amountOf(payer) === amount
+}

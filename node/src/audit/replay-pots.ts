@@ -1,0 +1,107 @@
+import { FormatError } from '@shardnet/protocol/primitives'
+import { domainHashOf, ZERO_NODE } from './own-hash.ts'
+import { cut, PARTY_BYTES } from './pledge-form.ts'
+import { encodeMessage, MESSAGE_BYTES, readMessage, type Message } from './replay-message.ts'
+
+export const GROUP_PLACES = 32
+
+/** What has been paid for one deal. Parties have 40 bytes each, and come with pledge 0. */
+export interface Pot {
+  readonly place: number
+  readonly deal: string
+  readonly deadline: number
+  readonly payees: readonly Buffer[]
+  readonly payers: readonly Buffer[]
+  /** In the order of their arrival. */
+  readonly deposits: readonly Message[]
+}
+
+/**
+ * Reads a pot of a snapshot, and keeps no view of it.
+ * @throws FormatError when its length is not that of its parties and some deposits.
+ */
+export function readPot(place: number, view: Buffer): Pot {
+  const bytes = Buffer.from(view)
+  const [payees = 0, payers = 0] = bytes
+  const parties = cut(bytes.subarray(2), payees + payers, PARTY_BYTES)
+  const rest = bytes.subarray(2 + parties.length * PARTY_BYTES)
+  if (rest.length === 0 || rest.length % MESSAGE_BYTES !== 0)
+    throw new FormatError(`the pot at place ${place} has ${bytes.length} bytes`)
+  const { to: deal, deadline } = readMessage(rest)
+  const deposits = cut(rest, rest.length / MESSAGE_BYTES, MESSAGE_BYTES).map(readMessage)
+  const terms = { payees: parties.slice(0, payees), payers: parties.slice(payees) }
+  return { place, deal, deadline, deposits, ...terms }
+}
+
+/** A shard's pots by place, and their root as docs/wire-format.md, "Pots", describes it. */
+export class ReplayPots {
+  readonly #byName = new Map<string, Pot>()
+  /** By place; `ZERO_NODE` itself where it is free. */
+  readonly #leaves: Uint8Array[] = []
+  /** Hashes of the groups that did not change since the last root. */
+  readonly #groups = new Map<number, Uint8Array>()
+
+  get count(): number {
+    return this.#byName.size
+  }
+
+  all(): Pot[] {
+    return [...this.#byName.values()]
+  }
+
+  /** The money in all pots. */
+  total(): bigint {
+    const deposits = this.all().flatMap((pot) => pot.deposits)
+    return deposits.reduce((sum, { amount }) => sum + amount, 0n)
+  }
+
+  find(deal: string, deadline: number): Pot | undefined {
+    return this.#byName.get(deal + deadline)
+  }
+
+  lowestFreePlace(): number {
+    const place = this.#leaves.indexOf(ZERO_NODE)
+    return place < 0 ? this.#leaves.length : place
+  }
+
+  /** Adds the pot, or replaces the one at its place. */
+  put(pot: Pot): void {
+    const { payees, payers, deposits } = pot
+    const counts = Uint8Array.of(payees.length, payers.length)
+    const parts = [counts, ...payees, ...payers, ...deposits.map(encodeMessage)]
+    this.#byName.set(pot.deal + pot.deadline, pot)
+    this.#setLeaf(pot.place, domainHashOf('shardnet/pot/v1', parts))
+  }
+
+  remove(pot: Pot): void {
+    this.#byName.delete(pot.deal + pot.deadline)
+    this.#setLeaf(pot.place, ZERO_NODE)
+  }
+
+  root(): Uint8Array {
+    if (this.count === 0) return ZERO_NODE
+    const last = this.#leaves.findLastIndex((leaf) => leaf !== ZERO_NODE)
+    const length = Math.floor(last / GROUP_PLACES) + 1
+    const groups = Array.from({ length }, (_, group) => this.#hashOfGroup(group))
+    return domainHashOf('shardnet/pots/v1', groups)
+  }
+
+  #setLeaf(place: number, leaf: Uint8Array): void {
+    while (this.#leaves.length < place) this.#leaves.push(ZERO_NODE)
+    this.#leaves[place] = leaf
+    this.#groups.delete(Math.floor(place / GROUP_PLACES))
+  }
+
+  #hashOfGroup(group: number): Uint8Array {
+    const known = this.#groups.get(group)
+    if (known !== undefined) return known
+    const leaves = Array.from(
+      { length: GROUP_PLACES },
+      (_, at) => this.#leaves[group * GROUP_PLACES + at] ?? ZERO_NODE,
+    )
+    const isFree = leaves.every((leaf) => leaf === ZERO_NODE)
+    const hash = isFree ? ZERO_NODE : domainHashOf('shardnet/pot-group/v1', leaves)
+    this.#groups.set(group, hash)
+    return hash
+  }
+}
