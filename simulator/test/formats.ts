@@ -42,7 +42,7 @@ interface Format {
 /** Enough of each kind to splice, few enough to stay in the processor's cache. */
 const PER_KIND = 40
 const MESSAGE_KINDS = 21
-const EVENT_PARTS = ['batches', 'credits', 'reads']
+const EVENT_PARTS = ['batches', 'credits', 'reads', 'decisions']
 const SEEDS_MAX = 300
 
 /** Everything that a validator or a client reads from bytes that somebody else may have written. */
@@ -136,9 +136,14 @@ function keep<Value>(byKind: Map<string, Value[]>, kind: string, value: Value): 
 function partsOf(bytes: Uint8Array): string {
   const event = decodeWith(bytes, readCommitEvent)
   assert.ok(event.kind === 'value')
-  const { batches, credits } = event.value
+  const { batches, credits, decisions } = event.value
   const hasReads = batches.some(({ reads }) => reads.length > 0)
-  return [batches.length > 0 && 'batches', credits.length > 0 && 'credits', hasReads && 'reads']
+  return [
+    batches.length > 0 && 'batches',
+    credits.length > 0 && 'credits',
+    hasReads && 'reads',
+    decisions.length > 0 && 'decisions',
+  ]
     .filter(Boolean)
     .join(' and ')
 }

@@ -5,6 +5,7 @@ import { createWorld } from '../src/adversary/lying-world.ts'
 import { fieldName, fieldsOf, withOneField } from '../src/adversary/one-field.ts'
 import { Random } from '@shardnet/protocol/primitives'
 import { drawWorldPlan, type LiarKind } from '../src/world/world-plan.ts'
+import { NO_DEALS } from '../src/world/deal-plan.ts'
 import { NO_EPOCHS } from '../src/world/epoch-plan.ts'
 
 const WORLDS = 240
@@ -73,7 +74,11 @@ test('forgers fill each table of the honest to the brim, and honest entries get 
   // One world without epochs too: their ends empty some tables.
   const full = [{}, { epochs: NO_EPOCHS }].flatMap((changes) => {
     // A wide window between two shards, and balances that last.
-    const plan = { ...drawWorldPlan(86, changes), outboxWindow: 16_384, balance: 1_000_000 }
+    const plan = {
+      ...drawWorldPlan(86, { ...changes, deals: NO_DEALS }),
+      outboxWindow: 16_384,
+      balance: 1_000_000,
+    }
     const { violation, faults } = createWorld({ ...plan, isCrowded: true }).run()
     assert.equal(violation, null)
     return Object.keys(faults).filter((name) => name.startsWith('crowded: '))
@@ -91,5 +96,5 @@ test('forgers fill each table of the honest to the brim, and honest entries get 
 
 test('a forger sends an answer without a field as it is', () => {
   // In this world one hears of empty ranges and repeats them; a seed of the long count found that.
-  assert.equal(createWorld(drawWorldPlan(58_601)).run().violation, null)
+  assert.equal(createWorld(drawWorldPlan(58_601, { deals: NO_DEALS })).run().violation, null)
 })

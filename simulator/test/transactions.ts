@@ -8,7 +8,9 @@ import {
   cellKeyOf,
   cellOffsetOf,
   checkForm,
+  decodePledge,
   encodeCellTransaction,
+  encodePledge,
   encodeTransfer,
   networkTagOf,
   offsetOf,
@@ -16,6 +18,8 @@ import {
   SIGNATURE_BYTES,
   transactionKind,
   type CellOperation,
+  type HeaderFields,
+  type Payee,
 } from '@shardnet/protocol/wire'
 
 const NETWORK_ID = hashOfBytes(new Uint8Array(32).fill(7))
@@ -50,9 +54,19 @@ export function drawTransactions(random: Random, perKind: number): Uint8Array[] 
     })
     return [
       encodeTransfer({ ...terms(), payees }),
+      drawPledge(random, terms(), payees),
       ...operations.map((operation) => encodeCellTransaction({ ...terms(), operation })),
     ].map((bytes) => withSignature(bytes, random.bytes(SIGNATURE_BYTES)))
   }).flat()
+}
+
+function drawPledge(random: Random, header: HeaderFields, others: readonly Payee[]): Uint8Array {
+  const index = random.below(others.length + 1)
+  const own = { address: addressOf(header.payerSlot, header.payerKey), amount: 1 }
+  const payers = others.toSpliced(index, 0, own)
+  const [deadline, payload] = [random.below(1_000), random.bytes(random.below(40))]
+  const terms = { payers, payees: payers.toReversed(), deadline, firstNonce: header.nonce, payload }
+  return encodePledge(header, { terms, index })
 }
 
 /**
@@ -72,6 +86,8 @@ export function rewritten(bytes: Uint8Array): Uint8Array | null {
     fee: view.getUint32(offsetOf.fee),
   }
   const signature = bytes.subarray(-SIGNATURE_BYTES)
+  if (bytes[offsetOf.kind] === transactionKind.pledge)
+    return withSignature(encodePledge(terms, decodePledge(bytes)), signature)
   if (bytes[offsetOf.kind] !== transactionKind.transfer) {
     const { operation, end } = operationOf(bytes)
     const payload = bytes.subarray(end, -SIGNATURE_BYTES)

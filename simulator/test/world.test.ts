@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { runForkWorld } from '../src/adversary/fork-world.ts'
+import { NO_DEALS } from '../src/world/deal-plan.ts'
 import { Frame } from '../src/world/frame.ts'
 import { HEALTHY_NETWORK } from '../src/world/network-plan.ts'
 import { drawWorldPlan, type PlanChanges } from '../src/world/world-plan.ts'
@@ -56,7 +57,7 @@ test('a committee goes on beside f members that never get well, and takes them b
 })
 
 test('what a block has already, and a frozen member acknowledges again, is not owed by the others', () => {
-  assert.equal(new World(drawWorldPlan(1_040)).run().violation, null)
+  assert.equal(new World(drawWorldPlan(1_040, { deals: NO_DEALS })).run().violation, null)
 })
 
 test('one member more than f that never gets well stops the committee, and that is seen', () => {

@@ -354,6 +354,7 @@ export class Ledger {
       bundle.messages.length === bundle.count * OUTBOX_MESSAGE_BYTES,
       'an import has the messages it counts',
     )
+    // mutant: replayed-deposit, replayed-credit, replayed-return
     const arena = arenaOf(bundle.messages.subarray((bundle.count - count) * OUTBOX_MESSAGE_BYTES))
     const tags = new Uint8Array(count * TAG_BYTES)
     let total = 0

@@ -136,6 +136,7 @@ export class TransactionExecutor {
     const judgement = judgeNonce(this.#accounts, payer, nonce)
     // mutant: stale-is-ok
     if (judgement !== 'fresh') return judgement === 'used' ? resultCode.stale : resultCode.ahead
+    // mutant: unused-nonce
     consumeNonce(this.#accounts, payer, nonce)
     this.#accounts.touch(payer)
     const feePaid = this.#payFee(payer, view.getUint32(offset + offsetOf.fee))

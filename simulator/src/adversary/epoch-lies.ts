@@ -18,21 +18,32 @@ export function falseAnswerTo(message: PeerMessage): PeerMessage | null {
 }
 
 /**
- * An epoch end with a wrong body, the same for all receivers and right in all else but its
- * signature. Null for other blocks, and for some ends.
+ * A block with a wrong mark, the same for all receivers and right in all else but its signature:
+ * a wrong epoch end, a closing block without its mark, or that mark in an open epoch, where it
+ * would hold deadlines back. Null for the blocks that stay as they are.
  */
-export function withWrongEnd(proposal: Proposal): Proposal | null {
+export function withWrongMark(proposal: Proposal): Proposal | null {
   const { header } = proposal
-  const { mark } = proposal.body
-  if (mark?.kind !== 'end') return null
-  const bodies: readonly BlockBody[] = [
+  const bodies = wrongBodiesOf(proposal)
+  const body = bodies[header.timeMs % bodies.length]
+  return body ? { ...proposal, body, header: { ...header, bodyRoot: bodyRootOf(body) } } : null
+}
+
+/** One of them is chosen; null is no lie. */
+function wrongBodiesOf({ header, body }: Proposal): readonly (BlockBody | null)[] {
+  const { mark } = body
+  const closing: BlockBody = { ...body, mark: { kind: 'closing' } }
+  if (mark === undefined) return [closing, ...Array.from({ length: 10 }, () => null)]
+  if (mark.kind === 'closing') return [EMPTY_BODY, null]
+  if (mark.kind === 'filler') return [null]
+  return [
     { ...EMPTY_BODY, mark: { ...mark, committee: ZERO_HASH } },
     { ...EMPTY_BODY, mark: { ...mark, previous: ZERO_HASH } },
     { ...EMPTY_BODY, mark: { kind: 'filler', end: header.parentHash } },
     EMPTY_BODY,
+    closing,
+    null,
   ]
-  const body = bodies[header.timeMs % (bodies.length + 1)]
-  return body ? { ...proposal, body, header: { ...header, bodyRoot: bodyRootOf(body) } } : null
 }
 
 /** A piece of a snapshot with a wrong row, or under another number; null for other messages. */

@@ -27,7 +27,7 @@ import { nameOfSeat, type Seat } from '../world/seat.ts'
 import type { World } from '../world/world.ts'
 import { Elsewhere, type Place } from './elsewhere.ts'
 import { Crowd } from './crowd.ts'
-import { falseAnswerTo, withWrongEnd, withWrongPiece } from './epoch-lies.ts'
+import { falseAnswerTo, withWrongMark, withWrongPiece } from './epoch-lies.ts'
 import { drawFlood, drawOfEpochs } from './flood.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { Spoiler, type BatchMessage } from './spoiler.ts'
@@ -199,9 +199,10 @@ export class Forger implements Actor {
     const turn = Math.floor(view / this.#world.plan.size)
     if (proposer !== this.seat.validator || turn % 3 === 2) return message
     const moved = onUncertifiedParent(replica, message.proposal)
-    const proposal = moved ?? withWrongEnd(message.proposal)
+    const proposal = moved ?? withWrongMark(message.proposal)
     if (proposal === null) return message
-    this.#world.counts.add(moved ? 'liar: uncertified parent' : 'liar: wrong epoch end')
+    const lie = message.proposal.body.mark?.kind === 'end' ? 'epoch end' : 'closing mark'
+    this.#world.counts.add(moved ? 'liar: uncertified parent' : `liar: wrong ${lie}`)
     return this.#signed({ kind: 'proposal', proposal })
   }
 

@@ -19,6 +19,7 @@ import { answerFault } from './answer-fault.ts'
 import { Blame } from './blame.ts'
 import { ClientLedger } from './client-ledger.ts'
 import { CommitteeFacts } from './committee-facts.ts'
+import { DealOutcomes } from './deal-outcomes.ts'
 import { EpochOrder } from './epoch-order.ts'
 import { Folders } from './folders.ts'
 import { LogOrder } from './log-order.ts'
@@ -39,6 +40,7 @@ export class Checkers implements MachineWatch {
   readonly agreement: Agreement
   readonly reExecution: ReExecution
   readonly clients: ClientLedger
+  readonly deals: DealOutcomes
   readonly #facts: readonly CommitteeFacts[]
   readonly #tap: SignatureTap
   readonly logs: LogOrder
@@ -63,6 +65,7 @@ export class Checkers implements MachineWatch {
     this.reExecution = new ReExecution(verdict, this.#facts, genesis)
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientLedger(verdict, shards)
+    this.deals = new DealOutcomes(verdict, world)
     this.#tap = new SignatureTap(verdict, this.#facts, isHonest)
     this.logs = new LogOrder(verdict, this.#facts, (machine, validator) =>
       this.#onAccused(machine, validator),
@@ -168,6 +171,7 @@ export class Checkers implements MachineWatch {
   onExecuted(machine: Machine, execution: MachineExecution): void {
     this.agreement.onExecuted(machine, execution)
     if (!this.verdict.isClean) return
+    this.deals.take(machine.seat.shard, execution)
     this.reExecution.take(machine.seat.shard, execution)
     this.clients.take(machine.seat.shard, execution)
   }

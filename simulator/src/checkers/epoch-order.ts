@@ -40,7 +40,7 @@ export class EpochOrder {
     const { batches, imports, mark } = proposal.body
     const fault = this.#faultOf(proposal)
     this.#verdict.check(fault === null, 'I18 epochs', () => `the final block ${height} ${fault}`)
-    if (mark !== undefined) {
+    if (mark?.kind === 'end') {
       this.#counts.add('epoch end')
       this.#ends.push({ hash, height })
       this.#closedAt = null

@@ -1,10 +1,18 @@
 import { checkBatchForm, messageLeafOf, Replay } from '@shardnet/node/audit'
-import type { Hash } from '@shardnet/protocol/primitives'
-import { networkTagOf, slotRangeOf, type ImportBundle, type Roots } from '@shardnet/protocol/wire'
+import { POTS_MAX } from '@shardnet/protocol/ledger'
+import { bytesOfHash, hexOf, type Hash } from '@shardnet/protocol/primitives'
+import {
+  decisionNameOf,
+  networkTagOf,
+  slotRangeOf,
+  type ImportBundle,
+  type Roots,
+} from '@shardnet/protocol/wire'
 import type { SimulatedGenesis } from '../world/genesis.ts'
 import type { Machine } from '../world/machine.ts'
 import type { MachineExecution, Restored } from '../world/machine-watch.ts'
 import type { CommitteeFacts } from './committee-facts.ts'
+import { transactionsOf } from './deal-outcomes.ts'
 import type { Verdict } from './verdict.ts'
 
 /** How far the messages from one shard to another have come. */
@@ -14,13 +22,15 @@ export interface Transit {
   readonly acknowledged: number
 }
 
+type BlockEffects = ReturnType<Replay['execute']>
+
 const MESSAGE_BYTES = 96
 const PAYLOAD_BYTES_MAX = 256
 
 /**
  * I2, I6, I7, I8: executes every block once more with the audit's own executor, which shares no
  * code with the ledger, and holds the order of batches and imports, the roots that headers name,
- * every imported message against what its source sent, and the supply.
+ * every imported message against what its source sent, the commit event, and the supply.
  */
 export class ReExecution {
   readonly #verdict: Verdict
@@ -47,6 +57,15 @@ export class ReExecution {
       taken: incoming?.taken ?? 0,
       acknowledged: outgoing?.acknowledged ?? 0,
     }
+  }
+
+  balanceOf(shard: number, address: Uint8Array): number {
+    const account = this.#shards[shard]?.replay.accounts.find(bufferOf(address).toString('latin1'))
+    return Number(account?.balance ?? 0n)
+  }
+
+  openPotsOf(shard: number): number {
+    return this.#shards[shard]?.replay.deals.pots.count ?? 0
   }
 
   /**
@@ -82,7 +101,7 @@ export class ReExecution {
       this.#verdict.report('I6 exactly once', `${name}: ${fault}`)
     for (const bundle of block.imports) this.#checkBundle(name, shard, bundle)
     if (!this.#verdict.isClean) return
-    own.execute(execution)
+    const effects = own.execute(execution)
     const named = effect.proposal.header.executed
     const known = own.rootsAt(named.height)
     this.#verdict.check(known !== null && isSame(known, named.roots), 'I2 validity', () => {
@@ -94,9 +113,26 @@ export class ReExecution {
     this.#verdict.check(own.replay.accounts.firstBrokenWindow() === null, 'I6 exactly once', () => {
       return `${name}: an account used a nonce twice`
     })
+    this.#checkEvent(name, execution, effects)
+    for (const fault of own.dealFaults(execution))
+      this.#verdict.report('I21 deals', `${name}: ${fault}`)
     const total = this.#total()
     this.#verdict.check(total === this.#supply, 'I7 conservation', () => {
-      return `${name}: balances and money in flight are ${total}, the genesis made ${this.#supply}`
+      return `${name}: balances, pots and money in flight are ${total}, the genesis made ${this.#supply}`
+    })
+  }
+
+  #checkEvent(name: string, { executed: { event } }: MachineExecution, own: BlockEffects): void {
+    const decided = event.decisions
+      .map(({ deal, tag, code }) => `${hexOf(deal)} ${hexOf(tag)} ${decisionNameOf(code)}`)
+      .join()
+    const expected = own.decisions.map((one) => `${one.deal} ${one.tag} ${one.decision}`).join()
+    this.#verdict.check(decided === expected, 'I2 validity', () => {
+      return `${name}: the event decides [${decided}], an independent execution [${expected}]`
+    })
+    const tags = Buffer.concat(event.credits.map((credits) => credits.tags))
+    this.#verdict.check(tags.equals(own.creditTags), 'I2 validity', () => {
+      return `${name}: the event has other credit tags than an independent execution`
     })
   }
 
@@ -121,7 +157,7 @@ export class ReExecution {
   #total(): bigint {
     let total = 0n
     for (const { replay } of this.#shards) {
-      total += replay.accounts.balances()
+      total += replay.accounts.balances() + replay.deals.pots.total()
       for (const channel of replay.channels) total += channel.totalSent - channel.totalTaken
     }
     return total
@@ -143,7 +179,12 @@ class ShardReplay {
   readonly #named = new Set<Hash>()
 
   constructor(genesis: SimulatedGenesis, shard: number) {
-    const { shards, outboxWindow, accountsMax } = genesis.ledgerParametersOf(shard)
+    const {
+      shards,
+      outboxWindow,
+      accountsMax,
+      potsMax = POTS_MAX,
+    } = genesis.ledgerParametersOf(shard)
     const slots = slotRangeOf(shard, shards)
     this.replay = new Replay({
       shard,
@@ -151,6 +192,8 @@ class ShardReplay {
       slotFirst: slots.first,
       outboxWindow,
       accountsMax,
+      potsMax,
+      networkIdBytes: bytesOfHash(genesis.networkId),
       balance: BigInt(genesis.balance),
       accounts: genesis.accountRowsOf(shard),
     })
@@ -191,13 +234,26 @@ class ShardReplay {
     return faults
   }
 
-  execute({ block, effect }: MachineExecution): void {
+  /**
+   * After a block, whose roots show that the ledger has the replay's pots. No world has more pots
+   * than the 256 that one block times out, so only a mark excuses a late one.
+   */
+  dealFaults({ block, effect }: MachineExecution): string[] {
+    const { deals } = this.replay
+    const overdue = deals.pots.all().filter(({ deadline }) => deadline < block.height).length
+    const mayWait = effect.proposal.body.mark !== undefined
+    const late = overdue > 0 && !mayWait ? [`${overdue} pots hold money beyond their deadline`] : []
+    return [...late, ...deals.problems()]
+  }
+
+  execute({ block, effect }: MachineExecution): BlockEffects {
     if (effect.proposal.body.mark?.kind === 'end') {
       this.ends.add(block.height)
       this.#lastSequence.clear()
     }
-    this.replay.execute({
+    const effects = this.replay.execute({
       height: block.height,
+      hasMark: effect.proposal.body.mark !== undefined,
       imports: block.imports.map(({ header, pair, first, messages }) => ({
         source: header.shard,
         acknowledged: pair.inNext,
@@ -212,6 +268,7 @@ class ShardReplay {
     })
     this.roots = this.replay.roots()
     this.#roots.push(this.roots)
+    return effects
   }
 
   /**
@@ -219,11 +276,7 @@ class ShardReplay {
    * ordered.
    */
   #rowsOf(body: Uint8Array): Uint32Array | null {
-    let count = 0
-    const view = new DataView(body.buffer, body.byteOffset, body.byteLength)
-    for (let at = 0; at + 64 <= body.length; count++)
-      at += 128 + view.getUint8(at + 60) * 40 + view.getUint32(at + 56)
-    const form = checkBatchForm(body, count, this.#form)
+    const form = checkBatchForm(body, transactionsOf(body).length, this.#form)
     return form.kind === 'valid' ? form.rows : null
   }
 }

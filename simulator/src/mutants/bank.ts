@@ -1,4 +1,5 @@
 import { CONSENSUS_MUTANTS } from './consensus-mutants.ts'
+import { DEAL_MUTANTS } from './deal-mutants.ts'
 import { EPOCH_MUTANTS } from './epoch-mutants.ts'
 import { EXECUTION_MUTANTS } from './execution-mutants.ts'
 import { HOST_MUTANTS } from './host-mutants.ts'
@@ -10,6 +11,7 @@ import { STANDSTILL_MUTANTS } from './standstill-mutants.ts'
 /** All seeded bugs. */
 export const MUTANTS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
+  ...DEAL_MUTANTS,
   ...EPOCH_MUTANTS,
   ...EXECUTION_MUTANTS,
   ...HOST_MUTANTS,

@@ -7,8 +7,8 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     name: 'epochs: a closing block may order',
     focus: { faults: [] },
     edits: {
-      'closing-orders-1': ['closing !== null', 'closing?.mark'],
-      'closing-orders-2': ['closing !== null', 'closing?.mark'],
+      'closing-orders-1': ['closing !== null', "closing && closing.mark.kind !== 'closing'"],
+      'closing-orders-2': ['closing !== null', "closing && closing.mark.kind !== 'closing'"],
     },
   },
   {

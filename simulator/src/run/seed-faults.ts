@@ -1,5 +1,6 @@
 import type { FaultName } from '@shardnet/node/config'
 import { FAULT_OF } from '../faults/fault-plan.ts'
+import { NO_DEALS } from '../world/deal-plan.ts'
 import type { NetworkPlan } from '../world/network-plan.ts'
 import { drawWorldPlan, type WorldPlan } from '../world/world-plan.ts'
 
@@ -34,8 +35,16 @@ export function faultsOf(plan: WorldPlan): string[] {
   )
   const odd = plan.load.oddShare > 0 ? ['odd transfers'] : []
   const cross = plan.load.crossShare > 0 && plan.shards > 1 ? ['cross-shard transfers'] : []
+  const deals = plan.deals.share > 0 ? ['deals'] : []
   const liars = plan.liars === 'none' ? [] : [plan.liars]
-  return [...plan.faults.keys(), ...network.map(([name]) => name), ...odd, ...cross, ...liars]
+  return [
+    ...plan.faults.keys(),
+    ...network.map(([name]) => name),
+    ...odd,
+    ...cross,
+    ...deals,
+    ...liars,
+  ]
 }
 
 /** Names of what makes a seed's world large, which `--without` takes as well. */
@@ -45,7 +54,7 @@ export function partsOf(plan: WorldPlan): string[] {
 
 /** The plan of a seed, short of some faults and parts. */
 export function planWithout(seed: number, without: readonly string[]): WorldPlan {
-  const plan = drawWorldPlan(seed)
+  const plan = drawWorldPlan(seed, without.includes('deals') ? { deals: NO_DEALS } : {})
   const isOut = (name: string) => namesOf(name).some((one) => without.includes(one))
   const calm = Object.entries(NETWORK_FAULTS).map(([name, rates]) => (isOut(name) ? rates : {}))
   const oddShare = isOut('odd transfers') ? 0 : plan.load.oddShare

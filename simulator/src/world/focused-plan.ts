@@ -1,4 +1,5 @@
 import type { FaultKind } from '../faults/fault-plan.ts'
+import { NO_DEALS } from './deal-plan.ts'
 import { NO_EPOCHS } from './epoch-plan.ts'
 import { HEALTHY_NETWORK } from './network-plan.ts'
 import { drawWorldPlan, type LiarKind, type WorldPlan } from './world-plan.ts'
@@ -7,13 +8,16 @@ import { drawWorldPlan, type LiarKind, type WorldPlan } from './world-plan.ts'
 export interface Focus {
   readonly faults: readonly FaultKind[]
   readonly liars?: LiarKind
+  /** Two shards whose clients mostly make deals, with little room for them. */
+  readonly hasDeals?: boolean
 }
 
 /** One busy shard of four with short epochs: what takes drawn worlds many seeds happens in each. */
-export function drawFocusedPlan(seed: number, { faults, liars = 'none' }: Focus): WorldPlan {
+export function drawFocusedPlan(seed: number, focus: Focus): WorldPlan {
+  const { faults, liars = 'none' } = focus
   const shape = { shards: 1, size: 4, accountsPerShard: 12, heightsAim: 10 }
-  const plan = drawWorldPlan(seed, { kind: 'liveness', ...shape })
-  return {
+  const plan = drawWorldPlan(seed, { kind: 'liveness', deals: NO_DEALS, ...shape })
+  const focused: WorldPlan = {
     ...plan,
     epochs: { ...NO_EPOCHS, epochBlocks: 2, partsMax: 1, pieceBytes: 200 },
     load: { ...plan.load, pauseMs: 700, cellShare: 0.3, silentFromMs: null },
@@ -24,5 +28,28 @@ export function drawFocusedPlan(seed: number, { faults, liars = 'none' }: Focus)
     isFrozen: false,
     isCrowded: false,
     isFounded: false,
+  }
+  return focus.hasDeals === true ? withDeals(focused) : focused
+}
+
+function withDeals(plan: WorldPlan): WorldPlan {
+  const isNarrow = plan.seed % 2 === 0
+  return {
+    ...plan,
+    shards: 2,
+    balance: 1_000_000,
+    accountsSpare: 1_000,
+    outboxWindow: isNarrow ? 4 : 64,
+    deals: {
+      ...NO_DEALS,
+      share: 0.7,
+      oddShare: 0.6,
+      isReplayed: true,
+      potsMax: isNarrow ? 3 : NO_DEALS.potsMax,
+    },
+    epochs: { ...plan.epochs, epochBlocks: 6 },
+    load: { ...plan.load, pauseMs: 400, transfersMax: 4 },
+    checkpointMs: 500,
+    stormMs: plan.faults.size === 0 ? 4_000 : 10_000,
   }
 }

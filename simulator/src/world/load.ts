@@ -2,6 +2,7 @@ import { bytesOfHash, hexOf, joinBytes, Random } from '@shardnet/protocol/primit
 import { encodeCellTransaction, encodeTransfer, type HeaderFields } from '@shardnet/protocol/wire'
 import { drawCellOperation } from './cell-draw.ts'
 import type { ClientTransfer } from './client-transfer.ts'
+import { DealLoad, type DealWorld } from './deal-load.ts'
 import type { SimulatedAccount, SimulatedGenesis } from './genesis.ts'
 import type { Machine } from './machine.ts'
 import { signTransfer } from './transfer-signature.ts'
@@ -19,8 +20,8 @@ const PAID_AT_ONCE = 4
 const PAYEES = 12
 
 /**
- * The clients: accounts that pay each other, within shards and across, and write and read cells,
- * mostly as they should.
+ * The clients: accounts that pay each other, within shards and across, make deals, and write and
+ * read cells, mostly as they should.
  */
 export class Load {
   readonly #plan: WorldPlan
@@ -29,13 +30,20 @@ export class Load {
   /** Next nonce of each account, by shard. */
   readonly #nonces: number[][]
   readonly #past: ClientTransfer[] = []
-  submitted = 0
+  readonly #deals: DealLoad
+  #submitted = 0
 
-  constructor(plan: WorldPlan, genesis: SimulatedGenesis) {
+  constructor(plan: WorldPlan, genesis: SimulatedGenesis, world: DealWorld) {
     this.#plan = plan
     this.#genesis = genesis
     this.#random = new Random(plan.seed, 'load')
     this.#nonces = genesis.accounts.map((accounts) => accounts.map(() => 0))
+    const wallets = { nonces: this.#nonces, sign: this.#signed.bind(this) }
+    this.#deals = new DealLoad(plan, genesis, world, wallets)
+  }
+
+  get submitted(): number {
+    return this.#submitted + this.#deals.submittedApart
   }
 
   /** Milliseconds until clients of a shard come again. */
@@ -46,10 +54,11 @@ export class Load {
   /** Some clients of a shard hand in transfers at one of its validators. */
   arrive(shard: number, machines: readonly Machine[], height: number): void {
     const random = this.#random
-    const transfers = Array.from({ length: 1 + random.below(this.#plan.load.transfersMax) }, () =>
-      this.#draw(shard, height),
-    )
-    this.submitted += transfers.length
+    const clients = 1 + random.below(this.#plan.load.transfersMax)
+    const { deals, pledges } = this.#deals.arrive(shard, clients)
+    const others = Array.from({ length: clients - deals }, () => this.#draw(shard, height))
+    const transfers = [...pledges, ...others]
+    this.#submitted += transfers.length
     random.pick(machines).submit(transfers)
     // Clients that heard nothing send the same bytes to another validator.
     if (random.chance(0.1)) random.pick(machines).submit(transfers)
@@ -63,7 +72,7 @@ export class Load {
     const up = machines.filter(({ isUp }) => isUp)
     for (const machine of up)
       machine.submit(Array.from({ length: PAID_AT_ONCE }, () => this.#pay(shard, height)))
-    this.submitted += PAID_AT_ONCE * up.length
+    this.#submitted += PAID_AT_ONCE * up.length
     return PAID_AT_ONCE * up.length
   }
 
@@ -151,7 +160,10 @@ export class Load {
       address: this.#payeeOf(payer.shard),
       amount: isTooMuch ? balance * 3 : 1 + random.below(balance / 10),
     }))
-    const fee = random.pick([0, 1, 1, balance])
+    // Such a fee leaves nothing, so where deals are made every other account never offers it.
+    const index = this.#genesis.accounts[payer.shard]?.indexOf(payer) ?? 0
+    const isThrifty = this.#plan.deals.share > 0 && index % 2 === 0
+    const fee = random.pick([0, 1, 1, isThrifty ? 2 : balance])
     const payload = random.bytes(random.pick([0, 0, 8]))
     return encodeTransfer({ ...header, fee, payees, payload })
   }

@@ -1,5 +1,6 @@
 import type { Timing } from '@shardnet/protocol/consensus'
 import { drawFaultPlan, type FaultPlan, type RunKind } from '../faults/fault-plan.ts'
+import { drawDealPlan, type DealPlan } from './deal-plan.ts'
 import { drawEpochPlan, type EpochPlan } from './epoch-plan.ts'
 import { drawNetworkPlan, type NetworkPlan } from './network-plan.ts'
 import { Random } from '@shardnet/protocol/primitives'
@@ -29,6 +30,7 @@ export interface WorldPlan {
   /** Pause between checkpoints of the ledger; null: every restart executes from a snapshot. */
   readonly checkpointMs: number | null
   readonly load: LoadPlan
+  readonly deals: DealPlan
   readonly network: NetworkPlan
   readonly faults: FaultPlan
   /**
@@ -83,6 +85,7 @@ export interface LoadPlan {
 export interface PlanChanges {
   readonly kind?: RunKind
   readonly epochs?: EpochPlan
+  readonly deals?: DealPlan
   readonly liars?: LiarKind
   readonly isFrozen?: boolean
   readonly shards?: number
@@ -150,6 +153,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
       oddShare: random.pick([0, 0.1, 0.3]),
       silentFromMs: random.chance(SILENT_SHARE) ? random.between(0.2, 1) * stormMs : null,
     },
+    deals: changes.deals ?? drawDealPlan(new Random(seed, 'deal plan')),
     network: drawNetworkPlan(new Random(seed, 'network plan')),
     faults: drawFaultPlan(new Random(seed, 'fault plan'), kind, epochs),
     isFrozen: new Random(seed, 'frozen').chance(FROZEN_SHARE),
@@ -163,7 +167,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     syncMs: random.pick([0.2, 1, 5]),
     executeMs: random.pick([0.1, 1, 20]),
   }
-  return { ...drawn, ...changes }
+  return { ...drawn, outboxWindow: drawn.deals.outboxWindow ?? drawn.outboxWindow, ...changes }
 }
 
 function drawLiars(random: Random): LiarKind {

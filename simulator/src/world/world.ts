@@ -1,3 +1,4 @@
+import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { checkBounds } from '../checkers/bounds.ts'
 import { Checkers } from '../checkers/checkers.ts'
 import { debtsOfNow, firstDebt, type Owed } from '../checkers/debts.ts'
@@ -9,6 +10,7 @@ import type { FaultTargets } from '../faults/fault-targets.ts'
 import { freezeMachines } from '../faults/freeze.ts'
 import { Injector } from '../faults/injector.ts'
 import type { Actor } from './actor.ts'
+import type { DealWorld } from './deal-load.ts'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { createGenesis, type SimulatedGenesis } from './genesis.ts'
 import { Load } from './load.ts'
@@ -106,7 +108,7 @@ export class World {
     })
     this.machines = this.#createMachines()
     for (const { seat, create } of adversaries) this.#seat(create(this, seat))
-    this.#load = new Load(plan, this.genesis)
+    this.#load = new Load(plan, this.genesis, this.#dealWorld())
   }
 
   /** Runs the storm and, unless it is a mere safety run, the calm after it. */
@@ -135,7 +137,10 @@ export class World {
 
   /** A message leaves a seat. */
   send(from: Seat, to: Seat, frame: Frame): void {
-    this.network.send(from, to, frame)
+    const isReplayed = this.plan.deals.isReplayed === true && from.shard !== to.shard
+    const relay = isReplayed ? this.#actors[from.shard * this.plan.size + from.validator] : null
+    const ledger = relay instanceof Machine ? relay.process?.ledger : undefined
+    this.network.send(from, to, ledger ? withRepeatedMessages(frame, ledger) : frame)
   }
 
   /** What no running network can make good: keys that its genesis should not have. */
@@ -179,10 +184,26 @@ export class World {
     return [...this.#adversarySeats].filter((name) => name.startsWith(`${shard}/`)).length
   }
 
+  #dealWorld(): DealWorld {
+    const { agreement, reExecution } = this.checkers
+    const random = new Random(this.plan.seed, 'pledges')
+    return {
+      heightOf: (shard) => agreement.heightOf(shard),
+      balanceOf: ({ shard, address }) => reExecution.balanceOf(shard, address),
+      submitLater: (delayMs, pledge) =>
+        this.queue.at(delayMs, () => {
+          if (!this.#isSilent()) random.pick(this.machines[pledge.shard] ?? []).submit([pledge])
+        }),
+    }
+  }
+
+  #isSilent(): boolean {
+    return this.#isLoadOver || this.queue.nowMs >= (this.plan.load.silentFromMs ?? Infinity)
+  }
+
   #arriveLater(shard: number): void {
-    const silentFromMs = this.plan.load.silentFromMs ?? Number.POSITIVE_INFINITY
     this.queue.at(this.#load.nextPauseMs(), () => {
-      if (this.#isLoadOver || this.queue.nowMs >= silentFromMs) return
+      if (this.#isSilent()) return
       this.#load.arrive(shard, this.machines[shard] ?? [], this.checkers.agreement.heightOf(shard))
       this.#arriveLater(shard)
     })
@@ -232,9 +253,11 @@ export class World {
       heights: machines.map(() => plan.heightsAim),
       sentOf: (shard, other) => reExecution.transit(shard, other).sent,
       transfers: () => clients.openOf((machine) => machine.isUp),
+      potsOf: (shard) => reExecution.openPotsOf(shard),
       isExcused: () => false,
     }
     this.#demand(owed, 'after the faults', () => (this.#isLoadOver = true))
+    if (this.#verdict.isClean) this.checkers.deals.checkAtRest()
   }
 
   /**

@@ -1,0 +1,96 @@
+import type { Focus } from '../world/focused-plan.ts'
+import type { Edit, Mutant } from './mutant.ts'
+
+const DEALS: Focus = { faults: [], hasDeals: true }
+
+/** The messages that a bundle repeats are not bound to `inNext`: those of some kinds count again. */
+function takenAgain(isMeant: string, take: string): Edit {
+  return `for (let i = 0; i < bundle.count - count; i++) {
+    const bytes = bundle.messages.subarray(i * OUTBOX_MESSAGE_BYTES)
+    const old = readOutboxMessage(new ByteReader(bytes))
+    if (${isMeant}) ${take}
+  }; $&`
+}
+
+const CREDIT = 'this.#executor.credit(arenaOf(old.to).view, 0, old.amount)'
+
+/**
+ * The naive rules that the replay attacks of Sonnino et al. (EuroS&P 2020) need.
+ * `test/deal-attacks.test.ts` runs each attack with its rule and with ours.
+ */
+export const NAIVE_RULES = {
+  deposit: {
+    name: 'deals, replayed accept or abort: a deposit or refusal taken again',
+    edits: {
+      'replayed-deposit': takenAgain(
+        'isForPot(old.kind)',
+        'this.#executor.deals.onMessage(old, height)',
+      ),
+    },
+  },
+  credit: {
+    name: 'deals, replayed accept: a credit taken again',
+    edits: { 'replayed-credit': takenAgain('old.kind === outboxMessageKind.credit', CREDIT) },
+  },
+  return: {
+    name: 'deals, replayed abort: a return taken again',
+    edits: { 'replayed-return': takenAgain('old.kind === outboxMessageKind.return', CREDIT) },
+  },
+  pot: {
+    name: 'deals, revived inputs: a pot kept after it settled',
+    edits: { 'settled-pot-stays': '' },
+  },
+  nonce: {
+    name: 'deals, submitted twice: a nonce not used up',
+    edits: {
+      'unused-nonce': 'if (view.getUint8(offset + offsetOf.kind) !== transactionKind.pledge) $&',
+    },
+  },
+  firstNonce: {
+    name: 'deals, signed twice: pledge 0 under any nonce',
+    edits: { 'settled-twice': '' },
+  },
+} satisfies Record<string, Mutant>
+
+const OTHERS: readonly Mutant[] = [
+  { name: 'deals: a deadline one height early', edits: { 'early-deadline': ['<', '<='] } },
+  { name: 'deals: a deposit taken after the deadline', edits: { 'late-deposit': '' } },
+  { name: 'deals: a deadline at any distance', edits: { 'far-deadline': '' } },
+  { name: 'deals: more pots than places', edits: { 'crowded-pots': '' } },
+  { name: 'deals: a pot takes one pledge twice', edits: { 'pledged-twice': '' } },
+  {
+    name: 'deals: settled with one deposit missing',
+    edits: { 'settled-early': ['payers.length', 'payers.length - 1'] },
+  },
+  { name: 'deals: a pot kept after it returned all', edits: { 'returned-pot-stays': '' } },
+  {
+    name: 'deals: the first deposit is not returned',
+    edits: { 'unreturned-deposit': ['of deposits', 'of deposits.slice(1)'] },
+  },
+  {
+    name: 'deals: a pledge without its price',
+    edits: { 'cheap-pledge': ['PLEDGE_FEE', 'PLEDGE_FEE - 1'] },
+  },
+  { name: 'deals: a pledge above the balance', edits: { 'pledge-on-credit': '' } },
+  { name: 'deals: no capacity asked for the credits', edits: { 'no-room-for-payees': '' } },
+  {
+    name: 'deals: a deadline passes in a closing block',
+    edits: { 'deadline-in-closing': ['!block.isClosing', 'true'] },
+  },
+  { name: 'deals: a return reported as a credit', edits: { 'return-as-credit': '' } },
+  {
+    name: 'deals: a snapshot without pots',
+    focus: { ...DEALS, faults: ['lost state'] },
+    edits: { 'no-pots': 'pots: [],' },
+  },
+  {
+    name: 'deals: a checkpoint keeps a pot that is gone',
+    focus: { ...DEALS, faults: ['crash of one'] },
+    edits: { 'stored-pot-stays': 'if (bytes !== null) $&' },
+  },
+]
+
+/** Bugs of pledges, pots and their messages, hunted in worlds that are full of deals. */
+export const DEAL_MUTANTS: readonly Mutant[] = [...Object.values(NAIVE_RULES), ...OTHERS].map(
+  (mutant) => ({ focus: DEALS, ...mutant }),
+)

@@ -1,0 +1,175 @@
+import { must, Random } from '@shardnet/protocol/primitives'
+import {
+  arenaOf,
+  checkForm,
+  DEADLINE_HEIGHTS_MAX,
+  encodePledge,
+  PLEDGE_FEE,
+  type DealTerms,
+  type Payee,
+} from '@shardnet/protocol/wire'
+import type { ClientTransfer } from './client-transfer.ts'
+import type { SimulatedAccount, SimulatedGenesis } from './genesis.ts'
+import type { WorldPlan } from './world-plan.ts'
+
+const ODDITIES = [
+  'absent payer',
+  'poor payer',
+  'low fee',
+  'short deadline',
+  'far deadline',
+  'signed again',
+  'sent again',
+] as const
+type Oddity = (typeof ODDITIES)[number] | null
+
+const AMOUNT_MAX = 20
+const VALID_HEIGHTS = 10_000
+const DELAY_MS_MAX = 400
+
+/** What clients that make deals see of their world, and how they reach it. */
+export interface DealWorld {
+  heightOf(shard: number): number
+  balanceOf(account: SimulatedAccount): number
+  /** Hands the pledge to some validator of its shard after a while. */
+  submitLater(delayMs: number, pledge: ClientTransfer): void
+}
+
+/** What deals share with the other transactions of the same clients. */
+interface Wallets {
+  /** Next nonce of each account, by shard. */
+  readonly nonces: number[][]
+  sign(payer: SimulatedAccount, bytes: Uint8Array, validUntil: number): ClientTransfer
+}
+
+/** Clients that make deals. Their random stream is their own. */
+export class DealLoad {
+  readonly #plan: WorldPlan
+  readonly #genesis: SimulatedGenesis
+  readonly #world: DealWorld
+  readonly #wallets: Wallets
+  readonly #random: Random
+  /** By shard: pledges that go with its next clients. */
+  readonly #waiting: ClientTransfer[][]
+  /** Pledges that were handed in apart from other transactions. */
+  submittedApart = 0
+
+  constructor(plan: WorldPlan, genesis: SimulatedGenesis, world: DealWorld, wallets: Wallets) {
+    this.#plan = plan
+    this.#genesis = genesis
+    this.#world = world
+    this.#wallets = wallets
+    this.#random = new Random(plan.seed, 'deals')
+    this.#waiting = genesis.accounts.map(() => [])
+  }
+
+  /** Of so many clients of a shard some begin deals. Returns how many, and the pledges of now. */
+  arrive(shard: number, clients: number): { deals: number; pledges: ClientTransfer[] } {
+    const random = this.#random
+    const pledges = this.#waiting[shard]?.splice(0) ?? []
+    let deals = 0
+    for (let client = 0; client < clients; client++) {
+      const drawn = random.chance(this.#plan.deals.share) ? this.#draw() : []
+      if (drawn.length > 0) deals++
+      for (const pledge of drawn) {
+        if (random.chance(0.2)) this.#waiting[pledge.shard]?.push(pledge)
+        else if (pledge.shard === shard && random.chance(0.8)) pledges.push(pledge)
+        else {
+          this.submittedApart++
+          this.#world.submitLater(random.between(0, DELAY_MS_MAX), pledge)
+        }
+      }
+    }
+    return { deals, pledges }
+  }
+
+  #draw(): ClientTransfer[] {
+    const random = this.#random
+    const payers = this.#drawPayers()
+    if (payers.length < 2) return []
+    const odd = random.chance(this.#plan.deals.oddShare) ? random.pick(ODDITIES) : null
+    const oddIndex = random.below(payers.length)
+    const terms = this.#drawTerms(payers, odd, oddIndex)
+    const signAll = () =>
+      payers.flatMap((payer, index) => {
+        if (odd === 'absent payer' && index === oddIndex) return []
+        const fee = odd === 'low fee' && index === oddIndex ? PLEDGE_FEE - 1 : PLEDGE_FEE
+        return this.#pledge(payer, { terms, index, fee })
+      })
+    const pledges = signAll()
+    if (odd === 'signed again') return [...pledges, ...signAll()]
+    return odd === 'sent again' ? [...pledges, ...pledges] : pledges
+  }
+
+  /** Mostly those who can pay: else nearly every deal of a poor world would be refused at once. */
+  #drawPayers(): SimulatedAccount[] {
+    const random = this.#random
+    const all = this.#genesis.accounts.flat()
+    const solvent = all.filter((one) => this.#world.balanceOf(one) >= PLEDGE_FEE + AMOUNT_MAX)
+    const candidates = random.chance(0.1) ? all : solvent
+    return random.sample(candidates, Math.min(candidates.length, random.pick([2, 2, 3, 4])))
+  }
+
+  #drawTerms(accounts: readonly SimulatedAccount[], odd: Oddity, oddIndex: number): DealTerms {
+    const random = this.#random
+    const first = must(accounts[0], 'a deal has payers')
+    const payers = accounts.map(({ address }, index) => {
+      const isPoor = odd === 'poor payer' && index === oddIndex
+      return { address, amount: isPoor ? 3 * this.#plan.balance : 2 + random.below(AMOUNT_MAX - 1) }
+    })
+    return {
+      payers,
+      payees: this.#drawPayees(payers.reduce((sum, { amount }) => sum + amount, 0)),
+      deadline: this.#drawDeadline(this.#world.heightOf(first.shard), odd),
+      firstNonce: this.#nextNonceOf(first),
+      payload: random.bytes(random.pick([0, 0, 8])),
+    }
+  }
+
+  #drawPayees(total: number): Payee[] {
+    const random = this.#random
+    const count = random.pick([1, 2, 2, 4])
+    return Array.from({ length: count }, (_, index) => {
+      const known = random.pick(random.pick(this.#genesis.accounts)).address
+      // Somebody new, in a slot that others have already.
+      const fresh = random.chance(0.1)
+        ? Uint8Array.of(...known.slice(0, 2), ...random.bytes(30))
+        : null
+      return { address: fresh ?? known, amount: index === 0 ? total - (count - 1) : 1 }
+    })
+  }
+
+  #drawDeadline(height: number, odd: Oddity): number {
+    const random = this.#random
+    if (odd === 'short deadline') return Math.max(0, height - 2 + random.below(6))
+    // No world gets high enough for a pot to take this one.
+    if (odd === 'far deadline') return height + 10 * DEADLINE_HEIGHTS_MAX
+    // A world ends with its last pot, which should not make it longer.
+    const latest = Math.max(this.#plan.heightsAim - 2, height + 6)
+    return Math.min(height + 6 + random.below(14), latest)
+  }
+
+  /** Empty when the pledge fails the form, as pledge 0 does under a second nonce. */
+  #pledge(
+    payer: SimulatedAccount,
+    { fee, ...pledge }: { terms: DealTerms; index: number; fee: number },
+  ): ClientTransfer[] {
+    const { networkId, forms } = this.#genesis
+    const { shard, slot, key } = payer
+    const nonce = this.#nextNonceOf(payer)
+    const validUntil = this.#world.heightOf(shard) + VALID_HEIGHTS
+    const header = { networkId, payerSlot: slot, payerKey: key, nonce, validUntil, fee }
+    const bytes = encodePledge(header, pledge)
+    if (checkForm(arenaOf(bytes), 0, must(forms[shard], 'a shard')) !== bytes.length) return []
+    must(this.#wallets.nonces[shard], 'a shard')[this.#indexOf(payer)] = nonce + 1
+    return [this.#wallets.sign(payer, bytes, validUntil)]
+  }
+
+  #nextNonceOf(account: SimulatedAccount): number {
+    return this.#wallets.nonces[account.shard]?.[this.#indexOf(account)] ?? 0
+  }
+
+  #indexOf(account: SimulatedAccount): number {
+    return must(this.#genesis.accounts[account.shard], 'a shard').indexOf(account)
+  }
+}

@@ -1,0 +1,28 @@
+import { POTS_MAX } from '@shardnet/protocol/ledger'
+import type { Random } from '@shardnet/protocol/primitives'
+
+/** What the clients of a world do about deals, and how little room deals have. */
+export interface DealPlan {
+  /** Chance that a client begins a deal, of 2 to 4 pledges, in place of a transaction. */
+  readonly share: number
+  /** Chance that a deal is odd: see `DealLoad`. */
+  readonly oddShare: number
+  readonly potsMax: number
+  /** Every relay sends old messages again, in front of the new ones. */
+  readonly isReplayed?: boolean
+  /** In place of the world's outbox window; null leaves that. */
+  readonly outboxWindow: number | null
+}
+
+export const NO_DEALS: DealPlan = { share: 0, oddShare: 0, potsMax: POTS_MAX, outboxWindow: null }
+
+/** In a world with deals about a fifth of the transactions are pledges. */
+export function drawDealPlan(random: Random): DealPlan {
+  if (random.chance(0.2)) return NO_DEALS
+  return {
+    share: 0.12,
+    oddShare: random.pick([0.1, 0.4, 0.7]),
+    potsMax: random.pick([1, 2, 3, POTS_MAX, POTS_MAX, POTS_MAX]),
+    outboxWindow: random.pick([2, 4, null, null, null, null, null, null]),
+  }
+}
