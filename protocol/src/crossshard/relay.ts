@@ -15,6 +15,8 @@ const RECEIVERS_PER_SENDER = 2
  * there.
  */
 const WINDOW_PARTS = 8
+/** However small the window, so many messages may be under way to a shard. */
+const UNDER_WAY_MIN = 4 * MESSAGES_PER_BUNDLE_MAX
 
 /** Who we are, and the pace. Times in milliseconds. */
 export interface RelayParameters {
@@ -168,10 +170,17 @@ export class Relay {
   #sendNew(route: Route): RelayOrder[] {
     const pair = this.#pairOf(route)
     if (pair === null) return []
-    if (pair.outSequence <= route.sent) return this.#acknowledge(route)
+    // Pots make an outbox longer than its window. The rest waits for acknowledgements, and follows
+    // in whole bundles.
+    const underWayMax = Math.max(this.#parameters.outboxWindow, UNDER_WAY_MIN)
+    const bundles = Math.ceil(
+      (route.acknowledged + underWayMax - route.sent) / MESSAGES_PER_BUNDLE_MAX,
+    )
+    const end = Math.min(pair.outSequence, route.sent + bundles * MESSAGES_PER_BUNDLE_MAX)
+    if (end <= route.sent) return this.#acknowledge(route)
     if (route.sent === route.acknowledged) this.#restartTimer(route)
     const from = route.sent
-    route.sent = pair.outSequence
+    route.sent = end
     return this.#sendFrom(route, pair, from)
   }
 
@@ -198,15 +207,15 @@ export class Relay {
   }
 
   /**
-   * All that is exposed from `from` on, in bundles of the largest size; nothing when it is not our
-   * turn.
+   * All that is under way from `from` on, in bundles of the largest size; nothing when it is not
+   * our turn.
    */
   #sendFrom(route: Route, pair: PairState, from: number): RelayOrder[] {
     this.#noteReported(route, pair)
     const place = this.#placeAt(route, from)
     if (place === null) return []
     const orders: RelayOrder[] = []
-    for (let first = from; first < pair.outSequence; first += MESSAGES_PER_BUNDLE_MAX) {
+    for (let first = from; first < route.sent; first += MESSAGES_PER_BUNDLE_MAX) {
       orders.push(this.#orderTo(route, first, MESSAGES_PER_BUNDLE_MAX, place))
     }
     return orders

@@ -1,22 +1,11 @@
-import { ByteReader } from '../primitives/byte-reader.ts'
-import { must, mustHold } from '../primitives/errors.ts'
-import { arenaOf, PAYEE_BYTES, TAG_BYTES, ADDRESS_BYTES, amountAt } from '../wire/transaction.ts'
+import { mustHold } from '../primitives/errors.ts'
+import { arenaOf, ADDRESS_BYTES } from '../wire/transaction.ts'
 import { ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import type { Roots } from '../wire/block.ts'
-import type { BatchOutcome, CreditOutcome } from '../wire/commit-event.ts'
+import type { BatchOutcome } from '../wire/commit-event.ts'
 import { shardOfKey } from '../wire/committee.ts'
-import {
-  MESSAGES_PER_BUNDLE_MAX,
-  type ImportBundle,
-  type PairState,
-} from '../wire/import-bundle.ts'
-import {
-  isForPot,
-  OUTBOX_MESSAGE_BYTES,
-  outboxMessageKind,
-  readOutboxMessage,
-} from '../wire/outbox-message.ts'
+import { MESSAGES_PER_BUNDLE_MAX, type PairState } from '../wire/import-bundle.ts'
 import { RESULT_CODES } from '../wire/result-code.ts'
 import type { Account } from './account-leaf.ts'
 import type { AccountProof } from './account-proof.ts'
@@ -25,6 +14,7 @@ import type { CellProof } from './cell-proof.ts'
 import { CellTable } from './cell-table.ts'
 import { CellTree } from './cell-tree.ts'
 import { Checkpoint, type StateChanges, type StateEntry } from './checkpoint.ts'
+import { executeImport } from './execute-import.ts'
 import type { CommittedBatch, CommittedBlock, ExecutedBlock } from './executed-block.ts'
 import { freezeAccounts, freezeCells, freezePairs, type FrozenState } from './frozen-state.ts'
 import { genesisTableOf } from './genesis-table.ts'
@@ -33,18 +23,13 @@ import { stateRootOf } from './key-walk.ts'
 import { merklePathOf } from './merkle.ts'
 import { NO_ROW } from './key-table.ts'
 import { judgeNonce, type NonceJudgement } from './nonce-window.ts'
-import { PairTable, totalAfter } from './pair-table.ts'
+import { PairTable } from './pair-table.ts'
 import { PotTable, type PotSummary } from './pot-table.ts'
 import { batchesRootOf, resultLeafOf, resultRootOf } from './receipt.ts'
 import { accountAt, StateProver } from './state-prover.ts'
 import { StateTree } from './state-tree.ts'
 import { loadState } from './stored-state.ts'
 import { TransactionExecutor, type ExecutedState } from './transaction-executor.ts'
-
-/** Where a message carries the address and the amount that it credits. */
-const MESSAGE_PAYEE = 56
-const MESSAGE_AMOUNT = MESSAGE_PAYEE + PAYEE_BYTES - 8
-const MESSAGE_TAG = 8
 
 /** Messages of a pair with what proves them under the outbox root of one executed height. */
 export interface BundleRange {
@@ -159,7 +144,9 @@ export class Ledger {
     this.#accounts.beginBlock()
     this.#cells.beginBlock()
     this.#pots.beginBlock(block.timeMs)
-    const credits = block.imports.map((bundle) => this.#import(bundle, block.height))
+    const credits = block.imports.map((bundle) =>
+      executeImport(bundle, block.height, this.#pairs, this.#executor),
+    )
     const resultLeaves: Hash[] = []
     const resultCounts = Array.from<number>({ length: RESULT_CODES }).fill(0)
     const batches = block.batches.map((batch) => {
@@ -216,12 +203,10 @@ export class Ledger {
     return row === NO_ACCOUNT ? null : judgeNonce(this.#accounts, row, nonce)
   }
 
-  /**
-   * Messages that may still be sent to the shard before it acknowledges more; a transfer that needs
-   * more is BUSY.
-   */
-  outboxCapacityOf(destination: number): number {
-    return this.#pairs.outboxOf(destination).capacityOf(this.parameters.outboxWindow)
+  /** Messages to the shard that it has not acknowledged. */
+  unacknowledgedOf(destination: number): number {
+    const { outSequence, acknowledged } = this.#pairs.outboxOf(destination)
+    return outSequence - acknowledged
   }
 
   /** Messages that the shard is known to have taken from us; the relay restarts from here. */
@@ -289,7 +274,7 @@ export class Ledger {
     return { pair, pairPath, first, count, messages: outbox.messagesOf(first, count), proof }
   }
 
-  /** Balances + pots + sum of totalOut - sum of totalIn = the shard's genesis supply, modulo 2^53. */
+  /** Balances + pots + all totalOut - all totalIn = the shard's genesis supply, modulo 2^53. */
   supplyParts(): SupplyParts {
     // Exact: no partial sum exceeds the supply, which the genesis bounds by 2^53 - 1.
     let balances = 0
@@ -335,53 +320,6 @@ export class Ledger {
       // mutant: no-pots
       pots: this.#pots.places.slice(),
     }
-  }
-
-  /**
-   * Ordering made sure that the messages leave no gap and add something; what they repeat is
-   * skipped. Nothing in it can fail.
-   */
-  #import(bundle: ImportBundle, height: number): CreditOutcome {
-    const { shard: source } = bundle.header
-    const outbox = this.#pairs.outboxOf(source)
-    const first = must(this.#pairs.inNext[source], 'a source is a shard')
-    const count = bundle.count === 0 ? 0 : bundle.first + bundle.count - first
-    mustHold(
-      bundle.count === 0 || (count > 0 && count <= bundle.count),
-      'the messages of an import follow inNext',
-    )
-    mustHold(
-      bundle.messages.length === bundle.count * OUTBOX_MESSAGE_BYTES,
-      'an import has the messages it counts',
-    )
-    // mutant: replayed-deposit, replayed-credit, replayed-return
-    const arena = arenaOf(bundle.messages.subarray((bundle.count - count) * OUTBOX_MESSAGE_BYTES))
-    const tags = new Uint8Array(count * TAG_BYTES)
-    let total = 0
-    for (let i = 0; i < count; i++) {
-      const at = i * OUTBOX_MESSAGE_BYTES
-      const amount = amountAt(arena, at + MESSAGE_AMOUNT)
-      const kind = arena.view.getUint8(at)
-      total = totalAfter(total, amount)
-      if (isForPot(kind)) {
-        const message = readOutboxMessage(new ByteReader(arena.bytes.subarray(at)))
-        this.#executor.deals.onMessage(message, height)
-        continue
-      }
-      // mutant: redeemed-twice
-      this.#executor.credit(arena.view, at + MESSAGE_PAYEE, amount)
-      // mutant: return-as-credit
-      if (kind !== outboxMessageKind.credit) continue
-      for (let j = 0; j < TAG_BYTES; j++)
-        tags[i * TAG_BYTES + j] = arena.bytes[at + MESSAGE_TAG + j] ?? 0
-    }
-    this.#pairs.inNext[source] = first + count
-    // mutant: uncounted-arrival
-    this.#pairs.totalIn[source] = totalAfter(this.#pairs.totalIn[source] ?? 0, total)
-    this.#pairs.touch(source)
-    // mutant: early-acknowledgement
-    outbox.acknowledge(bundle.pair.inNext)
-    return { source, first, count, tags }
   }
 
   #executeBatch(batch: CommittedBatch, height: number): BatchOutcome {

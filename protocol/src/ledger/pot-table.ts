@@ -26,6 +26,8 @@ interface Entry {
   readonly deadline: number
   /** Not part of the state. */
   readonly openedAtMs: number
+  /** Of all deposits, so that the supply needs no pot decoded. */
+  amount: number
 }
 
 /**
@@ -34,6 +36,10 @@ interface Entry {
  */
 function keyOf({ to, deadline }: OutboxMessage): string {
   return hexOf(to) + String(deadline)
+}
+
+function amountOf({ deposits }: Pot): number {
+  return deposits.reduce((sum, { amount }) => sum + amount, 0)
 }
 
 /** The pots of a shard, each at a place, and the root over them. */
@@ -62,7 +68,8 @@ export class PotTable {
     for (const [place, bytes] of stored.entries()) {
       this.#places.push(null)
       if (!bytes) continue
-      this.#open(must(decodePot(bytes).deposits[0], 'a pot has a deposit'), place)
+      const pot = decodePot(bytes)
+      this.#open(must(pot.deposits[0], 'a pot has a deposit'), place).amount = amountOf(pot)
       this.#write(place, bytes)
     }
   }
@@ -89,8 +96,9 @@ export class PotTable {
   /** Replaces the pot of that deal. A new one takes the lowest free place; there has to be one. */
   put(pot: Pot): void {
     const first = must(pot.deposits[0], 'a pot has a deposit')
-    const { place } = this.#entries.get(keyOf(first)) ?? this.#open(first, this.#takePlace())
-    this.#write(place, encodePot(pot))
+    const entry = this.#entries.get(keyOf(first)) ?? this.#open(first, this.#takePlace())
+    entry.amount = amountOf(pot)
+    this.#write(entry.place, encodePot(pot))
   }
 
   /** Frees the place of the pot that the message is meant for, if there is one. */
@@ -139,8 +147,7 @@ export class PotTable {
   /** The money in all pots. */
   total(): bigint {
     let total = 0n
-    for (const { place } of this.#entries.values())
-      for (const { amount } of this.#potAt(place).deposits) total += BigInt(amount)
+    for (const { amount } of this.#entries.values()) total += BigInt(amount)
     return total
   }
 
@@ -162,7 +169,7 @@ export class PotTable {
   }
 
   #open(deposit: OutboxMessage, place: number): Entry {
-    const entry = { place, deadline: deposit.deadline, openedAtMs: this.#nowMs }
+    const entry = { place, deadline: deposit.deadline, openedAtMs: this.#nowMs, amount: 0 }
     this.#entries.set(keyOf(deposit), entry)
     this.#deadlineMin = Math.min(this.#deadlineMin, entry.deadline)
     return entry

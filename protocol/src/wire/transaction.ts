@@ -233,8 +233,8 @@ function setAmount(arena: Arena, offset: number, amount: number): void {
 }
 
 /**
- * First 4 bytes of the network id: lets the API answer WRONG_NETWORK instead of "bad signature". The
- * signature covers all 32.
+ * First 4 bytes of the network id: lets the API answer WRONG_NETWORK instead of "bad signature".
+ * The signature covers all 32.
  */
 export function networkTagOf(networkId: Hash): number {
   return Number.parseInt(networkId.slice(0, 8), 16)

@@ -202,3 +202,14 @@ test('validators that saw certificates of different blocks still agree on whose 
   const b = sendersOf(others.commit(5, pairOf(9), 10))
   assert.deepEqual(a, b)
 })
+
+test('of an outbox that pots made long, four bundles are under way at a time', () => {
+  const committee = new Committee()
+  const long = pairOf(500_000)
+  const bundlesOf = (sent: readonly Sent[]) => [...new Set(sent.map(({ first }) => first / 4096))]
+  assert.deepEqual(bundlesOf(committee.commit(1, long, 0)), [0, 1, 2, 3])
+  assert.deepEqual(committee.commit(2, long, 1), [])
+  assert.deepEqual(bundlesOf(committee.tick(1000)), [0, 1, 2, 3])
+  committee.acknowledge(2 * 4096)
+  assert.deepEqual(bundlesOf(committee.commit(3, long, 1001)), [4, 5])
+})

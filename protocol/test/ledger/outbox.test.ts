@@ -122,7 +122,7 @@ test('a captured shard that acknowledges what was never sent frees no more than 
     blockOf(source, { imports: [{ ...honest, pair: { ...honest.pair, inNext: 1_000_000 } }] }),
   )
   assert.equal(source.acknowledgedOf(1), 2)
-  assert.equal(source.outboxCapacityOf(1), 4)
+  assert.equal(source.unacknowledgedOf(1), 0)
 })
 
 test('messages stay provable under the root of an older height while newer ones arrive and older ones are dropped', () => {

@@ -185,7 +185,7 @@ test('a full outbox makes a transfer BUSY: nonce and fee are gone, the amount is
     nonceBitmap: 0n,
   })
   assert.equal(ledger.pairAt(1, 1)?.outSequence, 3)
-  assert.equal(ledger.outboxCapacityOf(1), 0)
+  assert.equal(ledger.unacknowledgedOf(1), 3)
 })
 
 test('a shard without room for another account says FULL to who needs one, and serves all others', () => {

@@ -23,8 +23,12 @@ import {
   readsOf,
   tagOf,
   testAccount,
-  type TestTransaction,
+  type TestCellTransaction,
+  type TestTransfer,
 } from './support/world.ts'
+
+/** Deals have a second executor in the audit, and properties of their own. */
+type TestTransaction = TestTransfer | TestCellTransaction
 
 const SHARDS = 3
 const ACCOUNTS = 6

@@ -3,7 +3,7 @@ import type { Edit, Mutant } from './mutant.ts'
 
 const DEALS: Focus = { faults: [], hasDeals: true }
 
-/** The messages that a bundle repeats are not bound to `inNext`: those of some kinds count again. */
+/** What a bundle repeats is not bound to `inNext`: messages of some kinds count again. */
 function takenAgain(isMeant: string, take: string): Edit {
   return `for (let i = 0; i < bundle.count - count; i++) {
     const bytes = bundle.messages.subarray(i * OUTBOX_MESSAGE_BYTES)
@@ -12,7 +12,7 @@ function takenAgain(isMeant: string, take: string): Edit {
   }; $&`
 }
 
-const CREDIT = 'this.#executor.credit(arenaOf(old.to).view, 0, old.amount)'
+const CREDIT = 'executor.credit(arenaOf(old.to).view, 0, old.amount)'
 
 /**
  * The naive rules that the replay attacks of Sonnino et al. (EuroS&P 2020) need.
@@ -22,10 +22,7 @@ export const NAIVE_RULES = {
   deposit: {
     name: 'deals, replayed accept or abort: a deposit or refusal taken again',
     edits: {
-      'replayed-deposit': takenAgain(
-        'isForPot(old.kind)',
-        'this.#executor.deals.onMessage(old, height)',
-      ),
+      'replayed-deposit': takenAgain('isForPot(old.kind)', 'executor.deals.onMessage(old, height)'),
     },
   },
   credit: {
