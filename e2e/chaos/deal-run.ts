@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import { launchTestnet, type LaunchedTestnet } from '@shardnet/operator/local'
 import type { ChaosArguments } from './arguments.ts'
@@ -22,10 +23,11 @@ const document = Testnet.parse({
 
 type Say = (line: string) => void
 
-/** Three shards under load with deals: all are killed, and one stands still beyond the deadlines. */
+/** Three shards with deals: all are killed, and one stands still beyond the deadlines. */
 export async function runDeals(given: ChaosArguments, say: Say, signal: AbortSignal) {
   const folder = mkdtempSync(join(tmpdir(), 'shardnet-deals-'))
-  const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts') }
+  const program = programFile('node/src/host/main.ts')
+  const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts'), program }
   const launched = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
   let isKept = true
   try {

@@ -39,7 +39,7 @@ const ASKED_TIMES_MAX = 8
 /**
  * Nothing that should happen may take longer, on a machine that is ten times slower than a laptop.
  */
-export const WAIT_MS_MAX = 120_000
+const WAIT_MS_MAX = 120_000
 
 /** Something that should happen did not, in a time that is no question of speed any more. */
 export class StuckError extends Error {

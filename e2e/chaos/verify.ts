@@ -73,13 +73,14 @@ function ownHeights({ perShard }: AuditReport) {
 }
 
 /**
- * Findings of the safety check, and money that is still between two shards after everything came to
- * rest.
+ * Findings of the safety check, and money that is still between two shards or in a pot after
+ * everything came to rest.
  */
 export function auditProblems(report: AuditReport): readonly string[] {
   const problems = report.findings.map(describeFinding)
   if (!report.supply.holds) problems.push(`supply is broken: ${JSON.stringify(report.supply)}`)
   if (report.supply.inFlight !== '0')
     problems.push(`${report.supply.inFlight} are still in flight between the shards`)
+  if (report.supply.pots !== '0') problems.push(`${report.supply.pots} are still in pots`)
   return problems
 }

@@ -210,9 +210,13 @@ const methods = {
             z.object({ author: whole, sequence: whole, length: whole, digest: hash }),
           ),
           mark: z
-            .object({ kind: z.literal('end'), previous: hash, committee: hash })
+            .object({
+              kind: z.enum(['closing', 'end']),
+              previous: hash.optional().describe('of an end'),
+              committee: hash.optional().describe('of an end'),
+            })
             .nullable()
-            .describe('of the last block of an epoch'),
+            .describe('of the last blocks of an epoch, which change nothing'),
           proposerSignature: hex,
           parentCertificate: certificate().nullable(),
           certificate: certificate()

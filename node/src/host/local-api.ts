@@ -87,7 +87,6 @@ export class LocalApi implements ValidatorApi {
 
   live(): LiveReading {
     const { identity, ledger, live } = this.#parts
-    const { outboxWindow } = ledger.parameters
     const others = Array.from({ length: identity.shards }, (_, shard) => shard).filter(
       (shard) => shard !== identity.shard,
     )
@@ -97,9 +96,7 @@ export class LocalApi implements ValidatorApi {
       timeMs: Date.now(),
       record: live.record,
       peers: this.#peers.get(),
-      outboxes: others.map((shard) => {
-        return { shard, inFlight: outboxWindow - ledger.outboxCapacityOf(shard) }
-      }),
+      outboxes: others.map((shard) => ({ shard, inFlight: ledger.unacknowledgedOf(shard) })),
     }
   }
 

@@ -93,12 +93,12 @@ export class ValidatorMetrics {
       handles.epochStartHeight.set(replica.parameters.base.height)
       handles.voting.set(replica.canVote ? 1 : 0)
       this.#readDisk(watched)
-      const { shard, shards, outboxWindow } = ledger.parameters
+      const { shard, shards } = ledger.parameters
       let inFlight = 0
       let oldest = 0
       for (let other = 0; other < shards; other++) {
         if (other === shard) continue
-        inFlight += outboxWindow - ledger.outboxCapacityOf(other)
+        inFlight += ledger.unacknowledgedOf(other)
         const acknowledged = ledger.acknowledgedOf(other)
         oldest = Math.max(oldest, this.#outboxAges.ageOf(other, ledger.height, acknowledged))
       }

@@ -144,3 +144,13 @@ test('a validator remembers one generation of decisions at least, and two at mos
   assert.deepEqual(known, [4, 5, 6, 7])
   assert.deepEqual(book.find(dealOf(4)), { decision: 'TIMED_OUT', height: 2 ** 40 + 4 })
 })
+
+test('refusals, which cost nothing, displace no other decision', () => {
+  const book = new DecisionBook(2)
+  book.add(decided(1, 'settled', 1))
+  for (let number = 2; number <= 9; number++) book.add(decided(number, 'refused', number))
+  assert.deepEqual(
+    [1, 2, 9].map((number) => book.find(dealOf(number))?.decision),
+    ['SETTLED', undefined, 'REFUSED'],
+  )
+})

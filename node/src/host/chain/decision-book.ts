@@ -1,11 +1,12 @@
 import {
   type CommitEvent,
   type Decision,
+  decisionCode,
   type DecisionName,
   decisionNameOf,
 } from '@shardnet/protocol/wire'
 
-/** Two generations of so many decisions are kept, in about 5 MB. */
+/** Each of the two kinds keeps two generations of so many decisions, in about 5 MB. */
 const GENERATION_DECISIONS = 32_768
 /** An entry is one number, height x CODES + code: no object for each deal. */
 const CODES = 4
@@ -16,31 +17,51 @@ export interface KnownDecision {
   readonly height: number
 }
 
+/** A map that forgets its older half when the newer one is full. */
+class Generations {
+  readonly #size: number
+  #newer = new Map<string, number>()
+  #older = new Map<string, number>()
+
+  constructor(size: number) {
+    this.#size = size
+  }
+
+  set(key: string, entry: number): void {
+    if (this.#newer.size === this.#size) [this.#older, this.#newer] = [this.#newer, new Map()]
+    this.#newer.set(key, entry)
+  }
+
+  get(key: string): number | undefined {
+    return this.#newer.get(key) ?? this.#older.get(key)
+  }
+}
+
 /**
  * The latest decisions of this shard, by the whole id of their deal: a payer who writes the terms
  * could find two deals that share a part of it.
  */
 export class DecisionBook {
-  readonly #generationSize: number
-  #newer = new Map<string, number>()
-  #older = new Map<string, number>()
+  readonly #paid: Generations
+  /** An account without money makes these for nothing, so they displace no others. */
+  readonly #refused: Generations
 
   constructor(generationSize = GENERATION_DECISIONS) {
-    this.#generationSize = generationSize
+    this.#paid = new Generations(generationSize)
+    this.#refused = new Generations(generationSize)
   }
 
   add({ height, decisions }: Pick<CommitEvent, 'height' | 'decisions'>): void {
     for (const { deal, code } of decisions) {
-      if (this.#newer.size === this.#generationSize)
-        [this.#older, this.#newer] = [this.#newer, new Map()]
-      this.#newer.set(keyOf(deal), height * CODES + code)
+      const kept = code === decisionCode.refused ? this.#refused : this.#paid
+      kept.set(keyOf(deal), height * CODES + code)
     }
   }
 
   /** Null when the deal is open, unknown or forgotten. */
   find(deal: Uint8Array): KnownDecision | null {
     const key = keyOf(deal)
-    const entry = this.#newer.get(key) ?? this.#older.get(key)
+    const entry = this.#paid.get(key) ?? this.#refused.get(key)
     if (entry === undefined) return null
     // Codes come from our own ledger.
     const decision = decisionNameOf((entry % CODES) as Decision['code'])

@@ -140,7 +140,7 @@ function proposalView({ header, body, signature, parentCertificate }: Proposal) 
     executed: { height, ...roots },
     imports: body.imports,
     batches: body.batches,
-    mark: body.mark?.kind === 'end' ? body.mark : null,
+    mark: body.mark?.kind === 'filler' ? null : (body.mark ?? null),
     proposerSignature: hexOf(signature),
     parentCertificate: certificateView(parentCertificate),
   }

@@ -8,6 +8,7 @@ import {
   encodePledge,
   type DealTerms,
   type HeaderFields,
+  type Payee,
 } from '@shardnet/protocol/wire'
 import { networkId } from './fixed-testnet.ts'
 import { formRules } from './transfer-codec.ts'
@@ -69,7 +70,7 @@ export const pledge: fc.Arbitrary<SignedPledge> = fc
   .map(({ others, place, deadline, payload, ...header }) => {
     const index = Math.min(place, others.length)
     const own = { address: addressOf(header.payerSlot, header.payerKey), amount: 7 }
-    const payers = others.map((other) => ({ ...other })).toSpliced(index, 0, own)
+    const payers = others.map((other): Payee => ({ ...other })).toSpliced(index, 0, own)
     const firstNonce = index === 0 ? header.nonce : deadline
     const terms = { payers, payees: payers.toReversed(), deadline, firstNonce, payload }
     return { ...header, terms, index }
