@@ -129,7 +129,9 @@ class Runs {
     })
     this.#check(name, result)
     const { fromMs, toMs } = result.window
-    const [first, ...later] = moments.filter(({ elapsedMs }) => elapsedMs >= fromMs && elapsedMs <= toMs)
+    const [first, ...later] = moments.filter(
+      ({ elapsedMs }) => elapsedMs >= fromMs && elapsedMs <= toMs,
+    )
     const last = later.at(-1)
     if (first === undefined || last === undefined || result.committedPerSecond === 0)
       throw new Error('nothing was committed in the measured window')
@@ -155,6 +157,7 @@ class Runs {
 
   #check(name: LoadName, { counts: { sent, committed } }: LoadResult): void {
     this.#context.signal.throwIfAborted()
-    if (committed < sent) this.#context.object(`${name}: ${sent - committed} of ${sent} did not commit`)
+    if (committed < sent)
+      this.#context.object(`${name}: ${sent - committed} of ${sent} did not commit`)
   }
 }

@@ -46,6 +46,7 @@ export interface RunReadings {
   /** Cores that the validators share or have together; null when it is not known. */
   readonly cores: number | null
   readonly substitutions: number
+  readonly story?: LoadResult['story']
   /** Of several generators; that of the tally, if not said. */
   readonly hold?: ScheduleHold
 }
@@ -69,7 +70,7 @@ export function assembleResult(
   request: RunRequest,
   tally: Tally,
   end: LoadRunEnd,
-  { readings, cores, substitutions, hold = holdOf(tally) }: RunReadings,
+  { readings, cores, substitutions, story = null, hold = holdOf(tally) }: RunReadings,
 ): LoadResult {
   const { reasons, latenessP99Ms, unsentShare } = request.mode === 'open' ? hold : NO_SCHEDULE
   const generatorReasons = [...reasons]
@@ -92,6 +93,7 @@ export function assembleResult(
     interrupted: end.interrupted,
     verdict: { kind: 'undecided', reasons: [], criteria: [] },
     safety: SAFETY_NOT_CHECKED,
+    story,
     window,
     offeredPerSecond: perSecond(measured.scheduled),
     committedPerSecond,

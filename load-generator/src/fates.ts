@@ -2,6 +2,7 @@ import { mustHold } from '@shardnet/protocol/primitives'
 import {
   decisionNameOf,
   isWithoutTrace,
+  readsIn,
   resultCode,
   resultNameOf,
   type CommitEvent,
@@ -29,6 +30,8 @@ export interface FateListener {
    * A block ordered it with a result that left no trace and that may change: worth sending again.
    */
   onTraceless(row: number): void
+  /** What a `get` read, before its fate; a view of the event. */
+  onRead?(row: number, value: Uint8Array): void
 }
 
 const COMMITTED: Fate = { kind: 'committed' }
@@ -59,6 +62,10 @@ export class FateCounter {
   onEvent(event: CommitEvent): void {
     for (const batch of event.batches) {
       const tags = viewOf(batch.tags)
+      for (const { position, value } of readsIn(batch.reads)) {
+        const row = this.#rowAt(tags, position)
+        if (row !== NO_ROW) this.#listener.onRead?.(row, value)
+      }
       for (let i = 0; i < batch.count; i++) {
         const row = this.#rowAt(tags, i)
         if (row !== NO_ROW) this.#onResult(row, event, batch.results[i] ?? 0)

@@ -7,7 +7,13 @@ import {
   windowsOf,
 } from './signing-plan.ts'
 import { transactionBytesMaxOf } from './transaction-bytes.ts'
-import { dealShareOf, payloadBytesMaxOf, type Workload } from './workload.ts'
+import {
+  dealShareOf,
+  isSignedInTime,
+  isStory,
+  payloadBytesMaxOf,
+  type Workload,
+} from './workload.ts'
 
 /** A load that cannot be made: the field of the LoadTest that would have to change. */
 export interface LoadProblem {
@@ -50,12 +56,12 @@ export function problemsOfLoad(
       got: String(surroundings.accountsPerShard),
     })
   }
-  const more = dealShareOf(workload) > 0 ? dealProblems : rateProblems
+  const more = isSignedInTime(workload) ? inTimeProblems : rateProblems
   return [...problems, ...more(workload, arrivals, surroundings)]
 }
 
-/** Deals are signed as the run goes, and each of their pledges pays a fee that accounts notice. */
-function dealProblems(
+/** Deals and stories are signed as the run goes, and each pledge pays a fee that accounts notice. */
+function inTimeProblems(
   workload: Workload,
   arrivals: Arrivals,
   surroundings: LoadSurroundings,
@@ -67,7 +73,7 @@ function dealProblems(
   if (peakRate(arrivals) > rateMax) {
     problems.push({
       path: 'spec.arrivals.schedule',
-      expected: `a rate of at most ${rateMax}/s, which ${cores} cores sign as they go: deals that are signed before would miss their deadlines`,
+      expected: `a rate of at most ${rateMax}/s, which ${cores} cores sign as they go: deals and stories cannot be signed before`,
       got: `${Math.round(peakRate(arrivals))}/s`,
     })
   }
@@ -91,8 +97,9 @@ function busiestShareOf({ accounts }: Workload, space: LoadSurroundings): number
   return 1 / (space.shards * among)
 }
 
-function payloadFieldOf({ profile }: Workload): string {
-  return profile === 'payments' ? 'payloadBytes' : 'blobBytesMax'
+function payloadFieldOf(workload: Workload): string {
+  if (isStory(workload)) return 'dataBytes'
+  return workload.profile === 'payments' ? 'payloadBytes' : 'blobBytesMax'
 }
 
 /**

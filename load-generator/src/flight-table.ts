@@ -26,6 +26,8 @@ export interface Departure {
   readonly validUntil: number
   /** Credits that other shards must report. */
   readonly creditsLeft: number
+  /** Its number in a story; 0 or none outside of one. */
+  readonly step?: number
   /** The second pledge, where this is the first one of a deal. */
   readonly second?: Departure
 }
@@ -60,6 +62,7 @@ export class FlightTable {
   readonly validUntil: Uint32Array
   readonly creditsLeft: Uint8Array
   readonly crossShard: Uint8Array
+  readonly step: Float64Array
   readonly scheduledMs: Float64Array
   /**
    * When to send again without a fate; infinity while an answer of the network is being waited for.
@@ -99,6 +102,7 @@ export class FlightTable {
     this.validUntil = new Uint32Array(capacity)
     this.creditsLeft = new Uint8Array(capacity)
     this.crossShard = new Uint8Array(capacity)
+    this.step = new Float64Array(capacity)
     this.scheduledMs = new Float64Array(capacity)
     this.retryMs = new Float64Array(capacity)
     this.validator = new Uint8Array(capacity)
@@ -173,6 +177,7 @@ export class FlightTable {
     this.validUntil[row] = departure.validUntil
     this.creditsLeft[row] = departure.creditsLeft
     this.crossShard[row] = departure.creditsLeft > 0 ? 1 : 0
+    this.step[row] = departure.step ?? 0
     this.scheduledMs[row] = scheduledMs
     this.retryMs[row] = 0
     this.validator[row] = 0

@@ -9,8 +9,9 @@ import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-tabl
 import { generatorReasons } from './generator-limit.ts'
 import { ACCOUNT_ROW_BYTES, type LoadNetwork, type Target } from './network.ts'
 import type { NonceTracker } from './nonces.ts'
-import { NOTHING_DUE, type Pace } from './pace.ts'
+import { AT_ONCE, NOTHING_DUE, type Pace } from './pace.ts'
 import type { SignedSupply } from './signed-supply.ts'
+import type { StoryRun } from './stories/story-run.ts'
 import type { OpenStream } from './stream.ts'
 import type { Tally } from './tally.ts'
 
@@ -58,6 +59,7 @@ export interface LoadRunParts {
   readonly flight: FlightTable
   readonly nonces: NonceTracker
   readonly tally: Tally
+  readonly story: StoryRun | null
   readonly pauses: RetryPauses
   /** Longest wait for fates after the last send. */
   readonly drainMsMax: number
@@ -103,6 +105,7 @@ export class LoadRun {
       onNonce: (row, spent) => this.#onNonce(row, spent),
       onFate: (row, fate) => this.#onFate(row, fate),
       onTraceless: (row) => this.#dispatcher.retrySoon(row),
+      onRead: (row, value) => parts.story?.onRead(flight.step[row] ?? 0, value),
     })
     this.#fleet = new Fleet(network, targets, openStream, {
       onBelieved: (event) => this.#onBelieved(event),
@@ -152,7 +155,7 @@ export class LoadRun {
     const startedAt = new Date()
     this.#startMs = performance.now()
     this.#isDriving = true
-    const { signal, flight, drainMsMax } = this.#parts
+    const { signal, flight, story, drainMsMax } = this.#parts
     await this.#loop(() => {
       this.#send(pace, supply)
       return pace.isOver(this.#now()) || signal.aborted || supply.isExhausted
@@ -163,7 +166,14 @@ export class LoadRun {
     this.#parts.tally.endWindow(stoppedMs)
     const interrupted = signal.aborted
     const drainMs = interrupted ? Math.min(drainMsMax, INTERRUPTED_DRAIN_MS) : drainMsMax
-    await this.#loop(() => flight.count === 0 || this.#now() - stoppedMs > drainMs)
+    story?.close()
+    await this.#loop(() => {
+      // A story finishes what it has begun: without the last steps nothing could be judged.
+      if (story !== null) this.#send(AT_ONCE, supply)
+      const isDone = flight.count === 0 && (story?.isOver ?? true)
+      return isDone || this.#now() - stoppedMs > drainMs
+    })
+    story?.stop()
     this.#fates.close()
     return {
       startedAt,
@@ -198,7 +208,7 @@ export class LoadRun {
     }
   }
 
-  #send(pace: Pace, supply: SignedSupply): void {
+  #send(pace: Pick<Pace, 'take'>, supply: SignedSupply): void {
     const { flight, tally } = this.#parts
     const left = supply.readyCount(SENDS_PER_TICK_MAX)
     let sent = 0
@@ -290,6 +300,7 @@ export class LoadRun {
     const { flight, tally } = this.#parts
     this.#dispatcher.forget(row)
     if (flight.role[row] === flightRole.secondPledge) return
+    this.#parts.story?.onFate(flight.step[row] ?? 0, fate)
     tally.onFate({
       fate,
       isDeal: flight.role[row] === flightRole.deal,

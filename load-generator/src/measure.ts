@@ -11,6 +11,7 @@ import type { Pace } from './pace.ts'
 import { Planner, type PlannerOptions } from './planner.ts'
 import { MetricsWatch } from './resources/metrics-watch.ts'
 import type { Reading } from './resources/reading.ts'
+import type { StoryResult } from './result/story-shape.ts'
 import { SignedSupply, type SupplyLimits } from './signed-supply.ts'
 import { SigningPool } from './signing-pool.ts'
 import type { OpenStream } from './stream.ts'
@@ -84,6 +85,7 @@ export interface Measurement {
   /** Cores of all validators together; null when they are not known. */
   readonly cores: number | null
   readonly substitutions: number
+  readonly story?: StoryResult | null
 }
 
 /** Connects, signs ahead, drives the load and reads metrics beside it. */
@@ -93,8 +95,10 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
   if (options.accounts === 'used' && options.nonces === undefined)
     await readNonces(network, targets, nonces, signal)
   const tally = new Tally(network.shards, { fromMs: plan.warmUpMs ?? 0, toMs: plan.endMs })
+  const horizon = horizonOf(plan, () => run.elapsedMs)
+  const planner = new Planner(workload, network, { nonces, ...plan.drafts, ...horizon })
   const pool = SigningPool.start(network, workload, Math.max(1, plan.workers))
-  const run = new LoadRun({
+  const run: LoadRun = new LoadRun({
     network,
     targets,
     openStream: options.openStream ?? openWebSocketStream,
@@ -105,6 +109,7 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
     }),
     nonces,
     tally,
+    story: planner.story,
     pauses: options.pauses ?? DEFAULT_PAUSES,
     drainMsMax: options.drainMsMax ?? DRAIN_MS_MAX,
     onProgress: options.onProgress ?? (() => undefined),
@@ -113,11 +118,6 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
   const metrics = new MetricsWatch(targets, () => run.elapsedMs)
   try {
     await run.connect()
-    const planner = new Planner(workload, network, {
-      nonces,
-      ...plan.drafts,
-      ...horizonOf(plan, run),
-    })
     const supply = new SignedSupply(
       planner,
       (rows) => pool.sign(rows),
@@ -138,6 +138,7 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
       readings: await metrics.stop(),
       cores: options.cores ?? (metrics.isOneMachine ? availableParallelism() : null),
       substitutions: planner.substitutions,
+      story: planner.story?.result() ?? null,
     }
   } finally {
     metrics.close()
@@ -147,10 +148,13 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
 }
 
 /** Moves in steps, so that what is signed comes in lots. */
-function horizonOf({ aheadMs }: RunPlan, run: LoadRun): Pick<PlannerOptions, 'horizonMs'> {
+function horizonOf(
+  { aheadMs }: RunPlan,
+  elapsedMs: () => number,
+): Pick<PlannerOptions, 'horizonMs'> {
   if (aheadMs === undefined) return {}
   const stepMs = aheadMs / HORIZON_STEPS
-  return { horizonMs: () => Math.floor(run.elapsedMs / stepMs) * stepMs + aheadMs }
+  return { horizonMs: () => Math.floor(elapsedMs() / stepMs) * stepMs + aheadMs }
 }
 
 /** The pace until the money is gone. */

@@ -27,7 +27,13 @@ export const ACCOUNT_ROW_BYTES = 64
 /** A testnet, or the machine that the generator runs on, that does not let it do its work. */
 export class LoadError extends Error {
   override readonly name = 'LoadError'
-  readonly code: 'unreachable' | 'wrongNetwork' | 'tooManyTransactions' | 'signing' | 'accounts'
+  readonly code:
+    | 'unreachable'
+    | 'wrongNetwork'
+    | 'tooManyTransactions'
+    | 'signing'
+    | 'accounts'
+    | 'story'
 
   constructor(code: LoadError['code'], message: string, options?: ErrorOptions) {
     super(message, options)

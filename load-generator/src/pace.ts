@@ -51,6 +51,9 @@ function takeFinite(clock: Clock): number {
   return clock.nextMs === Number.POSITIVE_INFINITY ? NOTHING_DUE : clock.take()
 }
 
+/** After the schedule: whatever is signed is due. */
+export const AT_ONCE: Pick<Pace, 'take'> = { take: (nowMs) => nowMs }
+
 /**
  * As fast as the validators accept: a transaction is due when there is capacity, until `count` have
  * left or the time is over.

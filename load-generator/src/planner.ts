@@ -10,6 +10,7 @@ import {
 import { draftKind, type AccountSpace, type Draft, type DraftSource } from './profiles/profile.ts'
 import type { ScheduledDraft, SchedulePart } from './share/schedule-part.ts'
 import { owns, type Share } from './share/share.ts'
+import { StoryRun } from './stories/story-run.ts'
 import { sourceOf, type Workload } from './workload.ts'
 
 /** How many accounts are searched for a substitute when the window of the drawn payer is full. */
@@ -40,6 +41,8 @@ export interface PlannerOptions {
  */
 export class Planner {
   readonly nonces: NonceTracker
+  /** Of a workload that is a story: it has to be told the fates. */
+  readonly story: StoryRun | null
   substitutions = 0
   readonly #next: NextDraft
   readonly #horizonMs: (() => number) | null
@@ -51,7 +54,9 @@ export class Planner {
 
   constructor(workload: Workload, space: AccountSpace, options: PlannerOptions = {}) {
     const { part, nextMs = () => 0 } = options
-    this.#next = part === undefined ? drawing(sourceOf(workload, space), nextMs) : () => part.next()
+    const source = part === undefined ? sourceOf(workload, space) : null
+    this.story = source instanceof StoryRun ? source : null
+    this.#next = source === null ? () => part?.next() ?? null : drawing(source, nextMs)
     this.#horizonMs = options.horizonMs ?? null
     this.#share = part?.share ?? null
     this.#space = space
@@ -134,10 +139,14 @@ export class Planner {
   }
 }
 
-/** Draws each draft when its time is within the horizon, and no sooner. */
+/** Draws each draft when its time is within the horizon, and no sooner. After the schedule a story's steps are due at once. */
 function drawing(source: DraftSource, nextMs: () => number): NextDraft {
   let waitingMs: number | null = null
   return (horizonMs) => {
+    if (source instanceof StoryRun && source.isClosing) {
+      const draft = source.followUp()
+      return draft === null ? null : { scheduledMs: 0, draft }
+    }
     const scheduledMs = waitingMs ?? nextMs()
     waitingMs = scheduledMs > horizonMs ? scheduledMs : null
     return waitingMs === null ? { scheduledMs, draft: source.next(scheduledMs) } : null

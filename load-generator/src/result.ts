@@ -7,6 +7,7 @@ import { Search } from './result/search-shape.ts'
 import { Mark, Series } from './result/series-shape.ts'
 import { count, Fact, ms, Summary } from './result/shapes.ts'
 import { SteadyState } from './result/steady-state-shape.ts'
+import { StoryResult } from './result/story-shape.ts'
 import { Verdict } from './result/verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
@@ -97,6 +98,7 @@ export const LoadResult = z.strictObject({
   interrupted: z.boolean(),
   verdict: Verdict,
   safety: Safety,
+  story: StoryResult.nullable().default(null).describe('Null for a profile without a story.'),
   window: Window,
   offeredPerSecond: z.number().min(0).describe('Scheduled in the window, per second.'),
   committedPerSecond: z

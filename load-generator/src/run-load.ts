@@ -14,9 +14,11 @@ import { SchedulePart } from './share/schedule-part.ts'
 import { type Share, WHOLE } from './share/share.ts'
 import { AHEAD_MS, signingPlanOf, windowsOf } from './signing-plan.ts'
 import { judgedAgain } from './verdict.ts'
-import { dealShareOf } from './workload.ts'
+import { dealShareOf, isSignedInTime, isStory, type Workload } from './workload.ts'
 
 const IN_FLIGHT_MAX = 200_000
+/** A step of a story waits so long for an arrival that is not signed yet. */
+const STORY_AHEAD_MS = 250
 
 /** What every kind of run needs. */
 export interface RunOptions extends MeasureOptions {
@@ -71,6 +73,7 @@ export async function runLoad(options: LoadOptions): Promise<LoadResult> {
  */
 export async function runSaturation(options: SaturationOptions): Promise<LoadResult> {
   const { network, transactions, forMsMax } = options
+  mustBeNoStory(options, 'a run at saturation signs everything before')
   const holds = Math.floor(windowsOf(network) / (1 + dealShareOf(options.workload)))
   if (transactions > holds) {
     throw new LoadError(
@@ -109,12 +112,14 @@ export async function runPart(options: LoadOptions, share: Share): Promise<Measu
 export function openPlan(options: LoadOptions, share: Share = WHOLE): RunPlan {
   const { arrivals, workload, network } = options
   const endMs = scheduleMs(arrivals)
+  if (share.of > 1) mustBeNoStory(options, 'several generators do not share its state')
   const dealShare = dealShareOf(workload)
   if (dealShare > 0) mustHavePayers(network, share)
   const signing = signingPlanOf(arrivals, network, availableParallelism(), {
     wantsBefore: options.signs === 'before',
     generators: share.of,
     dealShare,
+    isInTime: isSignedInTime(workload),
   })
   const isWhole = share.of === 1
   const part = () => new SchedulePart(workload, arrivals, network, share)
@@ -133,9 +138,15 @@ export function openPlan(options: LoadOptions, share: Share = WHOLE): RunPlan {
     readyCount: signing.aheadCount,
     workers: signing.workers,
     pace: isWhole ? openPace(arrivals, workload.seed) : partPace(arrivals, part()),
-    drafts: isWhole ? { nextMs: plannedTimes(arrivals, workload.seed) } : { part: part() },
-    ...(dealShare > 0 ? { aheadMs: AHEAD_MS } : {}),
+    drafts: isWhole ? { nextMs: plannedTimes(arrivals, workload) } : { part: part() },
+    ...(isSignedInTime(workload) ? { aheadMs: isStory(workload) ? STORY_AHEAD_MS : AHEAD_MS } : {}),
   }
+}
+
+/** @throws LoadError for a story, with the reason why it cannot run in this way. */
+export function mustBeNoStory({ workload }: RunOptions, reason: string): void {
+  if (isStory(workload))
+    throw new LoadError('story', `the story ${workload.profile} cannot run here: ${reason}`)
 }
 
 /** A generator signs both pledges of its deals, so it needs two accounts wherever they are drawn. */
@@ -168,9 +179,11 @@ function inFlightLimit(network: LoadNetwork, wanted: number): number {
 }
 
 /** The same times as the pace will give out: a second clock of one schedule and seed. */
-function plannedTimes(arrivals: Arrivals, seed: number): () => number {
-  const clock = new ArrivalClock(arrivals, seed)
-  return () => (clock.nextMs === Number.POSITIVE_INFINITY ? scheduleMs(arrivals) : clock.take())
+function plannedTimes(arrivals: Arrivals, workload: Workload): () => number {
+  const clock = new ArrivalClock(arrivals, workload.seed)
+  // No horizon reaches infinity: a story begins nothing that the schedule has no arrival for.
+  const afterMs = isSignedInTime(workload) ? Number.POSITIVE_INFINITY : scheduleMs(arrivals)
+  return () => (clock.nextMs === Number.POSITIVE_INFINITY ? afterMs : clock.take())
 }
 
 function withCost(

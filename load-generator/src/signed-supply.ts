@@ -174,6 +174,7 @@ export class SignedSupply {
       payerShard,
       nonce: planned(rows, i, payer.nonce),
       validUntil: planned(rows, i, payer.validUntil),
+      step: planned(rows, i, planColumn.step),
       creditsLeft: payerShard === planned(rows, i, planColumn.payeeShard) ? 0 : 1,
     }
   }

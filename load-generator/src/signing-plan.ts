@@ -35,25 +35,26 @@ export interface SigningWishes {
    * bounded by the whole.
    */
   readonly generators?: number
-  /** Part of the transactions that are deals, with two signatures and a near deadline. */
+  /** Part of the transactions that are deals, with two signatures. */
   readonly dealShare?: number
+  /** Nothing may be signed before the start, whatever the rate. */
+  readonly isInTime?: boolean
 }
 
 /**
  * Signs two seconds ahead where the workers keep up with the rate, and everything before the start
- * where they do not, or when that is wanted. Deals are never signed before the start: their
- * deadlines would pass.
+ * where they do not, or when that is wanted.
  */
 export function signingPlanOf(
   arrivals: Arrivals,
   accounts: PayingAccounts,
   cores: number,
-  { wantsBefore = false, generators = 1, dealShare = 0 }: SigningWishes = {},
+  { wantsBefore = false, generators = 1, dealShare = 0, isInTime = false }: SigningWishes = {},
 ): SigningPlan {
   const rate = peakRate(arrivals) / generators
   const signatures = rate * (1 + dealShare)
   const workers = Math.max(1, Math.min(cores, Math.ceil(signatures / SIGNATURES_PER_WORKER)))
-  const isBefore = dealShare === 0 && (wantsBefore || rate > workers * SIGNATURES_PER_WORKER)
+  const isBefore = !isInTime && (wantsBefore || rate > workers * SIGNATURES_PER_WORKER)
   // A Poisson schedule has more arrivals than its average now and then: six standard deviations
   // more are never seen.
   const average = expectedCount(arrivals)

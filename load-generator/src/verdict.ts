@@ -2,6 +2,7 @@ import type { Criteria } from './criteria.ts'
 import { durationText } from './duration.ts'
 import type { LoadResult, SafetyCheck } from './result.ts'
 import type { ResultMark } from './result/series-shape.ts'
+import { storyText, type StoryResult } from './result/story-shape.ts'
 import type { CriterionOutcome, Verdict } from './result/verdict-shape.ts'
 
 /** Least part of the knee that still commits while ten times as much is offered. */
@@ -15,6 +16,7 @@ const AFTER_SHARE_MIN = 0.95
 export interface Evidence {
   readonly criteria: Criteria
   readonly safety: SafetyCheck
+  readonly story?: StoryResult | null
   readonly committedPerSecond: number
   readonly p99Ms: number | null
   readonly lost: number
@@ -33,14 +35,20 @@ export interface Evidence {
 }
 
 /**
- * Judges a run. A safety finding, a lost transaction or a shard without progress fails it whoever
+ * Judges a run. A safety finding, a broken invariant, a lost transaction or a shard without progress fails it whoever
  * was slow. A run that measured nothing decides nothing. Rate and latency are judged only where
  * they are figures of the testnet: the generator held its schedule, no clock jumped, and the run
  * was steady or disturbed by a fault that it was meant to stand. Otherwise the verdict says which
  * of these it was.
  */
 export function judge(evidence: Evidence): Verdict {
-  const always = [safetyOutcome(evidence.safety), lostOutcome(evidence), progressOutcome(evidence)]
+  const invariants = invariantOutcomes(evidence)
+  const always = [
+    safetyOutcome(evidence.safety),
+    lostOutcome(evidence),
+    progressOutcome(evidence),
+    ...invariants,
+  ]
   const performance = performanceOutcomes(evidence)
   const needsFigures = performance.length > 0 || evidence.criteria.steady
   const conditions = evidence.criteria.steady ? conditionOutcomes(evidence) : []
@@ -62,7 +70,9 @@ export function judge(evidence: Evidence): Verdict {
   if (needsFigures && doubt?.kind !== null && doubt !== undefined) return verdict(doubt.kind, notes)
   const missed = performance.filter((criterion) => criterion.outcome === 'missed')
   if (missed.length > 0) return verdict('failed', [...missed.map(inWords), ...notes])
-  const unknown = performance.filter((criterion) => criterion.outcome === 'unknown')
+  const unknown = [...invariants, ...performance].filter(
+    (criterion) => criterion.outcome === 'unknown',
+  )
   if (unknown.length > 0) return verdict('undecided', [...unknown.map(inWords), ...notes])
   if (evidence.criteria.steady && evidence.steadyState.kind === 'unknown' && !evidence.search)
     return verdict('undecided', evidence.steadyState.reasons)
@@ -131,6 +141,7 @@ function evidenceOf(result: LoadResult): Evidence {
   return {
     criteria: result.configuration.criteria,
     safety: result.safety,
+    story: result.story,
     committedPerSecond: result.committedPerSecond,
     p99Ms: result.latency.summary?.p99Ms ?? null,
     lost: result.counts.lost,
@@ -211,6 +222,13 @@ function safetyOutcome(safety: SafetyCheck): CriterionOutcome {
     measured: measured[safety.kind],
     outcome: outcome[safety.kind],
   }
+}
+
+function invariantOutcomes({ story = null }: Evidence): CriterionOutcome[] {
+  if (story === null) return []
+  const outcome = ({ holds: 'met', broken: 'missed', undecided: 'unknown' } as const)[story.outcome]
+  const expected = `that of ${story.name} holds`
+  return [{ name: 'invariant', expected, measured: storyText(story), outcome }]
 }
 
 function lostOutcome({ lost, criteria }: Evidence): CriterionOutcome {

@@ -12,24 +12,41 @@ import type {
 import { settingsFor } from './profiles/simple-sources.ts'
 import { simpleProfiles } from './profiles/table.ts'
 import { trace } from './profiles/trace.ts'
+import { collectibles } from './stories/collectibles.ts'
+import { jackpot } from './stories/jackpot.ts'
+import { map } from './stories/map.ts'
+import { market } from './stories/market.ts'
 import type { Trace } from './trace.ts'
 
 /** Every profile by its name in a document. */
-const profiles = { ...simpleProfiles, mix, trace } as const
+const profiles = { ...simpleProfiles, mix, trace, market, collectibles, jackpot, map } as const
 export type ProfileName = keyof typeof profiles
 
 /** Names of all profiles. */
 // The keys of a constant object are what its type says.
 export const profileNames = Object.keys(profiles) as readonly ProfileName[]
 
+/** Names of the profiles whose transactions depend on how earlier ones ended. */
+export const storyNames = profileNames.filter((name) => profiles[name].story !== undefined)
+
 /** One line about a profile, for help and documents. */
 export function profileSummary(name: ProfileName): string {
   return profiles[name].summary
 }
 
-// `mix` and `trace` have the fields of all others.
-type AllFields = (typeof mix)['fields'] & (typeof trace)['fields']
-const allFields: AllFields = { ...mix.fields, ...trace.fields }
+// `mix` and `trace` have the fields of all simple profiles.
+type AllFields = (typeof mix)['fields'] &
+  (typeof trace)['fields'] &
+  (typeof market)['fields'] &
+  (typeof collectibles)['fields'] &
+  (typeof map)['fields']
+const allFields: AllFields = {
+  ...mix.fields,
+  ...trace.fields,
+  ...market.fields,
+  ...collectibles.fields,
+  ...map.fields,
+}
 
 const commonFields = {
   fee: z.int().min(0).max(1_000_000).default(1).describe('Fee of each transaction.'),
@@ -157,5 +174,14 @@ export function payloadBytesMaxOf(workload: Workload): number {
 
 /** Part of a workload's transactions that are deals, at most; from 0 to 1. */
 export function dealShareOf(workload: Workload): number {
-  return workload.atomic ?? 0
+  return profiles[workload.profile].story?.dealShare ?? workload.atomic ?? 0
+}
+
+export function isStory({ profile }: Workload): boolean {
+  return storyNames.includes(profile)
+}
+
+/** Deadlines of deals are near, and a story depends on what happens: neither is signed long before. */
+export function isSignedInTime(workload: Workload): boolean {
+  return isStory(workload) || dealShareOf(workload) > 0
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
+import { NonceTracker } from '../src/nonces.ts'
 import { LoadResult } from '../src/result.ts'
 import { runLoad, type LoadOptions } from '../src/run-load.ts'
 import type { Workload } from '../src/workload.ts'
@@ -28,5 +29,6 @@ export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions
     assert.deepEqual(LoadResult.parse(result), result)
     return result
   }
-  return { testnet, shards: must(testnet.shards, 'ledgers'), optionsOf, load }
+  const nonces = new NonceTracker(testnet.network.shards * testnet.network.accountsPerShard)
+  return { shards: must(testnet.shards, 'ledgers'), nonces, optionsOf, load }
 }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import * as fc from 'fast-check'
 import { draftBytes } from '../src/plan-row.ts'
 import { draftKind, type Draft, type Field } from '../src/profiles/profile.ts'
@@ -8,6 +9,7 @@ import { transactionBytesMaxOf } from '../src/transaction-bytes.ts'
 import {
   payloadBytesMaxOf,
   profileNames,
+  storyNames,
   settingsOf,
   sourceOf,
   WorkloadSpec,
@@ -65,7 +67,7 @@ test('every transaction has a payer and what its kind needs, inside the space an
           assert.ok(draft.payerShard < shards && draft.payerIndex < accountsPerShard)
           assert.ok(draft.payloadBytes <= limits.payload && draftBytes(draft) <= limits.bytes)
           if (draft.kind === draftKind.transfer) mustBeTransfer(draft, { shards, accountsPerShard })
-          else mustBeOnCell(draft, 9)
+          else mustBeOnCell(draft, storyNames.includes(profile) ? CELLS_MAX : 9)
         }
       },
     ),

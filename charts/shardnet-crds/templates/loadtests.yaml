@@ -93,6 +93,13 @@ spec:
                 - rule: "!has(self.search) || self.generators == 1"
                   message: "1 with search: one generator judges each trial before it begins the next one"
                   fieldPath: .generators
+                - rule: "!(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map']) || self.generators == 1"
+                  message: "1 with a story: its next steps depend on outcomes that one generator has seen"
+                  fieldPath: .generators
+                - rule: "!has(self.search) || !(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map'])"
+                  message: "none with a story: a search judges rates, and no invariant"
+                  fieldPath: .search
+                  reason: FieldValueForbidden
                 - rule: "!has(self.search) || size(self.faults) == 0"
                   message: "none with search: it has many runs, and none that they would be timed by"
                   fieldPath: .faults
@@ -137,8 +144,12 @@ spec:
                       description: "What is sent. payments: random transfers between the accounts of the genesis; hot-account: a last-bidder
                         game: one account is paid by most transactions; cells: put, compareAndSet and get on cells of
                         the payer’s shard; blob: transfers with a payload of any size between two bounds; mix: other
-                        profiles by weights, phase after phase; trace: the times and kinds of a CSV file, replayed. A
-                        field of another profile is refused."
+                        profiles by weights, phase after phase; trace: the times and kinds of a CSV file, replayed;
+                        market: a story: access to data is sold by a deal, granted in a cell, and revoked; collectibles:
+                        a story: buyers race for a collectible by compareAndSet, and the winner pays by a deal; jackpot:
+                        a story: every transaction is a compareAndSet on one cell, and each round has one winner; map: a
+                        story: places of a grid send data to their neighbours, and only borders cross shards. A field of
+                        another profile is refused."
                       default: payments
                       enum:
                         - payments
@@ -147,6 +158,10 @@ spec:
                         - blob
                         - mix
                         - trace
+                        - market
+                        - collectibles
+                        - jackpot
+                        - map
                     crossShard:
                       type: string
                       description: Share of transfers whose payee lives in another shard. 30% if left out.
@@ -271,6 +286,31 @@ spec:
                         `traceConfigMap`.
                       minLength: 1
                       maxLength: 1024
+                    dataBytes:
+                      type: integer
+                      description: Payload of each offer of a market, or of each message on a map. 256 if left out.
+                      minimum: 0
+                      maximum: 65536
+                      format: int32
+                    insolvent:
+                      type: string
+                      description: "Share of buyers who cannot pay: their deals end as REFUSED. 5% if left out."
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
+                          message: a percentage from 0% to 100%, such as 30%
+                    bidders:
+                      type: integer
+                      description: Buyers who race for each sale. 2 if left out.
+                      minimum: 2
+                      maximum: 64
+                      format: int32
+                    gridSide:
+                      type: integer
+                      description: Places along each side of the grid. 64 if left out.
+                      minimum: 2
+                      maximum: 256
+                      format: int32
                     fee:
                       type: integer
                       description: Fee of each transaction.

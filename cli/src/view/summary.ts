@@ -1,4 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { storyText } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
 import { dollars } from './cost-text.ts'
 import { coloured } from './run-view.ts'
@@ -51,12 +52,23 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
           ],
         ]),
     ...(generator.wasLimit ? [['Generator', generator.reasons.join('; ')]] : []),
+    ...storyRows(result.story),
     ['Safety', safetyText(safety)],
     ['Verdict', verdictText(verdict, stream)],
   ]
   const findings = safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => `  ${finding}`)
   const search = result.search === null ? [] : ['', searchText(result.search)]
   return [tableText(rows), ...findings, ...search].join('\n')
+}
+
+function storyRows(story: LoadResult['story']): readonly (readonly string[])[] {
+  if (story === null) return []
+  const { name, outcome, contention } = story
+  const races = `${countText(contention)} of the failed lost a race (CAS_MISMATCH)`
+  return [
+    ...(contention > 0 ? [['Contention', races]] : []),
+    ['Invariant', `${name}: ${outcome === 'broken' ? 'BROKEN' : outcome} (${storyText(story)})`],
+  ]
 }
 
 function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] {

@@ -60,5 +60,11 @@ export const atomicField = shareField(
   '0%',
   'Share of transfers that are deals instead: two payers, in two shards where there are several, pay each other.',
 )
+/** Size of the data of a story. */
+export const dataBytesField = countField(
+  { min: 0, max: PAYLOAD_BYTES_MAX },
+  256,
+  'Payload of each offer of a market, or of each message on a map.',
+)
 /** How accounts take part: one field of all profiles that draw them. */
 export const accountsField = popularityField('How often each account takes part.')

@@ -17,6 +17,7 @@ import { assetOf, pageOf } from './page.ts'
 import { plotsSection } from './plot-sections.ts'
 import { searchSection } from './search-section.ts'
 import { steadySection } from './steady-section.ts'
+import { storySection } from './story-section.ts'
 import { criteriaSection, figuresSection, verdictSection } from './summary-sections.ts'
 
 /** The whole report as one page that needs nothing else. Every text of the result is escaped. */
@@ -39,6 +40,7 @@ ${sections}
 function sectionsOf(result: LoadResult): readonly Markup[] {
   return [
     criteriaSection(result),
+    storySection(result),
     searchSection(result),
     plotsSection(result),
     marksSection(result),

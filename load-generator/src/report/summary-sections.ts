@@ -18,6 +18,7 @@ const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   safety: 'Safety check',
   lost: 'Lost transactions',
   progress: 'Progress',
+  invariant: 'Invariant of the story',
   committedPerSecond: 'Committed per second',
   p99: 'Latency, 99th percentile',
   generator: 'Load generator',

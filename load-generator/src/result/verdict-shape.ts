@@ -6,6 +6,7 @@ export const Criterion = z.strictObject({
     'safety',
     'lost',
     'progress',
+    'invariant',
     'committedPerSecond',
     'p99',
     'generator',
@@ -41,7 +42,7 @@ export const Verdict = z.strictObject({
     .describe(
       [
         'passed: every criterion was met.',
-        'failed: one was missed; a safety finding, a lost transaction or a shard without progress fails every run.',
+        'failed: one was missed; a safety finding, a broken invariant, a lost transaction or a shard without progress fails every run.',
         'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
         'generatorLimited: the load generator could not hold the schedule.',
         'clockJumped: the machine slept or its clock was set during the run.',

@@ -3,6 +3,7 @@ export { ArrivalsSpec, arrivalsOf } from '../arrivals.ts'
 export { CriteriaSpec } from '../criteria.ts'
 export { contradictionsOfCriteria } from '../criteria-check.ts'
 export { simpleProfileNames } from '../profiles/table.ts'
+export { storyText } from '../result/story-shape.ts'
 export { problemsOfLoad, type LoadProblem } from '../feasibility.ts'
 export { hasTraceProblems, parseTrace, type Trace } from '../trace.ts'
 export {
@@ -14,4 +15,4 @@ export {
 } from '../search/search-spec.ts'
 export { GENERATORS_MAX } from '../share/share.ts'
 export { type PlannedLoad, replayedLoad } from '../replayed-load.ts'
-export { profileNames, profileSummary, WorkloadSpec, workloadOf } from '../workload.ts'
+export { profileNames, profileSummary, storyNames, WorkloadSpec, workloadOf } from '../workload.ts'

@@ -4,7 +4,7 @@ import { LoadError } from '../network.ts'
 import { NonceTracker } from '../nonces.ts'
 import type { LoadResult } from '../result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
-import { runLoad, type RunOptions } from '../run-load.ts'
+import { mustBeNoStory, runLoad, type RunOptions } from '../run-load.ts'
 import { judgedAgain } from '../verdict.ts'
 import { DEFAULT_OVERLOAD, overloadOf, type OverloadPlan } from './overload.ts'
 import { afterTrial, nextStep, searchResult, startSearch, type SearchOptions } from './search.ts'
@@ -43,6 +43,7 @@ export function searchMsMax({
  * @throws LoadError when the testnet cannot be reached, or nothing was tried at all.
  */
 export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
+  mustBeNoStory(options, 'a search judges rates, and no invariant')
   const { network, targets, signal } = options
   const nonces = new NonceTracker(network.shards * network.accountsPerShard)
   if (options.accounts === 'used') await readNonces(network, targets, nonces, signal)

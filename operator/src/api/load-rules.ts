@@ -1,5 +1,7 @@
-import { TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
+import { storyNames, TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
 import { positive, type Rule } from './rule.ts'
+
+const IS_STORY = `self.workload.profile in ['${storyNames.join("', '")}']`
 
 const searching = (search: object, more: object = {}): object => ({
   testnet: 'demo',
@@ -36,6 +38,21 @@ const searchRules: readonly Rule[] = [
     message: '1 with search: one generator judges each trial before it begins the next one',
     field: '.generators',
     broken: { spec: searching({}, { generators: 2 }) },
+  },
+  {
+    at: ['spec'],
+    cel: `!(${IS_STORY}) || self.generators == 1`,
+    message: '1 with a story: its next steps depend on outcomes that one generator has seen',
+    field: '.generators',
+    broken: { spec: { testnet: 'demo', workload: { profile: 'market' }, generators: 2 } },
+  },
+  {
+    at: ['spec'],
+    cel: `!has(self.search) || !(${IS_STORY})`,
+    message: 'none with a story: a search judges rates, and no invariant',
+    field: '.search',
+    reason: 'FieldValueForbidden',
+    broken: { spec: searching({}, { workload: { profile: 'jackpot' } }) },
   },
   {
     at: ['spec'],

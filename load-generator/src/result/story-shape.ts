@@ -1,0 +1,26 @@
+import { z } from 'zod'
+import { count } from './shapes.ts'
+
+/** What became of the invariant of a story. An item is a sale, a collectible, a round or a visit. */
+export const StoryResult = z.strictObject({
+  name: z.string().describe('The profile.'),
+  invariant: z.string(),
+  outcome: z
+    .enum(['holds', 'broken', 'undecided'])
+    .describe('Broken: by one item at least. Holds: for every item, and there was one.'),
+  held: count.describe('Items for which it holds.'),
+  broken: count,
+  undecided: count.describe('Items that did not reach their last step.'),
+  contention: count.describe('Transactions that ended as CAS_MISMATCH: the losers of races.'),
+  example: z
+    .string()
+    .nullable()
+    .describe('The first broken item, or else the first undecided one.'),
+})
+export type StoryResult = z.infer<typeof StoryResult>
+
+/** The counts and the example, in words. */
+export function storyText({ held, broken, undecided, example }: StoryResult): string {
+  const counts = `${held} held, ${broken} broken, ${undecided} undecided`
+  return example === null ? counts : `${counts}; first ${example}`
+}
