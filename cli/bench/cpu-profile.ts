@@ -25,8 +25,8 @@ export interface ProfileWindow {
 }
 
 /**
- * Profiles every Node process that `work` starts, and reads the main threads of those that it names.
- * They must have ended by then.
+ * Profiles every Node process that `work` starts, and reads the main threads of those that it
+ * names. They must have ended by then.
  * @throws Error when one of them left no profile.
  */
 export async function withProfiles<Result extends { readonly pids: readonly number[] }>(

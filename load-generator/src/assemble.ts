@@ -98,11 +98,7 @@ export function assembleResult(
     offeredPerSecond: perSecond(measured.scheduled),
     committedPerSecond,
     counts: countsOf(tally),
-    latency: {
-      summary: measured.latency.summary(),
-      bins: measured.latency.bins(),
-      encoded: measured.latency.encoded(),
-    },
+    latency: latencyOf(measured),
     steadyState,
     counting: countingOf({
       committedPerSecond,
@@ -171,6 +167,10 @@ function askedWindow(tally: Tally, columns: SliceColumns): Measured {
 /** Proposers' clocks compared with ours say nothing after a jump. */
 function unlessJumped<Figure>({ clockJumps }: LoadRunEnd, figure: Figure): Figure | null {
   return clockJumps.length > 0 ? null : figure
+}
+
+function latencyOf({ latency }: Measured): LoadResult['latency'] {
+  return { summary: latency.summary(), bins: latency.bins(), encoded: latency.encoded() }
 }
 
 function countsOf(tally: Tally): LoadResult['counts'] {

@@ -60,7 +60,9 @@ export function problemsOfLoad(
   return [...problems, ...more(workload, arrivals, surroundings)]
 }
 
-/** Deals and stories are signed as the run goes, and each pledge pays a fee that accounts notice. */
+/**
+ * Deals and stories are signed as the run goes, and each pledge pays a fee that accounts notice.
+ */
 function inTimeProblems(
   workload: Workload,
   arrivals: Arrivals,

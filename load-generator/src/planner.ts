@@ -71,8 +71,8 @@ export class Planner {
 
   /**
    * Up to `countMax` rows; less when they reach `bytesMax` signed bytes, or when every account near
-   * a drawn payer has its window full, or when the schedule of a part is over or the horizon is reached. `heights` holds the
-   * newest believed height of each shard.
+   * a drawn payer has its window full, or when the schedule of a part is over or the horizon is
+   * reached. `heights` holds the newest believed height of each shard.
    */
   plan(
     countMax: number,
@@ -139,7 +139,10 @@ export class Planner {
   }
 }
 
-/** Draws each draft when its time is within the horizon, and no sooner. After the schedule a story's steps are due at once. */
+/**
+ * Draws each draft when its time is within the horizon, and no sooner. After the schedule a story's
+ * steps are due at once.
+ */
 function drawing(source: DraftSource, nextMs: () => number): NextDraft {
   let waitingMs: number | null = null
   return (horizonMs) => {

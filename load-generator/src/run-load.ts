@@ -149,7 +149,9 @@ export function mustBeNoStory({ workload }: RunOptions, reason: string): void {
     throw new LoadError('story', `the story ${workload.profile} cannot run here: ${reason}`)
 }
 
-/** A generator signs both pledges of its deals, so it needs two accounts wherever they are drawn. */
+/**
+ * A generator signs both pledges of its deals, so it needs two accounts wherever they are drawn.
+ */
 function mustHavePayers({ shards, accountsPerShard }: LoadNetwork, { of }: Share): void {
   const needed = shards > 1 ? of : 2 * of
   if (accountsPerShard >= needed) return
@@ -173,7 +175,10 @@ export function requestOf(options: RunOptions, plan: RunPlan): RunRequest {
   return { network, workload, arrivals, criteria, mode, warmUpMs, facts, command }
 }
 
-/** Bounded by the accounts' windows; memory bounds it too, transaction by transaction. A deal takes two rows. */
+/**
+ * Bounded by the accounts' windows; memory bounds it too, transaction by transaction. A deal takes
+ * two rows.
+ */
 function inFlightLimit(network: LoadNetwork, wanted: number): number {
   return Math.max(2, Math.min(wanted, windowsOf(network)))
 }

@@ -13,7 +13,9 @@ export interface SigningSettings {
   readonly seed: number
 }
 
-/** Rows of a plan with the payers' ed25519 seeds (32 bytes each) in the same order; a deal has two. */
+/**
+ * Rows of a plan with the payers' ed25519 seeds (32 bytes each) in the same order; a deal has two.
+ */
 export interface SigningJob {
   readonly id: number
   readonly rows: PlanRows

@@ -35,11 +35,11 @@ export interface Evidence {
 }
 
 /**
- * Judges a run. A safety finding, a broken invariant, a lost transaction or a shard without progress fails it whoever
- * was slow. A run that measured nothing decides nothing. Rate and latency are judged only where
- * they are figures of the testnet: the generator held its schedule, no clock jumped, and the run
- * was steady or disturbed by a fault that it was meant to stand. Otherwise the verdict says which
- * of these it was.
+ * Judges a run. A safety finding, a broken invariant, a lost transaction or a shard without
+ * progress fails it whoever was slow. A run that measured nothing decides nothing. Rate and latency
+ * are judged only where they are figures of the testnet: the generator held its schedule, no clock
+ * jumped, and the run was steady or disturbed by a fault that it was meant to stand. Otherwise the
+ * verdict says which of these it was.
  */
 export function judge(evidence: Evidence): Verdict {
   const invariants = invariantOutcomes(evidence)

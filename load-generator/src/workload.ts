@@ -181,7 +181,9 @@ export function isStory({ profile }: Workload): boolean {
   return storyNames.includes(profile)
 }
 
-/** Deadlines of deals are near, and a story depends on what happens: neither is signed long before. */
+/**
+ * Deadlines of deals are near, and a story depends on what happens: neither is signed long before.
+ */
 export function isSignedInTime(workload: Workload): boolean {
   return isStory(workload) || dealShareOf(workload) > 0
 }

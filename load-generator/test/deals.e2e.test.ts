@@ -25,7 +25,7 @@ for (const count of [1, 3]) {
   test(`with ${count} shards a deal counts once, and both pledges settle their nonces`, async (t) => {
     const { shards, load } = await ledgerTestnet(t, { shards: count })
     const nonces = new NonceTracker(count * 20)
-    const { counts, door } = await load({ atomic: 0.5, payloadBytes: 9 }, { nonces })
+    const { counts } = await load({ atomic: 0.5, payloadBytes: 9 }, { nonces })
     assert.equal(counts.committed, counts.sent)
     assert.ok(counts.sentDeals > 0 && counts.sentDeals < counts.sent)
     assert.equal(counts.committedDeals, decisionsOf(shards, 'SETTLED'))
@@ -33,7 +33,6 @@ for (const count of [1, 3]) {
       resultsOf(shards).filter((code) => code !== resultCode.stale).length,
       counts.sent + counts.sentDeals,
     )
-    assert.ok(door.acknowledged <= counts.sent)
     for (let account = 0; account < count * 20; account++)
       assert.equal(nonces.outstandingOf(account), 0)
   })

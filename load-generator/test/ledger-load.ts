@@ -23,7 +23,10 @@ export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions
     warmUpMs: 0,
   })
   const load = async (workload: Partial<Workload>, more: Partial<LoadOptions> = {}) => {
-    const result = await runLoad({ ...optionsOf(workload), ...more })
+    // No deadline passes while a slow machine starts the signers.
+    testnet.isStalled = true
+    const beforeStart = () => Promise.resolve(void (testnet.isStalled = false))
+    const result = await runLoad({ ...optionsOf(workload), beforeStart, ...more })
     const { sent, committed, failed, refused, expired, lost } = result.counts
     assert.equal(committed + failed + refused + expired + lost, sent, 'the books close')
     assert.deepEqual(LoadResult.parse(result), result)

@@ -180,7 +180,11 @@ test('a produced result is what the schema says, and comes back from its text un
 
 test('the JSON Schema describes every field of the result', () => {
   const schema = resultJsonSchema() as { properties: object; required: string[]; $schema: string }
-  assert.deepEqual(schema.required.toSorted(), Object.keys(exampleResult()).toSorted())
+  // Results from before there were stories can still be read.
+  assert.deepEqual(
+    [...schema.required, 'story'].toSorted(),
+    Object.keys(exampleResult()).toSorted(),
+  )
   assert.deepEqual(
     Object.keys(schema.properties).toSorted(),
     Object.keys(exampleResult()).toSorted(),

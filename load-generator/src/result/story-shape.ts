@@ -1,7 +1,9 @@
 import { z } from 'zod'
 import { count } from './shapes.ts'
 
-/** What became of the invariant of a story. An item is a sale, a collectible, a round or a visit. */
+/**
+ * What became of the invariant of a story. An item is a sale, a collectible, a round or a visit.
+ */
 export const StoryResult = z.strictObject({
   name: z.string().describe('The profile.'),
   invariant: z.string(),

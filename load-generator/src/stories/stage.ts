@@ -25,7 +25,9 @@ const CELLS_PER_SHARD = 4_096
 const DRAWS_MAX = 8
 const BLANK = { amount: 0, cell: 0, value: 0, expected: 0, payloadBytes: 0 }
 
-/** What all stories work with: chance, accounts, places that one script has at a time, and steps. */
+/**
+ * What all stories work with: chance, accounts, places that one script has at a time, and steps.
+ */
 export class Stage {
   readonly space: AccountSpace
   readonly random: Random
