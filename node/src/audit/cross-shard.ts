@@ -94,9 +94,9 @@ function isSamePair(a: PairState, b: PairState): boolean {
  * I7: balances (fee accounts included) + pots + in flight = genesis supply, at the cut where every
  * shard's chain ends.
  *
- * In flight is what the source sent and the destination's next number says is not
- * taken: a message taken with another amount breaks the sum. A snapshot has every message that is
- * not acknowledged, so the sum is exact wherever each replay began.
+ * In flight is what the source sent and the destination's next number says is not taken: a
+ * message taken with another amount breaks the sum. A snapshot has every message that is not
+ * acknowledged, so the sum is exact wherever each replay began.
  */
 export function checkSupply(shards: readonly ReplayedShard[], findings: FindingLog): SupplyReport {
   let genesis = 0n
