@@ -45,6 +45,8 @@ export class Planner {
   readonly story: StoryRun | null
   substitutions = 0
   readonly #next: NextDraft
+  /** Null where a draft cannot be replaced: in a part of a schedule, and in a story. */
+  readonly #substitutes: DraftSource | null
   readonly #horizonMs: (() => number) | null
   readonly #share: Share | null
   /** Drawn and not planned yet. */
@@ -57,6 +59,7 @@ export class Planner {
     const source = part === undefined ? sourceOf(workload, space) : null
     this.story = source instanceof StoryRun ? source : null
     this.#next = source === null ? () => part?.next() ?? null : drawing(source, nextMs)
+    this.#substitutes = this.story === null ? source : null
     this.#horizonMs = options.horizonMs ?? null
     this.#share = part?.share ?? null
     this.#space = space
@@ -87,14 +90,24 @@ export class Planner {
       const draft = this.#due()
       if (draft === null) break
       const payer = this.#payersFor(draft, heights)
-      // Where each draft has a time of its own, one that nobody could pay for comes again.
-      if (payer !== null || (this.#share === null && this.#horizonMs === null)) this.#held = null
+      this.#held = payer === null ? this.#afterUnpaid() : null
       if (payer === null) break
       writePlanRow(rows, count, draft, payer)
       bytes += draftBytes(draft)
       count += 1
     }
     return rows.slice(0, count * PLAN_COLUMNS)
+  }
+
+  /**
+   * What follows a draft that nobody could pay for. Another one takes its time, so that a shard
+   * that stands still holds up no other.
+   */
+  #afterUnpaid(): ScheduledDraft | null {
+    if (this.#substitutes === null || this.#held === null) return this.#held
+    if (this.#horizonMs === null) return null
+    const { scheduledMs } = this.#held
+    return { scheduledMs, draft: this.#substitutes.next(scheduledMs) }
   }
 
   /** The next draft, once its time is near enough; null before that, and at the end of a part. */

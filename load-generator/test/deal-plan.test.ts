@@ -53,3 +53,12 @@ test('deals beyond the signers or the balances are refused before the start', ()
   assert.match(expected(100, 200_000), /^deals whose fees a balance of 10000 covers/)
   assert.match(expected(5_000, 1_000), /^a rate of at most 4000\/s/)
 })
+
+test('a shard whose accounts have no nonce left holds up no other', () => {
+  const space = { shards: 3, accountsPerShard: 4 }
+  const planner = new Planner(workload({ atomic: '20%' }), space, { horizonMs: () => 0 })
+  for (let account = 0; account < 4; account++) while (planner.nonces.take(account) !== null);
+  let rows = 0
+  for (let turn = 0; turn < 30; turn++) rows += planner.plan(10, [0, 0, 0]).length / PLAN_COLUMNS
+  assert.ok(rows >= 20, `${rows} rows`)
+})

@@ -8,6 +8,7 @@ import type { Steps, Story } from '../src/stories/story.ts'
 import { sourceOf, type ProfileName } from '../src/workload.ts'
 
 const space = { shards: 4, accountsPerShard: 1_000 }
+const UNPAYABLE = 2 ** 52
 const TIMED_OUT: Fate = { kind: 'failed', code: 'TIMED_OUT' }
 
 function runOf(profile: ProfileName): StoryRun {
@@ -26,6 +27,7 @@ function play(run: StoryRun, failure: (draft: Draft) => Fate | null = () => null
     const bytes = Buffer.alloc(8)
     bytes.writeBigUInt64BE(BigInt(held))
     if (draft.kind === draftKind.get) run.onRead(draft.step ?? 0, bytes)
+    if (draft.amount === UNPAYABLE) return { kind: 'failed', code: 'REFUSED' }
     if (draft.kind === draftKind.compareAndSet && held !== draft.expected)
       return { kind: 'failed', code: 'CAS_MISMATCH' }
     if (draft.kind === draftKind.put || draft.kind === draftKind.compareAndSet)
@@ -71,6 +73,14 @@ test('a market that grants on PLEDGED is caught by the deals that time out', () 
   }
   assert.equal(outcomeOf((story) => story).outcome, 'holds')
   assert.match(outcomeOf(grantingOnPledged).example ?? '', /access without a settled deal/)
+})
+
+test('a market whose ledger settles a deal without the money is caught', () => {
+  const run = new StoryRun(
+    marketStory({ dataBytes: 0, insolvent: 0.1 }, { seed: 1, space, trace: null }),
+  )
+  play(run, ({ kind }) => (kind === draftKind.deal ? { kind: 'committed' } : null))
+  assert.match(run.result().example ?? '', /its buyer cannot pay/)
 })
 
 for (const profile of ['market', 'collectibles', 'jackpot', 'map'] as const) {

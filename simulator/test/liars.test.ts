@@ -8,7 +8,9 @@ import { drawWorldPlan, type LiarKind } from '../src/world/world-plan.ts'
 import { NO_DEALS } from '../src/world/deal-plan.ts'
 import { NO_EPOCHS } from '../src/world/epoch-plan.ts'
 
-const WORLDS = 240
+const WORLDS_MIN = 240
+/** More worlds follow while a rare field has not been forged. */
+const WORLDS_MAX = 720
 
 function worldOf(seed: number, liars: LiarKind) {
   return createWorld({
@@ -40,7 +42,11 @@ test('forgers change every field of every message, and nobody honest breaks, is 
   const expected = new Set<string>()
   const seen = new Map<PeerMessage['kind'], number>()
   const forged = new Set<string>()
-  for (let seed = 1; seed <= WORLDS; seed++) {
+  // An honest range stops at the epoch end: one with a filler is a lie before any field changes.
+  const ofFillers = ['kind', 'end'].map((field) => `blocks.proposals[].body.mark.${field}`)
+  const missed = () =>
+    [...expected].filter((name) => !forged.has(name) && !ofFillers.includes(name))
+  for (let seed = 1; seed <= (missed().length > 0 ? WORLDS_MAX : WORLDS_MIN); seed++) {
     const world = worldOf(seed, 'forgers')
     const send = world.send.bind(world)
     world.send = (from, to, frame) => {
@@ -60,9 +66,7 @@ test('forgers change every field of every message, and nobody honest breaks, is 
       if (name.startsWith('forged: ')) forged.add(name.slice('forged: '.length))
   }
   assert.equal(seen.size, 21, [...seen.keys()].join())
-  // An honest range stops at the epoch end: one with a filler is a lie before any field changes.
-  for (const field of ['kind', 'end']) expected.delete(`blocks.proposals[].body.mark.${field}`)
-  assert.deepEqual([...expected].filter((name) => !forged.has(name)).sort(), [])
+  assert.deepEqual(missed().sort(), [])
 })
 
 test('twins among the validators of ordinary worlds break nothing either', () => {

@@ -17,7 +17,7 @@ export const market = profileOf({
     dataBytes: dataBytesField,
     insolvent: shareField('5%', 'Share of buyers who cannot pay: their deals end as REFUSED.'),
   },
-  story: { dealShare: 0.2 },
+  story: { dealShare: 1 / 3 },
   source: (settings, context) => new StoryRun(marketStory(settings, context)),
   payloadBytesMax: (settings) => settings.dataBytes,
 })
@@ -60,8 +60,9 @@ function* sale(stage: Stage, cell: Cell, { dataBytes, insolvent }: MarketSetting
 
 function judge(history: readonly Outcome[]): Finding {
   const done = new Set<string>()
-  for (const { role, end, read } of history) {
+  for (const { role, end, read, draft } of history) {
     if (end !== 'committed') continue
+    if (draft.amount === UNPAYABLE) return broken('a deal was settled that its buyer cannot pay')
     done.add(role)
     if (role !== 'read') continue
     const isGranted = read === access.granted
