@@ -77,7 +77,7 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     measure: measureOutage,
   },
   deals: {
-    text: 'deals beside transfers on two shards; only by name, three minutes',
+    text: 'deals beside transfers on two shards; only by name, five minutes',
     needs: [],
     isOnlyByName: true,
     measure: measureDeals,

@@ -17,8 +17,11 @@ const LIGHT_RATE = 50
 /** The method of `Ledger` that updates the trees and makes the roots after a block. */
 const SEAL = '#seal'
 
-/** Counts are signatures, so that transfers and deals meet the same queues. */
-const FULL_SIZE = { signed: 200_000, inFlight: 8_000, warmUpMs: 4_000, forMs: 16_000 }
+/**
+ * Counts are signatures, so that transfers and deals meet the same queues. On slow cores a deal
+ * takes six seconds in them: the warm-up has to be longer, and the window several times as long.
+ */
+const FULL_SIZE = { signed: 200_000, inFlight: 8_000, warmUpMs: 8_000, forMs: 32_000 }
 type Size = typeof FULL_SIZE
 
 const loads = {
@@ -108,8 +111,8 @@ class Runs {
     this.#context.say(`deals: ${name} at ${LIGHT_RATE} a second`)
     const result = await runLoad({
       ...this.#optionsOf(name),
-      arrivals: { process: 'poisson', schedule: [{ rate: LIGHT_RATE, forMs: forMs / 2 }] },
-      warmUpMs: warmUpMs / 4,
+      arrivals: { process: 'poisson', schedule: [{ rate: LIGHT_RATE, forMs: forMs / 4 }] },
+      warmUpMs: warmUpMs / 8,
     })
     this.#check(name, result)
     return must(result.latency.summary, 'something was committed').p50Ms
