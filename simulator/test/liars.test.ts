@@ -43,9 +43,8 @@ test('forgers change every field of every message, and nobody honest breaks, is 
   const seen = new Map<PeerMessage['kind'], number>()
   const forged = new Set<string>()
   // An honest range stops at the epoch end: one with a filler is a lie before any field changes.
-  const ofFillers = ['kind', 'end'].map((field) => `blocks.proposals[].body.mark.${field}`)
-  const missed = () =>
-    [...expected].filter((name) => !forged.has(name) && !ofFillers.includes(name))
+  const ofFillers = new Set(['kind', 'end'].map((field) => `blocks.proposals[].body.mark.${field}`))
+  const missed = () => [...expected].filter((name) => !forged.has(name) && !ofFillers.has(name))
   for (let seed = 1; seed <= (missed().length > 0 ? WORLDS_MAX : WORLDS_MIN); seed++) {
     const world = worldOf(seed, 'forgers')
     const send = world.send.bind(world)
