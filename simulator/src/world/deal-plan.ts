@@ -16,11 +16,11 @@ export interface DealPlan {
 
 export const NO_DEALS: DealPlan = { share: 0, oddShare: 0, potsMax: POTS_MAX, outboxWindow: null }
 
-/** In a world with deals about a fifth of the transactions are pledges. */
+/** Four worlds in five have deals. Their share is counted as in a load with `atomic: 20%`. */
 export function drawDealPlan(random: Random): DealPlan {
   if (random.chance(0.2)) return NO_DEALS
   return {
-    share: 0.12,
+    share: 0.2,
     oddShare: random.pick([0.1, 0.4, 0.7]),
     potsMax: random.pick([1, 2, 3, POTS_MAX, POTS_MAX, POTS_MAX]),
     outboxWindow: random.pick([2, 4, null, null, null, null, null, null]),
