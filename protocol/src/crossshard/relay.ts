@@ -1,5 +1,7 @@
+import { ALL_TO_ALL_SIZE_MAX } from '../consensus/parameters.ts'
 import { must, mustHold } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
+import { Random } from '../primitives/random.ts'
 import type { BlockHeader } from '../wire/block.ts'
 import type { Certificate } from '../wire/certificate.ts'
 import { faultyMaxOf } from '../wire/committee.ts'
@@ -10,6 +12,15 @@ import { MESSAGES_PER_BUNDLE_MAX, type PairState } from '../wire/import-bundle.t
  * committee.
  */
 const RECEIVERS_PER_SENDER = 2
+/** Senders of a bundle in a large committee. With f faulty members all three fail in 4 %. */
+const SENDERS_OF_LARGE = 3
+/** Up to so many shards each block may send a bundle to each of them. */
+const UNPACED_SHARDS_MAX = 8
+/**
+ * Above, a pair's bundles are this many milliseconds for each shard apart. Every validator then
+ * checks 25 certificates of other shards a second, and one block a second can name all bundles.
+ */
+const PACE_PER_SHARD_MS = 40
 /**
  * The part of the window after which the other side is told what we took, though nothing else goes
  * there.
@@ -78,6 +89,8 @@ interface Route {
   reported: number
   reportedMs: number
   repeatedMs: number
+  /** When the pace last let a bundle go. */
+  dueMs: number
 }
 
 interface Exposed {
@@ -90,12 +103,15 @@ interface Exposed {
  * Decides which bundles this validator pushes to other shards. Every validator of the shard runs
  * the same rule: each bundle is pushed by f + 1 of them, chosen by turns, so that one honest one is
  * among them and the others stay quiet; without an acknowledgement the next f + 1 send again from
- * the acknowledged message on. Nothing is trusted and nothing is promised here: the destination
- * checks bundles, and orders each message once.
+ * the acknowledged message on. A large committee draws three senders for each attempt instead.
+ * Nothing is trusted and nothing is promised here: the destination checks bundles, and orders each
+ * message once.
  */
 export class Relay {
   readonly #parameters: RelayParameters
   readonly #size: number
+  /** Least time between two bundles of a pair; 0 in a network of few shards. */
+  readonly #paceMs: number
   readonly #routes: readonly Route[]
   #exposed: Exposed | null = null
   #nowMs = 0
@@ -105,6 +121,8 @@ export class Relay {
     this.#parameters = parameters
     this.#size = must(committeeSizes[shard], 'size of the own committee')
     mustHold(parameters.validator < this.#size, 'validator is of the committee')
+    const shards = committeeSizes.length
+    this.#paceMs = shards > UNPACED_SHARDS_MAX ? shards * PACE_PER_SHARD_MS : 0
     const destinations = committeeSizes.keys().filter((destination) => destination !== shard)
     const fresh = {
       acknowledged: 0,
@@ -115,6 +133,7 @@ export class Relay {
       reported: 0,
       reportedMs: 0,
       repeatedMs: 0,
+      dueMs: 0,
     }
     this.#routes = Array.from(destinations, (destination) => ({ destination, ...fresh }))
   }
@@ -128,8 +147,11 @@ export class Relay {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
     if (pairs === null || header.executed.height <= (this.#exposed?.header.executed.height ?? 0))
       return []
+    const beforeMs = this.#exposed?.header.timeMs ?? 0
     this.#exposed = { header, certificate, pairs }
-    return this.#routes.flatMap((route) => this.#sendNew(route))
+    return this.#routes.flatMap((route) =>
+      this.#takeDue(route, beforeMs, header.timeMs) ? this.#sendNew(route) : [],
+    )
   }
 
   /** The destination took our messages below `inNext`, as our own chain has executed. */
@@ -160,7 +182,31 @@ export class Relay {
   /** Time passed. */
   onTick(nowMs: number): RelayOrder[] {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
+    if (this.#paceMs > 0) return this.#routes.flatMap((route) => this.#resend(route))
     return this.#routes.flatMap((route) => [...this.#resend(route), ...this.#acknowledge(route)])
+  }
+
+  /**
+   * Whether the pace lets a bundle go with this block; then it counts as gone. The times of headers
+   * decide, so that all validators choose the same block, and each pair has its own moment. A pair
+   * with much to say does not wait: its window would fill up.
+   */
+  #takeDue(route: Route, beforeMs: number, timeMs: number): boolean {
+    const pair = this.#pairOf(route)
+    if (this.#paceMs === 0 || pair === null) return true
+    const offsetMs = (route.destination - this.#parameters.shard) * PACE_PER_SHARD_MS
+    const periodAt = (atMs: number) => Math.floor((atMs + offsetMs) / this.#paceMs)
+    const isDue =
+      periodAt(timeMs) !== periodAt(beforeMs) ||
+      this.#isMuch(Math.max(pair.outSequence - route.sent, pair.inNext - route.reported)) ||
+      // After a header from the future, the times of a chain stand still for up to a minute.
+      this.#nowMs >= route.dueMs + 2 * this.#paceMs
+    if (isDue) route.dueMs = this.#nowMs
+    return isDue
+  }
+
+  #isMuch(messages: number): boolean {
+    return messages >= this.#parameters.outboxWindow / WINDOW_PARTS
   }
 
   #pairOf(route: Route): PairState | null {
@@ -190,7 +236,7 @@ export class Relay {
       return []
     route.attempt += 1
     route.timeoutMs = Math.min(route.timeoutMs * 2, this.#parameters.resendMaxMs)
-    route.deadlineMs = this.#nowMs + route.timeoutMs
+    route.deadlineMs = this.#deadlineOf(route)
     return this.#sendFrom(route, pair, route.acknowledged)
   }
 
@@ -199,7 +245,7 @@ export class Relay {
     const pair = this.#pairOf(route)
     // mutant: no-acknowledgement-1
     if (pair === null || pair.inNext <= route.reported) return []
-    const isMuch = pair.inNext - route.reported >= this.#parameters.outboxWindow / WINDOW_PARTS
+    const isMuch = this.#isMuch(pair.inNext - route.reported)
     if (!isMuch && this.#nowMs < route.reportedMs + this.#parameters.acknowledgeMs) return []
     this.#noteReported(route, pair)
     const place = this.#placeAt(route, pair.inNext)
@@ -227,10 +273,23 @@ export class Relay {
    * messages start.
    */
   #placeAt(route: Route, sequence: number): number | null {
+    if (this.#size > ALL_TO_ALL_SIZE_MAX) return this.#drawnPlaceAt(route, sequence)
     const senders = faultyMaxOf(this.#size) + 1
     const turn = (sequence + route.destination + route.attempt * senders) % this.#size
     const place = (this.#parameters.validator - turn + this.#size) % this.#size
     return place < senders ? place : null
+  }
+
+  /**
+   * The same in a large committee. Senders are drawn, a third of the seats apart: neighbours often
+   * fail together. All have the same place and so the same receivers, each of which sends to all.
+   */
+  #drawnPlaceAt({ destination, attempt }: Route, sequence: number): number | null {
+    const { shard, validator } = this.#parameters
+    const turn = new Random(sequence, `relay ${shard} ${destination} ${attempt}`)
+    const distance = (validator + turn.below(this.#size)) % this.#size
+    const apart = Math.ceil(this.#size / SENDERS_OF_LARGE)
+    return distance % apart === 0 ? turn.below(this.#size) : null
   }
 
   #orderTo(route: Route, first: number, countMax: number, place: number): RelayOrder {
@@ -239,7 +298,8 @@ export class Relay {
     const size = must(this.#parameters.committeeSizes[destination], 'size of a committee')
     const start = first + route.attempt + place * RECEIVERS_PER_SENDER
     const count = Math.min(RECEIVERS_PER_SENDER, size)
-    const validators = Array.from({ length: count }, (_, i) => (start + i) % size)
+    const apart = size > ALL_TO_ALL_SIZE_MAX ? Math.floor(size / count) : 1
+    const validators = Array.from({ length: count }, (_, i) => (start + i * apart) % size)
     return {
       destination,
       validators,
@@ -259,6 +319,11 @@ export class Relay {
   #restartTimer(route: Route): void {
     route.attempt = 0
     route.timeoutMs = this.#parameters.resendFirstMs
-    route.deadlineMs = this.#nowMs + route.timeoutMs
+    route.deadlineMs = this.#deadlineOf(route)
+  }
+
+  /** The acknowledgement has to wait for the pace of the other side. */
+  #deadlineOf(route: Route): number {
+    return this.#nowMs + route.timeoutMs + 2 * this.#paceMs
   }
 }

@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { Relay, type RelayOrder } from '../../src/crossshard/relay.ts'
+import { ZERO_HASH } from '../../src/primitives/hash.ts'
+import { genesisLedger, headerOf } from '../ledger/support/world.ts'
+
+const certificate = {
+  kind: 'commit',
+  view: 1,
+  value: ZERO_HASH,
+  signers: new Uint8Array(1),
+  signature: new Uint8Array(96),
+} as const
+const TIMES = { resendFirstMs: 3_000, resendMaxMs: 12_000, acknowledgeMs: 1_000 }
+const firstHeader = headerOf(genesisLedger(0, 2), 1)
+
+type Sent = RelayOrder & { readonly by: number }
+
+/** The relays of shard 0. All its pairs are in the same state. */
+class Relays {
+  readonly #relays: readonly Relay[]
+  readonly #shards: number
+  #height = 0
+
+  constructor(shards: number, size: number) {
+    const committeeSizes = Array.from({ length: shards }, () => size)
+    const parameters = { shard: 0, committeeSizes, outboxWindow: 16_384, ...TIMES }
+    this.#shards = shards
+    this.#relays = Array.from(
+      { length: size },
+      (_, validator) => new Relay({ ...parameters, validator }),
+    )
+  }
+
+  commit(nowMs: number, { outSequence = 0, inNext = 0, timeMs = 1e12 + nowMs }): Sent[] {
+    const executed = { ...firstHeader.executed, height: ++this.#height }
+    const header = { ...firstHeader, timeMs, executed }
+    const totals = { totalOut: 0, totalIn: 0, acknowledged: 0 }
+    const pair = { accumulator: ZERO_HASH, outSequence, inNext, ...totals }
+    const pairs = Array.from({ length: this.#shards }, () => pair)
+    return this.ask((relay) =>
+      relay.onCommitted({ header, hash: ZERO_HASH, certificate, pairs, nowMs }),
+    )
+  }
+
+  ask(question: (relay: Relay) => RelayOrder[]): Sent[] {
+    return this.#relays.flatMap((relay, by) => question(relay).map((order) => ({ ...order, by })))
+  }
+}
+
+const receiversOf = (sent: readonly Sent[]) => new Set(sent.flatMap(({ validators }) => validators))
+
+test('three members of a large committee push a bundle, all to the same two', () => {
+  for (const size of [17, 18, 19, 370]) {
+    const relays = new Relays(2, size)
+    for (let outSequence = 1; outSequence <= 30; outSequence++) {
+      const sent = relays.commit(outSequence, { outSequence })
+      assert.equal(sent.length, 3)
+      assert.equal(receiversOf(sent).size, 2)
+    }
+  }
+})
+
+test('a bundle gets past f neighbours that are dead on both sides, at the first attempt', () => {
+  const relays = new Relays(2, 40)
+  const isAlive = (seat: number) => seat >= 13
+  for (let outSequence = 1; outSequence <= 100; outSequence++) {
+    const sent = relays.commit(outSequence, { outSequence })
+    assert(sent.some(({ by, validators }) => isAlive(by) && validators.some(isAlive)))
+  }
+})
+
+test('each attempt has other senders and receivers, and so has the answer to a repetition', () => {
+  const relays = new Relays(2, 20)
+  relays.commit(0, { outSequence: 5, inNext: 5 })
+  const sent = Array.from({ length: 60 }, (_, attempt) =>
+    relays.ask((relay) => relay.onTick((attempt + 1) * TIMES.resendMaxMs)),
+  ).flat()
+  assert.equal(new Set(sent.map(({ by }) => by)).size, 20)
+  assert.equal(receiversOf(sent).size, 20)
+  assert(receiversOf(relays.ask((relay) => relay.onRepeated(1, 1e6))).size > 6)
+})
+
+/** Blocks every 100 ms for 20 s in a network of 50 shards: how many bundles each block sends. */
+function bundlesByBlock(stateAt: (block: number) => Parameters<Relays['commit']>[1]): number[] {
+  const relays = new Relays(50, 4)
+  relays.commit(0, stateAt(0))
+  return Array.from({ length: 200 }, (_, at) => {
+    const nowMs = (at + 1) * 100
+    const sent = relays.commit(nowMs, stateAt(at + 1))
+    return new Set(sent.map(({ destination }) => destination)).size
+  })
+}
+
+const sumOf = (counts: readonly number[]) => counts.reduce((sum, count) => sum + count)
+
+test('among many shards a pair has one bundle in each period, and each block its share', () => {
+  for (const field of ['outSequence', 'inNext']) {
+    const counts = bundlesByBlock((block) => ({ [field]: block }))
+    assert(Math.abs(sumOf(counts) - 49 * 10) <= 49, `${field}: ${sumOf(counts)} bundles`)
+    assert(Math.max(...counts) <= 3)
+  }
+})
+
+test('a pair that would fill its window does not wait for the pace', () => {
+  const counts = bundlesByBlock((block) => ({ outSequence: block < 30 ? 0 : 2_048 }))
+  assert.equal(counts[29], 49)
+})
+
+test('bundles go on while the times of headers stand still', () => {
+  const counts = bundlesByBlock((block) => ({ outSequence: block, timeMs: 1e12 + block }))
+  assert(sumOf(counts) >= 49 * 4, `${sumOf(counts)} bundles`)
+})
