@@ -67,6 +67,8 @@ export interface ReplicaParameters extends ReplicaOptions {
   readonly size: number
   readonly faultyMax: number
   readonly quorum: number
+  /** True above `ALL_TO_ALL_SIZE_MAX` members. */
+  readonly isLarge: boolean
   readonly context: Hash
   readonly genesisHash: Hash
   readonly base: BaseBlock
@@ -99,6 +101,7 @@ function deriveAnew(options: ReplicaOptions): ReplicaParameters {
     size,
     faultyMax: faultyMaxOf(size),
     quorum: quorumOf(size),
+    isLarge: size > ALL_TO_ALL_SIZE_MAX,
     context,
     genesisHash,
     base: { hash: genesisHash, view: 0, height: 0, timeMs: 0, roots: options.genesisRoots },
@@ -127,7 +130,10 @@ export function trustOf({ networkId, committees, crypto }: ReplicaOptions): Trus
   }
 }
 
-/** Up to this committee size votes go to everybody; above it to this and the next proposer. */
+/**
+ * Up to this committee size votes and acknowledgements go to everybody. A committee above it is
+ * large: they go to proposers, so that messages grow with its size and not with the square.
+ */
 export const ALL_TO_ALL_SIZE_MAX = 16
 /** Unordered batches that an author may have under way. */
 export const UNORDERED_BATCHES_MAX = 8

@@ -63,7 +63,7 @@ export class Replica {
     this.debts = new Debts(parameters.size)
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
     this.turns = new TurnBook(parameters.size, parameters.faultyMax)
-    this.imports = new ImportPool(parameters.committees.length)
+    this.imports = new ImportPool()
   }
 
   /** Starts from an epoch end as a network starts from its genesis block: without a birth. */
@@ -248,8 +248,8 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     votes: new BallotBox(),
     own: new OwnBallots(),
     final: new FinalChain(base),
-    batches: new BatchPool(size),
-    batchAcks: new Announcements(size),
+    batches: new BatchPool(),
+    batchAcks: new Announcements(),
     fetches: new FetchBook(),
     hints: new FetchBook(size),
     evidence: new EvidenceBook(),

@@ -3,15 +3,9 @@ import type { Proposal } from '../wire/proposal.ts'
 import type { Effect } from './effect.ts'
 import type { Clock, Input } from './input.ts'
 import type { Replica } from './replica.ts'
+import { announceAgain, announceToNextProposer } from './rules/announce.ts'
 import { onTick, resend } from './rules/anti-entropy.ts'
-import {
-  announceAgain,
-  onBatch,
-  onBatchAck,
-  onBatchChecked,
-  onBatchDurable,
-  onPacked,
-} from './rules/batches.ts'
+import { onBatch, onBatchAck, onBatchChecked, onBatchDurable, onPacked } from './rules/batches.ts'
 import { acceptCertificate } from './rules/certificate.ts'
 import { tryCommitVotes } from './rules/commit.ts'
 import { enterView, noticeWork } from './rules/enter-view.ts'
@@ -261,6 +255,8 @@ function progress(replica: Replica): void {
     if (replica.turns.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
     tryPropose(replica)
     tryPrepare(replica)
+    // mutant: one-proposer
+    announceToNextProposer(replica)
     askWhetherOpen(replica)
   }
   if (replica.fetches.size + replica.hints.size > 0) askForMissing(replica)

@@ -72,6 +72,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     edits: {
       'double-signer-1':
         '$&.sort(([a], [b]) => a - b).flatMap((one, at) => (at === 0 ? [one, one] : [one]))',
+      'double-signer-3': '',
       'double-signer-2': '$&.flatMap((one, at) => (at === 0 ? [one, one] : [one]))',
     },
   },

@@ -1,5 +1,6 @@
 import type { Replica } from '../replica.ts'
-import { announceAgain, wantAnnounced } from './batches.ts'
+import { announceAgain } from './announce.ts'
+import { wantAnnounced } from './batches.ts'
 import { tickDelayOf } from './enter-view.ts'
 import { askForMissing } from './fetch.ts'
 
@@ -43,13 +44,22 @@ export function answerBehind(replica: Replica, peer: number): void {
   }
 }
 
+/**
+ * How long a view may take before its messages are repeated. Everybody repeats to everybody, so a
+ * large committee first waits as long as an honest proposer may.
+ */
+function resendAfterMs({ parameters: { timing, isLarge } }: Replica): number {
+  const proposalMs = Math.max(timing.idleBlockIntervalMs, timing.blockIntervalMs)
+  return Math.max(timing.viewTimeoutMs / 2, isLarge ? proposalMs + 4 * timing.networkDelayMs : 0)
+}
+
 /** Repeats durable messages that may have been lost, with back-off, until the view is left. */
 export function onTick(replica: Replica): void {
   wantAnnounced(replica)
   announceAgain(replica)
   askForMissing(replica)
   const waitedMs = replica.nowMs - replica.pacemaker.enteredAtMs
-  if (waitedMs >= replica.parameters.timing.viewTimeoutMs / 2) resend(replica)
+  if (waitedMs >= resendAfterMs(replica)) resend(replica)
   replica.pacemaker.countTick()
   replica.setTimer('tick', tickDelayOf(replica))
 }

@@ -13,10 +13,10 @@ import { UNORDERED_BATCHES_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
+import { announceBatch } from './announce.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
 import { strike } from './fetch.ts'
-import { announceImports } from './imports.ts'
 import { stopSigning } from './sign.ts'
 
 /** Last sequence of an author that the final chain has ordered. */
@@ -151,7 +151,7 @@ export function writeBatch(replica: Replica, entry: BatchEntry): void {
   )
 }
 
-/** The batch is on disk: acknowledge it to all members, and send it now if it is our own. */
+/** The batch is on disk: acknowledge it, or send it to all members if it is our own. */
 export function onBatchDurable(replica: Replica, digest: Hash): void {
   const entry = replica.batches.get(digest)
   if (entry === undefined) return
@@ -163,26 +163,6 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
     replica.send('all', 'data', { kind: 'batch', signed: entry.signed, body: entry.body })
     replica.emit({ kind: 'batchLogged', digest, replaces: entry.replaces })
   } else announceBatch(replica, entry)
-}
-
-/** Announces to all members that a batch is on our disk; members without it fetch it here. */
-function announceBatch(replica: Replica, { author, sequence, digest }: BatchEntry): void {
-  replica.send('all', 'consensus', { kind: 'batchAck', author, sequence, digest })
-}
-
-/**
- * Acknowledgements may be lost, and a restarted member has forgotten those of others: what waits
- * too long is announced again. Without it, batches that were logged before `kill -9` of all would
- * never be named.
- */
-export function announceAgain(replica: Replica): void {
-  const pauseMs = 4 * replica.parameters.timing.networkDelayMs
-  // mutant: silent-batches
-  for (const entry of replica.batches.entries()) {
-    if (entry.status === 'durable' && entry.announcements.take(replica.nowMs, pauseMs))
-      announceBatch(replica, entry)
-  }
-  announceImports(replica)
 }
 
 /**

@@ -2,7 +2,6 @@ import { type Hash, ZERO_HASH } from '../../primitives/hash.ts'
 import { bitmapOf, type Certificate, signersOf, type VoteKind } from '../../wire/certificate.ts'
 import { proposerOf } from '../../wire/committee.ts'
 import type { Vote } from '../../wire/peer-message.ts'
-import { ALL_TO_ALL_SIZE_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import { isCertificateValid, isSumValid } from './check-signature.ts'
 import { endTurn, enterView } from './enter-view.ts'
@@ -132,8 +131,11 @@ function onCommitted(replica: Replica, certificate: Certificate): void {
  */
 export function tryCertify(replica: Replica, kind: VoteKind, view: number, value: Hash): void {
   if (replica.certificates.of(kind).has(view)) return
+  const votes = replica.votes.of(view, kind)
+  // mutant: double-signer-3
+  if (votes.size < replica.parameters.quorum) return
   // mutant: double-signer-1
-  const agreeing = [...replica.votes.of(view, kind)].filter(([, vote]) => vote.value === value)
+  const agreeing = [...votes].filter(([, vote]) => vote.value === value)
   // mutant: votes-of-all
   if (agreeing.length < replica.parameters.quorum) return
   const certificate = sumOf(replica, agreeing)
@@ -200,8 +202,8 @@ function sendToNextProposer(replica: Replica, certificate: Certificate): void {
  * In a large committee the votes went to two collectors only; they owe everybody the certificate.
  */
 function shareAsCollector(replica: Replica, certificate: Certificate): void {
-  const { size, self } = replica.parameters
-  if (size <= ALL_TO_ALL_SIZE_MAX || certificate.kind === 'skip') return
+  const { size, self, isLarge } = replica.parameters
+  if (!isLarge || certificate.kind === 'skip') return
   const collectors = [proposerOf(certificate.view, size), proposerOf(certificate.view + 1, size)]
   if (collectors.includes(self))
     replica.send('all', 'consensus', { kind: 'certificate', certificate })

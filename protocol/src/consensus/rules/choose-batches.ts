@@ -45,14 +45,14 @@ export function chooseBatches(
   bytesMax: number,
 ): BatchReference[] {
   const authors = ordering.lastSequence.length
-  const lines = ordering.lastSequence.map((_, turn) => {
+  const lines: AuthorLine[] = []
+  for (let turn = 0; turn < authors; turn++) {
     const author = (replica.view + turn) % authors
     const first = (ordering.lastSequence[author] ?? 0) + 1
-    return new AuthorLine(
-      readyBatchesOf(replica, author, first),
-      replica.standing.isWasteful(author),
-    )
-  })
+    if (replica.batches.digestsAt(author, first).length === 0) continue
+    const ready = readyBatchesOf(replica, author, first)
+    lines.push(new AuthorLine(ready, replica.standing.isWasteful(author)))
+  }
   const order = new BatchOrder(ordering)
   const batches: BatchReference[] = []
   for (let left = bytesMax; left > 0 && batches.length < BATCHES_PER_BLOCK_MAX;) {

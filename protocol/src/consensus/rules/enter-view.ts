@@ -25,6 +25,7 @@ export function enterView(
 ): void {
   if (view < replica.view || (view === replica.view && reason !== 'start')) return
   replica.pacemaker.enter(view, replica.nowMs)
+  if (reason === 'skip') replica.pacemaker.forgetAnnounced()
   replica.turns.begin()
   replica.fetches.forgetNamed()
   replica.emit({ kind: 'note', note: { kind: 'enteredView', view, reason } })

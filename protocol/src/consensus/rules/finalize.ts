@@ -161,10 +161,8 @@ function deliver(replica: Replica, entry: BlockEntry): void {
   const proposal = must(entry.proposal, 'only the base has no proposal')
   const ordering = must(orderingOf(replica, entry), 'a final block has its ordering')
   replica.emit({ kind: 'commit', hash: entry.hash, proposal, certificate: entry.certificate })
-  for (const [author, sequence] of ordering.lastSequence.entries()) {
-    replica.batches.dropThrough(author, sequence)
-    replica.batchAcks.dropBelow(author, sequence + 1)
-  }
+  replica.batches.dropThrough(ordering.lastSequence)
+  replica.batchAcks.dropThrough(ordering.lastSequence)
   replica.imports.dropTaken(ordering, replica.hints)
   forgetBlocks(replica)
 }

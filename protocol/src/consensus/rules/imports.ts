@@ -8,6 +8,7 @@ import { NOTHING_NEW } from '../state/debts.ts'
 import { ImportEntry } from '../state/import-pool.ts'
 import type { Payer } from '../state/import-shares.ts'
 import { hasTaken, type Ordering } from '../state/ordering.ts'
+import { announceImport, PUSHED_MESSAGES_MAX } from './announce.ts'
 import { strike } from './fetch.ts'
 import { trustOf } from '../parameters.ts'
 
@@ -47,19 +48,25 @@ export function onForeignImport(
   return code
 }
 
-/** A bundle from a member of our shard: accepted only if we requested it. */
+/**
+ * A bundle from a member of our shard: accepted if we requested it, or if it is a small one in a
+ * large committee.
+ */
 export function onImport(replica: Replica, from: number, bundle: ImportBundle): string | null {
   const digest = importDigestOf(bundle)
-  if (replica.imports.get(digest) !== undefined) return NOTHING_NEW
+  const isPushed = replica.parameters.isLarge && bundle.count <= PUSHED_MESSAGES_MAX
+  // An honest member passes on what a liar of the source chose, so it owes nothing for a small
+  // bundle that comes twice or finds no capacity.
+  if (replica.imports.get(digest) !== undefined) return isPushed ? null : NOTHING_NEW
   if (replica.fetches.isWanted(digest))
     return struckFor(replica, bundle, from, takeChecked(replica, bundle, null))
-  if (!replica.hints.isWanted(digest)) return 'notAsked'
+  if (!isPushed && !replica.hints.isWanted(digest)) return 'notAsked'
   const payer: Payer = `member ${from}`
   const fault = admissionFault(replica, importRangeOf(bundle), payer)
   if (fault === null) return struckFor(replica, bundle, from, takeChecked(replica, bundle, payer))
   replica.hints.settle(digest)
   replica.imports.forgetAnnounced(digest)
-  return fault === 'old' ? null : fault
+  return fault === 'old' || isPushed ? null : fault
 }
 
 /**
@@ -103,7 +110,7 @@ function takeChecked(replica: Replica, bundle: ImportBundle, payer: Payer | null
   replica.fetches.settle(digest)
   replica.hints.settle(digest)
   // mutant: logged-on-arrival
-  announceImport(replica, entry, 0)
+  announceImport(replica, entry)
   return null
 }
 
@@ -119,19 +126,6 @@ export function addLoggedImport(replica: Replica, bundle: ImportBundle): void {
 /** The bundle is on disk with a block that names it. */
 export function onImportDurable(replica: Replica, digest: Hash): void {
   replica.imports.get(digest)?.onDurable()
-}
-
-/** Announces a bundle to all members, unless that happened within the pause. */
-function announceImport(replica: Replica, entry: ImportEntry, pauseMs: number): void {
-  if (entry.announcements.take(replica.nowMs, pauseMs))
-    replica.send('all', 'consensus', { kind: 'importAck', reference: entry.range })
-}
-
-/** Acknowledgements may be lost: what the next block could take is announced again. */
-export function announceImports(replica: Replica): void {
-  const pauseMs = 4 * replica.parameters.timing.networkDelayMs
-  for (const entry of replica.imports.foremost(finalOrdering(replica).inNext))
-    announceImport(replica, entry, pauseMs)
 }
 
 /**

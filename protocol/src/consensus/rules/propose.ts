@@ -38,23 +38,30 @@ const HINT_LEAD_MAX = 4
  */
 export function tryPropose(replica: Replica): void {
   const { view } = replica
-  const { self, size, timing } = replica.parameters
+  const { self, size, timing, isLarge } = replica.parameters
   if (!replica.canVote || proposerOf(view, size) !== self || view <= replica.committedView) return
   const own = replica.own.open(view)
   if (own.proposed !== null || own.skip) return
   const parent = chooseParent(replica)
   if (parent === null) return
   const ordering = must(orderingOf(replica, parent), 'chooseParent returns ordered blocks')
-  const draft = draftOn(replica, parent, ordering)
   const pacedMs = parent.receivedAtMs + timing.blockIntervalMs * replica.pacemaker.stretch
+  const idleMs = replica.pacemaker.enteredAtMs + timing.idleBlockIntervalMs
+  // Hundreds of votes and acknowledgements come meanwhile, and no draft is needed for each.
+  if (isLarge && replica.nowMs < Math.min(pacedMs, idleMs))
+    return proposeAt(replica, Math.min(pacedMs, idleMs))
+  const draft = draftOn(replica, parent, ordering)
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
     parent.height === 0 || draft.hasWork
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
-      : replica.pacemaker.enteredAtMs + timing.idleBlockIntervalMs
-  if (replica.nowMs >= earliestMs) return propose(replica, draft)
-  if (replica.pacemaker.planProposal(earliestMs))
-    replica.setTimer('propose', earliestMs - replica.nowMs)
+      : idleMs
+  if (replica.nowMs >= earliestMs) propose(replica, draft)
+  else proposeAt(replica, earliestMs)
+}
+
+function proposeAt(replica: Replica, atMs: number): void {
+  if (replica.pacemaker.planProposal(atMs)) replica.setTimer('propose', atMs - replica.nowMs)
 }
 
 /**
@@ -85,14 +92,20 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
   return { parent, body, executed, hasWork: showsResults || orders }
 }
 
-/** Whether we would have something to order if the current view were ours. */
+/**
+ * Whether we would have something to order if the current view were ours. A member of a large
+ * committee hears no acknowledgements, so it knows only of results that no header shows yet.
+ */
 export function knowsOfWork(replica: Replica): boolean {
   const highest = highestCertified(replica)
   const certificate = replica.certificates.forParent(highest)
   const parent = certificate && replica.blocks.get(certificate.value)
   if (!parent?.ordering || replica.nowMs < workDueAtMs(replica, parent, parent.ordering))
     return false
-  return draftOn(replica, parent, parent.ordering).hasWork
+  if (!replica.parameters.isLarge) return draftOn(replica, parent, parent.ordering).hasWork
+  const { contentHeight, epoch } = parent.ordering
+  const shownMax = Math.min(contentHeight, replica.execution.height, replica.tip.height)
+  return epoch.kind === 'open' && shownMax > parent.executed.height
 }
 
 /**
@@ -194,6 +207,7 @@ function chooseImports(
   for (let turn = 0; turn < shards; turn++) {
     // Every view starts with another source, so that a busy one cannot starve those behind it.
     const source = (replica.view + turn) % shards
+    if (!replica.imports.hasAnyOf(source)) continue
     const order = new ImportOrder(ordering)
     while (imports.length < IMPORTS_PER_BLOCK_MAX && bytes < BLOCK_BYTES_AIM / 2) {
       // mutant: imports-of-all

@@ -1,7 +1,6 @@
 import { proposerOf } from '../../wire/committee.ts'
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import type { Vote } from '../../wire/peer-message.ts'
-import { ALL_TO_ALL_SIZE_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import { answerBehind } from './anti-entropy.ts'
 import { tryCertify } from './certificate.ts'
@@ -23,8 +22,8 @@ export function onOwnVoteDurable(replica: Replica, vote: Vote): void {
 }
 
 function recipientsOf(replica: Replica, vote: Vote): 'all' | number[] {
-  const { size, self } = replica.parameters
-  if (size <= ALL_TO_ALL_SIZE_MAX || vote.kind === 'skip') return 'all'
+  const { size, self, isLarge } = replica.parameters
+  if (!isLarge || vote.kind === 'skip') return 'all'
   const collectors = new Set([proposerOf(vote.view, size), proposerOf(vote.view + 1, size)])
   collectors.delete(self)
   return [...collectors]

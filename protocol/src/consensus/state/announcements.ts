@@ -23,22 +23,17 @@ interface Announced {
  * never become facts about a place: those come from signed or checked bytes.
  */
 export class Announcements {
-  /** By lane, then member: what it announced, ascending by place. */
-  readonly #lanes: Map<number, Announced[]>[]
-
-  constructor(lanes: number) {
-    this.#lanes = Array.from({ length: lanes }, () => new Map<number, Announced[]>())
-  }
+  /** By lane, then member: what it announced, ascending by place. No lane is empty. */
+  readonly #lanes = new Map<number, Map<number, Announced[]>>()
 
   /**
    * Records that a member has a digest; a member that announces too much loses its own highest
    * places.
    */
   add(lane: number, place: number, digest: Hash, member: number): void {
-    const members = this.#lanes[lane]
-    if (members === undefined) return
+    const members = this.#lanes.get(lane) ?? new Map<number, Announced[]>()
     const said = members.get(member) ?? []
-    members.set(member, said)
+    this.#lanes.set(lane, members.set(member, said))
     if (said.some((one) => one.place === place && one.digest === digest)) return
     const atPlace = said.filter((one) => one.place === place)
     const oldest = atPlace[0]
@@ -54,14 +49,14 @@ export class Announcements {
 
   /** A member does not have a digest that it announced. */
   strike(digest: Hash, member: number): void {
-    for (const members of this.#lanes)
+    for (const members of this.#lanes.values())
       for (const one of members.get(member) ?? []) if (one.digest === digest) one.isFalse = true
   }
 
   /** The most announcements in one lane that are remembered of one member. */
   get mostOfMember(): number {
     let most = 0
-    for (const members of this.#lanes)
+    for (const members of this.#lanes.values())
       for (const said of members.values()) most = Math.max(most, said.length)
     return most
   }
@@ -69,7 +64,7 @@ export class Announcements {
   /** Members that announced a digest at a place. */
   membersOf(lane: number, place: number, digest: Hash): number[] {
     const found: number[] = []
-    for (const [member, said] of this.#lanes[lane] ?? []) {
+    for (const [member, said] of this.#lanes.get(lane) ?? []) {
       if (said.some((one) => one.place === place && one.digest === digest && !one.isFalse))
         found.push(member)
     }
@@ -78,8 +73,7 @@ export class Announcements {
 
   /** Every digest that was announced, with the members who did. */
   *announced(): Generator<{ lane: number; digest: Hash; members: number[] }> {
-    for (const [lane, members] of this.#lanes.entries()) {
-      if (members.size === 0) continue
+    for (const [lane, members] of [...this.#lanes].sort(([a], [b]) => a - b)) {
       const holders = new Map<Hash, number[]>()
       for (const [member, said] of members) {
         for (const { digest, isFalse } of said) {
@@ -93,14 +87,15 @@ export class Announcements {
     }
   }
 
-  /** Forgets places below the first one that may still be named. */
-  dropBelow(lane: number, place: number): void {
-    const members = this.#lanes[lane]
-    if (members === undefined) return
-    for (const [member, said] of members) {
-      const left = said.filter((one) => one.place >= place)
-      if (left.length === 0) members.delete(member)
-      else if (left.length < said.length) members.set(member, left)
+  /** Forgets the places that final blocks have passed; `last` has the last of them by lane. */
+  dropThrough(last: readonly number[]): void {
+    for (const [lane, members] of this.#lanes) {
+      for (const [member, said] of members) {
+        const left = said.filter((one) => one.place > (last[lane] ?? 0))
+        if (left.length === 0) members.delete(member)
+        else if (left.length < said.length) members.set(member, left)
+      }
+      if (members.size === 0) this.#lanes.delete(lane)
     }
   }
 }

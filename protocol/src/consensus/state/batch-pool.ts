@@ -14,7 +14,7 @@ export type BatchStatus = 'checking' | 'logging' | 'durable' | 'bad'
 export class BatchEntry {
   readonly digest: Hash
   readonly signed: SignedBatchHeader
-  /** When it was announced to everybody. */
+  /** When it was announced last. */
   readonly announcements = new RateLimit()
   #status: BatchStatus = 'checking'
   #body: Uint8Array | null = null
@@ -86,18 +86,13 @@ export class BatchEntry {
 export class BatchPool {
   readonly #byDigest = new Map<Hash, BatchEntry>()
   /** Per author: sequence -> digests signed for it. More than one means that the author lies. */
-  readonly #bySequence: Map<number, Hash[]>[]
+  readonly #bySequence = new Map<number, Map<number, Hash[]>>()
   /**
    * Per author: sequence -> what each proposer named there although another batch stands at the
    * place.
    */
-  readonly #claims: Map<number, Map<number, Hash>>[]
+  readonly #claims = new Map<number, Map<number, Map<number, Hash>>>()
   #ownNext = 1
-
-  constructor(committeeSize: number) {
-    this.#bySequence = Array.from({ length: committeeSize }, () => new Map<number, Hash[]>())
-    this.#claims = this.#bySequence.map(() => new Map<number, Map<number, Hash>>())
-  }
 
   /** Sequence of our own next batch. */
   get ownNext(): number {
@@ -123,7 +118,7 @@ export class BatchPool {
   }
 
   digestsAt(author: number, sequence: number): readonly Hash[] {
-    return this.#bySequence[author]?.get(sequence) ?? []
+    return this.#bySequence.get(author)?.get(sequence) ?? []
   }
 
   /** The entry of a digest, made at the place that its signed header names if it is new. */
@@ -133,10 +128,9 @@ export class BatchPool {
     const { author, sequence } = signed.header
     const entry = new BatchEntry(digest, signed)
     this.#byDigest.set(digest, entry)
-    const bySequence = this.#bySequence[author]
-    const digests = bySequence?.get(sequence)
-    if (digests === undefined) bySequence?.set(sequence, [digest])
-    else digests.push(digest)
+    const bySequence = this.#bySequence.get(author) ?? new Map<number, Hash[]>()
+    bySequence.set(sequence, [...this.digestsAt(author, sequence), digest])
+    this.#bySequence.set(author, bySequence)
     return entry
   }
 
@@ -147,9 +141,9 @@ export class BatchPool {
    */
   mayBeNamed({ author, sequence, digest }: BatchReference, proposer: number): boolean {
     if (this.#byDigest.has(digest) || this.digestsAt(author, sequence).length === 0) return true
-    const ofAuthor = this.#claims[author]
-    const claims = ofAuthor?.get(sequence) ?? new Map<number, Hash>()
-    ofAuthor?.set(sequence, claims)
+    const ofAuthor = this.#claims.get(author) ?? new Map<number, Map<number, Hash>>()
+    const claims = ofAuthor.get(sequence) ?? new Map<number, Hash>()
+    this.#claims.set(author, ofAuthor.set(sequence, claims))
     if (!claims.has(proposer)) claims.set(proposer, digest)
     return claims.get(proposer) === digest
   }
@@ -158,26 +152,22 @@ export class BatchPool {
     const entry = this.#byDigest.get(digest)
     if (entry === undefined) return
     this.#byDigest.delete(digest)
-    const bySequence = this.#bySequence[entry.author]
+    const bySequence = this.#bySequence.get(entry.author)
     const left = this.digestsAt(entry.author, entry.sequence).filter((other) => other !== digest)
     if (left.length === 0) bySequence?.delete(entry.sequence)
     else bySequence?.set(entry.sequence, left)
+    if (bySequence?.size === 0) this.#bySequence.delete(entry.author)
   }
 
   /**
-   * Forgets every batch of an author at or below a sequence that final, delivered blocks have
-   * passed.
+   * Forgets the batches that final, delivered blocks have passed; `last` has the last sequence of
+   * these by author.
    */
-  dropThrough(author: number, sequence: number): void {
-    const bySequence = this.#bySequence[author]
-    const claims = this.#claims[author]
-    if (bySequence === undefined || claims === undefined) return
-    for (const at of claims.keys()) if (at <= sequence) claims.delete(at)
-    for (const [at, digests] of bySequence) {
-      if (at > sequence) continue
-      for (const digest of digests) this.#byDigest.delete(digest)
-      bySequence.delete(at)
-    }
+  dropThrough(last: readonly number[]): void {
+    for (const { digest, author, sequence } of this.#byDigest.values())
+      if (sequence <= (last[author] ?? 0)) this.remove(digest)
+    for (const [author, claims] of this.#claims)
+      for (const at of claims.keys()) if (at <= (last[author] ?? 0)) claims.delete(at)
   }
 
   get size(): number {

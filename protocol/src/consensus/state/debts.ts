@@ -35,11 +35,10 @@ export function readingCostOf(message: PeerMessage): number {
  * enough time has passed.
  */
 export class Debts {
-  readonly #debts: { cost: number; atMs: number }[]
+  readonly #debts = new Map<number, { cost: number; atMs: number }>()
   readonly #paidPerMs: number
 
   constructor(members: number) {
-    this.#debts = Array.from({ length: members }, () => ({ cost: 0, atMs: 0 }))
     this.#paidPerMs = COST_PER_SECOND / members / 1000
   }
 
@@ -48,11 +47,11 @@ export class Debts {
   }
 
   add(member: number, cost: number, nowMs: number): void {
-    this.#debts[member] = { cost: this.#owed(member, nowMs) + cost, atMs: nowMs }
+    if (cost > 0) this.#debts.set(member, { cost: this.#owed(member, nowMs) + cost, atMs: nowMs })
   }
 
   #owed(member: number, nowMs: number): number {
-    const { cost, atMs } = this.#debts[member] ?? { cost: 0, atMs: nowMs }
-    return Math.max(0, cost - (nowMs - atMs) * this.#paidPerMs)
+    const debt = this.#debts.get(member)
+    return debt === undefined ? 0 : Math.max(0, debt.cost - (nowMs - debt.atMs) * this.#paidPerMs)
   }
 }

@@ -1,4 +1,3 @@
-import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import {
   blockHashOf,
@@ -29,7 +28,7 @@ export class ImportEntry {
   readonly payer: Payer | null
   /** View in which it came. */
   readonly view: number
-  /** When it was announced to everybody. */
+  /** When it was announced last. */
   readonly announcements = new RateLimit()
   /** When a member was sent the bytes from memory. */
   readonly answers = new RateLimit()
@@ -51,6 +50,11 @@ export class ImportEntry {
 
   get status(): 'held' | 'logging' | 'durable' {
     return this.#status
+  }
+
+  /** True when a member of its source shard sent it to us. */
+  get isFromSource(): boolean {
+    return this.payer?.startsWith('source') === true
   }
 
   /** Null once it is on our disk. */
@@ -79,28 +83,27 @@ export class ImportEntry {
 
 type PaidEntry = ImportEntry & Claim
 
+/** The bundles of one source, and their payers. */
+interface SourceTable {
+  readonly entries: Set<ImportEntry>
+  readonly shares: ImportShares<PaidEntry>
+}
+
 /** Bundles from other shards, in memory until a block names them; a table for each source. */
 export class ImportPool {
   readonly #byDigest = new Map<Hash, ImportEntry>()
-  readonly #bySource: Set<ImportEntry>[]
-  readonly #shares: ImportShares<PaidEntry>[]
+  /** Only of sources with a bundle here. */
+  readonly #bySource = new Map<number, SourceTable>()
   /**
    * Bundles that nobody pays for and no disk has: they came for a proposal, and outlive its view
    * only with a certificate.
    */
   readonly #named = new Set<ImportEntry>()
-  readonly #costs: ImportCosts[]
+  readonly #costs = new Map<number, ImportCosts>()
   /** By source: its members that are not listened to, and until when. */
-  readonly #silencedUntilMs: Map<number, number>[]
+  readonly #silencedUntilMs = new Map<number, Map<number, number>>()
   /** Announced bundles that we request, as their members describe them. */
   readonly #announced = new Map<Hash, ImportRange>()
-
-  constructor(shards: number) {
-    this.#bySource = Array.from({ length: shards }, () => new Set<ImportEntry>())
-    this.#shares = Array.from({ length: shards }, () => new ImportShares<PaidEntry>())
-    this.#costs = Array.from({ length: shards }, () => new ImportCosts())
-    this.#silencedUntilMs = Array.from({ length: shards }, () => new Map<number, number>())
-  }
 
   get(digest: Hash): ImportEntry | undefined {
     return this.#byDigest.get(digest)
@@ -108,6 +111,10 @@ export class ImportPool {
 
   get size(): number {
     return this.#byDigest.size
+  }
+
+  hasAnyOf(source: number): boolean {
+    return this.#bySource.has(source)
   }
 
   /**
@@ -122,21 +129,24 @@ export class ImportPool {
   }
 
   silence(source: number, member: number, untilMs: number): void {
-    this.#silencedUntilMs[source]?.set(member, untilMs)
+    const members = this.#silencedUntilMs.get(source) ?? new Map<number, number>()
+    this.#silencedUntilMs.set(source, members.set(member, untilMs))
   }
 
   isSilenced(source: number, member: number, nowMs: number): boolean {
-    return nowMs < (this.#silencedUntilMs[source]?.get(member) ?? Number.NEGATIVE_INFINITY)
+    return nowMs < (this.#silencedUntilMs.get(source)?.get(member) ?? Number.NEGATIVE_INFINITY)
   }
 
   /** False while checks of this payer's valid bundles cost too much. */
   isHeard(source: number, payer: Payer, nowMs: number): boolean {
-    return this.#costs[source]?.isOver(payer, nowMs) !== true
+    return this.#costs.get(source)?.isOver(payer, nowMs) !== true
   }
 
   /** A valid bundle of this payer was checked. */
   charge(range: ImportRange, payer: Payer, nowMs: number): void {
-    this.#costs[range.source]?.add(range, payer, nowMs)
+    const costs = this.#costs.get(range.source) ?? new ImportCosts()
+    this.#costs.set(range.source, costs)
+    costs.add(range, payer, nowMs)
   }
 
   /**
@@ -144,21 +154,22 @@ export class ImportPool {
    * of its source.
    */
   hasCapacity(range: ImportRange, payer: Payer, next: number): boolean {
-    return this.#sharesOf(range.source).displacedBy({ payer, range }, next) !== null
+    return this.#bySource.get(range.source)?.shares.displacedBy({ payer, range }, next) !== null
   }
 
   /** Keeps a bundle if there is capacity for it; bundles that have to make way are dropped. */
   add(entry: ImportEntry, next: number): void {
     const { source, digest } = entry.range
     for (const other of this.#named) if (other.view < entry.view) this.#remove(other)
+    const table = this.#bySource.get(source) ?? { entries: new Set(), shares: new ImportShares() }
+    this.#bySource.set(source, table)
+    table.entries.add(entry)
     if (isPaid(entry)) {
-      const shares = this.#sharesOf(source)
-      for (const other of shares.displacedBy(entry, next) ?? []) this.#remove(other)
-      shares.add(entry)
+      for (const other of table.shares.displacedBy(entry, next) ?? []) this.#remove(other)
+      table.shares.add(entry)
     } else if (entry.status === 'held') this.#named.add(entry)
     this.#announced.delete(digest)
     this.#byDigest.set(digest, entry)
-    this.#entriesOf(source).add(entry)
   }
 
   /**
@@ -207,7 +218,7 @@ export class ImportPool {
    * name, and as many without.
    */
   *foremost(inNext: readonly number[]): Generator<ImportEntry> {
-    for (const [source, entries] of this.#bySource.entries()) {
+    for (const [source, { entries }] of [...this.#bySource].sort(([a], [b]) => a - b)) {
       const next = inNext[source] ?? 0
       for (const hasMessages of [true, false]) {
         const alike = [...entries].filter(({ range }) => range.count > 0 === hasMessages)
@@ -242,22 +253,20 @@ export class ImportPool {
   #remove(entry: ImportEntry): void {
     const { source, digest } = entry.range
     this.#byDigest.delete(digest)
-    this.#entriesOf(source).delete(entry)
     this.#release(entry)
+    const entries = this.#bySource.get(source)?.entries
+    entries?.delete(entry)
+    if (entries?.size === 0) this.#bySource.delete(source)
   }
 
   /** The entry uses no memory any more. */
   #release(entry: ImportEntry): void {
-    if (isPaid(entry)) this.#sharesOf(entry.range.source).delete(entry)
+    if (isPaid(entry)) this.#bySource.get(entry.range.source)?.shares.delete(entry)
     else this.#named.delete(entry)
   }
 
-  #entriesOf(source: number): Set<ImportEntry> {
-    return must(this.#bySource[source], 'a source is a shard')
-  }
-
-  #sharesOf(source: number): ImportShares<PaidEntry> {
-    return must(this.#shares[source], 'a source is a shard')
+  #entriesOf(source: number): Iterable<ImportEntry> {
+    return this.#bySource.get(source)?.entries ?? []
   }
 }
 

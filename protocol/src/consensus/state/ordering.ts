@@ -42,37 +42,56 @@ export type OrderingFault =
 /** Messages of one source that the bundles of a block may repeat beyond those that they add. */
 const REPEATED_MESSAGES_MAX = 256
 
+/** A list of the parent's state, copied at the first change: else both blocks share it. */
+class Counters {
+  readonly #parent: readonly number[]
+  #own: number[] | null = null
+
+  constructor(parent: readonly number[]) {
+    this.#parent = parent
+  }
+
+  get values(): readonly number[] {
+    return this.#own ?? this.#parent
+  }
+
+  set(index: number, value: number): void {
+    this.#own ??= [...this.#parent]
+    this.#own[index] = value
+  }
+}
+
 /**
  * The imports of one block, taken one by one. A bundle may begin with messages that were taken
  * before, so that one which was ordered first never makes a longer one useless; what it repeats
  * lies on every disk again and is bounded for that reason.
  */
 export class ImportOrder {
-  readonly #inNext: number[]
-  readonly #acknowledged: number[]
+  readonly #inNext: Counters
+  readonly #acknowledged: Counters
   #source = 0
   /** Messages of the current source: repeated so far, less those added. */
   #surplus = 0
 
   constructor(parent: Ordering) {
-    this.#inNext = [...parent.inNext]
-    this.#acknowledged = [...parent.acknowledged]
+    this.#inNext = new Counters(parent.inNext)
+    this.#acknowledged = new Counters(parent.acknowledged)
   }
 
   /** What follows for the next block. */
   get state(): Pick<Ordering, 'inNext' | 'acknowledged'> {
-    return { inNext: this.#inNext, acknowledged: this.#acknowledged }
+    return { inNext: this.#inNext.values, acknowledged: this.#acknowledged.values }
   }
 
   /** The rule that a bundle breaks here; null when it may be next. */
   faultOf(range: ImportRange): OrderingFault | null {
     const { source, first, count, acknowledged } = range
-    const next = this.#inNext[source]
+    const next = this.#inNext.values[source]
     if (next === undefined) return 'unknownSource'
     if (source < this.#source) return 'importOrder'
     if (count === 0)
       // mutant: repeated-acknowledgement
-      return acknowledged > (this.#acknowledged[source] ?? 0) ? null : 'importWithoutEffect'
+      return acknowledged > (this.#acknowledged.values[source] ?? 0) ? null : 'importWithoutEffect'
     if (first > next) return 'importOutOfSequence'
     // mutant: executed-inbox-2
     if (first + count <= next) return 'importWithoutEffect'
@@ -82,12 +101,12 @@ export class ImportOrder {
   /** Takes a bundle that may be next. */
   take(range: ImportRange): void {
     const { source, first, count, acknowledged } = range
-    const next = this.#inNext[source] ?? 0
+    const next = this.#inNext.values[source] ?? 0
     this.#surplus = count === 0 ? this.#surplusBefore(source) : this.#surplusWith(range, next)
     this.#source = source
     // mutant: stuck-inbox
-    if (count > 0) this.#inNext[source] = first + count
-    this.#acknowledged[source] = Math.max(this.#acknowledged[source] ?? 0, acknowledged)
+    if (count > 0) this.#inNext.set(source, first + count)
+    this.#acknowledged.set(source, Math.max(this.#acknowledged.values[source] ?? 0, acknowledged))
   }
 
   #surplusBefore(source: number): number {
@@ -101,20 +120,20 @@ export class ImportOrder {
 
 /** The batches of one block, taken one by one: those of each author in sequence, without a gap. */
 export class BatchOrder {
-  readonly #lastSequence: number[]
+  readonly #lastSequence: Counters
 
   constructor(parent: Pick<Ordering, 'lastSequence'>) {
-    this.#lastSequence = [...parent.lastSequence]
+    this.#lastSequence = new Counters(parent.lastSequence)
   }
 
   /** What follows for the next block. */
   get state(): Pick<Ordering, 'lastSequence'> {
-    return { lastSequence: this.#lastSequence }
+    return { lastSequence: this.#lastSequence.values }
   }
 
   /** The rule that a batch breaks here; null when it may be next. */
   faultOf({ author, sequence }: BatchReference): OrderingFault | null {
-    const last = this.#lastSequence[author]
+    const last = this.#lastSequence.values[author]
     if (last === undefined) return 'unknownAuthor'
     // mutant: repeated-batch-1
     return sequence === last + 1 ? null : 'batchOutOfSequence'
@@ -123,7 +142,7 @@ export class BatchOrder {
   /** Takes a batch that may be next. */
   take({ author, sequence }: BatchReference): void {
     // mutant: repeated-batch-2
-    this.#lastSequence[author] = sequence
+    this.#lastSequence.set(author, sequence)
   }
 }
 

@@ -9,6 +9,7 @@ export class Pacemaker {
   #ticks = 0
   #proposeAtMs = 0
   #stretch = 1
+  #announcedView = 0
 
   get view(): number {
     return this.#view
@@ -72,6 +73,18 @@ export class Pacemaker {
     if (this.#proposeAtMs === atMs) return false
     this.#proposeAtMs = atMs
     return true
+  }
+
+  /** True when the proposer of this view has not had our announcements yet; now it has. */
+  announceFor(view: number): boolean {
+    if (this.#announcedView === view) return false
+    this.#announcedView = view
+    return true
+  }
+
+  /** What the proposal of a skipped view named waits again. */
+  forgetAnnounced(): void {
+    this.#announcedView = 0
   }
 
   /** The timer of a proposal fired. */

@@ -1,4 +1,3 @@
-import { must } from '../../primitives/errors.ts'
 import { proposerOf } from '../../wire/committee.ts'
 
 /** A member that is given up still gets one of this many turns. */
@@ -24,12 +23,15 @@ interface Turns {
  * members without the f slowest: no f of them can move it.
  */
 export class TurnBook {
-  readonly #members: readonly Turns[]
+  /** By seat, from a member's first turn on. */
+  readonly #members = new Map<number, Turns>()
+  readonly #size: number
   readonly #faultyMax: number
   #workSinceMs: number | null = null
+  #usualMs: number | null = null
 
   constructor(size: number, faultyMax: number) {
-    this.#members = Array.from({ length: size }, () => ({ strikes: 0, endedView: 0, tookMs: null }))
+    this.#size = size
     this.#faultyMax = faultyMax
   }
 
@@ -65,6 +67,10 @@ export class TurnBook {
   measure(view: number, tookMs: number): void {
     const turns = this.#of(view)
     turns.tookMs = (turns.tookMs ?? tookMs) * (1 - NEWEST_SHARE) + tookMs * NEWEST_SHARE
+    const quorum = this.#size - this.#faultyMax
+    if (this.#members.size < quorum) return
+    const measured = [...this.#members.values()].flatMap((member) => member.tookMs ?? [])
+    this.#usualMs = measured.sort((a, b) => a - b)[quorum - 1] ?? null
   }
 
   /**
@@ -72,8 +78,7 @@ export class TurnBook {
    * measured.
    */
   get usualMs(): number | null {
-    const measured = this.#members.flatMap(({ tookMs }) => tookMs ?? []).sort((a, b) => a - b)
-    return measured[this.#members.length - this.#faultyMax - 1] ?? null
+    return this.#usualMs
   }
 
   /**
@@ -94,17 +99,20 @@ export class TurnBook {
   isGivenUp(view: number): boolean {
     const { strikes } = this.#of(view)
     if (strikes < 2) return false
-    const seat = proposerOf(view, this.#members.length)
+    const seat = proposerOf(view, this.#size)
     // Seats that failed together have their probation one after the other.
-    const turn = Math.trunc(view / this.#members.length) + seat
+    const turn = Math.trunc(view / this.#size) + seat
     if (turn % Math.min(PROBATION_TURNS_MAX, 2 ** (31 - Math.clz32(strikes))) === 0) return false
-    const worse = this.#members.filter(
-      (other, at) => other.strikes > strikes || (other.strikes === strikes && at < seat),
+    const worse = [...this.#members].filter(
+      ([at, other]) => other.strikes > strikes || (other.strikes === strikes && at < seat),
     )
     return worse.length < this.#faultyMax
   }
 
   #of(view: number): Turns {
-    return must(this.#members[proposerOf(view, this.#members.length)], 'every view has a proposer')
+    const seat = proposerOf(view, this.#size)
+    const turns = this.#members.get(seat) ?? { strikes: 0, endedView: 0, tookMs: null }
+    this.#members.set(seat, turns)
+    return turns
   }
 }

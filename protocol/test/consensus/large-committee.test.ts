@@ -1,0 +1,153 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { PUSHED_MESSAGES_MAX } from '../../src/consensus/rules/announce.ts'
+import type { PeerMessage } from '../../src/wire/peer-message.ts'
+import { Cluster, type Machine } from './cluster.ts'
+import { NEIGHBOUR, Neighbour } from './neighbour.ts'
+
+/** Counts the messages from now on, by kind. */
+function countMessages(cluster: Cluster): (kind: PeerMessage['kind']) => number {
+  const counts = new Map<string, number>()
+  cluster.tamper = (_from, _to, message) => {
+    counts.set(message.kind, (counts.get(message.kind) ?? 0) + 1)
+    return [message]
+  }
+  return (kind) => counts.get(kind) ?? 0
+}
+
+function orderingOf({ replica }: Machine) {
+  const ordering = replica.blocks.get(replica.tip.hash)?.ordering
+  assert(ordering)
+  return ordering
+}
+
+function assertOrdered(cluster: Cluster, author: number, sequence: number): void {
+  for (const machine of cluster.machines.filter(({ isAlive }) => isAlive))
+    assert.equal(orderingOf(machine).lastSequence[author], sequence)
+  cluster.checkAgreement()
+}
+
+function withNeighbour(size: number, sent: number) {
+  const cluster = new Cluster(size, 1, [NEIGHBOUR])
+  cluster.run(100)
+  return { cluster, neighbour: new Neighbour(cluster.optionsOf(0).networkId, sent) }
+}
+
+test('a committee of 128 orders a batch with a few messages for each member', () => {
+  const cluster = new Cluster(128, 1)
+  const countOf = countMessages(cluster)
+  const authors = [5, 64, 127]
+  for (const author of authors) {
+    cluster.run(30)
+    assert(cluster.pack(author, `batch of ${author}`))
+  }
+  cluster.run(1_400)
+  for (const author of authors) assertOrdered(cluster, author, 1)
+  assert.equal(countOf('batch'), authors.length * 127)
+  assert(countOf('batchAck') <= authors.length * 3 * 128, `${countOf('batchAck')} acknowledgements`)
+  const blocks = cluster.checkAgreement()
+  for (const kind of ['vote', 'certificate'] as const)
+    assert(countOf(kind) <= (blocks + 1) * 5 * 128, `${countOf(kind)} of ${kind}, ${blocks} blocks`)
+})
+
+test('an idle large committee repeats nothing', () => {
+  const cluster = new Cluster(20, 1)
+  const countOf = countMessages(cluster)
+  cluster.run(5_000)
+  const blocks = cluster.checkAgreement()
+  assert(blocks >= 4)
+  assert(countOf('certificate') <= blocks * 4 * 20, `${countOf('certificate')} certificates`)
+})
+
+test('a batch that came too late for one proposer is named by the next, without a timer', () => {
+  const cluster = new Cluster(20, 1)
+  cluster.run(100)
+  const { view } = cluster.machine(0).replica
+  // Its proposer has work, and proposes before it hears of the second batch.
+  cluster.tamper = (_from, to, message) =>
+    message.kind === 'batchAck' && message.author === 9 && to === view % 20 ? [] : [message]
+  cluster.pack(8, 'early')
+  cluster.pack(9, 'late')
+  cluster.run(150)
+  assertOrdered(cluster, 9, 1)
+})
+
+test('a batch that a skipped proposal named is named by the next proposer at once', () => {
+  const cluster = new Cluster(20, 1)
+  cluster.run(100)
+  const { view } = cluster.machine(0).replica
+  cluster.tamper = (_from, _to, message) =>
+    message.kind === 'vote' && message.vote.kind === 'prepare' && message.vote.view === view
+      ? []
+      : [message]
+  cluster.pack(9, 'named twice')
+  while (cluster.machine(0).replica.view === view) cluster.run(10)
+  cluster.run(100)
+  assertOrdered(cluster, 9, 1)
+})
+
+test('a batch that reached nobody spreads from its author before the members have their turns', () => {
+  const cluster = new Cluster(40, 1)
+  cluster.run(100)
+  cluster.connected = (from) => from !== 30
+  cluster.pack(30, 'lost on its way')
+  cluster.run(50)
+  cluster.connected = () => true
+  cluster.run(4_000)
+  assertOrdered(cluster, 30, 1)
+})
+
+test('batches are ordered beside f dead members, after a fifth of all messages was lost', () => {
+  const cluster = new Cluster(20, 2)
+  for (const dead of [2, 3, 7, 11, 12, 19]) cluster.kill(dead)
+  const calm = cluster.faults
+  cluster.faults = { ...calm, dropRate: 0.2 }
+  for (const author of [0, 5, 0, 5]) {
+    assert(cluster.pack(author, `batch at ${cluster.nowMs}`))
+    cluster.run(1_000)
+  }
+  cluster.faults = calm
+  cluster.run(30_000)
+  for (const author of [0, 5]) assertOrdered(cluster, author, 2)
+})
+
+for (const count of [PUSHED_MESSAGES_MAX, PUSHED_MESSAGES_MAX + 1]) {
+  test(`a bundle of ${count} messages reaches a large committee through its first receivers`, () => {
+    const { cluster, neighbour } = withNeighbour(40, count)
+    const countOf = countMessages(cluster)
+    const bundle = neighbour.bundle({ count })
+    for (const receiver of [10, 30])
+      cluster.feed(receiver, { kind: 'foreignImport', from: 0, bundle })
+    cluster.run(150)
+    for (const machine of cluster.machines) assert.equal(orderingOf(machine).inNext[1], count)
+    const isPushed = count <= PUSHED_MESSAGES_MAX
+    // A proposer fetches a bundle of which it hears first.
+    assert(countOf('import') <= (isPushed ? 2 : 1) * 40, `${countOf('import')} bundles`)
+    assert(countOf('fetchImport') <= (isPushed ? 2 : 38))
+    assert(countOf('importAck') <= (isPushed ? 2 : 4) * 40, `${countOf('importAck')} announcements`)
+  })
+}
+
+test('a member that passes on the bundles of a liar is still heard', () => {
+  const { cluster, neighbour } = withNeighbour(20, 10_000)
+  const { replica } = cluster.machine(0)
+  // Valid, and never next: more of them than a table holds, each of them twice.
+  for (let first = 1_000; first < 1_400; first++) {
+    const bundle = neighbour.bundle({ first, count: PUSHED_MESSAGES_MAX })
+    const input = { kind: 'message', from: 1, message: { kind: 'import', bundle } } as const
+    for (const again of [input, input]) cluster.feed(0, again)
+  }
+  assert(replica.imports.size <= 256)
+  assert(!replica.debts.isOver(1, replica.nowMs))
+})
+
+test('a large committee takes no long bundle unasked, and no small one that proves nothing', () => {
+  const { cluster, neighbour } = withNeighbour(20, 100)
+  const forged = neighbour.bundle({ count: 1 })
+  forged.messages[95] = 7
+  for (const bundle of [neighbour.bundle({ count: PUSHED_MESSAGES_MAX + 1 }), forged])
+    cluster.feed(0, { kind: 'message', from: 1, message: { kind: 'import', bundle } })
+  const { notes, replica } = cluster.machine(0)
+  assert.deepEqual(notes.slice(-2), ['refused:notAsked', 'refused:badRangeProof'])
+  assert.equal(replica.imports.size, 0)
+})
