@@ -29,6 +29,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start --profile swaps', [/--profile: expected .*payments.*hot-account.*cells/]],
   ['start --profile cells --cross-shard 30%', [/--cross-shard: expected no crossShard with/]],
   ['start --profile mix --rate x', [/--rate: expected/]],
+  ['send deal --json .', [/--json: expected a file that can be written/]],
   ['start --json . --rate 0', [/--json: expected a file that can be written/, /--rate/]],
   ['load --json bad.yaml/x --target 127.0.0.1:1', [/--json: expected a file that can be written/]],
   ['start --out bad.yaml', [/--out: expected a folder that can be written, got "bad.yaml"/]],

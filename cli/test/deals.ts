@@ -85,6 +85,9 @@ async function mustRefuseBadDeals(place: Workplace): Promise<void> {
   assert.match(bad.errors, /--payee: expected the sum of the payers, 2, got 3/)
   assert.match(bad.errors, /--payer 0\/11=1: expected each payer once/)
   assert.match(bad.errors, /--deadline: expected a height from \d+ to \d+ .*, got 0/)
+  const dear = await send(place, '--payer 0/11=1 --payer 1/11=1 --payee 1/11=2 --fee 4000000000')
+  assert.equal(dear.code, 2, dear.errors)
+  assert.match(dear.errors, /--fee: expected at most the balance of \d\/11, \d+, got 4000000000/)
 }
 
 /** Ann pays and Bob stays away; returns Ann's fees. A slow machine gets a later deadline. */

@@ -1,6 +1,7 @@
 import { Argument, type Command } from 'commander'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { type ExitCode, exitCode } from '../exit-code.ts'
+import { InputError } from '../input-error.ts'
 import type { TypedDeal } from '../run/deal-input.ts'
 
 interface SendFlags extends TypedDeal {
@@ -64,6 +65,9 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
 }
 
 async function send(kind: Kind, flags: SendFlags): Promise<ExitCode> {
+  const { placeProblemsOf } = await import('../output.ts')
+  const problems = placeProblemsOf(flags)
+  if (problems.length > 0) throw new InputError(problems)
   const { statusOf } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
@@ -142,6 +146,7 @@ async function report(
 
 async function print({ json }: SendFlags, outcome: object, text: string): Promise<void> {
   const { peopleStream, writeJson } = await import('../output.ts')
-  if (json !== undefined) writeJson(json, outcome)
+  // The money has moved: whoever misses that because of a full disk would pay again.
   peopleStream(json).write(`${text}\n`)
+  if (json !== undefined) writeJson(json, outcome)
 }

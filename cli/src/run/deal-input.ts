@@ -82,7 +82,11 @@ function dealOfFlags(typed: TypedDeal, problems: string[]): DealFile {
       const [, account = text, amount] = /^([^=]*)=([0-9]{1,16})$/.exec(text) ?? []
       if (amount === undefined)
         problems.push(
-          flagProblem(`--${flag}`, 'ACCOUNT=AMOUNT, such as 0/1=10', JSON.stringify(text)),
+          flagProblem(
+            `--${flag}`,
+            'ACCOUNT=AMOUNT, such as 0/1=10, with a whole amount',
+            JSON.stringify(text),
+          ),
         )
       return { account: account.replace(/=.*/, ''), amount: Number(amount) }
     })

@@ -8,6 +8,8 @@ import {
 } from '@shardnet/node/client'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
+import { PLEDGE_FEE } from '@shardnet/protocol/wire'
+import { flagProblem, InputError } from '../input-error.ts'
 import { type FundedAccount, fundedAccount } from './funded-account.ts'
 import { upNetworkOf } from './load-network.ts'
 
@@ -100,6 +102,7 @@ export interface ReadyPayer {
   readonly terms: TransactionTerms
 }
 
+/** @throws {InputError} for a fee above the default ones that would take all that the payer has. */
 export async function readyPayer(
   status: TestnetStatus,
   { shard, index }: AccountName,
@@ -110,6 +113,11 @@ export async function readyPayer(
   const slot = slotOf(account.address)
   const { executedHeight } = await client.status()
   const state = await client.account(Buffer.from(account.address).toString('hex'))
+  const balance = Number(state?.balance ?? 0)
+  if (fee > Math.max(balance, PLEDGE_FEE)) {
+    const expected = `at most the balance of ${shard}/${index}, ${balance}`
+    throw new InputError([flagProblem('--fee', expected, String(fee))])
+  }
   const nonce = state === null ? 0 : freeNonceOf(state)
   return {
     account,
