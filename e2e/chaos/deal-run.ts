@@ -1,16 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { programFile } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
-import { launchTestnet, type LaunchedTestnet } from '@shardnet/operator/local'
+import type { LaunchedTestnet } from '@shardnet/operator/local'
 import type { ChaosArguments } from './arguments.ts'
 import { commitOfClone } from './commit.ts'
 import { DEADLINE_HEIGHTS } from './deal-load.ts'
 import { EndWatch } from './end-watch.ts'
 import { killAll } from './kill-plays.ts'
 import { LedgerLoad, POTS_METRIC } from './ledger-load.ts'
-import { StuckError, TestnetUnderChaos } from './testnet-under-chaos.ts'
+import { onOwnTestnet } from './own-testnet.ts'
+import { StuckError, type TestnetUnderChaos } from './testnet-under-chaos.ts'
 
 const STILL_SHARD = 1
 
@@ -25,27 +23,19 @@ type Say = (line: string) => void
 
 /** Three shards with deals: all are killed, and one stands still beyond the deadlines. */
 export async function runDeals(given: ChaosArguments, say: Say, signal: AbortSignal) {
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-deals-'))
   const program = programFile('node/src/host/main.ts')
-  const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts'), program }
-  const launched = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
-  let isKept = true
-  try {
-    await launched.waitUntilReady(signal)
-    const testnet = new TestnetUnderChaos(place, launched.name, signal)
-    const { violations, ...checked } = await underLoad(launched, testnet, given, say)
-    isKept = violations.length > 0
-    const run = { format: 1, play: 'deals', seed: given.seed, commit: commitOfClone() }
-    const text = [
-      `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
-      `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid.`,
-      ...(isKept ? ['VIOLATION:', ...violations.slice(0, 20), `Kept in ${folder}`] : ['CLEAN']),
-    ].join('\n')
-    return { result: { ...run, checked, violations, missing: [] }, text }
-  } finally {
-    await launched.stop()
-    if (!isKept || signal.aborted) rmSync(folder, { recursive: true, force: true })
-  }
+  const { seen, folder } = await onOwnTestnet({ document, program }, signal, (launched, testnet) =>
+    underLoad(launched, testnet, given, say),
+  )
+  const { violations, ...checked } = seen
+  const run = { format: 1, play: 'deals', seed: given.seed, commit: commitOfClone() }
+  const verdict = ['VIOLATION:', ...violations.slice(0, 20), `Kept in ${folder}`]
+  const text = [
+    `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
+    `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid.`,
+    ...(violations.length > 0 ? verdict : ['CLEAN']),
+  ].join('\n')
+  return { result: { ...run, checked, violations, missing: [] }, text }
 }
 
 async function underLoad(

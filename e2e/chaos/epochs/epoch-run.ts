@@ -1,14 +1,14 @@
-import { mkdtempSync, rmSync, cpSync, existsSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'
-import { launchTestnet, type LaunchedTestnet } from '@shardnet/operator/local'
+import type { LaunchedTestnet } from '@shardnet/operator/local'
 import type { ChaosArguments } from '../arguments.ts'
 import { commitOfClone } from '../commit.ts'
 import { EndWatch } from '../end-watch.ts'
 import { LedgerLoad } from '../ledger-load.ts'
-import { StuckError, TestnetUnderChaos } from '../testnet-under-chaos.ts'
+import { onOwnTestnet } from '../own-testnet.ts'
+import { StuckError, type TestnetUnderChaos } from '../testnet-under-chaos.ts'
 import { DiskWatch, growthOf } from './disk-watch.ts'
 import { EpochStory, WIPED, WITNESS } from './epoch-story.ts'
 import { auditProblems } from '../verify.ts'
@@ -36,23 +36,13 @@ type Say = (line: string) => void
 
 /** A testnet with the smallest disks and short epochs, under load. No process of it is left. */
 export async function runEpochs(given: ChaosArguments, say: Say, signal: AbortSignal) {
-  const folder = mkdtempSync(join(tmpdir(), 'shardnet-epochs-'))
   const program = fileURLToPath(new URL('validator.ts', import.meta.url))
   process.env[PROGRAM_VARIABLE] = programFile('node/src/host/main.ts')
-  const place = { home: join(folder, 'testnets'), cacheFolder: join(folder, 'accounts'), program }
-  const launched = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
-  let isKept = true
-  try {
-    await launched.waitUntilReady(signal)
-    const testnet = new TestnetUnderChaos(place, launched.name, signal)
-    const seen = await underLoad(launched, testnet, given, say)
-    isKept = seen.violations.length > 0
-    const run = { format: 1, play: 'epochs', seed: given.seed, commit: commitOfClone() }
-    return { result: { ...run, ...seen, missing: [] }, text: textOf(seen, folder) }
-  } finally {
-    await launched.stop()
-    if (!isKept || signal.aborted) rmSync(folder, { recursive: true, force: true })
-  }
+  const { seen, folder } = await onOwnTestnet({ document, program }, signal, (launched, testnet) =>
+    underLoad(launched, testnet, given, say),
+  )
+  const run = { format: 1, play: 'epochs', seed: given.seed, commit: commitOfClone() }
+  return { result: { ...run, ...seen, missing: [] }, text: textOf(seen, folder) }
 }
 
 async function underLoad(
