@@ -255,7 +255,6 @@ function progress(replica: Replica): void {
     if (replica.turns.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
     tryPropose(replica)
     tryPrepare(replica)
-    // mutant: one-proposer
     announceToNextProposer(replica)
     askWhetherOpen(replica)
   }

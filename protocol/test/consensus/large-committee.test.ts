@@ -33,8 +33,10 @@ function withNeighbour(size: number, sent: number) {
   return { cluster, neighbour: new Neighbour(cluster.optionsOf(0).networkId, sent) }
 }
 
-test('a committee of 128 orders a batch with a few messages for each member', () => {
-  const cluster = new Cluster(128, 1)
+const SIZE = process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 128 : 370
+
+test(`a committee of ${SIZE} orders a batch with a few messages for each member`, (t) => {
+  const cluster = new Cluster(SIZE, 1)
   const countOf = countMessages(cluster)
   const authors = [5, 64, 127]
   for (const author of authors) {
@@ -43,11 +45,20 @@ test('a committee of 128 orders a batch with a few messages for each member', ()
   }
   cluster.run(1_400)
   for (const author of authors) assertOrdered(cluster, author, 1)
-  assert.equal(countOf('batch'), authors.length * 127)
-  assert(countOf('batchAck') <= authors.length * 3 * 128, `${countOf('batchAck')} acknowledgements`)
+  assert.equal(countOf('batch'), authors.length * (SIZE - 1))
+  t.diagnostic(
+    `${Math.round(countOf('batchAck') / authors.length)} acknowledgements for each batch`,
+  )
+  assert(
+    countOf('batchAck') <= authors.length * 3 * SIZE,
+    `${countOf('batchAck')} acknowledgements`,
+  )
   const blocks = cluster.checkAgreement()
   for (const kind of ['vote', 'certificate'] as const)
-    assert(countOf(kind) <= (blocks + 1) * 5 * 128, `${countOf(kind)} of ${kind}, ${blocks} blocks`)
+    assert(
+      countOf(kind) <= (blocks + 1) * 5 * SIZE,
+      `${countOf(kind)} of ${kind}, ${blocks} blocks`,
+    )
 })
 
 test('an idle large committee repeats nothing', () => {
@@ -131,11 +142,11 @@ for (const count of [PUSHED_MESSAGES_MAX, PUSHED_MESSAGES_MAX + 1]) {
 test('a member that passes on the bundles of a liar is still heard', () => {
   const { cluster, neighbour } = withNeighbour(20, 10_000)
   const { replica } = cluster.machine(0)
-  // Valid, and never next: more of them than a table holds, each of them twice.
+  // Valid, and never next: more of them than a table holds, each of them three times.
   for (let first = 1_000; first < 1_400; first++) {
     const bundle = neighbour.bundle({ first, count: PUSHED_MESSAGES_MAX })
     const input = { kind: 'message', from: 1, message: { kind: 'import', bundle } } as const
-    for (const again of [input, input]) cluster.feed(0, again)
+    for (const again of [input, input, input]) cluster.feed(0, again)
   }
   assert(replica.imports.size <= 256)
   assert(!replica.debts.isOver(1, replica.nowMs))

@@ -121,6 +121,15 @@ const SIZES: Readonly<Record<number, readonly number[]>> = {
   2: [4, 4, 4, 4, 4, 4, 4, 4, 4, 7],
 }
 
+/** Sizes at which messages take other ways. Such a world costs as much as ten others. */
+const LARGE_SHAPES = [
+  { shards: 1, size: 20 },
+  { shards: 2, size: 17 },
+  { shards: 9, size: 4 },
+  { shards: 1, size: 40, isCrowded: false },
+]
+const LARGE_ONE_IN = 100
+
 /** Draws the plan of a seed. */
 export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPlan {
   const random = new Random(seed, 'plan')
@@ -167,7 +176,14 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     syncMs: random.pick([0.2, 1, 5]),
     executeMs: random.pick([0.1, 1, 20]),
   }
-  return { ...drawn, outboxWindow: drawn.deals.outboxWindow ?? drawn.outboxWindow, ...changes }
+  const outboxWindow = drawn.deals.outboxWindow ?? drawn.outboxWindow
+  return { ...drawn, outboxWindow, ...largeShapeOf(seed, changes), ...changes }
+}
+
+function largeShapeOf(seed: number, { shards, size }: PlanChanges): Partial<WorldPlan> {
+  if (seed % LARGE_ONE_IN !== LARGE_ONE_IN / 2 || (shards ?? size) !== undefined) return {}
+  const shape = LARGE_SHAPES[Math.floor(seed / LARGE_ONE_IN) % LARGE_SHAPES.length]
+  return { ...shape, heightsAim: 12 }
 }
 
 function drawLiars(random: Random): LiarKind {

@@ -42,7 +42,6 @@ export function announceAgain(replica: Replica): void {
   for (const entry of waitingOf(replica)) {
     if (!entry.announcements.take(replica.nowMs, 4 * timing.networkDelayMs + blocksMs)) continue
     const isOurs = 'range' in entry ? entry.isFromSource : entry.author === self
-    // mutant: unspread-data
     announce(replica, entry, !isLarge || isOurs)
   }
 }
