@@ -1,4 +1,4 @@
-import { faultyMaxOf } from '@shardnet/protocol/wire'
+import { sendersOf } from '@shardnet/protocol/crossshard'
 import { endsOf, pairsOf } from '../analysis/resource-use.ts'
 import type { Reading } from '../resources/reading.ts'
 import type { LinkTraffic } from './cost.ts'
@@ -23,7 +23,7 @@ const PROTOCOL_FACTOR = 1.4
 const MESSAGE_BYTES = 160
 
 /**
- * Bytes between places before a run: every member of a shard gets each batch once; f + 1 relays
+ * Bytes between places before a run: every member of a shard gets each batch once; a few relays
  * push each message.
  */
 export function estimatedTraffic(estimate: TrafficEstimate): readonly LinkTraffic[] {
@@ -42,7 +42,7 @@ export function estimatedTraffic(estimate: TrafficEstimate): readonly LinkTraffi
       for (const [to, receivers] of counts) add(links, from, to, bytesPerPair * senders * receivers)
     if (shards < 2) continue
     const messageBytes =
-      (perShard * crossShard * MESSAGE_BYTES * (faultyMaxOf(validatorsPerShard) + 1)) / (shards - 1)
+      (perShard * crossShard * MESSAGE_BYTES * sendersOf(validatorsPerShard)) / (shards - 1)
     for (let other = 0; other < shards; other++)
       if (other !== shard) add(links, placeOf(shard, 0), placeOf(other, 0), messageBytes)
   }

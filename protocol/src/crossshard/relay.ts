@@ -29,6 +29,11 @@ const WINDOW_PARTS = 8
 /** However small the window, so many messages may be under way to a shard. */
 const UNDER_WAY_MIN = 4 * MESSAGES_PER_BUNDLE_MAX
 
+/** Members of a committee of this size that push each bundle. */
+export function sendersOf(size: number): number {
+  return size > ALL_TO_ALL_SIZE_MAX ? SENDERS_OF_LARGE : faultyMaxOf(size) + 1
+}
+
 /** Who we are, and the pace. Times in milliseconds. */
 export interface RelayParameters {
   readonly shard: number
@@ -274,7 +279,7 @@ export class Relay {
    */
   #placeAt(route: Route, sequence: number): number | null {
     if (this.#size > ALL_TO_ALL_SIZE_MAX) return this.#drawnPlaceAt(route, sequence)
-    const senders = faultyMaxOf(this.#size) + 1
+    const senders = sendersOf(this.#size)
     const turn = (sequence + route.destination + route.attempt * senders) % this.#size
     const place = (this.#parameters.validator - turn + this.#size) % this.#size
     return place < senders ? place : null
