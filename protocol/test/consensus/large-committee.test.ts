@@ -162,3 +162,16 @@ test('a large committee takes no long bundle unasked, and no small one that prov
   assert.deepEqual(notes.slice(-2), ['refused:notAsked', 'refused:badRangeProof'])
   assert.equal(replica.imports.size, 0)
 })
+
+test('first receivers pass a bundle on although a member gave it to them first', () => {
+  const { cluster, neighbour } = withNeighbour(20, 5)
+  const countOf = countMessages(cluster)
+  const bundle = neighbour.bundle({ count: 5 })
+  for (const receiver of [5, 15]) {
+    cluster.feed(receiver, { kind: 'message', from: 7, message: { kind: 'import', bundle } })
+    for (const from of [0, 1, 2]) cluster.feed(receiver, { kind: 'foreignImport', from, bundle })
+  }
+  cluster.run(150)
+  for (const machine of cluster.machines) assert.equal(orderingOf(machine).inNext[1], 5)
+  assert(countOf('import') <= 2 * 20, `${countOf('import')} bundles`)
+})

@@ -42,7 +42,15 @@ export function onForeignImport(
   const fault = admissionFault(replica, range, payer)
   if (fault !== null) return fault === 'old' ? null : fault
   if (replica.imports.isSilenced(range.source, from, replica.nowMs)) return 'silenced'
-  if (replica.imports.hasAlike(range, bundle.header)) return null
+  const alike = replica.imports.alikeOf(range, bundle.header)
+  if (alike !== null) {
+    // Who gave it to us first may have given it to nobody else.
+    if (replica.parameters.isLarge && !alike.isFromSource) {
+      alike.onSentBySource()
+      announceImport(replica, alike)
+    }
+    return null
+  }
   const code = takeChecked(replica, bundle, payer)
   if (code !== null) replica.imports.silence(range.source, from, replica.nowMs + SILENCE_MS)
   return code

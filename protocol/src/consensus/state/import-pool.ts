@@ -35,6 +35,7 @@ export class ImportEntry {
   readonly #holders: Set<number>
   #status: 'held' | 'logging' | 'durable' = 'held'
   #bundle: ImportBundle | null
+  #isFromSource: boolean
 
   constructor(
     bundle: ImportBundle,
@@ -46,6 +47,7 @@ export class ImportEntry {
     this.view = view
     this.#holders = new Set(holders)
     this.#bundle = bundle
+    this.#isFromSource = payer?.startsWith('source') === true
   }
 
   get status(): 'held' | 'logging' | 'durable' {
@@ -54,7 +56,12 @@ export class ImportEntry {
 
   /** True when a member of its source shard sent it to us. */
   get isFromSource(): boolean {
-    return this.payer?.startsWith('source') === true
+    return this.#isFromSource
+  }
+
+  /** A member of its source shard sent it too, after one of ours. */
+  onSentBySource(): void {
+    this.#isFromSource = true
   }
 
   /** Null once it is on our disk. */
@@ -118,14 +125,16 @@ export class ImportPool {
   }
 
   /**
-   * True when a bundle of the same messages under the same header is here: of those that prove
+   * The bundle of the same messages under the same header, if it is here: of those that prove
    * something there is only one.
    */
-  hasAlike({ source, first, count }: ImportRange, header: BlockHeader): boolean {
+  alikeOf({ source, first, count }: ImportRange, header: BlockHeader): ImportEntry | null {
     const hash = blockHashOf(header)
-    for (const { range, headerHash } of this.#entriesOf(source))
-      if (headerHash === hash && range.first === first && range.count === count) return true
-    return false
+    for (const entry of this.#entriesOf(source)) {
+      const { range, headerHash } = entry
+      if (headerHash === hash && range.first === first && range.count === count) return entry
+    }
+    return null
   }
 
   silence(source: number, member: number, untilMs: number): void {
