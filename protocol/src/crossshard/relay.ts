@@ -102,6 +102,8 @@ interface Exposed {
   readonly header: BlockHeader
   readonly certificate: Certificate
   readonly pairs: readonly (PairState | null)[]
+  /** By our own clock. */
+  readonly sinceMs: number
 }
 
 /**
@@ -153,7 +155,7 @@ export class Relay {
     if (pairs === null || header.executed.height <= (this.#exposed?.header.executed.height ?? 0))
       return []
     const beforeMs = this.#exposed?.header.timeMs ?? 0
-    this.#exposed = { header, certificate, pairs }
+    this.#exposed = { header, certificate, pairs, sinceMs: this.#nowMs }
     return this.#routes.flatMap((route) =>
       this.#takeDue(route, beforeMs, header.timeMs) ? this.#sendNew(route) : [],
     )
@@ -187,8 +189,14 @@ export class Relay {
   /** Time passed. */
   onTick(nowMs: number): RelayOrder[] {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
-    if (this.#paceMs > 0) return this.#routes.flatMap((route) => this.#resend(route))
-    return this.#routes.flatMap((route) => [...this.#resend(route), ...this.#acknowledge(route)])
+    if (this.#paceMs === 0)
+      return this.#routes.flatMap((route) => [...this.#resend(route), ...this.#acknowledge(route)])
+    // The next block of an idle shard may be minutes away, and all senders hold the same last one.
+    const isQuiet = this.#nowMs >= (this.#exposed?.sinceMs ?? 0) + 2 * this.#paceMs
+    return this.#routes.flatMap((route) => [
+      ...this.#resend(route),
+      ...(isQuiet ? this.#sendNew(route) : []),
+    ])
   }
 
   /**

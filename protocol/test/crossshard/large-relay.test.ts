@@ -111,3 +111,17 @@ test('bundles go on while the times of headers stand still', () => {
   const counts = bundlesByBlock((block) => ({ outSequence: block, timeMs: 1e12 + block }))
   assert(sumOf(counts) >= 49 * 4, `${sumOf(counts)} bundles`)
 })
+
+test('what the pace held back does not wait for the next block of an idle shard', () => {
+  for (const field of ['outSequence', 'inNext']) {
+    const relays = new Relays(9, 4)
+    const destinationsOf = (sent: Sent[]) => sent.map(({ destination }) => destination)
+    relays.commit(10_000, {})
+    const atOnce = destinationsOf(relays.commit(10_020, { [field]: 1 }))
+    assert(new Set(atOnce).size <= 1)
+    assert.deepEqual(destinationsOf(relays.ask((relay) => relay.onTick(10_500))), [])
+    const later = destinationsOf(relays.ask((relay) => relay.onTick(11_000)))
+    assert.equal(new Set([...atOnce, ...later]).size, 8, field)
+    assert.deepEqual(destinationsOf(relays.ask((relay) => relay.onTick(12_500))), [])
+  }
+})
