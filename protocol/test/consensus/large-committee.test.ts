@@ -175,3 +175,18 @@ test('first receivers pass a bundle on although a member gave it to them first',
   for (const machine of cluster.machines) assert.equal(orderingOf(machine).inNext[1], 5)
   assert(countOf('import') <= 2 * 20, `${countOf('import')} bundles`)
 })
+
+test(
+  'a batch that half of the members have is ordered soon after its author died',
+  { todo: true },
+  () => {
+    const cluster = new Cluster(40, 1)
+    cluster.run(100)
+    cluster.connected = (from, to) => from !== 39 || to < 20
+    cluster.pack(39, 'half sent')
+    cluster.run(20)
+    cluster.kill(39)
+    cluster.run(5_000)
+    assertOrdered(cluster, 39, 1)
+  },
+)

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Relay, type RelayOrder } from '../../src/crossshard/relay.ts'
 import { ZERO_HASH } from '../../src/primitives/hash.ts'
+import { Random } from '../../src/primitives/random.ts'
 import { genesisLedger, headerOf } from '../ledger/support/world.ts'
 
 const certificate = {
@@ -20,6 +21,7 @@ type Sent = RelayOrder & { readonly by: number }
 class Relays {
   readonly #relays: readonly Relay[]
   readonly #shards: number
+  readonly #random = new Random(1, 'lateness')
   #height = 0
 
   constructor(shards: number, size: number) {
@@ -32,14 +34,23 @@ class Relays {
     )
   }
 
-  commit(nowMs: number, { outSequence = 0, inNext = 0, timeMs = 1e12 + nowMs }): Sent[] {
+  commit(
+    nowMs: number,
+    { outSequence = 0, inNext = 0, timeMs = 1e12 + nowMs, lateMaxMs = 0 },
+  ): Sent[] {
     const executed = { ...firstHeader.executed, height: ++this.#height }
     const header = { ...firstHeader, timeMs, executed }
     const totals = { totalOut: 0, totalIn: 0, acknowledged: 0 }
     const pair = { accumulator: ZERO_HASH, outSequence, inNext, ...totals }
     const pairs = Array.from({ length: this.#shards }, () => pair)
     return this.ask((relay) =>
-      relay.onCommitted({ header, hash: ZERO_HASH, certificate, pairs, nowMs }),
+      relay.onCommitted({
+        header,
+        hash: ZERO_HASH,
+        certificate,
+        pairs,
+        nowMs: nowMs + this.#random.float() * lateMaxMs,
+      }),
     )
   }
 
@@ -124,4 +135,33 @@ test('what the pace held back does not wait for the next block of an idle shard'
     assert.equal(new Set([...atOnce, ...later]).size, 8, field)
     assert.deepEqual(destinationsOf(relays.ask((relay) => relay.onTick(12_500))), [])
   }
+})
+
+test(
+  'a liar that lets one message pass at a time does not hold off the resend',
+  { todo: true },
+  () => {
+    const relays = new Relays(2, 40)
+    // Its three senders or its two receivers are faulty.
+    relays.commit(0, { outSequence: 1_000 })
+    const resent = Array.from({ length: 24 }, (_, at) =>
+      relays.ask((relay) => {
+        const orders = relay.onTick((at + 1) * 2_500)
+        relay.onAcknowledged(1, at + 1)
+        return orders
+      }),
+    ).flat()
+    assert(resent.length > 0, 'no resend in a minute')
+  },
+)
+
+test('senders leave no gap while the times of headers stand still', { todo: true }, () => {
+  const relays = new Relays(9, 40)
+  const isSent = Array.from({ length: 600 }, () => false)
+  for (let block = 1; block <= isSent.length; block++) {
+    const state = { outSequence: block, timeMs: 1e12 + block, lateMaxMs: 60 }
+    for (const { destination, first } of relays.commit(10_000 + block * 100, state))
+      if (destination === 1) isSent.fill(true, first, block)
+  }
+  assert.equal(isSent.slice(0, -20).filter((is) => !is).length, 0)
 })
