@@ -21,6 +21,8 @@ const UNPACED_SHARDS_MAX = 8
  * checks 25 certificates of other shards a second, and one block a second can name all bundles.
  */
 const PACE_PER_SHARD_MS = 40
+/** What a block counts for in that pace while the times of headers stand still. */
+const STILL_BLOCK_MS = 250
 /**
  * The part of the window after which the other side is told what we took, though nothing else goes
  * there.
@@ -94,8 +96,9 @@ interface Route {
   reported: number
   reportedMs: number
   repeatedMs: number
-  /** When the pace last let a bundle go. */
-  dueMs: number
+  /** What was sent when the timer began, and the time to which no progress puts it off further. */
+  awaited: number
+  latestMs: number
 }
 
 interface Exposed {
@@ -140,7 +143,8 @@ export class Relay {
       reported: 0,
       reportedMs: 0,
       repeatedMs: 0,
-      dueMs: 0,
+      awaited: 0,
+      latestMs: 0,
     }
     this.#routes = Array.from(destinations, (destination) => ({ destination, ...fresh }))
   }
@@ -154,10 +158,10 @@ export class Relay {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
     if (pairs === null || header.executed.height <= (this.#exposed?.header.executed.height ?? 0))
       return []
-    const beforeMs = this.#exposed?.header.timeMs ?? 0
+    const before = this.#exposed?.header ?? null
     this.#exposed = { header, certificate, pairs, sinceMs: this.#nowMs }
     return this.#routes.flatMap((route) =>
-      this.#takeDue(route, beforeMs, header.timeMs) ? this.#sendNew(route) : [],
+      before === null || this.#isDue(route, before, header) ? this.#sendNew(route) : [],
     )
   }
 
@@ -167,7 +171,10 @@ export class Relay {
     if (route === undefined || inNext <= route.acknowledged) return
     route.acknowledged = inNext
     route.sent = Math.max(route.sent, inNext)
-    this.#restartTimer(route)
+    // Where all three senders failed, a liar could else fill the gap one message at a time.
+    if (this.#size > ALL_TO_ALL_SIZE_MAX && inNext < route.awaited)
+      route.deadlineMs = Math.min(this.#deadlineOf(route), route.latestMs)
+    else this.#restartTimer(route)
   }
 
   /**
@@ -200,22 +207,20 @@ export class Relay {
   }
 
   /**
-   * Whether the pace lets a bundle go with this block; then it counts as gone. The times of headers
-   * decide, so that all validators choose the same block, and each pair has its own moment. A pair
-   * with much to say does not wait: its window would fill up.
+   * Whether the pace lets a bundle go with this block. Headers decide, so that all validators
+   * choose the same block, and each pair has its own moment. A pair with much to say does not wait:
+   * its window would fill up.
    */
-  #takeDue(route: Route, beforeMs: number, timeMs: number): boolean {
+  #isDue(route: Route, before: BlockHeader, header: BlockHeader): boolean {
     const pair = this.#pairOf(route)
     if (this.#paceMs === 0 || pair === null) return true
+    // After a header from the future, times rise by 1 ms a block for up to a minute.
+    const isStill = header.timeMs - before.timeMs <= header.height - before.height
     const offsetMs = (route.destination - this.#parameters.shard) * PACE_PER_SHARD_MS
-    const periodAt = (atMs: number) => Math.floor((atMs + offsetMs) / this.#paceMs)
-    const isDue =
-      periodAt(timeMs) !== periodAt(beforeMs) ||
-      this.#isMuch(Math.max(pair.outSequence - route.sent, pair.inNext - route.reported)) ||
-      // After a header from the future, the times of a chain stand still for up to a minute.
-      this.#nowMs >= route.dueMs + 2 * this.#paceMs
-    if (isDue) route.dueMs = this.#nowMs
-    return isDue
+    const periodOf = ({ height, timeMs }: BlockHeader) =>
+      Math.floor(((isStill ? height * STILL_BLOCK_MS : timeMs) + offsetMs) / this.#paceMs)
+    const waiting = Math.max(pair.outSequence - route.sent, pair.inNext - route.reported)
+    return periodOf(header) !== periodOf(before) || this.#isMuch(waiting)
   }
 
   #isMuch(messages: number): boolean {
@@ -237,9 +242,9 @@ export class Relay {
     )
     const end = Math.min(pair.outSequence, route.sent + bundles * MESSAGES_PER_BUNDLE_MAX)
     if (end <= route.sent) return this.#acknowledge(route)
-    if (route.sent === route.acknowledged) this.#restartTimer(route)
     const from = route.sent
     route.sent = end
+    if (from === route.acknowledged) this.#restartTimer(route)
     return this.#sendFrom(route, pair, from)
   }
 
@@ -249,7 +254,7 @@ export class Relay {
       return []
     route.attempt += 1
     route.timeoutMs = Math.min(route.timeoutMs * 2, this.#parameters.resendMaxMs)
-    route.deadlineMs = this.#deadlineOf(route)
+    this.#setDeadline(route)
     return this.#sendFrom(route, pair, route.acknowledged)
   }
 
@@ -297,9 +302,11 @@ export class Relay {
    * The same in a large committee. Senders are drawn, a third of the seats apart: neighbours often
    * fail together. All have the same place and so the same receivers, each of which sends to all.
    */
-  #drawnPlaceAt({ destination, attempt }: Route, sequence: number): number | null {
+  #drawnPlaceAt(route: Route, sequence: number): number | null {
     const { shard, validator } = this.#parameters
-    const turn = new Random(sequence, `relay ${shard} ${destination} ${attempt}`)
+    // A liar chooses where a resend begins, so that must not choose who sends it.
+    const seed = sequence === route.acknowledged && route.attempt > 0 ? route.awaited : sequence
+    const turn = new Random(seed, `relay ${shard} ${route.destination} ${route.attempt}`)
     const distance = (validator + turn.below(this.#size)) % this.#size
     const apart = Math.ceil(this.#size / SENDERS_OF_LARGE)
     return distance % apart === 0 ? turn.below(this.#size) : null
@@ -309,9 +316,12 @@ export class Relay {
     const { header, certificate } = must(this.#exposed, 'something is exposed')
     const { destination } = route
     const size = must(this.#parameters.committeeSizes[destination], 'size of a committee')
-    const start = first + route.attempt + place * RECEIVERS_PER_SENDER
+    const isLarge = size > ALL_TO_ALL_SIZE_MAX
+    const start = isLarge
+      ? place + Math.floor(Math.max(0, first - route.acknowledged) / MESSAGES_PER_BUNDLE_MAX)
+      : first + route.attempt + place * RECEIVERS_PER_SENDER
     const count = Math.min(RECEIVERS_PER_SENDER, size)
-    const apart = size > ALL_TO_ALL_SIZE_MAX ? Math.floor(size / count) : 1
+    const apart = isLarge ? Math.floor(size / count) : 1
     const validators = Array.from({ length: count }, (_, i) => (start + i * apart) % size)
     return {
       destination,
@@ -332,7 +342,13 @@ export class Relay {
   #restartTimer(route: Route): void {
     route.attempt = 0
     route.timeoutMs = this.#parameters.resendFirstMs
+    route.awaited = route.sent
+    this.#setDeadline(route)
+  }
+
+  #setDeadline(route: Route): void {
     route.deadlineMs = this.#deadlineOf(route)
+    route.latestMs = route.deadlineMs - route.timeoutMs + this.#parameters.resendMaxMs
   }
 
   /** The acknowledgement has to wait for the pace of the other side. */

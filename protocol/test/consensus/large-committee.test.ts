@@ -176,17 +176,15 @@ test('first receivers pass a bundle on although a member gave it to them first',
   assert(countOf('import') <= 2 * 20, `${countOf('import')} bundles`)
 })
 
-test(
-  'a batch that half of the members have is ordered soon after its author died',
-  { todo: true },
-  () => {
-    const cluster = new Cluster(40, 1)
-    cluster.run(100)
-    cluster.connected = (from, to) => from !== 39 || to < 20
-    cluster.pack(39, 'half sent')
-    cluster.run(20)
-    cluster.kill(39)
-    cluster.run(5_000)
-    assertOrdered(cluster, 39, 1)
-  },
-)
+test('a liar of the source makes a first receiver send one bundle to all, and announce the rest', () => {
+  const { cluster, neighbour } = withNeighbour(20, 100)
+  const countOf = countMessages(cluster)
+  for (let first = 1; first <= 30; first++)
+    cluster.feed(9, {
+      kind: 'foreignImport',
+      from: 0,
+      bundle: neighbour.bundle({ first, count: 9 }),
+    })
+  assert.equal(countOf('import'), 19)
+  assert(countOf('importAck') >= 29 * 19)
+})

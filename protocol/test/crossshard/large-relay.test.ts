@@ -39,7 +39,7 @@ class Relays {
     { outSequence = 0, inNext = 0, timeMs = 1e12 + nowMs, lateMaxMs = 0 },
   ): Sent[] {
     const executed = { ...firstHeader.executed, height: ++this.#height }
-    const header = { ...firstHeader, timeMs, executed }
+    const header = { ...firstHeader, height: this.#height + 1, timeMs, executed }
     const totals = { totalOut: 0, totalIn: 0, acknowledged: 0 }
     const pair = { accumulator: ZERO_HASH, outSequence, inNext, ...totals }
     const pairs = Array.from({ length: this.#shards }, () => pair)
@@ -137,25 +137,22 @@ test('what the pace held back does not wait for the next block of an idle shard'
   }
 })
 
-test(
-  'a liar that lets one message pass at a time does not hold off the resend',
-  { todo: true },
-  () => {
-    const relays = new Relays(2, 40)
-    // Its three senders or its two receivers are faulty.
-    relays.commit(0, { outSequence: 1_000 })
-    const resent = Array.from({ length: 24 }, (_, at) =>
-      relays.ask((relay) => {
-        const orders = relay.onTick((at + 1) * 2_500)
-        relay.onAcknowledged(1, at + 1)
-        return orders
-      }),
-    ).flat()
-    assert(resent.length > 0, 'no resend in a minute')
-  },
-)
+test('a liar that lets one message pass at a time does not hold off the resend', () => {
+  const relays = new Relays(2, 40)
+  // Its three senders or its two receivers are faulty.
+  relays.commit(0, { outSequence: 1_000 })
+  const resent = Array.from({ length: 24 }, (_, at) =>
+    relays.ask((relay) => {
+      const orders = relay.onTick((at + 1) * 2_500)
+      relay.onAcknowledged(1, at + 1)
+      return orders
+    }),
+  ).flat()
+  assert(resent.length >= 3 * 4, `${resent.length} pushes in a minute`)
+  assert(receiversOf(resent).size > 4)
+})
 
-test('senders leave no gap while the times of headers stand still', { todo: true }, () => {
+test('senders leave no gap while the times of headers stand still', () => {
   const relays = new Relays(9, 40)
   const isSent = Array.from({ length: 600 }, () => false)
   for (let block = 1; block <= isSent.length; block++) {

@@ -22,10 +22,13 @@ export function announceBatch(replica: Replica, entry: BatchEntry): void {
  */
 export function announceImport(replica: Replica, entry: ImportEntry): void {
   const { bundle, range, isFromSource } = entry
-  const { isLarge } = replica.parameters
-  const isPushed = isLarge && isFromSource && range.count <= PUSHED_MESSAGES_MAX
+  const { isLarge, timing } = replica.parameters
+  const isSmall = bundle !== null && range.count <= PUSHED_MESSAGES_MAX
+  // A liar of the source has any number of valid bundles: members fetch within their budgets.
+  const mayPush = () => replica.imports.pushes.take(replica.nowMs, 4 * timing.networkDelayMs)
+  const isPushed = isLarge && isFromSource && isSmall && mayPush()
   entry.announcements.take(replica.nowMs, 0)
-  if (isPushed && bundle !== null) replica.send('all', 'data', { kind: 'import', bundle })
+  if (isPushed) replica.send('all', 'data', { kind: 'import', bundle })
   announce(replica, entry, !isLarge || (isFromSource && !isPushed))
 }
 

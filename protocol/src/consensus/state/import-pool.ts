@@ -98,6 +98,8 @@ interface SourceTable {
 
 /** Bundles from other shards, in memory until a block names them; a table for each source. */
 export class ImportPool {
+  /** When we last sent a bundle to all members unasked. */
+  readonly pushes = new RateLimit()
   readonly #byDigest = new Map<Hash, ImportEntry>()
   /** Only of sources with a bundle here. */
   readonly #bySource = new Map<number, SourceTable>()
