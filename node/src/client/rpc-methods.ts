@@ -76,7 +76,7 @@ const methods = {
     ),
   },
   shardnet_getPeers: {
-    text: 'Every other validator, as this one sees it.',
+    text: 'Every other validator, as this one sees it. Where other shards have more than 256 validators, only those of them with a link.',
     params: z.strictObject({}),
     result: z.lazy(() =>
       listOf(

@@ -1,9 +1,9 @@
 import { publicKeyFromRaw } from '@libp2p/crypto/keys'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import type { PeerId } from '@libp2p/interface'
-import { bytesOfHex } from '@shardnet/protocol/primitives'
+import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import type { Committee } from '@shardnet/protocol/wire'
-import { seatName, type Seat } from './seat.ts'
+import type { Seat } from './seat.ts'
 
 /** One committee member as the network knows it. */
 export interface Member {
@@ -11,35 +11,56 @@ export interface Member {
   readonly peerId: PeerId
 }
 
-/** Maps the peer keys of the genesis to seats. Only members may connect to the p2p port. */
+/**
+ * Maps the peer keys of the genesis to seats. Only members may connect to the p2p port. Seats and
+ * peer ids are made when they are asked for: a large network has 41,440, and few of them call.
+ */
 export class CommitteeDirectory {
-  readonly #bySeat = new Map<string, Member>()
-  readonly #byPeerId = new Map<string, Member>()
+  readonly #committees: readonly Committee[]
+  readonly #byPeerKey = new Map<string, Committee>()
 
   constructor(committees: readonly Committee[]) {
-    for (const { shard, members } of committees) {
-      members.forEach(({ peerKey }, validator) => {
-        const peerId = peerIdFromPublicKey(publicKeyFromRaw(bytesOfHex(peerKey)))
-        const member = { seat: { shard, validator }, peerId }
-        this.#bySeat.set(seatName(member.seat), member)
-        this.#byPeerId.set(peerId.toString(), member)
-      })
-    }
+    this.#committees = committees
+    for (const committee of committees)
+      for (const { peerKey } of committee.members) this.#byPeerKey.set(peerKey, committee)
   }
 
   get size(): number {
-    return this.#bySeat.size
+    return this.#byPeerKey.size
   }
 
   at(seat: Seat): Member | null {
-    return this.#bySeat.get(seatName(seat)) ?? null
+    const member = this.#committeeOf(seat.shard)?.members[seat.validator]
+    if (member === undefined) return null
+    return { seat, peerId: peerIdFromPublicKey(publicKeyFromRaw(bytesOfHex(member.peerKey))) }
   }
 
-  of(peerId: PeerId): Member | null {
-    return this.#byPeerId.get(peerId.toString()) ?? null
+  seatOf(peerId: PeerId): Seat | null {
+    if (peerId.type !== 'Ed25519') return null
+    const key = hexOf(peerId.publicKey.raw)
+    const committee = this.#byPeerKey.get(key)
+    if (committee === undefined) return null
+    const validator = committee.members.findIndex(({ peerKey }) => peerKey === key)
+    return { shard: committee.shard, validator }
   }
 
-  members(): Iterable<Member> {
-    return this.#bySeat.values()
+  has(seat: Seat): boolean {
+    return this.#committeeOf(seat.shard)?.members[seat.validator] !== undefined
+  }
+
+  /** Members of a shard's committee; 0 where there is no such shard. */
+  sizeOf(shard: number): number {
+    return this.#committeeOf(shard)?.members.length ?? 0
+  }
+
+  /** The seats of the committees that `isWanted` takes, in order. */
+  seats(isWanted: (shard: number) => boolean): Seat[] {
+    return this.#committees
+      .filter(({ shard }) => isWanted(shard))
+      .flatMap(({ shard, members }) => members.map((_, validator) => ({ shard, validator })))
+  }
+
+  #committeeOf(shard: number): Committee | undefined {
+    return this.#committees.find((committee) => committee.shard === shard)
   }
 }

@@ -15,12 +15,12 @@ export function createGate(directory: CommitteeDirectory, onStranger: () => void
     connection.abort(new Error('others wait to be heard')),
   )
   const denyStranger = (peerId: PeerId): boolean => {
-    if (directory.of(peerId) !== null) return false
+    if (directory.seatOf(peerId) !== null) return false
     onStranger()
     return true
   }
   return {
-    denyDialPeer: (peerId) => directory.of(peerId) === null,
+    denyDialPeer: (peerId) => directory.seatOf(peerId) === null,
     denyDialMultiaddr: () => false,
     denyInboundConnection: (connection) => {
       handshakes.take(connection, ownerOf(hostOf(connection)))

@@ -13,7 +13,7 @@ const HOSTS_MAX = 1_024
 
 /**
  * Inbound handshakes by turns: a hundred strangers a second would take all the time of the thread
- * that votes. Hosts that had few come first, and as many as there are validators are free after a
+ * that votes. Hosts that had few come first, and as many as may be connected are free after a
  * rest.
  */
 export function inTurns<Components>(

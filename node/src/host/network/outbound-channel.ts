@@ -62,10 +62,11 @@ export class OutboundChannel {
     this.#planPump()
   }
 
-  /** Throws queue and stream away. */
+  /** Throws queue and stream away; the frames count as dropped. */
   close(reason: Error): void {
     const stream = this.#stream
     this.#stream = null
+    this.#context.traffic.framesDropped += this.#queue.length
     this.#queue.clear()
     stream?.abort(reason)
   }

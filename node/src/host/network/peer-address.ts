@@ -31,6 +31,25 @@ export function parseHostPort(address: string): HostPort {
   return { host, port }
 }
 
+/** An address book by shard and seat. */
+export type AddressTable = readonly (readonly (string | undefined)[] | undefined)[]
+
+/** @throws NetworkError `badAddress` when an address is no `host:port`. */
+export function addressTableOf(addressBook: readonly PeerAddress[]): AddressTable {
+  const table: string[][] = []
+  for (const { shard, validator, address } of addressBook) {
+    parseHostPort(address)
+    const row = (table[shard] ??= [])
+    row[validator] = address
+  }
+  return table
+}
+
+/** Null where the book has no entry. */
+export function addressIn(table: AddressTable, { shard, validator }: Seat): string | null {
+  return table[shard]?.[validator] ?? null
+}
+
 /**
  * The libp2p address of an endpoint, with the identity that must answer there when one is given.
  */

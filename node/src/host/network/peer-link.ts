@@ -43,7 +43,7 @@ export interface LinkStatus {
 
 /**
  * Keeps one peer reachable: a connection in either direction, and one outbound stream per purpose
- * on it. Tries for ever.
+ * on it. Tries until it is stopped.
  */
 export class PeerLink {
   readonly #context: PeerLinkContext
@@ -64,6 +64,10 @@ export class PeerLink {
   constructor(context: PeerLinkContext) {
     this.#context = context
     this.#channels = new Map(PURPOSES.map((purpose) => [purpose, this.#createChannel(purpose)]))
+  }
+
+  get member(): Member {
+    return this.#context.member
   }
 
   get status(): LinkStatus {
@@ -87,10 +91,11 @@ export class PeerLink {
 
   stop(): void {
     this.#isRunning = false
-    this.#dialing?.abort()
+    stackless(() => this.#dialing?.abort())
     this.#cancelTimer()
-    for (const channel of this.#channels.values()) channel.close(new Error('the network stops'))
-    for (const connection of this.#connections) connection.abort(new Error('the network stops'))
+    const reason = stackless(() => new Error('the link is closed'))
+    for (const channel of this.#channels.values()) channel.close(reason)
+    for (const connection of this.#connections) connection.abort(reason)
     this.#connections = []
   }
 

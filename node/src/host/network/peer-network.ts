@@ -7,15 +7,24 @@ import { peerKeyOfSeed } from '../../config/validator-keys.ts'
 import { must, mustHold, joinBytes, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import { type Committee, FRAME_BYTES_MAX } from '@shardnet/protocol/wire'
 import { boundedYamux } from './bounded-yamux.ts'
-import { CommitteeDirectory, type Member } from './committee-directory.ts'
+import { CommitteeDirectory } from './committee-directory.ts'
 import { createGate, HANDSHAKES_MAX } from './connection-gate.ts'
+import { FOREIGN_LIMITS, ForeignPlaces, type ForeignLimits } from './foreign-places.ts'
 import { InboundChannel } from './inbound-channel.ts'
 import { nullLinkShaper, type LinkShaper } from './link-shaper.ts'
 import { describeError, NetworkError } from './network-error.ts'
 import { inTurns } from './handshake-turns.ts'
 import { lean } from './lean-noise.ts'
 import { fastNoiseCrypto } from './noise-crypto.ts'
-import { multiaddrOf, parseHostPort, type HostPort, type PeerAddress } from './peer-address.ts'
+import {
+  addressIn,
+  addressTableOf,
+  multiaddrOf,
+  parseHostPort,
+  type AddressTable,
+  type HostPort,
+  type PeerAddress,
+} from './peer-address.ts'
 import { PeerLink, type LinkStatus } from './peer-link.ts'
 import { PURPOSES, protocolOf, purposeRules, type Purpose } from './purpose.ts'
 import { seatName, type Seat } from './seat.ts'
@@ -33,6 +42,7 @@ export interface PeerNetworkOptions {
   readonly listen: HostPort
   readonly addressBook: readonly PeerAddress[]
   readonly shaper?: LinkShaper
+  readonly foreignLimits?: ForeignLimits
 }
 
 /**
@@ -49,10 +59,13 @@ export interface PeerStatus extends Seat, LinkStatus {
 
 const PING_INTERVAL_MS = 10_000
 const PING_TIMEOUT_MS = 15_000
+/** What libp2p allows by default. */
+const DIALS_WAITING_MIN = 500
 
 /**
  * The validators of a network as seen from one of them: authenticated, encrypted, bounded, always
- * reconnecting.
+ * reconnecting. A validator of another shard is dialled by the first frame to it. Where there are
+ * more of them than `ForeignLimits` allows links, each link is made on use and closed again.
  */
 export class PeerNetwork {
   readonly #options: PeerNetworkOptions
@@ -61,7 +74,12 @@ export class PeerNetwork {
   readonly #traffic = newTraffic()
   readonly #links = new Map<string, PeerLink>()
   readonly #inbound = new Map<string, InboundChannel>()
-  #addresses: ReadonlyMap<string, string>
+  /** Null where all validators of other shards fit: their links stay. */
+  readonly #places: ForeignPlaces | null
+  /** Validators that may be connected at once, ourselves included. */
+  readonly #peersMax: number
+  #addresses: AddressTable
+  #isRunning = false
   #libp2p: Libp2p | null = null
   #handler: FrameHandler | null = null
   #refusedConnections = 0
@@ -70,7 +88,12 @@ export class PeerNetwork {
     this.#options = options
     this.#shaper = options.shaper ?? nullLinkShaper
     this.#directory = new CommitteeDirectory(options.committees)
-    this.#addresses = addressesOf(options.addressBook)
+    this.#addresses = addressTableOf(options.addressBook)
+    const limits = options.foreignLimits ?? FOREIGN_LIMITS
+    const { size } = this.#directory
+    this.#peersMax = Math.min(size, this.#directory.sizeOf(options.self.shard) + limits.linksMax)
+    this.#places =
+      size > this.#peersMax ? new ForeignPlaces(limits, (name) => this.#removeLink(name)) : null
   }
 
   /** Frames and bytes since the construction, by purpose. */
@@ -109,21 +132,24 @@ export class PeerNetwork {
         maxOutboundStreams: 2,
       })
     }
-    libp2p.addEventListener('connection:open', ({ detail }) =>
-      this.#linkOf(detail.remotePeer)?.onConnectionOpen(detail),
-    )
+    libp2p.addEventListener('connection:open', ({ detail }) => {
+      const seat = this.#directory.seatOf(detail.remotePeer)
+      if (seat !== null) this.#ensureLink(seat)?.onConnectionOpen(detail)
+    })
     libp2p.addEventListener('connection:close', ({ detail }) =>
       this.#linkOf(detail.remotePeer)?.onConnectionClose(detail),
     )
     await this.#listen(libp2p)
-    for (const member of this.#directory.members()) {
-      if (!isSame(member.seat, this.#options.self)) this.#addLink(libp2p, member)
+    this.#isRunning = true
+    for (const seat of this.#directory.seats((shard) => !this.#isOnDemand(shard))) {
+      if (!isSame(seat, this.#options.self)) this.#addLink(seat)
     }
-    for (const link of this.#links.values()) link.start()
   }
 
   /** Closes every connection and the port. A stopped network stays stopped. */
   async stop(): Promise<void> {
+    this.#isRunning = false
+    this.#places?.clear()
     for (const link of this.#links.values()) link.stop()
     this.#links.clear()
     await this.#libp2p?.stop()
@@ -138,13 +164,13 @@ export class PeerNetwork {
       frame.length > 0 && frame.length <= FRAME_BYTES_MAX,
       `a frame of ${frame.length} bytes`,
     )
-    const link = this.#links.get(seatName(to))
-    if (link === undefined) return false
-    const deliver = (): void => void link.send(purpose, frame)
+    const isKnown = this.#links.has(seatName(to)) || this.#mayLink(to)
+    if (!isKnown) return false
+    const deliver = (): void => void this.#queue(to, purpose, frame)
     const bytes = frame.length
     switch (this.#shaper.shape({ direction: 'outbound', peer: to, purpose, bytes, deliver })) {
       case 'pass':
-        return link.send(purpose, frame)
+        return this.#queue(to, purpose, frame)
       case 'later':
         return true
       case 'drop':
@@ -159,21 +185,20 @@ export class PeerNetwork {
   /** Replaces the address book: peers that moved are dialled at their new place. */
   updateAddressBook(addressBook: readonly PeerAddress[]): void {
     const before = this.#addresses
-    this.#addresses = addressesOf(addressBook)
-    for (const [name, link] of this.#links) {
-      if (before.get(name) !== this.#addresses.get(name)) link.retryNow()
+    this.#addresses = addressTableOf(addressBook)
+    for (const link of this.#links.values()) {
+      const { seat } = link.member
+      if (addressIn(before, seat) !== addressIn(this.#addresses, seat)) link.retryNow()
     }
   }
 
-  /** Every other validator of the network. */
+  /** Every other validator that has a link, by seat: in a small network all. */
   peers(): PeerStatus[] {
-    return [...this.#directory.members()].flatMap(({ seat }) => {
-      const name = seatName(seat)
-      const link = this.#links.get(name)
-      return link === undefined
-        ? []
-        : [{ ...seat, address: this.#addresses.get(name) ?? null, ...link.status }]
-    })
+    return [...this.#links.values()]
+      .map(({ member: { seat }, status }) => {
+        return { ...seat, address: addressIn(this.#addresses, seat), ...status }
+      })
+      .toSorted((a, b) => a.shard - b.shard || a.validator - b.validator)
   }
 
   async #createNode(): Promise<Libp2p> {
@@ -187,7 +212,7 @@ export class PeerNetwork {
         `the peer key is not the one that the genesis names for ${seatName(self)}`,
       )
     }
-    const connectionsMax = 2 * this.#directory.size + 16
+    const connectionsMax = 2 * this.#peersMax + 16
     // Unlike Node's own servers, libp2p takes no IPv4 on the wildcard of IPv6.
     const hosts = listen.host === '::' ? ['::', '0.0.0.0'] : [listen.host]
     return createLibp2p({
@@ -200,13 +225,15 @@ export class PeerNetwork {
       connectionEncrypters: [
         inTurns(
           lean(noise({ crypto: fastNoiseCrypto, prologueBytes: bytesOfHash(networkId) })),
-          this.#directory.size,
+          this.#peersMax,
         ),
       ],
       streamMuxers: [boundedYamux()],
       connectionGater: createGate(this.#directory, () => this.#refusedConnections++),
       connectionManager: {
         maxConnections: connectionsMax,
+        // Each link may be dialling.
+        maxDialQueueLength: Math.max(DIALS_WAITING_MIN, connectionsMax),
         // The gate bounds both; these would turn validators away as well as strangers.
         inboundConnectionThreshold: Infinity,
         maxIncomingPendingConnections: 2 * HANDSHAKES_MAX,
@@ -240,39 +267,77 @@ export class PeerNetwork {
     }
   }
 
-  #addLink(libp2p: Libp2p, member: Member): void {
+  #isOnDemand(shard: number): boolean {
+    return this.#places !== null && shard !== this.#options.self.shard
+  }
+
+  #mayLink(seat: Seat): boolean {
+    return this.#isRunning && this.#isOnDemand(seat.shard) && this.#directory.has(seat)
+  }
+
+  #ensureLink(seat: Seat): PeerLink | null {
+    const name = seatName(seat)
+    const known = this.#links.get(name)
+    if (known !== undefined || !this.#mayLink(seat)) return known ?? null
+    this.#places?.take(name)
+    return this.#addLink(seat)
+  }
+
+  #queue(to: Seat, purpose: Purpose, frame: Uint8Array): boolean {
+    const link = this.#ensureLink(to)
+    if (this.#isOnDemand(to.shard)) this.#places?.touch(seatName(to))
+    return link?.send(purpose, frame) ?? false
+  }
+
+  #addLink(seat: Seat): PeerLink {
     const { self } = this.#options
-    const name = seatName(member.seat)
-    const peerId = member.peerId.toString()
+    const libp2p = must(this.#libp2p, 'the network is started')
+    const member = must(this.#directory.at(seat), 'a link is to a member')
     const dial = (signal: AbortSignal): Promise<Connection> | null => {
-      const address = this.#addresses.get(name)
-      return address === undefined
+      const address = addressIn(this.#addresses, seat)
+      return address === null
         ? null
-        : libp2p.dial(multiaddrOf(parseHostPort(address), peerId), { signal })
+        : libp2p.dial(multiaddrOf(parseHostPort(address), member.peerId.toString()), { signal })
     }
-    const isEager = member.seat.shard === self.shard
-    const dialsFirst = !isEager || self.validator < member.seat.validator
-    this.#links.set(
-      name,
-      new PeerLink({ member, traffic: this.#traffic, isEager, dialsFirst, dial }),
-    )
+    const isEager = seat.shard === self.shard
+    const dialsFirst = !isEager || self.validator < seat.validator
+    const link = new PeerLink({ member, traffic: this.#traffic, isEager, dialsFirst, dial })
+    this.#links.set(seatName(seat), link)
+    link.start()
+    return link
+  }
+
+  /** Nothing of the peer stays, here or in libp2p: in time every validator of the network calls. */
+  #removeLink(name: string): void {
+    const link = must(this.#links.get(name), 'a place has a link')
+    this.#links.delete(name)
+    this.#inbound.delete(`${name} crossshard`)
+    link.stop()
+    // A failure leaves a few hundred bytes, until the same peer is removed again.
+    this.#libp2p?.peerStore.delete(link.member.peerId).catch(() => {})
   }
 
   #linkOf(peerId: PeerId): PeerLink | undefined {
-    const member = this.#directory.of(peerId)
-    return member === null ? undefined : this.#links.get(seatName(member.seat))
+    const seat = this.#directory.seatOf(peerId)
+    return seat === null ? undefined : this.#links.get(seatName(seat))
   }
 
   #onStream(purpose: Purpose, stream: Stream, connection: Connection): void {
-    const member = this.#directory.of(connection.remotePeer)
-    if (member === null) {
-      stream.abort(new Error('no seat'))
+    const seat = this.#directory.seatOf(connection.remotePeer)
+    if (seat === null || !this.#takesStream(seat, purpose)) {
+      stream.abort(new Error('no seat, or no stream for this seat'))
       return
     }
-    const key = `${seatName(member.seat)} ${purpose}`
-    const channel = this.#inbound.get(key) ?? this.#newInbound(member.seat, purpose)
+    const key = `${seatName(seat)} ${purpose}`
+    const channel = this.#inbound.get(key) ?? this.#newInbound(seat, purpose)
     this.#inbound.set(key, channel)
     channel.attach(stream)
+  }
+
+  /** Each stream may hold a frame in part, and other shards only send bundles. */
+  #takesStream(seat: Seat, purpose: Purpose): boolean {
+    if (!this.#isOnDemand(seat.shard)) return true
+    return purpose === 'crossshard' && this.#links.has(seatName(seat))
   }
 
   #newInbound(seat: Seat, purpose: Purpose): InboundChannel {
@@ -287,6 +352,7 @@ export class PeerNetwork {
    */
   #receive(peer: Seat, purpose: Purpose, frame: Uint8Array): void | Promise<void> {
     const handler = must(this.#handler, 'onFrame is set before start')
+    if (this.#isOnDemand(peer.shard)) this.#places?.touch(seatName(peer))
     let release: (() => void) | null = null
     const deliver = (): void => release?.()
     const bytes = frame.length
@@ -303,11 +369,6 @@ export class PeerNetwork {
         return undefined
     }
   }
-}
-
-function addressesOf(addressBook: readonly PeerAddress[]): Map<string, string> {
-  for (const { address } of addressBook) parseHostPort(address)
-  return new Map(addressBook.map((entry) => [seatName(entry), entry.address]))
 }
 
 function isSame(a: Seat, b: Seat): boolean {

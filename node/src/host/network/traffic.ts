@@ -9,7 +9,7 @@ export interface PurposeTraffic {
   bytesSent: number
   framesReceived: number
   bytesReceived: number
-  /** Frames that found their queue full, theirs or an older one's place. */
+  /** Frames that found their queue full, made way for a newer one, or whose link was closed. */
   framesDropped: number
   /** Frames that the link shaper dropped. */
   framesShaped: number
