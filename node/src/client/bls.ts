@@ -2,13 +2,17 @@ import blst from '@chainsafe/blst'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { BLS_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 
-/** Most keys that a cache holds: all seats of the largest testnet. */
-export const KEYS_CACHED_MAX = 4_096
+/**
+ * Most decoded keys that a verifier holds. Each takes about 330 bytes, half of them native memory:
+ * 14 MB for the 41,440 seats of 112 x 370, 22 MB at this bound. A full cache keeps what it has,
+ * the own committee among it: shards take turns, so each key that left would be needed again first.
+ */
+const KEYS_CACHED_MAX = 65_536
 
 /**
  * BLS12-381 with public keys in G1 (min-pk) over blst, ciphersuite
- * BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_: plain sums of keys are safe because the genesis
- * takes a key only with its proof of possession.
+ * BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_: plain sums of keys are safe because a key
+ * counts only with its proof of possession (`parseGenesis`, `ProvenKeys`).
  */
 export class BlsVerifier {
   /**
@@ -37,8 +41,6 @@ export class BlsVerifier {
     const known = this.#keys.get(blsKey)
     if (known !== undefined) return known
     const key = publicKeyOf(blsKey)
-    // Keys come from committees; the bound only guards against a caller that passes strangers'
-    // keys.
     if (this.#keys.size < KEYS_CACHED_MAX) this.#keys.set(blsKey, key)
     return key
   }

@@ -47,7 +47,7 @@ export type Proved<Fact> = { readonly kind: 'proved'; readonly header: BlockHead
 
 /**
  * Fetches the genesis with that hash. The result holds for all shards and epochs: keep it. Proofs
- * of possession are not checked: no validator starts with a genesis in which one is wrong.
+ * of possession are not checked: no validator starts with a wrong one in its own committee.
  * @throws RpcCallError when the validator is unreachable, as all functions here.
  */
 export function fetchTrust(

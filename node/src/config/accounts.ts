@@ -1,5 +1,5 @@
-import { createHash, hash } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
+import { hash } from 'node:crypto'
+import { open, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
   mustHold,
@@ -9,10 +9,12 @@ import {
   type Hash,
 } from '@shardnet/protocol/primitives'
 import { slotRangeOf, ADDRESS_BYTES, addressOf } from '@shardnet/protocol/wire'
+import { createDomainHasher } from './domain-hasher.ts'
 import { writeFileDurably } from './files.ts'
 import { ConfigError } from './problems.ts'
 
 const ACCOUNT_DOMAIN = asciiBytes('shardnet/account/v1')
+const TABLE_DOMAIN = 'shardnet/accounts/v1'
 const SEED_BYTES = 32
 const KEY_BYTES = 32
 
@@ -77,17 +79,9 @@ export function deriveAccountTable(plan: AccountPlan, deriveKeys: KeyDeriver): U
   return table
 }
 
-/**
- * What a genesis names its table by: `domainHash('shardnet/accounts/v1', table)`, by Node, which is
- * ten times as fast for megabytes.
- */
+/** What a genesis names its table by: `domainHash('shardnet/accounts/v1', table)`. */
 export function accountTableHashOf(table: Uint8Array): Hash {
-  const tag = asciiBytes('shardnet/accounts/v1')
-  return createHash('sha256')
-    .update(Uint8Array.of(tag.length))
-    .update(tag)
-    .update(table)
-    .digest('hex') as Hash
+  return createDomainHasher(TABLE_DOMAIN).update(table).digest('hex') as Hash
 }
 
 /** One shard's rows of the table, as the ledger takes them: a view, not a copy. */
@@ -149,13 +143,13 @@ async function readCached(folder: string, pointer: string): Promise<CachedAccoun
   return { file, hash: tableHash, table }
 }
 
-async function readIfThere(file: string): Promise<Uint8Array | null> {
-  try {
-    return await readFile(file)
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null
-    throw error
-  }
+function readIfThere(file: string): Promise<Uint8Array | null> {
+  return readFile(file).catch(nullIfMissing)
+}
+
+function nullIfMissing(error: unknown): null {
+  if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null
+  throw error
 }
 
 /**
@@ -164,13 +158,54 @@ async function readIfThere(file: string): Promise<Uint8Array | null> {
  */
 export async function loadAccountTable(file: string, expected: string): Promise<Uint8Array> {
   const table = await readIfThere(file)
-  if (table === null)
-    throw new ConfigError(file, [{ path: '', expected: 'the table of accounts', got: 'no file' }])
-  const found = accountTableHashOf(table)
-  if (found !== expected) {
-    throw new ConfigError(file, [
-      { path: '', expected: `the table with hash ${expected}`, got: `hash ${found}` },
-    ])
-  }
+  if (table === null) throw missingTable(file)
+  checkTableHash(file, accountTableHashOf(table), expected)
   return table
+}
+
+const READ_BYTES = 1_048_576
+
+/**
+ * As `loadAccountTable`, but only one shard's rows are kept: the table of 112 shards has 72 MB.
+ * @throws ConfigError when it is another table, or a damaged one.
+ */
+export async function loadShardAccounts(
+  file: string,
+  { perShard, tableHash }: { readonly perShard: number; readonly tableHash: string },
+  shard: number,
+): Promise<Uint8Array> {
+  const handle = await open(file).catch(nullIfMissing)
+  if (handle === null) throw missingTable(file)
+  const rows = new Uint8Array(perShard * ACCOUNT_ROW_BYTES)
+  const first = shard * rows.length
+  const buffer = new Uint8Array(READ_BYTES)
+  const hashing = createDomainHasher(TABLE_DOMAIN)
+  let filled = 0
+  try {
+    for (let at = 0; ;) {
+      const { bytesRead } = await handle.read(buffer, 0, buffer.length, at)
+      if (bytesRead === 0) break
+      const piece = buffer.subarray(0, bytesRead)
+      hashing.update(piece)
+      const own = piece.subarray(Math.max(0, first - at), Math.max(0, first + rows.length - at))
+      rows.set(own, filled)
+      filled += own.length
+      at += bytesRead
+    }
+  } finally {
+    await handle.close()
+  }
+  checkTableHash(file, hashing.digest('hex'), tableHash)
+  return rows.subarray(0, filled)
+}
+
+function missingTable(file: string): ConfigError {
+  return new ConfigError(file, [{ path: '', expected: 'the table of accounts', got: 'no file' }])
+}
+
+function checkTableHash(file: string, found: string, expected: string): void {
+  if (found === expected) return
+  throw new ConfigError(file, [
+    { path: '', expected: `the table with hash ${expected}`, got: `hash ${found}` },
+  ])
 }

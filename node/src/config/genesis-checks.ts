@@ -1,22 +1,24 @@
 import { z } from 'zod'
 import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
-import { GenesisCommittee, GenesisDocument, type Genesis } from './genesis-document.ts'
+import { GenesisCommittee, GenesisDocument } from './genesis-document.ts'
 import { areAllPossessionsProven, isPossessionProven } from './possession.ts'
 import { textOf, type Problem } from './problems.ts'
 import { contradictionsOf } from './protocol-parameters.ts'
 
 const Committees = z.array(GenesisCommittee)
 type Committees = z.infer<typeof Committees>
+const KEY_FIELDS = ['blsKey', 'peerKey'] as const
 
 /**
  * What the fields of a genesis say against each other. Each rule runs as soon as the fields that it
  * reads have their shape, so that one wrong field does not hide the others.
+ * @param shaped the document's committees, where the caller has found their shape in order.
  */
-export function genesisProblems(document: unknown): Problem[] {
+export function genesisProblems(document: unknown, shaped?: Committees): Problem[] {
   if (typeof document !== 'object' || document === null) return []
   const fields = document as Readonly<Record<string, unknown>>
   const shape = GenesisDocument.unwrap().shape
-  const committees = Committees.safeParse(fields['committees'])
+  const committees = shaped ?? Committees.safeParse(fields['committees']).data
   const shards = shape.shards.safeParse(fields['shards'])
   const accounts = shape.accounts.safeParse(fields['accounts'])
   const seats = shape.validatorsPerShard.safeParse(fields['validatorsPerShard'])
@@ -24,10 +26,10 @@ export function genesisProblems(document: unknown): Problem[] {
   if (shards.success && accounts.success) {
     problems.push(...supplyProblems(shards.data, accounts.data.perShard, accounts.data.balance))
   }
-  if (committees.success) {
-    problems.push(...repeatedKeys(committees.data))
-    if (shards.success) problems.push(...shardProblems(committees.data, shards.data))
-    if (seats.success) problems.push(...seatProblems(committees.data, seats.data))
+  if (committees !== undefined) {
+    problems.push(...repeatedKeys(committees))
+    if (shards.success) problems.push(...shardProblems(committees, shards.data))
+    if (seats.success) problems.push(...seatProblems(committees, seats.data))
   }
   return problems
 }
@@ -78,27 +80,40 @@ function seatProblems(committees: Committees, validatorsPerShard: number): Probl
  */
 function repeatedKeys(committees: Committees): Problem[] {
   const problems: Problem[] = []
-  const seen = new Map<string, string>()
+  // The two kinds of keys differ in length, so one map holds both. It names no seat: a large
+  // network has 82,880 keys, and a text for each would take more memory than they do.
+  const seen = new Map<string, number>()
   for (const [index, { members }] of committees.entries()) {
     for (const [seat, member] of members.entries()) {
-      for (const field of ['blsKey', 'peerKey'] as const) {
-        const path = `committees[${index}].members[${seat}].${field}`
-        const first = seen.get(`${field} ${member[field]}`)
-        if (first === undefined) seen.set(`${field} ${member[field]}`, path)
-        else problems.push({ path, expected: 'a key of its own', got: `the key of ${first}` })
+      for (const field of KEY_FIELDS) {
+        const key = member[field]
+        const first = seen.get(key)
+        if (first === undefined) {
+          seen.set(key, index)
+          continue
+        }
+        const firstSeat = committees[first]?.members.findIndex((other) => other[field] === key)
+        problems.push({
+          path: `committees[${index}].members[${seat}].${field}`,
+          expected: 'a key of its own',
+          got: `the key of committees[${first}].members[${firstSeat}].${field}`,
+        })
       }
     }
   }
   return problems
 }
 
-/** Seats whose proof of possession does not hold. The genesis must have no other problem. */
-export function possessionProblems(genesis: Genesis, networkId: Hash): Problem[] {
-  const seats = genesis.committees.flatMap(({ members }, index) =>
+/**
+ * Seats of these committees whose proof of possession does not hold. Their genesis must have no
+ * other problem.
+ */
+export function possessionProblems(committees: Committees, networkId: Hash): Problem[] {
+  const seats = committees.flatMap(({ shard, members }) =>
     members.map((member, seat) => ({
       member,
       proof: bytesOfHex(member.proofOfPossession),
-      path: `committees[${index}].members[${seat}].proofOfPossession`,
+      path: `committees[${shard}].members[${seat}].proofOfPossession`,
     })),
   )
   if (areAllPossessionsProven(networkId, seats)) return []

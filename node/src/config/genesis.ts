@@ -1,18 +1,12 @@
 import { createHash, randomBytes } from 'node:crypto'
-import {
-  bytesOfHex,
-  hexOf,
-  ByteWriter,
-  domainHash,
-  type Hash,
-  must,
-} from '@shardnet/protocol/primitives'
+import { bytesOfHex, hexOf, ByteWriter, type Hash, must } from '@shardnet/protocol/primitives'
 import {
   BLS_KEY_BYTES,
   contextHashOf,
   committeeHashOf,
   type Committee,
 } from '@shardnet/protocol/wire'
+import { createDomainHasher } from './domain-hasher.ts'
 import { genesisProblems, possessionProblems } from './genesis-checks.ts'
 import {
   GenesisDocument,
@@ -35,16 +29,31 @@ const EARLIER_FORMATS = new Map<unknown, string>([
   [2, '2, from before deals'],
 ])
 
-/** The last genesis that was found in order, by the hash of its text. */
+/** The last genesis whose fields were in order, by the hash of its text. */
 let checked: { readonly textHash: string; readonly genesis: Genesis } | null = null
+const proven = new WeakSet<Genesis>()
 
 /**
  * Reads a genesis and believes nothing in it: every field, every contradiction, every proof of
- * possession is checked. The same text is checked once in a process: a pod reads it three times as
- * it starts, and with the committees of a hundred shards each check takes a minute.
+ * possession is checked. The same text is checked once in a process: with the committees of a
+ * hundred shards the proofs take a minute.
  * @throws ConfigError with all problems at once.
  */
 export function parseGenesis(text: string, source = 'genesis'): Genesis {
+  const genesis = parseUnprovenGenesis(text, source)
+  if (proven.has(genesis)) return genesis
+  const problems = possessionProblems(genesis.committees, networkIdOf(genesis))
+  if (problems.length > 0) throw new ConfigError(source, problems)
+  proven.add(genesis)
+  return genesis
+}
+
+/**
+ * As `parseGenesis`, without the proofs of possession: no sum of its BLS keys may be trusted before
+ * `ProvenKeys` has passed them. A pod reads the same text three times as it starts.
+ * @throws ConfigError with all problems at once.
+ */
+export function parseUnprovenGenesis(text: string, source = 'genesis'): Genesis {
   const textHash = createHash('sha256').update(text).digest('hex')
   if (checked?.textHash === textHash) return checked.genesis
   const document = parseJson(source, text)
@@ -55,9 +64,7 @@ export function parseGenesis(text: string, source = 'genesis'): Genesis {
   }
   const parsed = GenesisDocument.safeParse(document)
   const shapeProblems = parsed.success ? [] : problemsOf(parsed.error, document)
-  const problems = [...shapeProblems, ...genesisProblems(document)]
-  if (parsed.success && problems.length === 0)
-    problems.push(...possessionProblems(parsed.data, networkIdOf(parsed.data)))
+  const problems = [...shapeProblems, ...genesisProblems(document, parsed.data?.committees)]
   if (!parsed.success || problems.length > 0) throw new ConfigError(source, problems)
   checked = { textHash, genesis: parsed.data }
   return parsed.data
@@ -71,9 +78,7 @@ export function formatGenesis(genesis: Genesis): string {
 /** Hash of the genesis without its proofs, which sign it. */
 export function networkIdOf(genesis: Genesis): Hash {
   const seed = new TextEncoder().encode(genesis.seed)
-  const seatBytes = BLS_KEY_BYTES + PEER_KEY_BYTES
-  const committeeBytes = 4 + genesis.validatorsPerShard * seatBytes
-  const writer = new ByteWriter(256 + seed.length + genesis.shards * committeeBytes)
+  const writer = new ByteWriter(256 + seed.length)
   writer.u32(genesis.format).raw(bytesOfHex(genesis.instance)).sized(seed)
   writer.u16(genesis.shards).u16(genesis.validatorsPerShard)
   writeProtocol(writer, genesis.protocol)
@@ -81,13 +86,16 @@ export function networkIdOf(genesis: Genesis): Hash {
     .u32(genesis.accounts.perShard)
     .u64(balanceOf(genesis))
     .raw(bytesOfHex(genesis.accounts.tableHash))
-  writer.list(genesis.committees, (to, committee) => {
-    to.u16(committee.shard)
-    to.list(committee.members, (into, member) => {
-      into.raw(bytesOfHex(member.blsKey)).raw(bytesOfHex(member.peerKey))
+  const hasher = createDomainHasher('shardnet/genesis/v1')
+  hasher.update(writer.u16(genesis.committees.length).finish())
+  for (const { shard, members } of genesis.committees) {
+    const committee = new ByteWriter(4 + members.length * (BLS_KEY_BYTES + PEER_KEY_BYTES))
+    committee.u16(shard).list(members, (to, member) => {
+      to.raw(bytesOfHex(member.blsKey)).raw(bytesOfHex(member.peerKey))
     })
-  })
-  return domainHash('shardnet/genesis/v1', writer.finish())
+    hasher.update(committee.finish())
+  }
+  return hasher.digest('hex') as Hash
 }
 
 function writeProtocol(writer: ByteWriter, protocol: ProtocolParameters): void {

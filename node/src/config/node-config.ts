@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { DISK_BYTES_MIN } from './disk-budget.ts'
 import { readText } from './files.ts'
 import { ConfigError, parseJson, parseWith } from './problems.ts'
-import { Address, SeatNumber, ShardNumber } from './shapes.ts'
+import { Address, SeatNumber, ShardNumber, VALIDATORS_PER_SHARD_MAX } from './shapes.ts'
 
 const MEBIBYTE = 1_048_576
 const path = () => z.string().min(1)
@@ -111,14 +111,15 @@ export async function loadAddressBook(file: string): Promise<readonly PeerAddres
 /** As `loadAddressBook`, from text. */
 export function parseAddressBook(text: string, source = 'peers'): readonly PeerAddress[] {
   const { peers } = parseWith(source, AddressBook, parseJson(source, text))
-  const seen = new Map<string, number>()
+  const seen = new Map<number, number>()
   const problems = peers.flatMap(({ shard, validator }, index) => {
-    const seat = `validator ${validator} of shard ${shard}`
-    const first = seen.get(seat)
+    const number = shard * VALIDATORS_PER_SHARD_MAX + validator
+    const first = seen.get(number)
     if (first === undefined) {
-      seen.set(seat, index)
+      seen.set(number, index)
       return []
     }
+    const seat = `validator ${validator} of shard ${shard}`
     return [
       {
         path: `peers[${index}]`,

@@ -1,6 +1,6 @@
 import type { Hash } from '@shardnet/protocol/primitives'
-import { loadAccountTable } from './accounts.ts'
-import { networkIdOf, parseGenesis } from './genesis.ts'
+import { loadShardAccounts } from './accounts.ts'
+import { networkIdOf, parseUnprovenGenesis } from './genesis.ts'
 import type { Genesis } from './genesis-document.ts'
 import { readText } from './files.ts'
 import {
@@ -10,6 +10,7 @@ import {
   type PeerAddress,
 } from './node-config.ts'
 import { ConfigError, textOf, type Problem } from './problems.ts'
+import { ProvenKeys } from './proven-keys.ts'
 import { loadValidatorKeys, type ValidatorKeys } from './validator-keys.ts'
 import { diskBytesNeeded } from './disk-budget.ts'
 import { networkTagOf, slotRangeOf, type FormRules } from '@shardnet/protocol/wire'
@@ -17,10 +18,12 @@ import { networkTagOf, slotRangeOf, type FormRules } from '@shardnet/protocol/wi
 /** All that a validator process is told, read and checked against itself. */
 export interface NodeSetup {
   readonly config: NodeConfig
+  /** Its proofs of possession count as far as `provenKeys` has checked them. */
   readonly genesis: Genesis
+  readonly provenKeys: ProvenKeys
   readonly networkId: Hash
   readonly keys: ValidatorKeys
-  /** Rows (key, address) of all shards. */
+  /** Rows (key, address) of this validator's shard. */
   readonly accounts: Uint8Array
   readonly peers: readonly PeerAddress[]
 }
@@ -31,7 +34,7 @@ export interface NodeSetup {
  */
 export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
   const config = await loadNodeConfig(configFile)
-  const genesis = parseGenesis(await readText(config.genesisFile), config.genesisFile)
+  const genesis = parseUnprovenGenesis(await readText(config.genesisFile), config.genesisFile)
   const keys = await loadValidatorKeys(config.keyFile)
   const problems = [
     ...seatProblems(config, genesis),
@@ -39,12 +42,16 @@ export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
     ...budgetProblems(config, genesis),
   ]
   if (problems.length > 0) throw new ConfigError(configFile, problems)
+  const networkId = networkIdOf(genesis)
+  const provenKeys = new ProvenKeys(genesis, networkId, config.genesisFile)
+  provenKeys.checkAtStart(config.shard)
   return {
     config,
     genesis,
-    networkId: networkIdOf(genesis),
+    provenKeys,
+    networkId,
     keys,
-    accounts: await loadAccountTable(config.accountsFile, genesis.accounts.tableHash),
+    accounts: await loadShardAccounts(config.accountsFile, genesis.accounts, config.shard),
     peers: await loadAddressBook(config.peersFile),
   }
 }

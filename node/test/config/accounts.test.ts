@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { randomBytes } from 'node:crypto'
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,6 +15,7 @@ import {
   deriveAccountTable,
   ensureAccountTable,
   loadAccountTable,
+  loadShardAccounts,
 } from '../../src/config/accounts.ts'
 import { ConfigError } from '../../src/config/problems.ts'
 import { peerKeyOfSeed } from '../../src/config/validator-keys.ts'
@@ -119,4 +121,21 @@ test('a table is derived once, found again by its plan, and made anew when the c
   } finally {
     await rm(folder, { recursive: true })
   }
+})
+
+test('one shard’s rows are read across pieces of the file, and a damaged row of any shard is noticed', async (t) => {
+  const folder = await mkdtemp(join(tmpdir(), 'shardnet-accounts-'))
+  t.after(() => rm(folder, { recursive: true }))
+  const file = join(folder, 'accounts.bin')
+  const perShard = 20_000
+  const rows = new Uint8Array(randomBytes(3 * perShard * 64))
+  const accounts = { perShard, tableHash: accountTableHashOf(rows) }
+  await assert.rejects(loadShardAccounts(file, accounts, 0), /got no file/)
+  await writeFile(file, rows)
+  for (const shard of [0, 1, 2]) {
+    const own = await loadShardAccounts(file, accounts, shard)
+    assert.equal(Buffer.compare(own, accountsOfShard(rows, perShard, shard)), 0)
+  }
+  await writeFile(file, rows.fill(0, -64))
+  await assert.rejects(loadShardAccounts(file, accounts, 0), /the table with hash/)
 })

@@ -18,7 +18,7 @@ import { splitAddress } from '../../src/config/shapes.ts'
 import { saveValidatorKeys } from '../../src/config/validator-keys.ts'
 import { foundTestnet } from './found-testnet.ts'
 
-const table = new Uint8Array(2 * 10 * 64).fill(3)
+const table = Uint8Array.from({ length: 2 * 10 * 64 }, (_, index) => index % 251)
 const accounts = { perShard: 10, balance: '5', tableHash: accountTableHashOf(table) }
 const { genesis, keys } = foundTestnet({ accounts })
 
@@ -68,7 +68,7 @@ test('a validator finds all that its configuration names, beside it', async () =
     })
     assert.equal(setup.networkId, networkIdOf(genesis))
     assert.equal(setup.keys.blsKey, genesis.committees[1]?.members[2]?.blsKey)
-    assert.deepEqual(new Uint8Array(setup.accounts), table)
+    assert.deepEqual(setup.accounts, table.subarray(10 * 64))
     assert.deepEqual(setup.peers, [{ shard: 0, validator: 0, address: 'localhost:1' }])
   })
 })

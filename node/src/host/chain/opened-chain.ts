@@ -7,7 +7,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol/wire'
 import { balanceOf, committeesOf, GENESIS_EPOCH } from '../../config/genesis.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
-import { createCrypto } from '../crypto/crypto.ts'
+import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 import { freeBytesOf } from '../log/disk-capacity.ts'
 import { asLogError } from '../log/disk-error.ts'
@@ -24,9 +24,6 @@ import { tableHash } from '../table-hash.ts'
 import { ChainIndex } from './chain-index.ts'
 import { LogReplay } from './log-replay.ts'
 import { openState, type OpenedState } from './opened-state.ts'
-
-/** A row of the account table: key and address. */
-const ACCOUNT_ROW_BYTES = 64
 
 /** A validator's data folder, read to its end. The blocks above the ledger's height come first. */
 export interface OpenedChain extends OpenedState {
@@ -120,7 +117,7 @@ async function replayLog({ log, recovered }: OpenedLog, recovery: Recovery, fold
 }
 
 function replicaOptionsOf(
-  { config, genesis, networkId, keys }: NodeSetup,
+  { config, genesis, networkId, keys, provenKeys }: NodeSetup,
   genesisRoots: Roots,
 ): ReplicaOptions {
   return {
@@ -133,7 +130,7 @@ function replicaOptionsOf(
     batchBytesMax: genesis.protocol.batchBytesMax,
     timing: genesis.protocol,
     epochLimits: genesis.protocol,
-    crypto: createCrypto(keys),
+    crypto: withProvenKeys(createCrypto(keys), provenKeys),
   }
 }
 
@@ -149,8 +146,6 @@ function parametersOf({ config, genesis, networkId }: NodeSetup): LedgerParamete
 
 /** The ledger before the first block. */
 function createGenesisLedger(setup: NodeSetup): Ledger {
-  const { config, genesis, accounts } = setup
-  const bytes = genesis.accounts.perShard * ACCOUNT_ROW_BYTES
-  const rows = accounts.subarray(config.shard * bytes, (config.shard + 1) * bytes)
-  return Ledger.genesis(parametersOf(setup), rows, balanceOf(genesis), tableHash)
+  const { genesis, accounts } = setup
+  return Ledger.genesis(parametersOf(setup), accounts, balanceOf(genesis), tableHash)
 }

@@ -1,4 +1,5 @@
 import blst from '@chainsafe/blst'
+import type { ProvenKeys } from '../../config/proven-keys.ts'
 import type { ValidatorKeys } from '../../config/validator-keys.ts'
 import type { CryptoPort } from '@shardnet/protocol/primitives'
 import { aggregateSignatures, BlsVerifier } from '../../client/bls.ts'
@@ -19,6 +20,20 @@ function createCryptoVerifier(): CryptoVerifier {
       votes.verifyAggregate(blsKeys, preimage, signature),
     aggregate: aggregateSignatures,
     verifyPeer: (peerKey, message, signature) => peers.verifyPeer(peerKey, message, signature),
+  }
+}
+
+/**
+ * The same port, which adds up only keys whose proofs of possession hold.
+ * @throws ConfigError from `verifyAggregate` where one is wrong; that stops the validator.
+ */
+export function withProvenKeys(crypto: CryptoPort, provenKeys: ProvenKeys): CryptoPort {
+  return {
+    ...crypto,
+    verifyAggregate: (blsKeys, preimage, signature) => {
+      provenKeys.require(blsKeys)
+      return crypto.verifyAggregate(blsKeys, preimage, signature)
+    },
   }
 }
 

@@ -1,12 +1,13 @@
 import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { PEER_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
-import { KEYS_CACHED_MAX } from '../../client/bls.ts'
 
 /** DER in front of a raw ed25519 seed or key (RFC 8410), which is how node:crypto takes them. */
 const SEED_PREFIX = bytesOfHex('302e020100300506032b657004220420')
 const KEY_PREFIX = bytesOfHex('302a300506032b6570032100')
 const KEY_HEX = /^[0-9a-f]{64}$/
+/** Only members of the own committee sign with peer keys, and it has at most 512. */
+const KEYS_CACHED_MAX = 4_096
 
 /** Signs with the peer key of the given 32-byte seed. */
 export function createPeerSigner(seed: Uint8Array): (message: Uint8Array) => Uint8Array {

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { ensureAccountTable } from '../../config/accounts.ts'
 import { readText, writeFileDurably } from '../../config/files.ts'
-import { parseGenesis } from '../../config/genesis.ts'
+import { parseUnprovenGenesis } from '../../config/genesis.ts'
 import type { Genesis } from '../../config/genesis-document.ts'
 import { formatAddressBook, type NodeConfigInput } from '../../config/node-config.ts'
 import { ConfigError } from '../../config/problems.ts'
@@ -62,7 +62,8 @@ export async function setUpPod(
   places: PodPlaces = POD_PLACES,
 ): Promise<PodSetup> {
   const text = await genesisText(config, places)
-  const genesis = parseGenesis(text)
+  // The validator checks the proofs when it loads what is written here.
+  const genesis = parseUnprovenGenesis(text)
   const files = {
     config: join(places.run, 'node.json'),
     genesis: join(places.run, 'genesis.json'),

@@ -1,0 +1,71 @@
+import { must, type Hash } from '@shardnet/protocol/primitives'
+import { possessionProblems } from './genesis-checks.ts'
+import type { Genesis } from './genesis-document.ts'
+import { ConfigError } from './problems.ts'
+
+/** Up to this many seats a start checks all proofs: no more work than the largest committee. */
+const SEATS_AT_START_MAX = 512
+
+/**
+ * The BLS keys of a genesis whose proofs of possession hold, checked committee by committee and
+ * once each. A sum of keys is always of one committee, so that committee's proofs make it safe.
+ *
+ * A wrong proof throws and is never a verdict on a signature. Proofs are no part of the network id:
+ * the file of another validator may have the right one, and the two would disagree about a bundle.
+ */
+export class ProvenKeys {
+  readonly #genesis: Genesis
+  readonly #networkId: Hash
+  readonly #source: string
+  readonly #proven = new Set<string>()
+  readonly #failures = new Map<number, ConfigError>()
+
+  /** @param source names the genesis in errors. */
+  constructor(genesis: Genesis, networkId: Hash, source: string) {
+    this.#genesis = genesis
+    this.#networkId = networkId
+    this.#source = source
+  }
+
+  /** Keys that were proven so far. */
+  get size(): number {
+    return this.#proven.size
+  }
+
+  /**
+   * Checks the committee of a validator that starts, and in a small network all others too.
+   * @throws ConfigError when a proof is wrong.
+   */
+  checkAtStart(shard: number): void {
+    const { committees, shards, validatorsPerShard } = this.#genesis
+    const isSmall = shards * validatorsPerShard <= SEATS_AT_START_MAX
+    this.#check(committees.filter((committee) => isSmall || committee.shard === shard))
+  }
+
+  /**
+   * Checks the committee of each of these keys of the genesis, unless it is proven already.
+   * @throws ConfigError when a proof of such a committee is wrong.
+   */
+  require(blsKeys: readonly string[]): void {
+    for (const key of blsKeys) {
+      if (this.#proven.has(key)) continue
+      const committee = must(
+        this.#genesis.committees.find(({ members }) => members.some((one) => one.blsKey === key)),
+        'signers have a seat in the genesis',
+      )
+      const failure = this.#failures.get(committee.shard)
+      if (failure !== undefined) throw failure
+      this.#check([committee])
+    }
+  }
+
+  #check(committees: Genesis['committees']): void {
+    const problems = possessionProblems(committees, this.#networkId)
+    if (problems.length > 0) {
+      const failure = new ConfigError(this.#source, problems)
+      for (const { shard } of committees) this.#failures.set(shard, failure)
+      throw failure
+    }
+    for (const { members } of committees) for (const { blsKey } of members) this.#proven.add(blsKey)
+  }
+}
