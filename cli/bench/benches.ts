@@ -4,6 +4,7 @@ import { measureDeals } from './deals-bench.ts'
 import type { Figures } from './figures.ts'
 import { measureHalfLoad } from './half-load-bench.ts'
 import { measureGenerator } from './generator-bench.ts'
+import { measureLargeStart } from './large-start-bench.ts'
 import { measureMonitoring } from './monitoring-bench.ts'
 import { measureOutage } from './outage-bench.ts'
 import {
@@ -42,6 +43,7 @@ export type BenchName =
   | 'epoch-cost'
   | 'snapshot'
   | 'snapshot-cost'
+  | 'large-start'
   | 'monitoring'
 
 /** All benches, in the order in which they run. */
@@ -105,6 +107,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     needs: ['saturation'],
     isOnlyByName: true,
     measure: measureSnapshotCost,
+  },
+  'large-start': {
+    text: 'the start of one validator of 112 shards of 370; only by name',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureLargeStart,
   },
   monitoring: {
     text: 'dashboards, rules, scrapes; only by name, needs Prometheus or Go to build it',

@@ -246,6 +246,26 @@ export const figureDefinitions = {
     text: 'Requests and answers of a join of 10,000 accounts in epoch 1,000.',
   },
   joinEpoch1000Ms: { unit: 'CPU ms', text: 'That join, the fastest of three.' },
+  largeStartSeconds: {
+    unit: 'CPU s',
+    text: 'One validator of 112 shards of 370, from the start of its process until it listens.',
+    atMost: 3,
+  },
+  largeStartWallSeconds: { unit: 's', text: 'The same by the clock.' },
+  largeStartMegabytes: { unit: 'MB', text: 'Its resident memory (RSS) then.', atMost: 150 },
+  largeStartPeakMegabytes: { unit: 'MB', text: 'The most until then.' },
+  largeAloneMegabytes: {
+    unit: 'MB',
+    text: 'Its resident memory after 10 s of dialling 369 members that are down.',
+  },
+  committeeProofsMs: {
+    unit: 'CPU ms',
+    text: 'Checking the proofs of possession of a committee of 370, before its first certificate.',
+  },
+  foreignHandshakeMs: {
+    unit: 'CPU ms',
+    text: 'A first frame to a validator of another shard, with connection and handshake, both ends.',
+  },
   monitoringGenerationSeconds: {
     unit: 's',
     text: 'Making all dashboards, rules and alerts, from the start of the process to its end.',

@@ -37,6 +37,13 @@ export function machineMicroseconds(): number {
   return (ticks * 1_000_000) / TICKS_PER_SECOND
 }
 
+/** Resident memory (RSS) of a process in bytes, and the most that it has had. */
+export function residentBytesOf(pid: number): { readonly now: number; readonly peak: number } {
+  const status = readFileSync(`/proc/${pid}/status`, 'latin1')
+  const bytesOf = (field: RegExp): number => Number(field.exec(status)?.[1]) * 1_024
+  return { now: bytesOf(/^VmRSS:\s+(\d+) kB$/m), peak: bytesOf(/^VmHWM:\s+(\d+) kB$/m) }
+}
+
 /** Proportional memory of one process in bytes, and what of it can be told apart from outside. */
 export interface MemoryReading {
   readonly total: number
