@@ -51,6 +51,8 @@ type MessageBody =
   | { readonly kind: 'proposal'; readonly proposal: Proposal }
   | { readonly kind: 'vote'; readonly vote: Vote }
   | { readonly kind: 'certificate'; readonly certificate: Certificate }
+  /** A head's sum of the votes of its group: the form of a certificate, with fewer signers. */
+  | { readonly kind: 'partial'; readonly partial: Certificate }
   | { readonly kind: 'batch'; readonly signed: SignedBatchHeader; readonly body: Uint8Array }
   | {
       readonly kind: 'batchAck'
@@ -102,6 +104,7 @@ export function stamped(message: PeerMessage, epoch: number): PeerMessage {
 const STAMPED: ReadonlySet<PeerMessage['kind']> = new Set([
   'vote',
   'certificate',
+  'partial',
   'batchAck',
   'fetchCertificates',
   'certificates',
@@ -133,6 +136,7 @@ const TAGS = {
   epochOpen: 19,
   fetchState: 20,
   state: 21,
+  partial: 28,
 } as const satisfies Record<PeerMessage['kind'], number>
 
 const PEER_FORMAT_VERSION = 2
@@ -160,6 +164,8 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
       return writeVote(writer, message.vote)
     case 'certificate':
       return writeCertificate(writer, message.certificate)
+    case 'partial':
+      return writeCertificate(writer, message.partial)
     case 'batch':
       writeSignedBatchHeader(writer, message.signed)
       return void writer.sized(message.body)
@@ -219,6 +225,7 @@ const READERS = new Map<number, MessageReader>([
   [TAGS.proposal, (from) => ({ kind: 'proposal', proposal: readProposal(from) })],
   [TAGS.vote, (from) => ({ kind: 'vote', vote: readVote(from) })],
   [TAGS.certificate, (from) => ({ kind: 'certificate', certificate: readCertificate(from) })],
+  [TAGS.partial, (from) => ({ kind: 'partial', partial: readCertificate(from) })],
   [
     TAGS.batch,
     (from) => ({

@@ -72,6 +72,7 @@ export class Pace {
  */
 export function isOfBlock(input: Input): input is Extract<Input, { kind: 'message' }> {
   return (
-    input.kind === 'message' && ['proposal', 'vote', 'certificate'].includes(input.message.kind)
+    input.kind === 'message' &&
+    ['proposal', 'vote', 'partial', 'certificate'].includes(input.message.kind)
   )
 }

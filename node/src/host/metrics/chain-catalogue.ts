@@ -69,6 +69,7 @@ const consensus = {
         'epochOpen',
         'fetchState',
         'state',
+        'partial',
         'foreignImport',
         'undecodable',
       ],

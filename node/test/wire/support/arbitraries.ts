@@ -194,6 +194,7 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
       proposals: fc.array(proposal, { maxLength: 2 }),
       certificate,
     }),
+    partial: fc.record({ kind: fc.constant('partial'), partial: certificate }),
     fetchLink: fc.constant({ kind: 'fetchLink' }),
     link: fc.record({ kind: fc.constant('link'), link }),
     gone: fc.constant({ kind: 'gone' }),

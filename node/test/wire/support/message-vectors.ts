@@ -43,6 +43,14 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   { kind: 'epochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
   { kind: 'fetchState', bytes: fixedBytes('request', 12) },
   { kind: 'state', bytes: fixedBytes('answer', 40) },
+  {
+    kind: 'partial',
+    partial: {
+      ...certificates.prepare,
+      signers: Uint8Array.of(0b1000),
+      signature: voteSignature(3, 'prepare', 1, firstHash),
+    },
+  },
 ]
 
 /** docs/vectors/peer-message.json */
