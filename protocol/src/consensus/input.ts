@@ -5,9 +5,10 @@ import type { PeerMessage } from '../wire/peer-message.ts'
 
 /**
  * The replica's timers: the view's deadline, the re-send tick, the moment at which a proposer that
- * waited proposes, and the next part of a range of blocks under check.
+ * waited proposes, the next part of a range of blocks under check, and the next wait that ends in
+ * the tree of votes.
  */
-export type TimerName = 'view' | 'tick' | 'propose' | 'range'
+export type TimerName = 'view' | 'tick' | 'propose' | 'range' | 'tree'
 
 /**
  * Verdict on bytes that the host checked off the consensus thread: a pure function of the bytes and

@@ -12,6 +12,7 @@ import {
 } from '../wire/committee.ts'
 import { SKIPS_PER_PROPOSAL_MAX } from '../wire/proposal.ts'
 import type { Trust } from '../wire/check-commit.ts'
+import { fallbackMsOf, isTreeFaster } from './vote-tree.ts'
 
 /** Pace and deadlines; the genesis fixes them for a network. */
 export interface Timing {
@@ -59,6 +60,8 @@ export interface ReplicaOptions {
   readonly timing: Timing
   readonly epochLimits: EpochLimits
   readonly crypto: CryptoPort
+  /** For tests: votes take the tree, or do not, whatever size and delay. All members must agree. */
+  readonly hasTree?: boolean
 }
 
 /** The options with what follows from them in one epoch. */
@@ -69,6 +72,10 @@ export interface ReplicaParameters extends ReplicaOptions {
   readonly quorum: number
   /** True above `ALL_TO_ALL_SIZE_MAX` members. */
   readonly isLarge: boolean
+  /** Whether PREPARE and COMMIT go through heads. */
+  readonly hasTree: boolean
+  /** The most that the tree delays a vote, and what deadlines allow for it; 0 without a tree. */
+  readonly fallbackMs: number
   readonly context: Hash
   readonly genesisHash: Hash
   readonly base: BaseBlock
@@ -95,6 +102,8 @@ function deriveAnew(options: ReplicaOptions): ReplicaParameters {
     committeeHashOf(committee),
   )
   const genesisHash = genesisBlockHashOf(context, options.genesisRoots)
+  const { networkDelayMs, viewTimeoutMs } = options.timing
+  const hasTree = options.hasTree ?? isTreeFaster(size, networkDelayMs)
   return {
     ...options,
     committee,
@@ -102,6 +111,8 @@ function deriveAnew(options: ReplicaOptions): ReplicaParameters {
     faultyMax: faultyMaxOf(size),
     quorum: quorumOf(size),
     isLarge: size > ALL_TO_ALL_SIZE_MAX,
+    hasTree,
+    fallbackMs: hasTree ? fallbackMsOf(networkDelayMs, viewTimeoutMs) : 0,
     context,
     genesisHash,
     base: { hash: genesisHash, view: 0, height: 0, timeMs: 0, roots: options.genesisRoots },

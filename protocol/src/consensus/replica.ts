@@ -24,6 +24,7 @@ import { FetchBook } from './state/fetch-book.ts'
 import { type FinalBlock, FinalChain } from './state/final-chain.ts'
 import { ImportPool } from './state/import-pool.ts'
 import { Pacemaker } from './state/pacemaker.ts'
+import { PartialBook } from './state/partial-book.ts'
 import { SignatureChecks } from './state/signature-checks.ts'
 import { type AfterPersist, StepOutput } from './state/step-output.ts'
 import { TurnBook } from './state/turn-book.ts'
@@ -104,6 +105,10 @@ export class Replica {
 
   get votes(): BallotBox {
     return this.#epoch.votes
+  }
+
+  get partials(): PartialBook {
+    return this.#epoch.partials
   }
 
   get own(): OwnBallots {
@@ -246,6 +251,7 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     tree: new BlockTree(base, { ...genesisOrdering(size, committees.length), ...carried }),
     certificates: new CertificateStore(base),
     votes: new BallotBox(),
+    partials: new PartialBook(),
     own: new OwnBallots(),
     final: new FinalChain(base),
     batches: new BatchPool(),

@@ -18,11 +18,13 @@ import {
   onImportDurable,
   sendHeldImport,
 } from './rules/imports.ts'
+import { onPartial } from './rules/partials.ts'
 import { tryPrepare } from './rules/prepare.ts'
 import { knowsOfWork, tryPropose } from './rules/propose.ts'
 import { checkRange, onBlocks } from './rules/range-sync.ts'
 import { onProposal } from './rules/receive-proposal.ts'
 import { onViewDeadline } from './rules/skip.ts'
+import { onTreeTimer } from './rules/tree-up.ts'
 import { onOwnVoteDurable, onVote } from './rules/votes.ts'
 import type { BlockEntry } from './state/block-tree.ts'
 import { BYTES_PER_COST, NOTHING_NEW, readingCostOf } from './state/debts.ts'
@@ -65,6 +67,7 @@ function handle(replica: Replica, input: Input): void {
       if (input.name === 'view') return onViewDeadline(replica)
       if (input.name === 'tick') return onTick(replica)
       if (input.name === 'range') return checkRange(replica)
+      if (input.name === 'tree') return onTreeTimer(replica)
       replica.pacemaker.onProposalDue()
       return
     case 'paced':
@@ -143,6 +146,8 @@ function onMessage(replica: Replica, from: number, message: PeerMessage): string
       return onProposal(replica, from, message.proposal)
     case 'vote':
       return onVote(replica, from, message.vote)
+    case 'partial':
+      return onPartial(replica, from, message.partial)
     case 'certificate':
       return acceptCertificate(replica, message.certificate) ? null : 'badCertificate'
     case 'batch':

@@ -59,7 +59,7 @@ export function onTick(replica: Replica): void {
   announceAgain(replica)
   askForMissing(replica)
   const waitedMs = replica.nowMs - replica.pacemaker.enteredAtMs
-  if (waitedMs >= resendAfterMs(replica)) resend(replica)
+  if (waitedMs >= resendAfterMs(replica) + replica.parameters.fallbackMs) resend(replica)
   replica.pacemaker.countTick()
   replica.setTimer('tick', tickDelayOf(replica))
 }

@@ -3,9 +3,11 @@ import { bitmapOf, type Certificate, signersOf, type VoteKind } from '../../wire
 import { proposerOf } from '../../wire/committee.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+import { collectorsOf } from '../vote-tree.ts'
 import { isCertificateValid, isSumValid } from './check-signature.ts'
 import { endTurn, enterView } from './enter-view.ts'
 import { namesUnknownVote, noticeOwnSignature } from './sign.ts'
+import { sendDownTree } from './tree-down.ts'
 
 /**
  * Takes a certificate from a peer. Returns true when it is valid (or already known), false when it
@@ -92,6 +94,7 @@ export function adoptCertificate(replica: Replica, certificate: Certificate): vo
   // mutant: unlogged-certificate
   replica.log({ kind: 'certificate', certificate })
   if (kind !== 'prepare' && contradicts(replica, view)) return
+  if (replica.parameters.hasTree) sendDownTree(replica, certificate)
   endTurn(replica, view, kind === 'skip')
   if (kind === 'skip') {
     const proposer = proposerOf(view, replica.parameters.size)
@@ -123,6 +126,7 @@ function onCommitted(replica: Replica, certificate: Certificate): void {
   // Votes at or below the committed view are useless.
   replica.tree.closeViewsThrough(certificate.view)
   replica.votes.closeThrough(certificate.view)
+  replica.partials.closeThrough(certificate.view)
 }
 
 /**
@@ -146,24 +150,35 @@ export function tryCertify(replica: Replica, kind: VoteKind, view: number, value
     return
   }
   const bad = badSignersOf(replica, agreeing)
-  for (const signer of bad) {
-    replica.votes.refuse(signer, { view, kind })
-    const note = { kind: 'refused', from: signer, message: 'vote', code: 'badSignature' } as const
-    replica.emit({ kind: 'note', note })
-  }
+  for (const signer of bad) refuseVote(replica, signer, { view, kind })
   if (bad.length > 0) tryCertify(replica, kind, view, value)
 }
 
-type SignedVote = readonly [signer: number, vote: Vote]
+/** The member sent a bad signature: its vote of that round goes, and it becomes a suspect. */
+export function refuseVote(
+  replica: Replica,
+  from: number,
+  round: Pick<Vote, 'view' | 'kind'>,
+  message: 'vote' | 'partial' = 'vote',
+): void {
+  replica.votes.refuse(from, round)
+  replica.emit({ kind: 'note', note: { kind: 'refused', from, message, code: 'badSignature' } })
+}
+
+/** A member's vote, or a head's partial. */
+export type Summand = readonly [sender: number, vote: Vote | Certificate]
 
 /** The aggregate of the votes; null when one of the signatures cannot be parsed. */
-function sumOf(replica: Replica, votes: readonly SignedVote[]): Certificate | null {
+export function sumOf(replica: Replica, votes: readonly Summand[]): Certificate | null {
   const { crypto, size } = replica.parameters
   const signature = crypto.aggregate(votes.map(([, vote]) => vote.signature))
   const [first] = votes
   if (signature === null || first === undefined) return null
   const { kind, view, value } = first[1]
-  const signers = votes.map(([signer]) => signer)
+  const signers: number[] = []
+  for (const [sender, vote] of votes)
+    if ('signers' in vote) signers.push(...signersOf(vote.signers))
+    else signers.push(sender)
   return { kind, view, value, signers: bitmapOf(signers, size), signature }
 }
 
@@ -171,7 +186,7 @@ function sumOf(replica: Replica, votes: readonly SignedVote[]): Certificate | nu
  * Finds the invalid votes of an invalid aggregate by halves: one invalid vote among n costs 2 log n
  * checks instead of n. Returns at least one.
  */
-function badSignersOf(replica: Replica, votes: readonly SignedVote[]): number[] {
+export function badSignersOf(replica: Replica, votes: readonly Summand[]): number[] {
   const [only] = votes
   if (votes.length === 1 && only !== undefined) return [only[0]]
   const middle = votes.length >> 1
@@ -202,9 +217,8 @@ function sendToNextProposer(replica: Replica, certificate: Certificate): void {
  * In a large committee the votes went to two collectors only; they owe everybody the certificate.
  */
 function shareAsCollector(replica: Replica, certificate: Certificate): void {
-  const { size, self, isLarge } = replica.parameters
-  if (!isLarge || certificate.kind === 'skip') return
-  const collectors = [proposerOf(certificate.view, size), proposerOf(certificate.view + 1, size)]
-  if (collectors.includes(self))
+  const { size, self, isLarge, hasTree } = replica.parameters
+  if (!isLarge || hasTree || certificate.kind === 'skip') return
+  if (collectorsOf(certificate.view, size).includes(self))
     replica.send('all', 'consensus', { kind: 'certificate', certificate })
 }

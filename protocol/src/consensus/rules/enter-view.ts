@@ -83,13 +83,13 @@ function viewTimeoutOf(replica: Replica): number {
   const { idleBlockIntervalMs } = parameters.timing
   const idleMs =
     turns.workSinceMs === null ? idleBlockIntervalMs : turns.workSinceMs - pacemaker.enteredAtMs
-  return Math.min(fullMs, turnMs + Math.min(idleMs, idleBlockIntervalMs))
+  return Math.min(fullMs, turnMs + Math.min(idleMs, idleBlockIntervalMs) + parameters.fallbackMs)
 }
 
 /** Four usual turns, at least the genesis timeout, doubled for each skip in a row. */
 function fullTimeoutOf({ parameters, turns, pacemaker }: Replica): number {
   const baseMs = Math.max(parameters.timing.viewTimeoutMs, USUAL_TURNS * (turns.usualMs ?? 0))
-  return baseMs * 2 ** Math.min(pacemaker.skipsInRow, SKIP_DOUBLINGS_MAX)
+  return baseMs * 2 ** Math.min(pacemaker.skipsInRow, SKIP_DOUBLINGS_MAX) + parameters.fallbackMs
 }
 
 /**

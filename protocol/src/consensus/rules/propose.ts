@@ -176,7 +176,10 @@ function chooseExecuted(
   )
   // mutant: slowest-height
   const ofQuorum = hints.sort((a, b) => b - a)[replica.parameters.quorum - 1] ?? 0
-  const height = Math.min(replica.execution.height, replica.tip.height, ofQuorum + leadMax)
+  // Partials carry no hints, which a head could falsify for its whole group. The parent's
+  // certificate proves as much: nobody prepares a block without the roots that it shows.
+  const known = Math.max(ofQuorum, replica.parameters.hasTree ? parent.executed.height : 0)
+  const height = Math.min(replica.execution.height, replica.tip.height, known + leadMax)
   const roots = replica.execution.roots.get(height)
   return height > parent.executed.height && roots !== undefined
     ? { height, roots }

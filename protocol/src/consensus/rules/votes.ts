@@ -1,11 +1,14 @@
-import { proposerOf } from '../../wire/committee.ts'
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+import { collectorsOf } from '../vote-tree.ts'
 import { answerBehind } from './anti-entropy.ts'
 import { tryCertify } from './certificate.ts'
 import { isVoteValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
+import { tryCertifyPartials } from './partials.ts'
+import { answerSingleVote } from './tree-down.ts'
+import { sendUpTree, trySumGroup } from './tree-up.ts'
 
 /**
  * Views behind the current one for which single votes are still collected; older views are served
@@ -17,14 +20,15 @@ const OLD_VIEWS = 8
 export function onOwnVoteDurable(replica: Replica, vote: Vote): void {
   if (vote.view <= replica.committedView) return
   replica.own.open(vote.view).onDurable(vote)
-  replica.send(recipientsOf(replica, vote), 'consensus', { kind: 'vote', vote })
+  if (replica.parameters.hasTree && vote.kind !== 'skip') sendUpTree(replica, vote)
+  else replica.send(recipientsOf(replica, vote), 'consensus', { kind: 'vote', vote })
   countVote(replica, replica.parameters.self, vote)
 }
 
 function recipientsOf(replica: Replica, vote: Vote): 'all' | number[] {
   const { size, self, isLarge } = replica.parameters
   if (!isLarge || vote.kind === 'skip') return 'all'
-  const collectors = new Set([proposerOf(vote.view, size), proposerOf(vote.view + 1, size)])
+  const collectors = new Set(collectorsOf(vote.view, size))
   collectors.delete(self)
   return [...collectors]
 }
@@ -34,7 +38,8 @@ function recipientsOf(replica: Replica, vote: Vote): 'all' | number[] {
  * Returns why it is refused, or null.
  */
 export function onVote(replica: Replica, from: number, vote: Vote): string | null {
-  const { size } = replica.parameters
+  const { size, hasTree } = replica.parameters
+  if (hasTree) answerSingleVote(replica, from, vote)
   replica.execution.hint(from, vote.executedHeight, replica.tip.height)
   const isBehind = vote.kind === 'skip' ? vote.view < replica.view : vote.view + 2 < replica.view
   if (isBehind || vote.view <= replica.committedView) {
@@ -55,6 +60,10 @@ function countVote(replica: Replica, from: number, vote: Vote): string | null {
   const other = excluded === null ? undefined : replica.votes.of(vote.view, excluded).get(from)
   if (other !== undefined) accuse(replica, from, other, vote)
   tryCertify(replica, vote.kind, vote.view, vote.value)
+  if (replica.parameters.hasTree) {
+    trySumGroup(replica, vote)
+    tryCertifyPartials(replica, vote)
+  }
   return null
 }
 

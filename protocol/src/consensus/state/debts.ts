@@ -23,6 +23,7 @@ const DEBT_MAX = 200
  * it takes to send it.
  */
 export function readingCostOf(message: PeerMessage): number {
+  if (message.kind === 'partial') return 1
   if (message.kind === 'blocks') return message.proposals.length
   if (message.kind === 'import') return message.bundle.messages.length / BYTES_PER_COST
   if (message.kind !== 'proposal') return 0

@@ -1,0 +1,35 @@
+import type { Certificate } from '../../wire/certificate.ts'
+import type { Vote } from '../../wire/peer-message.ts'
+import type { Replica } from '../replica.ts'
+import { collectorsOf, groupOf, headOf, headsOf } from '../vote-tree.ts'
+
+/**
+ * A certificate that is new here goes down the tree: from a collector to the other one, the heads
+ * and whoever sent it a single vote, and from a head to its group.
+ */
+export function sendDownTree(replica: Replica, certificate: Certificate): void {
+  const { self, size } = replica.parameters
+  const { kind, view } = certificate
+  const head = headOf(self, view, size)
+  if (kind === 'skip' || (head !== null && head !== self)) return
+  const below = new Set(
+    head === self
+      ? groupOf(self, view, size)
+      : [
+          ...collectorsOf(view, size),
+          ...headsOf(view, size),
+          ...replica.votes.of(view, kind).keys(),
+        ],
+  )
+  below.delete(self)
+  replica.send([...below], 'consensus', { kind: 'certificate', certificate })
+}
+
+/** A member that sends its vote to a collector itself gets no certificate from its head. */
+export function answerSingleVote(replica: Replica, from: number, { kind, view }: Vote): void {
+  const { self, size } = replica.parameters
+  if (kind === 'skip' || headOf(self, view, size) !== null) return
+  const certificate = replica.certificates.of(kind).get(view)
+  if (certificate !== undefined)
+    replica.send([from], 'consensus', { kind: 'certificate', certificate })
+}
