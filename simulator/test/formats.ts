@@ -41,7 +41,7 @@ interface Format {
 
 /** Enough of each kind to splice, few enough to stay in the processor's cache. */
 const PER_KIND = 40
-const MESSAGE_KINDS = 21
+const MESSAGE_KINDS = 22
 const EVENT_PARTS = ['batches', 'credits', 'reads', 'decisions']
 const SEEDS_MAX = 300
 
@@ -110,7 +110,8 @@ function heard(): { messages: PeerMessage[]; events: Uint8Array[] } {
   for (let seed = 1; !hasAll(); seed++) {
     assert.ok(seed <= SEEDS_MAX, [...messages.keys(), ...events.keys()].join())
     const plan = drawWorldPlan(seed, { kind: 'liveness', shards: 2, size: 4, heightsAim: 30 })
-    const world = createWorld({ ...plan, liars: seed % 2 === 0 ? 'twins' : 'none' })
+    const liars = seed % 2 === 0 ? 'twins' : 'none'
+    const world = createWorld({ ...plan, liars, hasTree: seed === 1 })
     const send = world.send.bind(world)
     world.send = (from, to, frame) => {
       const decoded = frame.decode()

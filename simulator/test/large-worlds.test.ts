@@ -5,13 +5,15 @@ import { World } from '../src/world/world.ts'
 
 const SHAPES = [
   { shards: 1, size: 20, dropRate: 0.3 },
+  { shards: 1, size: 20, dropRate: 0.1, hasTree: true },
   { shards: 1, size: 40, dropRate: 0.1 },
   { shards: 2, size: 17, dropRate: 0.1 },
   { shards: 9, size: 4, dropRate: 0.1 },
 ]
 
 for (const { dropRate, ...shape } of SHAPES) {
-  test(`${shape.shards} x ${shape.size} validators order all that they acknowledged under loss`, () => {
+  const validators = `${shape.shards} x ${shape.size} validators${shape.hasTree ? ' in a tree' : ''}`
+  test(`${validators} order all that they acknowledged under loss`, () => {
     const changes = { kind: 'liveness', liars: 'none', heightsAim: 10, isFrozen: false } as const
     const plan = drawWorldPlan(7, { ...changes, ...shape })
     const { violation, faults, acknowledged } = new World({

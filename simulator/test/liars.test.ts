@@ -68,6 +68,19 @@ test('forgers change every field of every message, and nobody honest breaks, is 
   assert.deepEqual(missed().sort(), [])
 })
 
+test('forgers change every field of a partial, and neither they nor twins break a tree', () => {
+  const forged = new Set<string>()
+  for (let seed = 1; seed <= 8; seed++) {
+    const liars = seed % 4 === 0 ? 'twins' : 'forgers'
+    const plan = drawWorldPlan(seed, { shards: 1, size: 7, heightsAim: 15, hasTree: true, liars })
+    const { violation, faults } = createWorld({ ...plan, isCrowded: false }).run()
+    assert.equal(violation, null, `seed ${seed}: ${violation?.invariant} ${violation?.message}`)
+    for (const name of Object.keys(faults)) forged.add(name)
+  }
+  const fields = ['kind', 'view', 'value', 'signers', 'signature'].map((name) => `partial.${name}`)
+  for (const field of [...fields, 'epoch']) assert(forged.has(`forged: partial.${field}`), field)
+})
+
 test('twins among the validators of ordinary worlds break nothing either', () => {
   for (let seed = 1; seed <= 10; seed++)
     assert.equal(worldOf(seed, 'twins').run().violation, null, `seed ${seed}`)

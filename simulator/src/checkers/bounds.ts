@@ -43,6 +43,7 @@ function sizesOf(replica: Replica): readonly (readonly [string, number, number])
     shards * (BUNDLES_PER_SOURCE + 2 * size) + (openBlocks + openViews) * BUNDLES_PER_BLOCK
   return [
     ['views of votes', replica.votes.size, views],
+    ['views of partials', replica.partials.size, 2 * Math.ceil(views / size) + 2],
     ['views of proposals', replica.tree.ofView.size, views],
     ['blocks', replica.blocks.size, BLOCKS_KEPT + BLOCKS_PER_ANSWER + openBlocks + views],
     ['batches', replica.batches.size, ownBatches * (2 + openBlocks + openViews)],

@@ -87,6 +87,9 @@ export class SignatureTap {
       }
       case 'certificate':
         return this.#show(seat, message.certificate)
+      case 'partial':
+        // A head's own vote is in each of its partials.
+        return this.#say(seat, message.partial.kind, message.partial.view, message.partial.value)
       case 'certificates':
         for (const certificate of message.certificates) this.#show(seat, certificate)
         return

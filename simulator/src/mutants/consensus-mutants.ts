@@ -68,6 +68,15 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     edits: { 'imports-of-all': ['.quorum', '.size'] },
   },
   {
+    name: 'overlapping partials summed',
+    changes: { kind: 'safety', liars: 'none', shards: 1, size: 7, hasTree: true },
+    edits: {
+      'overlapping-partials-1': ['!summed.has(signer)', 'signer >= 0'],
+      // The check of the sum is the second guard; without liars it refuses nothing else.
+      'overlapping-partials-2': ['isCertificateValid(replica, certificate)', 'true'],
+    },
+  },
+  {
     name: 'one signer counted twice',
     edits: {
       'double-signer-1':

@@ -34,6 +34,8 @@ function describeFields(message: PeerMessage): string {
       return `${message.vote.kind} view ${message.vote.view} ${short(message.vote.value)}`
     case 'certificate':
       return describeCertificate(message.certificate)
+    case 'partial':
+      return `partial of a ${describeCertificate(message.partial)}`
     case 'batch': {
       const { author, sequence } = message.signed.header
       return `batch ${author}/${sequence} ${short(batchDigestOf(message.signed.header))}`

@@ -89,6 +89,7 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
     batchBytesMax,
     timing,
     epochLimits: plan.epochs,
+    ...(plan.hasTree === undefined ? {} : { hasTree: plan.hasTree }),
     crypto: mustFind(crypto[shard]?.[validator]),
   })
   const forms = committees.map((_, shard) => formRulesOf(networkId, shard, shards))

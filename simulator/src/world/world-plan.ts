@@ -18,6 +18,8 @@ export interface WorldPlan {
   readonly shards: number
   /** Validators of each shard. */
   readonly size: number
+  /** Votes take the tree, which so few members would not choose. */
+  readonly hasTree?: boolean
   readonly timing: Timing
   readonly epochs: EpochPlan
   readonly accountsPerShard: number
@@ -90,6 +92,7 @@ export interface PlanChanges {
   readonly isFrozen?: boolean
   readonly shards?: number
   readonly size?: number
+  readonly hasTree?: boolean
   readonly heightsAim?: number
   readonly accountsPerShard?: number
   readonly isDecodingApart?: boolean
@@ -127,6 +130,8 @@ const LARGE_SHAPES = [
   { shards: 2, size: 17 },
   { shards: 9, size: 4 },
   { shards: 1, size: 40, isCrowded: false },
+  { shards: 1, size: 20, hasTree: true, isCrowded: false },
+  { shards: 2, size: 17, hasTree: true, isCrowded: false },
 ]
 const LARGE_ONE_IN = 100
 
