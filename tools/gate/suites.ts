@@ -124,7 +124,10 @@ const ROOMS_OF_TESTS: Record<(typeof longTests)[number]['name'], readonly string
     'node operator',
   ),
   'loads in real time': allBut('native protocol node load-generator tools', 'load-generator'),
-  'tests of the simulator': allBut('native protocol node simulator tools', 'simulator'),
+  'tests of the simulator': allBut(
+    'native protocol node load-generator simulator tools',
+    'simulator',
+  ),
   'signatures against a second implementation': allBut('native protocol node tools', 'node'),
   'verdicts over many seeds': allBut('protocol node load-generator tools', 'load-generator'),
 }
