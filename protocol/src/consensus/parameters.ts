@@ -62,6 +62,11 @@ export interface ReplicaOptions {
   readonly crypto: CryptoPort
   /** For tests: votes take the tree, or do not, whatever size and delay. All members must agree. */
   readonly hasTree?: boolean
+  /**
+   * For thousands of honest replicas in one process, never for a validator: the replica remembers
+   * few verdicts on signatures and few delivered blocks, and does not charge bundles to senders.
+   */
+  readonly isLean?: boolean
 }
 
 /** The options with what follows from them in one epoch. */
@@ -154,6 +159,7 @@ export const CLOCK_AHEAD_MAX_MS = 60_000
 export const RECENT_HEIGHTS = 4096
 /** Delivered blocks that stay in the block tree, for peers a little behind. */
 export const RECENT_BLOCKS = 64
+export const RECENT_BLOCKS_OF_LEAN = 4
 /** A gap above this is closed by ranges of blocks instead of parent by parent. */
 export const RANGE_SYNC_GAP = 4
 /** Bytes of batches and imports that an honest proposer names in one block. */

@@ -58,7 +58,7 @@ export class Replica {
   readonly output = new StepOutput()
 
   constructor(options: ReplicaOptions) {
-    this.checks = new SignatureChecks(options.crypto)
+    this.checks = new SignatureChecks(options.crypto, options.isLean === true)
     const parameters = { ...deriveParameters(options), crypto: this.checks }
     this.#epoch = createEpochParts(parameters, {})
     this.debts = new Debts(parameters.size)

@@ -1,5 +1,6 @@
 import { rootOfPath, merkleDepthOf } from '../ledger/merkle.ts'
 import { decodeWith, type ByteReader } from '../primitives/byte-reader.ts'
+import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { shardOfKey } from '../wire/committee.ts'
 import {
@@ -37,19 +38,43 @@ export type BundleVerdict =
   | { readonly kind: 'valid'; readonly digest: Hash }
   | { readonly kind: 'invalid'; readonly code: BundleRejection }
 
+/** A bundle was valid in this context, with a signature that held against these. */
+interface Proved extends Omit<BundleContext, 'verifyAggregate'> {
+  readonly signed: Parameters<Trust['verifyAggregate']>
+  readonly verdict: BundleVerdict
+}
+
+/**
+ * A bundle does not change, and replicas of one process may all get the same one. They share its
+ * hashes; each checks the signature with its own port, which counts what that costs.
+ */
+const proved = new WeakMap<ImportBundle, Proved>()
+
 /**
  * The static check of a bundle: the same answer on every validator for ever. Whether it starts at
  * `inNext` is ordering's question. Who made the bundle up is found out before its messages are
  * hashed: 4,096 of them cost eight signatures.
  */
 export function checkImportBundle(bundle: ImportBundle, context: BundleContext): BundleVerdict {
+  const { networkId, committees, ourShard } = context
+  const known = proved.get(bundle)
+  const isSame =
+    known?.committees === committees && known.networkId === networkId && known.ourShard === ourShard
+  if (isSame && context.verifyAggregate(...known.signed)) return known.verdict
+  const asked: Proved['signed'][] = []
+  const verifyAggregate: Trust['verifyAggregate'] = (...signed) => {
+    asked.push(signed)
+    return context.verifyAggregate(...signed)
+  }
   const code =
     checkPlace(bundle, context) ??
-    checkCommitCertificate(bundle.header, bundle.certificate, context) ??
+    checkCommitCertificate(bundle.header, bundle.certificate, { ...context, verifyAggregate }) ??
     checkMessages(bundle, context)
-  return code === null
-    ? { kind: 'valid', digest: importDigestOf(bundle) }
-    : { kind: 'invalid', code }
+  if (code !== null) return { kind: 'invalid', code }
+  const verdict = { kind: 'valid', digest: importDigestOf(bundle) } as const
+  const signed = must(asked[0], 'a valid bundle has one signature')
+  proved.set(bundle, { networkId, committees, ourShard, signed, verdict })
+  return verdict
 }
 
 /** Between which shards, of which pair, and how many messages: a few hashes. */

@@ -134,7 +134,8 @@ export class Relay {
     const shards = committeeSizes.length
     this.#paceMs = shards > UNPACED_SHARDS_MAX ? shards * PACE_PER_SHARD_MS : 0
     const destinations = committeeSizes.keys().filter((destination) => destination !== shard)
-    const fresh = {
+    this.#routes = Array.from(destinations, (destination) => ({
+      destination,
       acknowledged: 0,
       sent: 0,
       attempt: 0,
@@ -145,8 +146,7 @@ export class Relay {
       repeatedMs: 0,
       awaited: 0,
       latestMs: 0,
-    }
-    this.#routes = Array.from(destinations, (destination) => ({ destination, ...fresh }))
+    }))
   }
 
   /**
@@ -160,14 +160,16 @@ export class Relay {
       return []
     const before = this.#exposed?.header ?? null
     this.#exposed = { header, certificate, pairs, sinceMs: this.#nowMs }
-    return this.#routes.flatMap((route) =>
-      before === null || this.#isDue(route, before, header) ? this.#sendNew(route) : [],
-    )
+    const orders: RelayOrder[] = []
+    for (const route of this.#routes)
+      if (before === null || this.#isDue(route, before, header))
+        orders.push(...this.#sendNew(route))
+    return orders
   }
 
   /** The destination took our messages below `inNext`, as our own chain has executed. */
   onAcknowledged(destination: number, inNext: number): void {
-    const route = this.#routes.find((each) => each.destination === destination)
+    const route = this.#routeTo(destination)
     if (route === undefined || inNext <= route.acknowledged) return
     route.acknowledged = inNext
     route.sent = Math.max(route.sent, inNext)
@@ -185,7 +187,7 @@ export class Relay {
    */
   onRepeated(source: number, nowMs: number): RelayOrder[] {
     this.#nowMs = Math.max(this.#nowMs, nowMs)
-    const route = this.#routes.find((each) => each.destination === source)
+    const route = this.#routeTo(source)
     const pair = route === undefined ? null : this.#pairOf(route)
     if (route === undefined || pair === null) return []
     if (this.#nowMs < route.repeatedMs + this.#parameters.acknowledgeMs) return []
@@ -200,10 +202,18 @@ export class Relay {
       return this.#routes.flatMap((route) => [...this.#resend(route), ...this.#acknowledge(route)])
     // The next block of an idle shard may be minutes away, and all senders hold the same last one.
     const isQuiet = this.#nowMs >= (this.#exposed?.sinceMs ?? 0) + 2 * this.#paceMs
-    return this.#routes.flatMap((route) => [
-      ...this.#resend(route),
-      ...(isQuiet ? this.#sendNew(route) : []),
-    ])
+    const orders: RelayOrder[] = []
+    for (const route of this.#routes) {
+      if (this.#nowMs >= route.deadlineMs) orders.push(...this.#resend(route))
+      if (isQuiet) orders.push(...this.#sendNew(route))
+    }
+    return orders
+  }
+
+  #routeTo(destination: number): Route | undefined {
+    const { shard } = this.#parameters
+    if (destination === shard) return undefined
+    return this.#routes[destination < shard ? destination : destination - 1]
   }
 
   /**

@@ -1,4 +1,5 @@
 export { EventQueue } from './event-queue.ts'
+export { MemoryLog } from './memory-log.ts'
 export { MemoryReplica } from './memory-replica.ts'
 export {
   createBareStandInCrypto,

@@ -39,6 +39,14 @@ export class MemoryLog {
     }
   }
 
+  /** Nobody will ask any more for the batches and bundles that this block names. */
+  forgetBodiesOf(hash: Hash): void {
+    const message = this.#messages.get(hash)
+    if (message?.kind !== 'proposal') return
+    const { batches, imports } = message.proposal.body
+    for (const { digest } of [...batches, ...imports]) this.#messages.delete(digest)
+  }
+
   /** The answer to a peer; null when it is not here. */
   answer(request: ServeRequest): PeerMessage | null {
     if (request.kind === 'link') return this.#links.get(request.epoch) ?? null

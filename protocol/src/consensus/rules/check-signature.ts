@@ -1,7 +1,27 @@
 import { must } from '../../primitives/errors.ts'
 import { type Certificate, signersOf, votePreimage } from '../../wire/certificate.ts'
+import type { Hash } from '../../primitives/hash.ts'
+import type { Committee } from '../../wire/committee.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+
+/** What a certificate's signature has to be held against in one context. */
+interface Statement {
+  readonly committee: Committee
+  readonly context: Hash
+  readonly keys: readonly string[]
+  readonly preimage: Uint8Array
+}
+
+/** A certificate does not change, and replicas of one process may all get the same one. */
+const signersOfCertificate = new WeakMap<Certificate, readonly number[]>()
+const statements = new WeakMap<Certificate, Statement>()
+
+function signersIn(certificate: Certificate): readonly number[] {
+  const signers = signersOfCertificate.get(certificate) ?? signersOf(certificate.signers)
+  signersOfCertificate.set(certificate, signers)
+  return signers
+}
 
 /**
  * n - f distinct members, no bit outside the committee, one aggregate signature over exactly this
@@ -11,7 +31,7 @@ export function isCertificateValid(replica: Replica, certificate: Certificate): 
   const { size, quorum } = replica.parameters
   if (certificate.signers.length !== Math.ceil(size / 8)) return false
   // mutant: double-signer-2
-  const signers = signersOf(certificate.signers)
+  const signers = signersIn(certificate)
   // mutant: foreign-signers
   if (signers.length < quorum || (signers.at(-1) ?? size) >= size) return false
   return isSumValid(replica, certificate)
@@ -20,11 +40,15 @@ export function isCertificateValid(replica: Replica, certificate: Certificate): 
 /** The same for any number of members: what some of the votes come to. */
 export function isSumValid(replica: Replica, certificate: Certificate): boolean {
   const { committee, context, crypto } = replica.parameters
-  const keys = signersOf(certificate.signers).map(
-    (signer) => must(committee.members[signer], 'signer is a member').blsKey,
-  )
-  const preimage = votePreimage(context, certificate.kind, certificate.view, certificate.value)
-  return crypto.verifyAggregate(keys, preimage, certificate.signature)
+  let statement = statements.get(certificate)
+  if (statement?.committee !== committee || statement.context !== context) {
+    const keys = signersIn(certificate).map(
+      (signer) => must(committee.members[signer], 'signer is a member').blsKey,
+    )
+    const preimage = votePreimage(context, certificate.kind, certificate.view, certificate.value)
+    statements.set(certificate, (statement = { committee, context, keys, preimage }))
+  }
+  return crypto.verifyAggregate(statement.keys, statement.preimage, certificate.signature)
 }
 
 /** Checks one vote alone: for evidence, and for members that once sent a bad one. */

@@ -12,14 +12,13 @@ export function tryCommitVotes(replica: Replica): void {
   if (!replica.canVote) return
   for (const certificate of preparedOf(replica)) {
     const entry = replica.blocks.get(certificate.value)
-    const holders = holdersOf(replica, certificate)
     if (!entry?.proposal) {
-      replica.fetches.want('proposal', certificate.value, holders)
+      replica.fetches.want('proposal', certificate.value, holdersOf(replica, certificate))
       continue
     }
     replica.logBlock(entry)
     if (missingOf(replica, entry.body).length > 0) {
-      wantMissing(replica, entry.body, holders)
+      wantMissing(replica, entry.body, holdersOf(replica, certificate))
       continue
     }
     castVote(replica, 'commit', certificate.view, certificate.value)
@@ -31,8 +30,10 @@ function preparedOf({ certificates, own, committedView }: Replica): readonly Cer
   const isOpen = ({ view }: Certificate) =>
     // mutant: old-vote-2, commit-after-skip-1
     view > committedView && !own.of(view)?.skip && !own.of(view)?.commit
-  const open = [...certificates.of('prepare').values()].filter(isOpen)
-  return open.sort((a, b) => a.view - b.view)
+  const open: Certificate[] = []
+  for (const certificate of certificates.of('prepare').values())
+    if (isOpen(certificate)) open.push(certificate)
+  return open.length > 1 ? open.sort((a, b) => a.view - b.view) : open
 }
 
 /**

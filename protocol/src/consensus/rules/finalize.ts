@@ -2,7 +2,7 @@ import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import { type BlockBody, blockHashOf } from '../../wire/block.ts'
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
-import { RANGE_SYNC_GAP, RECENT_BLOCKS } from '../parameters.ts'
+import { RANGE_SYNC_GAP, RECENT_BLOCKS, RECENT_BLOCKS_OF_LEAN } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
 import { missingOf, orderingOf, wantMissing } from './block-body.ts'
@@ -169,8 +169,9 @@ function deliver(replica: Replica, entry: BlockEntry): void {
 
 /** Keeps the last delivered blocks and every block that may still become final. */
 function forgetBlocks(replica: Replica): void {
-  const heightMin = replica.final.deliveredHeight - RECENT_BLOCKS
-  if (replica.blocks.size <= 2 * RECENT_BLOCKS) return
+  const recent = replica.parameters.isLean ? RECENT_BLOCKS_OF_LEAN : RECENT_BLOCKS
+  const heightMin = replica.final.deliveredHeight - recent
+  if (replica.blocks.size <= 2 * recent) return
   for (const [hash, entry] of [...replica.blocks]) {
     const isOld = entry.height < heightMin
     const isPassed = entry.view < replica.tip.view

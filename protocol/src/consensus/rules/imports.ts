@@ -107,12 +107,15 @@ function admissionFault(replica: Replica, range: ImportRange, payer: Payer): str
  * that names it, and we announce it to our shard.
  */
 function takeChecked(replica: Replica, bundle: ImportBundle, payer: Payer | null): string | null {
-  const { shard, self } = replica.parameters
-  const verdict = checkImportBundle(bundle, { ourShard: shard, ...trustOf(replica.parameters) })
+  const { shard, self, isLean } = replica.parameters
+  const { networkId, committees, verifyAggregate } = trustOf(replica.parameters)
+  const context = { ourShard: shard, networkId, committees, verifyAggregate }
+  const verdict = checkImportBundle(bundle, context)
   if (verdict.kind === 'invalid') return verdict.code
   const { digest } = verdict
-  const holders = new Set([self, ...replica.hints.holdersOf(digest)])
-  if (payer !== null) replica.imports.charge(importRangeOf(bundle), payer, replica.nowMs)
+  const others = replica.hints.holdersOf(digest)
+  const holders = others.length === 0 ? [self] : [...new Set([self, ...others])]
+  if (payer !== null && !isLean) replica.imports.charge(importRangeOf(bundle), payer, replica.nowMs)
   const entry = new ImportEntry(bundle, { payer, view: replica.view, holders })
   replica.imports.add(entry, finalOrdering(replica).inNext[entry.range.source] ?? 0)
   replica.fetches.settle(digest)
@@ -125,7 +128,7 @@ function takeChecked(replica: Replica, bundle: ImportBundle, payer: Payer | null
 /** A bundle of our own log: some block named it. */
 export function addLoggedImport(replica: Replica, bundle: ImportBundle): void {
   if (replica.imports.get(importDigestOf(bundle)) !== undefined) return
-  const holders = new Set([replica.parameters.self])
+  const holders = [replica.parameters.self]
   const entry = new ImportEntry(bundle, { payer: null, view: 0, holders })
   entry.onDurable()
   replica.imports.add(entry, 0)

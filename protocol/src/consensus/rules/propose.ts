@@ -1,6 +1,7 @@
 import { must } from '../../primitives/errors.ts'
 import { bytesOfHash } from '../../primitives/hash.ts'
 import {
+  BATCHES_PER_BLOCK_MAX,
   type BlockBody,
   blockHashOf,
   type BlockHeader,
@@ -198,6 +199,14 @@ function chooseBody(
   // mutant: executed-inbox-1
   const { imports, bytes } = chooseImports(replica, ordering)
   return { imports, batches: chooseBatches(replica, ordering, BLOCK_BYTES_AIM - bytes) }
+}
+
+/** True when an honest proposer could add no batch to this body, or no import. */
+export function isBodyFull({ batches, imports }: BlockBody): boolean {
+  const importBytes = imports.reduce((sum, range) => sum + bundleBytesOf(range), 0)
+  const bytes = batches.reduce((sum, { length }) => sum + length, importBytes)
+  if (imports.length >= IMPORTS_PER_BLOCK_MAX || importBytes >= BLOCK_BYTES_AIM / 2) return true
+  return batches.length >= BATCHES_PER_BLOCK_MAX || bytes >= BLOCK_BYTES_AIM
 }
 
 function chooseImports(

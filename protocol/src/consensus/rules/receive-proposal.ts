@@ -1,5 +1,5 @@
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
-import { blockHashOf, bodyRootOf, encodeBlockHeader } from '../../wire/block.ts'
+import { type BlockBody, blockHashOf, bodyRootOf, encodeBlockHeader } from '../../wire/block.ts'
 import { proposerOf } from '../../wire/committee.ts'
 import type { Proposal } from '../../wire/proposal.ts'
 import type { Replica } from '../replica.ts'
@@ -13,6 +13,15 @@ import { recordEvidence } from './evidence.ts'
 import { strike } from './fetch.ts'
 import { noticeOwnProposal } from './sign.ts'
 
+/** A body does not change, and replicas of one process may all get the same one. */
+const rootOfBody = new WeakMap<BlockBody, Hash>()
+
+function rootOf(body: BlockBody): Hash {
+  const root = rootOfBody.get(body) ?? bodyRootOf(body)
+  rootOfBody.set(body, root)
+  return root
+}
+
 /**
  * A proposal from a peer, not necessarily its proposer. Returns why it is refused, NOTHING_NEW, or
  * null.
@@ -25,7 +34,7 @@ export function onProposal(replica: Replica, from: number, proposal: Proposal): 
   if (header.proposer !== proposerOf(header.view, size)) return 'wrongProposer'
   if (header.parentView >= header.view || header.lastCommitted.view > header.parentView)
     return 'badViews'
-  if (bodyRootOf(proposal.body) !== header.bodyRoot) return 'wrongBody'
+  if (rootOf(proposal.body) !== header.bodyRoot) return 'wrongBody'
   const hash = blockHashOf(header)
   const isWanted = replica.fetches.isWanted(hash)
   if (!isWanted && header.view <= replica.committedView) {

@@ -13,6 +13,25 @@ import { compareUse, ImportShares, type Claim, type Payer } from './import-share
 import { RateLimit } from './rate-limit.ts'
 import { hasTaken, type ImportOrder, type Ordering } from './ordering.ts'
 
+/** How a bundle came; `holders` are different members. */
+interface Arrival {
+  readonly payer: Payer | null
+  readonly view: number
+  readonly holders: readonly number[]
+}
+
+const references = new WeakMap<ImportBundle, ImportReference>()
+
+/** What a block says of a bundle that it names; one object for all who get the same bundle. */
+function referenceOf(bundle: ImportBundle): ImportReference {
+  const known = references.get(bundle)
+  if (known !== undefined) return known
+  const { source, first, count, acknowledged } = importRangeOf(bundle)
+  const reference = { source, first, count, acknowledged, digest: importDigestOf(bundle) }
+  references.set(bundle, reference)
+  return reference
+}
+
 /**
  * A checked bundle that no final block has taken yet. The first block that names it takes it to our
  * disk.
@@ -32,20 +51,18 @@ export class ImportEntry {
   readonly announcements = new RateLimit()
   /** When a member was sent the bytes from memory. */
   readonly answers = new RateLimit()
-  readonly #holders: Set<number>
+  /** A list until another member announces it: few members of a large committee hear of that. */
+  #holders: readonly number[] | Set<number>
   #status: 'held' | 'logging' | 'durable' = 'held'
   #bundle: ImportBundle | null
   #isFromSource: boolean
 
-  constructor(
-    bundle: ImportBundle,
-    { payer, view, holders }: Pick<ImportEntry, 'payer' | 'view' | 'holders'>,
-  ) {
-    this.range = { ...importRangeOf(bundle), digest: importDigestOf(bundle) }
+  constructor(bundle: ImportBundle, { payer, view, holders }: Arrival) {
+    this.range = referenceOf(bundle)
     this.headerHash = blockHashOf(bundle.header)
     this.payer = payer
     this.view = view
-    this.#holders = new Set(holders)
+    this.#holders = holders
     this.#bundle = bundle
     this.#isFromSource = payer?.startsWith('source') === true
   }
@@ -70,12 +87,14 @@ export class ImportEntry {
   }
 
   /** Members of our shard that announced it, ourselves included. */
-  get holders(): ReadonlySet<number> {
-    return this.#holders
+  get holderCount(): number {
+    return this.#holders instanceof Set ? this.#holders.size : this.#holders.length
   }
 
   addHolder(member: number): void {
-    this.#holders.add(member)
+    this.#holders = (this.#holders instanceof Set ? this.#holders : new Set(this.#holders)).add(
+      member,
+    )
   }
 
   startLogging(): void {
@@ -92,8 +111,17 @@ type PaidEntry = ImportEntry & Claim
 
 /** The bundles of one source, and their payers. */
 interface SourceTable {
-  readonly entries: Set<ImportEntry>
-  readonly shares: ImportShares<PaidEntry>
+  entries: readonly ImportEntry[]
+  /** Made when a second bundle comes: among many shards most sources have one at a time. */
+  shares: ImportShares<PaidEntry> | null
+}
+
+function sharesOf(table: SourceTable): ImportShares<PaidEntry> {
+  if (table.shares !== null) return table.shares
+  table.shares = new ImportShares()
+  for (const entry of table.entries)
+    if (isPaid(entry) && entry.status === 'held') table.shares.add(entry)
+  return table.shares
 }
 
 /** Bundles from other shards, in memory until a block names them; a table for each source. */
@@ -165,19 +193,21 @@ export class ImportPool {
    * of its source.
    */
   hasCapacity(range: ImportRange, payer: Payer, next: number): boolean {
-    return this.#bySource.get(range.source)?.shares.displacedBy({ payer, range }, next) !== null
+    const table = this.#bySource.get(range.source)
+    return table === undefined || sharesOf(table).displacedBy({ payer, range }, next) !== null
   }
 
   /** Keeps a bundle if there is capacity for it; bundles that have to make way are dropped. */
   add(entry: ImportEntry, next: number): void {
     const { source, digest } = entry.range
     for (const other of this.#named) if (other.view < entry.view) this.#remove(other)
-    const table = this.#bySource.get(source) ?? { entries: new Set(), shares: new ImportShares() }
-    this.#bySource.set(source, table)
-    table.entries.add(entry)
+    const table = this.#bySource.get(source)
+    const shares = table === undefined ? null : sharesOf(table)
+    if (table === undefined) this.#bySource.set(source, { entries: [entry], shares })
+    else table.entries = [...table.entries, entry]
     if (isPaid(entry)) {
-      for (const other of table.shares.displacedBy(entry, next) ?? []) this.#remove(other)
-      table.shares.add(entry)
+      for (const other of shares?.displacedBy(entry, next) ?? []) this.#remove(other)
+      shares?.add(entry)
     } else if (entry.status === 'held') this.#named.add(entry)
     this.#announced.delete(digest)
     this.#byDigest.set(digest, entry)
@@ -218,7 +248,7 @@ export class ImportPool {
   bestNext(source: number, order: ImportOrder, holdersMin: number): ImportEntry | null {
     let best: ImportEntry | null = null
     for (const entry of this.#entriesOf(source)) {
-      if (entry.holders.size < holdersMin || order.faultOf(entry.range) !== null) continue
+      if (entry.holderCount < holdersMin || order.faultOf(entry.range) !== null) continue
       if (best === null || isBetter(entry.range, best.range)) best = entry
     }
     return best
@@ -228,15 +258,15 @@ export class ImportPool {
    * The most useful bundles for the next block: as many with messages of each source as it may
    * name, and as many without.
    */
-  *foremost(inNext: readonly number[]): Generator<ImportEntry> {
-    for (const [source, { entries }] of [...this.#bySource].sort(([a], [b]) => a - b)) {
+  foremost(inNext: readonly number[]): readonly ImportEntry[] {
+    const found: ImportEntry[] = []
+    for (let source = 0; source < inNext.length; source++) {
+      const entries = this.#bySource.get(source)?.entries
+      if (entries === undefined) continue
       const next = inNext[source] ?? 0
-      for (const hasMessages of [true, false]) {
-        const alike = [...entries].filter(({ range }) => range.count > 0 === hasMessages)
-        alike.sort((a, b) => compareUse(a.range, b.range, next))
-        yield* alike.slice(0, IMPORTS_PER_BLOCK_MAX)
-      }
+      found.push(...(entries.length === 1 ? entries : foremostOf(entries, next)))
     }
+    return found
   }
 
   /**
@@ -265,20 +295,30 @@ export class ImportPool {
     const { source, digest } = entry.range
     this.#byDigest.delete(digest)
     this.#release(entry)
-    const entries = this.#bySource.get(source)?.entries
-    entries?.delete(entry)
-    if (entries?.size === 0) this.#bySource.delete(source)
+    const table = this.#bySource.get(source)
+    if (table === undefined) return
+    table.entries = table.entries.filter((other) => other !== entry)
+    if (table.entries.length === 0) this.#bySource.delete(source)
   }
 
   /** The entry uses no memory any more. */
   #release(entry: ImportEntry): void {
-    if (isPaid(entry)) this.#bySource.get(entry.range.source)?.shares.delete(entry)
+    if (isPaid(entry)) this.#bySource.get(entry.range.source)?.shares?.delete(entry)
     else this.#named.delete(entry)
   }
 
   #entriesOf(source: number): Iterable<ImportEntry> {
     return this.#bySource.get(source)?.entries ?? []
   }
+}
+
+function foremostOf(entries: readonly ImportEntry[], next: number): ImportEntry[] {
+  return [true, false].flatMap((hasMessages) =>
+    entries
+      .filter(({ range }) => range.count > 0 === hasMessages)
+      .sort((a, b) => compareUse(a.range, b.range, next))
+      .slice(0, IMPORTS_PER_BLOCK_MAX),
+  )
 }
 
 function isPaid(entry: ImportEntry): entry is PaidEntry {

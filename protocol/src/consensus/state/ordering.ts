@@ -18,12 +18,21 @@ export interface Ordering {
   readonly epoch: EpochProgress
 }
 
+/** By length. Nobody changes an ordering state, so all replicas begin with the same arrays. */
+const zeros = new Map<number, readonly number[]>()
+
+function zerosOf(length: number): readonly number[] {
+  const known = zeros.get(length) ?? Array.from({ length }, () => 0)
+  zeros.set(length, known)
+  return known
+}
+
 /** The ordering state of the genesis block. */
 export function genesisOrdering(committeeSize: number, shards: number): Ordering {
   return {
-    lastSequence: Array.from({ length: committeeSize }, () => 0),
-    inNext: Array.from({ length: shards }, () => 0),
-    acknowledged: Array.from({ length: shards }, () => 0),
+    lastSequence: zerosOf(committeeSize),
+    inNext: zerosOf(shards),
+    acknowledged: zerosOf(shards),
     contentHeight: 0,
     epoch: { kind: 'open', bytes: 0 },
   }
@@ -155,6 +164,27 @@ export function applyOrdering(
   body: BlockBody,
   height: number,
 ): Ordering | OrderingFault {
+  const state = body.imports.length + body.batches.length === 0 ? parent : stateAfter(parent, body)
+  if (typeof state === 'string') return state
+  // An import without messages only acknowledges: nobody has to be shown its effect soon.
+  const isEmpty = body.batches.length === 0 && body.imports.every(({ count }) => count === 0)
+  const contentHeight = isEmpty ? parent.contentHeight : height
+  const { lastSequence, inNext, acknowledged } = state
+  return { lastSequence, inNext, acknowledged, contentHeight, epoch: parent.epoch }
+}
+
+type Sequences = Pick<Ordering, 'lastSequence' | 'inNext' | 'acknowledged'>
+
+/** Replicas of one process that get the same body on the same arrays share the next ones too. */
+const lastApplied = new WeakMap<BlockBody, { readonly from: Sequences; readonly to: Sequences }>()
+
+function stateAfter(parent: Ordering, body: BlockBody): Sequences | OrderingFault {
+  const { from, to } = lastApplied.get(body) ?? {}
+  const isSame =
+    from?.lastSequence === parent.lastSequence &&
+    from.inNext === parent.inNext &&
+    from.acknowledged === parent.acknowledged
+  if (isSame && to !== undefined) return to
   const imports = new ImportOrder(parent)
   for (const item of body.imports) {
     const fault = imports.faultOf(item)
@@ -167,10 +197,9 @@ export function applyOrdering(
     if (fault !== null) return fault
     batches.take(batch)
   }
-  // An import without messages only acknowledges: nobody has to be shown its effect soon.
-  const isEmpty = body.imports.every(({ count }) => count === 0) && body.batches.length === 0
-  const contentHeight = isEmpty ? parent.contentHeight : height
-  return { ...batches.state, ...imports.state, contentHeight, epoch: parent.epoch }
+  const next = { ...batches.state, ...imports.state }
+  lastApplied.set(body, { from: parent, to: next })
+  return next
 }
 
 /**

@@ -1,19 +1,21 @@
 /** Limits how often something is requested or sent, to each member or to all. */
 export class RateLimit {
-  readonly #lastMs = new Map<number, number>()
+  #allMs: number | null = null
+  /** Made on first use: every block, batch and bundle has a limit, and few are ever asked for. */
+  #memberMs: Map<number, number> | null = null
 
   /** True when it is due; then it counts as done now. */
-  take(nowMs: number, pauseMs: number, member = ALL): boolean {
-    const lastMs = this.#lastMs.get(member) ?? Number.NEGATIVE_INFINITY
-    if (nowMs - lastMs < pauseMs) return false
-    this.#lastMs.set(member, nowMs)
+  take(nowMs: number, pauseMs: number, member?: number): boolean {
+    const lastMs = member === undefined ? this.#allMs : (this.#memberMs?.get(member) ?? null)
+    if (lastMs !== null && nowMs - lastMs < pauseMs) return false
+    if (member === undefined) this.#allMs = nowMs
+    else (this.#memberMs ??= new Map()).set(member, nowMs)
     return true
   }
 
   /** It is due at once. */
   reset(): void {
-    this.#lastMs.clear()
+    this.#allMs = null
+    this.#memberMs = null
   }
 }
-
-const ALL = -1

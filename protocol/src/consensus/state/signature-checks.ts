@@ -7,6 +7,16 @@ const PEER_COST = 1
 
 /** Verdicts that are remembered; the oldest go first. */
 const VERDICTS_MAX = 1024
+const VERDICTS_OF_LEAN_MAX = 16
+
+/** Replicas of one process that get the same bytes share their text. */
+const names = new WeakMap<Uint8Array, string>()
+
+function nameOf(bytes: Uint8Array): string {
+  let name = names.get(bytes)
+  if (name === undefined) names.set(bytes, (name = hexOf(bytes)))
+  return name
+}
 
 interface Verdict {
   readonly keys: readonly string[]
@@ -23,9 +33,11 @@ export class SignatureChecks implements CryptoPort {
   readonly #port: CryptoPort
   /** By the signature, with all that it was held against. */
   readonly #verdicts = new Map<string, Verdict>()
+  readonly #verdictsMax: number
   #cost = 0
 
-  constructor(port: CryptoPort) {
+  constructor(port: CryptoPort, isLean: boolean) {
+    this.#verdictsMax = isLean ? VERDICTS_OF_LEAN_MAX : VERDICTS_MAX
     this.#port = port
   }
 
@@ -69,14 +81,14 @@ export class SignatureChecks implements CryptoPort {
     check: () => boolean,
   ): boolean {
     // mutant: unsigned-cache
-    const name = hexOf(signature)
+    const name = nameOf(signature)
     const known = this.#verdicts.get(name)
     if (known !== undefined && isSame(known, signed)) return known.isValid
     this.#cost += cost
     const isValid = check()
     this.#verdicts.delete(name)
-    this.#verdicts.set(name, { ...signed, isValid })
-    if (this.#verdicts.size > VERDICTS_MAX)
+    this.#verdicts.set(name, { keys: signed.keys, message: signed.message, isValid })
+    if (this.#verdicts.size > this.#verdictsMax)
       for (const oldest of this.#verdicts.keys()) {
         this.#verdicts.delete(oldest)
         break
