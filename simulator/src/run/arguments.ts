@@ -1,3 +1,4 @@
+import { parseSizeArguments, type SizeArguments } from '../size/size-arguments.ts'
 import { InputError } from './input-error.ts'
 
 /** What the program is asked to do. */
@@ -27,6 +28,7 @@ export type SimulatorTask =
       readonly isQuick: boolean
     }
   | { readonly kind: 'bench' }
+  | ({ readonly kind: 'size' } & Omit<SizeArguments, 'json'>)
 
 export interface SimulatorArguments {
   readonly task: SimulatorTask
@@ -41,6 +43,7 @@ const MUTANT_SEEDS = 2_000
 
 /** Text of `--help`. */
 export const usage = `usage: npm run sim -- [--seeds N] [--seed N] [--twins N] [--twin N] [--trace] [--mutants] [--bench] [--resume FILE] [--json FILE]
+       npm run sim -- --size 112x370 [--rate 120000] [--cross 50%] [--for 60s] [--json FILE]
 
 Runs whole testnets in one process under a clock, a network and disks that a seed decides, and checks every promise.
 
@@ -59,6 +62,26 @@ Runs whole testnets in one process under a clock, a network and disks that a see
   --resume FILE   keeps a counter of what was clean with this source, and goes on behind it; starts a new one where there is none
   --json FILE     writes the totals as JSON; - is standard output
   --help          this text
+
+A size run measures one large testnet without faults, on machines whose work takes time (docs/size-runs.md).
+
+  --size SxN      S shards of N validators; refused with the estimate if it does not fit into memory
+  --rate N        transfers a second of all shards (default 250 a shard)
+  --cross P%      those to another shard (default 50%, 0% for one shard)
+  --for TIME      simulated time of the load, such as 60s (default) or 5m
+  --warmup TIME   its beginning, which is not measured (default a third)
+  --drain TIME    longest wait after the load for transfers under way (default 60s)
+  --entries N     validators of a shard that clients send to (default all of up to 16, else 4)
+  --interval TIME least pause between blocks (default 50ms for up to 16 validators, else 2.5ms for each)
+  --age TIME      least age of a batch that is not full (default half the interval, at least 50ms)
+  --delay TIME    mean delay of a link, one way (default 50ms; 0ms with --shared)
+  --machine NAME  t3.micro (default: bursting, 2 cores, 5000 Mbit/s) or t3.micro-baseline (0.2 cores, 64 Mbit/s)
+  --cores N       cores of each validator, instead of the machine's
+  --uplink N      Mbit/s of each validator, instead of the machine's
+  --shared N      all validators share N cores, as those of npm start do
+  --seed N        decides keys, links and load (default 1)
+  --workers N     threads (default one for each core); the figures do not depend on it
+  --json FILE     writes the result as JSON; - is standard output
 
 Ends with 0 when everything was clean, 1 when a promise was broken or a seeded bug was not caught, 2 when the
 input cannot be used, 3 when the program itself failed, 130 when it was interrupted.
@@ -83,6 +106,11 @@ interface Typed {
 /** @throws InputError with every problem at once. */
 export function parseArguments(words: readonly string[]): SimulatorArguments {
   if (words.includes('--help')) return { task: { kind: 'help' }, json: null }
+  const split = words.flatMap(splitFlag)
+  if (split.includes('--size')) {
+    const { json, ...size } = parseSizeArguments(split)
+    return { task: { kind: 'size', ...size }, json }
+  }
   const problems: string[] = []
   const typed = readWords(words, problems)
   problems.push(...contradictionsOf(typed))

@@ -4,6 +4,7 @@ import { parseArguments, usage, type SimulatorTask } from './arguments.ts'
 import { runBench } from './bench.ts'
 import { whileCountingAlone } from './counter-lock.ts'
 import { runMutants } from '../mutants/run-mutants.ts'
+import { performSize } from '../size/size-task.ts'
 import { InputError } from './input-error.ts'
 import { runMany } from './run-many.ts'
 import { describeFailure, runOne } from './run-one.ts'
@@ -64,6 +65,10 @@ async function perform(task: SimulatorTask, resume: string | null, say: Say): Pr
     case 'mutants': {
       const result = await runMutants(task, say)
       return { code: result.every(({ catcher }) => catcher !== null) ? CLEAN : BROKEN, result }
+    }
+    case 'size': {
+      const result = await performSize(task, say)
+      return { code: result.broken.length === 0 ? CLEAN : BROKEN, result }
     }
     case 'bench': {
       const result = await runBench(say)

@@ -1,0 +1,94 @@
+import type { Member } from './member.ts'
+import type { Server } from './resources.ts'
+import type { ShardContext } from './shard-context.ts'
+
+const SAMPLE_MS = 1_000
+
+export const RESOURCES = ['processor', 'thread', 'signatures', 'uplink', 'disk'] as const
+export type Resource = (typeof RESOURCES)[number]
+
+const SERVER_OF: Record<Resource, (member: Member) => Server> = {
+  processor: (member) => member.processor.whole,
+  thread: (member) => member.thread,
+  signatures: (member) => member.checker,
+  uplink: (member) => member.uplink,
+  disk: (member) => member.disk.server,
+}
+
+/** What a shard used in the window. */
+export interface Usage {
+  /**
+   * From 0 to 1: the mean over seconds of the member that was busiest in each. Duties rotate, so
+   * the mean of any one member would hide a proposer that holds everybody up.
+   */
+  readonly busy: Record<Resource, number>
+  coresMean: number
+  coresMax: number
+  uplinkMbitMean: number
+  uplinkMbitMax: number
+  blocks: number
+  /** Blocks that had no capacity for one more batch, or one more import. */
+  fullBlocks: number
+}
+
+/** Reads the machines of a shard once a second. */
+export class Meter {
+  readonly usage: Usage = {
+    busy: { processor: 0, thread: 0, signatures: 0, uplink: 0, disk: 0 },
+    coresMean: 0,
+    coresMax: 0,
+    uplinkMbitMean: 0,
+    uplinkMbitMax: 0,
+    blocks: 0,
+    fullBlocks: 0,
+  }
+  readonly #context: ShardContext
+  readonly #members: readonly Member[]
+  #nextMs: number
+
+  constructor(context: ShardContext, members: readonly Member[]) {
+    this.#context = context
+    this.#members = members
+    this.#nextMs = context.plan.warmUpMs
+  }
+
+  /** When it has to be read next, with all members at that time. */
+  get nextMs(): number {
+    return this.#nextMs
+  }
+
+  read(): void {
+    const { warmUpMs, loadMs } = this.#context.plan
+    const nowMs = this.#nextMs
+    const weight = nowMs === warmUpMs ? 0 : SAMPLE_MS / (loadMs - warmUpMs)
+    for (const resource of RESOURCES) {
+      const busyMs = this.#members.map((member) => SERVER_OF[resource](member).takeBusyMs(nowMs))
+      this.usage.busy[resource] += weight * Math.min(1, Math.max(...busyMs) / SAMPLE_MS)
+    }
+    if (nowMs === warmUpMs) this.#open()
+    if (nowMs === loadMs) this.#close(loadMs - warmUpMs)
+    this.#nextMs = nowMs < loadMs ? nowMs + SAMPLE_MS : Infinity
+  }
+
+  #open(): void {
+    const { chain } = this.#context
+    this.usage.blocks = -chain.ledger.height
+    this.usage.fullBlocks = -chain.fullBlocks
+    for (const member of this.#members) member.spentMs = member.sentBytes = 0
+  }
+
+  #close(windowMs: number): void {
+    const { chain, plan } = this.#context
+    const { usage } = this
+    usage.blocks += chain.ledger.height
+    usage.fullBlocks += chain.fullBlocks
+    for (const { spentMs, sentBytes } of this.#members) {
+      const cores = spentMs / windowMs
+      const mbit = (8 * sentBytes) / (1_000 * windowMs)
+      usage.coresMean += cores / plan.size
+      usage.coresMax = Math.max(usage.coresMax, cores)
+      usage.uplinkMbitMean += mbit / plan.size
+      usage.uplinkMbitMax = Math.max(usage.uplinkMbitMax, mbit)
+    }
+  }
+}

@@ -1,0 +1,72 @@
+import { COSTS } from './costs.ts'
+
+/** Something that does one thing after the other: a thread, an uplink, a disk. */
+export class Server {
+  /** When all that it was given is done. */
+  freeAtMs = 0
+  #givenMs = 0
+  #reportedMs = 0
+
+  /** Work that is ready at `readyMs` and takes so long; returns when it is done. */
+  take(readyMs: number, durationMs: number): number {
+    this.#givenMs += durationMs
+    return (this.freeAtMs = Math.max(readyMs, this.freeAtMs) + durationMs)
+  }
+
+  /** How long it was busy since the last call; what still waits counts later. */
+  takeBusyMs(nowMs: number): number {
+    const doneMs = Math.max(this.#reportedMs, this.#givenMs - Math.max(0, this.freeAtMs - nowMs))
+    const busyMs = doneMs - this.#reportedMs
+    this.#reportedMs = doneMs
+    return busyMs
+  }
+}
+
+/** The cores of one validator, or those that the validators of a shard share. */
+export class Processor {
+  /** All work of all threads, as if the cores were one fast core. */
+  readonly whole = new Server()
+  readonly #cores: number
+  readonly #threads: Server[] = []
+
+  constructor(cores: number) {
+    this.#cores = cores
+  }
+
+  createThread(): Server {
+    const thread = new Server()
+    this.#threads.push(thread)
+    return thread
+  }
+
+  /** Short work: it gets an equal share beside the threads that are busy now. Returns its end. */
+  runShort(thread: Server, nowMs: number, costMs: number): number {
+    this.whole.take(nowMs, costMs / this.#cores)
+    if (this.#threads.length <= this.#cores) return thread.take(nowMs, costMs)
+    let busy = 1
+    for (const other of this.#threads) if (other !== thread && other.freeAtMs > nowMs) busy++
+    return thread.take(nowMs, costMs * Math.max(1, busy / this.#cores))
+  }
+
+  /** Long work: it ends no sooner than the cores can have done all that came before it. */
+  runLong(thread: Server, nowMs: number, costMs: number): number {
+    const wholeMs = this.whole.take(nowMs, costMs / this.#cores)
+    const startMs = Math.max(nowMs, thread.freeAtMs)
+    const isShared = this.#threads.length > this.#cores
+    return thread.take(nowMs, isShared ? Math.max(costMs, wholeMs - startMs) : costMs)
+  }
+}
+
+/** A log's disk: what comes during a sync is written together by the next one. */
+export class Disk {
+  readonly server = new Server()
+  #groupStartMs = -1
+
+  /** Returns when the bytes are durable. */
+  write(readyMs: number, bytes: number): number {
+    const writeMs = (bytes / 1024) * COSTS.diskKibMs
+    if (readyMs <= this.#groupStartMs) return this.server.take(readyMs, writeMs)
+    this.#groupStartMs = Math.max(readyMs, this.server.freeAtMs)
+    return this.server.take(readyMs, COSTS.syncMs + writeMs)
+  }
+}
