@@ -73,7 +73,10 @@ export function describeResult(result: SizeResult): string[] {
         ? `BROKEN: ${broken.join('; ')}`
         : 'one chain a shard, nobody halted, the supply is whole',
     ),
-    line('calibration', 'prices are of a 2.0 GHz Xeon; docs/size-runs.md says what was compared'),
+    line(
+      'calibration',
+      'NOT within 20 %: real runs of 4 and 8 validators took about twice the processor time (docs/size-runs.md)',
+    ),
     line(
       'this run',
       `${whole(result.steps)} steps, ${short(effort.processorSeconds)} s of processor time in ${short(effort.wallSeconds)} s, ${whole(effort.megabytes)} MB, trace ${result.trace}`,

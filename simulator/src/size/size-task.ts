@@ -18,20 +18,23 @@ export async function performSize(
   return result
 }
 
-/** The time left follows the pace since the last line: the first seconds of a run are cheaper. */
+/** The time left follows the pace of the later half so far: the first seconds are cheaper. */
 function createProgress({ loadMs }: SizePlan): (nowMs: number, open: number) => void {
-  let last = { wallMs: performance.now(), nowMs: 0 }
+  const marks: { readonly wallMs: number; readonly nowMs: number }[] = []
   return (nowMs, open) => {
     const wallMs = performance.now()
-    if (wallMs - last.wallMs < PROGRESS_MS) return
-    const leftSeconds = ((loadMs - nowMs) * (wallMs - last.wallMs)) / (nowMs - last.nowMs) / 1_000
+    const [first, last] = [marks[0], marks.at(-1)]
+    if (last !== undefined && wallMs - last.wallMs < PROGRESS_MS) return
+    const since = marks.findLast((mark) => mark.nowMs <= nowMs / 2) ?? first
+    marks.push({ wallMs, nowMs })
+    if (since === undefined) return
+    const leftMs = ((loadMs - nowMs) * (wallMs - since.wallMs)) / (nowMs - since.nowMs)
     const left =
-      leftSeconds < 120 ? `${Math.ceil(leftSeconds)} s` : `${Math.ceil(leftSeconds / 60)} min`
+      leftMs < 120_000 ? `${Math.ceil(leftMs / 1_000)} s` : `${Math.ceil(leftMs / 60_000)} min`
     const text =
       nowMs < loadMs
         ? `about ${left} left of the load`
         : `waiting for ${open.toLocaleString('en')} transfers`
     process.stderr.write(`${(nowMs / 1_000).toFixed(1)} s simulated, ${text}\n`)
-    last = { wallMs, nowMs }
   }
 }
