@@ -19,7 +19,7 @@ export interface WindowOrder {
 
 export interface WindowReport {
   readonly frames: readonly CrossFrame[]
-  /** Transfers sent here, less those that ended here; only the sum of all groups means something. */
+  /** Transfers sent here, less those that ended here; only the sum over groups has a meaning. */
   readonly open: number
   /** The promise that does not hold, if any. */
   readonly broken: string | null

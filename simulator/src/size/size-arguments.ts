@@ -80,14 +80,14 @@ export interface SizeArguments {
 /** Takes flags and values as separate words. @throws InputError with every problem at once. */
 export function parseSizeArguments(words: readonly string[]): SizeArguments {
   const problems: string[] = []
-  let typed: Typed = {}
+  const typed: Typed = {}
   let json: string | null = null
   const rest = [...words]
   for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
     const text = rest[0]?.startsWith('--') === false ? rest.shift() : undefined
     const flag = Object.hasOwn(FLAGS, word) ? FLAGS[word] : undefined
     const read = flag?.read(text ?? '') ?? null
-    if (read !== null) typed = { ...typed, ...read }
+    if (read !== null) Object.assign(typed, read)
     else if (flag) problems.push(`${word}: expected ${flag.expected}, got ${text ?? 'nothing'}`)
     else if (word !== '--json')
       problems.push(`${word}: expected one of the options that --help lists for --size`)
