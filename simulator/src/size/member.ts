@@ -123,7 +123,7 @@ export class Member {
     const startMs = this.#threadNowMs
     this.feed(input, frameCostMsOf(bytes, this.#isReadWithEarlier(input.from, startMs)))
     const { kind } = input.message
-    if (kind === 'proposal' || kind === 'vote' || kind === 'certificate')
+    if (kind === 'proposal' || kind === 'vote' || kind === 'partial' || kind === 'certificate')
       this.#sinceBlockMs += this.thread.freeAtMs - startMs
   }
 
