@@ -7,7 +7,7 @@ const PEER_COST = 1
 
 /** Verdicts that are remembered; the oldest go first. */
 const VERDICTS_MAX = 1024
-const VERDICTS_OF_LEAN_MAX = 16
+const VERDICTS_OF_LEAN_MAX = 64
 
 /** Replicas of one process that get the same bytes share their text. */
 const names = new WeakMap<Uint8Array, string>()
