@@ -11,6 +11,7 @@ import { createSizeGenesis } from '../src/size/size-genesis.ts'
 import { planSizeRun, type SizeChoices, windowMsOf } from '../src/size/size-plan.ts'
 import { resultOf, type SizeResult } from '../src/size/size-result.ts'
 import { Tally } from '../src/size/tally.ts'
+import { trendOf } from '../src/size/trend.ts'
 
 const EFFORT = {
   workers: 1,
@@ -123,6 +124,12 @@ test('overload is not steady, and the resource that is full is named', () => {
     const rate = result.counts.committed / 9
     assert.ok(rate > 0 && rate < rateMax, `${rate}/s at ${limit}`)
   }
+})
+
+test('the ups and downs of blocks are no trend, and growth among them is one', () => {
+  const blocks = Array.from({ length: 48 }, (_, slice) => 1_000 * (slice % 8))
+  assert.ok(trendOf(blocks).slope > 20 && !trendOf(blocks).isCertain)
+  assert.ok(trendOf(blocks.map((backlog, slice) => backlog + 150 * slice)).isCertain)
 })
 
 test('a size beyond memory is refused with the estimate', async () => {

@@ -100,7 +100,7 @@ export function windowMsOf(plan: SizePlan): number {
 /** Megabytes that a run needs at most, by the measurements in docs/size-runs.md. */
 export function memoryMegabytesOf(plan: SizePlan, workers: number): number {
   const { shards, size, rate, loadMs } = plan
-  const replicaKb = 100 + 0.2 * shards + 0.05 * size
+  const replicaKb = 110 + 0.2 * shards + 0.05 * size
   // A run in overload keeps the time of every transfer that waits.
   const waitingKb = (rate * loadMs * 16) / 1e6
   return Math.ceil(150 + 250 * workers + shards * 5 + (shards * size * replicaKb + waitingKb) / 1e3)

@@ -4,6 +4,7 @@ import type { ShardOutcome } from './shard-run.ts'
 import { ACCOUNTS_PER_SHARD, BALANCE } from './size-genesis.ts'
 import type { SizePlan } from './size-plan.ts'
 import { BUCKET_GROWTH, type Counts, SLICE_MS } from './tally.ts'
+import { sumOf, trendOf } from './trend.ts'
 
 /** As in docs/measuring.md: the backlog may change by this share of what is offered. */
 const BACKLOG_SHARE_MAX = 0.02
@@ -116,10 +117,11 @@ function flowOf(plan: SizePlan, all: readonly Counts[]) {
   const failed = inWindow((counts) => counts.failedSeries)
   let open = 0
   const backlog = sent.map((count, i) => (open += count - (committed[i] ?? 0) - (failed[i] ?? 0)))
-  const backlogGrowthPerSecond = (slopeOf(backlog) * 1_000) / SLICE_MS
+  const { slope, isCertain } = trendOf(backlog)
+  const backlogGrowthPerSecond = (slope * 1_000) / SLICE_MS
   const isShort =
     windowMs < Math.max(WINDOW_MS_MIN, WINDOW_BLOCKS_MIN * plan.timing.blockIntervalMs)
-  const isFlat = Math.abs(backlogGrowthPerSecond) <= BACKLOG_SHARE_MAX * plan.rate
+  const isFlat = !isCertain || Math.abs(backlogGrowthPerSecond) <= BACKLOG_SHARE_MAX * plan.rate
   const latencies = added(all.map((counts) => counts.latencies))
   // A transfer without a fate is slower than all others: leaving it out would flatter overload.
   const measured = sumOf(sent) - sumOf(all.map((counts) => counts.failedOfWindow))
@@ -166,13 +168,6 @@ function latencyAtRank(buckets: readonly number[], rank: number): number | null 
   return bucket < 0 ? null : Math.round(BUCKET_GROWTH ** bucket)
 }
 
-/** Least squares, for each step of the series. */
-function slopeOf(series: readonly number[]): number {
-  const middle = (series.length - 1) / 2
-  const spread = sumOf(series.map((_, i) => (i - middle) ** 2))
-  return spread === 0 ? 0 : sumOf(series.map((value, i) => (i - middle) * value)) / spread
-}
-
 function added(all: readonly Float64Array[]): number[] {
   return Array.from(all[0] ?? [], (_, i) => sumOf(all.map((series) => series[i] ?? 0)))
 }
@@ -180,8 +175,4 @@ function added(all: readonly Float64Array[]): number[] {
 function merged(all: readonly Partial<Record<string, number>>[]): Record<string, number> {
   const names = [...new Set(all.flatMap((counts) => Object.keys(counts)))].sort()
   return Object.fromEntries(names.map((name) => [name, sumOf(all.map((of) => of[name] ?? 0))]))
-}
-
-function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0)
 }
