@@ -15,7 +15,7 @@ const ALONE_WINDOW_MS = 250
 /** As for the threads that run seeds: a large young space is collected seldom. */
 const HALF_SPACE_MB = 64
 /** The heap may grow to so many times the estimate: garbage is collected less often. */
-const HEAP_SLACK = 1.25
+const HEAP_SLACK = 1.2
 
 export interface SizeRunOptions {
   /** Threads; by default one for each core. Nothing of the result depends on it but `effort`. */

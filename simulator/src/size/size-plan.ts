@@ -103,5 +103,5 @@ export function memoryMegabytesOf(plan: SizePlan, workers: number): number {
   const replicaKb = 110 + 0.2 * shards + 0.05 * size
   // A run in overload keeps the time of every transfer that waits.
   const waitingKb = (rate * loadMs * 16) / 1e6
-  return Math.ceil(150 + 250 * workers + shards * 5 + (shards * size * replicaKb + waitingKb) / 1e3)
+  return Math.ceil(150 + 400 * workers + shards * 5 + (shards * size * replicaKb + waitingKb) / 1e3)
 }
