@@ -79,6 +79,7 @@ A size run measures one large testnet without faults, on machines whose work tak
   --cores N       cores of each validator, instead of the machine's
   --uplink N      Mbit/s of each validator, instead of the machine's
   --shared N      all validators share N cores, as those of npm start do
+  --layout FILE   prices the run on the machines of this Layout (default a t3.micro each in us-east-1)
   --seed N        decides keys, links and load (default 1)
   --workers N     threads (default one for each core); the figures do not depend on it
   --json FILE     writes the result as JSON; - is standard output

@@ -1,5 +1,6 @@
 import { MACHINE_TYPES } from './costs.ts'
 import type { SizePlan } from './size-plan.ts'
+import type { SizePrice } from './size-price.ts'
 import type { Limit, SizeResult } from './size-result.ts'
 
 const LIMITS: Record<Limit, string> = {
@@ -42,7 +43,7 @@ export function describePlan(plan: SizePlan): string[] {
 }
 
 /** The figures of a run, for people. */
-export function describeResult(result: SizeResult): string[] {
+export function describeResult(result: SizeResult, price: SizePrice | null): string[] {
   const { counts, busy, effort, broken } = result
   const steadiness = { steady: 'yes', notSteady: 'NO', tooShort: 'the window is too short to tell' }
   return [
@@ -54,6 +55,7 @@ export function describeResult(result: SizeResult): string[] {
     ),
     line('limit', LIMITS[result.limit]),
     line('2018-style', `${whole(result.style2018PerSecond)}/s: not a throughput`),
+    line('price', price === null ? 'unknown: --layout names the machines' : priceText(price)),
     line(
       'transfers',
       `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.unfinished)} unfinished`,
@@ -82,6 +84,12 @@ export function describeResult(result: SizeResult): string[] {
       `${whole(result.steps)} steps, ${short(effort.processorSeconds)} s of processor time in ${short(effort.wallSeconds)} s, ${whole(effort.megabytes)} MB, trace ${result.trace}`,
     ),
   ]
+}
+
+function priceText({ perHour, perMillionCommitted, layout, pricesAsOf }: SizePrice): string {
+  const each =
+    perMillionCommitted === null ? '' : `, $${short(perMillionCommitted)} a million committed`
+  return `$${perHour.toFixed(2)} an hour${each}: ${layout}, prices of ${pricesAsOf}, bursts not charged`
 }
 
 function describeValidator({ validator, plan }: SizeResult): string[] {

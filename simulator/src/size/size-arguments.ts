@@ -7,7 +7,7 @@ import { InputError } from '../run/input-error.ts'
 import { MACHINE_TYPES } from './costs.ts'
 import { planSizeRun, type SizeChoices, type SizePlan } from './size-plan.ts'
 
-type Typed = Partial<SizeChoices> & { readonly workers?: number }
+type Typed = Partial<SizeChoices> & { readonly workers?: number; readonly layout?: string }
 
 /** How the text behind a flag is read; null when it cannot be used. */
 interface Flag {
@@ -66,6 +66,7 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   '--cores': cores('cores'),
   '--uplink': numeric('uplinkMbit', 'Mbit/s from 1 to 100000', [1, 100_000]),
   '--shared': cores('sharedCores'),
+  '--layout': { expected: 'a file', read: (text) => (text === '' ? null : { layout: text }) },
   '--seed': whole('seed', 0, 2 ** 40),
   '--workers': whole('workers', 1, 64),
 }
@@ -74,6 +75,8 @@ const FLAGS: Readonly<Record<string, Flag>> = {
 export interface SizeArguments {
   readonly plan: SizePlan
   readonly workers: number | null
+  /** File of the Layout whose machines are priced. */
+  readonly layout: string | null
   readonly json: string | null
 }
 
@@ -95,12 +98,12 @@ export function parseSizeArguments(words: readonly string[]): SizeArguments {
       problems.push('--json: expected a value, got nothing')
     else json = text
   }
-  const { shards, size, workers = null } = typed
+  const { shards, size, workers = null, layout = null } = typed
   if (shards === undefined || size === undefined) throw new InputError(problems)
   const plan = planSizeRun({ ...typed, shards, size })
   problems.push(...contradictionsOf(typed, plan))
   if (problems.length > 0) throw new InputError(problems)
-  return { plan, workers, json }
+  return { plan, workers, layout, json }
 }
 
 function contradictionsOf(typed: Typed, plan: SizePlan): string[] {

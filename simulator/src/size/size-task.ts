@@ -2,20 +2,26 @@ import { describePlan, describeResult } from './describe-size.ts'
 import { runSize } from './run-size.ts'
 import type { SizeArguments } from './size-arguments.ts'
 import type { SizePlan } from './size-plan.ts'
+import { loadMachines, priceOf, type SizePrice } from './size-price.ts'
 import type { SizeResult } from './size-result.ts'
 
 const PROGRESS_MS = 10_000
 
-/** Runs and reports; progress goes to standard error. @throws InputError as `runSize` does. */
+/**
+ * Runs and reports; progress goes to standard error. @throws InputError as `runSize` and
+ * `loadMachines` do.
+ */
 export async function performSize(
-  { plan, workers }: Omit<SizeArguments, 'json'>,
+  { plan, workers, layout }: Omit<SizeArguments, 'json'>,
   say: (line: string) => void,
-): Promise<SizeResult> {
+): Promise<SizeResult & { readonly price: SizePrice | null }> {
+  const machines = loadMachines(plan, layout)
   for (const line of describePlan(plan)) say(line)
   const onProgress = createProgress(plan)
   const result = await runSize(plan, workers === null ? { onProgress } : { onProgress, workers })
-  for (const line of describeResult(result)) say(line)
-  return result
+  const price = machines && priceOf(plan, machines, result.committedPerSecond)
+  for (const line of describeResult(result, price)) say(line)
+  return { ...result, price }
 }
 
 /** The time left follows the pace of the later half so far: the first seconds are cheaper. */
