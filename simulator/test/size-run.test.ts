@@ -10,7 +10,7 @@ import { ShardRun } from '../src/size/shard-run.ts'
 import { createSizeGenesis } from '../src/size/size-genesis.ts'
 import { planSizeRun, type SizeChoices, windowMsOf } from '../src/size/size-plan.ts'
 import { resultOf, type SizeResult } from '../src/size/size-result.ts'
-import { Tally } from '../src/size/tally.ts'
+import { SLICE_MS, Tally } from '../src/size/tally.ts'
 import { trendOf } from '../src/size/trend.ts'
 
 const EFFORT = {
@@ -124,6 +124,14 @@ test('overload is not steady, and the resource that is full is named', () => {
     const rate = result.counts.committed / 9
     assert.ok(rate > 0 && rate < rateMax, `${rate}/s at ${limit}`)
   }
+})
+
+test('a run that stops committing late in its window is not steady', () => {
+  const { plan, shards, result } = runHere({ shards: 1, size: 4, rate: 200, loadMs: 18_000 })
+  assert.equal(result.steadiness, 'steady')
+  for (const { counts } of shards) counts.committedSeries.fill(0, 15_000 / SLICE_MS)
+  const stopped = resultOf(plan, shards, { effort: EFFORT, broken: [] })
+  assert.deepEqual([stopped.steadiness, stopped.limit], ['notSteady', 'waiting'])
 })
 
 test('the ups and downs of blocks are no trend, and growth among them is one', () => {

@@ -77,7 +77,7 @@ export function describeResult(result: SizeResult, price: SizePrice | null): str
     ),
     line(
       'calibration',
-      'NOT within 20 %: real runs of 4 and 8 validators took about twice the processor time (docs/size-runs.md)',
+      'NOT within 20 %: real runs of 4 and 8 validators took 2 to 3 times the processor time (docs/size-runs.md)',
     ),
     line(
       'this run',

@@ -8,6 +8,8 @@ import { sumOf, trendOf } from './trend.ts'
 
 /** As in docs/measuring.md: the backlog may change by this share of what is offered. */
 const BACKLOG_SHARE_MAX = 0.02
+/** A backlog that rises late has no certain trend: it may end so much higher, and by a block. */
+const BACKLOG_RISE_MAX = 0.05
 const WINDOW_MS_MIN = 5_000
 const WINDOW_BLOCKS_MIN = 10
 /** A resource is full from this share of the time on; blocks, when this share of them is. */
@@ -121,7 +123,10 @@ function flowOf(plan: SizePlan, all: readonly Counts[]) {
   const backlogGrowthPerSecond = (slope * 1_000) / SLICE_MS
   const isShort =
     windowMs < Math.max(WINDOW_MS_MIN, WINDOW_BLOCKS_MIN * plan.timing.blockIntervalMs)
-  const isFlat = !isCertain || Math.abs(backlogGrowthPerSecond) <= BACKLOG_SHARE_MAX * plan.rate
+  const riseMaxMs = BACKLOG_RISE_MAX * windowMs + plan.timing.blockIntervalMs
+  const isFlat =
+    open <= (plan.rate * riseMaxMs) / 1_000 &&
+    (!isCertain || Math.abs(backlogGrowthPerSecond) <= BACKLOG_SHARE_MAX * plan.rate)
   const latencies = added(all.map((counts) => counts.latencies))
   // A transfer without a fate is slower than all others: leaving it out would flatter overload.
   const measured = sumOf(sent) - sumOf(all.map((counts) => counts.failedOfWindow))
