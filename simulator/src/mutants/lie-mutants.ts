@@ -68,6 +68,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'one bound for the batches of all authors',
+    changes: { ...ONE_EPOCH, liars: 'forgers', isCrowded: true },
     edits: {
       'shared-bound': [
         '!isCertified',

@@ -90,6 +90,7 @@ export interface PlanChanges {
   readonly deals?: DealPlan
   readonly liars?: LiarKind
   readonly isFrozen?: boolean
+  readonly isCrowded?: boolean
   readonly shards?: number
   readonly size?: number
   readonly hasTree?: boolean
