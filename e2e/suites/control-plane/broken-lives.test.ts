@@ -12,6 +12,8 @@ const choice = caseChoice()
  * Of kills: a life takes a few turns that another one does not, such as evictions and second looks.
  */
 const MISSED_MAX = 0.1
+/** A third or later write of a Secret: how many a life makes depends on the machine's speed. */
+const REPEATED = / apply secrets \S+ \((?:[3-9]|\d{2,})\)$/
 /** Late writes beside those that are always tried, for one kill or lost event. */
 const LATE_PART = 0.2
 /** What a late write could do harm to. */
@@ -141,7 +143,7 @@ describe('lives of a testnet', { concurrency: true }, () => {
     console.log(coverageText('killed, or not told:', found, all.length, choice.seed))
     assert.deepEqual(found.failures, [])
     if (wanted < cases.length) assert.equal(found.covered, wanted)
-    const missed = found.missed.filter((name) => name.startsWith('killed '))
+    const missed = found.missed.filter((name) => name.startsWith('killed ') && !REPEATED.test(name))
     assert.ok(missed.length <= Math.ceil(wanted * MISSED_MAX), `not come to: ${missed.join('; ')}`)
   })
 })
