@@ -2,16 +2,22 @@ import { proposerOf } from '../wire/committee.ts'
 
 /** Members that the tree never pays for, however short the delay. */
 const STAR_SIZE_MAX = 64
-/** What one more single vote costs a collector: its frame, its signature and its key. */
-const VOTE_MS = 0.06
+/**
+ * What one more member costs a collector in a round: its vote's frame, the addition of its
+ * signature, and the certificate's frame. By the calibrated prices of docs/size-runs.md.
+ */
+const VOTE_MS = 1.2
 /** What a head's sum and its check add to a round. */
-const HEAD_MS = 2
+const HEAD_MS = 30
 /** Members vote at different times: their disks and processors differ. */
 const SPREAD_MS = 10
 
-/** Whether the two more hops of a tree take less time than a collector needs for single votes. */
+/**
+ * Whether the two more hops of a tree take less time than a collector needs for single votes. The
+ * assumed delay is a bound: a usual hop takes half of it.
+ */
 export function isTreeFaster(size: number, networkDelayMs: number): boolean {
-  return size > STAR_SIZE_MAX && size * VOTE_MS > 2 * networkDelayMs + HEAD_MS
+  return size > STAR_SIZE_MAX && size * VOTE_MS > networkDelayMs + HEAD_MS
 }
 
 /** How long a head waits for more votes of an incomplete group before it sends their sum. */

@@ -31,7 +31,7 @@ test(`a committee of ${SIZE} in one region chooses the tree, which spares its bu
 test('the tree is chosen above 64 members where the delay is short enough', () => {
   const leastOf = (delayMs: number) =>
     Array.from({ length: 1_025 }, (_, size) => isTreeFaster(size, delayMs)).indexOf(true)
-  assert.deepEqual([0, 1, 5, 10, 29, 30, 100].map(leastOf), [65, 67, 201, 367, 1_001, -1, -1])
+  assert.deepEqual([0, 50, 100, 232, 1_200].map(leastOf), [65, 67, 109, 219, -1])
 })
 
 test('every member but the collectors is in one group, and every member has turns as a head', () => {

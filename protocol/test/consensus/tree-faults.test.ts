@@ -39,6 +39,19 @@ function createCollector() {
   }
 }
 
+test('a collector answers a late vote with the certificate once, however often it comes', () => {
+  const { cluster, vote } = createCollector()
+  for (let from = 3; from < 18; from++) vote(from)
+  cluster.connected = () => true
+  let answers = 0
+  cluster.tamper = (from, to, { kind }) => {
+    if (from === 2 && to === 19 && kind === 'certificate') answers++
+    return []
+  }
+  for (let again = 0; again < 50; again++) vote(19)
+  assert.equal(answers, 1)
+})
+
 test('an honest proposer is not skipped when all heads of its view are dead', () => {
   const cluster = createTree()
   // It proposes a moment before the deadline that a star would have.

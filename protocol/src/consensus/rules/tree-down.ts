@@ -25,11 +25,15 @@ export function sendDownTree(replica: Replica, certificate: Certificate): void {
   replica.send([...below], 'consensus', { kind: 'certificate', certificate })
 }
 
-/** A member that sends its vote to a collector itself gets no certificate from its head. */
+/**
+ * A member that sends its vote to a collector itself gets no certificate from its head. The answer
+ * is longer than the vote, so a member gets one of each kind in a network delay.
+ */
 export function answerSingleVote(replica: Replica, from: number, { kind, view }: Vote): void {
-  const { self, size } = replica.parameters
+  const { self, size, timing } = replica.parameters
   if (kind === 'skip' || headOf(self, view, size) !== null) return
   const certificate = replica.certificates.of(kind).get(view)
-  if (certificate !== undefined)
+  if (certificate === undefined) return
+  if (replica.catchUp.lateVotes[kind].take(replica.nowMs, timing.networkDelayMs, from))
     replica.send([from], 'consensus', { kind: 'certificate', certificate })
 }

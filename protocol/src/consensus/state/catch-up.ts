@@ -19,6 +19,8 @@ export class CatchUp {
   readonly certificates = new RateLimit()
   /** Certificates sent to a member that is behind. */
   readonly answers = new RateLimit()
+  /** Certificates sent to a member whose vote came after them. */
+  readonly lateVotes = { prepare: new RateLimit(), commit: new RateLimit() } as const
   #requests = 0
   #range: RangeCheck | null = null
 
