@@ -8,7 +8,7 @@ import type { PeerMessage } from '../wire/peer-message.ts'
  * waited proposes, the next part of a range of blocks under check, and the next wait that ends in
  * the tree of votes.
  */
-export type TimerName = 'view' | 'tick' | 'propose' | 'range' | 'tree'
+export type TimerName = 'view' | 'tick' | 'propose' | 'range' | 'tree' | 'acks'
 
 /**
  * Verdict on bytes that the host checked off the consensus thread: a pure function of the bytes and

@@ -22,6 +22,7 @@ import { EvidenceBook } from './state/evidence-book.ts'
 import { ExecutionState } from './state/execution-state.ts'
 import { FetchBook } from './state/fetch-book.ts'
 import { type FinalBlock, FinalChain } from './state/final-chain.ts'
+import { HeldAcks } from './state/held-acks.ts'
 import { ImportPool } from './state/import-pool.ts'
 import { Pacemaker } from './state/pacemaker.ts'
 import { PartialBook } from './state/partial-book.ts'
@@ -126,6 +127,10 @@ export class Replica {
   /** Who announced each batch; an honest proposer names only what a quorum announced. */
   get batchAcks(): Announcements {
     return this.#epoch.batchAcks
+  }
+
+  get heldAcks(): HeldAcks {
+    return this.#epoch.heldAcks
   }
 
   /** What votes and the final chain wait for. */
@@ -256,6 +261,7 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     final: new FinalChain(base),
     batches: new BatchPool(),
     batchAcks: new Announcements(),
+    heldAcks: new HeldAcks(),
     fetches: new FetchBook(),
     hints: new FetchBook(size),
     evidence: new EvidenceBook(),

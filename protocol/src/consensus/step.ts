@@ -68,7 +68,7 @@ function handle(replica: Replica, input: Input): void {
       if (input.name === 'tick') return onTick(replica)
       if (input.name === 'range') return checkRange(replica)
       if (input.name === 'tree') return onTreeTimer(replica)
-      replica.pacemaker.onProposalDue()
+      if (input.name === 'propose') replica.pacemaker.onProposalDue()
       return
     case 'paced':
       replica.pacemaker.setStretch(input.stretch)
@@ -154,6 +154,8 @@ function onMessage(replica: Replica, from: number, message: PeerMessage): string
       return onBatch(replica, from, message.signed, message.body)
     case 'batchAck':
       return onBatchAck(replica, from, message)
+    case 'acks':
+      return onAcks(replica, from, message)
     case 'import':
       return onImport(replica, from, message.bundle)
     case 'importAck':
@@ -171,6 +173,18 @@ function onMessage(replica: Replica, from: number, message: PeerMessage): string
     case 'fetchBlocks':
       return serve(replica, from, message)
   }
+}
+
+/** As if each came alone; the first refusal ends the message. */
+function onAcks(
+  replica: Replica,
+  from: number,
+  { batches, imports }: Extract<PeerMessage, { kind: 'acks' }>,
+): string | null {
+  let code: string | null = null
+  for (const ack of batches) code ??= onBatchAck(replica, from, ack)
+  for (const reference of imports) code ??= onImportAck(replica, from, reference)
+  return code
 }
 
 /** What is signed in one epoch means nothing in another; it shows who is behind. */

@@ -18,9 +18,9 @@ const SENDERS_OF_LARGE = 3
 const UNPACED_SHARDS_MAX = 8
 /**
  * Above, a pair's bundles are this many milliseconds for each shard apart. Every validator then
- * checks 25 certificates of other shards a second, and one block a second can name all bundles.
+ * checks 20 certificates of other shards a second, and two blocks in 3 s can name all bundles.
  */
-const PACE_PER_SHARD_MS = 40
+const PACE_PER_SHARD_MS = 50
 /** What a block counts for in that pace while the times of headers stand still. */
 const STILL_BLOCK_MS = 250
 /**

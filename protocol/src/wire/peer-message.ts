@@ -30,6 +30,16 @@ export const BLOCKS_PER_REPLY_MAX = 64
 /** Who asked checks them all at once, and votes wait meanwhile. */
 export const CERTIFICATES_PER_REPLY_MAX = 12
 
+/** Batches, and as many bundles, that one message may acknowledge. */
+export const ACKS_PER_MESSAGE_MAX = 64
+
+/** The batch of this digest is on the sender's disk. */
+export interface BatchAck {
+  readonly author: number
+  readonly sequence: number
+  readonly digest: Hash
+}
+
 /** One validator's signed vote. `executedHeight` is a hint outside the signature. */
 export interface Vote {
   readonly kind: VoteKind
@@ -54,11 +64,12 @@ type MessageBody =
   /** A head's sum of the votes of its group: the form of a certificate, with fewer signers. */
   | { readonly kind: 'partial'; readonly partial: Certificate }
   | { readonly kind: 'batch'; readonly signed: SignedBatchHeader; readonly body: Uint8Array }
+  | ({ readonly kind: 'batchAck' } & BatchAck)
+  /** Several acknowledgements at once, to the next proposer of a large committee. */
   | {
-      readonly kind: 'batchAck'
-      readonly author: number
-      readonly sequence: number
-      readonly digest: Hash
+      readonly kind: 'acks'
+      readonly batches: readonly BatchAck[]
+      readonly imports: readonly ImportReference[]
     }
   | { readonly kind: 'import'; readonly bundle: ImportBundle }
   | { readonly kind: 'importAck'; readonly reference: ImportReference }
@@ -106,6 +117,7 @@ const STAMPED: ReadonlySet<PeerMessage['kind']> = new Set([
   'certificate',
   'partial',
   'batchAck',
+  'acks',
   'fetchCertificates',
   'certificates',
   'fetchLink',
@@ -137,6 +149,7 @@ const TAGS = {
   fetchState: 20,
   state: 21,
   partial: 28,
+  acks: 36,
 } as const satisfies Record<PeerMessage['kind'], number>
 
 const PEER_FORMAT_VERSION = 2
@@ -170,7 +183,11 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
       writeSignedBatchHeader(writer, message.signed)
       return void writer.sized(message.body)
     case 'batchAck':
-      return void writer.u16(message.author).u64(message.sequence).hash(message.digest)
+      return writeBatchAck(writer, message)
+    case 'acks':
+      return void writer
+        .list(message.batches, writeBatchAck)
+        .list(message.imports, writeImportReference)
     case 'import':
       return writeImportBundle(writer, message.bundle)
     case 'importAck':
@@ -204,6 +221,14 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
   }
 }
 
+function writeBatchAck(writer: ByteWriter, { author, sequence, digest }: BatchAck): void {
+  writer.u16(author).u64(sequence).hash(digest)
+}
+
+function readBatchAck(reader: ByteReader): BatchAck {
+  return { author: reader.u16(), sequence: reader.u64(), digest: reader.hash() }
+}
+
 export function writeVote(writer: ByteWriter, vote: Vote): void {
   writeVoteKind(writer, vote.kind)
   writer.u64(vote.view).hash(vote.value).raw(vote.signature).u64(vote.executedHeight)
@@ -234,9 +259,14 @@ const READERS = new Map<number, MessageReader>([
       body: from.sized(BATCH_BYTES_MAX),
     }),
   ],
+  [TAGS.batchAck, (from) => ({ kind: 'batchAck', ...readBatchAck(from) })],
   [
-    TAGS.batchAck,
-    (from) => ({ kind: 'batchAck', author: from.u16(), sequence: from.u64(), digest: from.hash() }),
+    TAGS.acks,
+    (from) => ({
+      kind: 'acks',
+      batches: from.list(ACKS_PER_MESSAGE_MAX, readBatchAck),
+      imports: from.list(ACKS_PER_MESSAGE_MAX, readImportReference),
+    }),
   ],
   [TAGS.import, (from) => ({ kind: 'import', bundle: readImportBundle(from) })],
   [TAGS.importAck, (from) => ({ kind: 'importAck', reference: readImportReference(from) })],

@@ -46,13 +46,9 @@ test(`a committee of ${SIZE} orders a batch with a few messages for each member`
   cluster.run(1_400)
   for (const author of authors) assertOrdered(cluster, author, 1)
   assert.equal(countOf('batch'), authors.length * (SIZE - 1))
-  t.diagnostic(
-    `${Math.round(countOf('batchAck') / authors.length)} acknowledgements for each batch`,
-  )
-  assert(
-    countOf('batchAck') <= authors.length * 3 * SIZE,
-    `${countOf('batchAck')} acknowledgements`,
-  )
+  const acks = (countOf('batchAck') + countOf('acks')) / authors.length
+  t.diagnostic(`${Math.round(acks)} messages with acknowledgements for each batch`)
+  assert(acks <= 3 * SIZE, `${acks} messages`)
   const blocks = cluster.checkAgreement()
   for (const kind of ['vote', 'certificate'] as const)
     assert(
@@ -76,7 +72,9 @@ test('a batch that came too late for one proposer is named by the next, without 
   const { view } = cluster.machine(0).replica
   // Its proposer has work, and proposes before it hears of the second batch.
   cluster.tamper = (_from, to, message) =>
-    message.kind === 'batchAck' && message.author === 9 && to === view % 20 ? [] : [message]
+    message.kind === 'acks' && to === view % 20
+      ? [{ ...message, batches: message.batches.filter(({ author }) => author !== 9) }]
+      : [message]
   cluster.pack(8, 'early')
   cluster.pack(9, 'late')
   cluster.run(150)
@@ -133,11 +131,43 @@ for (const count of [PUSHED_MESSAGES_MAX, PUSHED_MESSAGES_MAX + 1]) {
     for (const machine of cluster.machines) assert.equal(orderingOf(machine).inNext[1], count)
     const isPushed = count <= PUSHED_MESSAGES_MAX
     // A proposer fetches a bundle of which it hears first.
-    assert(countOf('import') <= (isPushed ? 2 : 1) * 40, `${countOf('import')} bundles`)
+    assert(countOf('import') <= 41, `${countOf('import')} bundles`)
     assert(countOf('fetchImport') <= (isPushed ? 2 : 38))
-    assert(countOf('importAck') <= (isPushed ? 2 : 4) * 40, `${countOf('importAck')} announcements`)
+    assert.equal(countOf('importAck'), isPushed ? 0 : 2 * 39)
+    assert(countOf('acks') <= 2 * 40, `${countOf('acks')} messages with acknowledgements`)
   })
 }
+
+test('a small bundle spreads from either first receiver alone, and sooner from one of them', () => {
+  const timesMs = [10, 30].map((receiver) => {
+    const { cluster, neighbour } = withNeighbour(40, 5)
+    const bundle = neighbour.bundle({ count: 5 })
+    cluster.feed(receiver, { kind: 'foreignImport', from: 0, bundle })
+    const isTaken = () => cluster.machines.every((machine) => orderingOf(machine).inNext[1] === 5)
+    while (!isTaken() && cluster.nowMs < 5_000) cluster.run(50)
+    assert(isTaken(), `from member ${receiver}`)
+    return cluster.nowMs
+  })
+  assert(Math.min(...timesMs) <= 250 && Math.max(...timesMs) > 250, timesMs.join())
+})
+
+test('a proposer gets few messages from each member, however many batches they acknowledge', () => {
+  const cluster = new Cluster(20, 1)
+  cluster.run(100)
+  const counts = new Map<string, number>()
+  cluster.tamper = (from, to, message) => {
+    const key = `${from} ${to}`
+    if (message.kind === 'acks') counts.set(key, (counts.get(key) ?? 0) + 1)
+    return [message]
+  }
+  for (let author = 0; author < 20; author++) {
+    assert(cluster.pack(author, `batch of ${author}`))
+    cluster.run(3)
+  }
+  cluster.run(200)
+  for (let author = 0; author < 20; author++) assertOrdered(cluster, author, 1)
+  assert(Math.max(...counts.values()) <= 3, `${Math.max(...counts.values())} messages`)
+})
 
 test('a member that passes on the bundles of a liar is still heard', () => {
   const { cluster, neighbour } = withNeighbour(20, 10_000)
@@ -179,7 +209,7 @@ test('first receivers pass a bundle on although a member gave it to them first',
 test('a liar of the source makes a first receiver send one bundle to all, and announce the rest', () => {
   const { cluster, neighbour } = withNeighbour(20, 100)
   const countOf = countMessages(cluster)
-  for (let first = 1; first <= 30; first++)
+  for (let first = 1; first <= 60; first += 2)
     cluster.feed(9, {
       kind: 'foreignImport',
       from: 0,

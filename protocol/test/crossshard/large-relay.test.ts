@@ -108,7 +108,7 @@ const sumOf = (counts: readonly number[]) => counts.reduce((sum, count) => sum +
 test('among many shards a pair has one bundle in each period, and each block its share', () => {
   for (const field of ['outSequence', 'inNext']) {
     const counts = bundlesByBlock((block) => ({ [field]: block }))
-    assert(Math.abs(sumOf(counts) - 49 * 10) <= 49, `${field}: ${sumOf(counts)} bundles`)
+    assert(Math.abs(sumOf(counts) - 49 * 8) <= 49, `${field}: ${sumOf(counts)} bundles`)
     assert(Math.max(...counts) <= 3)
   }
 })

@@ -108,6 +108,7 @@ export class SignatureTap {
       case 'fetchState':
       case 'state':
       case 'batchAck':
+      case 'acks':
       case 'import':
       case 'importAck':
       case 'fetchBatch':

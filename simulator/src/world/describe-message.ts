@@ -42,6 +42,8 @@ function describeFields(message: PeerMessage): string {
     }
     case 'batchAck':
       return `batchAck ${message.author}/${message.sequence} ${short(message.digest)}`
+    case 'acks':
+      return `acks of ${message.batches.length} batches and ${message.imports.length} bundles`
     case 'import': {
       const { header, first, count } = message.bundle
       return `import of shard ${header.shard} from ${first}, ${count} messages`

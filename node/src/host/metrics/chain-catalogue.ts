@@ -53,6 +53,7 @@ const consensus = {
         'certificate',
         'batch',
         'batchAck',
+        'acks',
         'import',
         'importAck',
         'fetchBatch',

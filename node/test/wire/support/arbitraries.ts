@@ -174,6 +174,11 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
       sequence: u64,
       digest: hash,
     }),
+    acks: fc.record({
+      kind: fc.constant('acks'),
+      batches: fc.array(fc.record({ author: u16, sequence: u64, digest: hash }), { maxLength: 3 }),
+      imports: fc.array(importReference, { maxLength: 3 }),
+    }),
     import: fc.record({ kind: fc.constant('import'), bundle: importBundle }),
     importAck: fc.record({ kind: fc.constant('importAck'), reference: importReference }),
     fetchBatch: fc.record({ kind: fc.constant('fetchBatch'), digest: hash }),

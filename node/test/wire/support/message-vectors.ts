@@ -24,6 +24,11 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   { kind: 'certificate', certificate: certificates.skip },
   { kind: 'batch', signed: signedBatch, body: fixedBatchBody() },
   { kind: 'batchAck', author: 1, sequence: 1, digest: batchDigest },
+  {
+    kind: 'acks',
+    batches: [{ author: 1, sequence: 1, digest: batchDigest }],
+    imports: [{ source: 1, first: 4096, count: 3, acknowledged: 7, digest: fixedHash('import') }],
+  },
   { kind: 'import', bundle: fixedBundle },
   {
     kind: 'importAck',

@@ -1,15 +1,19 @@
 import { must } from '../../primitives/errors.ts'
 import { proposerOf } from '../../wire/committee.ts'
-import type { PeerMessage } from '../../wire/peer-message.ts'
+import { ACKS_PER_MESSAGE_MAX, type BatchAck, type PeerMessage } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
+import type { Held } from '../state/held-acks.ts'
 import type { ImportEntry } from '../state/import-pool.ts'
 import { hasTaken, type Ordering } from '../state/ordering.ts'
 
 /** The most messages of a bundle that is sent to the members of a large committee unasked. */
 export const PUSHED_MESSAGES_MAX = 64
-
-type Held = BatchEntry | ImportEntry
+/**
+ * The part of a block interval between two messages to one proposer. The first leaves when the
+ * block before is seen, so the second is there in time, and a third would come too late.
+ */
+const HOLD_PER_INTERVAL = 2 / 3
 
 /** Announces a batch of another author that has just reached our disk. */
 export function announceBatch(replica: Replica, entry: BatchEntry): void {
@@ -18,7 +22,8 @@ export function announceBatch(replica: Replica, entry: BatchEntry): void {
 
 /**
  * Announces a bundle that has just been checked. In a large committee only its first receivers send
- * something to all members: the bundle itself if it is small, else the announcement.
+ * something to all members: one of them the bundle itself if it is small, else each the
+ * announcement. The other one announces a small bundle only if it waits too long.
  */
 export function announceImport(replica: Replica, entry: ImportEntry): void {
   const { bundle, range, isFromSource } = entry
@@ -26,10 +31,20 @@ export function announceImport(replica: Replica, entry: ImportEntry): void {
   const isSmall = bundle !== null && range.count <= PUSHED_MESSAGES_MAX
   // A liar of the source has any number of valid bundles: members fetch within their budgets.
   const mayPush = () => replica.imports.pushes.take(replica.nowMs, 4 * timing.networkDelayMs)
-  const isPushed = isLarge && isFromSource && isSmall && mayPush()
+  const isSpread = isLarge && isFromSource && (!isSmall || hasTurnToPush(replica, entry))
+  const isPushed = isSpread && isSmall && mayPush()
   entry.announcements.take(replica.nowMs, 0)
   if (isPushed) replica.send('all', 'data', { kind: 'import', bundle })
-  announce(replica, entry, !isLarge || (isFromSource && !isPushed))
+  announce(replica, entry, !isLarge || (isSpread && !isPushed))
+}
+
+/**
+ * First receivers are half of the seats apart, so one of them sits in each half; the middle seat of
+ * an odd committee counts for both.
+ */
+function hasTurnToPush({ parameters: { self, size } }: Replica, { range }: ImportEntry): boolean {
+  const fromMiddle = 2 * self + 1 - size
+  return (range.source + range.first) % 2 === 0 ? fromMiddle <= 0 : fromMiddle >= 0
 }
 
 /**
@@ -51,11 +66,26 @@ export function announceAgain(replica: Replica): void {
 
 /**
  * In a large committee: announces to each proposer in turn what the block before its own leaves
- * out. This leaves before our vote on that block, so it is there when the turn begins.
+ * out. This leaves before our vote on that block, so it is there when the turn begins. What comes
+ * later is collected: a proposer could not read a message for each batch, bundle and member.
  */
 export function announceToNextProposer(replica: Replica): void {
-  if (!replica.parameters.isLarge || !replica.pacemaker.announceFor(nextViewOf(replica))) return
-  for (const entry of waitingOf(replica)) announce(replica, entry, false)
+  const { heldAcks, pacemaker, nowMs } = replica
+  const { isLarge, self, size, timing } = replica.parameters
+  if (!isLarge) return
+  const view = nextViewOf(replica)
+  if (pacemaker.announceFor(view)) heldAcks.restart(waitingOf(replica))
+  if (heldAcks.isEmpty || nowMs < heldAcks.dueAtMs) return
+  const holdMs = Math.floor(HOLD_PER_INTERVAL * timing.blockIntervalMs * pacemaker.stretch)
+  const entries = heldAcks.take(nowMs + holdMs)
+  const proposer = proposerOf(view, size)
+  if (proposer === self) return
+  for (let first = 0; first < entries.length; first += ACKS_PER_MESSAGE_MAX) {
+    const part = entries.slice(first, first + ACKS_PER_MESSAGE_MAX)
+    const batches = part.filter((entry) => 'author' in entry).map(batchAckOf)
+    const imports = part.filter((entry) => 'range' in entry).map(({ range }) => range)
+    replica.send([proposer], 'consensus', { kind: 'acks', batches, imports })
+  }
 }
 
 /** The first view whose proposal we have not seen. */
@@ -65,16 +95,20 @@ function nextViewOf({ view, tree }: Replica): number {
 
 /** To all members, or to the next proposer that can still name it. */
 function announce(replica: Replica, entry: Held, isToAll: boolean): void {
-  const { self, size } = replica.parameters
-  const proposer = proposerOf(nextViewOf(replica), size)
-  if (isToAll || proposer !== self)
-    replica.send(isToAll ? 'all' : [proposer], 'consensus', acknowledgementOf(entry))
+  if (isToAll) return replica.send('all', 'consensus', acknowledgementOf(entry))
+  const { heldAcks, nowMs } = replica
+  if (heldAcks.isEmpty && nowMs < heldAcks.dueAtMs)
+    replica.setTimer('acks', heldAcks.dueAtMs - nowMs)
+  heldAcks.add(entry)
 }
 
 function acknowledgementOf(entry: Held): PeerMessage {
   if ('range' in entry) return { kind: 'importAck', reference: entry.range }
-  const { author, sequence, digest } = entry
-  return { kind: 'batchAck', author, sequence, digest }
+  return { kind: 'batchAck', ...batchAckOf(entry) }
+}
+
+function batchAckOf({ author, sequence, digest }: BatchEntry): BatchAck {
+  return { author, sequence, digest }
 }
 
 /** The batches on our disk and the bundles that a next block could take. */

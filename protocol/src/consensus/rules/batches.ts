@@ -10,6 +10,7 @@ import type { VoteEvidence } from '../../wire/log-record.ts'
 import { TRANSACTION_HEADER_BYTES } from '../../wire/transaction.ts'
 import type { BatchVerdict } from '../input.ts'
 import { UNORDERED_BATCHES_MAX } from '../parameters.ts'
+import type { BatchAck } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
@@ -169,11 +170,7 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
  * A member announces that a batch is on its disk. Only proposers act on it, so the authenticated
  * channel is proof enough.
  */
-export function onBatchAck(
-  replica: Replica,
-  from: number,
-  ack: { readonly author: number; readonly sequence: number; readonly digest: Hash },
-): string | null {
+export function onBatchAck(replica: Replica, from: number, ack: BatchAck): string | null {
   if (ack.author >= replica.parameters.size) return 'unknownAuthor'
   // mutant: endless-announcements-1
   if (!isInWindow(replica, ack.author, ack.sequence)) return null

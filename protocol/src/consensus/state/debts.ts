@@ -26,8 +26,8 @@ export function readingCostOf(message: PeerMessage): number {
   if (message.kind === 'partial') return 1
   if (message.kind === 'blocks') return message.proposals.length
   if (message.kind === 'import') return message.bundle.messages.length / BYTES_PER_COST
-  if (message.kind !== 'proposal') return 0
-  const { batches, imports } = message.proposal.body
+  if (message.kind !== 'proposal' && message.kind !== 'acks') return 0
+  const { batches, imports } = message.kind === 'acks' ? message : message.proposal.body
   return (batches.length + imports.length) / REFERENCES_PER_COST
 }
 
