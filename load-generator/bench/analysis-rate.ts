@@ -55,8 +55,6 @@ const REQUEST: Parameters<typeof assembleResult>[0] = {
     shards: SHARDS,
     validatorsPerShard: 4,
     accountsPerShard: 10_000,
-    genesisSeed: 'bench',
-    accountTable: new Uint8Array(0),
   },
   workload: {
     profile: 'payments',

@@ -29,7 +29,7 @@ type ResultPhase = LoadResult['configuration']['arrivals']['schedule'][number]
 
 /** What a run was asked to do. */
 export interface RunRequest {
-  readonly network: LoadNetwork
+  readonly network: Omit<LoadNetwork, 'genesisSeed' | 'accountTable'>
   readonly workload: Workload
   readonly arrivals: Arrivals
   readonly criteria: Criteria

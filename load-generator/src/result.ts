@@ -96,6 +96,10 @@ export const LoadResult = z.strictObject({
   startedAt: z.iso.datetime(),
   elapsedMs: ms.describe('From the first scheduled moment until the last fate.'),
   interrupted: z.boolean(),
+  simulated: z
+    .literal(true)
+    .optional()
+    .describe('A size run: real code of validators on modelled machines, in simulated time.'),
   verdict: Verdict,
   safety: Safety,
   story: StoryResult.nullable().default(null).describe('Null for a profile without a story.'),

@@ -45,8 +45,6 @@ const REQUEST: RunRequest = {
     shards: 2,
     validatorsPerShard: 4,
     accountsPerShard: 10_000,
-    genesisSeed: 'demo',
-    accountTable: new Uint8Array(0),
   },
   workload: {
     profile: 'payments',

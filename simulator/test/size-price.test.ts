@@ -22,8 +22,9 @@ function layoutWith(place: object): string {
 
 test('a run is priced on the machines of its layout, by what it committed', async () => {
   const lines: string[] = []
-  const task = { plan, workers: 1, layout: layoutWith({ pricePerHour: 0.5 }) }
-  const { price, committedPerSecond } = await performSize(task, (line) => lines.push(line))
+  const task = { plan, workers: 1, command: '', layout: layoutWith({ pricePerHour: 0.5 }) }
+  const { cost, committedPerSecond } = await performSize(task, (line) => lines.push(line))
+  const price = cost?.estimate
   assert.equal(price?.perHour, 5)
   const perMillion = 5e6 / (3_600 * committedPerSecond)
   assert.ok(Math.abs((price.perMillionCommitted ?? 0) - perMillion) < 1e-6)
@@ -34,7 +35,7 @@ test('without a layout each validator has a t3.micro, and other machines have no
   const machines = loadMachines(plan, null)
   assert.ok(machines !== null)
   // Amazon's list price is $0.0104 an hour; 8 GB of disk add less than a tenth.
-  const { perHour, perMillionCommitted } = priceOf(plan, machines, 0)
+  const { perHour = 0, perMillionCommitted } = priceOf(plan, machines, 0)?.estimate ?? {}
   assert.ok(perHour > 8 * 0.0104 && perHour < 8 * 0.0115, `$${perHour}`)
   assert.equal(perMillionCommitted, null)
   for (const other of [{ cores: 8 }, { sharedCores: 16 }])

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { LoadResult, renderReport } from '@shardnet/load-generator'
 import { parseArguments } from '../src/run/arguments.ts'
 import { InputError } from '../src/run/input-error.ts'
 import { runSize } from '../src/size/run-size.ts'
@@ -10,16 +11,14 @@ import { ShardRun } from '../src/size/shard-run.ts'
 import { createSizeGenesis } from '../src/size/size-genesis.ts'
 import { planSizeRun, type SizeChoices, windowMsOf } from '../src/size/size-plan.ts'
 import { resultOf, type SizeResult } from '../src/size/size-result.ts'
-import { SLICE_MS, Tally } from '../src/size/tally.ts'
-import { trendOf } from '../src/size/trend.ts'
+import { performSize } from '../src/size/size-task.ts'
+import { createTally, ShardTally } from '../src/size/tally.ts'
 
-const EFFORT = {
-  workers: 1,
-  simulatedSeconds: 0,
-  wallSeconds: 0,
-  processorSeconds: 0,
-  megabytes: 0,
-  estimatedMegabytes: 0,
+const END = {
+  startedAt: new Date(0),
+  elapsedMs: 0,
+  broken: [],
+  effort: { workers: 1, wallSeconds: 0, processorSeconds: 0, megabytes: 0 },
 }
 
 /** Runs the load on this thread, without a drain; `pass` decides which frames reach their shard. */
@@ -33,12 +32,12 @@ function runHere(choices: SizeChoices, pass = (_frame: CrossFrame) => true) {
     assert.equal(report.broken, null)
     frames = report.frames.filter(pass)
   }
-  const shards = group.outcomes()
-  return { plan, shards, result: resultOf(plan, shards, { effort: EFFORT, broken: [] }) }
+  const outcome = group.outcome()
+  return { outcome, ...resultOf(plan, [outcome], END) }
 }
 
-function figuresOf({ effort: _effort, ...figures }: SizeResult) {
-  return figures
+function figuresOf({ effort: _effort, load, ...figures }: SizeResult) {
+  return { ...figures, load: { ...load, startedAt: null, latency: load.latency.bins } }
 }
 
 function linesOf(words: string): readonly string[] {
@@ -57,35 +56,47 @@ test('one and two threads give the same result, in which every transfer counts o
   assert.ok(one !== undefined && two !== undefined)
   assert.deepEqual([one.effort.workers, two.effort.workers], [1, 2])
   assert.deepEqual(figuresOf(two), figuresOf(one))
-  const { sent } = one.counts
+  const { sent, committed, failed, lost } = one.load.counts
   assert.ok(sent > 250 && sent < 350, `${sent} sent`)
-  assert.deepEqual(one.counts, { sent, committed: sent, failed: 0, unfinished: 0 })
-  assert.deepEqual(one.broken, [])
+  assert.deepEqual([committed, failed, lost], [sent, 0, 0])
+  assert.deepEqual(one.load.safety.findings, [])
+})
+
+test('the result is that of any load, marked as simulated, with its command', async () => {
+  const words = '--size 2x4 --rate 100 --for 3s --workers 1'
+  const { task } = parseArguments(words.split(' '))
+  assert.ok(task.kind === 'size')
+  const result = LoadResult.parse(JSON.parse(JSON.stringify(await performSize(task, () => {}))))
+  assert.equal(result.simulated, true)
+  assert.equal(result.configuration.command, `npm run sim -- ${words}`)
+  assert.deepEqual(
+    result.series.heights.at(-1)?.map((height) => height > 0),
+    [true, true],
+  )
+  assert.match(renderReport(result), /simulated, not measured/)
 })
 
 test('a cross-shard transfer counts only with its credit; 2018 counted both halves', () => {
   const choices = { shards: 2, size: 4, rate: 200, crossShare: 1, loadMs: 3_000 }
-  const cut = runHere(choices, () => false).result
-  assert.equal(cut.counts.committed, 0)
-  assert.equal(cut.p50Ms, null)
-  assert.ok(cut.style2018PerSecond > 0, 'the debits were executed')
-  const { result, shards } = runHere(choices)
-  const credited = shards.flatMap(({ totalIn }) => totalIn).reduce((sum, amount) => sum + amount)
-  assert.ok(result.counts.committed > 200 && result.counts.committed <= credited)
-  assert.notEqual(result.trace, cut.trace)
+  const cut = runHere(choices, () => false)
+  assert.equal(cut.load.counts.committed, 0)
+  assert.equal(cut.load.latency.summary, null)
+  assert.ok((cut.load.counting.style2018?.perSecond ?? 0) > 0, 'the debits were executed')
+  const { load, outcome, trace } = runHere(choices)
+  const credited = outcome.shards.flatMap(({ totalIn }) => totalIn).reduce((sum, one) => sum + one)
+  assert.ok(load.counts.committed > 150 && load.counts.committed <= credited)
+  assert.notEqual(trace, cut.trace)
 })
 
 test('a block is reported when the member after the f fastest has executed it', () => {
   const plan = planSizeRun({ shards: 1, size: 7 })
   const genesis = createSizeGenesis(plan)
-  const run = new ShardRun(plan, genesis, 0)
-  run.runUntil(1_000)
+  const run = new ShardRun(plan, genesis, 0, createTally(plan))
+  run.runUntil(2_000)
   const [hash] = run.chain.log.final
   const logged = hash && run.chain.log.answer({ kind: 'proposal', hash })
   assert.ok(hash && logged?.kind === 'proposal')
-  const reportedAtMs: number[] = []
-  const tally = new Tally(plan)
-  tally.onReported = (_event, atMs) => void reportedAtMs.push(atMs)
+  const tally = new ShardTally(createTally(plan), 0)
   const chain = new ShardChain(genesis, 0, tally)
   const proposal = { ...logged.proposal, body: { batches: [], imports: [] } }
   const effect = { kind: 'commit', hash, proposal, certificate: null } as const
@@ -93,7 +104,10 @@ test('a block is reported when the member after the f fastest has executed it', 
     chain.commit(effect).doneAtMs.push(...times)
     chain.settle()
   }
-  assert.deepEqual(reportedAtMs, [13])
+  assert.deepEqual(
+    tally.blocks.map(({ atMs }) => atMs),
+    [13],
+  )
   assert.throws(
     () => chain.commit({ ...effect, hash: genesis.networkId }),
     /two blocks at height 1/,
@@ -101,43 +115,30 @@ test('a block is reported when the member after the f fastest has executed it', 
 })
 
 test('money that appears breaks a promise', () => {
-  const { plan, shards } = runHere({ shards: 1, size: 4, loadMs: 1_000 })
-  const richer = shards.map((shard) => ({ ...shard, balances: shard.balances + 1n }))
-  const { broken } = resultOf(plan, richer, { effort: EFFORT, broken: [] })
-  assert.match(broken.join(), /the supply is \d+1, not \d+0/)
+  const { plan, outcome } = runHere({ shards: 1, size: 4, loadMs: 1_000 })
+  const shards = outcome.shards.map((shard) => ({ ...shard, balances: shard.balances + 1n }))
+  const { safety } = resultOf(plan, [{ ...outcome, shards }], END).load
+  assert.equal(safety.kind, 'failed')
+  assert.match(safety.findings.join(), /the supply is \d+1, not \d+0/)
 })
 
 test('overload is not steady, and the resource that is full is named', () => {
-  const base = { shards: 1, size: 4, rate: 1_000, loadMs: 9_000 }
-  const easy = runHere(base).result
-  assert.deepEqual([easy.steadiness, easy.limit], ['steady', 'offeredRate'])
+  const base = { shards: 1, size: 4, rate: 1_000, loadMs: 15_000 }
+  const easy = runHere({ ...base, loadMs: 45_000 }).load
+  assert.deepEqual([easy.steadyState.kind, easy.bottleneck.kind], ['steady', 'none'])
   assert.ok(Math.abs(easy.committedPerSecond - 1_000) < 60)
   // Each bound follows from a price: 0.094 ms a transfer, and 3 x 168 bytes from one entry.
   const cases = [
-    { change: { cores: 0.07 }, limit: 'processor', rateMax: 745 },
-    { change: { sharedCores: 0.28 }, limit: 'processor', rateMax: 745 },
-    { change: { uplinkMbit: 2, entries: 1 }, limit: 'uplink', rateMax: 500 },
+    { change: { cores: 0.07 }, limit: 'cpu', rateMax: 745 },
+    { change: { sharedCores: 0.28 }, limit: 'cpu', rateMax: 745 },
+    { change: { uplinkMbit: 2, entries: 1 }, limit: 'network', rateMax: 500 },
   ]
   for (const { change, limit, rateMax } of cases) {
-    const { result } = runHere({ ...base, ...change })
-    assert.deepEqual([result.steadiness, result.limit], ['notSteady', limit])
-    const rate = result.counts.committed / 9
+    const { load } = runHere({ ...base, ...change })
+    assert.deepEqual([load.steadyState.kind, load.bottleneck.kind], ['notSteady', limit])
+    const rate = load.counts.committed / 15
     assert.ok(rate > 0 && rate < rateMax, `${rate}/s at ${limit}`)
   }
-})
-
-test('a run that stops committing late in its window is not steady', () => {
-  const { plan, shards, result } = runHere({ shards: 1, size: 4, rate: 200, loadMs: 18_000 })
-  assert.equal(result.steadiness, 'steady')
-  for (const { counts } of shards) counts.committedSeries.fill(0, 15_000 / SLICE_MS)
-  const stopped = resultOf(plan, shards, { effort: EFFORT, broken: [] })
-  assert.deepEqual([stopped.steadiness, stopped.limit], ['notSteady', 'waiting'])
-})
-
-test('the ups and downs of blocks are no trend, and growth among them is one', () => {
-  const blocks = Array.from({ length: 48 }, (_, slice) => 1_000 * (slice % 8))
-  assert.ok(trendOf(blocks).slope > 20 && !trendOf(blocks).isCertain)
-  assert.ok(trendOf(blocks.map((backlog, slice) => backlog + 150 * slice)).isCertain)
 })
 
 test('a size beyond memory is refused with the estimate', async () => {

@@ -245,6 +245,7 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
     // Results from before there were deals do not have the field.
     settings: { atomic: 0, ...workload.settings },
   }))
+  differing('kind: some are simulated', ({ simulated = false }) => simulated)
   differing('arrivals', ({ configuration }) => configuration.arrivals)
   differing('machine', ({ configuration }) => factOf(configuration.facts, 'processor'))
   return warnings

@@ -38,7 +38,7 @@ export function verdictSection(result: LoadResult): Markup {
         </ul>`
       : markup``
   return markup`<header>
-    <p class="eyebrow">shardnet load report</p>
+    <p class="eyebrow">shardnet load report${result.simulated ? ' · simulated, not measured' : ''}</p>
     <h1>${result.name}</h1>
     <p class="quiet">${subtitleOf(result)}</p>
     <div class="verdict ${verdict.kind}">

@@ -82,7 +82,7 @@ A size run measures one large testnet without faults, on machines whose work tak
   --layout FILE   prices the run on the machines of this Layout (default a t3.micro each in us-east-1)
   --seed N        decides keys, links and load (default 1)
   --workers N     threads (default one for each core); the figures do not depend on it
-  --json FILE     writes the result as JSON; - is standard output
+  --json FILE     writes an ordinary result.json, which shardnet report shows; - is standard output
 
 Ends with 0 when everything was clean, 1 when a promise was broken or a seeded bug was not caught, 2 when the
 input cannot be used, 3 when the program itself failed, 130 when it was interrupted.

@@ -68,7 +68,7 @@ async function perform(task: SimulatorTask, resume: string | null, say: Say): Pr
     }
     case 'size': {
       const result = await performSize(task, say)
-      return { code: result.broken.length === 0 ? CLEAN : BROKEN, result }
+      return { code: result.safety.kind === 'passed' ? CLEAN : BROKEN, result }
     }
     case 'bench': {
       const result = await runBench(say)

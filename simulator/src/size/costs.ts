@@ -25,6 +25,15 @@ export const COSTS = {
   diskKibMs: 0.008,
 } as const
 
+/**
+ * What is paid for each event (a step, a frame, a write, a signature of a validator) takes so many
+ * times its price in a real process, whose caches are cold at each. The one fitted figure.
+ */
+export const EVENT_FACTOR = 3
+
+/** How well that fits, for the result. */
+export const CALIBRATION = 'see docs/size-runs.md'
+
 /** What one validator has. */
 export interface MachineType {
   readonly cores: number

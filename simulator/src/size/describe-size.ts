@@ -1,102 +1,113 @@
-import { MACHINE_TYPES } from './costs.ts'
+import type { LoadResult } from '@shardnet/load-generator/counting'
+import { CALIBRATION, MACHINE_TYPES } from './costs.ts'
 import type { SizePlan } from './size-plan.ts'
-import type { SizePrice } from './size-price.ts'
-import type { Limit, SizeResult } from './size-result.ts'
+import type { SizeResult } from './size-result.ts'
 
-const LIMITS: Record<Limit, string> = {
-  offeredRate: 'the offered rate',
-  processor: 'processors',
-  thread: 'the main thread of a validator',
-  signatures: 'the thread that checks the signatures of clients',
-  uplink: 'the uplink of a validator',
-  disk: 'the disk of a validator',
-  blockCapacity: 'the capacity of a block',
-  outboxWindow: 'the window of an outbox',
-  waiting: 'nothing was full: transfers waited for views, quotas or relays',
-}
+type Fact = LoadResult['configuration']['facts'][number]
 
 const whole = (value: number) => Math.round(value).toLocaleString('en')
 const short = (value: number) => Number(value.toPrecision(3)).toLocaleString('en')
 const percent = (share: number) => `${Math.round(100 * share)} %`
 const seconds = (ms: number) => `${short(ms / 1_000)} s`
-const latency = (ms: number | null) =>
-  ms === null ? 'beyond the end of the run' : `${whole(ms)} ms`
-const line = (name: string, text: string) => `  ${name.padEnd(12)}${text}`
+const fact = (name: string, value: string): Fact => ({ name, value })
+const lineOf = ({ name, value }: Fact) => `  ${name.padEnd(12)}${value}`
 
 /** The settings of a run, for people. */
 export function describePlan(plan: SizePlan): string[] {
-  const { shards, size, timing, sharedCores } = plan
+  const { shards, size, seed } = plan
+  const title = `SIMULATED: ${shards} x ${size} = ${whole(shards * size)} validators, seed ${seed}`
+  return [title, ...settingsOf(plan).map(lineOf)]
+}
+
+/** The figures of a run, for people; `layout` names the machines of its price. */
+export function describeResult(result: SizeResult, layout: string | null): string[] {
+  const { committedPerSecond, latency, steadyState, counting, counts, safety, cost } = result.load
+  const { summary } = latency
+  const interval = steadyState.committedPerSecond
+  const within = interval === null ? '' : ` ± ${whole((interval.high - interval.low) / 2)}`
+  const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
+  return [
+    fact('committed', `${whole(committedPerSecond)}/s${within}, as clients count (simulated)`),
+    fact(
+      'latency',
+      summary === null ? 'none' : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`,
+    ),
+    fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
+    fact('limit', result.load.bottleneck.text),
+    fact('2018-style', `${whole(counting.style2018?.perSecond ?? 0)}/s: not a throughput`),
+    fact('price', priceText(cost, layout)),
+    fact(
+      'transfers',
+      `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.lost)} without a fate`,
+    ),
+    fact(
+      'checks',
+      safety.kind === 'passed'
+        ? 'one chain a shard, nobody halted, the supply is whole'
+        : `BROKEN: ${safety.findings.join('; ')}`,
+    ),
+    ...detailsOf(result),
+  ].map(lineOf)
+}
+
+/** What the result of a real load has no field for: the model's settings … */
+export function settingsOf(plan: SizePlan): Fact[] {
+  const { timing, sharedCores } = plan
   const cores =
     sharedCores === null ? `${short(plan.cores)} cores each` : `${sharedCores} cores for all`
   return [
-    `SIMULATED: ${shards} x ${size} = ${whole(shards * size)} validators, seed ${plan.seed}`,
-    line(
+    fact(
       'load',
       `${whole(plan.rate)} transfers/s, ${percent(plan.crossShare)} cross-shard, for ${seconds(plan.loadMs)} (warm-up ${seconds(plan.warmUpMs)}), at ${plan.entries} validators a shard`,
     ),
-    line('machines', `${cores}, uplink ${whole(plan.uplinkMbit)} Mbit/s, delay ${plan.delayMs} ms`),
-    line(
+    fact('machines', `${cores}, uplink ${whole(plan.uplinkMbit)} Mbit/s, delay ${plan.delayMs} ms`),
+    fact(
       'protocol',
       `block interval ${timing.blockIntervalMs} ms, batch age ${plan.batchAgeMs} ms, assumed delay ${timing.networkDelayMs} ms, view timeout ${timing.viewTimeoutMs} ms, no epochs`,
     ),
   ]
 }
 
-/** The figures of a run, for people. */
-export function describeResult(result: SizeResult, price: SizePrice | null): string[] {
-  const { counts, busy, effort, broken } = result
-  const steadiness = { steady: 'yes', notSteady: 'NO', tooShort: 'the window is too short to tell' }
+/** … and what it saw inside the validators. */
+export function detailsOf(result: SizeResult): Fact[] {
+  const { busy, effort, frames, refusals } = result
+  const listOf = (counts: Record<string, number>) =>
+    Object.entries(counts)
+      .map(([name, count]) => `${whole(count)} ${name}`)
+      .join(', ')
   return [
-    line('committed', `${whole(result.committedPerSecond)}/s, as clients count (simulated)`),
-    line('latency', `p50 ${latency(result.p50Ms)}, p99 ${latency(result.p99Ms)}`),
-    line(
-      'steady',
-      `${steadiness[result.steadiness]}; the backlog changes by ${whole(result.backlogGrowthPerSecond).replace(/^-0$/, '0')}/s`,
-    ),
-    line('limit', LIMITS[result.limit]),
-    line('2018-style', `${whole(result.style2018PerSecond)}/s: not a throughput`),
-    line('price', price === null ? 'unknown: --layout names the machines' : priceText(price)),
-    line(
-      'transfers',
-      `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.unfinished)} unfinished`,
-    ),
-    line(
+    fact(
       'busiest',
       `processor ${percent(busy.processor)}, main thread ${percent(busy.thread)}, signatures ${percent(busy.signatures)}, uplink ${percent(busy.uplink)}, disk ${percent(busy.disk)}`,
     ),
-    line(
+    fact(
       'blocks',
       `${short(result.blocksPerSecondAndShard)}/s a shard, up to ${percent(busy.blockCapacity)} of them full; ${whole(result.skippedViews)} views skipped`,
     ),
-    ...describeValidator(result),
-    line(
-      'checks',
-      broken.length > 0
-        ? `BROKEN: ${broken.join('; ')}`
-        : 'one chain a shard, nobody halted, the supply is whole',
-    ),
-    line(
-      'calibration',
-      'NOT within 20 %: real runs of 4 and 8 validators took 2 to 3 times the processor time (docs/size-runs.md)',
-    ),
-    line(
+    fact('a validator', useOf(result)),
+    fact('frames', listOf(frames)),
+    fact('refused', listOf(refusals) || 'none'),
+    fact('calibration', CALIBRATION),
+    fact(
       'this run',
       `${whole(result.steps)} steps, ${short(effort.processorSeconds)} s of processor time in ${short(effort.wallSeconds)} s, ${whole(effort.megabytes)} MB, trace ${result.trace}`,
     ),
   ]
 }
 
-function priceText({ perHour, perMillionCommitted, layout, pricesAsOf }: SizePrice): string {
+function priceText(cost: LoadResult['cost'], layout: string | null): string {
+  if (cost === null || cost.estimate === null) return 'unknown: --layout names the machines'
+  const { perHour, perMillionCommitted } = cost.estimate
   const each =
     perMillionCommitted === null ? '' : `, $${short(perMillionCommitted)} a million committed`
-  return `$${perHour.toFixed(2)} an hour${each}: ${layout}, prices of ${pricesAsOf}, bursts not charged`
+  return `$${perHour.toFixed(2)} an hour${each}: ${layout}, prices of ${cost.pricesAsOf}, bursts not charged`
 }
 
-function describeValidator({ validator, plan }: SizeResult): string[] {
+function useOf({ validator, plan }: SizeResult): string {
   const { coresMean, coresMax, uplinkMbitMean, uplinkMbitMax } = validator
   const { cores, uplinkMbit } = MACHINE_TYPES['t3.micro-baseline']
   const isAbove = plan.sharedCores === null && (coresMax > cores || uplinkMbitMax > uplinkMbit)
   const use = `${short(coresMean)} cores and ${short(uplinkMbitMean)} Mbit/s, at most ${short(coresMax)} and ${short(uplinkMbitMax)}`
-  const note = `a t3.micro needs burst credit above ${cores} cores or ${uplinkMbit} Mbit/s`
-  return [line('a validator', use), ...(isAbove ? [line('', note)] : [])]
+  const note = `; a t3.micro needs burst credit above ${cores} cores or ${uplinkMbit} Mbit/s`
+  return use + (isAbove ? note : '')
 }

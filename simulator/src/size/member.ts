@@ -19,7 +19,7 @@ import {
 } from '@shardnet/protocol/wire'
 import type { ChargedCrypto } from '../world/charged-crypto.ts'
 import type { Seat } from '../world/seat.ts'
-import { COSTS } from './costs.ts'
+import { COSTS, EVENT_FACTOR } from './costs.ts'
 import { Entry } from './entry.ts'
 import { createMemberCrypto } from './member-crypto.ts'
 import { Disk, type Processor, Server } from './resources.ts'
@@ -142,7 +142,7 @@ export class Member {
     this.#lastReceiver = -1
     activity.steps++
     trace.mix(Math.floor(nowMs * 1_000) + this.#self + effects.length)
-    this.#compute(costMs + COSTS.stepMs + this.#crypto.takeChargedMs())
+    this.#compute(costMs + EVENT_FACTOR * (COSTS.stepMs + this.#crypto.takeChargedMs()))
     for (const effect of effects) this.#run(effect)
   }
 
@@ -214,7 +214,7 @@ export class Member {
       this.#context.chain.log.add(record)
       bytes += bytesOfRecord(record)
     }
-    const durableMs = this.disk.write(this.#compute(COSTS.persistMs), bytes)
+    const durableMs = this.disk.write(this.#compute(EVENT_FACTOR * COSTS.persistMs), bytes)
     this.at(durableMs, () => this.feed({ kind: 'persisted', id }, 0))
   }
 
@@ -311,11 +311,13 @@ export class Member {
 }
 
 function frameCostMsOf(bytes: number, isFollowing: boolean): number {
-  return (isFollowing ? COSTS.followingFrameMs : COSTS.frameMs) + (bytes / 1024) * COSTS.frameKibMs
+  const frameMs = isFollowing ? COSTS.followingFrameMs : COSTS.frameMs
+  return EVENT_FACTOR * frameMs + (bytes / 1024) * COSTS.frameKibMs
 }
 
 /** Lengths of the messages that are most frequent, and have one length each. */
 const fixedBytes: Partial<Record<PeerMessage['kind'], number>> = {}
+const bytesOfShape = new Map<number, number>()
 /** Hundreds of members may fetch the same bundle, one by one. */
 const bytesOfImport = new WeakMap<ImportBundle, number>()
 
@@ -323,9 +325,18 @@ function bytesOf(message: PeerMessage): number {
   const { kind } = message
   if (kind === 'vote' || kind === 'batchAck' || kind === 'importAck')
     return (fixedBytes[kind] ??= encodePeerMessage(message).length)
+  if (kind === 'acks') return bytesOfAcks(message)
   if (kind !== 'import') return encodePeerMessage(message).length
   const bytes = bytesOfImport.get(message.bundle) ?? encodePeerMessage(message).length
   bytesOfImport.set(message.bundle, bytes)
+  return bytes
+}
+
+/** Encodes each shape once. */
+function bytesOfAcks(message: Extract<PeerMessage, { kind: 'acks' }>): number {
+  const shape = message.batches.length * 2 ** 8 + message.imports.length
+  const bytes = bytesOfShape.get(shape) ?? encodePeerMessage(message).length
+  bytesOfShape.set(shape, bytes)
   return bytes
 }
 

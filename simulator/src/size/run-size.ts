@@ -4,8 +4,7 @@ import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 import { InputError } from '../run/input-error.ts'
 import type { CrossFrame } from './shard-context.ts'
-import type { GroupSetup, WindowOrder, WindowReport } from './shard-group.ts'
-import type { ShardOutcome } from './shard-run.ts'
+import type { GroupOutcome, GroupSetup, WindowOrder, WindowReport } from './shard-group.ts'
 import { memoryMegabytesOf, type SizePlan, windowMsOf } from './size-plan.ts'
 import { resultOf, type SizeResult } from './size-result.ts'
 
@@ -40,7 +39,7 @@ export async function runSize(plan: SizePlan, options: SizeRunOptions = {}): Pro
     maxOldGenerationSizeMb: Math.min(HEAP_SLACK * megabytes, megabytesMax) / count,
   }
   setFlagsFromString(`--min-semi-space-size=${HALF_SPACE_MB}`)
-  const [beganMs, began] = [performance.now(), process.cpuUsage()]
+  const [startedAt, beganMs, began] = [new Date(), performance.now(), process.cpuUsage()]
   const shards = Array.from({ length: plan.shards }, (_, shard) => shard)
   const workers = Array.from({ length: count }, (_, index) => {
     const workerData: GroupSetup = { plan, shards: shards.filter((at) => at % count === index) }
@@ -48,18 +47,15 @@ export async function runSize(plan: SizePlan, options: SizeRunOptions = {}): Pro
   })
   try {
     const end = await runWindows(plan, workers, options)
-    const outcomes = await Promise.all(workers.map((worker) => ask<ShardOutcome[]>(worker, null)))
+    const outcomes = await Promise.all(workers.map((worker) => ask<GroupOutcome>(worker, null)))
     const { user, system } = process.cpuUsage(began)
     const effort = {
       workers: count,
-      simulatedSeconds: end.nowMs / 1_000,
       wallSeconds: (performance.now() - beganMs) / 1_000,
       processorSeconds: (user + system) / 1e6,
       megabytes: Math.round((process.resourceUsage().maxRSS * 1_024) / 1e6),
-      estimatedMegabytes: megabytes,
     }
-    const byShard = outcomes.flat().sort((a, b) => a.shard - b.shard)
-    return resultOf(plan, byShard, { effort, broken: end.broken })
+    return resultOf(plan, outcomes, { startedAt, elapsedMs: end.nowMs, broken: end.broken, effort })
   } finally {
     await Promise.all(workers.map((worker) => worker.terminate()))
   }

@@ -12,7 +12,7 @@ import { type Hash, must, mustHold } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, type FormRules, networkTagOf, slotRangeOf } from '@shardnet/protocol/wire'
 import { COSTS } from './costs.ts'
 import { createLedger, type SizeGenesis } from './size-genesis.ts'
-import type { Tally } from './tally.ts'
+import type { ShardTally } from './tally.ts'
 
 /** The wall clock of all validators at the start. */
 export const WALL_MS = 1_800_000_000_000
@@ -47,11 +47,11 @@ export class ShardChain {
   readonly #second: Ledger | null
   readonly #size: number
   readonly #rules: FormRules
-  readonly #tally: Tally
+  readonly #tally: ShardTally
   readonly #verdicts = new WeakMap<Uint8Array, { digest: Hash; verdict: BatchVerdict }>()
   readonly #executions = new Map<number, Execution>()
 
-  constructor(genesis: SizeGenesis, shard: number, tally: Tally) {
+  constructor(genesis: SizeGenesis, shard: number, tally: ShardTally) {
     const { first, end } = slotRangeOf(shard, genesis.committees.length)
     this.ledger = createLedger(genesis, shard, 1)
     this.#second = shard % SHARDS_PER_SECOND_LEDGER === 0 ? createLedger(genesis, shard, 2) : null

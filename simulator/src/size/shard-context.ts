@@ -4,7 +4,7 @@ import type { Trace } from '../world/trace.ts'
 import type { ShardChain } from './shard-chain.ts'
 import type { SizeGenesis } from './size-genesis.ts'
 import type { SizePlan } from './size-plan.ts'
-import type { Tally } from './tally.ts'
+import type { ShardTally } from './tally.ts'
 
 /** A message inside a shard: all receivers get the same object, which nobody changes. */
 export interface Parcel {
@@ -37,7 +37,7 @@ export interface ShardContext {
   readonly genesis: SizeGenesis
   readonly shard: number
   readonly chain: ShardChain
-  readonly tally: Tally
+  readonly tally: ShardTally
   readonly trace: Trace
   readonly activity: Activity
   /** The last byte has left the sender's uplink at `sentMs`. */

@@ -1,9 +1,11 @@
-import { must } from '@shardnet/protocol/primitives'
+import type { Tally, TallyRecord } from '@shardnet/load-generator/counting'
+import { type Hash, must } from '@shardnet/protocol/primitives'
 import { BrokenPromise } from './shard-chain.ts'
 import type { CrossFrame } from './shard-context.ts'
 import { type ShardOutcome, ShardRun } from './shard-run.ts'
 import { createSizeGenesis } from './size-genesis.ts'
 import type { SizePlan } from './size-plan.ts'
+import { createTally, openOf } from './tally.ts'
 
 /** What a thread is started with. */
 export interface GroupSetup {
@@ -25,13 +27,24 @@ export interface WindowReport {
   readonly broken: string | null
 }
 
+/** What the shards of a thread came to. */
+export interface GroupOutcome {
+  readonly networkId: Hash
+  readonly tally: TallyRecord
+  readonly shards: readonly ShardOutcome[]
+}
+
 /** The shards of one thread. Each runs alone through a whole window. */
 export class ShardGroup {
   readonly #runs: ReadonlyMap<number, ShardRun>
+  readonly #networkId: Hash
+  readonly #tally: Tally
 
   constructor({ plan, shards }: GroupSetup) {
     const genesis = createSizeGenesis(plan)
-    this.#runs = new Map(shards.map((shard) => [shard, new ShardRun(plan, genesis, shard)]))
+    this.#networkId = genesis.networkId
+    this.#tally = createTally(plan)
+    this.#runs = new Map(shards.map((at) => [at, new ShardRun(plan, genesis, at, this.#tally)]))
   }
 
   run({ endMs, frames }: WindowOrder): WindowReport {
@@ -39,18 +52,15 @@ export class ShardGroup {
     for (const frame of frames) must(this.#runs.get(frame.to.shard), 'our shard').accept(frame)
     try {
       const outgoing = runs.flatMap((run) => run.runUntil(endMs))
-      const open = runs.reduce(
-        (sum, { tally: { counts } }) => sum + counts.sent - counts.committed - counts.failed,
-        0,
-      )
-      return { frames: outgoing, open, broken: null }
+      return { frames: outgoing, open: openOf(this.#tally), broken: null }
     } catch (error) {
       if (!(error instanceof BrokenPromise)) throw error
       return { frames: [], open: 0, broken: error.message }
     }
   }
 
-  outcomes(): ShardOutcome[] {
-    return [...this.#runs.values()].map((run) => run.outcome())
+  outcome(): GroupOutcome {
+    const shards = [...this.#runs.values()].map((run) => run.outcome())
+    return { networkId: this.#networkId, tally: this.#tally.record(), shards }
   }
 }

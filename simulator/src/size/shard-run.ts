@@ -1,3 +1,4 @@
+import type { Tally } from '@shardnet/load-generator/counting'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
 import { type ImportBundle, readPeerMessage } from '@shardnet/protocol/wire'
@@ -11,12 +12,12 @@ import { ShardChain } from './shard-chain.ts'
 import type { Activity, CrossFrame, Parcel, ShardContext } from './shard-context.ts'
 import type { SizeGenesis } from './size-genesis.ts'
 import { APART_MS_MIN, delayMinMsOf, type SizePlan, windowMsOf } from './size-plan.ts'
-import { type Counts, Tally } from './tally.ts'
+import { type ReportedBlock, ShardTally } from './tally.ts'
 
 /** What a shard came to. */
 export interface ShardOutcome {
   readonly shard: number
-  readonly counts: Counts
+  readonly blocks: readonly ReportedBlock[]
   readonly usage: Usage
   readonly activity: Activity
   /** Over every step and the last block. */
@@ -39,7 +40,7 @@ export class ShardRun implements ShardContext {
   readonly shard: number
   readonly trace = new Trace()
   readonly activity: Activity = { steps: 0, frames: {}, refusals: {}, skippedViews: 0 }
-  readonly tally: Tally
+  readonly tally: ShardTally
   readonly chain: ShardChain
   /** The one clock of all members; null when they run apart. */
   readonly #queue: EventQueue | null
@@ -50,12 +51,12 @@ export class ShardRun implements ShardContext {
   #outgoing: CrossFrame[] = []
   #nowMs = 0
 
-  constructor(plan: SizePlan, genesis: SizeGenesis, shard: number) {
+  constructor(plan: SizePlan, genesis: SizeGenesis, shard: number, tally: Tally) {
     const { size, entries, cores, sharedCores } = plan
     this.plan = plan
     this.genesis = genesis
     this.shard = shard
-    this.tally = new Tally(plan)
+    this.tally = new ShardTally(tally, shard)
     this.chain = new ShardChain(genesis, shard, this.tally)
     this.#links = new Links(plan, shard)
     const shared = sharedCores === null ? null : new Processor(cores * size)
@@ -111,8 +112,8 @@ export class ShardRun implements ShardContext {
     const { shard, activity, chain } = this
     const { balances, totalOut, totalIn } = chain.ledger.supplyParts()
     const trace = `${this.trace.hash} ${chain.log.final.at(-1) ?? ''}`
-    const { counts } = this.tally
-    return { shard, counts, usage: this.#meter.usage, activity, trace, balances, totalOut, totalIn }
+    const { blocks } = this.tally
+    return { shard, blocks, usage: this.#meter.usage, activity, trace, balances, totalOut, totalIn }
   }
 
   /** Several senders push the same bytes to several receivers, who share one decoding. */

@@ -77,6 +77,8 @@ export interface SizeArguments {
   readonly workers: number | null
   /** File of the Layout whose machines are priced. */
   readonly layout: string | null
+  /** What to type to do it again. */
+  readonly command: string
   readonly json: string | null
 }
 
@@ -103,7 +105,7 @@ export function parseSizeArguments(words: readonly string[]): SizeArguments {
   const plan = planSizeRun({ ...typed, shards, size })
   problems.push(...contradictionsOf(typed, plan))
   if (problems.length > 0) throw new InputError(problems)
-  return { plan, workers, layout, json }
+  return { plan, workers, layout, command: `npm run sim -- ${words.join(' ')}`, json }
 }
 
 function contradictionsOf(typed: Typed, plan: SizePlan): string[] {

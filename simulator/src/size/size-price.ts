@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
-import { billOfLayout, Layout, priced, PRICES_AS_OF } from '@shardnet/load-generator/cost'
+import { billOfLayout, costSectionOf, Layout, priced } from '@shardnet/load-generator/cost'
+import type { LoadResult } from '@shardnet/load-generator/counting'
 import { parse as parseYaml } from 'yaml'
 import { InputError } from '../run/input-error.ts'
 import { resolveTyped } from '../run/typed-file.ts'
@@ -8,15 +9,6 @@ import type { SizePlan } from './size-plan.ts'
 
 /** The machines that a run is priced on. They change no simulated figure. */
 export type Machines = Pick<Layout, 'name' | 'places' | 'spread'>
-
-/** US dollars for machines, disks and estimated traffic, without the surcharge for bursts. */
-export interface SizePrice {
-  readonly layout: string
-  readonly pricesAsOf: string
-  readonly perHour: number
-  /** Null when nothing was committed. */
-  readonly perMillionCommitted: number | null
-}
 
 /**
  * The machines of a Layout file. Without one each validator gets a t3.micro in one region; null if
@@ -34,10 +26,17 @@ export function loadMachines(plan: SizePlan, file: string | null): Machines | nu
   return layout
 }
 
-/** What the plan costs on these machines. @throws InputError for one without a price. */
-export function priceOf(plan: SizePlan, machines: Machines, committedPerSecond: number): SizePrice {
+/**
+ * What the load costs on these machines, with disks and estimated traffic.
+ * @throws InputError for a machine without a price.
+ */
+export function priceOf(
+  plan: SizePlan,
+  machines: Machines,
+  committedPerSecond: number,
+): LoadResult['cost'] {
   const { name, places, spread } = machines
-  const run = { shards: plan.shards, validators: plan.shards * plan.size, for: '1h' }
+  const run = { shards: plan.shards, validators: plan.shards * plan.size, for: `${plan.loadMs}ms` }
   const load = { committedPerSecond, crossShard: plan.crossShare }
   const bill = priced(
     billOfLayout(Layout.parse({ kind: 'Layout', name, places, spread, ...run, ...load })),
@@ -49,8 +48,8 @@ export function priceOf(plan: SizePlan, machines: Machines, committedPerSecond: 
       }),
     )
   }
-  const { perHour, perMillionCommitted } = bill.figures
-  return { layout: name, pricesAsOf: PRICES_AS_OF, perHour, perMillionCommitted }
+  const cost = costSectionOf(bill, null, null)
+  return cost && { ...cost, notes: [...cost.notes, 'The surcharge for bursts is left out.'] }
 }
 
 function isOnMicros({ cores, uplinkMbit, sharedCores }: SizePlan): boolean {

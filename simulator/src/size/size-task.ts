@@ -1,9 +1,9 @@
-import { describePlan, describeResult } from './describe-size.ts'
+import type { LoadResult } from '@shardnet/load-generator/counting'
+import { describePlan, describeResult, detailsOf, settingsOf } from './describe-size.ts'
 import { runSize } from './run-size.ts'
 import type { SizeArguments } from './size-arguments.ts'
 import type { SizePlan } from './size-plan.ts'
-import { loadMachines, priceOf, type SizePrice } from './size-price.ts'
-import type { SizeResult } from './size-result.ts'
+import { loadMachines, priceOf } from './size-price.ts'
 
 const PROGRESS_MS = 10_000
 
@@ -12,16 +12,22 @@ const PROGRESS_MS = 10_000
  * `loadMachines` do.
  */
 export async function performSize(
-  { plan, workers, layout }: Omit<SizeArguments, 'json'>,
+  { plan, workers, layout, command }: Omit<SizeArguments, 'json'>,
   say: (line: string) => void,
-): Promise<SizeResult & { readonly price: SizePrice | null }> {
+): Promise<LoadResult> {
   const machines = loadMachines(plan, layout)
   for (const line of describePlan(plan)) say(line)
   const onProgress = createProgress(plan)
   const result = await runSize(plan, workers === null ? { onProgress } : { onProgress, workers })
-  const price = machines && priceOf(plan, machines, result.committedPerSecond)
-  for (const line of describeResult(result, price)) say(line)
-  return { ...result, price }
+  const cost = machines && priceOf(plan, machines, result.load.committedPerSecond)
+  const facts = [...settingsOf(plan), ...detailsOf(result)]
+  const load = {
+    ...result.load,
+    cost,
+    configuration: { ...result.load.configuration, facts, command },
+  }
+  for (const line of describeResult({ ...result, load }, machines?.name ?? null)) say(line)
+  return load
 }
 
 /** The time left follows the pace of the later half so far: the first seconds are cheaper. */

@@ -1,11 +1,14 @@
-import { arenaOf, type CommitEvent, resultCode, TAG_BYTES } from '@shardnet/protocol/wire'
+import { Tally, totalOf } from '@shardnet/load-generator/counting'
+import {
+  arenaOf,
+  type CommitEvent,
+  resultCode,
+  resultNameOf,
+  TAG_BYTES,
+} from '@shardnet/protocol/wire'
 import type { SizePlan } from './size-plan.ts'
 
-export const SLICE_MS = 250
-/** A bucket of latencies ends at this many times the end of the one before, the first at 1 ms. */
-export const BUCKET_GROWTH = 1.01
-const BUCKETS = 1_600
-const LOG_GROWTH = Math.log(BUCKET_GROWTH)
+const COMMITTED = { kind: 'committed' } as const
 
 /**
  * Commit events name a transfer by the first bytes of its signature. A stand-in has there the
@@ -16,47 +19,43 @@ export function writeTag(view: DataView, at: number, sentMs: number, isCross: bo
   view.setFloat64(at, isCross ? -sentMs : sentMs)
 }
 
-/** What one shard has counted. Series have a number for each slice of the load. */
-export interface Counts {
-  sent: number
-  committed: number
-  failed: number
-  readonly sentSeries: Float64Array
-  readonly committedSeries: Float64Array
-  readonly failedSeries: Float64Array
-  /** Of the transfers that were to be sent after the warm-up. */
-  readonly latencies: Float64Array
-  failedOfWindow: number
-  /** Sum of entries a second from proposal to commit, over the window's blocks with entries. */
-  blockRates: number
-  blocksWithEntries: number
+/** An empty tally with the plan's window. */
+export function createTally({ shards, warmUpMs, loadMs }: SizePlan): Tally {
+  return new Tally(shards, { fromMs: warmUpMs, toMs: loadMs })
 }
 
-/** Counts transfers as clients do: once, when the last shard that they touch has reported them. */
-export class Tally {
-  readonly counts: Counts
-  readonly #plan: Pick<SizePlan, 'warmUpMs' | 'loadMs'>
+/** Transfers that were sent, less those that ended. */
+export function openOf({ sent, committed, failedByCode }: Tally): number {
+  return sent - committed - totalOf(failedByCode)
+}
 
-  constructor(plan: Pick<SizePlan, 'warmUpMs' | 'loadMs'>) {
-    const series = () => new Float64Array(Math.ceil(plan.loadMs / SLICE_MS))
-    this.#plan = plan
-    this.counts = {
-      sent: 0,
-      committed: 0,
-      failed: 0,
-      sentSeries: series(),
-      committedSeries: series(),
-      failedSeries: series(),
-      latencies: new Float64Array(BUCKETS),
-      failedOfWindow: 0,
-      blockRates: 0,
-      blocksWithEntries: 0,
-    }
+/** A block that f + 1 members have executed. */
+export interface ReportedBlock {
+  readonly atMs: number
+  /** Transactions and credits. */
+  readonly entries: number
+  /** Since it was proposed. */
+  readonly busyMs: number
+}
+
+/**
+ * Tells the load generator's tally what the clients of one shard see: a transfer counts once, when
+ * the last shard that it touches has reported it.
+ */
+export class ShardTally {
+  /** By height, from 1. */
+  readonly blocks: ReportedBlock[] = []
+  readonly #tally: Tally
+  readonly #shard: number
+
+  constructor(tally: Tally, shard: number) {
+    this.#tally = tally
+    this.#shard = shard
   }
 
   onSent(sentMs: number): void {
-    this.counts.sent++
-    bump(this.counts.sentSeries, Math.floor(sentMs / SLICE_MS))
+    this.#tally.onScheduled(sentMs)
+    this.#tally.onSent(this.#shard, sentMs, sentMs)
   }
 
   /**
@@ -68,38 +67,26 @@ export class Tally {
     for (const { count, tags, results } of event.batches) {
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
-        const tag = view.getFloat64(i * TAG_BYTES)
-        if (results[i] !== resultCode.ok) this.#onFailed(Math.abs(tag), nowMs)
-        else if (tag > 0) this.#onCommitted(tag, nowMs)
+        const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
+        if (code === resultCode.ok && tag < 0) continue
+        this.#tally.onFate({
+          fate: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
+          payerShard: this.#shard,
+          crossShard: tag < 0,
+          scheduledMs: Math.abs(tag),
+          nowMs,
+        })
       }
       entries += count
     }
-    for (const { count, tags } of event.credits) {
+    for (const { source: payerShard, count, tags } of event.credits) {
       const { view } = arenaOf(tags)
-      for (let i = 0; i < count; i++) this.#onCommitted(-view.getFloat64(i * TAG_BYTES), nowMs)
+      for (let i = 0; i < count; i++) {
+        const scheduledMs = -view.getFloat64(i * TAG_BYTES)
+        this.#tally.onFate({ fate: COMMITTED, payerShard, crossShard: true, scheduledMs, nowMs })
+      }
       entries += count
     }
-    if (entries === 0 || nowMs < this.#plan.warmUpMs || nowMs >= this.#plan.loadMs) return
-    this.counts.blockRates += (1_000 * entries) / Math.max(1, busyMs)
-    this.counts.blocksWithEntries++
+    this.blocks.push({ atMs: nowMs, entries, busyMs: Math.max(1, busyMs) })
   }
-
-  #onCommitted(sentMs: number, nowMs: number): void {
-    this.counts.committed++
-    bump(this.counts.committedSeries, Math.floor(nowMs / SLICE_MS))
-    if (sentMs < this.#plan.warmUpMs) return
-    const bucket = Math.ceil(Math.log(Math.max(1, nowMs - sentMs)) / LOG_GROWTH)
-    bump(this.counts.latencies, Math.min(bucket, BUCKETS - 1))
-  }
-
-  #onFailed(sentMs: number, nowMs: number): void {
-    this.counts.failed++
-    bump(this.counts.failedSeries, Math.floor(nowMs / SLICE_MS))
-    if (sentMs >= this.#plan.warmUpMs) this.counts.failedOfWindow++
-  }
-}
-
-/** What happens after the load has no slice. */
-function bump(series: Float64Array, at: number): void {
-  if (at < series.length) series[at] = (series[at] ?? 0) + 1
 }

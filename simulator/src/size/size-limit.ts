@@ -1,0 +1,48 @@
+import type { LoadResult } from '@shardnet/load-generator/counting'
+import { type Resource, RESOURCES, type Usage } from './meter.ts'
+
+type Bottleneck = LoadResult['bottleneck']
+
+/** Shares of the window, in the shard where each is highest. */
+export type Busy = Record<Resource | 'blockCapacity', number>
+
+/** A resource is full from this share of the time on; blocks, when this share of them is. */
+const FULL = 0.85
+const FULL_BLOCKS = 0.5
+
+const KINDS = {
+  processor: ['cpu', 'the processor'],
+  thread: ['eventLoop', 'the main thread'],
+  signatures: ['signatures', 'the thread that checks the signatures of clients'],
+  uplink: ['network', 'the uplink'],
+  disk: ['disk', 'the disk'],
+} as const satisfies Record<Resource, readonly [Bottleneck['kind'], string]>
+
+export function busyOf(usages: readonly Usage[]): Busy {
+  const max = (of: (usage: Usage) => number) => Math.max(...usages.map(of))
+  return {
+    ...Object.fromEntries(RESOURCES.map((name) => [name, max(({ busy }) => busy[name])])),
+    blockCapacity: max(({ fullBlocks, blocks }) => fullBlocks / Math.max(1, blocks)),
+  } as Busy
+}
+
+/** What held the rate down. A full processor comes before the threads that suffer from it. */
+export function bottleneckOf(busy: Busy, { steadyState, counts }: LoadResult): Bottleneck {
+  const rank = (name: Resource) => (name === 'processor' && busy[name] >= FULL ? 2 : busy[name])
+  const loads = RESOURCES.toSorted((a, b) => rank(b) - rank(a)).map((name) => {
+    const [kind, words] = KINDS[name]
+    const text = `${words} of the busiest validator worked ${Math.round(100 * busy[name])} % of the time`
+    return { kind, load: busy[name], limit: FULL, text }
+  })
+  const [fullest] = loads
+  const none = (text: string): Bottleneck => ({ kind: 'none', text, loads })
+  const isKept = steadyState.kind !== 'notSteady' && counts.failed === 0
+  const offered = none(`The offered rate; ${fullest?.text}.`)
+  if (isKept && steadyState.kind === 'steady') return offered
+  if (fullest !== undefined && fullest.load >= FULL)
+    return { kind: fullest.kind, text: `Full: ${fullest.text}.`, loads }
+  if (busy.blockCapacity >= FULL_BLOCKS) return none('The capacity of a block.')
+  // These clients' transfers can fail in no other way.
+  if (counts.failed > 0) return none('The window of an outbox.')
+  return isKept ? offered : none('Nothing was full: transfers waited for views, quotas or relays.')
+}
