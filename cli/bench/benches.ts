@@ -14,6 +14,7 @@ import {
   measureSignatures,
   measureSnapshot,
 } from './part-benches.ts'
+import { measureProfile } from './profile/profile-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
 import { measureEpochCost, measureEpochEnds, measureSnapshotCost } from './epoch-bench.ts'
 
@@ -37,6 +38,7 @@ export type BenchName =
   | 'saturation'
   | 'latency'
   | 'memory'
+  | 'profile'
   | 'outage'
   | 'deals'
   | 'epoch-ends'
@@ -72,6 +74,12 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     text: 'memory there; measured together with latency',
     needs: ['latency'],
     measure: () => Promise.resolve({}),
+  },
+  profile: {
+    text: 'a flame graph of one validator of a shard at its limit; only by name',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureProfile,
   },
   outage: {
     text: 'a shard with one of four validators dead, beside the same with all',

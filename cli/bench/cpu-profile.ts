@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { z } from 'zod'
 
-const CpuProfile = z.object({
+export const CpuProfile = z.object({
   nodes: z.array(
     z.object({
       id: z.int(),
-      callFrame: z.object({ functionName: z.string() }),
+      callFrame: z.object({ functionName: z.string(), url: z.string().default('') }),
       children: z.array(z.int()).default([]),
     }),
   ),
