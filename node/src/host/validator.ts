@@ -347,7 +347,7 @@ export class Validator {
         capacity: () => this.#driver.capacity,
         blockDueAtMs: () => blockDueAtMs(this.#chain.replica),
         executedHeight: () => this.#chain.ledger.height,
-        judgeNonce: (address, nonce) => this.#chain.ledger.judgeNonce(address, nonce),
+        judgeNonce: (view, at, nonce) => this.#chain.ledger.judgeNonce(view, at, nonce),
         observe: this.#metrics.admissionObserver(),
         fatal: this.#fatal,
       },

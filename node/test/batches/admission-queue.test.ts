@@ -4,7 +4,13 @@ import { after, test } from 'node:test'
 import { AccountSigner } from '../../src/client/account-signer.ts'
 import { refusalNameOf } from '../../src/client/refusal-code.ts'
 import { joinBytes, bytesOfHash, domainHash, sha256 } from '@shardnet/protocol/primitives'
-import { addressOf, encodeTransfer, networkTagOf, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
+import {
+  addressOf,
+  encodeTransfer,
+  networkTagOf,
+  resultCode,
+  SIGNATURE_BYTES,
+} from '@shardnet/protocol/wire'
 import { type AdmissionPorts, AdmissionQueue } from '../../src/host/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
@@ -26,7 +32,7 @@ function payerOf(number: number): Payer {
   return { key, publicKey }
 }
 
-function transferBy({ key, publicKey }: Payer, nonce: number): Uint8Array {
+function transferBy({ key, publicKey }: Payer, nonce: number, payees = 1): Uint8Array {
   const transaction = encodeTransfer({
     networkId: NETWORK_ID,
     payerSlot: 7,
@@ -34,7 +40,7 @@ function transferBy({ key, publicKey }: Payer, nonce: number): Uint8Array {
     nonce,
     validUntil: 100,
     fee: 1,
-    payees: [{ address: addressOf(1, publicKey), amount: 1 }],
+    payees: Array.from({ length: payees }, () => ({ address: addressOf(1, publicKey), amount: 1 })),
     payload: new Uint8Array(0),
   })
   const signed = joinBytes([bytesOfHash(NETWORK_ID), transaction.subarray(0, -SIGNATURE_BYTES)])
@@ -83,19 +89,23 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
 }
 
 /** Sends transactions as a client of its own; resolves with the fate of each. */
-function submit(queue: AdmissionQueue, transactions: readonly Uint8Array[]): Promise<string[]> {
+function submit(
+  queue: AdmissionQueue,
+  transactions: readonly Uint8Array[],
+  firstReference = 0,
+): Promise<string[]> {
   const fates: string[] = []
   let left = transactions.length
   return new Promise((resolve) => {
     const settle = (reference: number, fate: string): void => {
-      fates[reference] = fate
+      fates[(reference - firstReference) >>> 0] = fate
       if (--left === 0) resolve(fates)
     }
     const answer = queue.submit({
       client: { isOpen: true, owner: 'host' },
       bytes: joinBytes(transactions),
       count: transactions.length,
-      firstReference: 0,
+      firstReference,
       listener: {
         onRefused: (reference, code) => settle(reference, refusalNameOf(code) ?? '?'),
         onAcknowledged: (first, count) => {
@@ -133,6 +143,57 @@ test('what is refused among others changes nothing for them', async () => {
     ...['WRONG_NETWORK', 'acknowledged'],
     ...['WRONG_NETWORK', 'acknowledged'],
   ])
+  queue.close()
+})
+
+test('batches hold exactly the good transactions of a mixed frame, in their order', async () => {
+  const [owner, stranger] = [payerOf(7), payerOf(8)]
+  const known = Buffer.from(addressOf(7, owner.publicKey))
+  const bodies: Uint8Array[] = []
+  const queue: AdmissionQueue = openQueue(
+    {
+      judgeNonce: ({ buffer }, offset) =>
+        known.equals(new Uint8Array(buffer, offset, 32)) ? 'fresh' : null,
+      pack: ({ body }) => {
+        const digest = digestOf(bodies.push(body))
+        setImmediate(() => queue.onBatchLogged(digest, null))
+      },
+    },
+    600,
+  )
+  const good = (nonce: number, payees = 1) =>
+    ['acknowledged', transferBy(owner, nonce, payees)] as const
+  const sent = [
+    ...[0, 1, 2, 3, 4].map((nonce) => good(nonce)),
+    ['BAD_SIGNATURE', forgedBy(owner, 5)] as const,
+    ...[good(6), good(7, 2), good(8, 2)],
+    ['UNKNOWN_PAYER', transferBy(stranger, 0)] as const,
+    good(9),
+    ['NONCE_TAKEN', transferBy(owner, 1)] as const,
+    good(10),
+  ]
+  const transactions = sent.map(([, bytes]) => bytes)
+  const fates = sent.map(([fate]) => fate)
+  // References wrap around in the first batch.
+  assert.deepEqual(await submit(queue, transactions, 2 ** 32 - 2), fates)
+  const packed = transactions.filter((_, index) => fates[index] === 'acknowledged')
+  assert.deepEqual(joinBytes(bodies), joinBytes(packed))
+  assert.ok(bodies.every(({ length }) => length <= 600))
+  assert.equal(queue.pending, 0)
+  queue.close()
+})
+
+test('what came too early for its nonce is packed again, and keeps its nonce', async () => {
+  let onPacked: AdmissionPorts['pack'] = () =>
+    void setImmediate(() => queue.onBatchLogged(digestOf(1), null))
+  const queue: AdmissionQueue = openQueue({ pack: (packed) => onPacked(packed) })
+  const [settled, early] = [transferBy(payerOf(9), 0, 2), transferBy(payerOf(9), 70)]
+  await submit(queue, [settled, early])
+  const again = new Promise<Parameters<typeof onPacked>[0]>((resolve) => (onPacked = resolve))
+  queue.onBatchExecuted(digestOf(1), Uint8Array.of(0, resultCode.ahead))
+  const { body, count } = await again
+  assert.deepEqual([body, count], [early, 1])
+  assert.deepEqual(await submit(queue, [early]), ['NONCE_TAKEN'])
   queue.close()
 })
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CheckQueue, type Unchecked } from '../../src/host/batches/check-queue.ts'
+import { CheckQueue } from '../../src/host/batches/check-queue.ts'
+import { countOf, type Unchecked } from '../../src/host/batches/unchecked.ts'
 import type { ClientConnection } from '../../src/host/rpc/validator-api.ts'
 
 const CAPACITY = { places: 2_048, placesMax: 8_192, placesChecked: 0 }
@@ -13,10 +14,10 @@ function client(): Client {
   return { isOpen: true, owner: 'host' }
 }
 
-function transactionOf(client: ClientConnection, bytes = 200): Unchecked {
+function runOf(client: ClientConnection, count = 1, length = 200): Unchecked {
   const listener = { onRefused: () => undefined, onAcknowledged: () => undefined }
-  const submission = { client, bytes: new Uint8Array(0), count: 1, firstReference: 0, listener }
-  return { submission, reference: 0, start: 0, end: bytes }
+  const submission = { client, bytes: new Uint8Array(0), count, firstReference: 0, listener }
+  return { submission, reference: 0, start: 0, length, count }
 }
 
 /**
@@ -24,16 +25,15 @@ function transactionOf(client: ClientConnection, bytes = 200): Unchecked {
  * many.
  */
 function fill(queue: CheckQueue, client: ClientConnection, countMax: number, bytes = 200): number {
-  let capacity = queue.capacityFor(client, CAPACITY)
-  let count = 0
-  for (; count < countMax && capacity > 0; count++, capacity -= Math.ceil(bytes / 1_024))
-    queue.add(transactionOf(client, bytes))
+  const capacity = Math.max(0, queue.capacityFor(client, CAPACITY))
+  const count = Math.min(countMax, Math.ceil(capacity / Math.ceil(bytes / 1_024)))
+  if (count > 0) queue.add(runOf(client, count, bytes))
   return count
 }
 
 /** Makes a client known: it brought a good transaction. */
 function prove(queue: CheckQueue, client: ClientConnection): void {
-  const transaction = transactionOf(client)
+  const transaction = runOf(client)
   queue.add(transaction)
   queue.takeStrange(10_000, 1e9)
   queue.settle(transaction, true)
@@ -68,11 +68,11 @@ test('strangers get a thousand checks a second together, and take none from thos
   for (let nowMs = 0; nowMs < 10_000; nowMs += 4) {
     for (const forger of forgers) fill(queue, forger, 100)
     fill(queue, known, 20)
-    assert.equal(queue.takeKnown(2_048).length, 20)
-    for (let i = 0; i < 20; i++) queue.settle(transactionOf(known), true)
+    assert.equal(countOf(queue.takeKnown(2_048)), 20)
+    queue.settle(runOf(known, 20), true)
     const taken = queue.takeStrange(256, nowMs)
     for (const transaction of taken) queue.settle(transaction, false)
-    checked += taken.length
+    checked += countOf(taken)
   }
   assert.ok(checked <= 2_048 + 10_000, `${checked} checks of forged signatures in 10 s`)
 })
@@ -80,9 +80,7 @@ test('strangers get a thousand checks a second together, and take none from thos
 test('a client pays for each false signature with a true one, and cannot pay in advance', () => {
   const queue = new CheckQueue()
   const forger = client()
-  const settle = (isGood: boolean, count: number): void => {
-    for (let i = 0; i < count; i++) queue.settle(transactionOf(forger), isGood)
-  }
+  const settle = (isGood: boolean, count: number) => queue.settle(runOf(forger, count), isGood)
   settle(true, 1_000)
   assert.equal(queue.isKnown(forger), true)
   settle(false, 100)
@@ -90,6 +88,19 @@ test('a client pays for each false signature with a true one, and cannot pay in 
   assert.equal(queue.isKnown(forger), false)
   settle(true, 1)
   assert.equal(queue.isKnown(forger), true)
+})
+
+test('a run is cut where the turn of its client ends, and its rest comes next', () => {
+  const queue = new CheckQueue()
+  const [first, second] = [client(), client()]
+  queue.add(runOf(first, 10))
+  queue.add(runOf(second, 2))
+  queue.add({ ...runOf(second, 5), reference: 50 })
+  const take = (countMax: number) =>
+    queue.takeStrange(countMax, 0).map(({ reference, start, count }) => [reference, start, count])
+  assert.deepEqual(take(6).flat(), [...[0, 0, 3], ...[0, 0, 2], ...[50, 0, 1]])
+  assert.deepEqual([queue.waiting, queue.checking], [11, 6])
+  assert.deepEqual(take(99).flat(), [...[3, 600, 7], ...[51, 200, 4]])
 })
 
 test('what strangers left behind is forgotten when they hung up', () => {

@@ -11,19 +11,19 @@ test('strangers exceed the capacity for checked transactions by one job at most'
     pool,
     capacity: () => -250,
     neededInMs: () => 0,
-    accept: () => true,
-    reject: () => undefined,
+    takeNonce: () => true,
+    accept: () => undefined,
     checked: (valid, invalid) => firstJob.resolve(valid + invalid),
     fatal: firstJob.reject,
   })
   const submission = {
     client: { isOpen: true, owner: 'host' },
-    bytes: new Uint8Array(200),
-    count: 1,
+    bytes: new Uint8Array(20 * 200),
+    count: 20,
     firstReference: 0,
     listener: { onRefused: () => undefined, onAcknowledged: () => undefined },
   }
-  for (let i = 0; i < 20; i++) check.queue.add({ submission, reference: 0, start: 0, end: 200 })
+  check.queue.add({ submission, reference: 0, start: 0, length: 200, count: 20 })
   check.start()
   const count = await firstJob.promise
   check.close()

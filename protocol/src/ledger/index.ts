@@ -26,6 +26,7 @@ export { Ledger } from './ledger.ts'
 export { merklePathOf, merkleRootOf, packHashes, rootOfPath } from './merkle.ts'
 export { POTS_MAX } from './pot.ts'
 export { consumeNonce, judgeNonce } from './nonce-window.ts'
+export { PayerAddresses } from './payer-addresses.ts'
 export {
   type BatchEffects,
   type Receipt,

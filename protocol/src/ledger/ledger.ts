@@ -195,11 +195,11 @@ export class Ledger {
   }
 
   /**
-   * What executing a transaction with this nonce next would say; null when there is no such
-   * account.
+   * What executing a transaction with this nonce next would say, for the payer whose address is at
+   * `offset`; null when there is no such account.
    */
-  judgeNonce(address: Uint8Array, nonce: number): NonceJudgement | null {
-    const row = this.#rowOf(address)
+  judgeNonce(addresses: DataView, offset: number, nonce: number): NonceJudgement | null {
+    const row = this.#accounts.find(addresses, offset)
     return row === NO_ACCOUNT ? null : judgeNonce(this.#accounts, row, nonce)
   }
 

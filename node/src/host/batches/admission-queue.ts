@@ -1,11 +1,12 @@
-import { createHash } from 'node:crypto'
+import { hash } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import { refusalCode, type RefusalCode } from '../../client/refusal-code.ts'
+import { PayerAddresses } from '@shardnet/protocol/ledger'
 import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   VALIDITY_HEIGHTS_MAX,
   resultCode,
-  addressOf,
+  ADDRESS_BYTES,
   arenaOf,
   amountAt,
   checkForm,
@@ -14,13 +15,14 @@ import {
   type Arena,
   type FormRules,
 } from '@shardnet/protocol/wire'
-import type { Submission, SubmitAnswer, SubmitListener } from '../rpc/validator-api.ts'
+import type { Submission, SubmitAnswer } from '../rpc/validator-api.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 import { AdmissionLimit } from './admission-limit.ts'
-import { placesOf, type CheckCapacity, type Unchecked } from './check-queue.ts'
-import { acknowledgePacked, BatchPacker, type PackedBatch } from './packed-batch.ts'
+import type { CheckCapacity } from './check-queue.ts'
+import { BatchPacker, type PackedBatch } from './packed-batch.ts'
 import { PendingNonces } from './pending-nonces.ts'
 import { SignatureCheck } from './signature-check.ts'
+import { byteLengthOf, copyRuns, placesOf, type Unchecked } from './unchecked.ts'
 
 /** Growth of the age at which a batch leaves, for each of our batches that is under way. */
 const AGE_GROWTH = 1.5
@@ -43,8 +45,11 @@ export interface AdmissionPorts {
    */
   blockDueAtMs(): number
   executedHeight(): number
-  /** The state of a payer's nonces in the executed ledger; null for an unknown account. */
-  judgeNonce(address: Uint8Array, nonce: number): 'fresh' | 'used' | 'ahead' | null
+  /**
+   * The state of a nonce in the executed ledger, for the payer whose address is at `offset`; null
+   * for an unknown account.
+   */
+  judgeNonce(addresses: DataView, offset: number, nonce: number): 'fresh' | 'used' | 'ahead' | null
   readonly observe: AdmissionObserver
   /** The signatures cannot be checked any more. */
   fatal(error: unknown): void
@@ -73,6 +78,7 @@ export class AdmissionQueue {
   readonly #options: AdmissionOptions
   readonly #ports: AdmissionPorts
   readonly #nonces = new PendingNonces()
+  readonly #payers = new PayerAddresses()
   readonly #check: SignatureCheck
   readonly #packer: BatchPacker
   readonly #limit: AdmissionLimit
@@ -99,9 +105,9 @@ export class AdmissionQueue {
       pool: ports.pool,
       capacity: () => this.#limit.count - this.#placesChecked,
       neededInMs: () => this.#leavesInMs(),
-      accept: (bytes, start, transaction) => this.#accept(bytes, start, transaction),
-      reject: ({ submission, reference }) =>
-        submission.listener.onRefused(reference, refusalCode.BAD_SIGNATURE),
+      // The signature holds: only now the nonce is the payer's own.
+      takeNonce: (view, offset) => this.#nonces.take(view, offset),
+      accept: (run, bytes) => this.#accept(run, bytes),
       checked: (valid, invalid) => {
         ports.observe.checked(valid, invalid)
         this.tryPack()
@@ -129,22 +135,23 @@ export class AdmissionQueue {
     const { client, bytes, count, firstReference, listener } = submission
     const { queue } = this.#check
     const arena = arenaOf(bytes)
-    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
     let capacity = this.#isClosed ? 0 : queue.capacityFor(client, this.#capacity())
-    const taken: Place[] = []
+    if (capacity > 0) this.#payers.read(arena)
+    const taken: Unchecked[] = []
+    let run: (Unchecked & { count: number }) | null = null
     let start = 0
     let index = 0
     for (; index < count && capacity > 0; index++) {
-      const end = start + transactionLengthAt(arena, start)
+      const length = transactionLengthAt(arena, start)
       const reference = (firstReference + index) >>> 0
-      const refusal = this.#refusalOf(arena, buffer, start)
-      if (refusal === null) {
-        taken.push({ reference, start, end })
-        capacity -= placesOf(end - start)
-      } else listener.onRefused(reference, refusal)
-      start = end
+      const refusal = this.#refusalOf(arena, start, index)
+      if (refusal !== null) listener.onRefused(reference, refusal)
+      else if (run !== null && isNextOf(run, reference, length)) run.count++
+      else taken.push((run = { submission, reference, start, length, count: 1 }))
+      if (refusal === null) capacity -= placesOf(length)
+      start += length
     }
-    for (const transaction of keptOf(submission, taken)) queue.add(transaction)
+    for (const kept of keptOf(submission, taken)) queue.add(kept)
     this.#check.start()
     if (index === count) return { kind: 'taken' }
     const left = count - index
@@ -157,8 +164,9 @@ export class AdmissionQueue {
     const packed = replaces === null ? this.#unlogged.shift() : this.#logged.get(replaces)
     if (packed === undefined) return
     this.#logged.set(digest, packed)
-    if (replaces === null) acknowledgePacked(packed)
-    else this.#logged.delete(replaces)
+    if (replaces !== null) return void this.#logged.delete(replaces)
+    for (const { listener, reference, count } of packed.awaited)
+      listener.onAcknowledged(reference, count)
   }
 
   /**
@@ -169,13 +177,11 @@ export class AdmissionQueue {
     const packed = this.#logged.get(digest)
     if (packed === undefined) return null
     this.#logged.delete(digest)
-    const buffer = Buffer.from(packed.body.buffer, packed.body.byteOffset, packed.body.length)
-    let start = 0
-    for (const [index, end] of packed.ends.entries()) {
-      if (results[index] === resultCode.ahead)
-        this.#repack(packed.body.subarray(start, end), buffer, start)
-      else this.#nonces.release(buffer, start)
-      start = end
+    const arena = arenaOf(packed.body)
+    for (let index = 0, start = 0; index < packed.count; index++) {
+      if (results[index] === resultCode.ahead) this.#repack(arena, start)
+      else this.#nonces.release(arena.view, start)
+      start += transactionLengthAt(arena, start)
     }
     this.tryPack()
     return performance.now() - packed.packedAtMs
@@ -239,7 +245,8 @@ export class AdmissionQueue {
     return { places, placesMax, placesChecked: this.#placesChecked }
   }
 
-  #refusalOf(arena: Arena, buffer: Buffer, offset: number): RefusalCode | null {
+  /** @param index of the transaction among those whose payers were read last. */
+  #refusalOf(arena: Arena, offset: number, index: number): RefusalCode | null {
     const form = checkForm(arena, offset, this.#options.rules)
     if (typeof form === 'string') return refusalCode[form]
     // The genesis makes every transfer fit a batch, but a pledge may be 652 bytes longer.
@@ -248,76 +255,67 @@ export class AdmissionQueue {
     const height = this.#ports.executedHeight()
     if (validUntil <= height) return refusalCode.EXPIRED
     if (validUntil > height + VALIDITY_HEIGHTS_MAX) return refusalCode.VALIDITY_TOO_FAR
-    const key = arena.bytes.subarray(offset + offsetOf.payerKey, offset + offsetOf.nonce)
-    const address = addressOf(arena.view.getUint16(offset + offsetOf.payerSlot), key)
-    const nonce = this.#ports.judgeNonce(address, amountAt(arena, offset + offsetOf.nonce))
-    if (nonce === null) return refusalCode.UNKNOWN_PAYER
-    if (nonce === 'used') return refusalCode.NONCE_USED
-    if (nonce === 'ahead') return refusalCode.NONCE_AHEAD
-    return this.#nonces.isTaken(buffer, offset) ? refusalCode.NONCE_TAKEN : null
+    const nonce = amountAt(arena, offset + offsetOf.nonce)
+    const state = this.#ports.judgeNonce(this.#payers.view, index * ADDRESS_BYTES, nonce)
+    if (state === null) return refusalCode.UNKNOWN_PAYER
+    if (state === 'used') return refusalCode.NONCE_USED
+    if (state === 'ahead') return refusalCode.NONCE_AHEAD
+    return this.#nonces.isTaken(arena.view, offset) ? refusalCode.NONCE_TAKEN : null
   }
 
-  /** The signature holds: only now the nonce is the payer's own. */
-  #accept(bytes: Buffer, start: number, unchecked: Unchecked): boolean {
-    const { submission, reference } = unchecked
-    if (!this.#nonces.take(bytes, start)) {
-      submission.listener.onRefused(reference, refusalCode.NONCE_TAKEN)
-      return false
+  /** Packs a run; what does not fit begins the next batch. */
+  #accept(run: Unchecked, bytes: Uint8Array): void {
+    const { submission, length } = run
+    const nowMs = performance.now()
+    for (let from = 0; from < run.count;) {
+      this.#makeSpace(length, nowMs)
+      const count = Math.min(run.count - from, Math.floor(this.#packer.freeBytes / length))
+      const [reference, places] = [run.reference + from, count * placesOf(length)]
+      const awaited = { listener: submission.listener, reference, count, places }
+      this.#packer.add(bytes.subarray(from * length, (from + count) * length), awaited, nowMs)
+      this.#checked += count
+      this.#placesChecked += places
+      from += count
     }
-    const length = unchecked.end - unchecked.start
-    const transaction = bytes.subarray(start, start + length)
-    this.#add(transaction, reference, submission.listener, performance.now())
-    this.#checked++
-    this.#placesChecked += placesOf(length)
-    return true
   }
 
-  #add(
-    transaction: Uint8Array,
-    reference: number,
-    listener: SubmitListener | null,
-    nowMs: number,
-  ): void {
-    if (!this.#packer.hasCapacityFor(transaction.length))
-      this.#sealed.push(this.#packer.take(nowMs))
-    this.#packer.add(transaction, reference, listener, nowMs)
+  #makeSpace(bytes: number, nowMs: number): void {
+    if (this.#packer.freeBytes < bytes) this.#sealed.push(this.#packer.take(nowMs))
   }
 
   #hand(packed: PackedBatch): void {
-    let count = 0
-    let start = 0
-    for (const [index, end] of packed.ends.entries()) {
-      if (packed.listeners[index] !== null) {
-        count++
-        this.#placesChecked -= placesOf(end - start)
-      }
-      start = end
-    }
-    this.#checked -= count
-    this.#limit.onLeft(count, performance.now())
+    const { body, count, awaited } = packed
+    const left = awaited.reduce((sum, each) => sum + each.count, 0)
+    for (const { places } of awaited) this.#placesChecked -= places
+    this.#checked -= left
+    this.#limit.onLeft(left, performance.now())
     this.#unlogged.push(packed)
-    const bodyHash = createHash('sha256').update(packed.body).digest('hex') as Hash
-    this.#ports.pack({ body: packed.body, bodyHash, count: packed.ends.length })
+    this.#ports.pack({ body, bodyHash: hash('sha256', body, 'hex') as Hash, count })
   }
 
-  #repack(transaction: Uint8Array, buffer: Buffer, offset: number): void {
-    const validUntil = buffer.readUInt32BE(offset + offsetOf.validUntil)
-    if (validUntil <= this.#ports.executedHeight()) this.#nonces.release(buffer, offset)
-    else this.#add(transaction, 0, null, performance.now())
+  #repack(arena: Arena, offset: number): void {
+    const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
+    if (validUntil <= this.#ports.executedHeight()) return this.#nonces.release(arena.view, offset)
+    const [length, nowMs] = [transactionLengthAt(arena, offset), performance.now()]
+    this.#makeSpace(length, nowMs)
+    this.#packer.add(arena.bytes.subarray(offset, offset + length), null, nowMs)
   }
 }
 
-type Place = Omit<Unchecked, 'submission'>
+function isNextOf(run: Unchecked, reference: number, length: number): boolean {
+  return run.length === length && run.reference + run.count === reference
+}
 
 /** What was refused does not stay in memory for the sake of a transaction beside it. */
-function keptOf(submission: Submission, taken: readonly Place[]): Unchecked[] {
-  const length = taken.reduce((sum, { start, end }) => sum + end - start, 0)
-  if (length === submission.bytes.length) return taken.map((place) => ({ submission, ...place }))
-  const kept = { ...submission, bytes: new Uint8Array(length) }
-  let offset = 0
-  return taken.map(({ reference, start, end }) => {
-    kept.bytes.set(submission.bytes.subarray(start, end), offset)
-    offset += end - start
-    return { submission: kept, reference, start: offset - (end - start), end: offset }
+function keptOf(submission: Submission, taken: readonly Unchecked[]): readonly Unchecked[] {
+  const byteLength = byteLengthOf(taken)
+  if (byteLength === submission.bytes.length) return taken
+  const kept = { ...submission, bytes: new Uint8Array(byteLength) }
+  copyRuns(taken, kept.bytes)
+  let end = 0
+  return taken.map(({ reference, length, count }) => {
+    const start = end
+    end += count * length
+    return { submission: kept, reference, start, length, count }
   })
 }

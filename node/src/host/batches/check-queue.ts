@@ -1,13 +1,5 @@
-import type { ClientConnection, Submission } from '../rpc/validator-api.ts'
-
-/** A transaction whose signature nobody checked yet. */
-export interface Unchecked {
-  readonly submission: Submission
-  readonly reference: number
-  /** Where it lies in the bytes of its submission. */
-  readonly start: number
-  readonly end: number
-}
+import type { ClientConnection } from '../rpc/validator-api.ts'
+import { countOf, placesOf, sliceOf, type Unchecked } from './unchecked.ts'
 
 /** The capacity of the queue in places. A transaction takes a place for each KiB that it begins. */
 export interface CheckCapacity {
@@ -29,12 +21,6 @@ interface Part {
 /** Checks for strangers: at once after a rest, and in each millisecond. */
 const TRIALS_MAX = 2_048
 const TRIALS_PER_MS = 1
-const PLACE_BYTES = 1_024
-
-/** Places that a transaction of so many bytes takes. */
-export function placesOf(bytes: number): number {
-  return Math.ceil(bytes / PLACE_BYTES)
-}
 
 /**
  * Clients' transactions until their signatures are checked. All clients get equal parts of the
@@ -91,13 +77,13 @@ export class CheckQueue {
     return taken < places ? placesMax - taken : Math.ceil(places / clients) - own
   }
 
-  add(transaction: Unchecked): void {
-    const { client } = transaction.submission
+  add(run: Unchecked): void {
+    const { client } = run.submission
     const part = this.#parts.get(client) ?? { waiting: [], places: 0 }
-    part.waiting.push(transaction)
-    part.places += placesOf(transaction.end - transaction.start)
+    part.waiting.push(run)
+    part.places += run.count * placesOf(run.length)
     this.#parts.set(client, part)
-    this.#waiting++
+    this.#waiting += run.count
   }
 
   /** The next transactions of known clients. */
@@ -113,24 +99,24 @@ export class CheckQueue {
     for (const [client, { waiting }] of this.#parts) {
       if (client.isOpen || (this.isKnown(client) && !this.#isOverflowing)) continue
       this.#parts.delete(client)
-      this.#waiting -= waiting.length
+      this.#waiting -= countOf(waiting)
     }
     const earned = Math.max(0, nowMs - this.#trialsAtMs) * TRIALS_PER_MS
     this.#trials = Math.min(TRIALS_MAX, this.#trials + earned)
     this.#trialsAtMs = nowMs
     const taken = this.#take(false, Math.min(countMax, Math.floor(this.#trials)))
-    this.#trials -= taken.length
+    this.#trials -= countOf(taken)
     return taken
   }
 
-  /** A transaction was checked; good is one that goes into a batch. */
-  settle({ submission: { client }, start, end }: Unchecked, isGood: boolean): void {
+  /** Transactions were checked; good are those that go into a batch. */
+  settle({ submission: { client }, length, count }: Unchecked, isGood: boolean): void {
     const trust = this.#trust.get(client) ?? 0
-    this.#trust.set(client, isGood ? Math.min(1, trust + 1) : trust - 1)
-    this.#checking--
+    this.#trust.set(client, isGood ? Math.min(1, trust + count) : trust - count)
+    this.#checking -= count
     const part = this.#parts.get(client)
     if (part === undefined) return
-    part.places -= placesOf(end - start)
+    part.places -= count * placesOf(length)
     if (part.places === 0) this.#parts.delete(client)
   }
 
@@ -139,15 +125,32 @@ export class CheckQueue {
       ([client, { waiting }]) => waiting.length > 0 && this.isKnown(client) === isKnown,
     )
     const taken: Unchecked[] = []
+    let count = 0
     for (const [index, [client, part]] of turns.entries()) {
-      const left = countMax - taken.length
+      const left = countMax - count
       if (left <= 0) break
-      taken.push(...part.waiting.splice(0, Math.ceil(left / (turns.length - index))))
+      const runs = takeFirst(part.waiting, Math.ceil(left / (turns.length - index)))
+      taken.push(...runs)
+      count += countOf(runs)
       this.#parts.delete(client)
       this.#parts.set(client, part)
     }
-    this.#waiting -= taken.length
-    this.#checking += taken.length
+    this.#waiting -= count
+    this.#checking += count
     return taken
   }
+}
+
+/** Removes so many transactions from the front; the last run may be cut in two. */
+function takeFirst(runs: Unchecked[], countMax: number): Unchecked[] {
+  let left = countMax
+  for (const [index, run] of runs.entries()) {
+    if (left === 0) return runs.splice(0, index)
+    if (run.count > left) {
+      runs[index] = sliceOf(run, left, run.count)
+      return [...runs.splice(0, index), sliceOf(run, 0, left)]
+    }
+    left -= run.count
+  }
+  return runs.splice(0)
 }

@@ -1,15 +1,20 @@
 import type { SubmitListener } from '../rpc/validator-api.ts'
 
-/**
- * Checked client transactions that go into one batch, with the client that waits for each.
- * Transaction i ends at `ends[i]`.
- */
+/** Transactions of a batch whose client waits for the answer, by their consecutive references. */
+export interface Awaited {
+  readonly listener: SubmitListener
+  readonly reference: number
+  readonly count: number
+  /** What they take of the admission queue's capacity. */
+  readonly places: number
+}
+
+/** Checked client transactions that go into one batch. */
 export interface PackedBatch {
   readonly body: Uint8Array
-  readonly ends: readonly number[]
-  readonly references: readonly number[]
-  /** Null for a transaction that is packed again: its client has its answer already. */
-  readonly listeners: readonly (SubmitListener | null)[]
+  readonly count: number
+  /** Without transactions that are packed again: their clients have their answers already. */
+  readonly awaited: readonly Awaited[]
   readonly packedAtMs: number
 }
 
@@ -18,9 +23,8 @@ export class BatchPacker {
   readonly #bytesMax: number
   #body: Uint8Array
   #length = 0
-  #ends: number[] = []
-  #references: number[] = []
-  #listeners: (SubmitListener | null)[] = []
+  #count = 0
+  #awaited: Awaited[] = []
   #firstAtMs = 0
 
   constructor(bytesMax: number) {
@@ -29,7 +33,7 @@ export class BatchPacker {
   }
 
   get count(): number {
-    return this.#ends.length
+    return this.#count
   }
 
   /** Monotonic milliseconds at which the oldest transaction came. */
@@ -37,39 +41,32 @@ export class BatchPacker {
     return this.#firstAtMs
   }
 
-  hasCapacityFor(bytes: number): boolean {
-    return this.#length + bytes <= this.#bytesMax
+  get freeBytes(): number {
+    return this.#bytesMax - this.#length
   }
 
-  add(
-    transaction: Uint8Array,
-    reference: number,
-    listener: SubmitListener | null,
-    nowMs: number,
-  ): void {
-    if (this.#ends.length === 0) this.#firstAtMs = nowMs
-    const end = this.#length + transaction.length
+  /** @param awaited null for one transaction that is packed again. */
+  add(transactions: Uint8Array, awaited: Awaited | null, nowMs: number): void {
+    if (this.#count === 0) this.#firstAtMs = nowMs
+    const end = this.#length + transactions.length
     if (end > this.#body.length) this.#grow(end)
-    this.#body.set(transaction, this.#length)
+    this.#body.set(transactions, this.#length)
     this.#length = end
-    this.#ends.push(end)
-    this.#references.push(reference)
-    this.#listeners.push(listener)
+    this.#count += awaited?.count ?? 1
+    if (awaited !== null) this.#awaited.push(awaited)
   }
 
   /** What was gathered; the packer is empty afterwards. */
   take(nowMs: number): PackedBatch {
     const packed: PackedBatch = {
       body: this.#body.slice(0, this.#length),
-      ends: this.#ends,
-      references: this.#references,
-      listeners: this.#listeners,
+      count: this.#count,
+      awaited: this.#awaited,
       packedAtMs: nowMs,
     }
     this.#length = 0
-    this.#ends = []
-    this.#references = []
-    this.#listeners = []
+    this.#count = 0
+    this.#awaited = []
     return packed
   }
 
@@ -77,25 +74,5 @@ export class BatchPacker {
     const grown = new Uint8Array(Math.min(this.#bytesMax, Math.max(needed, this.#body.length * 2)))
     grown.set(this.#body.subarray(0, this.#length))
     this.#body = grown
-  }
-}
-
-/**
- * Reports to every client which of its transactions are durable, in ranges of consecutive
- * references.
- */
-export function acknowledgePacked(packed: PackedBatch): void {
-  for (let at = 0; at < packed.references.length;) {
-    const listener = packed.listeners[at] ?? null
-    const first = packed.references[at] ?? 0
-    let end = at + 1
-    while (
-      end < packed.references.length &&
-      packed.listeners[end] === listener &&
-      packed.references[end] === first + end - at
-    )
-      end++
-    listener?.onAcknowledged(first, end - at)
-    at = end
   }
 }

@@ -1,37 +1,100 @@
 import { offsetOf } from '@shardnet/protocol/wire'
+import { tableHash } from '../table-hash.ts'
 
-const NONCE_BYTES = 8
+/** Payer key and nonce lie side by side in a transaction. */
+const KEY_BYTES = offsetOf.validUntil - offsetOf.payerKey
+const KEY_WORDS = KEY_BYTES / 4
+/** A slot is a key's hash, which is never 0, and the key. */
+const SLOT_WORDS = 1 + KEY_WORDS
+const SLOTS_MIN = 4_096
 
 /**
  * Payer and nonce of every accepted transaction that no executed block has settled: the first one
  * with a valid signature wins. Transactions without one leave nothing here: anybody knows a payer's
- * key.
+ * key. The entries live for seconds, which costs the garbage collector most, so they lie in one
+ * array with linear probing. Methods take the offset of a transaction.
  */
 export class PendingNonces {
-  readonly #taken = new Set<string>()
+  #words = new Int32Array(SLOTS_MIN * SLOT_WORDS)
+  #mask = SLOTS_MIN - 1
+  #size = 0
 
   get size(): number {
-    return this.#taken.size
+    return this.#size
   }
 
-  isTaken(bytes: Buffer, offset: number): boolean {
-    return this.#taken.has(keyAt(bytes, offset))
+  isTaken(view: DataView, offset: number): boolean {
+    return this.#hashAt(this.#slotOf(view, offset, hashOf(view, offset))) !== 0
   }
 
   /** For a transaction whose signature holds; false when the payer's nonce is taken already. */
-  take(bytes: Buffer, offset: number): boolean {
-    const key = keyAt(bytes, offset)
-    if (this.#taken.has(key)) return false
-    this.#taken.add(key)
+  take(view: DataView, offset: number): boolean {
+    const hash = hashOf(view, offset)
+    const at = this.#slotOf(view, offset, hash) * SLOT_WORDS
+    const words = this.#words
+    if (words[at] !== 0) return false
+    words[at] = hash
+    for (let word = 0; word < KEY_WORDS; word++) words[at + 1 + word] = wordOf(view, offset, word)
+    if (++this.#size * 2 > this.#mask) this.#resize(2 * (this.#mask + 1))
     return true
   }
 
-  release(bytes: Buffer, offset: number): void {
-    this.#taken.delete(keyAt(bytes, offset))
+  release(view: DataView, offset: number): void {
+    const mask = this.#mask
+    let hole = this.#slotOf(view, offset, hashOf(view, offset))
+    if (this.#hashAt(hole) === 0) return
+    // Entries that had to pass the hole move into it (Knuth, TAOCP 6.4, algorithm R).
+    for (let slot = (hole + 1) & mask; this.#hashAt(slot) !== 0; slot = (slot + 1) & mask) {
+      if (((slot - this.#hashAt(slot)) & mask) < ((slot - hole) & mask)) continue
+      this.#copy(this.#words, slot, hole)
+      hole = slot
+    }
+    this.#words[hole * SLOT_WORDS] = 0
+    if (--this.#size === 0 && mask >= SLOTS_MIN) this.#resize(SLOTS_MIN)
+  }
+
+  #hashAt(slot: number): number {
+    return this.#words[slot * SLOT_WORDS] ?? 0
+  }
+
+  /** The slot that holds the key, or the free one where it belongs. */
+  #slotOf(view: DataView, offset: number, hash: number): number {
+    for (let slot = hash & this.#mask; ; slot = (slot + 1) & this.#mask) {
+      const found = this.#hashAt(slot)
+      if (found === 0 || (found === hash && this.#isAt(slot, view, offset))) return slot
+    }
+  }
+
+  #isAt(slot: number, view: DataView, offset: number): boolean {
+    for (let word = 0; word < KEY_WORDS; word++)
+      if (this.#words[slot * SLOT_WORDS + 1 + word] !== wordOf(view, offset, word)) return false
+    return true
+  }
+
+  #copy(words: Int32Array, from: number, to: number): void {
+    for (let word = 0; word < SLOT_WORDS; word++)
+      this.#words[to * SLOT_WORDS + word] = words[from * SLOT_WORDS + word] ?? 0
+  }
+
+  #resize(slots: number): void {
+    const old = this.#words
+    this.#words = new Int32Array(slots * SLOT_WORDS)
+    this.#mask = slots - 1
+    for (let from = 0; from * SLOT_WORDS < old.length; from++) {
+      const hash = old[from * SLOT_WORDS] ?? 0
+      if (hash === 0) continue
+      let slot = hash & this.#mask
+      while (this.#hashAt(slot) !== 0) slot = (slot + 1) & this.#mask
+      this.#copy(old, from, slot)
+    }
   }
 }
 
-/** Payer key and nonce lie side by side in a transaction. */
-function keyAt(bytes: Buffer, offset: number): string {
-  return bytes.toString('latin1', offset + offsetOf.payerKey, offset + offsetOf.nonce + NONCE_BYTES)
+/** Payers choose their keys, so the hash has a secret. */
+function hashOf(view: DataView, offset: number): number {
+  return tableHash.of(view, offset + offsetOf.payerKey, KEY_BYTES) || 1
+}
+
+function wordOf(view: DataView, offset: number, word: number): number {
+  return view.getInt32(offset + offsetOf.payerKey + 4 * word, true)
 }

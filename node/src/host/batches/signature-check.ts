@@ -1,10 +1,12 @@
 import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
-import { must } from '@shardnet/protocol/primitives'
+import { type Arena, arenaOf } from '@shardnet/protocol/wire'
+import { refusalCode } from '../../client/refusal-code.ts'
 import { ROW_WORDS, type SignatureJob } from '../signatures/signature-job.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 import { writeRow } from './batch-rows.ts'
-import { CheckQueue, type Unchecked } from './check-queue.ts'
+import { CheckQueue } from './check-queue.ts'
+import { byteLengthOf, copyRuns, countOf, sliceOf, type Unchecked } from './unchecked.ts'
 
 /**
  * Signatures that are handed to the kernel at once: larger batches are cheaper per signature,
@@ -30,9 +32,10 @@ export interface SignatureCheckPorts {
   capacity(): number
   /** Milliseconds until transactions leave for the next block. */
   neededInMs(): number
-  /** The signature of the transaction at `start` holds; false when it is of no use all the same. */
-  accept(bytes: Buffer, start: number, transaction: Unchecked): boolean
-  reject(transaction: Unchecked): void
+  /** The signature of the transaction at `offset` holds; false when its nonce is taken. */
+  takeNonce(view: DataView, offset: number): boolean
+  /** These have their nonces; `bytes` are the very bytes that were checked. */
+  accept(run: Unchecked, bytes: Uint8Array): void
   /** A job is done. */
   checked(valid: number, invalid: number): void
   /** The pool broke. */
@@ -93,12 +96,12 @@ export class SignatureCheck {
     this.#isCheckingStrange = false
   }
 
-  async #check(transactions: readonly Unchecked[]): Promise<void> {
-    if (transactions.length === 0) return
+  async #check(runs: readonly Unchecked[]): Promise<void> {
+    if (runs.length === 0) return
     try {
-      const { bytes, rows, starts } = arenaFor(transactions)
-      const verdicts = await this.#verdictsOf({ prefix: this.#prefix, bytes, rows })
-      if (verdicts !== null) this.#settle(transactions, verdicts, { bytes, starts })
+      const job = jobOf(this.#prefix, runs)
+      const verdicts = await this.#verdictsOf(job)
+      if (verdicts !== null) this.#settle(runs, verdicts, arenaOf(job.bytes))
     } catch (error) {
       if (!this.#isClosed) this.#ports.fatal(error)
     }
@@ -117,42 +120,44 @@ export class SignatureCheck {
     return null
   }
 
-  #settle(
-    transactions: readonly Unchecked[],
-    verdicts: Uint8Array,
-    { bytes, starts }: Pick<JobArena, 'bytes' | 'starts'>,
-  ): void {
-    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    let valid = 0
-    for (const [index, transaction] of transactions.entries()) {
-      const holds = verdicts[index] === 1
-      if (holds) valid++
-      const start = must(starts[index], 'a start per row')
-      this.queue.settle(transaction, holds && this.#ports.accept(buffer, start, transaction))
-      if (!holds) this.#ports.reject(transaction)
+  #settle(runs: readonly Unchecked[], verdicts: Uint8Array, arena: Arena): void {
+    let row = 0
+    let offset = 0
+    let invalid = 0
+    for (const run of runs) {
+      const { submission, reference, length, count } = run
+      let goodFrom = 0
+      for (let index = 0; index < count; index++, offset += length) {
+        const holds = verdicts[row++] === 1
+        if (holds && this.#ports.takeNonce(arena.view, offset)) continue
+        this.#accept(sliceOf(run, goodFrom, index), arena, offset)
+        goodFrom = index + 1
+        this.queue.settle(sliceOf(run, index, goodFrom), false)
+        const code = holds ? refusalCode.NONCE_TAKEN : refusalCode.BAD_SIGNATURE
+        submission.listener.onRefused(reference + index, code)
+        if (!holds) invalid++
+      }
+      this.#accept(sliceOf(run, goodFrom, count), arena, offset)
     }
-    this.#ports.checked(valid, transactions.length - valid)
+    this.#ports.checked(row - invalid, invalid)
   }
-}
 
-interface JobArena {
-  readonly bytes: Uint8Array
-  readonly rows: Uint32Array
-  readonly starts: readonly number[]
+  /** @param end where the run ends in the bytes of its job. */
+  #accept(run: Unchecked, { bytes }: Arena, end: number): void {
+    if (run.count === 0) return
+    this.queue.settle(run, true)
+    this.#ports.accept(run, bytes.subarray(end - run.count * run.length, end))
+  }
 }
 
 /** Copies the transactions into memory that the workers share. */
-function arenaFor(transactions: readonly Unchecked[]): JobArena {
-  const length = transactions.reduce((sum, { start, end }) => sum + end - start, 0)
-  const bytes = new Uint8Array(new SharedArrayBuffer(length))
-  const rows = new Uint32Array(new SharedArrayBuffer(transactions.length * ROW_WORDS * 4))
-  const starts: number[] = []
+function jobOf(prefix: Uint8Array, runs: readonly Unchecked[]): SignatureJob {
+  const bytes = new Uint8Array(new SharedArrayBuffer(byteLengthOf(runs)))
+  const rows = new Uint32Array(new SharedArrayBuffer(countOf(runs) * ROW_WORDS * 4))
+  copyRuns(runs, bytes)
+  let row = 0
   let offset = 0
-  for (const [index, { submission, start, end }] of transactions.entries()) {
-    bytes.set(submission.bytes.subarray(start, end), offset)
-    writeRow(rows, index, offset, end - start)
-    starts.push(offset)
-    offset += end - start
-  }
-  return { bytes, rows, starts }
+  for (const { length, count } of runs)
+    for (const end = row + count; row < end; offset += length) writeRow(rows, row++, offset, length)
+  return { prefix, bytes, rows }
 }

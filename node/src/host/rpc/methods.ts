@@ -98,7 +98,7 @@ function lookup<M extends LookupMethod>(
 
 /** Waits until the one transaction is durable here or refused. */
 function sendTransaction(bytes: Uint8Array, context: CallContext): Promise<RpcResult> {
-  if (transactionLengthAt(arenaOf(bytes), 0) !== bytes.length)
+  if (bytes.length === 0 || transactionLengthAt(arenaOf(bytes), 0) !== bytes.length)
     return Promise.resolve(refused('MALFORMED'))
   const networkId = bytesOfHash(context.api.identity.networkId)
   const id = transactionIdOf(networkId, bytes)

@@ -1,0 +1,51 @@
+import type { Submission } from '../rpc/validator-api.ts'
+
+const PLACE_BYTES = 1_024
+
+/**
+ * Transactions whose signatures nobody checked yet: `count` neighbours of one submission, each of
+ * `length` bytes. A frame of equal transfers is one such run, however many they are.
+ */
+export interface Unchecked {
+  readonly submission: Submission
+  /** Of the first; those of the others follow without wrapping around. */
+  readonly reference: number
+  /** Where the first lies in the bytes of the submission. */
+  readonly start: number
+  readonly length: number
+  readonly count: number
+}
+
+/** Places in the queue for a transaction of so many bytes: one for each KiB that it begins. */
+export function placesOf(bytes: number): number {
+  return Math.ceil(bytes / PLACE_BYTES)
+}
+
+/** The transactions of a run from index `from` up to `to`. */
+export function sliceOf(run: Unchecked, from: number, to: number): Unchecked {
+  const { submission, reference, start, length } = run
+  return {
+    submission,
+    reference: reference + from,
+    start: start + from * length,
+    length,
+    count: to - from,
+  }
+}
+
+export function countOf(runs: readonly Unchecked[]): number {
+  return runs.reduce((sum, { count }) => sum + count, 0)
+}
+
+export function byteLengthOf(runs: readonly Unchecked[]): number {
+  return runs.reduce((sum, { count, length }) => sum + count * length, 0)
+}
+
+/** Copies the runs back to back. */
+export function copyRuns(runs: readonly Unchecked[], to: Uint8Array): void {
+  let offset = 0
+  for (const { submission, start, length, count } of runs) {
+    to.set(submission.bytes.subarray(start, start + count * length), offset)
+    offset += count * length
+  }
+}
