@@ -1,5 +1,6 @@
 import type { Stream, StreamMessageEvent } from '@libp2p/interface'
 import { FRAME_BYTES_MAX } from '@shardnet/protocol/wire'
+import { receiveDirectly } from './direct-stream.ts'
 import { FrameReader } from './frame-reader.ts'
 import type { PurposeRules } from './purpose.ts'
 import type { PurposeTraffic } from './traffic.ts'
@@ -32,6 +33,7 @@ export class InboundChannel {
   attach(stream: Stream): void {
     this.#stream?.abort(new Error('replaced by a newer stream'))
     this.#stream = stream
+    receiveDirectly(stream)
     const reader = new FrameReader(FRAME_BYTES_MAX)
     stream.addEventListener('message', (event) => this.#onMessage(stream, reader, event))
     stream.addEventListener(

@@ -1,42 +1,31 @@
-import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface'
+import type { ConnectionEncrypter, MessageStream, SecuredConnection } from '@libp2p/interface'
 import { mustHold } from '@shardnet/protocol/primitives'
+import { receiveDirectly, sendDirectly } from './direct-stream.ts'
+import type { StreamBytes } from './frame-reader.ts'
 
-/**
- * Longest list of bytes that is copied into one piece: above it another system call costs less than
- * the copy.
- */
-const JOINED_BYTES_MAX = 65_536
+/** A message of Noise is its length in 16 bits and so many sealed bytes, the last 16 their tag. */
+const LENGTH_BYTES = 2
+const TAG_BYTES = 16
+const PLAIN_BYTES_MAX = 0xffff - TAG_BYTES
 
-/** Bytes in several pieces, as the library keeps them. */
-interface Pieces extends Iterable<Uint8Array> {
-  readonly byteLength: number
-  subarray(): Uint8Array
-}
-
-/**
- * Parts of the library's connections that are not in the contract: how bytes leave, and how the
- * length of a message is read.
- */
-interface SendingInside {
-  sendData(data: Iterable<Uint8Array>): unknown
-}
-interface ReceivingInside {
-  readonly decoder: { lengthDecoder: (data: LengthBytes) => number }
-}
-interface LengthBytes {
+/** Bytes in one piece, or in several as the library keeps them; `subarray` joins these. */
+interface Pieces {
   readonly length: number
-  getUint16(offset: number): number
+  subarray(from?: number, to?: number): Uint8Array
+}
+
+/** Parts of the library's encrypted connection that are not in the contract. */
+interface NoiseInside {
+  readonly handshake: { encrypt(plain: Pieces): Pieces; decrypt(sealed: Uint8Array): Pieces }
+  readonly decoder: { readonly buffer: Pieces; decode(bytes: StreamBytes): Iterable<Uint8Array> }
+  encrypt(plain: Pieces): Uint8Array
+  decrypt(sealed: Uint8Array): Pieces
 }
 
 /**
- * What the decoder takes for "more bytes are needed". Made once: each message ends with it, and a
- * stack trace costs more than all else.
- */
-const INCOMPLETE = new RangeError('the length of a message is not here yet')
-
-/**
- * The same encryption with half of the system calls. The library hands a message to the socket in
- * two pieces, its length and the rest, and each wakes the receiver.
+ * The same handshake, cipher and bytes on the wire with less work for each message. The library
+ * hands a message to the socket in two pieces, each of which wakes the receiver, ends every read
+ * with a thrown error, and wraps the bytes in a dozen lists on their way.
  */
 export function lean<Components>(
   create: (components: Components) => ConnectionEncrypter,
@@ -45,39 +34,94 @@ export function lean<Components>(
     const encrypter = create(components)
     const secureInbound = encrypter.secureInbound.bind(encrypter)
     const secureOutbound = encrypter.secureOutbound.bind(encrypter)
-    encrypter.secureInbound = async (connection, options) => {
-      sendInOnePiece(connection)
-      const secured = await secureInbound(connection, options)
-      readLengthsQuietly(secured.connection)
-      return secured
-    }
-    encrypter.secureOutbound = async (connection, options) => {
-      sendInOnePiece(connection)
-      const secured = await secureOutbound(connection, options)
-      readLengthsQuietly(secured.connection)
-      return secured
-    }
+    encrypter.secureInbound = async (plain, options) =>
+      shortened(plain, await secureInbound(plain, options))
+    encrypter.secureOutbound = async (plain, options) =>
+      shortened(plain, await secureOutbound(plain, options))
     return encrypter
   }
 }
 
-function sendInOnePiece(connection: MessageStream): void {
-  const inside = connection as unknown as SendingInside
-  mustHold(typeof inside.sendData === 'function', 'a connection has sendData')
-  const send = inside.sendData.bind(inside)
-  inside.sendData = (data) =>
-    send(isPieces(data) && data.byteLength <= JOINED_BYTES_MAX ? [data.subarray()] : data)
+function shortened<Secured extends SecuredConnection>(
+  plain: MessageStream,
+  secured: Secured,
+): Secured {
+  const inside = secured.connection as unknown as NoiseInside
+  const { handshake, decoder } = inside
+  for (const method of [typeof inside.encrypt, typeof inside.decrypt, typeof decoder.decode])
+    mustHold(method === 'function', 'an encrypted connection has encrypt, decrypt and a decoder')
+  const cutter = new MessageCutter()
+  // The library may have read the start of a message already.
+  cutter.cut(decoder.buffer.subarray())
+  decoder.decode = (bytes) => cutter.cut(bytes)
+  inside.decrypt = (sealed) => handshake.decrypt(sealed)
+  inside.encrypt = (pieces) => sealedOf(pieces, handshake)
+  sendDirectly(plain, (bytes) => [bytes.subarray()])
+  sendDirectly(secured.connection, (bytes) => bytes)
+  receiveDirectly(plain)
+  receiveDirectly(secured.connection)
+  return secured
 }
 
-function isPieces(data: Iterable<Uint8Array>): data is Pieces {
-  return 'subarray' in data && 'byteLength' in data
+/** The messages of so many bytes with their lengths, as one array for one write. */
+function sealedOf(plain: Pieces, cipher: NoiseInside['handshake']): Uint8Array {
+  const messages = Math.ceil(plain.length / PLAIN_BYTES_MAX)
+  const bytes = Buffer.allocUnsafe(plain.length + messages * (LENGTH_BYTES + TAG_BYTES))
+  for (let from = 0, to = 0; from < plain.length; from += PLAIN_BYTES_MAX) {
+    // The cipher takes pieces as they are, so a single message is not joined first.
+    const end = Math.min(plain.length, from + PLAIN_BYTES_MAX)
+    const sealed = cipher.encrypt(messages === 1 ? plain : plain.subarray(from, end)).subarray()
+    to = bytes.writeUInt16BE(sealed.length, to)
+    bytes.set(sealed, to)
+    to += sealed.length
+  }
+  return bytes
 }
 
-function readLengthsQuietly(connection: MessageStream): void {
-  const { decoder } = connection as unknown as ReceivingInside
-  mustHold(typeof decoder.lengthDecoder === 'function', 'an encrypted connection has a decoder')
-  decoder.lengthDecoder = (data) => {
-    if (data.length < 2) throw INCOMPLETE
-    return data.getUint16(0)
+/** Cuts a connection's bytes into messages. It holds one unfinished message, at most 64 KiB. */
+export class MessageCutter {
+  /** The first byte of a length whose second byte has not come. */
+  #high: number | null = null
+  #unfinished: Uint8Array | null = null
+  #filled = 0
+
+  /**
+   * The messages that these bytes complete; one that lies within a piece is not copied.
+   * @throws Error for a message that is shorter than a tag; the library aborts the connection.
+   */
+  cut(bytes: StreamBytes): Uint8Array[] {
+    const messages: Uint8Array[] = []
+    for (const piece of bytes instanceof Uint8Array ? [bytes] : bytes)
+      for (let at = 0; at < piece.length;) at = this.#read(piece, at, messages)
+    return messages
+  }
+
+  /** Reads a byte of a length or a part of a message, and returns the offset behind it. */
+  #read(piece: Uint8Array, at: number, messages: Uint8Array[]): number {
+    if (this.#unfinished !== null) {
+      const part = piece.subarray(at, at + this.#unfinished.length - this.#filled)
+      this.#unfinished.set(part, this.#filled)
+      this.#filled += part.length
+      if (this.#filled === this.#unfinished.length) {
+        messages.push(this.#unfinished)
+        this.#unfinished = null
+      }
+      return at + part.length
+    }
+    const [byte, next] = [piece[at] ?? 0, at + 1]
+    if (this.#high === null) {
+      this.#high = byte
+      return next
+    }
+    const length = (this.#high << 8) | byte
+    this.#high = null
+    if (length < TAG_BYTES) throw new Error(`an encrypted message of ${length} bytes has no tag`)
+    if (next + length <= piece.length) {
+      messages.push(piece.subarray(next, next + length))
+      return next + length
+    }
+    this.#unfinished = Buffer.allocUnsafe(length)
+    this.#filled = 0
+    return next
   }
 }

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer'
-import { createCipheriv, createDecipheriv } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { asCrypto, defaultCrypto } from '@libp2p/noise/crypto'
 import type { ICryptoInterface } from '@libp2p/noise'
 
@@ -8,16 +8,27 @@ const TAG_BYTES = 16
 const OPTIONS = { authTagLength: TAG_BYTES }
 
 /**
- * Measured here: WebAssembly costs 3 us + 7 us per KiB and node:crypto 22 us + 1 us per KiB, so
- * they meet near 3 KiB.
+ * On a Xeon at 2.0 GHz WebAssembly costs 7 us + 21 us per KiB and node:crypto 20 us + 3 us per KiB,
+ * so they meet near 768 bytes.
  */
-const NATIVE_FROM_BYTES = 3072
+const NATIVE_FROM_BYTES = 768
 
 type Bytes = Parameters<ICryptoInterface['chaCha20Poly1305Encrypt']>[0]
 
 /**
- * ChaCha20-Poly1305 by whichever kept implementation is faster at the size. Sealed bytes come out
- * as one array: libp2p hands every part to the socket as a write of its own.
+ * Node throws and catches an error for each key that comes as bytes, which costs more than the
+ * cipher (findings/node-key-objects-throw.sh). Noise never changes the bytes of a key.
+ */
+const keyObjects = new WeakMap<Uint8Array, KeyObject>()
+
+function keyObjectOf(key: Uint8Array): KeyObject {
+  let known = keyObjects.get(key)
+  if (known === undefined) keyObjects.set(key, (known = createSecretKey(key)))
+  return known
+}
+
+/**
+ * ChaCha20-Poly1305 by whichever kept implementation is faster at the size.
  */
 export const fastNoiseCrypto: ICryptoInterface = {
   ...defaultCrypto,
@@ -25,7 +36,7 @@ export const fastNoiseCrypto: ICryptoInterface = {
     if (plaintext.byteLength < NATIVE_FROM_BYTES) {
       return asCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, additional, key)
     }
-    const cipher = createCipheriv(CIPHER, key, nonce, OPTIONS)
+    const cipher = createCipheriv(CIPHER, keyObjectOf(key), nonce, OPTIONS)
     cipher.setAAD(additional, { plaintextLength: plaintext.byteLength })
     const parts: Uint8Array[] = []
     for (const part of plaintext instanceof Uint8Array ? [plaintext] : plaintext)
@@ -39,7 +50,7 @@ export const fastNoiseCrypto: ICryptoInterface = {
     }
     const bytes = sealed.subarray()
     const end = bytes.length - TAG_BYTES
-    const decipher = createDecipheriv(CIPHER, key, nonce, OPTIONS)
+    const decipher = createDecipheriv(CIPHER, keyObjectOf(key), nonce, OPTIONS)
     decipher.setAAD(additional, { plaintextLength: end })
     decipher.setAuthTag(bytes.subarray(end))
     const opened = decipher.update(bytes.subarray(0, end))
