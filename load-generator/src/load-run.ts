@@ -15,8 +15,11 @@ import type { StoryRun } from './stories/story-run.ts'
 import type { OpenStream } from './stream.ts'
 import type { Tally } from './tally.ts'
 
-/** A tick's length is the lateness that is accepted for sending in frames. */
-const TICK_MS = 2
+/**
+ * A tick's length is the lateness that is accepted for sending in frames; latency includes it.
+ * Each tick wakes the generator, and each frame a validator, which costs more than a transaction.
+ */
+const TICK_MS = 10
 const SWEEP_MS = 100
 const PROGRESS_MS = 250
 /** An interrupted run waits no longer than this for fates. */
