@@ -1,8 +1,8 @@
-import { hashInto } from '@chainsafe/as-sha256'
 import { createHash } from 'node:crypto'
 import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
 import { joinBytes, hashOfBytes, ZERO_HASH, KeyedHash, Random } from '@shardnet/protocol/primitives'
 import { slotRangeOf, addressOf, encodeTransfer } from '@shardnet/protocol/wire'
+import { rowHashing } from '../src/host/row-hashing.ts'
 
 /**
  * One measured setting. Microseconds are per transaction of the whole `executeBlock`, address
@@ -60,6 +60,7 @@ function measure(setting: Setting, blocks: number): ExecutionRate {
     shards: setting.shards,
     outboxWindow: 1e9,
     accountsMax: ACCOUNTS_MAX,
+    hashRows: rowHashing.hashRows,
   }
   const ledger = Ledger.genesis(
     parameters,
@@ -112,7 +113,7 @@ function hashTime(): number {
   let best = Infinity
   for (let i = 0; i < 40; i++) {
     const start = performance.now()
-    hashInto(rows, digests)
+    rowHashing.hashRows(rows, digests)
     best = Math.min(best, performance.now() - start)
   }
   return (best * 1000) / 1_024

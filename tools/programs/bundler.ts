@@ -8,6 +8,7 @@ import { projectRoot } from '../run.ts'
  */
 export const UNBUNDLED = [
   '@chainsafe/blst',
+  '@chainsafe/hashtree',
   '@marcbachmann/cel-js',
   'classic-level',
   'uplot',

@@ -20,6 +20,7 @@ const facts = {
     loader: 'lib64/ld-linux-x86-64.so.2',
     addOns: [
       'app/node_modules/@chainsafe/blst-linux-x64-gnu/blst.linux-x64-gnu.node',
+      'app/node_modules/@chainsafe/hashtree-linux-x64-gnu/hashtree.linux-x64-gnu.node',
       'app/node_modules/classic-level/prebuilds/linux-x64/classic-level.node',
     ],
   },
@@ -28,6 +29,7 @@ const facts = {
     loader: 'lib/ld-linux-aarch64.so.1',
     addOns: [
       'app/node_modules/@chainsafe/blst-linux-arm64-gnu/blst.linux-arm64-gnu.node',
+      'app/node_modules/@chainsafe/hashtree-linux-arm64-gnu/hashtree.linux-arm64-gnu.node',
       'app/node_modules/classic-level/prebuilds/linux-arm64/classic-level.armv8.node',
     ],
   },
@@ -64,7 +66,7 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
       )
     })
 
-    test('has Node and two add-ons as its only programs, all of this architecture', () => {
+    test('has Node and the add-ons as its only programs, all of this architecture', () => {
       const programs = files.filter((file) => bytesOf(file).subarray(1, 4).equals(ELF))
       assert.deepEqual(
         programs.map(({ path }) => path).toSorted(),
@@ -110,7 +112,7 @@ describe('the image', () => {
     }
   })
 
-  test('starts: Node, both add-ons, and the validator', () => {
+  test('starts: Node, the add-ons, and the validator', () => {
     const loaded = load(join(folder, NODE_IN_IMAGE), '-p', LOADS_ADD_ONS)
     assert.equal(loaded.stdout, `${platform.nodeArchitecture} 96 function\n`, loaded.stderr)
     const validator = load(join(folder, NODE_IN_IMAGE), 'node/src/host/main.js', '--help')
@@ -170,10 +172,11 @@ test('Node is of one version on every platform', () => {
 /** What the second to fourth byte of every program are. */
 const ELF = Buffer.from('ELF')
 
-/** A key of BLS, and a class of a store: both come from native code. */
+/** A key of BLS, and a class of a store, come from native code; so does hashtree. */
 const LOADS_ADD_ONS = `
 const { SecretKey } = require('@chainsafe/blst')
 const { ClassicLevel } = require('classic-level')
+require('@chainsafe/hashtree')
 const key = SecretKey.fromKeygen(Buffer.alloc(32, 1)).toPublicKey();
 [process.arch, key.toHex().length - 2, typeof ClassicLevel].join(' ')`
 

@@ -4,7 +4,7 @@ import { CELL_TAG, CELL_VALUE_HASH_BYTES } from './cell-leaf.ts'
 import type { CellTable } from './cell-table.ts'
 import type { Row } from './key-table.ts'
 import { KeyTries, placeOf, type TrieNode } from './key-trie.ts'
-import { copyDigest, RowHasher } from './row-hasher.ts'
+import { copyDigest, RowHasher, type HashRows } from './row-hasher.ts'
 
 const HASH_WORDS = 8
 const ROW_BYTES = 64
@@ -13,14 +13,15 @@ const KEY_BYTES = 32
 /** The tree over a shard's cells: one crit-bit trie; zero when there is no cell. */
 export class CellTree {
   readonly #cells: CellTable
-  readonly #hasher = new RowHasher()
+  readonly #hasher: RowHasher
   readonly #tries: KeyTries
   #head: TrieNode = 0
   #linkedCount = 0
   #root: Hash = ZERO_HASH
 
-  constructor(cells: CellTable) {
+  constructor(cells: CellTable, hashRows?: HashRows) {
     this.#cells = cells
+    this.#hasher = new RowHasher(hashRows)
     this.#tries = new KeyTries(cells, this.#hasher)
   }
 

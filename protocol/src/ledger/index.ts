@@ -25,6 +25,7 @@ export { ACCOUNTS_MAX, type LedgerParameters, feeAddressOf } from './ledger-para
 export { Ledger } from './ledger.ts'
 export { merklePathOf, merkleRootOf, packHashes, rootOfPath } from './merkle.ts'
 export { POTS_MAX } from './pot.ts'
+export { type HashRows } from './row-hasher.ts'
 export { consumeNonce, judgeNonce } from './nonce-window.ts'
 export { PayerAddresses } from './payer-addresses.ts'
 export {

@@ -2,6 +2,7 @@ import { asciiBytes } from '../primitives/bytes.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { slotRangeOf } from '../wire/committee.ts'
 import { ADDRESS_BYTES } from '../wire/transaction.ts'
+import type { HashRows } from './row-hasher.ts'
 
 /**
  * Accounts of a shard. Each takes 210 bytes of every validator's memory for ever, and whoever pays
@@ -23,6 +24,8 @@ export interface LedgerParameters {
   readonly accountsMax: number
   /** Places for pots, `POTS_MAX` by default. For tests, which cannot fill so many. */
   readonly potsMax?: number
+  /** No rule, and so each validator's own: it changes how long a block takes, never a byte. */
+  readonly hashRows?: HashRows
 }
 
 /**

@@ -75,8 +75,8 @@ export class Ledger {
     this.#cells = parts.cells
     this.#pots = parts.pots
     this.#height = parts.height
-    this.#tree = new StateTree(parameters.shard, parameters.shards, parts.accounts)
-    this.#cellTree = new CellTree(parts.cells)
+    this.#tree = new StateTree(parameters, parts.accounts)
+    this.#cellTree = new CellTree(parts.cells, parameters.hashRows)
     this.#executor = new TransactionExecutor(parameters, parts)
     this.#prover = new StateProver(parts, this.#tree, this.#cellTree)
     this.#checkpoint = new Checkpoint(parameters, parts)

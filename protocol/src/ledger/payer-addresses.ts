@@ -7,7 +7,7 @@ import {
   transactionLengthAt,
   type Arena,
 } from '../wire/transaction.ts'
-import { RowHasher } from './row-hasher.ts'
+import { RowHasher, type HashRows } from './row-hasher.ts'
 
 /**
  * Finds the transactions of a batch body and computes all their payers' addresses with one hashing
@@ -19,7 +19,11 @@ export class PayerAddresses {
   /** Address i at byte 32 i. */
   view = new DataView(new ArrayBuffer(0))
   #bytes = new Uint8Array(0)
-  readonly #hasher = new RowHasher()
+  readonly #hasher: RowHasher
+
+  constructor(hashRows?: HashRows) {
+    this.#hasher = new RowHasher(hashRows)
+  }
 
   /** Returns the number of transactions. */
   read(arena: Arena): number {

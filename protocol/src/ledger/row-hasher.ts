@@ -11,6 +11,12 @@ const LANES = 4
 export const SLICE_ROWS = 4_096
 
 /**
+ * Writes the SHA-256 of each 64 bytes of `rows` (one row or more) to `digests`, which is half as
+ * long. A host may know a faster way than the WebAssembly that runs everywhere.
+ */
+export type HashRows = (rows: Uint8Array, digests: Uint8Array) => void
+
+/**
  * SHA-256 over many 64-byte rows at once: the caller fills `rows`, runs, and reads `digests`.
  * Words are copied, never interpreted; numbers go through `view` as big-endian bytes.
  */
@@ -20,7 +26,12 @@ export class RowHasher {
   view = new DataView(this.rows.buffer)
   bytes = new Uint8Array(this.rows.buffer)
   digestBytes = new Uint8Array(this.digests.buffer)
+  readonly #hashRows: HashRows
   #capacity = 0
+
+  constructor(hashRows: HashRows = hashInto) {
+    this.#hashRows = hashRows
+  }
 
   /** Makes room for `count` rows; what was in them is lost when it has to grow. */
   reserve(count: number): void {
@@ -35,8 +46,9 @@ export class RowHasher {
 
   /** Hashes the first `count` rows. */
   run(count: number): void {
+    if (count === 0) return
     const rounded = count % LANES === LANES - 1 ? count + 1 : count
-    hashInto(this.bytes.subarray(0, rounded * 64), this.digestBytes.subarray(0, rounded * 32))
+    this.#hashRows(this.bytes.subarray(0, rounded * 64), this.digestBytes.subarray(0, rounded * 32))
   }
 }
 

@@ -4,6 +4,7 @@ import { ACCOUNT_TAG } from './account-leaf.ts'
 import type { AccountRow, AccountTable } from './account-table.ts'
 import { copyDigest, RowHasher, SLICE_ROWS } from './row-hasher.ts'
 import { KeyTries, type TrieNode } from './key-trie.ts'
+import type { LedgerParameters } from './ledger-parameters.ts'
 import { NodePages } from './node-pages.ts'
 
 /** Levels above the slots: 2^16 slots are the leaves of the dense part. */
@@ -19,7 +20,7 @@ const [TAG_HIGH, TAG_LOW] = tagWords()
  */
 export class StateTree {
   readonly #accounts: AccountTable
-  readonly #hasher = new RowHasher()
+  readonly #hasher: RowHasher
   readonly #tries: KeyTries
   readonly #slotFirst: number
   readonly #heads: Int32Array
@@ -34,9 +35,10 @@ export class StateTree {
   #linkedCount = 0
   #marked = new Int32Array(64)
 
-  constructor(shard: number, shards: number, accounts: AccountTable) {
+  constructor({ shard, shards, hashRows }: LedgerParameters, accounts: AccountTable) {
     const slots = slotRangeOf(shard, shards)
     this.#accounts = accounts
+    this.#hasher = new RowHasher(hashRows)
     this.#tries = new KeyTries(accounts, this.#hasher)
     this.#slotFirst = slots.first
     this.#heads = new Int32Array(slots.end - slots.first)

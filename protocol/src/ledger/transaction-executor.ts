@@ -73,7 +73,7 @@ export class TransactionExecutor {
   readonly #slotFirst: number
   readonly #slotEnd: number
   readonly #feeView: DataView
-  readonly #payers = new PayerAddresses()
+  readonly #payers: PayerAddresses
   /** Messages that the running transaction needs per destination. */
   readonly #needed: Int32Array
 
@@ -82,6 +82,7 @@ export class TransactionExecutor {
     this.#parameters = parameters
     this.#accounts = accounts
     this.#pairs = pairs
+    this.#payers = new PayerAddresses(parameters.hashRows)
     this.#cells = new CellExecutor(cells)
     const credit = (address: Uint8Array, amount: number) =>
       this.credit(arenaOf(address).view, 0, amount)

@@ -17,6 +17,7 @@ import {
   type LogOptions,
   type OpenedLog,
 } from '../log/write-ahead-log.ts'
+import { rowHashing } from '../row-hashing.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
 import type { Snapshots } from '../snapshot/snapshot-keeper.ts'
@@ -37,6 +38,7 @@ export interface OpenedChain extends OpenedState {
     readonly records: number
     readonly readMs: number
     readonly tornBytes: number
+    readonly stateHashing: string
   }
 }
 
@@ -107,7 +109,8 @@ async function replayLog({ log, recovered }: OpenedLog, recovery: Recovery, fold
   const problem = replay.finish(log.segmentNumber)
   if (problem !== null) throw new LogError('damaged', `${folder}: ${problem}. ${REMEDY}`)
   const readMs = performance.now() - startMs
-  const summary = { records: replay.records, readMs, tornBytes: log.tornTail?.bytes ?? 0 }
+  const tornBytes = log.tornTail?.bytes ?? 0
+  const summary = { records: replay.records, readMs, tornBytes, stateHashing: rowHashing.name }
   const join = async (start: EpochStart): Promise<void> => {
     const records = recovery.recordsToJoin(start).map(encodeLogRecord)
     const positions = await log.append(records, true)
@@ -141,6 +144,7 @@ function parametersOf({ config, genesis, networkId }: NodeSetup): LedgerParamete
     shards: genesis.shards,
     outboxWindow: genesis.protocol.outboxWindow,
     accountsMax: ACCOUNTS_MAX,
+    hashRows: rowHashing.hashRows,
   }
 }
 

@@ -1,0 +1,46 @@
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { hashInto } from '@chainsafe/as-sha256'
+import type * as Hashtree from '@chainsafe/hashtree'
+import type { HashRows } from '@shardnet/protocol/ledger'
+
+/** A way to hash the ledger's rows of 64 bytes; all ways give the same digests. */
+export interface RowHashing {
+  /** For the log. */
+  readonly name: 'hashtree' | 'wasm'
+  readonly hashRows: HashRows
+}
+
+const EVERYWHERE: RowHashing = { name: 'wasm', hashRows: hashInto }
+/** Builds of hashtree have ended the process on processors without these, instead of throwing. */
+const FLAGS_NEEDED = ['avx', 'avx2', 'bmi2']
+
+/**
+ * The add-on hashtree (16 rows at once with AVX-512, 8 with AVX2, or the SHA extensions) where it
+ * is known to run, else WebAssembly.
+ * @param cpuInfo text of Linux's /proc/cpuinfo; empty elsewhere.
+ * @param load may throw: the package of this platform is optional.
+ */
+export function chooseRowHashing(cpuInfo: string, load: () => HashRows): RowHashing {
+  const flags = /^flags\s*:(.*)$/m.exec(cpuInfo)?.[1]?.split(' ') ?? []
+  if (!FLAGS_NEEDED.every((flag) => flags.includes(flag))) return EVERYWHERE
+  try {
+    return { name: 'hashtree', hashRows: load() }
+  } catch {
+    return EVERYWHERE
+  }
+}
+
+/** The fastest way of this machine. */
+export const rowHashing = chooseRowHashing(readCpuInfo(), () => {
+  const hashtree: typeof Hashtree = createRequire(import.meta.url)('@chainsafe/hashtree')
+  return hashtree.hashInto
+})
+
+function readCpuInfo(): string {
+  try {
+    return readFileSync('/proc/cpuinfo', 'latin1')
+  } catch {
+    return ''
+  }
+}
