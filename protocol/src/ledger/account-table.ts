@@ -21,10 +21,24 @@ export class AccountTable extends KeyTable {
     super(hash, FIRST_CAPACITY, accountsMax)
   }
 
+  /** Writes 24 bytes: balance (u64), nonce base (u64), nonce bitmap (u64). */
+  writeValue(row: AccountRow, view: DataView, offset: number): void {
+    setSafeInteger(view, offset, this.balances[row] ?? 0)
+    setSafeInteger(view, offset + 8, this.nonceBases[row] ?? 0)
+    view.setUint32(offset + 16, this.nonceHighs[row] ?? 0)
+    view.setUint32(offset + 20, this.nonceLows[row] ?? 0)
+  }
+
   protected override growColumns(capacity: number): void {
     this.balances = grown(this.balances, new Float64Array(capacity))
     this.nonceBases = grown(this.nonceBases, new Float64Array(capacity))
     this.nonceLows = grown(this.nonceLows, new Uint32Array(capacity))
     this.nonceHighs = grown(this.nonceHighs, new Uint32Array(capacity))
   }
+}
+
+/** Writes a u64. The view takes the low bits itself: `%` on such numbers is a call into C. */
+export function setSafeInteger(view: DataView, offset: number, value: number): void {
+  view.setUint32(offset, value / 0x1_0000_0000)
+  view.setUint32(offset + 4, value)
 }

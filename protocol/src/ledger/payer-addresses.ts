@@ -7,7 +7,11 @@ import {
   transactionLengthAt,
   type Arena,
 } from '../wire/transaction.ts'
-import { RowHasher, type HashRows } from './row-hasher.ts'
+import { copyDigest, RowHasher, type HashRows } from './row-hasher.ts'
+
+const SLOT_BYTES = 2
+/** The first half of a row, with room for the slot. */
+const TAG_WORDS = new Uint32Array(Uint8Array.of(...ADDRESS_TAG, 0, 0).buffer)
 
 /**
  * Finds the transactions of a batch body and computes all their payers' addresses with one hashing
@@ -29,15 +33,14 @@ export class PayerAddresses {
   read(arena: Arena): number {
     const count = this.#findOffsets(arena)
     this.#hasher.reserve(count)
-    if (this.#bytes.length < count * ADDRESS_BYTES) this.#growAddresses(count)
+    if (this.#bytes.length <= count * ADDRESS_BYTES) this.#growAddresses(count)
     for (let i = 0; i < count; i++) this.#writeRow(arena, i)
     this.#hasher.run(count)
-    const digests = this.#hasher.digestBytes
+    // An address is the slot and 30 bytes of the digest: each slot covers the end of the last one.
+    this.#bytes.set(this.#hasher.digestBytes.subarray(0, count * ADDRESS_BYTES), SLOT_BYTES)
     for (let i = 0; i < count; i++) {
       const offset = must(this.offsets[i], 'offset of a transaction')
-      const to = i * ADDRESS_BYTES
-      this.view.setUint16(to, arena.view.getUint16(offset + offsetOf.payerSlot))
-      for (let j = 0; j < 30; j++) this.#bytes[to + 2 + j] = digests[to + j] ?? 0
+      this.view.setUint16(i * ADDRESS_BYTES, arena.view.getUint16(offset + offsetOf.payerSlot))
     }
     return count
   }
@@ -60,13 +63,13 @@ export class PayerAddresses {
   }
 
   #writeRow(arena: Arena, i: number): void {
-    const { bytes } = this.#hasher
+    const { rows, view } = this.#hasher
     const from = must(this.offsets[i], 'offset of a transaction')
     const to = i * 64
-    for (let j = 0; j < 30; j++) bytes[to + j] = ADDRESS_TAG[j] ?? 0
-    bytes[to + 30] = arena.bytes[from + offsetOf.payerSlot] ?? 0
-    bytes[to + 31] = arena.bytes[from + offsetOf.payerSlot + 1] ?? 0
-    for (let j = 0; j < 32; j++) bytes[to + 32 + j] = arena.bytes[from + offsetOf.payerKey + j] ?? 0
+    copyDigest(rows, i * 16, TAG_WORDS, 0)
+    view.setUint16(to + 30, arena.view.getUint16(from + offsetOf.payerSlot))
+    for (let j = 0; j < 32; j += 4)
+      view.setInt32(to + 32 + j, arena.view.getInt32(from + offsetOf.payerKey + j, true), true)
   }
 
   #growOffsets(): void {
@@ -76,7 +79,7 @@ export class PayerAddresses {
   }
 
   #growAddresses(count: number): void {
-    this.#bytes = new Uint8Array(count * 2 * ADDRESS_BYTES)
+    this.#bytes = new Uint8Array((count * 2 + 1) * ADDRESS_BYTES)
     this.view = new DataView(this.#bytes.buffer)
   }
 }

@@ -31,8 +31,8 @@ export class StateTree {
   readonly #firsts: number[] = []
   readonly #starts: number[] = []
   readonly #nodes: NodePages
-  #stamp = 0
   #linkedCount = 0
+  /** Nodes of one depth that changed, ascending: siblings are neighbours here as in memory. */
   #marked = new Int32Array(64)
 
   constructor({ shard, shards, hashRows }: LedgerParameters, accounts: AccountTable) {
@@ -55,7 +55,6 @@ export class StateTree {
 
   /** Brings the tree up to date with the table's new and touched rows. */
   update(): void {
-    this.#stamp += 1
     this.#tries.beginBlock()
     this.#linkNewRows()
     const { touchedCount } = this.#accounts
@@ -120,15 +119,8 @@ export class StateTree {
     const { view, rows } = this.#hasher
     const accounts = this.#accounts
     copyDigest(rows, i * 16, accounts.keyWords, row * HASH_WORDS)
-    const balance = accounts.balances[row] ?? 0
-    const base = accounts.nonceBases[row] ?? 0
     const offset = i * 64
-    view.setUint32(offset + 32, balance / 0x1_0000_0000)
-    view.setUint32(offset + 36, balance % 0x1_0000_0000)
-    view.setUint32(offset + 40, base / 0x1_0000_0000)
-    view.setUint32(offset + 44, base % 0x1_0000_0000)
-    view.setUint32(offset + 48, accounts.nonceHighs[row] ?? 0)
-    view.setUint32(offset + 52, accounts.nonceLows[row] ?? 0)
+    accounts.writeValue(row, view, offset + 32)
     view.setUint32(offset + 56, TAG_HIGH)
     view.setUint32(offset + 60, TAG_LOW)
   }
@@ -139,7 +131,6 @@ export class StateTree {
     const start = (this.#starts[SLOT_DEPTH] ?? 0) - (this.#firsts[SLOT_DEPTH] ?? 0)
     if (this.#marked.length < accounts.touchedCount)
       this.#marked = new Int32Array(accounts.touched.length)
-    let count = 0
     let branches = false
     for (let i = 0; i < accounts.touchedCount; i++) {
       const row = accounts.touched[i] ?? 0
@@ -149,12 +140,15 @@ export class StateTree {
         this.#tries.mark(head, row)
         branches = true
       }
-      if (!this.#nodes.stamp(start + slot, this.#stamp)) continue
-      this.#marked[count++] = slot
+      this.#marked[i] = slot
     }
     if (branches) this.#tries.hashMarked()
-    for (let i = 0; i < count; i++) {
-      const slot = this.#marked[i] ?? 0
+    const slots = this.#marked.subarray(0, accounts.touchedCount).sort()
+    let count = 0
+    for (let i = 0; i < slots.length; i++) {
+      const slot = slots[i] ?? 0
+      if (count > 0 && slots[count - 1] === slot) continue
+      slots[count++] = slot
       const nodes = this.#nodes.wordsAt(start + slot)
       this.#tries.copyHash(this.headOf(slot), nodes, this.#nodes.offsetOf(start + slot))
     }
@@ -173,7 +167,7 @@ export class StateTree {
     let parents = 0
     for (let i = 0; i < count; i++) {
       const parent = (this.#marked[i] ?? 0) >> 1
-      if (!pages.stamp(own + parent, this.#stamp)) continue
+      if (parents > 0 && this.#marked[parents - 1] === parent) continue
       this.#marked[parents] = parent
       const nodes = pages.wordsAt(below + parent * 2)
       const children = pages.offsetOf(below + parent * 2)

@@ -76,6 +76,8 @@ export class TransactionExecutor {
   readonly #payers: PayerAddresses
   /** Messages that the running transaction needs per destination. */
   readonly #needed: Int32Array
+  /** Null until a fee is paid; rows never move. */
+  #feeRow: AccountRow | null = null
 
   constructor(parameters: LedgerParameters, { accounts, pairs, cells, pots }: ExecutedState) {
     const slots = slotRangeOf(parameters.shard, parameters.shards)
@@ -119,6 +121,10 @@ export class TransactionExecutor {
     const row = hasPlace
       ? this.#accounts.findOrAdd(view, offset)
       : this.#accounts.findOrAdd(this.#feeView, 0)
+    this.#creditRow(row, amount)
+  }
+
+  #creditRow(row: AccountRow, amount: number): void {
     const { balances } = this.#accounts
     balances[row] = (balances[row] ?? 0) + amount
     // mutant: untouched-credit
@@ -212,7 +218,8 @@ export class TransactionExecutor {
     const paid = Math.min(fee, balance)
     if (paid === 0) return 0
     balances[payer] = balance - paid
-    this.credit(this.#feeView, 0, paid)
+    this.#feeRow ??= this.#accounts.findOrAdd(this.#feeView, 0)
+    this.#creditRow(this.#feeRow, paid)
     return paid
   }
 
