@@ -2,7 +2,7 @@ import type { Outbox } from '../crossshard/outbox.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import type { Roots } from '../wire/block.ts'
 import { CELL_KEY_BYTES } from '../wire/cell-form.ts'
-import { ADDRESS_BYTES } from '../wire/transaction.ts'
+import { ADDRESS_BYTES, arenaOf } from '../wire/transaction.ts'
 import type { AccountTable } from './account-table.ts'
 import type { CellTable } from './cell-table.ts'
 import { DirtyRows } from './dirty-rows.ts'
@@ -28,7 +28,8 @@ export interface StateEntry {
 /** Everything that turns the stored state of an earlier height into that of `height`. */
 export interface StateChanges {
   readonly height: number
-  readonly puts: readonly StateEntry[]
+  /** Later blocks do not change them, and they can be read more than once. */
+  readonly puts: Iterable<StateEntry>
   readonly deletes: readonly Uint8Array[]
 }
 
@@ -43,8 +44,9 @@ export const ENTRY_KIND = {
 } as const
 /** Of the entries as a whole; the head carries it. */
 export const STATE_FORMAT_VERSION = 3
-/** Balance (u64), nonce base (u64), nonce bitmap (u64). */
-const ACCOUNT_VALUE_BYTES = 24
+const ACCOUNT_KEY_BYTES = 1 + ADDRESS_BYTES
+/** Key, balance (u64), nonce base (u64), nonce bitmap (u64). */
+const ACCOUNT_ENTRY_BYTES = ACCOUNT_KEY_BYTES + 24
 const SLICE_ENTRIES = 4_096
 
 /** Remembers what was stored last, so that a checkpoint writes differences only. */
@@ -76,6 +78,10 @@ export class Checkpoint {
     this.#dirtyCells.note(this.#cells)
   }
 
+  get dirtyRows(): number {
+    return this.#dirtyAccounts.count + this.#dirtyCells.count
+  }
+
   /** Everything in memory is stored already. */
   noteStored(): void {
     this.#pots.unstored.clear()
@@ -87,11 +93,8 @@ export class Checkpoint {
 
   /** The changes since the last call. */
   take(height: number, roots: Roots): StateChanges {
-    const puts = [
-      this.#headEntry(height, roots),
-      ...this.#accountEntries(this.#dirtyAccounts.take()),
-      ...this.#dirtyCells.take().map((row) => this.#cellEntry(row)),
-    ]
+    const accounts = this.#accountEntries(this.#dirtyAccounts.take())
+    const puts = this.#dirtyCells.take().map((row) => this.#cellEntry(row))
     const deletes: Uint8Array[] = []
     for (const place of this.#pots.unstored) {
       const pot = this.#pots.places[place]
@@ -102,12 +105,12 @@ export class Checkpoint {
       if (outbox !== null) this.#takePair(other, outbox, { puts, deletes })
     }
     this.noteStored()
-    return { height, puts, deletes }
+    return { height, puts: joinEntries([this.#headEntry(height, roots)], accounts, puts), deletes }
   }
 
   /** Every entry, dirty or not, in slices; the head is last. */
   *all(height: number, roots: Roots): Iterable<readonly StateEntry[]> {
-    for (const rows of slicesOf(0, this.#accounts.count)) yield this.#accountEntries(rows)
+    for (const rows of slicesOf(0, this.#accounts.count)) yield [...this.#accountEntries(rows)]
     for (const rows of slicesOf(0, this.#cells.count)) yield rows.map((row) => this.#cellEntry(row))
     const { places } = this.#pots
     for (const slice of slicesOf(0, places.length))
@@ -155,26 +158,21 @@ export class Checkpoint {
   }
 
   /**
-   * Keys and values of the accounts in two allocations: there may be thousands, and consensus
-   * waits meanwhile.
+   * Copies the accounts into one array, and makes an entry only when it is read: as objects that
+   * live until they are saved, a hundred thousand take tens of megabytes.
    */
-  #accountEntries(rows: readonly number[]): StateEntry[] {
+  #accountEntries(rows: readonly number[]): Iterable<StateEntry> {
     const accounts = this.#accounts
-    const keyBytes = 1 + ADDRESS_BYTES
-    const keys = new Uint8Array(rows.length * keyBytes)
-    const values = new DataView(new ArrayBuffer(rows.length * ACCOUNT_VALUE_BYTES))
-    const addresses = new Uint8Array(accounts.keyWords.buffer)
-    return rows.map((row, i) => {
-      const key = keys.subarray(i * keyBytes, (i + 1) * keyBytes)
-      key[0] = ENTRY_KIND.account
-      key.set(addresses.subarray(row * ADDRESS_BYTES, (row + 1) * ADDRESS_BYTES), 1)
-      const offset = i * ACCOUNT_VALUE_BYTES
-      setSafeInteger(values, offset, accounts.balances[row] ?? 0)
-      setSafeInteger(values, offset + 8, accounts.nonceBases[row] ?? 0)
-      values.setUint32(offset + 16, accounts.nonceHighs[row] ?? 0)
-      values.setUint32(offset + 20, accounts.nonceLows[row] ?? 0)
-      return { key, value: new Uint8Array(values.buffer, offset, ACCOUNT_VALUE_BYTES) }
-    })
+    const { bytes, view } = arenaOf(new Uint8Array(rows.length * ACCOUNT_ENTRY_BYTES))
+    const addresses = new DataView(accounts.keyWords.buffer)
+    for (const [i, row] of rows.entries()) {
+      const at = i * ACCOUNT_ENTRY_BYTES
+      bytes[at] = ENTRY_KIND.account
+      for (let j = 0; j < ADDRESS_BYTES; j += 4)
+        view.setInt32(at + 1 + j, addresses.getInt32(row * ADDRESS_BYTES + j))
+      accounts.writeValue(row, view, at + ACCOUNT_KEY_BYTES)
+    }
+    return { [Symbol.iterator]: () => accountEntriesIn(bytes) }
   }
 
   #cellEntry(row: number): StateEntry {
@@ -196,6 +194,22 @@ export class Checkpoint {
   }
 }
 
+/** The entries of all parts in order; nothing is copied. */
+export function joinEntries(...parts: readonly Iterable<StateEntry>[]): Iterable<StateEntry> {
+  return {
+    *[Symbol.iterator]() {
+      for (const part of parts) yield* part
+    },
+  }
+}
+
+function* accountEntriesIn(bytes: Uint8Array): Generator<StateEntry> {
+  for (let at = 0; at < bytes.length; at += ACCOUNT_ENTRY_BYTES) {
+    const value = bytes.subarray(at + ACCOUNT_KEY_BYTES, at + ACCOUNT_ENTRY_BYTES)
+    yield { key: bytes.subarray(at, at + ACCOUNT_KEY_BYTES), value }
+  }
+}
+
 function* slicesOf(first: number, end: number): Iterable<number[]> {
   for (let from = first; from < end; from += SLICE_ENTRIES)
     yield Array.from({ length: Math.min(SLICE_ENTRIES, end - from) }, (_, i) => from + i)
@@ -211,12 +225,6 @@ function potEntry(place: number, pot: Uint8Array): StateEntry {
 
 function potKey(place: number): Uint8Array {
   return new ByteWriter(3).u8(ENTRY_KIND.pot).u16(place).finish()
-}
-
-/** Writes a u64. */
-export function setSafeInteger(view: DataView, offset: number, value: number): void {
-  view.setUint32(offset, value / 0x1_0000_0000)
-  view.setUint32(offset + 4, value % 0x1_0000_0000)
 }
 
 function messageKey(other: number, sequence: number): Uint8Array {

@@ -2,7 +2,7 @@ import { grown, type KeyTable, type Row } from './key-table.ts'
 
 /** Rows of a table that changed since they were taken last, each once. */
 export class DirtyRows {
-  #rows: Row[] = []
+  count = 0
   #isDirty = new Uint8Array(0)
 
   /** Takes over the rows that the block touched. */
@@ -14,14 +14,18 @@ export class DirtyRows {
       const row = touched[i] ?? 0
       if (this.#isDirty[row] === 1) continue
       this.#isDirty[row] = 1
-      this.#rows.push(row)
+      this.count += 1
     }
   }
 
+  /** Ascending: so are the keys of the genesis, and a sorted store takes those at half the cost. */
   take(): readonly Row[] {
-    const rows = this.#rows
-    for (const row of rows) this.#isDirty[row] = 0
-    this.#rows = []
+    const rows: Row[] = []
+    for (let row = 0; row < this.#isDirty.length; row++) {
+      if (this.#isDirty[row] === 1) rows.push(row)
+    }
+    this.#isDirty.fill(0)
+    this.count = 0
     return rows
   }
 }

@@ -289,6 +289,11 @@ export class Ledger {
     }
   }
 
+  /** Accounts and cells that `takeDirty` would return now. */
+  get dirtyRows(): number {
+    return this.#checkpoint.dirtyRows
+  }
+
   /**
    * What changed since the last call (or the genesis): apply all of it, in one batch, to a
    * key-value store.

@@ -273,7 +273,7 @@ test('a restored ledger has the cells, and goes on as the old one would', () => 
   const restored = Ledger.restore(parametersOf(0, 2), entries.toReversed(), TABLE_HASH)
   assert.deepEqual(restored.roots, ledger.roots)
   assert.deepEqual(restored.cellOf(cell), b)
-  assert.equal(restored.takeDirty().puts.filter(({ key }) => key[0] === 0x63).length, 0)
+  assert.equal([...restored.takeDirty().puts].filter(({ key }) => key[0] === 0x63).length, 0)
   const next = by([compareAndSet(b, a), put(b, other), get(), get(other)], 3)
   assert.deepEqual(executeTransfers(restored, next), executeTransfers(ledger, next))
 })
@@ -281,7 +281,7 @@ test('a restored ledger has the cells, and goes on as the old one would', () => 
 test('a checkpoint writes only cells that changed', () => {
   const { ledger } = stored()
   executeTransfers(ledger, by([get(), put(a, other), compareAndSet(a, b)], 3))
-  const cells = ledger.takeDirty().puts.filter(({ key }) => key[0] === 0x63)
+  const cells = [...ledger.takeDirty().puts].filter(({ key }) => key[0] === 0x63)
   assert.deepEqual(
     cells.map(({ key, value }) => [hexOf(key.subarray(1)), hexOf(value)]),
     [[hexOf(other), hexOf(a)]],

@@ -39,7 +39,7 @@ test('a restored ledger has the roots, the outbox and the proofs of the old one'
   assert.deepEqual(restored.bundleRange(2, 1, 3, 9), ledger.bundleRange(2, 1, 3, 9))
   assert.deepEqual(restored.supplyParts(), ledger.supplyParts())
   assert.deepEqual(
-    restored.takeDirty().puts.map(({ key }) => key[0]),
+    [...restored.takeDirty().puts].map(({ key }) => key[0]),
     [0x68, 0x70],
     'nothing but head and pair is written again',
   )
@@ -52,8 +52,21 @@ test('a checkpoint writes what changed since the last one', () => {
   ])
   const { puts, deletes, height } = ledger.takeDirty()
   assert.equal(height, 3)
-  assert.equal(puts.filter(({ key }) => key[0] === 0x61).length, 2)
+  assert.equal([...puts].filter(({ key }) => key[0] === 0x61).length, 2)
   assert.deepEqual(deletes, [])
+})
+
+test('the changes that were taken stay those of their height', () => {
+  const { ledger } = stored()
+  const to = [{ address: testAccount(0, 2, 1).address, amount: 1 }]
+  executeTransfers(ledger, [{ from: alice, nonce: 7, to }])
+  const { puts } = ledger.takeDirty()
+  const texts = () => [...puts].map(({ key, value }) => hexOf(key) + hexOf(value))
+  const before = texts()
+  executeTransfers(ledger, [{ from: alice, nonce: 8, to }])
+  assert.equal(ledger.dirtyRows, 2)
+  ledger.takeDirty()
+  assert.deepEqual(texts(), before)
 })
 
 test('a message that was sent and acknowledged between two checkpoints is never stored', () => {

@@ -132,7 +132,8 @@ test('no result depends on the secret: roots, events, proofs and checkpoints are
       ),
     )
     const proof = ledger.proveAccount(testAccount(0, 2, 170).address)
-    return { executed, proof, changes: ledger.takeDirty() }
+    const changes = ledger.takeDirty()
+    return { executed, proof, changes: { ...changes, puts: [...changes.puts] } }
   })
   assert.deepEqual(one, other)
 })

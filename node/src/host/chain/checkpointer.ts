@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import type { Ledger } from '@shardnet/protocol/ledger'
+import { joinEntries, type Ledger } from '@shardnet/protocol/ledger'
 import type { StateStore } from '../state-store/state-store.ts'
 import type { WriteAheadLog } from '../log/write-ahead-log.ts'
 import type { EventHistory } from './event-history.ts'
@@ -8,9 +8,22 @@ import type { RootsHistory } from './roots-history.ts'
 
 const PAUSE_MS = 5_000
 const BLOCKS_MAX = 512
+/** Saving a row takes about 6 µs: with this pause, 0.4 % of a core. */
+const PAUSE_MS_PER_ROW = 1.5
+/** Rows that may wait for longer: consensus stands still while they are handed to the store. */
+const WAITING_ROWS_MAX = 16_384
 
 /**
- * Saves the executed state now and then, so that a restart executes only the last few seconds
+ * Milliseconds from one save to the next, 5,000 to 24,576. A row is saved once however often it
+ * changed, so waiting saves work while the same rows change again and again. When ever more rows
+ * change, waiting would only make the save longer.
+ */
+export function checkpointPauseMsOf(dirtyRows: number): number {
+  return dirtyRows > WAITING_ROWS_MAX ? PAUSE_MS : Math.max(PAUSE_MS, dirtyRows * PAUSE_MS_PER_ROW)
+}
+
+/**
+ * Saves the executed state now and then, so that a restart executes only the last seconds
  * again. Only what the log proves durably is saved: a block may be executed while the record of its
  * certificate still waits for the disk, and a state ahead of its log would be of no use after a
  * crash.
@@ -42,9 +55,10 @@ export class Checkpointer {
 
   /** Called after each executed block; starts a save when one is due and none is under way. */
   consider(): void {
-    const { height } = this.#ledger
+    const { height, dirtyRows } = this.#ledger
     const isDue =
-      performance.now() - this.#savedAtMs >= PAUSE_MS || height - this.#savedHeight >= BLOCKS_MAX
+      performance.now() - this.#savedAtMs >= checkpointPauseMsOf(dirtyRows) ||
+      height - this.#savedHeight >= BLOCKS_MAX
     if (this.#saving === null && isDue && height > this.#savedHeight) this.#saving = this.#save()
   }
 
@@ -65,7 +79,7 @@ export class Checkpointer {
       await this.#log.synced()
       await this.#store.save({
         ...changes,
-        puts: [...changes.puts, ...events.puts, roots],
+        puts: joinEntries(changes.puts, events.puts, [roots]),
         deletes: [...changes.deletes, ...events.deletes],
       })
     } catch (error) {

@@ -1,5 +1,4 @@
 import { crc32 } from 'node:zlib'
-import { equalBytes } from '@shardnet/protocol/primitives'
 
 const CHECKSUM_BYTES = 4
 
@@ -8,8 +7,8 @@ const CHECKSUM_BYTES = 4
  * looking at them.
  */
 export function sealEntry(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const sealed = new Uint8Array(CHECKSUM_BYTES + value.length)
-  sealed.set(checksumOf(key, value))
+  const sealed = Buffer.allocUnsafe(CHECKSUM_BYTES + value.length)
+  sealed.writeUInt32BE(checksumOf(key, value))
   sealed.set(value, CHECKSUM_BYTES)
   return sealed
 }
@@ -18,11 +17,10 @@ export function sealEntry(key: Uint8Array, value: Uint8Array): Uint8Array {
 export function openEntry(key: Uint8Array, sealed: Uint8Array): Uint8Array | null {
   if (sealed.length < CHECKSUM_BYTES) return null
   const value = sealed.subarray(CHECKSUM_BYTES)
-  return equalBytes(checksumOf(key, value), sealed.subarray(0, CHECKSUM_BYTES)) ? value : null
+  const stored = new DataView(sealed.buffer, sealed.byteOffset).getUint32(0)
+  return checksumOf(key, value) === stored ? value : null
 }
 
-function checksumOf(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const bytes = Buffer.allocUnsafe(CHECKSUM_BYTES)
-  bytes.writeUInt32BE(crc32(value, crc32(key)), 0)
-  return bytes
+function checksumOf(key: Uint8Array, value: Uint8Array): number {
+  return crc32(value, crc32(key))
 }

@@ -158,7 +158,7 @@ export class StateStore {
     await this.save({ height, puts: [], deletes: [] })
   }
 
-  #batchOf(puts: readonly StateEntry[]) {
+  #batchOf(puts: Iterable<StateEntry>) {
     const batch = this.#level.batch()
     for (const { key, value } of puts) {
       const stored = storedKey(key)
@@ -173,7 +173,8 @@ export class StateStore {
 }
 
 function storedKey(key: Uint8Array): Uint8Array {
-  const stored = new Uint8Array(key.length + 1)
+  // From Node's pool: a small array of its own is moved off V8's heap when native code reads it.
+  const stored = Buffer.allocUnsafe(key.length + 1)
   stored[0] = ENTRY
   stored.set(key, 1)
   return stored
