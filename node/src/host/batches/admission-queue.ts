@@ -15,6 +15,7 @@ import {
   type Arena,
   type FormRules,
 } from '@shardnet/protocol/wire'
+import { rowHashing } from '../row-hashing.ts'
 import type { Submission, SubmitAnswer } from '../rpc/validator-api.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 import { AdmissionLimit } from './admission-limit.ts'
@@ -78,7 +79,7 @@ export class AdmissionQueue {
   readonly #options: AdmissionOptions
   readonly #ports: AdmissionPorts
   readonly #nonces = new PendingNonces()
-  readonly #payers = new PayerAddresses()
+  readonly #payers = new PayerAddresses(rowHashing.hashRows)
   readonly #check: SignatureCheck
   readonly #packer: BatchPacker
   readonly #limit: AdmissionLimit
