@@ -1,0 +1,139 @@
+import { ALL_TO_ALL_SIZE_MAX } from '../consensus/parameters.ts'
+import { decodeWith } from '../primitives/byte-reader.ts'
+import type { CryptoPort } from '../primitives/crypto-port.ts'
+import { must } from '../primitives/errors.ts'
+import { Random } from '../primitives/random.ts'
+import { Budget } from './budget.ts'
+import { encodeEnvelope, type Envelope, forwardPreimage, readEnvelope } from './messages.ts'
+import {
+  contactsToward,
+  isSameSeat,
+  type Membership,
+  peerKeyOf,
+  type Seat,
+  seatKeyOf,
+} from './table.ts'
+
+/** Who routes, and in which network. */
+export interface RoutingOptions extends Membership {
+  readonly self: Seat
+  readonly crypto: Pick<CryptoPort, 'signPeer' | 'verifyPeer'>
+}
+
+/** A frame for another validator. */
+export interface Send {
+  readonly kind: 'send'
+  readonly to: Seat
+  readonly frame: Uint8Array
+}
+
+/** What becomes of an envelope. `arrived`: the frame counts as sent directly by its origin. */
+export type Forwarded =
+  | Send
+  | { readonly kind: 'arrived'; readonly origin: Seat; readonly frame: Uint8Array }
+  | {
+      readonly kind: 'refused'
+      readonly code: 'overBudget' | 'malformed' | 'offRoute' | 'badSignature'
+    }
+
+/** Of one sender: about a seventh of a slow core in signatures and hashes. */
+const BYTES_PER_SECOND = 4 * 1_048_576
+/** A relay repeats a whole window at once. */
+const BURST_SECONDS = 3
+/** A small envelope costs a signature too. */
+const COUNTED_BYTES_MIN = 8_192
+/** The next hop has one budget for all that we send; one of our senders gets this part of it. */
+const SHARE_OF_LINK = 1 / 4
+
+/**
+ * The seats that an envelope visits, its origin first; origin and receiver are seats of different
+ * shards. Each hop is a contact of the one before and shares more leading bits with the receiver's
+ * shard. An even path takes the closest shard of each bucket, an odd one any.
+ */
+export function routeOf(
+  membership: Membership,
+  { origin, receiver, path }: Pick<Envelope, 'origin' | 'receiver' | 'path'>,
+): Seat[] {
+  const random = new Random(path, `route ${seatKeyOf(origin)} ${seatKeyOf(receiver)}`)
+  const route = [origin]
+  let last = origin
+  while (last.shard !== receiver.shard) {
+    const contacts = contactsToward(membership, last, receiver.shard)
+    const closest = contacts.filter(({ shard }) => shard === contacts[0]?.shard)
+    last = random.pick(path % 2 === 0 ? closest : contacts)
+    route.push(last)
+  }
+  // Each first receiver in a large committee sends to all members, so copies meet at the same ones.
+  const { length } = must(membership.committees[receiver.shard], 'a receiver has a seat').members
+  return length > ALL_TO_ALL_SIZE_MAX && !isSameSeat(last, receiver) ? [...route, receiver] : route
+}
+
+/**
+ * One validator's part in `routing: xor`: wraps its own bundles, and passes on those of others.
+ * One envelope in makes at most one out, unchanged, and only along the route that it names.
+ */
+export class Forwarder {
+  readonly #options: RoutingOptions
+  readonly #ofSenders = budgetOf<number>(1)
+  readonly #ofLinks = budgetOf<string>(SHARE_OF_LINK)
+  #path = 0
+
+  constructor(options: RoutingOptions) {
+    this.#options = options
+  }
+
+  /**
+   * One envelope for each of these validators of another shard. Every envelope has a new path, so
+   * a resend takes other routes, and of two copies one takes a short route.
+   */
+  wrap(shard: number, validators: readonly number[], frame: Uint8Array): Send[] {
+    const { self: origin, networkId, crypto } = this.#options
+    const signature = crypto.signPeer(forwardPreimage(networkId, frame))
+    return validators.map((validator) => {
+      const path = this.#path++ % 2 ** 32
+      const envelope = { origin, receiver: { shard, validator }, path, signature, frame }
+      const to = must(routeOf(this.#options, envelope)[1], 'a route leaves its shard')
+      return { kind: 'send', to, frame: encodeEnvelope(envelope) }
+    })
+  }
+
+  /** An envelope from a seat of the genesis; the channel proved which. `nowMs` is monotonic. */
+  onFrame(from: Seat, frame: Uint8Array, nowMs: number): Forwarded {
+    const cost = Math.max(frame.length, COUNTED_BYTES_MIN)
+    if (!this.#ofSenders.take(seatKeyOf(from), cost, nowMs))
+      return { kind: 'refused', code: 'overBudget' }
+    const decoded = decodeWith(frame, readEnvelope)
+    if (decoded.kind === 'malformed') return { kind: 'refused', code: 'malformed' }
+    const rest = this.#restOfRoute(from, decoded.value)
+    if (rest === null) return { kind: 'refused', code: 'offRoute' }
+    const [to] = rest
+    if (to === undefined) return this.#open(decoded.value)
+    const isPaid = this.#ofLinks.take(`${seatKeyOf(from)} ${seatKeyOf(to)}`, cost, nowMs)
+    return isPaid ? { kind: 'send', to, frame } : { kind: 'refused', code: 'overBudget' }
+  }
+
+  /** The hops after ours; null unless the route leads from the sender to us. */
+  #restOfRoute(from: Seat, envelope: Envelope): Seat[] | null {
+    const options = this.#options
+    const { origin, receiver } = envelope
+    const hasSeats = peerKeyOf(options, origin) !== null && peerKeyOf(options, receiver) !== null
+    if (!hasSeats || origin.shard === receiver.shard) return null
+    const route = routeOf(options, envelope)
+    const at = route.findIndex((seat) => isSameSeat(seat, options.self))
+    const before = route[at - 1]
+    return before !== undefined && isSameSeat(before, from) ? route.slice(at + 1) : null
+  }
+
+  /** The replica charges and silences a bundle's sender: no forwarder may lie in its name. */
+  #open({ origin, signature, frame }: Envelope): Forwarded {
+    const { networkId, crypto } = this.#options
+    const key = must(peerKeyOf(this.#options, origin), 'an origin has a seat')
+    return crypto.verifyPeer(key, forwardPreimage(networkId, frame), signature)
+      ? { kind: 'arrived', origin, frame }
+      : { kind: 'refused', code: 'badSignature' }
+  }
+}
+
+function budgetOf<Payer>(share: number): Budget<Payer> {
+  return new Budget(share * BYTES_PER_SECOND, share * BYTES_PER_SECOND * BURST_SECONDS)
+}

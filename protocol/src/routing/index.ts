@@ -1,0 +1,11 @@
+export { type Forwarded, Forwarder, type RoutingOptions } from './forwarder.ts'
+export {
+  encodeFinderMessage,
+  isFinderFrame,
+  isForwardFrame,
+  readEnvelope,
+  readFinderMessage,
+  recordPreimage,
+} from './messages.ts'
+export { type FinderEffect, SeatFinder } from './seat-finder.ts'
+export { contactsOf, contactsToward } from './table.ts'

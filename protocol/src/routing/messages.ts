@@ -1,0 +1,148 @@
+import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { asciiBytes } from '../primitives/bytes.ts'
+import { bytesOfHash, domainHash, type Hash } from '../primitives/hash.ts'
+import { PEER_SIGNATURE_BYTES } from '../wire/batch.ts'
+import { PEER_FORMAT_VERSION } from '../wire/peer-message.ts'
+import { CONTACTS_PER_BUCKET_MAX, type Seat } from './table.ts'
+
+/** Where a seat takes connections, in its own words. */
+export interface AddressRecord extends Seat {
+  /** Only grows: of two records of a seat the higher one counts. */
+  readonly version: number
+  /** `host:port` */
+  readonly address: string
+  /** By the seat's peer key, over `recordPreimage`. */
+  readonly signature: Uint8Array
+}
+
+/** Asks for the record of a seat, and shows the asker's own. */
+export interface FindSeat {
+  readonly kind: 'findSeat'
+  readonly wanted: Seat
+  readonly own: AddressRecord | null
+}
+
+/** The answer: the wanted record if it is held, and those of the contacts on the way to it. */
+export interface Seats {
+  readonly kind: 'seats'
+  readonly wanted: Seat
+  readonly records: readonly AddressRecord[]
+}
+
+/** A bundle on its way through the tables. The first three fields decide its route. */
+export interface Envelope {
+  readonly origin: Seat
+  readonly receiver: Seat
+  /** Chooses among the routes; u32. */
+  readonly path: number
+  /** By the origin's peer key, over `forwardPreimage`. */
+  readonly signature: Uint8Array
+  /** The `import` message that the origin would else send directly. */
+  readonly frame: Uint8Array
+}
+
+/** These share format version and tags with the peer messages; the replica never reads them. */
+const TAGS = { findSeat: 31, seats: 32, forward: 33 } as const
+
+const ADDRESS_BYTES_MAX = 260
+const ADDRESS = /^(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9][A-Za-z0-9.-]*):(\d{1,5})$/
+/** A bucket, the wanted seat and the asker. */
+const RECORDS_MAX = CONTACTS_PER_BUCKET_MAX + 2
+/** The largest bundle has 384 KiB of messages. */
+const FORWARDED_BYTES_MAX = 524_288
+
+/** Whether bytes say to be `findSeat` or `seats`. */
+export function isFinderFrame(frame: Uint8Array): boolean {
+  return frame[1] === TAGS.findSeat || frame[1] === TAGS.seats
+}
+
+/** Whether bytes say to be an envelope. */
+export function isForwardFrame(frame: Uint8Array): boolean {
+  return frame[1] === TAGS.forward
+}
+
+/** What a seat signs of its record. */
+export function recordPreimage(
+  networkId: Hash,
+  record: Omit<AddressRecord, 'signature'>,
+): Uint8Array {
+  const writer = new ByteWriter().hash(networkId)
+  writeClaim(writer, record)
+  return bytesOfHash(domainHash('shardnet/address/v1', writer.finish()))
+}
+
+/** What the origin of a forwarded frame signs. */
+export function forwardPreimage(networkId: Hash, frame: Uint8Array): Uint8Array {
+  return bytesOfHash(domainHash('shardnet/forward/v1', bytesOfHash(networkId), frame))
+}
+
+export function encodeFinderMessage(message: FindSeat | Seats): Uint8Array {
+  const writer = new ByteWriter().u8(PEER_FORMAT_VERSION).u8(TAGS[message.kind])
+  writeSeat(writer, message.wanted)
+  if (message.kind === 'findSeat') return writer.optional(message.own, writeRecord).finish()
+  return writer.list(message.records, writeRecord).finish()
+}
+
+/** Use with `decodeWith`. */
+export function readFinderMessage(reader: ByteReader): FindSeat | Seats {
+  const tag = readTag(reader)
+  const wanted = readSeat(reader)
+  if (tag === TAGS.findSeat) return { kind: 'findSeat', wanted, own: reader.optional(readRecord) }
+  if (tag !== TAGS.seats) throw new FormatError(`finder message tag ${tag}`)
+  return { kind: 'seats', wanted, records: reader.list(RECORDS_MAX, readRecord) }
+}
+
+export function encodeEnvelope({ origin, receiver, path, signature, frame }: Envelope): Uint8Array {
+  const writer = new ByteWriter(18 + signature.length + frame.length)
+  writer.u8(PEER_FORMAT_VERSION).u8(TAGS.forward)
+  writeSeat(writer, origin)
+  writeSeat(writer, receiver)
+  return writer.u32(path).raw(signature).sized(frame).finish()
+}
+
+/** Use with `decodeWith`. The frame is a view of the reader's bytes. */
+export function readEnvelope(reader: ByteReader): Envelope {
+  const tag = readTag(reader)
+  if (tag !== TAGS.forward) throw new FormatError(`envelope tag ${tag}`)
+  return {
+    origin: readSeat(reader),
+    receiver: readSeat(reader),
+    path: reader.u32(),
+    signature: reader.raw(PEER_SIGNATURE_BYTES),
+    frame: reader.sized(FORWARDED_BYTES_MAX),
+  }
+}
+
+function readTag(reader: ByteReader): number {
+  const version = reader.u8()
+  if (version !== PEER_FORMAT_VERSION) throw new FormatError(`peer format version ${version}`)
+  return reader.u8()
+}
+
+function writeSeat(writer: ByteWriter, { shard, validator }: Seat): void {
+  writer.u16(shard).u16(validator)
+}
+
+function readSeat(reader: ByteReader): Seat {
+  return { shard: reader.u16(), validator: reader.u16() }
+}
+
+function writeClaim(writer: ByteWriter, record: Omit<AddressRecord, 'signature'>): void {
+  writeSeat(writer, record)
+  writer.u64(record.version).sized(asciiBytes(record.address))
+}
+
+function writeRecord(writer: ByteWriter, record: AddressRecord): void {
+  writeClaim(writer, record)
+  writer.raw(record.signature)
+}
+
+function readRecord(reader: ByteReader): AddressRecord {
+  const seat = readSeat(reader)
+  const version = reader.u64()
+  const address = String.fromCharCode(...reader.sized(ADDRESS_BYTES_MAX))
+  const port = Number(ADDRESS.exec(address)?.[1])
+  if (!(port <= 65_535)) throw new FormatError('an address that is no host:port')
+  return { ...seat, version, address, signature: reader.copy(PEER_SIGNATURE_BYTES) }
+}

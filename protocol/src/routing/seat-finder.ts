@@ -1,0 +1,263 @@
+import { decodeWith } from '../primitives/byte-reader.ts'
+import { Random } from '../primitives/random.ts'
+import { Budget } from './budget.ts'
+import { type BookLine, Directory } from './directory.ts'
+import type { RoutingOptions, Send } from './forwarder.ts'
+import { Lookup } from './lookup.ts'
+import {
+  type AddressRecord,
+  encodeFinderMessage,
+  type FindSeat,
+  readFinderMessage,
+  type Seats,
+} from './messages.ts'
+import {
+  contactsOf,
+  contactsToward,
+  drawDistinct,
+  isSameSeat,
+  peerKeyOf,
+  type Seat,
+  seatKeyOf,
+  seatsOf,
+} from './table.ts'
+
+/** What the host has to do. `address`: a checked record says that the seat listens there. */
+export type FinderEffect =
+  | Send
+  | { readonly kind: 'address'; readonly seat: Seat; readonly address: string }
+  | { readonly kind: 'malformed' }
+
+export interface FinderOptions extends RoutingOptions {
+  /** How long an answer may take before the next seat is asked, a new connection included. */
+  readonly timeoutMs: number
+}
+
+/** Of each asker, in questions. */
+const QUESTIONS_PER_SECOND = 16
+const QUESTIONS_BURST = 128
+/** A question whose record needs a signature check counts as so many. */
+const CHECK_COST = 16
+/** Pauses double from `timeoutMs` to this many times that. */
+const PAUSE_FACTOR_MAX = 64
+/** A seat is searched for this long after a frame for it. */
+const NEEDED_MS = 60_000
+/** Seats of each kind that a lookup begins with, beside the table's. */
+const EXTRA_SEATS = 3
+
+/** Something that is tried again and again, each time after a longer pause. */
+interface Retry {
+  readonly seat: Seat
+  attempts: number
+  dueMs: number
+}
+
+/**
+ * Finds the addresses of seats by the XOR tables, and answers those who search. Times are monotonic
+ * milliseconds. With a complete address book it begins no lookup, and sends nothing until asked.
+ */
+export class SeatFinder {
+  readonly #options: FinderOptions
+  readonly #directory: Directory
+  readonly #random: Random
+  readonly #askers = new Budget<number>(QUESTIONS_PER_SECOND, QUESTIONS_BURST)
+  /** Our committee and our contacts; empty until we have a reason to exchange records. */
+  #neighbours: ReadonlySet<number> = new Set()
+  /** Neighbours that have not answered since our record was made. */
+  readonly #greetings = new Map<number, Retry>()
+  readonly #neededUntilMs = new Map<number, number>()
+  readonly #lookups = new Map<number, Lookup>()
+  /** Seats whose last lookup failed, and those of them that wait for another. */
+  readonly #failed = new Map<number, Retry>()
+  readonly #waiting = new Set<Retry>()
+  #effects: FinderEffect[] = []
+
+  constructor(options: FinderOptions) {
+    this.#options = options
+    this.#directory = new Directory(options)
+    this.#random = new Random(seatKeyOf(options.self), `lookups ${options.networkId}`)
+  }
+
+  /** Our own line is the address that we sign; the wall clock gives its version. */
+  setBook(book: readonly BookLine[], wallMs: number): void {
+    const wasComplete = this.#directory.isComplete
+    const isMoved = this.#directory.setBook(book, wallMs)
+    const { isComplete } = this.#directory
+    if (isComplete && !wasComplete) {
+      // The book of a testnet that is being made grows shard by shard.
+      this.#neighbours = new Set()
+      this.#greetings.clear()
+      this.#lookups.clear()
+    } else if (this.#neighbours.size > 0 ? isMoved : !isComplete) this.#greetAll()
+  }
+
+  /** The validator has a frame of its own for this seat. */
+  onNeeded(seat: Seat, nowMs: number): void {
+    if (!this.#directory.isComplete) this.#neededUntilMs.set(seatKeyOf(seat), nowMs + NEEDED_MS)
+  }
+
+  /** A seat has no address, or did not answer at it. */
+  onUnreachable(seat: Seat, nowMs: number): FinderEffect[] {
+    const key = seatKeyOf(seat)
+    for (const lookup of this.#lookups.values())
+      if (lookup.latest?.key === key) this.#askNext(lookup, nowMs)
+    // Not for a seat that was only asked: each lookup would meet dead seats and begin several more.
+    if (this.#neighbours.has(key) || this.#isNeeded(key, nowMs)) this.#find(seat, nowMs)
+    return this.#flush()
+  }
+
+  /** To be called a few times a second. */
+  onTick(nowMs: number): FinderEffect[] {
+    for (const lookup of this.#lookups.values())
+      if (nowMs >= (lookup.latest?.deadlineMs ?? 0)) this.#askNext(lookup, nowMs)
+    for (const retry of this.#waiting) if (nowMs >= retry.dueMs) this.#find(retry.seat, nowMs)
+    for (const greeting of this.#greetings.values()) {
+      if (nowMs < greeting.dueMs) continue
+      if (this.#directory.canDial(greeting.seat)) {
+        this.#ask(greeting.seat, greeting.seat)
+        this.#postpone(greeting, nowMs)
+      } else this.#find(greeting.seat, nowMs)
+    }
+    return this.#flush()
+  }
+
+  /** A `findSeat` or `seats` frame; the channel proved its sender. */
+  onFrame(from: Seat, frame: Uint8Array, nowMs: number): FinderEffect[] {
+    const decoded = decodeWith(frame, readFinderMessage)
+    if (decoded.kind === 'malformed') return [{ kind: 'malformed' }]
+    const message = decoded.value
+    if ([from, message.wanted].some((seat) => peerKeyOf(this.#options, seat) === null))
+      return [{ kind: 'malformed' }]
+    if (message.kind === 'findSeat') this.#onQuestion(from, message, nowMs)
+    else this.#onAnswer(from, message, nowMs)
+    return this.#flush()
+  }
+
+  #onQuestion(from: Seat, { wanted, own }: FindSeat, nowMs: number): void {
+    const { self } = this.#options
+    const directory = this.#directory
+    const isNews = own !== null && isSameSeat(own, from) && own.version > directory.versionOf(from)
+    if (!this.#askers.take(seatKeyOf(from), isNews ? CHECK_COST : 1, nowMs)) return
+    if (isNews && !this.#take(own)) return
+    // A complete book has no signatures: the first who searches here makes us collect records.
+    if (this.#neighbours.size === 0 && !isSameSeat(wanted, self)) this.#greetAll()
+    const isBehind = own !== null && own.version < directory.versionOf(from)
+    const onTheWay = contactsToward(this.#options, self, wanted.shard)
+    const records = [wanted, ...onTheWay, ...(isBehind ? [from] : [])]
+      .map((seat) => directory.recordOf(seat))
+      .filter((record) => record !== null)
+    this.#send(from, { kind: 'seats', wanted, records: [...new Set(records)] })
+  }
+
+  #onAnswer(from: Seat, { wanted, records }: Seats, nowMs: number): void {
+    const key = seatKeyOf(wanted)
+    const lookup = this.#lookups.get(key)
+    const isGreeted = isSameSeat(from, wanted) && (this.#greetings.get(key)?.attempts ?? 0) > 0
+    if (isGreeted) this.#greetings.delete(key)
+    else if (lookup?.takeAnswer(from) !== true) return
+    // We compute the answerer's table ourselves, so a liar cannot lead us to its friends.
+    const onTheWay = contactsToward(this.#options, from, wanted.shard)
+    const expected = new Set([wanted, this.#options.self, ...onTheWay].map(seatKeyOf))
+    for (const record of records)
+      if (expected.delete(seatKeyOf(record)) && !this.#take(record)) break
+    if (isGreeted || lookup === undefined || !this.#lookups.has(key)) return
+    // The way to our own shard ends at members that we ask anyway.
+    if (wanted.shard !== this.#options.self.shard)
+      lookup.offer(this.#shuffled(onTheWay.filter((seat) => this.#directory.canDial(seat))))
+    if (lookup.latest?.key === seatKeyOf(from)) this.#askNext(lookup, nowMs)
+  }
+
+  /** False for a forged record. A new one ends the search for its seat. */
+  #take(record: AddressRecord): boolean {
+    const verdict = this.#directory.take(record)
+    if (verdict === 'forged') this.#effects.push({ kind: 'malformed' })
+    if (verdict !== 'taken') return verdict === 'old'
+    const { shard, validator, address } = record
+    if (isSameSeat(record, this.#options.self)) this.#greetAll()
+    else this.#effects.push({ kind: 'address', seat: { shard, validator }, address })
+    this.#lookups.delete(seatKeyOf(record))
+    const failed = this.#failed.get(seatKeyOf(record))
+    if (failed !== undefined) this.#waiting.delete(failed)
+    this.#failed.delete(seatKeyOf(record))
+    return true
+  }
+
+  #greetAll(): void {
+    const { self } = this.#options
+    const seats = [...seatsOf(this.#options, self.shard), ...contactsOf(this.#options, self)]
+    const others = seats.filter((seat) => !isSameSeat(seat, self))
+    this.#neighbours = new Set(others.map(seatKeyOf))
+    for (const seat of others) this.#greetings.set(seatKeyOf(seat), { seat, attempts: 0, dueMs: 0 })
+  }
+
+  #find(wanted: Seat, nowMs: number): void {
+    const key = seatKeyOf(wanted)
+    const failed = this.#failed.get(key)
+    if (failed !== undefined && nowMs < failed.dueMs) return void this.#waiting.add(failed)
+    if (failed !== undefined) this.#waiting.delete(failed)
+    if (this.#directory.isComplete || this.#lookups.has(key)) return
+    const lookup = new Lookup(this.#options.self, wanted)
+    this.#lookups.set(key, lookup)
+    lookup.offer(this.#firstSeats(wanted.shard))
+    this.#askNext(lookup, nowMs)
+  }
+
+  /**
+   * Known members of that shard save all steps but one. Our own members have other tables, and the
+   * book may have seats that are no contacts: both help where our table is dead or not found yet.
+   */
+  #firstSeats(shard: number): Seat[] {
+    const options = this.#options
+    const some = (seats: readonly Seat[], count = EXTRA_SEATS) =>
+      this.#shuffled(
+        seats.filter((seat) => this.#directory.canDial(seat) && !isSameSeat(seat, options.self)),
+        count,
+      )
+    return [
+      ...some(seatsOf(options, shard)),
+      ...some(contactsToward(options, options.self, shard), Infinity),
+      ...some(seatsOf(options, options.self.shard)),
+      ...some(this.#directory.listedAbroad),
+    ]
+  }
+
+  #shuffled(seats: readonly Seat[], count = Infinity): Seat[] {
+    return drawDistinct(this.#random, count, seats.length).flatMap((at) => seats[at] ?? [])
+  }
+
+  #askNext(lookup: Lookup, nowMs: number): void {
+    const { wanted } = lookup
+    const seat = lookup.next(nowMs + this.#options.timeoutMs)
+    if (seat !== null) return this.#ask(seat, wanted)
+    const key = seatKeyOf(wanted)
+    const failed = this.#failed.get(key) ?? { seat: wanted, attempts: 0, dueMs: 0 }
+    this.#lookups.delete(key)
+    this.#failed.set(key, failed)
+    this.#postpone(failed, nowMs)
+    // Without an address no dial fails, so nothing else would begin the next lookup.
+    if (this.#isNeeded(key, nowMs) && !this.#directory.canDial(wanted)) this.#waiting.add(failed)
+  }
+
+  #isNeeded(key: number, nowMs: number): boolean {
+    return nowMs < (this.#neededUntilMs.get(key) ?? 0)
+  }
+
+  #postpone(retry: Retry, nowMs: number): void {
+    const factor = Math.min(2 ** retry.attempts++, PAUSE_FACTOR_MAX)
+    retry.dueMs = nowMs + factor * this.#options.timeoutMs
+  }
+
+  #ask(to: Seat, wanted: Seat): void {
+    this.#send(to, { kind: 'findSeat', wanted, own: this.#directory.own })
+  }
+
+  #send(to: Seat, message: FindSeat | Seats): void {
+    this.#effects.push({ kind: 'send', to, frame: encodeFinderMessage(message) })
+  }
+
+  #flush(): FinderEffect[] {
+    const effects = this.#effects
+    this.#effects = []
+    return effects
+  }
+}

@@ -1,0 +1,79 @@
+import { must } from '../primitives/errors.ts'
+import type { Hash } from '../primitives/hash.ts'
+import { Random } from '../primitives/random.ts'
+import type { CommitteeMember } from '../wire/committee.ts'
+
+/** Where a validator sits. */
+export interface Seat {
+  readonly shard: number
+  readonly validator: number
+}
+
+/** All that tables depend on. The genesis fixes it, so anybody can compute anybody's table. */
+export interface Membership {
+  readonly networkId: Hash
+  /** One committee per shard, in order of shard. */
+  readonly committees: readonly { readonly members: readonly CommitteeMember[] }[]
+}
+
+const SHARDS_PER_BUCKET = 3
+const SEATS_PER_SHARD = 3
+export const CONTACTS_PER_BUCKET_MAX = SHARDS_PER_BUCKET * SEATS_PER_SHARD
+
+/** One number per seat, for maps. Both parts are u16 on the wire. */
+export function seatKeyOf({ shard, validator }: Seat): number {
+  return shard * 65_536 + validator
+}
+
+export function isSameSeat(a: Seat, b: Seat): boolean {
+  return a.shard === b.shard && a.validator === b.validator
+}
+
+/** The ed25519 key of a seat; null where the genesis has no such seat. */
+export function peerKeyOf({ committees }: Membership, { shard, validator }: Seat): string | null {
+  return committees[shard]?.members[validator]?.peerKey ?? null
+}
+
+/** All seats of a shard, in order. */
+export function seatsOf({ committees }: Membership, shard: number): Seat[] {
+  return committees[shard]?.members.map((_, validator) => ({ shard, validator })) ?? []
+}
+
+/** The XOR table of a seat: its contacts in other shards, the nearest bucket first. */
+export function contactsOf(membership: Membership, owner: Seat): Seat[] {
+  const bits = 32 - Math.clz32(membership.committees.length - 1)
+  return Array.from({ length: bits }, (_, bit) => bucketOf(membership, owner, bit)).flat()
+}
+
+/**
+ * The contacts of `owner` on the way to a shard of the genesis, the closest to it first. Each
+ * shares at least one more leading bit with that shard than the owner does. Empty only for the
+ * owner's own shard.
+ */
+export function contactsToward(membership: Membership, owner: Seat, shard: number): Seat[] {
+  if (shard === owner.shard) return []
+  const bucket = bucketOf(membership, owner, 31 - Math.clz32(owner.shard ^ shard))
+  return bucket.sort((a, b) => (a.shard ^ shard) - (b.shard ^ shard))
+}
+
+/** Drawn among the shards whose highest bit that differs from the owner's is `bit`. */
+function bucketOf(membership: Membership, owner: Seat, bit: number): Seat[] {
+  const { networkId, committees } = membership
+  const key = must(peerKeyOf(membership, owner), 'the owner of a table has a seat')
+  const random = new Random(bit, `table ${networkId} ${key}`)
+  const first = ((owner.shard >> bit) ^ 1) << bit
+  // Where the number of shards is no power of two, the last range is short or empty.
+  const shards = Math.min(2 ** bit, committees.length - first)
+  return drawDistinct(random, SHARDS_PER_BUCKET, shards).flatMap((offset) => {
+    const shard = first + offset
+    const { length } = must(committees[shard], 'a drawn shard exists').members
+    return drawDistinct(random, SEATS_PER_SHARD, length).map((validator) => ({ shard, validator }))
+  })
+}
+
+/** Up to `count` different integers in [0, end). */
+export function drawDistinct(random: Random, count: number, end: number): number[] {
+  const drawn = new Set<number>()
+  while (drawn.size < Math.min(count, end)) drawn.add(random.below(end))
+  return [...drawn]
+}
