@@ -253,6 +253,12 @@ spec:
                           minimum: 65536
                           maximum: 1099511627776
                           format: int64
+                        routing:
+                          type: string
+                          description: "How bundles reach another shard: direct (when left out), or xor, passed on from shard to shard."
+                          enum:
+                            - direct
+                            - xor
                     accounts:
                       type: object
                       description: State at height 0.

@@ -95,6 +95,8 @@ export function networkIdOf(genesis: Genesis): Hash {
     })
     hasher.update(committee.finish())
   }
+  // Last, and nothing for `direct`: networks from before this field keep their ids.
+  if (genesis.protocol.routing === 'xor') hasher.update(Uint8Array.of(1))
   return hasher.digest('hex') as Hash
 }
 

@@ -14,8 +14,8 @@ export const EPOCH_BYTES_MIN = 65_536
 const milliseconds = (minimum: number, maximum: number) => z.int().min(minimum).max(maximum)
 
 /**
- * What all validators of a testnet must agree on, so it is part of the genesis; every field has a
- * default.
+ * What all validators of a testnet must agree on, so it is part of the genesis; every field may
+ * be left out.
  */
 export const ProtocolParameters = z
   .strictObject({
@@ -66,6 +66,13 @@ export const ProtocolParameters = z
       .max(2 ** 40)
       .default(536_870_912)
       .describe('An epoch closes earlier when its blocks have ordered this many bytes.'),
+    // No default: the files of a genesis that does not set it stay as they are.
+    routing: z
+      .enum(['direct', 'xor'], { error: 'one of "direct", "xor"' })
+      .optional()
+      .describe(
+        'How bundles reach another shard: direct (when left out), or xor, passed on from shard to shard.',
+      ),
   })
   .readonly()
 export type ProtocolParameters = z.infer<typeof ProtocolParameters>
@@ -112,7 +119,10 @@ function batchProblems(document: unknown, path: string): Problem[] {
 }
 
 /** A field's value, its default included; null when it is not right by itself. */
-function fieldOf(document: unknown, name: keyof ProtocolParameters): number | null {
+function fieldOf(
+  document: unknown,
+  name: Exclude<keyof ProtocolParameters, 'routing'>,
+): number | null {
   if (typeof document !== 'object' || document === null) return null
   const parsed = ProtocolParameters.unwrap().shape[name].safeParse(Reflect.get(document, name))
   return parsed.success ? parsed.data : null

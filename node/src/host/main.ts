@@ -9,6 +9,7 @@ import { StateFolderError } from './state-store/state-folder-error.ts'
 
 const USAGE = `usage: main.ts run CONFIG        run one validator until it is asked to stop
        main.ts init CONFIG...    write the birth records of new validators, once
+       main.ts book CONFIG       print its address book, cut down to its shard and its contacts
        main.ts pod               run the validator that this pod of a cluster is
        main.ts prepare           load everything and end: fills Node's compile cache
 `
@@ -69,6 +70,9 @@ try {
     const { run } = await import('./run.ts')
     await run(first, stopped, die)
     process.exit(exitCode.ok)
+  } else if (command === 'book' && first !== undefined && files.length === 1) {
+    const { smallBookOf } = await import('./small-book.ts')
+    process.stdout.write(await smallBookOf(first), () => process.exit(exitCode.ok))
   } else if (command === 'pod' && files.length === 0) {
     const { runPod } = await import('./pod/run-pod.ts')
     await runPod(stopped, die)

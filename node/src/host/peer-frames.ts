@@ -1,4 +1,5 @@
 import { decodeWith } from '@shardnet/protocol/primitives'
+import { type Forwarded, isFinderFrame, isForwardFrame } from '@shardnet/protocol/routing'
 import {
   isImportFrame,
   readPeerMessage,
@@ -7,10 +8,13 @@ import {
 } from '@shardnet/protocol/wire'
 import { committeesOf } from '../config/genesis.ts'
 import type { NodeSetup } from '../config/node-setup.ts'
+import { FinderHost } from './network/finder-host.ts'
+import type { LinkShaper } from './network/link-shaper.ts'
 import { parseHostPort } from './network/peer-address.ts'
 import { PeerNetwork } from './network/peer-network.ts'
-import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
+import type { Purpose } from './network/purpose.ts'
 import type { Seat } from './network/seat.ts'
+import { routingOptionsOf } from './routing-options.ts'
 
 /** Where the frames of peers go; `from` is a seat in the sender's committee. */
 export interface FramePorts {
@@ -20,15 +24,19 @@ export interface FramePorts {
   message(from: number, message: PeerMessage): void
   /** From the bundle's source shard. */
   bundle(from: number, bundle: ImportBundle): void
+  /** A bundle on its way by the XOR tables. */
+  envelope(from: Seat, frame: Uint8Array): Forwarded
+  /** Why an envelope was dropped; the budget of its sender has paid for it. */
+  refused(code: string): void
   malformed(from: Seat, bytes: number): void
 }
 
-/** The network of a validator, not yet started, with its frames decoded. */
+/** The network of a validator and its search for addresses, not yet started, frames decoded. */
 export function createNetwork(
-  setup: NodeSetup,
-  shaper: RuleLinkShaper,
+  setup: Omit<NodeSetup, 'provenKeys' | 'accounts'>,
+  shaper: LinkShaper,
   ports: FramePorts,
-): PeerNetwork {
+): { readonly network: PeerNetwork; readonly finder: FinderHost } {
   const { config, genesis, networkId, keys, peers } = setup
   const network = new PeerNetwork({
     self: { shard: config.shard, validator: config.validator },
@@ -39,8 +47,8 @@ export function createNetwork(
     addressBook: peers,
     shaper,
   })
-  network.onFrame((from, purpose, frame) => {
-    if (!ports.isHeard(from)) return
+  const finder = new FinderHost(network, routingOptionsOf(setup), genesis.protocol.networkDelayMs)
+  const onMessage = (from: Seat, purpose: Purpose, frame: Uint8Array): void => {
     const isOurShard = from.shard === config.shard
     // Members of other shards have no reason to send us anything else, and long messages cost time
     // to read.
@@ -53,6 +61,16 @@ export function createNetwork(
     if (message.kind !== 'import' || message.bundle.header.shard !== from.shard)
       return ports.malformed(from, frame.length)
     ports.bundle(from.validator, message.bundle)
+  }
+  network.onFrame((from, purpose, frame) => {
+    if (!ports.isHeard(from)) return
+    if (purpose === 'crossshard' && isFinderFrame(frame)) {
+      if (!finder.onFrame(from, frame)) ports.malformed(from, frame.length)
+    } else if (purpose === 'crossshard' && isForwardFrame(frame)) {
+      const fate = ports.envelope(from, frame)
+      if (fate.kind === 'arrived') onMessage(fate.origin, purpose, fate.frame)
+      if (fate.kind === 'refused') ports.refused(fate.code)
+    } else onMessage(from, purpose, frame)
   })
-  return network
+  return { network, finder }
 }

@@ -132,6 +132,10 @@ export class ValidatorMetrics {
     this.metrics.handles.stepSeconds.observe(seconds)
   }
 
+  onEnvelopeRefused(code: string, logger: Logger): void {
+    this.onNote({ kind: 'refused', from: -1, message: 'foreignImport', code }, logger)
+  }
+
   onMalformed(): void {
     this.metrics.handles.refusedMessages.inc({ message: 'undecodable' })
   }

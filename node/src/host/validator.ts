@@ -28,6 +28,7 @@ import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
 import { LiveStats } from './live/live-stats.ts'
 import { dataFoldersOf } from './data-folders.ts'
 import { LocalApi } from './local-api.ts'
+import type { FinderHost } from './network/finder-host.ts'
 import { parseHostPort } from './network/peer-address.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
@@ -62,6 +63,7 @@ export class Validator {
   readonly #reader: ChainReader
   readonly #executor: BlockExecutor
   readonly #network: PeerNetwork
+  readonly #finder: FinderHost
   readonly #relay: RelayHost
   readonly #transactions: AdmissionQueue
   readonly #driver: ReplicaDriver
@@ -79,7 +81,7 @@ export class Validator {
     metrics: ValidatorMetrics,
     context: ValidatorContext & { readonly faults: FaultApi },
   ) {
-    const { config, genesis, networkId } = setup
+    const { config, networkId } = setup
     this.#setup = setup
     this.#chain = chain
     this.#metrics = metrics
@@ -112,12 +114,10 @@ export class Validator {
       fatal: this.#fatal,
     })
     this.#snapshots = new SnapshotHost(setup, chain, context)
-    this.#network = createNetwork(setup, this.#faults.shaper, this.#framePorts())
-    const committeeSizes = Array.from({ length: genesis.shards }, () => genesis.validatorsPerShard)
-    this.#relay = new RelayHost(chain.ledger, this.#network, {
-      validator: config.validator,
-      committeeSizes,
-    })
+    const { network, finder } = createNetwork(setup, this.#faults.shaper, this.#framePorts())
+    this.#network = network
+    this.#finder = finder
+    this.#relay = new RelayHost(chain.ledger, finder, setup)
     this.#driver = new ReplicaDriver(chain.replica, this.#driverPorts())
     this.#transactions = this.#createAdmissionQueue(rules)
     this.#api = this.#createApi()
@@ -169,6 +169,7 @@ export class Validator {
     this.#isRunning = false
     this.#transactions.close()
     this.#relay.stop()
+    this.#finder.stop()
     await this.#rpc.stop()
     await this.#faults.stop()
     this.#driver.stop()
@@ -187,7 +188,7 @@ export class Validator {
   }
 
   updateAddressBook(peers: NodeSetup['peers']): void {
-    if (this.#isRunning) this.#network.updateAddressBook(peers)
+    if (this.#isRunning) this.#finder.updateAddressBook(peers)
   }
 
   async #begin(): Promise<void> {
@@ -212,6 +213,7 @@ export class Validator {
         'this validator only observes: its log has no birth record, or is missing what its key signed',
       )
     await this.#network.start()
+    this.#finder.start(this.#setup.peers)
     this.#isRunning = true
     if (hasState) this.#relay.start()
     else this.#join()
@@ -242,6 +244,8 @@ export class Validator {
         this.#relay.onBundle(bundle)
         this.#driver.feed({ kind: 'foreignImport', from, bundle })
       },
+      envelope: (from, frame) => this.#relay.onEnvelope(from, frame),
+      refused: (code) => this.#metrics.onEnvelopeRefused(code, this.#logger),
       malformed: (from, bytes) => {
         if (isMember(from)) this.#driver.feed({ kind: 'undecodable', from: from.validator, bytes })
         this.#metrics.onMalformed()

@@ -112,9 +112,11 @@ test('every field but the proofs changes the network id', () => {
     ['balance', { ...genesis, accounts: { ...genesis.accounts, balance: '1000001' } }],
     ['tableHash', { ...genesis, accounts: { ...genesis.accounts, tableHash: 'f'.repeat(64) } }],
     ['committees', { ...genesis, committees: genesis.committees.toReversed() }],
+    ['routing', { ...genesis, protocol: { ...genesis.protocol, routing: 'xor' } }],
   ]
   for (const [name, value] of Object.entries(genesis.protocol)) {
-    variants.push([name, { ...genesis, protocol: { ...genesis.protocol, [name]: value + 1 } }])
+    const protocol = { ...genesis.protocol, [name]: Number(value) + 1 }
+    variants.push([name, { ...genesis, protocol }])
   }
   for (const [name, variant] of variants) {
     const id = networkIdOf(variant)
@@ -123,6 +125,8 @@ test('every field but the proofs changes the network id', () => {
   }
   const unproven = withMember(0, 0, { proofOfPossession: '00'.repeat(96) })
   assert.equal(networkIdOf(unproven), networkIdOf(genesis))
+  const direct: Genesis = { ...genesis, protocol: { ...genesis.protocol, routing: 'direct' } }
+  assert.equal(networkIdOf(direct), networkIdOf(genesis))
 })
 
 type Member = Genesis['committees'][number]['members'][number]

@@ -1,9 +1,13 @@
 import { performance } from 'node:perf_hooks'
 import type { Ledger } from '@shardnet/protocol/ledger'
+import type { Forwarded } from '@shardnet/protocol/routing'
 import type { ImportBundle } from '@shardnet/protocol/wire'
-import type { PeerNetwork } from '../network/peer-network.ts'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import type { FinderHost } from '../network/finder-host.ts'
+import type { Seat } from '../network/seat.ts'
+import { routingOptionsOf } from '../routing-options.ts'
 import type { Execution } from './block-executor.ts'
-import { RelayPusher, type RelaySeat } from './relay-pusher.ts'
+import { RelayPusher, type RelayPorts } from './relay-pusher.ts'
 
 const TICK_MS = 250
 
@@ -12,11 +16,16 @@ export class RelayHost {
   readonly #pusher: RelayPusher
   #timer: NodeJS.Timeout | null = null
 
-  constructor(ledger: Ledger, network: PeerNetwork, seat: RelaySeat) {
-    this.#pusher = new RelayPusher(ledger, seat, {
+  constructor(ledger: Ledger, finder: FinderHost, setup: NodeSetup) {
+    const { committees, protocol } = setup.genesis
+    const committeeSizes = committees.map(({ members }) => members.length)
+    const seat = { validator: setup.config.validator, committeeSizes }
+    const ports: RelayPorts = {
       nowMs: () => performance.now(),
-      push: (shard, validator, frame) => network.send({ shard, validator }, 'crossshard', frame),
-    })
+      push: (shard, validator, frame) => finder.push({ shard, validator }, frame),
+    }
+    const xor = protocol.routing === 'xor' ? routingOptionsOf(setup) : null
+    this.#pusher = new RelayPusher(ledger, seat, ports, xor)
   }
 
   start(): void {
@@ -34,5 +43,9 @@ export class RelayHost {
 
   onBundle(bundle: ImportBundle): void {
     this.#pusher.onBundle(bundle)
+  }
+
+  onEnvelope(from: Seat, frame: Uint8Array): Forwarded {
+    return this.#pusher.onEnvelope(from, frame)
   }
 }

@@ -1,6 +1,8 @@
 import { Relay, type RelayOrder } from '@shardnet/protocol/crossshard'
 import type { Ledger } from '@shardnet/protocol/ledger'
+import { type Forwarded, Forwarder, type RoutingOptions } from '@shardnet/protocol/routing'
 import { type ImportBundle, encodePeerMessage } from '@shardnet/protocol/wire'
+import type { Seat } from '../network/seat.ts'
 import type { Execution } from './block-executor.ts'
 
 /** An acknowledgement takes a block there, its own timer, and a block here. */
@@ -12,7 +14,7 @@ const ACKNOWLEDGE_MS = 1_000
 export interface RelayPorts {
   /** Monotonic milliseconds. */
   nowMs(): number
-  /** To a validator of another shard. */
+  /** To a validator of another shard; the last hop of an envelope may be inside ours. */
   push(shard: number, validator: number, frame: Uint8Array): void
 }
 
@@ -31,8 +33,11 @@ export class RelayPusher {
   readonly #ledger: Ledger
   readonly #ports: RelayPorts
   readonly #relay: Relay
+  readonly #forwarder: Forwarder | null
 
-  constructor(ledger: Ledger, seat: RelaySeat, ports: RelayPorts) {
+  /** @param xor makes bundles travel by the XOR tables; null pushes them directly. */
+  constructor(ledger: Ledger, seat: RelaySeat, ports: RelayPorts, xor: RoutingOptions | null) {
+    this.#forwarder = xor === null ? null : new Forwarder(xor)
     this.#ledger = ledger
     this.#ports = ports
     this.#relay = new Relay({
@@ -90,6 +95,14 @@ export class RelayPusher {
       this.#push(this.#relay.onRepeated(header.shard, this.#ports.nowMs()))
   }
 
+  /** Passes an envelope on, or opens it where its route ends here; returns what became of it. */
+  onEnvelope(from: Seat, frame: Uint8Array): Forwarded {
+    if (this.#forwarder === null) return { kind: 'refused', code: 'malformed' }
+    const fate = this.#forwarder.onFrame(from, frame, this.#ports.nowMs())
+    if (fate.kind === 'send') this.#ports.push(fate.to.shard, fate.to.validator, fate.frame)
+    return fate
+  }
+
   #push(orders: readonly RelayOrder[]): void {
     for (const order of orders) {
       const { destination, validators, exposedHeight, first, countMax, header, certificate } = order
@@ -99,7 +112,10 @@ export class RelayPusher {
         kind: 'import',
         bundle: { ...range, header, certificate, destination },
       })
-      for (const validator of validators) this.#ports.push(destination, validator, frame)
+      const sends =
+        this.#forwarder?.wrap(destination, validators, frame) ??
+        validators.map((validator) => ({ to: { shard: destination, validator }, frame }))
+      for (const { to, frame } of sends) this.#ports.push(to.shard, to.validator, frame)
     }
   }
 }

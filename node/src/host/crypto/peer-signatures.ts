@@ -6,7 +6,7 @@ import { PEER_SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 const SEED_PREFIX = bytesOfHex('302e020100300506032b657004220420')
 const KEY_PREFIX = bytesOfHex('302a300506032b6570032100')
 const KEY_HEX = /^[0-9a-f]{64}$/
-/** Only members of the own committee sign with peer keys, and it has at most 512. */
+/** The own committee has at most 512 members; keys of other shards are seldom needed. */
 const KEYS_CACHED_MAX = 4_096
 
 /** Signs with the peer key of the given 32-byte seed. */

@@ -29,7 +29,7 @@ export interface PeerLinkContext {
   readonly isEager: boolean
   /** This side dials first. */
   readonly dialsFirst: boolean
-  /** Null while the address book has no entry. */
+  /** Null while no address is known. */
   readonly dial: (signal: AbortSignal) => Promise<Connection> | null
 }
 

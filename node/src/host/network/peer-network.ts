@@ -11,20 +11,13 @@ import { CommitteeDirectory } from './committee-directory.ts'
 import { createGate, HANDSHAKES_MAX } from './connection-gate.ts'
 import { FOREIGN_LIMITS, ForeignPlaces, type ForeignLimits } from './foreign-places.ts'
 import { InboundChannel } from './inbound-channel.ts'
+import { KnownAddresses } from './known-addresses.ts'
 import { nullLinkShaper, type LinkShaper } from './link-shaper.ts'
 import { describeError, NetworkError } from './network-error.ts'
 import { inTurns } from './handshake-turns.ts'
 import { lean } from './lean-noise.ts'
 import { fastNoiseCrypto } from './noise-crypto.ts'
-import {
-  addressIn,
-  addressTableOf,
-  multiaddrOf,
-  parseHostPort,
-  type AddressTable,
-  type HostPort,
-  type PeerAddress,
-} from './peer-address.ts'
+import { multiaddrOf, parseHostPort, type HostPort, type PeerAddress } from './peer-address.ts'
 import { PeerLink, type LinkStatus } from './peer-link.ts'
 import { PURPOSES, protocolOf, purposeRules, type Purpose } from './purpose.ts'
 import { seatName, type Seat } from './seat.ts'
@@ -68,6 +61,7 @@ const DIALS_WAITING_MIN = 500
  * more of them than `ForeignLimits` allows links, each link is made on use and closed again.
  */
 export class PeerNetwork {
+  readonly addresses: KnownAddresses
   readonly #options: PeerNetworkOptions
   readonly #shaper: LinkShaper
   readonly #directory: CommitteeDirectory
@@ -78,7 +72,6 @@ export class PeerNetwork {
   readonly #places: ForeignPlaces | null
   /** Validators that may be connected at once, ourselves included. */
   readonly #peersMax: number
-  #addresses: AddressTable
   #isRunning = false
   #libp2p: Libp2p | null = null
   #handler: FrameHandler | null = null
@@ -88,7 +81,7 @@ export class PeerNetwork {
     this.#options = options
     this.#shaper = options.shaper ?? nullLinkShaper
     this.#directory = new CommitteeDirectory(options.committees)
-    this.#addresses = addressTableOf(options.addressBook)
+    this.addresses = new KnownAddresses(options.addressBook)
     const limits = options.foreignLimits ?? FOREIGN_LIMITS
     const { size } = this.#directory
     this.#peersMax = Math.min(size, this.#directory.sizeOf(options.self.shard) + limits.linksMax)
@@ -184,19 +177,21 @@ export class PeerNetwork {
 
   /** Replaces the address book: peers that moved are dialled at their new place. */
   updateAddressBook(addressBook: readonly PeerAddress[]): void {
-    const before = this.#addresses
-    this.#addresses = addressTableOf(addressBook)
-    for (const link of this.#links.values()) {
-      const { seat } = link.member
-      if (addressIn(before, seat) !== addressIn(this.#addresses, seat)) link.retryNow()
-    }
+    const isMoved = this.addresses.setBook(addressBook)
+    for (const link of this.#links.values()) if (isMoved(link.member.seat)) link.retryNow()
+  }
+
+  /** A seat has signed this `host:port`: frames that wait for it are sent there. */
+  learnAddress(seat: Seat, address: string): void {
+    this.addresses.setSigned(seat, address)
+    this.#links.get(seatName(seat))?.retryNow()
   }
 
   /** Every other validator that has a link, by seat: in a small network all. */
   peers(): PeerStatus[] {
     return [...this.#links.values()]
       .map(({ member: { seat }, status }) => {
-        return { ...seat, address: addressIn(this.#addresses, seat), ...status }
+        return { ...seat, address: this.addresses.of(seat), ...status }
       })
       .toSorted((a, b) => a.shard - b.shard || a.validator - b.validator)
   }
@@ -293,12 +288,10 @@ export class PeerNetwork {
     const { self } = this.#options
     const libp2p = must(this.#libp2p, 'the network is started')
     const member = must(this.#directory.at(seat), 'a link is to a member')
-    const dial = (signal: AbortSignal): Promise<Connection> | null => {
-      const address = addressIn(this.#addresses, seat)
-      return address === null
-        ? null
-        : libp2p.dial(multiaddrOf(parseHostPort(address), member.peerId.toString()), { signal })
-    }
+    const dial = (signal: AbortSignal): Promise<Connection> | null =>
+      this.addresses.dial(seat, signal, (address) =>
+        libp2p.dial(multiaddrOf(parseHostPort(address), member.peerId.toString()), { signal }),
+      )
     const isEager = seat.shard === self.shard
     const dialsFirst = !isEager || self.validator < seat.validator
     const link = new PeerLink({ member, traffic: this.#traffic, isEager, dialsFirst, dial })
@@ -334,7 +327,7 @@ export class PeerNetwork {
     channel.attach(stream)
   }
 
-  /** Each stream may hold a frame in part, and other shards only send bundles. */
+  /** Each stream may hold a frame in part, and other shards only send bundles and lookups. */
   #takesStream(seat: Seat, purpose: Purpose): boolean {
     if (!this.#isOnDemand(seat.shard)) return true
     return purpose === 'crossshard' && this.#links.has(seatName(seat))

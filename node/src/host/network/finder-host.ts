@@ -1,0 +1,61 @@
+import { performance } from 'node:perf_hooks'
+import { type FinderEffect, type RoutingOptions, SeatFinder } from '@shardnet/protocol/routing'
+import type { PeerAddress } from './peer-address.ts'
+import type { PeerNetwork } from './peer-network.ts'
+import type { Seat } from './seat.ts'
+
+const TICK_MS = 250
+/** A new connection, its handshake, a stream and the question take five round trips. */
+const TIMEOUT_DELAYS = 10
+const TIMEOUT_MIN_MS = 1_000
+
+/** The search for addresses on the network, with its timer. */
+export class FinderHost {
+  readonly #network: PeerNetwork
+  readonly #finder: SeatFinder
+  #timer: NodeJS.Timeout | null = null
+
+  constructor(network: PeerNetwork, options: RoutingOptions, networkDelayMs: number) {
+    const timeoutMs = Math.max(TIMEOUT_MIN_MS, TIMEOUT_DELAYS * networkDelayMs)
+    this.#network = network
+    this.#finder = new SeatFinder({ ...options, timeoutMs })
+    network.addresses.onUnreachable = (seat) =>
+      this.#run(this.#finder.onUnreachable(seat, performance.now()))
+  }
+
+  /** After the network has started, with the book that it has. */
+  start(book: readonly PeerAddress[]): void {
+    this.#finder.setBook(book, Date.now())
+    this.#timer = setInterval(() => this.#run(this.#finder.onTick(performance.now())), TICK_MS)
+  }
+
+  stop(): void {
+    if (this.#timer !== null) clearInterval(this.#timer)
+  }
+
+  /** Replaces the book, of the network too. */
+  updateAddressBook(book: readonly PeerAddress[]): void {
+    this.#network.updateAddressBook(book)
+    this.#finder.setBook(book, Date.now())
+  }
+
+  /** Queues a frame for a seat, which is searched for while the frame waits. */
+  push(to: Seat, frame: Uint8Array): void {
+    this.#finder.onNeeded(to, performance.now())
+    this.#network.send(to, 'crossshard', frame)
+  }
+
+  /** Takes a question or an answer; false when it is malformed or has a forged record. */
+  onFrame(from: Seat, frame: Uint8Array): boolean {
+    const effects = this.#finder.onFrame(from, frame, performance.now())
+    this.#run(effects)
+    return effects.every(({ kind }) => kind !== 'malformed')
+  }
+
+  #run(effects: readonly FinderEffect[]): void {
+    for (const effect of effects) {
+      if (effect.kind === 'send') this.#network.send(effect.to, 'crossshard', effect.frame)
+      if (effect.kind === 'address') this.#network.learnAddress(effect.seat, effect.address)
+    }
+  }
+}

@@ -1,0 +1,17 @@
+import { contactsOf } from '@shardnet/protocol/routing'
+import { formatAddressBook } from '../config/node-config.ts'
+import { loadNodeSetup } from '../config/node-setup.ts'
+import { seatName } from './network/seat.ts'
+
+/**
+ * The text of a validator's address book, cut down to its own shard and its contacts.
+ * @throws ConfigError when the configuration or a file that it names is wrong.
+ */
+export async function smallBookOf(configFile: string): Promise<string> {
+  const { config, genesis, networkId, peers } = await loadNodeSetup(configFile)
+  const contacts = contactsOf({ networkId, committees: genesis.committees }, config)
+  const names = new Set(contacts.map(seatName))
+  return formatAddressBook(
+    peers.filter((peer) => peer.shard === config.shard || names.has(seatName(peer))),
+  )
+}

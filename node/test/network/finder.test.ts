@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict'
+import { EventEmitter, once } from 'node:events'
+import { test } from 'node:test'
+import { decodeWith, must, ZERO_HASH } from '@shardnet/protocol/primitives'
+import {
+  contactsOf,
+  contactsToward,
+  encodeFinderMessage,
+  Forwarder,
+  readFinderMessage,
+  recordPreimage,
+} from '@shardnet/protocol/routing'
+import { encodePeerMessage } from '@shardnet/protocol/wire'
+import { committeesOf, createGenesis, networkIdOf } from '../../src/config/genesis.ts'
+import { NodeConfig, type PeerAddress } from '../../src/config/node-config.ts'
+import { Secret } from '../../src/config/secret.ts'
+import { nullLinkShaper } from '../../src/host/network/link-shaper.ts'
+import { seatName, type Seat } from '../../src/host/network/seat.ts'
+import { createNetwork } from '../../src/host/peer-frames.ts'
+import { routingOptionsOf } from '../../src/host/routing-options.ts'
+import { fixedBundle } from '../wire/support/shard-vectors.ts'
+import { stopAfterTest, TestPeer } from './fixture.ts'
+
+const { genesis, keys } = createGenesis({
+  instance: '00'.repeat(16),
+  seed: 'routing',
+  shards: 12,
+  validatorsPerShard: 4,
+  accounts: { perShard: 1, balance: '1', tableHash: ZERO_HASH },
+  rootSecret: new Secret(new Uint8Array(32).fill(7)),
+})
+const networkId = networkIdOf(genesis)
+const membership = { networkId, committees: genesis.committees }
+const NOWHERE = '127.0.0.1:1'
+const FILES = { dataDirectory: '.', genesisFile: '.', accountsFile: '.', keyFile: '.' }
+
+/** The source has no contact in the target's shard; its contact `middle` has `member` there. */
+const source = { shard: 11, validator: 0 }
+const { middle, liar, member, target } = must(
+  [0, 1, 2, 3, 4, 5, 6, 7].flatMap((shard) => {
+    const [middle, liar] = contactsToward(membership, source, shard)
+    if (!middle || !liar || middle.shard === shard) return []
+    const onward = contactsToward(membership, middle, shard).filter((one) => one.shard === shard)
+    const validator = [0, 1, 2, 3].find((seat) => onward.every((one) => one.validator !== seat))
+    const [member] = onward
+    if (!member || validator === undefined) return []
+    return [{ middle, liar, member, target: { shard, validator } }]
+  })[0],
+  'a shard is two steps away',
+)
+const header = { ...fixedBundle.header, shard: source.shard }
+const BUNDLE = encodePeerMessage({ kind: 'import', bundle: { ...fixedBundle, header } })
+
+function setupOf(seat: Seat) {
+  const listen = { p2p: '127.0.0.1:0', http: '127.0.0.1:0' }
+  const config = NodeConfig.parse({ format: 1, ...seat, ...FILES, peersFile: '.', listen })
+  const own = must(keys[seat.shard]?.[seat.validator], 'a seat has keys')
+  return { config, genesis, networkId, keys: own, peers: [] }
+}
+
+/** The network of a validator as the host wires it; `events` has `bundle` and `malformed`. */
+async function start(seat: Seat) {
+  const events = new EventEmitter()
+  const forwarder = new Forwarder(routingOptionsOf(setupOf(seat)))
+  const { network, finder } = createNetwork(setupOf(seat), nullLinkShaper, {
+    isHeard: () => true,
+    message: () => assert.fail('nobody votes'),
+    bundle: (from, bundle) => events.emit('bundle', `${bundle.header.shard}/${from}`),
+    envelope: (from, frame) => {
+      const fate = forwarder.onFrame(from, frame, performance.now())
+      if (fate.kind === 'send') finder.push(fate.to, fate.frame)
+      return fate
+    },
+    refused: (code) => events.emit('refused', code),
+    malformed: (from) => events.emit('malformed', seatName(from)),
+  })
+  stopAfterTest(finder)
+  await stopAfterTest(network).start()
+  finder.start([])
+  const line = { ...seat, address: `127.0.0.1:${network.listenAddress.port}` }
+  return { seat, line, network, finder, forwarder, events }
+}
+
+type Started = Awaited<ReturnType<typeof start>>
+
+/** Gives a validator those of the lines that are of its own shard or of its contacts. */
+function giveBook({ seat, finder }: Started, lines: readonly PeerAddress[]): void {
+  const contacts = new Set(contactsOf(membership, seat).map(seatName))
+  finder.updateAddressBook(
+    lines.filter((line) => line.shard === seat.shard || contacts.has(seatName(line))),
+  )
+}
+
+/** Starts the others beside the source. The target has a complete book, so it calls nobody. */
+async function startChain(a: Started) {
+  const [b, c, d] = await Promise.all([start(middle), start(member), start(target)])
+  const lines = [a, b, c, d].map(({ line }) => line)
+  for (const started of [a, b, c]) giveBook(started, lines)
+  const all = keys.flat().map(({ shard, validator }) => ({ shard, validator, address: NOWHERE }))
+  d.finder.updateAddressBook(
+    all.map((line) => (seatName(line) === seatName(target) ? d.line : line)),
+  )
+  return { a, b, c, d }
+}
+
+test('a seat that the book lacks is found in two steps, and again after it has moved', async () => {
+  const { a, b, c, d } = await startChain(await start(source))
+  assert.equal(a.network.addresses.of(target), null)
+  a.finder.push(target, BUNDLE)
+  assert.deepEqual(await once(d.events, 'bundle'), [seatName(source)])
+  assert.equal(a.network.addresses.of(member), c.line.address)
+  assert.equal(b.network.addresses.of(target), null)
+
+  const moved = await start(target)
+  d.finder.stop()
+  await d.network.stop()
+  giveBook(moved, [c.line, moved.line])
+  const isLinked = () =>
+    a.network.peers().some((peer) => seatName(peer) === seatName(target) && peer.isConnected)
+  while (isLinked()) await new Promise(setImmediate)
+  a.finder.push(target, BUNDLE)
+  await once(moved.events, 'bundle')
+  assert.equal(a.network.addresses.of(target), moved.line.address)
+})
+
+test('a liar in the table misdirects nothing, and the honest contact beside it is asked', async () => {
+  const a = await start(source)
+  const { crypto } = routingOptionsOf(setupOf(liar))
+  const peerSeed = setupOf(liar).keys.peerSeed.reveal()
+  const lying = new TestPeer({ self: liar, committees: committeesOf(genesis), networkId, peerSeed })
+  await lying.network.start()
+  lying.work = async (purpose, frame) => {
+    const decoded = decodeWith(frame, readFinderMessage)
+    if (decoded.kind !== 'value' || seatName(decoded.value.wanted) !== seatName(target)) return
+    const claim = { ...target, version: 2 ** 52, address: lying.address }
+    const records = [{ ...claim, signature: crypto.signPeer(recordPreimage(networkId, claim)) }]
+    const answer = encodeFinderMessage({ kind: 'seats', wanted: target, records })
+    lying.network.send(source, purpose, answer)
+  }
+  giveBook(a, [a.line, { ...liar, address: lying.address }])
+  a.finder.push(target, BUNDLE)
+  assert.deepEqual(await once(a.events, 'malformed'), [seatName(liar)])
+  assert.equal(a.network.addresses.of(target), null)
+  const { d } = await startChain(a)
+  await once(d.events, 'bundle')
+  assert.equal(a.network.addresses.of(target), d.line.address)
+})
+
+test('a forwarded bundle counts as one of its origin, unless it was changed on its way', async () => {
+  const { a, b, c } = await startChain(await start(source))
+  const sends = a.forwarder.wrap(target.shard, Array<number>(100).fill(0), BUNDLE)
+  const send = sends.find(({ to, frame }) => {
+    const next = seatName(to) === seatName(middle) && b.forwarder.onFrame(source, frame, 0)
+    return next && next.kind === 'send' && seatName(next.to) === seatName(member)
+  })
+  assert.ok(send)
+  a.finder.push(middle, send.frame)
+  assert.deepEqual(await once(c.events, 'bundle'), [seatName(source)])
+  const last = send.frame.length - 1
+  b.finder.push(member, send.frame.with(last, (send.frame[last] ?? 0) ^ 1))
+  assert.deepEqual(await once(c.events, 'refused'), ['badSignature'])
+})
