@@ -50,6 +50,19 @@ function linesOf(words: string): readonly string[] {
   return []
 }
 
+test('forwarded bundles take more frames, and none is refused', () => {
+  const [direct, xor] = (['direct', 'xor'] as const).map((routing) =>
+    runHere({ shards: 5, size: 4, rate: 50, crossShare: 1, loadMs: 2_000, routing }),
+  )
+  assert.ok(direct && xor)
+  assert.ok((xor.frames['import'] ?? 0) > 1.1 * (direct.frames['import'] ?? Infinity))
+  assert.ok(xor.load.counts.committed > 0.7 * direct.load.counts.committed)
+  assert.ok(Object.keys(xor.refusals).every((name) => !name.startsWith('envelope')))
+  assert.deepEqual(linesOf('--size 2x4 --routing ring'), [
+    '--routing: expected direct or xor, got ring',
+  ])
+})
+
 test('one and two threads give the same result, in which every transfer counts once', async () => {
   const plan = planSizeRun({ shards: 3, size: 17, rate: 300, loadMs: 1_000 })
   const [one, two] = await Promise.all([1, 2].map((workers) => runSize(plan, { workers })))

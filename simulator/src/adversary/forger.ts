@@ -8,6 +8,7 @@ import {
   type Hash,
   Random,
 } from '@shardnet/protocol/primitives'
+import { isForwardFrame } from '@shardnet/protocol/routing'
 import {
   batchDigestOf,
   blockHashOf,
@@ -29,6 +30,7 @@ import { Elsewhere, type Place } from './elsewhere.ts'
 import { Crowd } from './crowd.ts'
 import { falseAnswerTo, withWrongMark, withWrongPiece } from './epoch-lies.ts'
 import { drawFlood, drawOfEpochs } from './flood.ts'
+import { passedOn } from './lying-forwarder.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { Spoiler, type BatchMessage } from './spoiler.ts'
 import { onUncertifiedParent } from './uncertified-parent.ts'
@@ -178,6 +180,8 @@ export class Forger implements Actor {
     if (random.chance(this.#habits.floodRate)) this.#flood(to)
     if (random.chance(this.#habits.elsewhereRate)) this.#sayElsewhere(to)
     if (random.chance(withholdRate)) return counts.add('liar: withheld')
+    if (isForwardFrame(frame.bytes))
+      return this.#world.send(this.seat, to, passedOn(frame, this.#habits.forgeRate, random))
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
     const asked = decoded.value

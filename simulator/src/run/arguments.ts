@@ -75,6 +75,7 @@ A size run measures one large testnet without faults, on machines whose work tak
   --interval TIME least pause between blocks (default 50ms for up to 16 validators, else 2.5ms for each)
   --age TIME      least age of a batch that is not full (default half the interval, at least 50ms)
   --delay TIME    mean delay of a link, one way (default 50ms; 0ms with --shared)
+  --routing MODE  direct (default), or xor: bundles are passed on from shard to shard
   --machine NAME  t3.micro (default: bursting, 2 cores, 5000 Mbit/s) or t3.micro-baseline (0.2 cores, 64 Mbit/s)
   --cores N       cores of each validator, instead of the machine's
   --uplink N      Mbit/s of each validator, instead of the machine's

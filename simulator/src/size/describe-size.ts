@@ -63,7 +63,7 @@ export function settingsOf(plan: SizePlan): Fact[] {
     fact('machines', `${cores}, uplink ${whole(plan.uplinkMbit)} Mbit/s, delay ${plan.delayMs} ms`),
     fact(
       'protocol',
-      `block interval ${timing.blockIntervalMs} ms, batch age ${plan.batchAgeMs} ms, assumed delay ${timing.networkDelayMs} ms, view timeout ${timing.viewTimeoutMs} ms, no epochs`,
+      `block interval ${timing.blockIntervalMs} ms, batch age ${plan.batchAgeMs} ms, assumed delay ${timing.networkDelayMs} ms, view timeout ${timing.viewTimeoutMs} ms, ${plan.routing} routing, no epochs`,
     ),
   ]
 }

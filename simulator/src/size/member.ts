@@ -108,6 +108,9 @@ export class Member {
         nowMs: () => Math.floor(this.#threadNowMs),
         push: (to, validator, frame) => this.#push({ shard: to, validator }, frame),
       },
+      plan.routing === 'xor'
+        ? { networkId, committees, self: { shard, validator: self }, crypto: this.#crypto }
+        : null,
     )
     this.entry = entry === null ? null : new Entry(context, this, entry)
   }
@@ -131,6 +134,15 @@ export class Member {
     this.#relay.onBundle(bundle)
     const costMs = frameCostMsOf(bytes.length, false)
     this.feed({ kind: 'foreignImport', from: from.validator, bundle }, costMs)
+  }
+
+  /** Returns the frame in the envelope where its route ends here; that frame pays for the read. */
+  receiveEnvelope(frame: CrossFrame): CrossFrame | null {
+    const fate = this.#relay.onEnvelope(frame.from, frame.bytes)
+    if (fate.kind === 'arrived') return { ...frame, from: fate.origin, bytes: fate.frame }
+    this.#compute(frameCostMsOf(frame.bytes.length, false))
+    if (fate.kind === 'refused') this.#countRefusal(`envelope ${fate.code}`)
+    return null
   }
 
   /** `costMs`: what the input has cost before the replica gets it. */
@@ -293,9 +305,12 @@ export class Member {
     if (note.kind === 'skipped' && this.#self === 0) activity.skippedViews++
     if (note.kind === 'evidence' || note.kind === 'signedElsewhere')
       throw this.#broken(`reports ${note.kind}, though all members are honest`)
-    if (note.kind !== 'refused') return
-    const name = `${note.message} ${note.code}`
-    activity.refusals[name] = (activity.refusals[name] ?? 0) + 1
+    if (note.kind === 'refused') this.#countRefusal(`${note.message} ${note.code}`)
+  }
+
+  #countRefusal(name: string): void {
+    const { refusals } = this.#context.activity
+    refusals[name] = (refusals[name] ?? 0) + 1
   }
 
   #broken(what: string): BrokenPromise {

@@ -88,6 +88,11 @@ export class ShardRun implements ShardContext {
   accept(frame: CrossFrame): void {
     const member = must(this.#members[frame.to.validator], 'a receiver is a member')
     mustHold(frame.arrivesAtMs >= this.#nowMs, 'no frame arrives in the past')
+    if (this.plan.routing === 'xor')
+      return member.at(frame.arrivesAtMs, () => {
+        const arrived = member.receiveEnvelope(frame)
+        if (arrived !== null) member.receiveAcross(arrived, this.#bundleOf(arrived))
+      })
     const bundle = this.#bundleOf(frame)
     member.at(frame.arrivesAtMs, () => member.receiveAcross(frame, bundle))
   }

@@ -58,6 +58,10 @@ const FLAGS: Readonly<Record<string, Flag>> = {
   '--interval': milliseconds('blockIntervalMs', 1),
   '--age': milliseconds('batchAgeMs', 1),
   '--delay': milliseconds('delayMs', 0),
+  '--routing': {
+    expected: 'direct or xor',
+    read: (text) => (text === 'direct' || text === 'xor' ? { routing: text } : null),
+  },
   '--machine': {
     expected: Object.keys(MACHINE_TYPES).join(' or '),
     read: (text) =>

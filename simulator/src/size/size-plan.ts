@@ -22,6 +22,8 @@ export interface SizeChoices {
   readonly batchAgeMs?: number
   /** Mean of one way. */
   readonly delayMs?: number
+  /** How bundles reach another shard, as in a genesis. */
+  readonly routing?: 'direct' | 'xor'
   readonly machine?: keyof typeof MACHINE_TYPES
   readonly cores?: number
   readonly uplinkMbit?: number
@@ -68,6 +70,7 @@ export function planSizeRun(choices: SizeChoices): SizePlan {
     batchAgeMs:
       choices.batchAgeMs ?? Math.max(DEFAULT_PROTOCOL.batchAgeMs, Math.round(intervalMs / 2)),
     delayMs,
+    routing: choices.routing ?? 'direct',
     cores: sharedCores === null ? (choices.cores ?? machine.cores) : sharedCores / (shards * size),
     uplinkMbit: choices.uplinkMbit ?? machine.uplinkMbit,
     sharedCores,

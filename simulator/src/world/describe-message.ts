@@ -1,3 +1,5 @@
+import { decodeWith } from '@shardnet/protocol/primitives'
+import { readEnvelope } from '@shardnet/protocol/routing'
 import {
   type Certificate,
   type PeerMessage,
@@ -6,10 +8,16 @@ import {
   epochOf,
   signersOf,
 } from '@shardnet/protocol/wire'
-import type { Frame } from './frame.ts'
+import { Frame } from './frame.ts'
+import { nameOfSeat } from './seat.ts'
 
 /** One line about a message, for people. */
 export function describeMessage(frame: Frame): string {
+  const envelope = decodeWith(frame.bytes, readEnvelope)
+  if (envelope.kind === 'value') {
+    const { origin, path, frame: inner } = envelope.value
+    return `from ${nameOfSeat(origin)} on path ${path}: ${describeMessage(new Frame(inner, true))}`
+  }
   const decoded = frame.decode()
   return decoded.kind === 'value'
     ? describePeerMessage(decoded.value)

@@ -10,6 +10,7 @@ import {
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
 import { Random } from '@shardnet/protocol/primitives'
+import { isForwardFrame } from '@shardnet/protocol/routing'
 import {
   encodeLogRecord,
   encodePeerMessage,
@@ -94,6 +95,8 @@ export class ValidatorProcess {
     )
     const committeeSizes = Array.from({ length: plan.shards }, () => plan.size)
     const { validator } = machine.seat
+    const { networkId, committees } = machine.world.genesis
+    const xor = { networkId, committees, self: machine.seat, crypto: opened.crypto }
     this.relay = new RelayPusher(
       opened.ledger,
       { validator, committeeSizes },
@@ -101,6 +104,7 @@ export class ValidatorProcess {
         nowMs: () => machine.monotonicMs(),
         push: (shard, to, bytes) => this.#pushAcross({ shard, validator: to }, bytes),
       },
+      plan.isForwarding === true ? xor : null,
     )
     this.#blocks.catchUp(opened.recovery)
   }
@@ -125,6 +129,7 @@ export class ValidatorProcess {
   }
 
   onFrame(from: Seat, frame: Frame): void {
+    if (isForwardFrame(frame.bytes)) return this.#onEnvelope(from, frame)
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
     const message = decoded.value
@@ -160,6 +165,12 @@ export class ValidatorProcess {
     let found = lookup.next(NOTHING)
     while (found.done !== true) found = lookup.next(this.#opened.log.read(found.value))
     return found.value
+  }
+
+  #onEnvelope(from: Seat, frame: Frame): void {
+    const fate = this.relay.onEnvelope(from, frame.bytes)
+    this.machine.world.counts.add(`envelope: ${fate.kind === 'refused' ? fate.code : fate.kind}`)
+    if (fate.kind === 'arrived') this.onFrame(fate.origin, this.#frameOf(fate.frame))
   }
 
   #onMessage(from: number, message: PeerMessage): void {
@@ -276,7 +287,8 @@ export class ValidatorProcess {
     const { machine } = this
     if (machine.edge('push')) return
     const frame = this.#frameOf(bytes)
-    machine.ports.watch.onSent(machine, frame)
+    // What an envelope holds may be a liar's.
+    if (!isForwardFrame(bytes)) machine.ports.watch.onSent(machine, frame)
     machine.ports.send(to, frame)
   }
 

@@ -20,6 +20,8 @@ export interface WorldPlan {
   readonly size: number
   /** Votes take the tree, which so few members would not choose. */
   readonly hasTree?: boolean
+  /** Bundles travel by the XOR tables. */
+  readonly isForwarding?: boolean
   readonly timing: Timing
   readonly epochs: EpochPlan
   readonly accountsPerShard: number
@@ -94,6 +96,7 @@ export interface PlanChanges {
   readonly shards?: number
   readonly size?: number
   readonly hasTree?: boolean
+  readonly isForwarding?: boolean
   readonly heightsAim?: number
   readonly accountsPerShard?: number
   readonly isDecodingApart?: boolean
@@ -104,6 +107,8 @@ const LIARS_ONE_IN = 6
 const SILENT_SHARE = 0.25
 const FROZEN_SHARE = 0.5
 const CROWDED_SHARE = 0.25
+/** Of the worlds whose seed gives them three shards or more. */
+const FORWARDING_SHARE = 0.4
 const REAL_CRYPTO_ONE_IN = 1_000
 const DECODING_APART_ONE_IN = 16
 const FOUNDED_ONE_IN = 128
@@ -183,7 +188,10 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     executeMs: random.pick([0.1, 1, 20]),
   }
   const outboxWindow = drawn.deals.outboxWindow ?? drawn.outboxWindow
-  return { ...drawn, outboxWindow, ...largeShapeOf(seed, changes), ...changes }
+  const plan = { ...drawn, outboxWindow, ...largeShapeOf(seed, changes), ...changes }
+  const mayForward = changes.shards === undefined && plan.shards >= 3
+  const isForwarding = mayForward && new Random(seed, 'routing').chance(FORWARDING_SHARE)
+  return isForwarding ? { isForwarding, ...plan } : plan
 }
 
 function largeShapeOf(seed: number, { shards, size }: PlanChanges): Partial<WorldPlan> {
