@@ -1,4 +1,4 @@
-//! The WebAssembly door of the signature kernel: five functions over linear memory, no imports.
+//! The WebAssembly door of the signature kernel: a few functions over linear memory, no imports.
 //!
 //! The host asks for one input buffer, writes it, calls, and reads the answer from the same buffer. The kernel computes
 //! the layout from the lengths alone and checks it against the buffer, so no pointer of the host is ever trusted.
@@ -6,6 +6,7 @@
 mod cofactored;
 mod coefficients;
 mod derivation;
+mod erasure;
 mod key_cache;
 mod kernel;
 mod rows;
@@ -107,6 +108,15 @@ pub extern "C" fn derive_public_keys(key_count: u32) -> u32 {
             derivation::derive_in_place(seeds);
             0
         }
+        None => Refusal::InputTooShort as u32,
+    }
+}
+
+/// Computes chunks of the erasure code from others; `erasure::interpolate` has the layout. Returns a status.
+#[no_mangle]
+pub extern "C" fn interpolate_chunks(known: u32, wanted: u32, stride: u32) -> u32 {
+    match erasure::interpolate(&mut instance().input, known as usize, wanted as usize, stride as usize) {
+        Some(()) => 0,
         None => Refusal::InputTooShort as u32,
     }
 }
