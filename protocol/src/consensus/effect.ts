@@ -94,6 +94,8 @@ export type Note =
       readonly message: PeerMessage['kind'] | 'foreignImport'
       readonly code: string
     }
+  /** What became of a batch in chunks: our own, or one of another author. */
+  | { readonly kind: 'coded'; readonly outcome: 'sent' | 'decoded' | 'abandoned' }
   | { readonly kind: 'evidence'; readonly validator: number; readonly view: number }
   /** Our key signed something that is missing from our log: this replica signs nothing any more. */
   | { readonly kind: 'signedElsewhere' }

@@ -1,9 +1,10 @@
+export { CODED_SIZE_MIN, chunkCodeOf, chunkIndexOf, encodeChunks } from './chunk-code.ts'
 export { chooseBatches } from './rules/choose-batches.ts'
 export { ownBatchCapacity } from './rules/batches.ts'
 export { isBodyFull } from './rules/propose.ts'
 export { type Effect, type Note, type Purpose, type ServeRequest } from './effect.ts'
 export { type Claim, ImportShares, type Payer, bundleBytesOf } from './state/import-shares.ts'
-export { type BatchVerdict, type Clock, type Input, type TimerName } from './input.ts'
+export { type BatchVerdict, type Clock, type Input, type TimerName, type Uplink } from './input.ts'
 export {
   ImportOrder,
   type Ordering,

@@ -26,6 +26,13 @@ export interface Clock {
   readonly wallMs: number
 }
 
+/** An uplink that was a limit of late, as the host measured it. */
+export interface Uplink {
+  readonly bytesPerMs: number
+  /** What waits for it now. */
+  readonly backlogBytes: number
+}
+
 /** Everything that can happen to a replica. */
 export type Input =
   /** `nonce`: drawn at random for each start. Without one an observer stays an observer. */
@@ -58,6 +65,8 @@ export type Input =
       readonly body: Uint8Array
       readonly bodyHash: Hash
       readonly count: number
+      /** Without it the batch is sent whole. */
+      readonly uplink?: Uplink | null
     }
   /** The ledger executed the committed block of this height. */
   | {

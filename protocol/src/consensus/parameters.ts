@@ -1,3 +1,4 @@
+import type { CoderPort } from '../primitives/coder-port.ts'
 import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
@@ -60,6 +61,10 @@ export interface ReplicaOptions {
   readonly timing: Timing
   readonly epochLimits: EpochLimits
   readonly crypto: CryptoPort
+  /** Without it the replica neither sends nor takes chunks. */
+  readonly coder?: CoderPort
+  /** For tests: bodies of any length may be coded. All members must agree. */
+  readonly hasTinyChunks?: boolean
   /** For tests: votes take the tree, or do not, whatever size and delay. All members must agree. */
   readonly hasTree?: boolean
   /**

@@ -17,6 +17,7 @@ import { BatchPool } from './state/batch-pool.ts'
 import { type BlockEntry, BlockTree } from './state/block-tree.ts'
 import { CatchUp } from './state/catch-up.ts'
 import { CertificateStore } from './state/certificate-store.ts'
+import { ChunkBook } from './state/chunk-book.ts'
 import { Debts } from './state/debts.ts'
 import { EvidenceBook } from './state/evidence-book.ts'
 import { ExecutionState } from './state/execution-state.ts'
@@ -29,6 +30,7 @@ import { PartialBook } from './state/partial-book.ts'
 import { SignatureChecks } from './state/signature-checks.ts'
 import { type AfterPersist, StepOutput } from './state/step-output.ts'
 import { TurnBook } from './state/turn-book.ts'
+import { UplinkLoad } from './state/uplink-load.ts'
 import { Handover } from './state/handover.ts'
 import { genesisOrdering, type Ordering } from './state/ordering.ts'
 import type { EpochStart } from '../wire/epoch-link.ts'
@@ -51,6 +53,7 @@ export class Replica {
   readonly execution: ExecutionState
   readonly imports: ImportPool
   readonly standing = new AuthorStanding()
+  readonly load = new UplinkLoad()
   readonly pacemaker = new Pacemaker()
   readonly turns: TurnBook
   /** All signatures are checked here: `parameters.crypto`. */
@@ -122,6 +125,10 @@ export class Replica {
 
   get batches(): BatchPool {
     return this.#epoch.batches
+  }
+
+  get chunks(): ChunkBook {
+    return this.#epoch.chunks
   }
 
   /** Who announced each batch; an honest proposer names only what a quorum announced. */
@@ -260,6 +267,7 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     own: new OwnBallots(),
     final: new FinalChain(base),
     batches: new BatchPool(),
+    chunks: new ChunkBook(),
     batchAcks: new Announcements(),
     heldAcks: new HeldAcks(),
     fetches: new FetchBook(),

@@ -7,6 +7,7 @@ import { announceAgain, announceToNextProposer } from './rules/announce.ts'
 import { onTick, resend } from './rules/anti-entropy.ts'
 import { onBatch, onBatchAck, onBatchChecked, onBatchDurable, onPacked } from './rules/batches.ts'
 import { acceptCertificate } from './rules/certificate.ts'
+import { onChunk } from './rules/chunks.ts'
 import { tryCommitVotes } from './rules/commit.ts'
 import { enterView, noticeWork } from './rules/enter-view.ts'
 import { askForMissing, onCertificates, serveCertificates } from './rules/fetch.ts'
@@ -79,6 +80,7 @@ function handle(replica: Replica, input: Input): void {
     case 'batchChecked':
       return onBatchChecked(replica, input.digest, input.verdict)
     case 'packed':
+      replica.load.setUplink(input.uplink ?? null)
       return onPacked(replica, input)
     case 'executed':
       replica.execution.add(input.height, input.roots)
@@ -152,6 +154,8 @@ function onMessage(replica: Replica, from: number, message: PeerMessage): string
       return acceptCertificate(replica, message.certificate) ? null : 'badCertificate'
     case 'batch':
       return onBatch(replica, from, message.signed, message.body)
+    case 'chunk':
+      return onChunk(replica, from, message.chunk)
     case 'batchAck':
       return onBatchAck(replica, from, message)
     case 'acks':

@@ -1,5 +1,5 @@
 import { digest2Bytes32, hashInto } from '@chainsafe/as-sha256'
-import { mustHold } from '../primitives/errors.ts'
+import { must, mustHold } from '../primitives/errors.ts'
 import { bytesOfHash, HASH_BYTES, hashOfBytes, ZERO_HASH, type Hash } from '../primitives/hash.ts'
 
 /**
@@ -33,11 +33,20 @@ export function merkleRootOf(leaves: Uint8Array): Hash {
 
 /** Siblings from leaf `index` up to the root. */
 export function merklePathOf(leaves: Uint8Array, index: number): Hash[] {
+  return pathIn(merkleLevelsOf(leaves), index)
+}
+
+/** The same for every leaf, from one tree. */
+export function merklePathsOf(leaves: Uint8Array): Hash[][] {
   const levels = merkleLevelsOf(leaves)
+  return Array.from({ length: leaves.length / HASH_BYTES }, (_, index) => pathIn(levels, index))
+}
+
+function pathIn(levels: readonly Uint8Array[], index: number): Hash[] {
   const path: Hash[] = []
   for (let i = 0, at = index; i < levels.length - 1; i++, at >>>= 1) {
     const start = (at ^ 1) * HASH_BYTES
-    path.push(hashOfBytes((levels[i] ?? leaves).subarray(start, start + HASH_BYTES)))
+    path.push(hashOfBytes(must(levels[i], 'a level').subarray(start, start + HASH_BYTES)))
   }
   return path
 }

@@ -1,6 +1,7 @@
 export { ByteReader, type Decoded, FormatError, decodeWith } from './byte-reader.ts'
 export { ByteWriter } from './byte-writer.ts'
 export { asciiBytes, bytesOfHex, equalBytes, hexOf, joinBytes } from './bytes.ts'
+export { type CoderPort } from './coder-port.ts'
 export { type CryptoPort } from './crypto-port.ts'
 export { Defect, must, mustHold } from './errors.ts'
 export { type Hash, ZERO_HASH, bytesOfHash, domainHash, hashOfBytes, sha256 } from './hash.ts'

@@ -8,6 +8,7 @@ export {
   writeBatchHeader,
   writeSignedBatchHeader,
 } from './batch.ts'
+export { type Chunk } from './chunk.ts'
 export {
   BATCHES_PER_BLOCK_MAX,
   type BatchReference,

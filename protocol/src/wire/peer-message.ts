@@ -17,6 +17,7 @@ import {
   type Certificate,
   type VoteKind,
 } from './certificate.ts'
+import { type Chunk, readChunk, writeChunk } from './chunk.ts'
 import { readImportBundle, writeImportBundle, type ImportBundle } from './import-bundle.ts'
 import { readProposal, writeProposal, type Proposal } from './proposal.ts'
 import { readEpochLink, writeEpochLink, type EpochLink } from './epoch-link.ts'
@@ -64,6 +65,8 @@ type MessageBody =
   /** A head's sum of the votes of its group: the form of a certificate, with fewer signers. */
   | { readonly kind: 'partial'; readonly partial: Certificate }
   | { readonly kind: 'batch'; readonly signed: SignedBatchHeader; readonly body: Uint8Array }
+  /** From the author to its carrier, and from there to all. */
+  | { readonly kind: 'chunk'; readonly chunk: Chunk }
   | ({ readonly kind: 'batchAck' } & BatchAck)
   /** Several acknowledgements at once, to the next proposer of a large committee. */
   | {
@@ -102,6 +105,7 @@ type MessageBody =
 export function epochOf(message: PeerMessage): number | null {
   if (message.kind === 'proposal') return message.proposal.header.epoch
   if (message.kind === 'batch') return message.signed.header.epoch
+  if (message.kind === 'chunk') return message.chunk.signed.header.epoch
   if (message.kind === 'blocks') return message.proposals[0]?.header.epoch ?? null
   return STAMPED.has(message.kind) ? (message.epoch ?? 0) : null
 }
@@ -149,6 +153,7 @@ const TAGS = {
   fetchState: 20,
   state: 21,
   partial: 28,
+  chunk: 29,
   acks: 36,
 } as const satisfies Record<PeerMessage['kind'], number>
 
@@ -165,6 +170,7 @@ export function encodePeerMessage(message: PeerMessage): Uint8Array {
 
 /** Exact for batches, which are large: they are then written once and not copied. */
 function capacityFor(message: PeerMessage): number {
+  if (message.kind === 'chunk') return 512 + message.chunk.bytes.length
   if (message.kind !== 'batch') return 512
   return 2 + SIGNED_BATCH_HEADER_BYTES + 4 + message.body.length
 }
@@ -182,6 +188,8 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
     case 'batch':
       writeSignedBatchHeader(writer, message.signed)
       return void writer.sized(message.body)
+    case 'chunk':
+      return writeChunk(writer, message.chunk)
     case 'batchAck':
       return writeBatchAck(writer, message)
     case 'acks':
@@ -259,6 +267,7 @@ const READERS = new Map<number, MessageReader>([
       body: from.sized(BATCH_BYTES_MAX),
     }),
   ],
+  [TAGS.chunk, (from) => ({ kind: 'chunk', chunk: readChunk(from) })],
   [TAGS.batchAck, (from) => ({ kind: 'batchAck', ...readBatchAck(from) })],
   [
     TAGS.acks,

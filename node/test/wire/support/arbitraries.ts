@@ -200,6 +200,15 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
       certificate,
     }),
     partial: fc.record({ kind: fc.constant('partial'), partial: certificate }),
+    chunk: fc.record({
+      kind: fc.constant('chunk'),
+      chunk: fc.record({
+        signed: signedBatchHeader,
+        rootSignature: fc.uint8Array({ minLength: 64, maxLength: 64 }),
+        path: fc.array(hash, { maxLength: 8 }),
+        bytes: bytesUpTo(200),
+      }),
+    }),
     fetchLink: fc.constant({ kind: 'fetchLink' }),
     link: fc.record({ kind: fc.constant('link'), link }),
     gone: fc.constant({ kind: 'gone' }),

@@ -56,6 +56,15 @@ const fixedPeerMessages: readonly PeerMessage[] = [
       signature: voteSignature(3, 'prepare', 1, firstHash),
     },
   },
+  {
+    kind: 'chunk',
+    chunk: {
+      signed: signedBatch,
+      rootSignature: fixedBytes('root signature', 64),
+      path: ['leaf', 'pair', 'half'].map((name) => fixedHash(name)),
+      bytes: fixedBytes('chunk', 40),
+    },
+  },
 ]
 
 /** docs/vectors/peer-message.json */
@@ -63,7 +72,7 @@ export function peerMessageVectors(): VectorFile {
   const vote = codecs.peerMessage.encode({ kind: 'vote', vote: prepareVote })
   return {
     about:
-      'One message of each kind that validators exchange. An epoch of 0 is not among the fields; the bytes inside of fetchState and state are arbitrary.',
+      'One message of each kind that validators exchange. An epoch of 0 is not among the fields; the bytes inside of fetchState, state and chunk are arbitrary.',
     vectors: fixedPeerMessages.map((message) => vectorOf(message.kind, 'peerMessage', message)),
     digests: [],
     signatures: [],

@@ -1,6 +1,7 @@
 import type { Replica } from '../replica.ts'
 import { announceAgain } from './announce.ts'
 import { wantAnnounced } from './batches.ts'
+import { abandonStalled } from './chunks.ts'
 import { tickDelayOf } from './enter-view.ts'
 import { askForMissing } from './fetch.ts'
 
@@ -55,6 +56,7 @@ function resendAfterMs({ parameters: { timing, isLarge } }: Replica): number {
 
 /** Repeats durable messages that may have been lost, with back-off, until the view is left. */
 export function onTick(replica: Replica): void {
+  abandonStalled(replica)
   wantAnnounced(replica)
   announceAgain(replica)
   askForMissing(replica)

@@ -18,6 +18,7 @@ import { announceBatch } from './announce.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
 import { strike } from './fetch.ts'
+import { sendOwnBatch } from './send-batch.ts'
 import { stopSigning } from './sign.ts'
 
 /** Last sequence of an author that the final chain has ordered. */
@@ -84,7 +85,7 @@ export function onBatch(
 }
 
 /** Rules that bytes and genesis alone decide. */
-function faultOfHeader(replica: Replica, header: BatchHeader): string | null {
+export function faultOfHeader(replica: Replica, header: BatchHeader): string | null {
   const { networkId, shard, epoch, size, batchBytesMax } = replica.parameters
   if (header.networkId !== networkId || header.shard !== shard || header.epoch !== epoch)
     return 'wrongContext'
@@ -160,8 +161,9 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
   entry.onDurable(entry.author === self)
   replica.batchAcks.add(entry.author, entry.sequence, digest, self)
   entry.announcements.take(replica.nowMs, 0)
+  replica.load.count(entry.signed.header.length, entry.author === self, replica.nowMs)
   if (entry.author === self && entry.bodyFrom === self) {
-    replica.send('all', 'data', { kind: 'batch', signed: entry.signed, body: entry.body })
+    sendOwnBatch(replica, entry)
     replica.emit({ kind: 'batchLogged', digest, replaces: entry.replaces })
   } else announceBatch(replica, entry)
 }
@@ -181,13 +183,16 @@ export function onBatchAck(replica: Replica, from: number, ack: BatchAck): strin
 /**
  * Requests batches that never arrived from members that announced them, when their author is one of
  * these (an author can only spoil its own sequence), or when there are f + 1 of them, one of whom
- * is honest. Called on the tick.
+ * is honest. A batch that got a chunk within 4Δ is still on its way. Called on the tick.
  */
 export function wantAnnounced(replica: Replica): void {
-  const { faultyMax } = replica.parameters
+  const { faultyMax, timing } = replica.parameters
+  const sinceMs = replica.nowMs - 4 * timing.networkDelayMs
+  const arriving = replica.chunks.unfinished().filter(({ grewAtMs }) => grewAtMs > sinceMs)
+  const onTheWay = new Set(arriving.map(({ digest }) => digest))
   for (const { lane: author, digest, members } of replica.batchAcks.announced()) {
     const isLikely = members.length > faultyMax || members.includes(author)
-    if (isLikely && replica.batches.get(digest) === undefined)
+    if (isLikely && replica.batches.get(digest) === undefined && !onTheWay.has(digest))
       replica.hints.want('batch', digest, members)
   }
 }

@@ -163,6 +163,7 @@ function deliver(replica: Replica, entry: BlockEntry): void {
   replica.emit({ kind: 'commit', hash: entry.hash, proposal, certificate: entry.certificate })
   replica.batches.dropThrough(ordering.lastSequence)
   replica.batchAcks.dropThrough(ordering.lastSequence)
+  replica.chunks.dropThrough(ordering.lastSequence)
   replica.imports.dropTaken(ordering, replica.hints)
   forgetBlocks(replica)
 }

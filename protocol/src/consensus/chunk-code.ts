@@ -1,0 +1,84 @@
+import { merklePathsOf, merkleRootOf } from '../ledger/merkle.ts'
+import { joinBytes } from '../primitives/bytes.ts'
+import type { CoderPort } from '../primitives/coder-port.ts'
+import type { CryptoPort } from '../primitives/crypto-port.ts'
+import { must } from '../primitives/errors.ts'
+import type { SignedBatchHeader } from '../wire/batch.ts'
+import { type Chunk, chunkRootPreimage, CHUNKS_MAX } from '../wire/chunk.ts'
+import { faultyMaxOf } from '../wire/committee.ts'
+
+/** In a smaller committee chunks save an author too little. */
+export const CODED_SIZE_MIN = 8
+/** Header and path of a chunk take up to 500 bytes, and each chunk is a frame at every member. */
+const CHUNK_BYTES_MIN = 1_024
+
+/** How a body is coded in a committee. */
+export interface ChunkCode {
+  /** Members of the committee. */
+  readonly size: number
+  /** Chunks: one for each member but the author, 256 at most. */
+  readonly count: number
+  /** Any so many give the body back; the first so many are the body. */
+  readonly needed: number
+  readonly chunkBytes: number
+}
+
+/** The one code of a body of this length; null where it has to travel whole. */
+export function chunkCodeOf(
+  { size, hasTinyChunks }: { readonly size: number; readonly hasTinyChunks?: boolean },
+  length: number,
+): ChunkCode | null {
+  if (size < CODED_SIZE_MIN) return null
+  const count = Math.min(size - 1, CHUNKS_MAX)
+  const needed = count - Math.min(faultyMaxOf(size), CHUNKS_MAX / 2)
+  if (length < needed * CHUNK_BYTES_MIN && hasTinyChunks !== true) return null
+  return { size, count, needed, chunkBytes: Math.ceil(length / needed) }
+}
+
+/**
+ * The member that passes a chunk on. Where there are more members than chunks, carriers are evenly
+ * spaced: neighbours fail together.
+ */
+export function carrierOf({ size, count }: ChunkCode, author: number, index: number): number {
+  return (author + 1 + Math.floor((index * (size - 1)) / count)) % size
+}
+
+/** The chunk that a member carries; null for the author, and for members between two carriers. */
+export function chunkIndexOf(code: ChunkCode, author: number, member: number): number | null {
+  const { size, count } = code
+  const index = Math.ceil((((member - author - 1 + size) % size) * count) / (size - 1))
+  return index < count && carrierOf(code, author, index) === member ? index : null
+}
+
+/** All chunks of a body by index, under a root that `crypto` signs. */
+export function encodeChunks(
+  { coder, crypto }: { readonly coder: CoderPort; readonly crypto: CryptoPort },
+  { count, needed, chunkBytes }: ChunkCode,
+  { signed, body }: { readonly signed: SignedBatchHeader; readonly body: Uint8Array },
+): Chunk[] {
+  const padded = new Uint8Array(needed * chunkBytes)
+  padded.set(body)
+  const data = range(0, needed).map((i) => padded.subarray(i * chunkBytes, (i + 1) * chunkBytes))
+  const all = [...data, ...coder.interpolate(new Map(data.entries()), range(needed, count))]
+  const leaves = joinBytes(all.map((bytes) => coder.hash(bytes)))
+  const rootSignature = crypto.signPeer(chunkRootPreimage(signed.header, merkleRootOf(leaves)))
+  const paths = merklePathsOf(leaves)
+  return all.map((bytes, i) => ({ signed, rootSignature, path: must(paths[i], 'a leaf'), bytes }))
+}
+
+/** What `needed` chunks give, by index. Only its hash shows whether that is the body. */
+export function decodeChunks(
+  coder: CoderPort,
+  known: ReadonlyMap<number, Uint8Array>,
+  length: number,
+): Uint8Array {
+  const data = range(0, known.size)
+  const missing = data.filter((index) => !known.has(index))
+  const found = coder.interpolate(known, missing).values()
+  const parts = data.map((index) => known.get(index) ?? must(found.next().value, 'it was wanted'))
+  return joinBytes(parts).subarray(0, length)
+}
+
+function range(first: number, end: number): number[] {
+  return Array.from({ length: end - first }, (_, at) => first + at)
+}

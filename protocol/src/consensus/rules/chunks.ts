@@ -1,0 +1,108 @@
+import { merkleDepthOf, rootOfPath } from '../../ledger/merkle.ts'
+import type { CoderPort } from '../../primitives/coder-port.ts'
+import { must } from '../../primitives/errors.ts'
+import { bytesOfHash, type Hash, hashOfBytes } from '../../primitives/hash.ts'
+import { batchDigestOf } from '../../wire/batch.ts'
+import { type Chunk, chunkRootPreimage } from '../../wire/chunk.ts'
+import { chunkCodeOf, chunkIndexOf, decodeChunks } from '../chunk-code.ts'
+import type { Replica } from '../replica.ts'
+import type { Assembly } from '../state/chunk-book.ts'
+import { NOTHING_NEW } from '../state/debts.ts'
+import { faultOfHeader, isInWindow, onBatch } from './batches.ts'
+import { isPeerSignatureValid } from './check-signature.ts'
+
+/** A chunk whose sender and lengths are right. */
+interface Arrival {
+  readonly chunk: Chunk
+  readonly index: number
+  /** It comes from the author: we pass it on. */
+  readonly isOurs: boolean
+  readonly needed: number
+  readonly coder: CoderPort
+}
+
+/**
+ * A chunk from its author, or from the member that carries it. Only what no honest carrier sends is
+ * refused: an author chooses what carriers pass on, and must not make them owe for it.
+ */
+export function onChunk(replica: Replica, from: number, chunk: Chunk): string | null {
+  const { header } = chunk.signed
+  const { coder, self } = replica.parameters
+  const fault = faultOfHeader(replica, header)
+  if (fault !== null) return fault
+  const code = chunkCodeOf(replica.parameters, header.length)
+  if (!coder || !code) return 'notCoded'
+  const isOurs = from === header.author
+  const index = chunkIndexOf(code, header.author, isOurs ? self : from)
+  if (index === null || header.author === self) return 'wrongCarrier'
+  if (chunk.bytes.length !== code.chunkBytes || chunk.path.length !== merkleDepthOf(code.count))
+    return 'wrongLength'
+  // The last chunks often come after the block that ordered their batch.
+  if (!isInWindow(replica, header.author, header.sequence)) return null
+  const arrival = { chunk, index, isOurs, needed: code.needed, coder }
+  const assembly = replica.chunks.at(header)
+  if (assembly === undefined) return openAssembly(replica, arrival)
+  if (!assembly.try(index)) return NOTHING_NEW
+  const isOfUse = (isOurs || assembly.chunks !== null) && batchDigestOf(header) === assembly.digest
+  // Another root is a false path or the author's second one: no need to find out which.
+  if (isOfUse && rootOf(arrival) === assembly.root) takeChunk(replica, assembly, arrival)
+  return null
+}
+
+function rootOf({ chunk, index, coder }: Arrival): Hash {
+  const leaf = hashOfBytes(coder.hash(chunk.bytes))
+  return must(rootOfPath(leaf, index, chunk.path), 'the path has the depth of the code')
+}
+
+function openAssembly(replica: Replica, arrival: Arrival): string | null {
+  const { chunk, index } = arrival
+  const { header, signature } = chunk.signed
+  const { author } = header
+  const root = rootOf(arrival)
+  const isSigned =
+    isPeerSignatureValid(replica, author, chunkRootPreimage(header, root), chunk.rootSignature) &&
+    isPeerSignatureValid(replica, author, bytesOfHash(batchDigestOf(header)), signature)
+  if (!isSigned) return 'badSignature'
+  const assembly = replica.chunks.open(chunk, root)
+  assembly.try(index)
+  takeChunk(replica, assembly, arrival)
+  return null
+}
+
+function takeChunk(replica: Replica, assembly: Assembly, arrival: Arrival): void {
+  const { chunk, index, isOurs, needed, coder } = arrival
+  const { chunks, digest, head } = assembly
+  // With the signatures that we checked, and never with those that came.
+  if (isOurs) passOn(replica, { ...chunk, ...head })
+  if (chunks === null || replica.batches.get(digest) !== undefined) return assembly.close()
+  assembly.add(index, chunk.bytes, replica.nowMs)
+  if (chunks.size < needed) return
+  const { signed } = head
+  const body = decodeChunks(coder, chunks, signed.header.length)
+  assembly.close()
+  replica.emit({ kind: 'note', note: { kind: 'coded', outcome: 'decoded' } })
+  // As if the author had sent it: the root proves who made these bytes, not that they are the body.
+  // mutant: trusted-root
+  onBatch(replica, signed.header.author, signed, body)
+}
+
+/**
+ * Authors send upwards through the seats, carriers downwards from their own: so all members have
+ * enough chunks at about the same time.
+ */
+function passOn(replica: Replica, chunk: Chunk): void {
+  const { self, size } = replica.parameters
+  const others = Array.from({ length: size - 1 }, (_, step) => (self + size - 1 - step) % size)
+  const receivers = others.filter((member) => member !== chunk.signed.header.author)
+  replica.send(receivers, 'data', { kind: 'chunk', chunk })
+}
+
+/** Drops the chunks of batches that got none for two view timeouts. Called on the tick. */
+export function abandonStalled(replica: Replica): void {
+  const { viewTimeoutMs } = replica.parameters.timing
+  for (const assembly of replica.chunks.unfinished()) {
+    if (replica.nowMs - assembly.grewAtMs < 2 * viewTimeoutMs) continue
+    assembly.close()
+    replica.emit({ kind: 'note', note: { kind: 'coded', outcome: 'abandoned' } })
+  }
+}

@@ -1,0 +1,14 @@
+import { carrierOf, chunkCodeOf, encodeChunks } from '../chunk-code.ts'
+import type { Replica } from '../replica.ts'
+import type { BatchEntry } from '../state/batch-pool.ts'
+
+/** Sends a batch of our own that is on our disk: whole to all, or a chunk to each carrier. */
+export function sendOwnBatch(replica: Replica, { signed, body }: BatchEntry): void {
+  const { coder, crypto, self, timing } = replica.parameters
+  const code = chunkCodeOf(replica.parameters, body.length)
+  if (!coder || !code || !replica.load.areChunksFaster(code, body.length, timing.networkDelayMs))
+    return replica.send('all', 'data', { kind: 'batch', signed, body })
+  for (const [index, chunk] of encodeChunks({ coder, crypto }, code, { signed, body }).entries())
+    replica.send([carrierOf(code, self, index)], 'data', { kind: 'chunk', chunk })
+  replica.emit({ kind: 'note', note: { kind: 'coded', outcome: 'sent' } })
+}

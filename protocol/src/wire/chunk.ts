@@ -1,0 +1,49 @@
+import type { ByteReader } from '../primitives/byte-reader.ts'
+import type { ByteWriter } from '../primitives/byte-writer.ts'
+import { bytesOfHash, domainHash, type Hash } from '../primitives/hash.ts'
+import {
+  batchDigestOf,
+  type BatchHeader,
+  PEER_SIGNATURE_BYTES,
+  readSignedBatchHeader,
+  type SignedBatchHeader,
+  writeSignedBatchHeader,
+} from './batch.ts'
+
+/** Chunks of one batch: as many as GF(2^8) has elements. */
+export const CHUNKS_MAX = 256
+const PATH_MAX = Math.log2(CHUNKS_MAX)
+/** A quarter of the largest body: no code has fewer than five data chunks. */
+const CHUNK_BYTES_MAX = 262_144
+
+/** A part of a coded batch. Its index follows from the seats of author and carrier. */
+export interface Chunk {
+  readonly signed: SignedBatchHeader
+  /** The author's, over `chunkRootPreimage`. */
+  readonly rootSignature: Uint8Array
+  /** From the SHA-256 of the bytes to the root of all chunks. */
+  readonly path: readonly Hash[]
+  readonly bytes: Uint8Array
+}
+
+/** What an author signs about the chunks of a batch. */
+export function chunkRootPreimage(header: BatchHeader, root: Hash): Uint8Array {
+  const digest = bytesOfHash(batchDigestOf(header))
+  return bytesOfHash(domainHash('shardnet/chunks/v1', digest, bytesOfHash(root)))
+}
+
+export function writeChunk(writer: ByteWriter, chunk: Chunk): void {
+  writeSignedBatchHeader(writer, chunk.signed)
+  writer.raw(chunk.rootSignature)
+  writer.list(chunk.path, (to, hash) => to.hash(hash))
+  writer.sized(chunk.bytes)
+}
+
+export function readChunk(reader: ByteReader): Chunk {
+  return {
+    signed: readSignedBatchHeader(reader),
+    rootSignature: reader.copy(PEER_SIGNATURE_BYTES),
+    path: reader.list(PATH_MAX, (from) => from.hash()),
+    bytes: reader.sized(CHUNK_BYTES_MAX),
+  }
+}
