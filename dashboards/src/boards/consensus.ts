@@ -101,6 +101,13 @@ export const consensus: Board = {
           },
           { expression: raw(validator.batchesWaiting), legend: 'shard {{shard}} {{instance}}' },
         ),
+        plot(
+          { title: 'Batches in chunks', description: validator.batchesCoded.help, unit: 'cps' },
+          {
+            expression: `sum by (shard, outcome) (${rate(raw(validator.batchesCoded))})`,
+            legend: 'shard {{shard}} {{outcome}}',
+          },
+        ),
       ],
     },
     {

@@ -38,6 +38,10 @@ const effects = {
     .nullable()
     .default(null)
     .describe('Bytes that pass each second, all purposes of a link together.'),
+  isShared: z
+    .boolean()
+    .optional()
+    .describe('The links of a direction have bytesPerSecond together, as behind one uplink.'),
 }
 
 const fields = {
@@ -79,6 +83,10 @@ const LinkRuleOrder = z
       const message =
         'at least one of isPartitioned, latencyMs, jitterMs, loss, bytesPerSecond with an effect'
       context.addIssue({ code: 'custom', path: [], message })
+    }
+    if (rule.isShared === true && rule.bytesPerSecond === null) {
+      const message = 'no isShared without bytesPerSecond'
+      context.addIssue({ code: 'custom', path: ['isShared'], message })
     }
     if (rule.reorders && rule.jitterMs === 0) {
       const message = 'no reorders without jitterMs'

@@ -151,6 +151,8 @@ export class ValidatorMetrics {
       case 'refused':
         logger.debug({ from: note.from, message: note.message, code: note.code }, 'message refused')
         return handles.refusedMessages.inc({ message: note.message })
+      case 'coded':
+        return handles.batchesCoded.inc({ outcome: note.outcome })
       case 'evidence':
         logger.warn({ validator: note.validator, view: note.view }, 'evidence of misbehaviour')
         return handles.evidence.inc()

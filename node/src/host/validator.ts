@@ -33,6 +33,7 @@ import { parseHostPort } from './network/peer-address.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
 import type { Seat } from './network/seat.ts'
+import { watchUplink } from './network/watch-uplink.ts'
 import { CommitRing } from './rpc/commit-ring.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import { SignaturePool } from './signatures/signature-pool.ts'
@@ -340,13 +341,14 @@ export class Validator {
     const { config, genesis, networkId } = this.#setup
     const { batchBytesMax, batchAgeMs } = genesis.protocol
     const { pendingTransactionsMax } = config.limits
+    const uplink = watchUplink(this.#network, this.#faults.shaper, this.#chain.replica.parameters)
     return new AdmissionQueue(
       { networkId, rules, batchBytesMax, batchAgeMs, pendingTransactionsMax },
       {
         pool: this.#pool,
         pack: (packed) => {
           this.#metrics.onPacked(packed.count)
-          this.#driver.feed({ kind: 'packed', ...packed })
+          this.#driver.feed({ kind: 'packed', ...packed, uplink: uplink() })
         },
         capacity: () => this.#driver.capacity,
         blockDueAtMs: () => blockDueAtMs(this.#chain.replica),

@@ -90,3 +90,19 @@ test('a held back frame is delivered by its own timer', async () => {
   clearInterval(alive)
   assert(performance.now() - startedMs >= 30)
 })
+
+test('links that share their bandwidth wait for each other, and only that wait is a backlog', () => {
+  const other = { shard: 0, validator: 2 }
+  const backlogWith = (fields: Partial<LinkRule>): number => {
+    const world = new ShaperUnderTest()
+    world.shaper.set([world.rule({ bytesPerSecond: 1_000, forMs: 9_000, ...fields })])
+    world.send(1, 2_000, 'data')
+    const frame = { purpose: 'data', bytes: 10, deliver: () => {} } as const
+    world.shaper.shape({ direction: 'outbound', peer: other, ...frame })
+    assert.equal(world.shaper.backlogBytesTo(PEER), 2_000)
+    return world.shaper.backlogBytesTo(other)
+  }
+  assert.equal(backlogWith({ isShared: true }), 10)
+  assert.equal(backlogWith({}), 0)
+  assert.equal(backlogWith({ latencyMs: 500 }), 0)
+})

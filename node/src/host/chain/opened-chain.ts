@@ -8,6 +8,7 @@ import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol
 import { balanceOf, committeesOf, GENESIS_EPOCH } from '../../config/genesis.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
+import { erasureCoder } from '../crypto/erasure-coder.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 import { freeBytesOf } from '../log/disk-capacity.ts'
 import { asLogError } from '../log/disk-error.ts'
@@ -134,6 +135,7 @@ function replicaOptionsOf(
     timing: genesis.protocol,
     epochLimits: genesis.protocol,
     crypto: withProvenKeys(createCrypto(keys), provenKeys),
+    coder: erasureCoder,
   }
 }
 

@@ -71,6 +71,7 @@ const consensus = {
         'fetchState',
         'state',
         'partial',
+        'chunk',
         'foreignImport',
         'undecodable',
       ],
@@ -150,6 +151,12 @@ const batches = {
     name: 'shardnet_batches_received_total',
     help: 'Batches of other authors, by the verdict on their bytes.',
     labels: { verdict: ['valid', 'badBody', 'badForm', 'badSignature'] },
+  },
+  batchesCoded: {
+    kind: 'counter',
+    name: 'shardnet_batches_coded_total',
+    help: 'Batches in chunks: own ones sent, and those of others decoded or given up.',
+    labels: { outcome: ['sent', 'decoded', 'abandoned'] },
   },
   batchTransactions: {
     kind: 'histogram',

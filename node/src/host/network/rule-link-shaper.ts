@@ -11,7 +11,7 @@ import {
 } from './link-decision.ts'
 import type { LinkDirection, LinkShaper, LinkVerdict, ShapedFrame } from './link-shaper.ts'
 import { purposeRules, type Purpose } from './purpose.ts'
-import { seatName } from './seat.ts'
+import { type Seat, seatName } from './seat.ts'
 
 /** All links together hold back no more than this. */
 const WAITING_BYTES_MAX = 134_217_728
@@ -45,6 +45,8 @@ interface TimedRule {
 
 interface Link {
   readonly condition: LinkCondition | null
+  /** Its frames wait for those of all such links of its direction. */
+  readonly isShared: boolean
   readonly line: DelayLine
   memory: LinkMemory
   readonly waitingBytes: Record<Purpose, number>
@@ -61,6 +63,7 @@ export class RuleLinkShaper implements LinkShaper {
   readonly #links = new Map<string, Link>()
   readonly #dropped = { outbound: 0, inbound: 0 }
   readonly #delayed = { outbound: 0, inbound: 0 }
+  #sharedBusyUntilMs = { outbound: -Infinity, inbound: -Infinity }
   #rules: readonly TimedRule[] = []
   #waitingBytes = 0
   #timer: NodeJS.Timeout | null = null
@@ -78,6 +81,13 @@ export class RuleLinkShaper implements LinkShaper {
   get rules(): readonly LinkRule[] {
     this.#expire()
     return this.#rules.map(({ rule }) => rule)
+  }
+
+  /** Bytes held back for a peer while its link is used up; latency alone is no backlog. */
+  backlogBytesTo(peer: Seat): number {
+    const link = this.#links.get(`outbound ${seatName(peer)}`)
+    if (link === undefined || link.memory.busyUntilMs <= this.#ports.nowMs()) return 0
+    return Object.values(link.waitingBytes).reduce((sum, bytes) => sum + bytes)
   }
 
   /** Puts these rules in the place of all others. Those whose end has passed are left out. */
@@ -101,7 +111,10 @@ export class RuleLinkShaper implements LinkShaper {
     const { direction, purpose, bytes } = frame
     const { nowMs, draw } = this.#ports
     const ownCapacity = purposeRules[purpose].queueBytesMax - link.waitingBytes[purpose]
-    const { verdict, releaseMs, memory } = decideFrame(condition, link.memory, {
+    const { busyUntilMs: ownMs } = link.memory
+    const busyUntilMs = link.isShared ? this.#sharedBusyUntilMs[direction] : ownMs
+    const before = { ...link.memory, busyUntilMs }
+    const { verdict, releaseMs, memory } = decideFrame(condition, before, {
       purpose,
       bytes,
       nowMs: nowMs(),
@@ -110,6 +123,7 @@ export class RuleLinkShaper implements LinkShaper {
       jitterDraw: draw(),
     })
     link.memory = memory
+    if (link.isShared) this.#sharedBusyUntilMs[direction] = memory.busyUntilMs
     if (verdict === 'drop') this.#dropped[direction]++
     if (verdict === 'later') {
       this.#delayed[direction]++
@@ -132,12 +146,11 @@ export class RuleLinkShaper implements LinkShaper {
     const name = `${direction} ${seatName(peer)}`
     const known = this.#links.get(name)
     if (known !== undefined) return known
+    const rules = this.#rules.map(({ rule }) => rule)
+    const shared = rules.filter(({ isShared }) => isShared === true)
     const link = {
-      condition: conditionOf(
-        this.#rules.map(({ rule }) => rule),
-        direction,
-        peer,
-      ),
+      condition: conditionOf(rules, direction, peer),
+      isShared: conditionOf(shared, direction, peer) !== null,
       line: new DelayLine(this.#ports.nowMs),
       memory: FRESH_LINK,
       waitingBytes: { consensus: 0, data: 0, sync: 0, crossshard: 0 },
@@ -149,6 +162,7 @@ export class RuleLinkShaper implements LinkShaper {
   #changed(): void {
     const links = [...this.#links.values()]
     this.#links.clear()
+    this.#sharedBusyUntilMs = { outbound: -Infinity, inbound: -Infinity }
     for (const { line } of links) line.flush()
     this.#planExpiry()
   }

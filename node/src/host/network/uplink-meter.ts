@@ -1,0 +1,45 @@
+import type { Uplink } from '@shardnet/protocol/consensus'
+
+/** A shorter wait may be the receivers' or our own thread's, and is not worth a second hop. */
+const BUSY_MS_MIN = 200
+/** Chunks may never make a queue wait: after so long a whole batch measures the uplink anew. */
+const VALID_MS = 30_000
+
+/** The outbound queues at one moment. */
+export interface QueueSample {
+  readonly nowMs: number
+  /** Bytes that have left all queues since the start. */
+  readonly sentBytes: number
+  /** What waits for each connected member of the committee. */
+  readonly waitingBytes: readonly number[]
+}
+
+/**
+ * Estimates the uplink from how fast the queues drain while most of them wait. Queues of a minority
+ * say nothing of it: f members may be slow, or refuse to read.
+ */
+export class UplinkMeter {
+  /** The first sample of the current wait. */
+  #first: QueueSample | null = null
+  #measured: { readonly bytesPerMs: number; readonly atMs: number } | null = null
+
+  get isBusy(): boolean {
+    return this.#first !== null
+  }
+
+  /** Takes a sample; returns null unless the uplink was a limit of late. */
+  take(sample: QueueSample): Uplink | null {
+    const { nowMs, sentBytes, waitingBytes } = sample
+    const first = this.#first
+    if (first !== null && nowMs - first.nowMs >= BUSY_MS_MIN) {
+      const bytesPerMs = Math.max(1, (sentBytes - first.sentBytes) / (nowMs - first.nowMs))
+      this.#measured = { bytesPerMs, atMs: nowMs }
+    }
+    const median = waitingBytes.toSorted((a, b) => b - a)[waitingBytes.length >> 1] ?? 0
+    if (median === 0) this.#first = null
+    // A long wait is measured in parts, so that the estimate follows a change.
+    else if (first === null || nowMs - first.nowMs > VALID_MS) this.#first = sample
+    if (this.#measured === null || nowMs - this.#measured.atMs > VALID_MS) return null
+    return { bytesPerMs: this.#measured.bytesPerMs, backlogBytes: median * waitingBytes.length }
+  }
+}

@@ -1,0 +1,43 @@
+import { performance } from 'node:perf_hooks'
+import { CODED_SIZE_MIN, type Uplink } from '@shardnet/protocol/consensus'
+import type { PeerNetwork } from './peer-network.ts'
+import { PURPOSES } from './purpose.ts'
+import type { RuleLinkShaper } from './rule-link-shaper.ts'
+import { UplinkMeter } from './uplink-meter.ts'
+
+const SAMPLE_MS = 50
+/** A packed batch leaves when it is on disk: sampling waits so long for that. */
+const SAMPLES_AFTER_BATCH = 20
+
+/**
+ * Returns what is called for each own batch: it answers with the uplink as it is known, and samples
+ * the queues until that batch has left. A committee that never codes samples nothing.
+ */
+export function watchUplink(
+  network: PeerNetwork,
+  shaper: RuleLinkShaper,
+  { shard, size }: { readonly shard: number; readonly size: number },
+): () => Uplink | null {
+  if (size < CODED_SIZE_MIN) return () => null
+  const meter = new UplinkMeter()
+  let samplesLeft = 0
+  const sample = (): Uplink | null =>
+    meter.take({
+      nowMs: performance.now(),
+      sentBytes: PURPOSES.reduce((sum, purpose) => sum + network.traffic[purpose].bytesSent, 0),
+      waitingBytes: network
+        .peers()
+        .filter((peer) => peer.shard === shard && peer.isConnected)
+        .map((peer) => peer.queuedBytes + shaper.backlogBytesTo(peer)),
+    })
+  const sampleAgain = (): void => {
+    sample()
+    samplesLeft = Math.max(samplesLeft - 1, meter.isBusy ? 1 : 0)
+    if (samplesLeft > 0) setTimeout(sampleAgain, SAMPLE_MS).unref()
+  }
+  return () => {
+    if (samplesLeft === 0) setTimeout(sampleAgain, SAMPLE_MS).unref()
+    samplesLeft = SAMPLES_AFTER_BATCH
+    return sample()
+  }
+}
