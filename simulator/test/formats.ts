@@ -26,7 +26,7 @@ import {
   type PeerMessage,
 } from '@shardnet/protocol/wire'
 import { createWorld } from '../src/adversary/lying-world.ts'
-import { drawWorldPlan } from '../src/world/world-plan.ts'
+import { drawWorldPlan, SLOW_UPLINK } from '../src/world/world-plan.ts'
 import { drawTransactions, rewritten } from './transactions.ts'
 
 /**
@@ -41,7 +41,7 @@ interface Format {
 
 /** Enough of each kind to splice, few enough to stay in the processor's cache. */
 const PER_KIND = 40
-const MESSAGE_KINDS = 22
+const MESSAGE_KINDS = 23
 const EVENT_PARTS = ['batches', 'credits', 'reads', 'decisions']
 const SEEDS_MAX = 300
 
@@ -111,7 +111,8 @@ function heard(): { messages: PeerMessage[]; events: Uint8Array[] } {
     assert.ok(seed <= SEEDS_MAX, [...messages.keys(), ...events.keys()].join())
     const plan = drawWorldPlan(seed, { kind: 'liveness', shards: 2, size: 4, heightsAim: 30 })
     const liars = seed % 2 === 0 ? 'twins' : 'none'
-    const world = createWorld({ ...plan, liars, hasTree: seed === 1 })
+    const coded = seed === 3 && { shards: 1, size: 8, uplink: SLOW_UPLINK }
+    const world = createWorld({ ...plan, liars, hasTree: seed === 1, ...coded })
     const send = world.send.bind(world)
     world.send = (from, to, frame) => {
       const decoded = frame.decode()

@@ -31,6 +31,7 @@ import { Crowd } from './crowd.ts'
 import { falseAnswerTo, withWrongMark, withWrongPiece } from './epoch-lies.ts'
 import { drawFlood, drawOfEpochs } from './flood.ts'
 import { passedOn } from './lying-forwarder.ts'
+import { Miscoder } from './miscoder.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
 import { Spoiler, type BatchMessage } from './spoiler.ts'
 import { onUncertifiedParent } from './uncertified-parent.ts'
@@ -53,6 +54,7 @@ const OFTEN: ReadonlySet<PeerMessage['kind']> = new Set([
   'certificate',
   'batch',
   'batchAck',
+  'chunk',
 ])
 
 /** How often a forger does what, with each message that it sends. */
@@ -99,6 +101,7 @@ export class Forger implements Actor {
   readonly #elsewhere: Elsewhere
   readonly #spoiler: Spoiler
   readonly #crowd: Crowd
+  readonly #miscoder: Miscoder
   #isCrowding = false
   readonly #heard = new Map<PeerMessage['kind'], PeerMessage[]>()
   /** Which field of a kind is next, so that all have their turn. */
@@ -127,6 +130,7 @@ export class Forger implements Actor {
     this.#elsewhere = new Elsewhere(world.genesis, seat)
     this.#spoiler = new Spoiler(seat, world)
     this.#crowd = new Crowd(seat, world)
+    this.#miscoder = new Miscoder(seat, world)
     const send = (to: Seat, frame: Frame): void => this.#send(to, frame)
     this.#machine = new Machine(seat, world, { send, watch: UNWATCHED })
     this.#machine.initialise()
@@ -156,6 +160,7 @@ export class Forger implements Actor {
   #hear(from: Seat, message: PeerMessage): void {
     const answer = this.#habits.isSpoiler ? falseAnswerTo(message) : null
     if (answer !== null) this.#lie(from, `false ${answer.kind}`, answer)
+    this.#miscoder.hear(message, this.#machine.process)
     const heard = this.#heard.get(message.kind) ?? []
     this.#heard.set(message.kind, heard)
     if (heard.length < HEARD_MAX) heard.push(message)
@@ -191,7 +196,8 @@ export class Forger implements Actor {
     }
     const piece = this.#habits.isSpoiler ? withWrongPiece(asked, random) : null
     if (piece !== null) return this.#lie(to, 'wrong piece', piece)
-    const message = this.#isCrowding ? this.#crowd.overfull(asked) : this.#misbuilt(asked)
+    const said = this.#miscoder.lieTo(to, asked, this.#machine.process?.replica) ?? asked
+    const message = this.#isCrowding ? this.#crowd.overfull(said) : this.#misbuilt(said)
     this.#say(to, message, message === asked ? frame : this.#frameOf(encodePeerMessage(message)))
   }
 

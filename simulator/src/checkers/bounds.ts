@@ -47,6 +47,7 @@ function sizesOf(replica: Replica): readonly (readonly [string, number, number])
     ['views of proposals', replica.tree.ofView.size, views],
     ['blocks', replica.blocks.size, BLOCKS_KEPT + BLOCKS_PER_ANSWER + openBlocks + views],
     ['batches', replica.batches.size, ownBatches * (2 + openBlocks + openViews)],
+    ['batches in chunks', replica.chunks.size, ownBatches * (1 + openBlocks)],
     ['bundles', replica.imports.size, bundles],
     ['announced batches of one author', replica.batchAcks.mostOfMember, ANNOUNCED_PER_MEMBER],
     ['wants', replica.fetches.size, WANTS_MAX],

@@ -1,3 +1,4 @@
+import { hash as hashOf } from 'node:crypto'
 import { must, type Hash } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
@@ -133,7 +134,7 @@ export class LogOrder {
   #take(machine: Machine, shelf: Shelf, record: LogRecord): void {
     switch (record.kind) {
       case 'batch':
-        return this.#takeBatch(machine, shelf, record.signed.header)
+        return this.#takeBatch(machine, shelf, record.signed.header, record.body)
       case 'import':
         return this.#takeImport(machine, shelf, importDigestOf(record.bundle))
       case 'proposal':
@@ -161,7 +162,10 @@ export class LogOrder {
     })
   }
 
-  #takeBatch(machine: Machine, shelf: Shelf, header: BatchHeader): void {
+  #takeBatch(machine: Machine, shelf: Shelf, header: BatchHeader, body: Uint8Array): void {
+    this.#verdict.check(hashOf('sha256', body, 'hex') === header.bodyHash, 'I4 log', () => {
+      return `${machine.name} writes down a wrong body of batch ${header.author}/${header.sequence}`
+    })
     this.#mustBeOfEpoch(machine, shelf, header)
     shelf.names.add(batchDigestOf(header))
     if (shelf.isBorn && header.author === machine.seat.validator) shelf.ownBatches.push(header)

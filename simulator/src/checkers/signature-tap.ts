@@ -94,11 +94,12 @@ export class SignatureTap {
         for (const certificate of message.certificates) this.#show(seat, certificate)
         return
       case 'batch':
-        if (message.signed.header.author === seat.validator) {
-          const { header } = message.signed
+      case 'chunk': {
+        const { header } = message.kind === 'batch' ? message.signed : message.chunk.signed
+        if (header.author === seat.validator)
           this.#say(seat, 'batch', header.sequence, batchDigestOf(header))
-        }
         return
+      }
       case 'link':
         return this.#show({ ...seat, epoch: message.link.header.epoch }, message.link.certificate)
       case 'fetchLink':

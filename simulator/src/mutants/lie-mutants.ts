@@ -1,3 +1,4 @@
+import { SLOW_UPLINK } from '../world/world-plan.ts'
 import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
 /** Only one drawn world in nine has forgers. */
@@ -65,6 +66,14 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   {
     name: 'a range of blocks checked in one step',
     edits: { 'range-in-one-step': '' },
+  },
+  {
+    name: 'chunk trusted by root and not by body hash',
+    changes: { ...FORGERS, size: 8, uplink: SLOW_UPLINK },
+    edits: {
+      'trusted-root':
+        "$&; replica.batches.get(digest)?.startLogging(); replica.log({ kind: 'batch', signed, body }, { kind: 'batch', digest })",
+    },
   },
   {
     name: 'one bound for the batches of all authors',

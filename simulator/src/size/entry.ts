@@ -1,6 +1,11 @@
 import { hash } from 'node:crypto'
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import { type Input, ownBatchCapacity, type Replica } from '@shardnet/protocol/consensus'
+import {
+  type Input,
+  ownBatchCapacity,
+  type Replica,
+  type Uplink,
+} from '@shardnet/protocol/consensus'
 import type { EventQueue } from '@shardnet/protocol/memory'
 import { type Hash, must, Random } from '@shardnet/protocol/primitives'
 import {
@@ -31,6 +36,7 @@ interface EntryHost {
   /** Checks so many signatures of clients; returns when that is done. */
   check(count: number): number
   feed(input: Input, costMs: number): void
+  readUplink(): Uplink | null
 }
 
 /**
@@ -135,7 +141,8 @@ export class Entry {
     this.#underWay++
     queue.at(this.#host.check(count) - queue.nowMs, () => {
       this.#checking--
-      this.#host.feed({ kind: 'packed', body, bodyHash, count }, count * COSTS.admitTransactionMs)
+      const packed = { body, bodyHash, count, uplink: this.#host.readUplink() }
+      this.#host.feed({ kind: 'packed', ...packed }, count * COSTS.admitTransactionMs)
     })
   }
 

@@ -8,6 +8,7 @@ import {
   Recovery,
   type Replica,
   step,
+  type Uplink,
 } from '@shardnet/protocol/consensus'
 import type { EventQueue } from '@shardnet/protocol/memory'
 import { must } from '@shardnet/protocol/primitives'
@@ -17,6 +18,7 @@ import {
   type LogRecord,
   type PeerMessage,
 } from '@shardnet/protocol/wire'
+import { createChargedCoder } from '../world/charged-coder.ts'
 import type { ChargedCrypto } from '../world/charged-crypto.ts'
 import type { Seat } from '../world/seat.ts'
 import { COSTS, EVENT_FACTOR } from './costs.ts'
@@ -96,6 +98,7 @@ export class Member {
       timing: plan.timing,
       epochLimits: { epochBlocks: 0, epochBytes: DEFAULT_PROTOCOL.epochBytes },
       crypto: this.#crypto,
+      coder: createChargedCoder(this.#crypto),
       isLean: true,
     }
     const recovery = new Recovery(options, [])
@@ -156,6 +159,13 @@ export class Member {
     trace.mix(Math.floor(nowMs * 1_000) + this.#self + effects.length)
     this.#compute(costMs + EVENT_FACTOR * (COSTS.stepMs + this.#crypto.takeChargedMs()))
     for (const effect of effects) this.#run(effect)
+  }
+
+  /** What a real host has to measure first. */
+  readUplink(): Uplink | null {
+    const bytesPerMs = this.#context.plan.uplinkMbit * 125
+    const backlogMs = Math.max(0, this.uplink.freeAtMs - this.#threadNowMs)
+    return { bytesPerMs, backlogBytes: backlogMs * bytesPerMs }
   }
 
   /** Checks so many signatures of clients; returns when that is done. */

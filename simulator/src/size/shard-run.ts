@@ -72,6 +72,10 @@ export class ShardRun implements ShardContext {
     for (const member of this.#members) member.start()
   }
 
+  get members(): readonly Member[] {
+    return this.#members
+  }
+
   deliver(to: number, parcel: Parcel, sentMs: number): void {
     const arrivesAtMs = sentMs + this.#links.delayMsOf(parcel.input.from, to)
     if (this.#queue === null) return this.#links.add(to, parcel, arrivesAtMs)

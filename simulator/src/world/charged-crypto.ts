@@ -30,6 +30,11 @@ export class ChargedCrypto implements CryptoPort {
     return chargedMs
   }
 
+  /** Other work of the same step. */
+  charge(costMs: number): void {
+    this.#chargedMs += costMs
+  }
+
   signVote(preimage: Uint8Array): Uint8Array {
     this.#chargedMs += SIGN_VOTE_MS
     return this.#port.signVote(preimage)

@@ -48,6 +48,10 @@ function describeFields(message: PeerMessage): string {
       const { author, sequence } = message.signed.header
       return `batch ${author}/${sequence} ${short(batchDigestOf(message.signed.header))}`
     }
+    case 'chunk': {
+      const { header } = message.chunk.signed
+      return `chunk of batch ${header.author}/${header.sequence} ${short(batchDigestOf(header))}`
+    }
     case 'batchAck':
       return `batchAck ${message.author}/${message.sequence} ${short(message.digest)}`
     case 'acks':

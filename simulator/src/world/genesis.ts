@@ -90,6 +90,7 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
     timing,
     epochLimits: plan.epochs,
     ...(plan.hasTree === undefined ? {} : { hasTree: plan.hasTree }),
+    hasTinyChunks: plan.uplink !== undefined,
     crypto: mustFind(crypto[shard]?.[validator]),
   })
   const forms = committees.map((_, shard) => formRulesOf(networkId, shard, shards))

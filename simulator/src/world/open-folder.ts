@@ -11,6 +11,7 @@ import {
   type EpochStart,
   type LogRecord,
 } from '@shardnet/protocol/wire'
+import { createChargedCoder } from './charged-coder.ts'
 import { ChargedCrypto } from './charged-crypto.ts'
 import { NEW_SEGMENT, type Disk } from './disk.ts'
 import { MachineLog } from './machine-log.ts'
@@ -42,7 +43,7 @@ interface OpenedState {
 export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) => void): void {
   const options = machine.world.genesis.replicaOptionsOf(machine.seat)
   const crypto = new ChargedCrypto(options.crypto)
-  const recovery = new Recovery({ ...options, crypto }, [])
+  const recovery = new Recovery({ ...options, crypto, coder: createChargedCoder(crypto) }, [])
   const { log, index, read, take } = replayLog(machine, recovery)
   if (log === null || machine.edge('recovery done')) return
   const context = contextOf(machine)

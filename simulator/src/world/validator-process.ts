@@ -88,7 +88,7 @@ export class ValidatorProcess {
     this.api = new ClientApi(
       {
         capacity: () => (this.#join === null ? ownBatchCapacity(this.replica) : 0),
-        pack: (input) => this.feed(input),
+        pack: (input) => this.feed({ ...input, uplink: plan.uplink ?? null }),
         acknowledged: (transfers) => machine.ports.watch.onAcknowledged(machine, transfers),
       },
       plan.batchBytesMax,
@@ -242,6 +242,8 @@ export class ValidatorProcess {
       case 'halt':
         return machine.stop({ kind: 'halt', reason: effect.reason })
       case 'note':
+        if (effect.note.kind === 'coded') machine.world.counts.add(`chunks: ${effect.note.outcome}`)
+        return
       case 'prepared':
         return
     }

@@ -1,4 +1,4 @@
-import type { Timing } from '@shardnet/protocol/consensus'
+import { CODED_SIZE_MIN, type Timing, type Uplink } from '@shardnet/protocol/consensus'
 import { drawFaultPlan, type FaultPlan, type RunKind } from '../faults/fault-plan.ts'
 import { drawDealPlan, type DealPlan } from './deal-plan.ts'
 import { drawEpochPlan, type EpochPlan } from './epoch-plan.ts'
@@ -22,6 +22,8 @@ export interface WorldPlan {
   readonly hasTree?: boolean
   /** Bundles travel by the XOR tables. */
   readonly isForwarding?: boolean
+  /** What hosts report of their uplinks; with it, bodies may be coded however short they are. */
+  readonly uplink?: Uplink
   readonly timing: Timing
   readonly epochs: EpochPlan
   readonly accountsPerShard: number
@@ -97,12 +99,19 @@ export interface PlanChanges {
   readonly size?: number
   readonly hasTree?: boolean
   readonly isForwarding?: boolean
+  readonly uplink?: Uplink
   readonly heightsAim?: number
   readonly accountsPerShard?: number
   readonly isDecodingApart?: boolean
   readonly isCryptoReal?: boolean
 }
 
+/** So slow that an author codes unless too many others are as busy. */
+export const SLOW_UPLINK: Uplink = { bytesPerMs: 1, backlogBytes: 0 }
+
+const CODED_SHARE = 0.5
+/** A batch in chunks is a message from each member to each. */
+const CODED_SIZE_MAX = 20
 const LIARS_ONE_IN = 6
 const SILENT_SHARE = 0.25
 const FROZEN_SHARE = 0.5
@@ -188,10 +197,14 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     executeMs: random.pick([0.1, 1, 20]),
   }
   const outboxWindow = drawn.deals.outboxWindow ?? drawn.outboxWindow
-  const plan = { ...drawn, outboxWindow, ...largeShapeOf(seed, changes), ...changes }
-  const mayForward = changes.shards === undefined && plan.shards >= 3
+  const shaped = { ...drawn, outboxWindow, ...largeShapeOf(seed, changes) }
+  const mayCode =
+    changes.size === undefined && shaped.size >= CODED_SIZE_MIN && shaped.size <= CODED_SIZE_MAX
+  const isCoded = mayCode && new Random(seed, 'uplinks').chance(CODED_SHARE)
+  const mayForward = changes.shards === undefined && shaped.shards >= 3
   const isForwarding = mayForward && new Random(seed, 'routing').chance(FORWARDING_SHARE)
-  return isForwarding ? { isForwarding, ...plan } : plan
+  const uplink = isCoded && { uplink: SLOW_UPLINK }
+  return { ...shaped, ...uplink, ...(isForwarding && { isForwarding }), ...changes }
 }
 
 function largeShapeOf(seed: number, { shards, size }: PlanChanges): Partial<WorldPlan> {
