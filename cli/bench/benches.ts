@@ -1,4 +1,5 @@
 import { measureAnalysis } from './analysis-bench.ts'
+import { measureChunks, measureCoding } from './coding-bench.ts'
 import type { BenchContext } from './context.ts'
 import { measureDeals } from './deals-bench.ts'
 import type { Figures } from './figures.ts'
@@ -40,6 +41,8 @@ export type BenchName =
   | 'memory'
   | 'profile'
   | 'outage'
+  | 'coding'
+  | 'chunks'
   | 'deals'
   | 'epoch-ends'
   | 'epoch-cost'
@@ -85,6 +88,18 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     text: 'a shard with one of four validators dead, beside the same with all',
     needs: [],
     measure: measureOutage,
+  },
+  coding: {
+    text: 'the erasure kernel; only by name',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureCoding,
+  },
+  chunks: {
+    text: 'a batch to 16 validators at 20 Mbit/s, whole and in chunks; only by name, a minute',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureChunks,
   },
   deals: {
     text: 'deals beside transfers on two shards; only by name, five minutes',

@@ -246,6 +246,20 @@ export const figureDefinitions = {
     text: 'Requests and answers of a join of 10,000 accounts in epoch 1,000.',
   },
   joinEpoch1000Ms: { unit: 'CPU ms', text: 'That join, the fastest of three.' },
+  chunkEncodeMs: { unit: 'CPU ms', text: 'Coding 512 KiB as 43 + 21 chunks.' },
+  chunkDecodeMs: { unit: 'CPU ms', text: 'Getting 21 lost data chunks of these back.' },
+  chunkEncodeSpeedUp: {
+    unit: 'ratio',
+    text: 'Time of the npm package in SHARDNET_OTHER_CODER over that of the kernel, coding.',
+    atLeast: 5,
+  },
+  chunkDecodeSpeedUp: { unit: 'ratio', text: 'The same, decoding.', atLeast: 5 },
+  spreadWholeMs: {
+    unit: 'ms',
+    text: 'Until 512 KiB are in the logs of 16 validators with uplinks of 20 Mbit/s and 50 ms.',
+  },
+  spreadCodedMs: { unit: 'ms', text: 'The same in chunks.' },
+  spreadSpeedUp: { unit: 'ratio', text: 'Whole over chunks.', atLeast: 2 },
   largeStartSeconds: {
     unit: 'CPU s',
     text: 'One validator of 112 shards of 370, from the start of its process until it listens.',

@@ -1,5 +1,6 @@
 /** The benches of the validator's parts, for `npm run bench`. */
 export { refuseMemoryFileSystem } from '../src/host/log/file-system-kind.ts'
+export { measureCodingCosts } from './coding-costs.ts'
 export { measureExecutionRates, type ExecutionRate } from './execution-rates.ts'
 export { measureFirstContacts } from './first-contacts.ts'
 export { saveLargeNetwork } from './large-network.ts'
