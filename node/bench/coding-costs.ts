@@ -8,17 +8,17 @@ const DATA = 43
 const PARITY = 21
 const CHUNK_BYTES = Math.ceil(524_288 / DATA)
 const WARM_UP_ROUNDS = 5
-const ROUNDS = 15
+const ROUNDS = 25
 /** The fastest that npm had; it is no dependency. */
 const OTHER_PACKAGE = '@digitaldefiance/reed-solomon-erasure.wasm'
 
-/** Processor time for 512 KiB in 43 + 21 chunks, copies included; decoding misses 21 data chunks. */
+/** Processor time for 512 KiB in 43 + 21 chunks, with copies; decoding misses 21 data chunks. */
 export interface CodingCost {
   readonly encodeMs: number
   readonly decodeMs: number
 }
 
-/** Both return something true when they worked. */
+/** Both return whether they worked. */
 interface Contender {
   encode(): boolean
   decode(): boolean
@@ -30,7 +30,8 @@ interface OtherCoder {
 }
 
 /**
- * Medians of the kernel and, if `otherFolder` has it installed, of the other package, by turns.
+ * The kernel and, if `otherFolder` has it installed, the other package, by turns. The best round of
+ * each counts: other processes on the same core make rounds differ by a factor of two.
  * @throws Error when the folder does not have the package.
  */
 export function measureCodingCosts(otherFolder?: string): readonly CodingCost[] {
@@ -43,9 +44,8 @@ export function measureCodingCosts(otherFolder?: string): readonly CodingCost[] 
     })),
   ).slice(WARM_UP_ROUNDS)
   return contenders.map((_, at) => {
-    const medianOf = (key: keyof CodingCost) =>
-      rounds.map((round) => round[at]?.[key] ?? 0).sort((a, b) => a - b)[ROUNDS >> 1] ?? 0
-    return { encodeMs: medianOf('encodeMs'), decodeMs: medianOf('decodeMs') }
+    const leastOf = (key: keyof CodingCost) => Math.min(...rounds.map((one) => one[at]?.[key] ?? 0))
+    return { encodeMs: leastOf('encodeMs'), decodeMs: leastOf('decodeMs') }
   })
 }
 
