@@ -73,7 +73,23 @@ export const pulumiTools: ToolSet = {
   data: {},
 }
 
-export const toolSets: readonly ToolSet[] = [kubernetesTools, prometheusTools, pulumiTools]
+/** The node that `npm run bench -- peers` runs beside ours. No suite needs it. */
+const cometbftTools: ToolSet = {
+  name: 'cometbft',
+  module: join(import.meta.dirname, '..', 'cometbft'),
+  packages: ['tool'],
+  tags: [],
+  versionOf: null,
+  links: {},
+  data: {},
+}
+
+export const toolSets: readonly ToolSet[] = [
+  kubernetesTools,
+  prometheusTools,
+  pulumiTools,
+  cometbftTools,
+]
 
 /**
  * What the linker writes into programs of Kubernetes 1.X: charts and clients decide by the version
