@@ -48,6 +48,8 @@ export interface LoadOptions extends RunOptions {
 export interface SaturationOptions extends RunOptions {
   /** Signed before the timed part begins. */
   readonly transactions: number
+  /** As many are kept signed while the run goes on, so that it lasts `forMsMax` at any rate. */
+  readonly signsMore?: boolean
   readonly inFlightMax: number
   readonly warmUpMs: number
   /** The timed part ends when all have left, or after this. */
@@ -81,20 +83,17 @@ export async function runSaturation(options: SaturationOptions): Promise<LoadRes
       `${transactions} transactions do not fit the accounts, which hold ${holds}`,
     )
   }
+  const totalCount = options.signsMore === true ? Number.POSITIVE_INFINITY : transactions
   return runWith(options, {
     mode: 'saturation',
     arrivals: { process: 'constant', schedule: [] },
     warmUpMs: options.warmUpMs,
     endMs: forMsMax,
     inFlightMax: inFlightLimit(network, options.inFlightMax),
-    limits: {
-      aheadCount: transactions,
-      aheadBytes: Number.POSITIVE_INFINITY,
-      totalCount: transactions,
-    },
+    limits: { aheadCount: transactions, aheadBytes: Number.POSITIVE_INFINITY, totalCount },
     readyCount: transactions,
     workers: availableParallelism(),
-    pace: saturationPace(transactions, forMsMax),
+    pace: saturationPace(totalCount, forMsMax),
     drafts: {},
     onSigned: () => options.onSigned?.(transactions),
   })

@@ -252,6 +252,34 @@ test('saturation keeps the asked number in flight and counts everything', async 
   everyNonceOnceAndInItsWindow(testnet)
 })
 
+test('saturation that signs more goes on past what was signed before', async (t) => {
+  const testnet = await fakeTestnet(t)
+  const enough = new AbortController()
+  const result = await runSaturation({
+    network: testnet.network,
+    targets: testnet.targets,
+    workload: {
+      profile: 'payments',
+      crossShard: 0,
+      accounts: 'uniform',
+      payloadBytes: 0,
+      fee: 1,
+      validityHeights: 1_000,
+      seed: 4,
+    },
+    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    signal: enough.signal,
+    transactions: 200,
+    signsMore: true,
+    inFlightMax: 200,
+    warmUpMs: 0,
+    forMsMax: 600_000,
+    onProgress: ({ committed }) => (committed > 600 ? enough.abort() : undefined),
+  })
+  assert.ok(result.counts.committed > 600)
+  everyNonceOnceAndInItsWindow(testnet)
+})
+
 /** Does something once when the run's own clock has passed a time. */
 function at(elapsedMs: number, act: () => void): (progress: LoadProgress) => void {
   let isDone = false
