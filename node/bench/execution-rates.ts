@@ -46,6 +46,11 @@ interface Account {
   readonly address: Uint8Array
 }
 
+/** The same as `measureExecutionRates` for one setting: 10,000 accounts, no remote payee. */
+export function measureExecutionRate(transactionsPerBlock: number): ExecutionRate {
+  return measure({ shards: 4, accounts: 10_000, transactionsPerBlock, remoteShare: 0 }, 80)
+}
+
 /** Measures executing simple transfers between random accounts, `blocks` blocks per setting. */
 export function measureExecutionRates(blocks = 80): ExecutionRate[] {
   return SETTINGS.map((setting) => measure(setting, blocks))

@@ -12,6 +12,8 @@ export interface LogRates {
   readonly groups: number
   readonly groupsPerSecond: number
   readonly mebibytesPerSecond: number
+  /** Processor time of all threads while it appends. */
+  readonly cpuMicrosecondsPerKilobyte: number
   /** From the call of `append` to durable. */
   readonly appendMs: Percentiles
   /** Of the fdatasync alone. */
@@ -40,7 +42,9 @@ export async function measureLogRates(directory: string): Promise<LogRates> {
   const { name } = await refuseMemoryFileSystem(directory)
   const folder = await mkdtemp(join(directory, 'log-rates-'))
   try {
+    const cpuBefore = process.cpuUsage()
     const written = await measureAppends(folder)
+    const { user, system } = process.cpuUsage(cpuBefore)
     const recoverySeconds = await measureRecovery(folder)
     const { appendMs, syncMs, seconds } = written
     const mebibytes = (appendMs.length * GROUP_BYTES) / MEBIBYTE
@@ -50,6 +54,7 @@ export async function measureLogRates(directory: string): Promise<LogRates> {
       groups: appendMs.length,
       groupsPerSecond: appendMs.length / seconds,
       mebibytesPerSecond: mebibytes / seconds,
+      cpuMicrosecondsPerKilobyte: (user + system) / ((appendMs.length * GROUP_BYTES) / 1_000),
       appendMs: percentilesOf(appendMs),
       syncMs: percentilesOf(syncMs),
       recoveryMebibytesPerSecond: mebibytes / recoverySeconds,

@@ -36,7 +36,10 @@ interface Setup {
  * Measures between two processes on loopback: authenticated, encrypted, multiplexed, as validators
  * talk.
  */
-export async function measureNetworkRates(megabytes = 100): Promise<NetworkRates> {
+export async function measureNetworkRates(
+  megabytes = 100,
+  frameSizes: readonly number[] = [150, 16_384, 262_144],
+): Promise<NetworkRates> {
   const setup = createSetup()
   const child = fork(fileURLToPath(import.meta.url), [RECEIVER_ARGUMENT])
   child.send(setup)
@@ -52,7 +55,7 @@ export async function measureNetworkRates(megabytes = 100): Promise<NetworkRates
   }
   await echo()
   const rates: NetworkRate[] = []
-  for (const frameBytes of [150, 16_384, 262_144]) {
+  for (const frameBytes of frameSizes) {
     const bytes = Math.min(megabytes * MEGABYTE, frameBytes * 200_000)
     rates.push(
       await measureRate({ network, child, frameBytes, frames: Math.ceil(bytes / frameBytes) }),
