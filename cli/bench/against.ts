@@ -7,9 +7,10 @@ import { z } from 'zod'
 import { reportOf } from '../src/edge.ts'
 import { exitCode } from '../src/exit-code.ts'
 import { InputError } from '../src/input-error.ts'
+import { type AgainstArguments, parseAgainstArguments } from './against-arguments.ts'
 import { memoryOf } from './process-readings.ts'
 
-const usage = `usage: npm run bench -- --against COMMIT [--repeat N] [--at-once] [--saturation]
+const usage = `usage: npm run bench -- --against COMMIT [--repeat N] [--at-once] [--saturation | --half-load [--rate N]]
 
 Compares the first minute of these sources with that of a commit: both do the same in turns, so that what disturbs the machine for a while
 disturbs both. The commit is cloned into a temporary folder, and installs its packages there. Two minutes and a half for each of N pairs
@@ -20,6 +21,9 @@ per cent on a machine whose speed changes. A minute for each pair.
 
 --saturation compares only cpuMicrosecondsPerTransaction of each side's own \`npm run bench -- saturation\`: in turns, or with --at-once
 at the same time. Two minutes for each pair.
+
+--half-load compares only the median latency of one shard of four, in turns, with both sides at the same rate: half of what the commit
+commits at saturation, which is measured first, or --rate transactions a second. A minute and a half for each pair.
 `
 
 const root = join(import.meta.dirname, '..', '..')
@@ -39,7 +43,10 @@ const Result = z.object({
 
 /** What we read of the JSON of a bench. */
 const Bench = z.object({
-  figures: z.object({ cpuMicrosecondsPerTransaction: z.object({ median: z.number() }) }),
+  figures: z.object({
+    cpuMicrosecondsPerTransaction: z.object({ median: z.number() }),
+    signedCommittedPerSecond: z.object({ median: z.number() }),
+  }),
 })
 
 interface Run {
@@ -119,28 +126,40 @@ async function costOf(clone: string): Promise<number> {
   return (1e9 * resources.cpuSeconds) / (resources.toMs - resources.fromMs) / committedPerSecond
 }
 
-/** The same at saturation, by the bench of that clone. */
+/** The same at saturation. */
 async function saturatedCostOf(clone: string): Promise<number> {
+  return (await saturationOf(clone)).cpuMicrosecondsPerTransaction.median
+}
+
+/** Median latency in milliseconds at a rate. */
+async function latencyOf(clone: string, rate: number): Promise<number> {
+  const words = [...SHARED_TESTNET, '--shards', '1', '--validators', '4', '--rate', String(rate)]
+  return (await start(clone, words)).result.latency.summary?.p50Ms ?? Number.NaN
+}
+
+/** By the bench of that clone. */
+async function saturationOf(clone: string): Promise<z.infer<typeof Bench>['figures']> {
   const out = mkdtempSync(join(tmpdir(), 'shardnet-against-'))
   const file = join(out, 'bench.json')
   const words = [join(clone, 'cli', 'launch.cjs'), 'bench', 'saturation', '--json', file]
   try {
     await promisify(execFile)('node', words, { cwd: clone })
-    const { figures } = Bench.parse(JSON.parse(readFileSync(file, 'utf8')))
-    return figures.cpuMicrosecondsPerTransaction.median
+    return Bench.parse(JSON.parse(readFileSync(file, 'utf8'))).figures
   } finally {
     rmSync(out, { recursive: true })
   }
 }
 
 interface CostComparison {
+  /** What is compared, with its unit. */
+  readonly text: string
   readonly pairsMax: number
   readonly isAtOnce: boolean
   readonly measure: (clone: string) => Promise<number>
 }
 
 async function compareCosts(clone: string, comparison: CostComparison): Promise<void> {
-  const { pairsMax, isAtOnce, measure } = comparison
+  const { text, pairsMax, isAtOnce, measure } = comparison
   const shares: number[] = []
   while (shares.length < pairsMax) {
     // Each side begins every other pair, so that a drift of the machine cancels.
@@ -152,7 +171,7 @@ async function compareCosts(clone: string, comparison: CostComparison): Promise<
     shares.push(ours / theirs)
     const pair = `commit ${theirs.toFixed(0)}, here ${ours.toFixed(0)}`
     const share = `share ${(ours / theirs).toFixed(3)}${meanTextOf(shares)}`
-    process.stdout.write(`µs of processor time a transaction: ${pair}; ${share}\n`)
+    process.stdout.write(`${text}: ${pair}; ${share}\n`)
   }
 }
 
@@ -200,17 +219,27 @@ function tableOf(pairs: readonly (readonly [Turn, Turn])[]): string {
   ].join('\n')
 }
 
+async function compare(clone: string, request: AgainstArguments): Promise<void> {
+  const { pairsMax, isAtOnce, isSaturated, isHalfLoad } = request
+  if (isHalfLoad) {
+    const rate =
+      request.rate ?? Math.round((await saturationOf(clone)).signedCommittedPerSecond.median / 2)
+    const text = `ms of median latency at ${rate} transactions/s (aim: a share of 0.5)`
+    return compareCosts(clone, { text, pairsMax, isAtOnce, measure: (at) => latencyOf(at, rate) })
+  }
+  if (!isAtOnce && !isSaturated) return compareInTurns(clone, pairsMax)
+  const text = 'µs of processor time a transaction'
+  const measure = isSaturated ? saturatedCostOf : costOf
+  return compareCosts(clone, { text, pairsMax, isAtOnce, measure })
+}
+
 async function main(words: readonly string[]): Promise<number> {
-  const [flag, commit = '', repeat = '--repeat', count = '3'] = words.flatMap((word) =>
-    word === '--at-once' || word === '--saturation' ? [] : word.split('='),
-  )
-  if (words.includes('--help') || flag !== '--against') {
+  if (words.includes('--help')) {
     process.stdout.write(usage)
     return exitCode.passed
   }
-  const pairsMax = Number(count)
-  if (repeat !== '--repeat' || !(pairsMax >= 1 && pairsMax <= 100))
-    throw new InputError([`--repeat: expected a whole number from 1 to 100, got ${count}`])
+  const request = parseAgainstArguments(words)
+  const { commit } = request
   const git = (...args: string[]) =>
     execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim()
   let hash = ''
@@ -229,10 +258,7 @@ async function main(words: readonly string[]): Promise<number> {
     git('-C', clone, 'checkout', '--quiet', hash)
     // Packages, bundles and compiled code are made in the first run of each.
     for (const side of [clone, root]) await start(side, ['--duration', '2s'])
-    const [isAtOnce, isSaturated] = [words.includes('--at-once'), words.includes('--saturation')]
-    const measure = isSaturated ? saturatedCostOf : costOf
-    if (isAtOnce || isSaturated) await compareCosts(clone, { pairsMax, isAtOnce, measure })
-    else await compareInTurns(clone, pairsMax)
+    await compare(clone, request)
     return exitCode.passed
   } finally {
     rmSync(clone, { recursive: true, force: true })

@@ -6,6 +6,7 @@ import {
   figureNames,
   type Figures,
 } from './figures.ts'
+import { Tables } from './tables.ts'
 
 /** Version of the bench's JSON; grows when a reader of the older one would misread it. */
 export const BENCH_FORMAT = 1
@@ -34,7 +35,8 @@ export const BenchResult = z.strictObject({
     .describe(
       'By name. A figure is missing when its bench did not run, or the system cannot tell.',
     ),
-  missed: z.array(z.string()).describe('Figures that miss their limit, in words.'),
+  tables: Tables.optional().describe('Rows of all turns; missing in files of earlier versions.'),
+  missed: z.array(z.string()).describe('Figures and pairs that miss their limit, in words.'),
   problems: z
     .array(z.string())
     .describe('Why figures are not to be trusted: empty when everything that must hold held.'),

@@ -13,10 +13,18 @@ import { InputError } from '../src/input-error.ts'
 import { localPlace } from '../src/place.ts'
 import { waitForFirstBlock } from '../src/run/first-block.ts'
 import { loadNetworkOf, targetsOf } from '../src/run/load-network.ts'
+import type { Shape } from './context.ts'
 import { cpuMicrosecondsOf } from './process-readings.ts'
 
 /** Validators of the one shard that is measured. */
 export const VALIDATORS = 4
+
+/** The size of `benchDocument`. */
+export const usualShape: Shape = {
+  shards: 1,
+  validators: VALIDATORS,
+  accounts: defaultTestnet().spec.genesis.accountsPerShard,
+}
 
 /**
  * A testnet of one shard under measurement: real processes on a real disk, brought up as every
@@ -68,19 +76,32 @@ export function withBenchTestnet<Result>(
   )
 }
 
-/** The same for work that ends validators itself. */
+/** @throws {InputError} on another system. */
+export function mustBeLinux(): void {
+  if (process.platform !== 'linux')
+    throw new InputError([
+      'benches that start validators: expected Linux, whose /proc says what processes take; name other benches',
+    ])
+}
+
+/**
+ * Makes the folder below which benches write, and names its file system.
+ * @throws LogError when it lies in memory.
+ */
+export async function benchHome(): Promise<{ place: LocalPlace; fileSystem: string }> {
+  const place = localPlace()
+  await mkdir(place.home, { recursive: true })
+  return { place, fileSystem: (await refuseMemoryFileSystem(place.home)).name }
+}
+
+/** As `withBenchTestnet`, for work that ends validators itself. */
 export async function withMortalTestnet<Result>(
   signal: AbortSignal,
   work: (testnet: BenchTestnet, launched: LaunchedTestnet) => Promise<Result>,
   document = benchDocument(),
 ): Promise<Result> {
-  if (process.platform !== 'linux')
-    throw new InputError([
-      'saturation, latency, memory and outage: expected Linux, whose /proc says what processes take; name other benches',
-    ])
-  const place = localPlace()
-  await mkdir(place.home, { recursive: true })
-  const { name: fileSystem } = await refuseMemoryFileSystem(place.home)
+  mustBeLinux()
+  const { place, fileSystem } = await benchHome()
   const home = await mkdtemp(join(place.home, 'bench-'))
   const own = { ...place, home }
   try {

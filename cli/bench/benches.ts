@@ -1,11 +1,13 @@
 import { measureAnalysis } from './analysis-bench.ts'
 import { measureChunks, measureCoding } from './coding-bench.ts'
 import type { BenchContext } from './context.ts'
+import { measureCurves } from './curves-bench.ts'
 import { measureDeals } from './deals-bench.ts'
 import type { Figures } from './figures.ts'
 import { measureHalfLoad } from './half-load-bench.ts'
 import { measureGenerator } from './generator-bench.ts'
 import { measureLargeStart } from './large-start-bench.ts'
+import { measureMicro } from './micro-bench.ts'
 import { measureMonitoring } from './monitoring-bench.ts'
 import { measureOutage } from './outage-bench.ts'
 import {
@@ -18,6 +20,8 @@ import {
 import { measureProfile } from './profile/profile-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
 import { measureEpochCost, measureEpochEnds, measureSnapshotCost } from './epoch-bench.ts'
+import { measurePeers } from './peers/peers-bench.ts'
+import { measureSoak } from './soak-bench.ts'
 
 /** One bench. Those that it rests on run before it in the same turn, asked for or not. */
 export interface Bench {
@@ -50,6 +54,10 @@ export type BenchName =
   | 'snapshot-cost'
   | 'large-start'
   | 'monitoring'
+  | 'micro'
+  | 'peers'
+  | 'curves'
+  | 'soak'
 
 /** All benches, in the order in which they run. */
 export const benches: Readonly<Record<BenchName, Bench>> = {
@@ -142,6 +150,30 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     needs: [],
     isOnlyByName: true,
     measure: measureMonitoring,
+  },
+  micro: {
+    text: 'the price of each part for a transaction, beside its limit; only by name',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureMicro,
+  },
+  peers: {
+    text: 'saturation in turns with CometBFT; only by name, two minutes, needs Go to build it',
+    needs: [],
+    isOnlyByName: true,
+    measure: measurePeers,
+  },
+  curves: {
+    text: 'saturation by shards, validators and accounts; only by name, seven minutes',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureCurves,
+  },
+  soak: {
+    text: 'memory at saturation with 100,000 accounts; only by name, ten minutes',
+    needs: [],
+    isOnlyByName: true,
+    measure: measureSoak,
   },
 }
 

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type BenchTestnet, benchDocument, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
-import { benchCriteria, benchWorkload } from './load-settings.ts'
+import { benchCriteria, benchWorkload, TRANSFER_BYTES } from './load-settings.ts'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -24,7 +24,6 @@ const LARGE_STATE = 1_000_000
 const BY_BYTES = 100_000
 /** With a longer queue clients send again, and the copies are ordered too. */
 const IN_FLIGHT_SECONDS = 2.5
-const TRANSFER_BYTES = 168
 /** Transactions that are signed ahead for one account; its window has 64. */
 const NONCES = 50
 

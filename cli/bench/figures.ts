@@ -1,3 +1,5 @@
+import { targetFigureDefinitions } from './target-figures.ts'
+
 /** What a figure counts, and how people read it. */
 export interface FigureDefinition {
   readonly unit: string
@@ -299,6 +301,7 @@ export const figureDefinitions = {
     atMost: 100,
   },
   ruleEvaluationMaxMs: { unit: 'ms', text: 'The same, the slowest.' },
+  ...targetFigureDefinitions,
 } as const satisfies Readonly<Record<string, FigureDefinition>>
 
 /** Name of a figure, as in the JSON. */

@@ -1,33 +1,14 @@
 import { type LoadProgress, runLoad, type Scrape } from '@shardnet/load-generator'
-import { availableParallelism } from 'node:os'
-import { type BenchTestnet, withBenchTestnet } from './bench-testnet.ts'
+import { withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { benchCriteria, benchWorkload } from './load-settings.ts'
-import { machineMicroseconds, memoryOf, type MemoryReading } from './process-readings.ts'
+import { memoryOf, type MemoryReading } from './process-readings.ts'
+import { costOf, type Moment, momentOf } from './window.ts'
 
 const FOR_MS = 15_000
 const WARM_UP_MS = 4_000
 const MEGABYTE = 1_000_000
-
-interface Moment {
-  readonly elapsedMs: number
-  readonly committed: number
-  readonly validatorsMicroseconds: number
-  readonly ownMicroseconds: number
-  readonly machineMicroseconds: number
-}
-
-function momentOf(testnet: BenchTestnet, { elapsedMs, committed }: LoadProgress): Moment {
-  const { user, system } = process.cpuUsage()
-  return {
-    elapsedMs,
-    committed,
-    validatorsMicroseconds: testnet.cpuMicroseconds(),
-    ownMicroseconds: user + system,
-    machineMicroseconds: machineMicroseconds(),
-  }
-}
 
 /**
  * Latency of an open loop at half of saturation, and the memory of the validators while they carry
@@ -53,7 +34,7 @@ export async function measureHalfLoad(context: BenchContext): Promise<Figures> {
         if (elapsedMs < WARM_UP_MS || elapsedMs > FOR_MS) return
         // Reading maps of memory takes time from the validators, so it comes when the rest is
         // measured.
-        if (elapsedMs <= FOR_MS - 1_000) moments.push(momentOf(testnet, progress))
+        if (elapsedMs <= FOR_MS - 1_000) moments.push(momentOf(testnet.pids, progress))
         else if (readings.length === 0) readings = testnet.pids.map(memoryOf)
       },
     })
@@ -66,23 +47,18 @@ export async function measureHalfLoad(context: BenchContext): Promise<Figures> {
     return {
       halfLoadPerSecond: result.committedPerSecond,
       ...(summary === null ? {} : { halfLoadP50Ms: summary.p50Ms, halfLoadP99Ms: summary.p99Ms }),
-      ...costOf(moments),
+      ...costFigures(moments),
       ...memoryFigures(readings, await testnet.scrapeAll(signal)),
     }
   })
 }
 
-function costOf(moments: readonly Moment[]): Figures {
-  const [first] = moments
-  const last = moments.at(-1)
-  if (first === undefined || last === undefined || last.committed === first.committed) return {}
-  const validators = last.validatorsMicroseconds - first.validatorsMicroseconds
-  const own = last.ownMicroseconds - first.ownMicroseconds
-  const others = last.machineMicroseconds - first.machineMicroseconds - validators - own
-  const machineTime = (last.elapsedMs - first.elapsedMs) * 1_000 * availableParallelism()
+function costFigures(moments: readonly Moment[]): Figures {
+  const cost = costOf(moments)
+  if (cost === null) return {}
   return {
-    halfLoadCpuMicrosecondsPerTransaction: validators / (last.committed - first.committed),
-    halfLoadOthersShare: Math.max(0, others / machineTime),
+    halfLoadCpuMicrosecondsPerTransaction: cost.cpuMicroseconds,
+    halfLoadOthersShare: cost.othersShare,
   }
 }
 

@@ -1,4 +1,8 @@
 import type { Criteria, Workload } from '@shardnet/load-generator'
+import { PAYEE_BYTES, SIGNATURE_BYTES, TRANSACTION_HEADER_BYTES } from '@shardnet/protocol/wire'
+
+/** Length of a transaction of `benchWorkload`. */
+export const TRANSFER_BYTES = TRANSACTION_HEADER_BYTES + PAYEE_BYTES + SIGNATURE_BYTES
 
 /** Simple transfers inside of the one shard, between accounts drawn evenly. */
 export function benchWorkload(seed: number): Workload {
@@ -12,6 +16,17 @@ export function benchWorkload(seed: number): Workload {
     validityHeights: 9_000,
     seed,
   }
+}
+
+/**
+ * For a closed loop on validators that all stay up. Queues are long there by design, and a copy
+ * that a client sent to another validator would be checked and ordered a second time.
+ */
+export const patientPauses = {
+  unansweredMs: 30_000,
+  acknowledgedMs: 30_000,
+  lostMs: 300,
+  refusedMs: 250,
 }
 
 /** The bench judges by itself; a verdict on the run is not asked for. */

@@ -30,7 +30,7 @@ async function main(): Promise<number> {
   if (process.argv.includes('--operator')) return runInstead(SCALE, process.argv.slice(2))
   if (process.argv.some((word) => word.startsWith('--against')))
     return runInstead(AGAINST, process.argv.slice(2))
-  const { names, repeat, json, isHelp } = parseBenchArguments(process.argv.slice(2))
+  const { names, repeat, json, choices, isHelp } = parseBenchArguments(process.argv.slice(2))
   if (isHelp) {
     process.stdout.write(usage)
     return exitCode.passed
@@ -41,7 +41,7 @@ async function main(): Promise<number> {
     () => process.exit(exitCode.interrupted),
   )
   try {
-    const result = await runBenches({ names, repeat, signal: interrupt.signal, say })
+    const result = await runBenches({ names, repeat, choices, signal: interrupt.signal, say })
     peopleStream(json ?? undefined).write(resultText(result))
     if (json !== null) writeJson(json, result)
     const isGood = result.problems.length === 0 && result.missed.length === 0

@@ -81,6 +81,12 @@ export function memoryOf(pid: number): MemoryReading {
   }
 }
 
+/** Proportional memory of these processes in MB: the mean, and that of the largest. */
+export function megabytesOf(pids: readonly number[]): { mean: number; max: number } {
+  const each = pids.map((pid) => pssOf(readFileSync(`/proc/${pid}/smaps_rollup`, 'latin1')) / 1e6)
+  return { mean: each.reduce((sum, one) => sum + one, 0) / each.length, max: Math.max(...each) }
+}
+
 function mappingsOf(smaps: string): readonly Mapping[] {
   const heads = [...smaps.matchAll(/^([0-9a-f]+)-([0-9a-f]+) (\S{4}) \S+ \S+ (\d+) *(.*)$/gm)]
   return heads.map((head, index) => {

@@ -1,6 +1,8 @@
+import type { z } from 'zod'
 import { tableText } from '../src/view/format.ts'
 import type { BenchResult } from './bench-result.ts'
 import { type FigureDefinition, figureDefinitions, figureNames } from './figures.ts'
+import { rowShapes, type TableName } from './tables.ts'
 
 /** The table that people read. */
 export function resultText(result: BenchResult): string {
@@ -17,7 +19,30 @@ export function resultText(result: BenchResult): string {
   const facts = tableText(result.facts.map(({ name, value }) => [name, value]))
   const problems = result.problems.map((problem) => `NOT TO BE TRUSTED: ${problem}`)
   const missed = result.missed.map((words) => `MISSED: ${words}`)
-  return [facts, tableText(rows), ...missed, ...problems, ''].join('\n\n')
+  const tables = Object.entries(result.tables ?? {}).map(([name, each]) =>
+    // The keys of the tables are what their type says.
+    rowsText(name as TableName, each),
+  )
+  const parts = [facts, tableText(rows), ...tables, ...missed, ...problems]
+  return [...parts.filter((part) => part !== ''), ''].join('\n\n')
+}
+
+type Cell = string | number | boolean | null
+
+/** One table under the titles of its columns; empty without rows. */
+export function rowsText(name: TableName, rows: readonly Readonly<Record<string, Cell>>[]): string {
+  if (rows.length === 0) return ''
+  const columns = Object.entries<z.ZodType>(rowShapes[name].shape)
+  return tableText([
+    columns.map(([, shape]) => shape.meta()?.title ?? ''),
+    ...rows.map((row) => columns.map(([key]) => cellText(row[key] ?? null))),
+  ])
+}
+
+function cellText(cell: Cell): string {
+  if (typeof cell === 'number') return numberText(cell)
+  if (typeof cell === 'boolean') return cell ? 'yes' : 'NO'
+  return cell ?? '–'
 }
 
 function numberText(value: number): string {

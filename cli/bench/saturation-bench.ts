@@ -1,31 +1,17 @@
-import {
-  bucketsBetween,
-  type LoadProgress,
-  type LoadResult,
-  quantileOf,
-  runSaturation,
-  type Scrape,
-} from '@shardnet/load-generator'
+import { bucketsBetween, quantileOf, runSaturation, type Scrape } from '@shardnet/load-generator'
 import { availableParallelism } from 'node:os'
-import { type BenchTestnet, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
+import { VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { benchCriteria, benchWorkload } from './load-settings.ts'
-import { machineMicroseconds } from './process-readings.ts'
+import type { SaturatedRun } from './saturate.ts'
+import { costOf, type Moment, momentOf } from './window.ts'
 
 /** Enough for the longest window at the rate of today. */
 const TRANSACTIONS = 200_000
 const IN_FLIGHT_MAX = 16_000
 const WARM_UP_MS = 4_000
 const FOR_MS_MAX = 16_000
-
-interface Moment {
-  readonly elapsedMs: number
-  readonly committed: number
-  readonly validatorsMicroseconds: number
-  readonly loadMicroseconds: number
-  readonly machineMicroseconds: number
-}
 
 /**
  * As fast as four validators take signed transactions, and what that costs. Needs the kernel's rate
@@ -48,7 +34,7 @@ export async function measureSaturation(context: BenchContext): Promise<Figures>
       warmUpMs: WARM_UP_MS,
       forMsMax: FOR_MS_MAX,
       onSigned: () => say('saturation: sending'),
-      onProgress: (progress) => moments.push(momentOf(testnet, progress)),
+      onProgress: (progress) => moments.push(momentOf(testnet.pids, progress)),
     })
     signal.throwIfAborted()
     const after = await testnet.scrapeAll(signal)
@@ -58,40 +44,16 @@ export async function measureSaturation(context: BenchContext): Promise<Figures>
   })
 }
 
-function momentOf(testnet: BenchTestnet, { elapsedMs, committed }: LoadProgress): Moment {
-  const { user, system } = process.cpuUsage()
-  return {
-    elapsedMs,
-    committed,
-    validatorsMicroseconds: testnet.cpuMicroseconds(),
-    loadMicroseconds: user + system,
-    machineMicroseconds: machineMicroseconds(),
-  }
-}
-
-interface Saturated {
-  readonly result: LoadResult
-  readonly moments: readonly Moment[]
-  readonly before: readonly Scrape[]
-  readonly after: readonly Scrape[]
-}
-
-function saturationFigures(context: BenchContext, saturated: Saturated): Figures {
+function saturationFigures(context: BenchContext, saturated: SaturatedRun): Figures {
   const { result, moments, before, after } = saturated
   const { fromMs, toMs } = result.window
   const inWindow = moments.filter(({ elapsedMs }) => elapsedMs >= fromMs && elapsedMs <= toMs)
-  const [first] = inWindow
-  const last = inWindow.at(-1)
-  if (first === undefined || last === undefined || last.committed === first.committed)
-    throw new Error('nothing was committed in the measured window')
-  const committed = last.committed - first.committed
-  const wallMicroseconds = (last.elapsedMs - first.elapsedMs) * 1_000
-  const perSecond = (committed * 1e6) / wallMicroseconds
-  const validators = (last.validatorsMicroseconds - first.validatorsMicroseconds) / committed
-  const load = (last.loadMicroseconds - first.loadMicroseconds) / committed
+  const cost = costOf(inWindow)
+  if (cost === null) throw new Error('nothing was committed in the measured window')
+  const { committedPerSecond: perSecond, cpuMicroseconds: validators } = cost
+  const load = cost.loadCpuMicroseconds
   checkCounts(context, saturated)
   const { checksPerSecond } = context
-  const machineTime = wallMicroseconds * availableParallelism()
   const bound = (availableParallelism() * checksPerSecond) / VALIDATORS
   const { summary } = result.latency
   return {
@@ -100,12 +62,8 @@ function saturationFigures(context: BenchContext, saturated: Saturated): Figures
     ratioToBound: perSecond / bound,
     ratioToBoundByProcessorTime: (VALIDATORS * 1e6) / checksPerSecond / (validators + load),
     processorBoundPerSecond: (availableParallelism() * 1e6) / (validators + load),
-    processorShare: ((validators + load) * committed) / machineTime,
-    othersShare: Math.max(
-      0,
-      (last.machineMicroseconds - first.machineMicroseconds - (validators + load) * committed) /
-        machineTime,
-    ),
+    processorShare: cost.processorShare,
+    othersShare: cost.othersShare,
     cpuMicrosecondsPerTransaction: validators,
     loadCpuMicrosecondsPerTransaction: load,
     ...(summary === null ? {} : { saturationP50Ms: summary.p50Ms, saturationP99Ms: summary.p99Ms }),
@@ -148,7 +106,7 @@ function totalOf(scrapes: readonly Scrape[], name: string): number {
 }
 
 /** What has to hold for the figures to mean what they say. */
-function checkCounts(context: BenchContext, { result, before, after }: Saturated): void {
+export function checkCounts(context: BenchContext, { result, before, after }: SaturatedRun): void {
   const { counts } = result
   const checks = checksBetween(before, after)
   if (checks < counts.committed * VALIDATORS)

@@ -49,7 +49,14 @@ const INPUT_NAMES = new Set([
  * Errors of lazily loaded rooms that are one sentence already. By name, so that a report does not
  * load them.
  */
-const KNOWN_NAMES = new Set(['ApiError', 'LoadError', 'RpcCallError', 'StreamError', 'LogError'])
+const KNOWN_NAMES = new Set([
+  'ApiError',
+  'BenchError',
+  'LoadError',
+  'RpcCallError',
+  'StreamError',
+  'LogError',
+])
 
 function commanderReportOf(error: CommanderError): ErrorReport {
   if (error.exitCode === 0) return { code: exitCode.passed, text: '' }

@@ -21,7 +21,7 @@ function bench(words: readonly string[], home?: string) {
 }
 
 test('names and flags are read in any order, with = or a space', () => {
-  const wanted = { names: ['log', 'memory'], repeat: 3, json: '-', isHelp: false }
+  const wanted = { names: ['log', 'memory'], repeat: 3, json: '-', choices: {}, isHelp: false }
   assert.deepEqual(parseBenchArguments(['log', '--repeat', '3', 'memory', '--json=-']), wanted)
   assert.deepEqual(parseBenchArguments(['--json', '-', '--repeat=3', 'log', 'memory']), wanted)
 })
@@ -34,7 +34,7 @@ test('every problem of a command line is told at once', () => {
       assert.equal(error.lines.length, 4)
       assert.match(error.message, /speed: expected signatures, execution, log/)
       assert.match(error.message, /--repeat: expected a whole number from 1 to 100, got 0/)
-      assert.match(error.message, /--fast: expected --repeat, --json or --help/)
+      assert.match(error.message, /--fast: expected --repeat, --json, .* or --help/)
       assert.match(error.message, /--json: expected the name of a file, or -/)
       return true
     },

@@ -1,0 +1,80 @@
+import { z } from 'zod'
+import { BenchError } from '../bench-error.ts'
+
+/** CometBFT writes integers of 64 bits as text. */
+const Count = z.string().regex(/^\d+$/).transform(Number)
+
+const Failure = z.object({ error: z.object({ message: z.string(), data: z.string().optional() }) })
+
+const Status = z.object({
+  node_info: z.object({ version: z.string() }),
+  sync_info: z.object({ latest_block_height: Count }),
+})
+
+const Blockchain = z.object({
+  block_metas: z.array(z.object({ header: z.object({ height: Count }), num_txs: Count })),
+})
+
+const Submitted = z.union([z.object({ result: z.object({ hash: z.string() }) }), Failure])
+
+/** The newest block that was read, and the transactions of all blocks up to it. */
+export interface Chain {
+  readonly height: number
+  readonly committed: number
+}
+
+/** Reads an answer to `status`. @throws {BenchError} for an error or another form, as all here. */
+export function parseStatus(answer: unknown): { version: string; height: number } {
+  const status = resultOf(Status, answer)
+  return { version: status.node_info.version, height: status.sync_info.latest_block_height }
+}
+
+/** Reads an answer to `num_unconfirmed_txs`: the transactions in a node's mempool. */
+export function parseMempoolCount(answer: unknown): number {
+  return resultOf(z.object({ total: Count }), answer).total
+}
+
+/**
+ * Adds the blocks of an answer to `blockchain`, which lists the newest first. Each block counts
+ * once.
+ * @throws {BenchError} also when a block is missing between them and the chain.
+ */
+export function withBlocks(chain: Chain, answer: unknown): Chain {
+  let { height, committed } = chain
+  for (const { header, num_txs: count } of resultOf(Blockchain, answer).block_metas.toReversed()) {
+    if (header.height <= height) continue
+    if (header.height > height + 1) throw new BenchError(`CometBFT left out block ${height + 1}`)
+    height = header.height
+    committed += count
+  }
+  return { height, committed }
+}
+
+/**
+ * Reads an answer to a batch of `broadcast_tx_async`: how many transactions the mempool took. A
+ * full mempool is no error.
+ */
+export function parseAcceptedCount(answer: unknown): number {
+  // CometBFT answers a batch of one call without the brackets.
+  const answers = parsed(z.array(Submitted), Array.isArray(answer) ? answer : [answer])
+  const refusals = answers.flatMap((each) => ('error' in each ? [reasonOf(each)] : []))
+  const other = refusals.find((reason) => !/mempool is (?:full|still rechecking)/.test(reason))
+  if (other !== undefined) throw new BenchError(`CometBFT refused a transaction: ${other}`)
+  return answers.length - refusals.length
+}
+
+function resultOf<Result>(shape: z.ZodType<Result>, answer: unknown): Result {
+  const failure = Failure.safeParse(answer)
+  if (failure.success) throw new BenchError(`CometBFT refused a call: ${reasonOf(failure.data)}`)
+  return parsed(shape, parsed(z.object({ result: z.unknown() }), answer).result)
+}
+
+function reasonOf({ error }: z.infer<typeof Failure>): string {
+  return error.data ?? error.message
+}
+
+function parsed<Value>(shape: z.ZodType<Value>, value: unknown): Value {
+  const outcome = shape.safeParse(value)
+  if (outcome.success) return outcome.data
+  throw new BenchError(`CometBFT answered in an unknown form: ${z.prettifyError(outcome.error)}`)
+}

@@ -1,0 +1,89 @@
+import { BenchError } from '../bench-error.ts'
+
+/** Values of CometBFT's `config.toml`, by `section.key`. */
+export type Settings = Readonly<Record<string, string | number | boolean>>
+
+/** One way to run CometBFT. */
+export interface Tuning {
+  readonly name: string
+  /** Transactions that the load keeps between acceptance and commit. */
+  readonly inFlightMax: number
+  /** What differs from its defaults; the size of the mempool is always named. */
+  readonly settings: Settings & { readonly 'mempool.size': number }
+}
+
+/** As `cometbft testnet` writes it; the target is set against this. The mempool is kept full. */
+export const defaultTuning: Tuning = {
+  name: 'CometBFT, defaults',
+  inFlightMax: 5_000,
+  settings: { 'mempool.size': 5_000 },
+}
+
+/** What operators change for throughput. */
+export const fastTuning: Tuning = {
+  name: 'CometBFT, tuned',
+  inFlightMax: 8_000,
+  settings: {
+    'mempool.size': 50_000,
+    'mempool.cache_size': 200_000,
+    'mempool.recheck': false,
+    'tx_index.indexer': 'null',
+    'storage.discard_abci_responses': true,
+    'consensus.timeout_commit': '100ms',
+    'consensus.peer_gossip_sleep_duration': '10ms',
+    'p2p.flush_throttle_timeout': '10ms',
+    'p2p.send_rate': 512_000_000,
+    'p2p.recv_rate': 512_000_000,
+  },
+}
+
+/**
+ * The fastest that we found. Mempools do not pass transactions on, so each waits until the node
+ * that took it proposes, and crosses a link only inside of a block.
+ */
+export const noGossipTuning: Tuning = {
+  name: 'CometBFT, tuned, no gossip',
+  inFlightMax: 16_000,
+  settings: { ...fastTuning.settings, 'mempool.broadcast': false },
+}
+
+/** `host:port` of one node's two servers, and its identity among peers. */
+export interface NodeAddress {
+  readonly id: string
+  readonly peerAddress: string
+  readonly rpcAddress: string
+}
+
+/** What every tuning needs, so that the nodes share one machine and the load costs them little. */
+export function localSettingsOf(own: NodeAddress, all: readonly NodeAddress[]): Settings {
+  const peers = all.filter(({ id }) => id !== own.id)
+  return {
+    // A few lines for each block: a node whose reader was killed ends on the broken pipe.
+    log_level: 'state:info,*:error',
+    proxy_app: 'kvstore',
+    'rpc.laddr': `tcp://${own.rpcAddress}`,
+    'rpc.max_request_batch_size': 0,
+    'p2p.laddr': `tcp://${own.peerAddress}`,
+    'p2p.persistent_peers': peers.map(({ id, peerAddress }) => `${id}@${peerAddress}`).join(','),
+    'p2p.addr_book_strict': false,
+    'p2p.allow_duplicate_ip': true,
+    'p2p.pex': false,
+  }
+}
+
+/**
+ * The text of a `config.toml` with these values in place of its own.
+ * @throws {BenchError} when it lacks one of the keys: CometBFT would ignore that key silently.
+ */
+export function withSettings(toml: string, settings: Settings): string {
+  const left = new Map(Object.entries(settings))
+  let section = ''
+  const lines = toml.split('\n').map((line) => {
+    section = /^\[(\w+)\]$/.exec(line)?.[1]?.concat('.') ?? section
+    const key = /^(\w+) = /.exec(line)?.[1] ?? ''
+    const value = left.get(section + key)
+    return left.delete(section + key) ? `${key} = ${JSON.stringify(value)}` : line
+  })
+  if (left.size > 0) throw new BenchError(`CometBFT has no setting ${[...left.keys()].join(', ')}`)
+  return lines.join('\n')
+}

@@ -1,0 +1,128 @@
+import { type LoadResult, runSaturation, type Scrape } from '@shardnet/load-generator'
+import { BenchError } from './bench-error.ts'
+import { benchDocument, type BenchTestnet, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
+import type { BenchContext, Shape } from './context.ts'
+import { benchCriteria, benchWorkload, patientPauses } from './load-settings.ts'
+import { megabytesOf } from './process-readings.ts'
+import { commitsIn, type Cost, costOf, type Moment, momentOf, type Timing } from './window.ts'
+
+/** What transactions are signed for at first, with four validators in a shard. */
+const EXPECTED_PER_SECOND = 12_000
+/** How much of the expected rate is in flight: 16,000 transactions, as in `saturation`. */
+const IN_FLIGHT_SECONDS = 4 / 3
+/** Transactions that are signed ahead for one account; its window has 64. */
+const NONCES = 55
+const START_MS_MAX = 120_000
+/** Keys of accounts are derived at the first start, and each validator hashes its state. */
+const START_MS_PER_ACCOUNT = 0.2
+
+/** What a network at its limit committed and took in the window, and its memory after it. */
+export interface Saturation extends Cost {
+  readonly memoryMegabytes: number
+}
+
+/** One run at saturation, with the metrics of its validators before and after. */
+export interface SaturatedRun {
+  readonly result: LoadResult
+  readonly moments: readonly Moment[]
+  readonly before: readonly Scrape[]
+  readonly after: readonly Scrape[]
+}
+
+interface Attempt extends SaturatedRun {
+  /** Of each shard; more than were asked for where their nonces would not have been enough. */
+  readonly accounts: number
+  readonly inFlightMax: number
+  readonly fileSystem: string
+  readonly memoryMegabytes: number
+}
+
+/**
+ * Brings up a testnet and keeps it at its limit with transfers that were signed before. Where they
+ * run out before the end of the window, it begins again with more.
+ * @throws {BenchError} when the testnet does not come up in time, or the window has fewer
+ * than two commits; LocalError and LoadError as the testnet and its load do.
+ */
+export async function saturate(
+  context: BenchContext,
+  shape: Shape,
+  timing: Timing,
+): Promise<Attempt & { readonly saturation: Saturation }> {
+  let perSecond = (EXPECTED_PER_SECOND * VALIDATORS) / shape.validators
+  for (;;) {
+    const attempt = await attemptAt(context, shape, timing, perSecond)
+    const { result, moments, memoryMegabytes } = attempt
+    if (result.window.toMs >= timing.warmUpMs + timing.windowMs) {
+      const saturation = saturationOf(moments, timing, memoryMegabytes)
+      return { ...attempt, saturation }
+    }
+    context.say('the signed transactions ran out before the end of the window; again with more')
+    // The mean of a short run is below its limit, because the code is cold at first.
+    perSecond = 1.5 * Math.max(perSecond, (1_000 * result.counts.committed) / result.elapsedMs)
+  }
+}
+
+/** @throws {BenchError} when the window has fewer than two commits. */
+export function saturationOf(
+  moments: readonly Moment[],
+  timing: Timing,
+  memoryMegabytes: number,
+): Saturation {
+  const cost = costOf(commitsIn(moments, timing))
+  if (cost !== null) return { ...cost, memoryMegabytes }
+  const seconds = timing.windowMs / 1_000
+  throw new BenchError(
+    `fewer than two commits in the window of ${seconds} s; try a longer --window`,
+  )
+}
+
+async function attemptAt(
+  { signal, say }: BenchContext,
+  shape: Shape,
+  { warmUpMs, windowMs }: Timing,
+  perSecond: number,
+): Promise<Attempt> {
+  const forMsMax = warmUpMs + windowMs
+  const inFlightMax = Math.ceil(perSecond * IN_FLIGHT_SECONDS)
+  const transactions = Math.ceil((perSecond * forMsMax) / 1_000) + inFlightMax
+  const accounts = Math.max(shape.accounts, Math.ceil(transactions / shape.shards / NONCES))
+  return withTestnetOf({ ...shape, accounts }, signal, async (testnet) => {
+    const { network, targets, pids, fileSystem } = testnet
+    const before = await testnet.scrapeAll(signal)
+    const moments: Moment[] = []
+    say(`signing ${transactions} transactions`)
+    const result = await runSaturation({
+      ...{ network, targets, signal, transactions, inFlightMax, warmUpMs, forMsMax },
+      workload: benchWorkload(1),
+      criteria: benchCriteria,
+      pauses: patientPauses,
+      onProgress: (progress) => moments.push(momentOf(pids, progress)),
+    })
+    signal.throwIfAborted()
+    const memoryMegabytes = megabytesOf(pids).mean
+    const after = await testnet.scrapeAll(signal)
+    return { result, moments, before, after, accounts, inFlightMax, fileSystem, memoryMegabytes }
+  })
+}
+
+/** `withBenchTestnet` for any size, with a limit on the time until its first block. */
+export async function withTestnetOf<Result>(
+  { shards, validators, accounts }: Shape,
+  signal: AbortSignal,
+  work: (testnet: BenchTestnet) => Promise<Result>,
+): Promise<Result> {
+  const base = benchDocument()
+  const genesis = { ...base.spec.genesis, accountsPerShard: accounts }
+  const spec = { ...base.spec, shards, validatorsPerShard: validators, genesis }
+  const startMsMax = Math.ceil(START_MS_MAX + shards * accounts * START_MS_PER_ACCOUNT)
+  const timeout = AbortSignal.timeout(startMsMax)
+  try {
+    return await withBenchTestnet(AbortSignal.any([signal, timeout]), work, { ...base, spec })
+  } catch (error) {
+    const isLate = error instanceof Error && [error, error.cause].includes(timeout.reason)
+    if (!timeout.aborted || !isLate) throw error
+    throw new BenchError(`no first block within ${Math.round(startMsMax / 1_000)} s`, {
+      cause: error,
+    })
+  }
+}

@@ -1,0 +1,76 @@
+import { availableParallelism } from 'node:os'
+import { cpuMicrosecondsOf, machineMicroseconds } from './process-readings.ts'
+
+/** How long a load runs before it is measured, and how long it is measured then. */
+export interface Timing {
+  readonly warmUpMs: number
+  readonly windowMs: number
+}
+
+/** Counters at one time of a load; processor times are totals so far. */
+export interface Moment {
+  readonly elapsedMs: number
+  readonly committed: number
+  readonly validatorsMicroseconds: number
+  /** Of this process, which is the load generator. */
+  readonly loadMicroseconds: number
+  readonly machineMicroseconds: number
+}
+
+/** What was committed between two moments, and what that took. */
+export interface Cost {
+  readonly committedPerSecond: number
+  /** Processor time of all validators for one transaction. */
+  readonly cpuMicroseconds: number
+  /** The same of the load generator. */
+  readonly loadCpuMicroseconds: number
+  /** Part of the machine that validators and load generator took, from 0 to 1. */
+  readonly processorShare: number
+  /** Part that other processes took. */
+  readonly othersShare: number
+}
+
+/** Reads the processor time of these validators, of this process and of the machine, now. */
+export function momentOf(
+  pids: readonly number[],
+  { elapsedMs, committed }: Pick<Moment, 'elapsedMs' | 'committed'>,
+): Moment {
+  const { user, system } = process.cpuUsage()
+  return {
+    elapsedMs,
+    committed,
+    validatorsMicroseconds: pids.reduce((sum, pid) => sum + cpuMicrosecondsOf(pid), 0),
+    loadMicroseconds: user + system,
+    machineMicroseconds: machineMicroseconds(),
+  }
+}
+
+/**
+ * The moments of the window at which the count had just grown. A block may hold seconds of work, so
+ * a window that began or ended between two blocks would count a block too many or too few.
+ */
+export function commitsIn(moments: readonly Moment[], { warmUpMs, windowMs }: Timing): Moment[] {
+  return moments.filter(
+    ({ elapsedMs, committed }, index) =>
+      elapsedMs >= warmUpMs &&
+      elapsedMs <= warmUpMs + windowMs &&
+      committed > (moments[index - 1]?.committed ?? 0),
+  )
+}
+
+/** From the first to the last of these moments; null when nothing was committed between them. */
+export function costOf(moments: readonly Moment[], cores = availableParallelism()): Cost | null {
+  const [first] = moments
+  const last = moments.at(-1)
+  if (first === undefined || last === undefined || last.committed === first.committed) return null
+  const grown = (name: keyof Moment): number => last[name] - first[name]
+  const own = grown('validatorsMicroseconds') + grown('loadMicroseconds')
+  const available = grown('elapsedMs') * 1_000 * cores
+  return {
+    committedPerSecond: (grown('committed') * 1_000) / grown('elapsedMs'),
+    cpuMicroseconds: grown('validatorsMicroseconds') / grown('committed'),
+    loadCpuMicroseconds: grown('loadMicroseconds') / grown('committed'),
+    processorShare: own / available,
+    othersShare: Math.max(0, (grown('machineMicroseconds') - own) / available),
+  }
+}
