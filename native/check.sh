@@ -1,16 +1,22 @@
 #!/bin/sh
-# Builds the kernel anew and fails when its bytes are not those of the committed artefact. `--install` as in build.sh.
+# Builds the kernel anew and fails when its bytes are not those of the committed artefacts; then tests the addon's
+# arithmetic. `--install` as in build.sh and build-addon.sh.
 set -eu
 
 native=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
-fresh=$(mktemp)
-trap 'rm -f "$fresh"' EXIT
+fresh=$(mktemp -d)
+trap 'rm -rf "$fresh"' EXIT
 trap 'exit 130' INT TERM
 
-"$native/build.sh" "$@" "$fresh"
-if ! cmp "$fresh" "$native/kernel.wasm"; then
-  echo 'native/kernel.wasm is not what native/build.sh makes of the source: run it and commit the result' >&2
-  sha256sum "$fresh" "$native/kernel.wasm" >&2
-  exit 1
-fi
-echo "native/kernel.wasm is what its source makes: sha256 $(sha256sum <"$fresh" | cut -d' ' -f1)"
+mkdir "$fresh/addon"
+"$native/build.sh" "$@" "$fresh/kernel.wasm"
+"$native/build-addon.sh" "$@" "$fresh/addon"
+# The names of both sides: an artefact that no recipe makes fails too.
+for artefact in $(for side in "$fresh" "$native"; do (cd "$side" && ls kernel.wasm addon/*.node); done | sort -u); do
+  if ! cmp "$fresh/$artefact" "$native/$artefact"; then
+    echo "native/$artefact is not what its source makes: run native/build.sh and native/build-addon.sh, and commit" >&2
+    exit 1
+  fi
+  echo "native/$artefact is what its source makes: sha256 $(sha256sum <"$fresh/$artefact" | cut -d' ' -f1)"
+done
+"$native/build-addon.sh" --test

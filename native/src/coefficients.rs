@@ -5,8 +5,8 @@ use sha2::{Digest, Sha512};
 
 const DOMAIN: &[u8] = b"shardnet signature batch coefficients v1";
 
-/// Expands the host's seed into 128-bit coefficients: whoever does not know the seed, and no peer does, makes a false
-/// batch pass with probability 2^-128.
+/// Expands the host's seed into 127-bit coefficients: whoever does not know the seed, and no peer does, makes a false
+/// batch pass with probability 2^-127. With a 128th bit their signed digits would need a 17th byte.
 pub struct Coefficients {
     seed: [u8; 32],
     counter: u64,
@@ -29,7 +29,8 @@ impl Coefficients {
         let mut bytes = [0; 32];
         bytes[..16].copy_from_slice(&self.block[self.used..self.used + 16]);
         self.used += 16;
-        // Below 2^128, so below the group order: nothing is reduced.
+        bytes[15] &= 0x7f;
+        // Below 2^127, so below the group order: nothing is reduced.
         Scalar::from_bytes_mod_order(bytes)
     }
 }

@@ -1,9 +1,10 @@
 //! The ZIP-215 rule: [8][s]B = [8]R + [8][k]A, alone or for many rows at once.
 
-use curve25519_dalek::constants::ED25519_BASEPOINT_POINT;
+use crate::curve::Curve;
+use alloc::{vec, vec::Vec};
 use curve25519_dalek::edwards::EdwardsPoint;
 use curve25519_dalek::scalar::Scalar;
-use curve25519_dalek::traits::{IsIdentity, VartimeMultiscalarMul};
+use curve25519_dalek::traits::IsIdentity;
 
 /// From this size on an equation is cheaper than its rows alone.
 const EQUATION_ROWS_MIN: usize = 3;
@@ -12,12 +13,12 @@ const EQUATION_ROWS_MIN: usize = 3;
 const SEARCH_ROWS_MIN: usize = 4;
 
 /// One row whose encodings are all right: what is left is the equation.
-pub struct Term {
+pub struct Term<'points, C: Curve> {
     /// Where its verdict goes.
     pub verdict: usize,
     /// Index of its key among the distinct keys.
     pub key: usize,
-    pub commitment: EdwardsPoint,
+    pub commitment: &'points C::Point,
     pub response: Scalar,
     pub challenge: Scalar,
     pub coefficient: Scalar,
@@ -33,20 +34,22 @@ pub enum Search {
 }
 
 /// Rows under one set of distinct keys, with scratch space that is reused from part to part.
-pub struct Equation<'keys> {
-    keys: &'keys [EdwardsPoint],
+pub struct Equation<'points, C: Curve> {
+    base: &'points C::Point,
+    /// Terms name only keys that are points.
+    keys: &'points [Option<C::Point>],
     sums: Vec<Option<Scalar>>,
     /// Rows that were checked alone so far: none, unless the rows are very few or one is wrong.
     pub single_checks: u32,
 }
 
-impl<'keys> Equation<'keys> {
-    pub fn new(keys: &'keys [EdwardsPoint]) -> Self {
-        Self { keys, sums: vec![None; keys.len()], single_checks: 0 }
+impl<'points, C: Curve> Equation<'points, C> {
+    pub fn new(base: &'points C::Point, keys: &'points [Option<C::Point>]) -> Self {
+        Self { base, keys, sums: vec![None; keys.len()], single_checks: 0 }
     }
 
     /// Accepts exactly the terms that hold the rule; without a search, all of them or none.
-    pub fn judge(&mut self, terms: &[Term], search: Search, accept: &mut impl FnMut(usize)) {
+    pub fn judge(&mut self, terms: &[Term<C>], search: Search, accept: &mut impl FnMut(usize)) {
         if terms.len() < EQUATION_ROWS_MIN {
             return self.judge_singly(terms, accept);
         }
@@ -57,7 +60,7 @@ impl<'keys> Equation<'keys> {
     }
 
     /// The error of a whole is the sum of the errors of its halves, so each level of the search pays for one half only.
-    fn judge_with_error(&mut self, terms: &[Term], error: EdwardsPoint, accept: &mut impl FnMut(usize)) {
+    fn judge_with_error(&mut self, terms: &[Term<C>], error: EdwardsPoint, accept: &mut impl FnMut(usize)) {
         if is_small(&error) {
             return terms.iter().for_each(|term| accept(term.verdict));
         }
@@ -70,41 +73,41 @@ impl<'keys> Equation<'keys> {
         self.judge_with_error(right, error - left_error, accept);
     }
 
-    fn judge_singly(&mut self, terms: &[Term], accept: &mut impl FnMut(usize)) {
+    fn judge_singly(&mut self, terms: &[Term<C>], accept: &mut impl FnMut(usize)) {
         self.single_checks = self.single_checks.wrapping_add(terms.len() as u32);
         for term in terms {
-            let key = self.keys[term.key];
+            let key = C::edwards(self.key_of(term));
             let commitment =
                 EdwardsPoint::vartime_double_scalar_mul_basepoint(&-term.challenge, &key, &term.response);
-            if is_small(&(commitment - term.commitment)) {
+            if is_small(&(commitment - C::edwards(term.commitment))) {
                 accept(term.verdict);
             }
         }
     }
 
-    /// Σ z(R + kA − sB): of small order when all rows hold; otherwise it is not, but with probability 2^-128.
-    fn error(&mut self, terms: &[Term]) -> EdwardsPoint {
-        let mut scalars = Vec::with_capacity(2 * terms.len() + 1);
-        let mut points = Vec::with_capacity(2 * terms.len() + 1);
+    /// Σ z(R + kA − sB): of small order when all rows hold; otherwise it is not, but with probability 2^-127.
+    fn error(&mut self, terms: &[Term<C>]) -> EdwardsPoint {
+        let mut products = Vec::with_capacity(2 * terms.len() + 1);
         let mut base = Scalar::ZERO;
         for term in terms {
             base -= term.coefficient * term.response;
             let product = term.coefficient * term.challenge;
             let sum = &mut self.sums[term.key];
             *sum = Some(sum.map_or(product, |sum| sum + product));
-            scalars.push(term.coefficient);
-            points.push(term.commitment);
+            products.push((term.coefficient, term.commitment));
         }
         for term in terms {
             // Taking the sum leaves nothing for a later row of the same key, and the scratch space empty.
             if let Some(sum) = self.sums[term.key].take() {
-                scalars.push(sum);
-                points.push(self.keys[term.key]);
+                products.push((sum, self.key_of(term)));
             }
         }
-        scalars.push(base);
-        points.push(ED25519_BASEPOINT_POINT);
-        EdwardsPoint::vartime_multiscalar_mul(scalars, points)
+        products.push((base, self.base));
+        C::sum(&products)
+    }
+
+    fn key_of(&self, term: &Term<C>) -> &'points C::Point {
+        self.keys[term.key].as_ref().expect("the key of a term is a point")
     }
 }
 

@@ -2,12 +2,12 @@
 
 use crate::coefficients::Coefficients;
 use crate::cofactored::{Equation, Search, Term};
+use crate::curve::{Curve, Message};
 use crate::key_cache::KeyCache;
 use crate::rows::{read_row, Row, ROW_BYTES};
-use curve25519_dalek::edwards::{CompressedEdwardsY, EdwardsPoint};
+use alloc::{collections::BTreeMap, vec::Vec};
+use curve25519_dalek::constants::ED25519_BASEPOINT_COMPRESSED;
 use curve25519_dalek::scalar::Scalar;
-use sha2::{Digest, Sha512};
-use std::collections::BTreeMap;
 
 /// Rows of one equation: a larger one gains little and needs more memory.
 const EQUATION_ROWS_MAX: usize = 4_096;
@@ -35,15 +35,17 @@ pub struct Job<'input> {
 }
 
 /// What outlives a call: the cache of keys, and nothing that a verdict depends on.
-pub struct Kernel {
-    cache: KeyCache,
+pub struct Kernel<C: Curve> {
+    base: C::Point,
+    cache: KeyCache<C::Point>,
     /// Rows checked alone since the start, wrapping: what forgeries cost, to be watched.
     pub single_checks: u32,
 }
 
-impl Kernel {
+impl<C: Curve> Kernel<C> {
     pub fn new() -> Self {
-        Self { cache: KeyCache::new(), single_checks: 0 }
+        let base = C::decompress(&[ED25519_BASEPOINT_COMPRESSED.as_bytes()])[0].expect("B is a point");
+        Self { base, cache: KeyCache::new(), single_checks: 0 }
     }
 
     /// Writes one verdict for each row; without a search, one wrong row refuses all.
@@ -65,57 +67,59 @@ impl Kernel {
     }
 
     fn verify_part(&mut self, job: &Job, rows: &[Row], coefficients: &mut Coefficients, verdicts: &mut [u8]) {
-        let mut keys = Keys { indices: BTreeMap::new(), points: Vec::new() };
+        let (distinct, key_indices) = distinct_keys(rows);
+        let keys = self.decompress_keys(&distinct);
+        let commitments = C::decompress(&rows.iter().map(|row| row.commitment).collect::<Vec<_>>());
+        let messages: Vec<Message> = rows.iter().map(|row| [row.commitment, row.key, job.prefix, row.message]).collect();
+        let hashes = C::hashes(&messages);
         let mut terms = Vec::with_capacity(rows.len());
-        for (verdict, row) in rows.iter().enumerate() {
-            if let Some((response, key, commitment)) = self.decode(row, &mut keys) {
-                let challenge = challenge(row, job.prefix);
+        for (verdict, (row, key)) in rows.iter().zip(key_indices).enumerate() {
+            let parts = (canonical_scalar(row.response), &keys[key], &commitments[verdict]);
+            if let (Some(response), Some(_), Some(commitment)) = parts {
+                let challenge = Scalar::from_bytes_mod_order_wide(&hashes[verdict]);
                 let coefficient = coefficients.next();
-                terms.push(Term { verdict, key, commitment, response, challenge, coefficient });
+                terms.push(Term::<C> { verdict, key, commitment, response, challenge, coefficient });
             } else if job.search == Search::None {
                 return;
             }
         }
-        let mut equation = Equation::new(&keys.points);
+        let mut equation = Equation::new(&self.base, &keys);
         equation.judge(&terms, job.search, &mut |verdict| verdicts[verdict] = ACCEPTED);
         self.single_checks = self.single_checks.wrapping_add(equation.single_checks);
     }
 
-    /// The cheap refusals come first: s, then a key that may be known, then the square root of R.
-    fn decode<'arena>(
-        &mut self,
-        row: &Row<'arena>,
-        keys: &mut Keys<'arena>,
-    ) -> Option<(Scalar, usize, EdwardsPoint)> {
-        let response = canonical_scalar(row.response)?;
-        let key = keys.index(row.key, &mut self.cache)?;
-        Some((response, key, CompressedEdwardsY(*row.commitment).decompress()?))
+    /// The point of each key, or nothing when its bytes are no point (those are not remembered).
+    fn decompress_keys(&mut self, keys: &[&[u8; 32]]) -> Vec<Option<C::Point>> {
+        let mut points: Vec<_> = keys.iter().map(|key| self.cache.get(key)).collect();
+        let unknown: Vec<usize> = (0..keys.len()).filter(|&at| points[at].is_none()).collect();
+        let found = C::decompress(&unknown.iter().map(|&at| keys[at]).collect::<Vec<_>>());
+        for (at, point) in unknown.into_iter().zip(found) {
+            if let Some(point) = point {
+                self.cache.insert(keys[at], point);
+                points[at] = Some(point);
+            }
+        }
+        points
     }
 }
 
-/// The distinct keys of one equation. An ordered map: no peer can choose keys that make it slow.
-struct Keys<'arena> {
-    indices: BTreeMap<&'arena [u8; 32], Option<usize>>,
-    points: Vec<EdwardsPoint>,
-}
-
-impl<'arena> Keys<'arena> {
-    fn index(&mut self, key: &'arena [u8; 32], cache: &mut KeyCache) -> Option<usize> {
-        let points = &mut self.points;
-        *self.indices.entry(key).or_insert_with(|| {
-            points.push(cache.decompress(key)?);
-            Some(points.len() - 1)
+/// The distinct keys of one equation, and for each row the index of its key among them.
+fn distinct_keys<'arena>(rows: &[Row<'arena>]) -> (Vec<&'arena [u8; 32]>, Vec<usize>) {
+    // An ordered map: no peer can choose keys that make it slow. A number decides most comparisons.
+    let mut indices = BTreeMap::new();
+    let mut keys = Vec::with_capacity(rows.len());
+    let index_of = |&Row { key, .. }: &Row<'arena>| {
+        let head = u32::from_le_bytes([key[0], key[1], key[2], key[3]]);
+        *indices.entry((head, key)).or_insert_with(|| {
+            keys.push(key);
+            keys.len() - 1
         })
-    }
+    };
+    let key_indices = rows.iter().map(index_of).collect();
+    (keys, key_indices)
 }
 
 /// ZIP-215 keeps one strict rule of encodings: s must be below the group order.
 fn canonical_scalar(bytes: &[u8; 32]) -> Option<Scalar> {
     Option::from(Scalar::from_canonical_bytes(*bytes))
-}
-
-fn challenge(row: &Row, prefix: &[u8]) -> Scalar {
-    let hash = Sha512::new().chain_update(row.commitment).chain_update(row.key);
-    let hash = hash.chain_update(prefix).chain_update(row.message).finalize();
-    Scalar::from_bytes_mod_order_wide(&hash.into())
 }

@@ -3,27 +3,27 @@
 //! The host asks for one input buffer, writes it, calls, and reads the answer from the same buffer. The kernel computes
 //! the layout from the lengths alone and checks it against the buffer, so no pointer of the host is ever trusted.
 
+extern crate alloc;
+
 mod cofactored;
 mod coefficients;
+mod curve;
 mod derivation;
 mod erasure;
+mod input;
 mod key_cache;
 mod kernel;
 mod rows;
 
-use cofactored::Search;
-use kernel::{Job, Kernel, Refusal};
-use rows::ROW_BYTES;
+use kernel::{Kernel, Refusal};
 use std::cell::UnsafeCell;
 
 /// Largest input buffer in bytes: linear memory stays below 64 MiB, which the linker sets.
 const INPUT_BYTES_MAX: usize = 16 << 20;
 
-const SEED_BYTES: usize = 32;
-
 struct Instance {
     input: Vec<u8>,
-    kernel: Option<Kernel>,
+    kernel: Option<Kernel<curve::Dalek>>,
 }
 
 /// One instance for each WebAssembly instance.
@@ -67,27 +67,13 @@ pub extern "C" fn reserve_input(bytes: u32) -> u32 {
     instance.input.as_mut_ptr() as u32
 }
 
-/// Checks rows. Input: seed (32) ‖ rows (16 each) ‖ verdicts (1 each, written) ‖ prefix ‖ arena. Returns a status.
-/// With `all_or_none` other than 0 one wrong row refuses every row, and nothing is spent on finding it.
+/// Checks rows; the input is that of `input::read_job`. Returns a status.
 #[no_mangle]
 pub extern "C" fn verify_rows(all_or_none: u32, row_count: u32, prefix_bytes: u32, arena_bytes: u32) -> u32 {
     let instance = instance();
-    let rows_bytes = u64::from(row_count) * (ROW_BYTES as u64 + 1);
-    let needed = SEED_BYTES as u64 + rows_bytes + u64::from(prefix_bytes) + u64::from(arena_bytes);
-    if needed > instance.input.len() as u64 {
-        return Refusal::InputTooShort as u32;
-    }
-    let (seed, rest) = instance.input.split_at_mut(SEED_BYTES);
-    let (rows, rest) = rest.split_at_mut(row_count as usize * ROW_BYTES);
-    let (verdicts, rest) = rest.split_at_mut(row_count as usize);
-    let (prefix, rest) = rest.split_at_mut(prefix_bytes as usize);
-    let arena = &rest[..arena_bytes as usize];
-    let search = if all_or_none == 0 { Search::Each } else { Search::None };
-    let mut fresh_seed = [0; SEED_BYTES];
-    fresh_seed.copy_from_slice(seed);
-    let job = Job { search, seed: fresh_seed, prefix, arena, rows };
     let kernel = instance.kernel.get_or_insert_with(Kernel::new);
-    match kernel.verify_rows(&job, verdicts) {
+    let job = input::read_job(&mut instance.input, [all_or_none, row_count, prefix_bytes, arena_bytes]);
+    match job.and_then(|(job, verdicts)| kernel.verify_rows(&job, verdicts)) {
         Ok(()) => 0,
         Err(refusal) => refusal as u32,
     }
