@@ -36,6 +36,7 @@ export async function application(platform: Platform): Promise<Application> {
     ...ownFiles('package.json'),
     ...ownFiles('LICENSE'),
     ...ownFiles('native/kernel.wasm'),
+    ...ownFiles(`native/addon/linux-${platform.nodeArchitecture}.node`),
     ...ownFiles('node/src/host/live', (path) => !path.endsWith('.ts')),
     ...places.flatMap((place) =>
       filesBelow(packageFolder(place, lock[place] ?? {}), place, isWanted),

@@ -70,7 +70,11 @@ for (const platform of PLATFORMS.filter((each) => each === platformOfMachine() |
       const programs = files.filter((file) => bytesOf(file).subarray(1, 4).equals(ELF))
       assert.deepEqual(
         programs.map(({ path }) => path).toSorted(),
-        [...addOns, NODE_IN_IMAGE].toSorted(),
+        [
+          ...addOns,
+          `app/native/addon/linux-${platform.nodeArchitecture}.node`,
+          NODE_IN_IMAGE,
+        ].toSorted(),
       )
       for (const file of programs) assert.equal(bytesOf(file).readUInt16LE(18), machine, file.path)
     })
@@ -114,7 +118,11 @@ describe('the image', () => {
 
   test('starts: Node, the add-ons, and the validator', () => {
     const loaded = load(join(folder, NODE_IN_IMAGE), '-p', LOADS_ADD_ONS)
-    assert.equal(loaded.stdout, `${platform.nodeArchitecture} 96 function\n`, loaded.stderr)
+    assert.equal(
+      loaded.stdout,
+      `${platform.nodeArchitecture} 96 function function\n`,
+      loaded.stderr,
+    )
     const validator = load(join(folder, NODE_IN_IMAGE), 'node/src/host/main.js', '--help')
     assert.match(validator.stdout + validator.stderr, /run one validator until it is asked/)
   })
@@ -172,13 +180,15 @@ test('Node is of one version on every platform', () => {
 /** What the second to fourth byte of every program are. */
 const ELF = Buffer.from('ELF')
 
-/** A key of BLS, and a class of a store, come from native code; so does hashtree. */
+/** A key of BLS, a class of a store and a signature kernel are native code; so is hashtree. */
 const LOADS_ADD_ONS = `
 const { SecretKey } = require('@chainsafe/blst')
 const { ClassicLevel } = require('classic-level')
 require('@chainsafe/hashtree')
+const kernel = { exports: {} }
+process.dlopen(kernel, './native/addon/linux-' + process.arch + '.node')
 const key = SecretKey.fromKeygen(Buffer.alloc(32, 1)).toPublicKey();
-[process.arch, key.toHex().length - 2, typeof ClassicLevel].join(' ')`
+[process.arch, key.toHex().length - 2, typeof ClassicLevel, typeof kernel.exports.open(0)].join(' ')`
 
 function bytesOf(file: ImageFile): Buffer {
   if (file.kind !== 'file') return Buffer.alloc(0)

@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path'
 import { pino, type Logger } from 'pino'
 import { loadAddressBook } from '../config/node-config.ts'
 import { loadNodeSetup, type NodeSetup } from '../config/node-setup.ts'
+import { liveKernel } from './signatures/kernel.ts'
 import { Validator } from './validator.ts'
 
 const STOP_MAX_MS = 10_000
@@ -19,6 +20,8 @@ export async function run(
     level: process.env['SHARDNET_LOG_LEVEL'] ?? 'info',
     base: { shard, validator: seat },
   })
+  const { name: kernel, passedOver } = liveKernel()
+  logger.info({ kernel, passedOver }, 'signature kernel chosen')
   let { peers } = setup
   let running: Validator | null = null
   watchAddressBook(setup.config.peersFile, logger, (book) => {

@@ -23,6 +23,7 @@ import { watchProcess } from './metrics/process-metrics.ts'
 import { watchNetwork } from './network/network-metrics.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
 import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
+import { liveKernel } from './signatures/kernel.ts'
 import type { SignaturePool } from './signatures/signature-pool.ts'
 
 /** What is read at every scrape. */
@@ -64,7 +65,8 @@ export class ValidatorMetrics {
       constantLabels: { shard: String(config.shard), validator: String(config.validator) },
     })
     this.#stopProcess = watchProcess(this.metrics)
-    this.metrics.handles.signatureKernel.set(1, { kernel: 'webassembly' })
+    const kernel = liveKernel().name === 'webassembly' ? 'webassembly' : 'native'
+    this.metrics.handles.signatureKernel.set(1, { kernel })
   }
 
   close(): void {

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { test } from 'node:test'
 import { ed25519 } from '@noble/curves/ed25519.js'
 import * as fc from 'fast-check'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
+import { everyKernel as kernel } from './every-kernel.ts'
 import {
   jobOf,
   nobleVerdict,
@@ -16,7 +16,6 @@ import {
 } from './signed-rows.ts'
 import type { SignedRow } from './signed-rows.ts'
 
-const kernel = SignatureKernel.load()
 const PARTS = ['key', 'signature', 'message'] as const
 
 /**

@@ -3,11 +3,9 @@ import { randomFillSync } from 'node:crypto'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Defect } from '@shardnet/protocol/primitives'
-import {
-  compileKernel,
-  KERNEL_INPUT_BYTES_MAX,
-  SignatureKernel,
-} from '../../src/host/signatures/kernel.ts'
+import { KERNEL_INPUT_BYTES_MAX } from '../../src/host/signatures/kernel.ts'
+import { compileKernel } from '../../src/host/signatures/webassembly-instance.ts'
+import { everyKernel as kernel } from './every-kernel.ts'
 import { jobOf, PREFIX, signedRows } from './signed-rows.ts'
 
 type Kernel = {
@@ -17,8 +15,6 @@ type Kernel = {
   readonly derive_public_keys: (keys: number) => number
 }
 
-const module = compileKernel()
-const kernel = SignatureKernel.load(module)
 const INPUT_BYTES = 4_096
 const INPUT_TOO_SHORT = 1
 const ROW_OUT_OF_ARENA = 2
@@ -29,8 +25,8 @@ function assertStillRight(): void {
 
 test('an empty job has no verdicts, and no seeds give no keys', () => {
   const nothing = { prefix: PREFIX, bytes: new Uint8Array(0), rows: new Uint32Array(0) }
-  assert.equal(SignatureKernel.load(module).verifyRows(nothing).length, 0)
-  assert.equal(SignatureKernel.load(module).derivePublicKeys(new Uint8Array(0)).length, 0)
+  assert.equal(kernel.verifyRows(nothing).length, 0)
+  assert.equal(kernel.derivePublicKeys(new Uint8Array(0)).length, 0)
 })
 
 test('a row that points outside of the bytes is a defect, and the kernel goes on after it', () => {
@@ -79,7 +75,7 @@ test('memory grows to the bound and no further, however large and small inputs f
 })
 
 test('fuzz: whatever lies in the input and whatever the lengths say, the kernel answers with a status', () => {
-  const instance = new WebAssembly.Instance(module).exports as unknown as Kernel
+  const instance = new WebAssembly.Instance(compileKernel()).exports as unknown as Kernel
   assert.equal(
     instance.reserve_input(KERNEL_INPUT_BYTES_MAX + 1),
     0,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
+import { everyKernel as kernel } from './every-kernel.ts'
 import { jobOf, tampered } from './signed-rows.ts'
 import type { SignedRow } from './signed-rows.ts'
 
@@ -9,7 +9,6 @@ type Vector = Readonly<Record<'name' | 'seed' | 'publicKey' | 'message' | 'signa
 
 const document = readFileSync(new URL('rfc-8032.json', import.meta.url), 'utf8')
 const { vectors } = JSON.parse(document) as { readonly vectors: readonly Vector[] }
-const kernel = SignatureKernel.load()
 const NO_PREFIX = new Uint8Array(0)
 
 const bytes = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Defect } from '@shardnet/protocol/primitives'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
 import type { SignatureJob } from '../../src/host/signatures/signature-job.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
+import { everyKernel as kernel } from './every-kernel.ts'
 import { jobOf, plainVerdicts, signedRows, tampered } from './signed-rows.ts'
 
-const kernel = SignatureKernel.load()
 const COUNTS = [3, 1, 20, 7]
 
 function jobsWith(forged: number | null): SignatureJob[] {

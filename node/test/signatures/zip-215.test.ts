@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ed25519, ED25519_TORSION_SUBGROUP } from '@noble/curves/ed25519.js'
 import { sha512 } from '@noble/hashes/sha2.js'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
+import { everyKernel as kernel } from './every-kernel.ts'
 import { jobOf, nobleVerdict, PREFIX, signedRows } from './signed-rows.ts'
 import type { SignedRow } from './signed-rows.ts'
 
@@ -10,7 +10,6 @@ const { Point } = ed25519
 const FIELD = Point.Fp.ORDER
 const ORDER = Point.Fn.ORDER
 const MESSAGE = new TextEncoder().encode('Zcash')
-const kernel = SignatureKernel.load()
 const torsion = ED25519_TORSION_SUBGROUP.map((hex) => Point.fromHex(hex))
 
 /** 32 bytes, little end first, of a number below 2^256. */

@@ -1,11 +1,11 @@
 import { randomFillSync } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { must, mustHold, equalBytes } from '@shardnet/protocol/primitives'
+import { createAddonInstance } from './addon-instance.ts'
+import { chooseKernel, KERNEL_VARIABLE, problemOf, type KernelChoice } from './kernel-choice.ts'
+import { KERNEL_NAMES, type KernelInstance, type KernelName } from './kernel-instance.ts'
 import { ROW_WORDS, rowCount } from './signature-job.ts'
 import type { SignatureJob } from './signature-job.ts'
-
-/** Which build of native/ is live; shown in the log and in a metric. */
-export const kernelName = 'wasm'
+import { createWebAssemblyInstance } from './webassembly-instance.ts'
 
 /**
  * Largest job or key derivation in bytes, rows and verdicts included; `INPUT_BYTES_MAX` in
@@ -13,8 +13,6 @@ export const kernelName = 'wasm'
  */
 export const KERNEL_INPUT_BYTES_MAX = 16 * 1024 * 1024
 
-const ARTEFACT = new URL('../../../../native/kernel.wasm', import.meta.url)
-const INTERFACE_VERSION = 1
 const SEED_BYTES = 32
 const KEY_BYTES = 32
 const ROW_BYTES = 16
@@ -26,26 +24,21 @@ const REFUSALS: readonly string[] = [
   'a row points outside of the arena',
 ]
 
-type KernelFunctions = {
-  readonly memory: WebAssembly.Memory
-  readonly door_version: () => number
-  readonly reserve_input: (bytes: number) => number
-  readonly verify_rows: (
-    allOrNone: number,
-    rows: number,
-    prefixBytes: number,
-    arenaBytes: number,
-  ) => number
-  readonly single_checks: () => number
-  readonly derive_public_keys: (keys: number) => number
-}
+let live: KernelChoice | undefined
 
 /**
- * Compiles the committed artefact; a module is passed to worker threads, which then need not
- * compile it again.
+ * The build that this thread uses: the one that `SHARDNET_SIGNATURE_KERNEL` names, or the fastest
+ * that works here.
+ * @throws ConfigError when the variable names none that works.
  */
-export function compileKernel(): WebAssembly.Module {
-  return new WebAssembly.Module(readFileSync(ARTEFACT))
+export function liveKernel(): KernelChoice {
+  live ??= chooseKernel(process.env[KERNEL_VARIABLE], (name) => SignatureKernel.load(name))
+  return live
+}
+
+/** The builds that work here, the fastest first. */
+export function usableKernels(): readonly KernelName[] {
+  return KERNEL_NAMES.filter((name) => problemOf(name, () => SignatureKernel.load(name)) === null)
 }
 
 /**
@@ -54,21 +47,17 @@ export function compileKernel(): WebAssembly.Module {
  * MiB, and never shrinks.
  */
 export class SignatureKernel {
-  readonly #functions: KernelFunctions
+  readonly #instance: KernelInstance
 
-  private constructor(functions: KernelFunctions) {
-    this.#functions = functions
+  private constructor(instance: KernelInstance) {
+    this.#instance = instance
   }
 
-  /** Starts an instance from the committed artefact, or from a module compiled before. */
-  static load(module: WebAssembly.Module = compileKernel()): SignatureKernel {
-    // The artefact is ours and has no imports: native/src/webassembly.rs defines its shape.
-    const functions = new WebAssembly.Instance(module).exports as unknown as KernelFunctions
-    mustHold(
-      functions.door_version() === INTERFACE_VERSION,
-      'native/kernel.wasm is of another version',
+  /** Starts an instance of a build. @throws when that build cannot be loaded here. */
+  static load(name: KernelName = liveKernel().name): SignatureKernel {
+    return new SignatureKernel(
+      name === 'webassembly' ? createWebAssemblyInstance() : createAddonInstance(name),
     )
-    return new SignatureKernel(functions)
   }
 
   /**
@@ -120,7 +109,7 @@ export class SignatureKernel {
       base += bytes.length
     }
     this.#mustSucceed(
-      this.#functions.verify_rows(allOrNone ? 1 : 0, count, prefix.length, arenaBytes),
+      this.#instance.verifyRows([allOrNone ? 1 : 0, count, prefix.length, arenaBytes]),
     )
     return this.#answer(verdictsAt, count)
   }
@@ -130,14 +119,14 @@ export class SignatureKernel {
    * instance.
    */
   get singleChecks(): number {
-    return this.#functions.single_checks() >>> 0
+    return this.#instance.singleChecks()
   }
 
   /** Public keys of 32-byte seeds laid end to end (RFC 8032, section 5.1.5), in the same order. */
   derivePublicKeys(seeds: Uint8Array): Uint8Array<ArrayBuffer> {
     mustHold(seeds.length % KEY_BYTES === 0, 'seeds have 32 bytes each')
     this.#reserve(seeds.length).set(seeds)
-    this.#mustSucceed(this.#functions.derive_public_keys(seeds.length / KEY_BYTES))
+    this.#mustSucceed(this.#instance.derivePublicKeys(seeds.length / KEY_BYTES))
     return this.#answer(0, seeds.length)
   }
 
@@ -146,19 +135,11 @@ export class SignatureKernel {
       byteLength <= KERNEL_INPUT_BYTES_MAX,
       `signature input of ${byteLength} bytes is too large`,
     )
-    // WebAssembly answers signed numbers.
-    const address = this.#functions.reserve_input(byteLength) >>> 0
-    mustHold(address !== 0, 'the signature kernel ran out of memory')
-    return new Uint8Array(this.#functions.memory.buffer, address, byteLength)
+    return this.#instance.buffer(byteLength)
   }
 
-  /**
-   * The memory may have grown, and moved, during the call: the view is made anew and its part
-   * copied out.
-   */
   #answer(at: number, byteLength: number): Uint8Array<ArrayBuffer> {
-    const address = this.#functions.reserve_input(0) >>> 0
-    return new Uint8Array(this.#functions.memory.buffer, address + at, byteLength).slice()
+    return this.#instance.buffer(at + byteLength).slice(at)
   }
 
   #mustSucceed(status: number): void {

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import { Worker } from 'node:worker_threads'
 import { must, mustHold } from '@shardnet/protocol/primitives'
-import { compileKernel, KERNEL_INPUT_BYTES_MAX } from './kernel.ts'
+import { KERNEL_INPUT_BYTES_MAX, liveKernel } from './kernel.ts'
 import { ROW_WORDS, rowCount } from './signature-job.ts'
 import type { SignatureJob } from './signature-job.ts'
 
@@ -91,8 +91,7 @@ export class SignaturePool {
   /** Starts the workers now, so that the first job need not wait for it. */
   warmUp(): void {
     if (this.#lanes.length > 0 || this.#ended !== undefined) return
-    const module = compileKernel()
-    this.#lanes = Array.from({ length: this.#workers }, () => this.#startLane(module))
+    this.#lanes = Array.from({ length: this.#workers }, () => this.#startLane())
   }
 
   /** Accepted jobs that have no answer yet: the gauge for back-pressure. */
@@ -152,11 +151,11 @@ export class SignaturePool {
     return this.close()
   }
 
-  #startLane(module: WebAssembly.Module): Lane {
+  #startLane(): Lane {
     const cpuSeconds = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT))
     const worker = new Worker(new URL('signature-worker.ts', import.meta.url), {
       name: 'signatures',
-      workerData: { module, cpuSeconds },
+      workerData: { kernelName: liveKernel().name, cpuSeconds },
     })
     const lane: Lane = { worker, cpuSeconds, asked: [] }
     this.#exits.push(new Promise((resolve) => worker.once('exit', resolve)))

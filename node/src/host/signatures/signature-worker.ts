@@ -1,15 +1,16 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads'
 import { must } from '@shardnet/protocol/primitives'
+import type { KernelName } from './kernel-instance.ts'
 import { KERNEL_INPUT_BYTES_MAX, SignatureKernel } from './kernel.ts'
 import { rowCount, type SignatureJob } from './signature-job.ts'
 
 // Both come from the pool, which is the only one to start this file.
-const { module, cpuSeconds } = workerData as {
-  readonly module: WebAssembly.Module
+const { kernelName, cpuSeconds } = workerData as {
+  readonly kernelName: KernelName
   readonly cpuSeconds: Float64Array
 }
 const pool = must(parentPort, 'the signature worker runs in a worker thread')
-const kernel = SignatureKernel.load(module)
+const kernel = SignatureKernel.load(kernelName)
 
 /**
  * Rows checked before anybody is answered: beyond it larger batches are hardly cheaper, and answers

@@ -1,0 +1,42 @@
+import { readFileSync } from 'node:fs'
+import { mustHold } from '@shardnet/protocol/primitives'
+import type { JobLengths, KernelInstance } from './kernel-instance.ts'
+
+const ARTEFACT = new URL('../../../../native/kernel.wasm', import.meta.url)
+const INTERFACE_VERSION = 1
+
+type KernelFunctions = {
+  readonly memory: WebAssembly.Memory
+  readonly door_version: () => number
+  readonly reserve_input: (bytes: number) => number
+  readonly verify_rows: (...lengths: JobLengths) => number
+  readonly single_checks: () => number
+  readonly derive_public_keys: (keys: number) => number
+}
+
+/** Compiles the committed artefact. */
+export function compileKernel(): WebAssembly.Module {
+  return new WebAssembly.Module(readFileSync(ARTEFACT))
+}
+
+/** The build that runs everywhere. */
+export function createWebAssemblyInstance(): KernelInstance {
+  // The artefact is ours and has no imports: native/src/webassembly.rs defines its shape.
+  const functions = new WebAssembly.Instance(compileKernel()).exports as unknown as KernelFunctions
+  mustHold(
+    functions.door_version() === INTERFACE_VERSION,
+    'native/kernel.wasm is of another version',
+  )
+  // WebAssembly answers signed numbers.
+  return {
+    buffer(byteLength) {
+      const address = functions.reserve_input(byteLength) >>> 0
+      mustHold(address !== 0, 'the signature kernel ran out of memory')
+      // The memory may have grown, and moved, since the last view was made.
+      return new Uint8Array(functions.memory.buffer, address, byteLength)
+    },
+    verifyRows: (lengths) => functions.verify_rows(...lengths),
+    derivePublicKeys: (keys) => functions.derive_public_keys(keys),
+    singleChecks: () => functions.single_checks() >>> 0,
+  }
+}
