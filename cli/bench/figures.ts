@@ -23,6 +23,10 @@ export const figureDefinitions = {
     unit: 'checks per CPU second',
     text: 'The same rows when the kernel has seen every sender before.',
   },
+  webAssemblyChecksPerSecondPerCore: {
+    unit: 'checks per CPU second',
+    text: 'As the first figure, by the WebAssembly build, which runs where the addon does not.',
+  },
   nodeCryptoChecksPerSecond: {
     unit: 'checks per CPU second',
     text: 'Signatures checked one by one by node:crypto on one core.',

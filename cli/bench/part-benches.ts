@@ -26,6 +26,7 @@ export async function measureSignatures({ note }: BenchContext): Promise<Figures
   return {
     kernelChecksPerSecondPerCore: rates.kernelPerSecondPerCore,
     kernelKnownSenderChecksPerSecondPerCore: known?.knownKeysPerSecond ?? 0,
+    webAssemblyChecksPerSecondPerCore: rates.webAssemblyPerSecondPerCore,
     nodeCryptoChecksPerSecond: rates.nodeCryptoSinglePerSecond,
     kernelToNodeCrypto: rates.kernelPerSecondPerCore / rates.nodeCryptoSinglePerSecond,
   }

@@ -1,6 +1,7 @@
 import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto'
 import type { KeyObject } from 'node:crypto'
-import { kernelName, SignatureKernel } from '../src/host/signatures/kernel.ts'
+import type { KernelName } from '../src/host/signatures/kernel-instance.ts'
+import { liveKernel, SignatureKernel } from '../src/host/signatures/kernel.ts'
 import { ROW_WORDS } from '../src/host/signatures/signature-job.ts'
 import type { SignatureJob } from '../src/host/signatures/signature-job.ts'
 
@@ -16,9 +17,11 @@ export type BatchRate = {
 
 /** What one core checks; all rates are per second of CPU time (user and system) of this process. */
 export type SignatureRates = {
-  readonly kernel: typeof kernelName
+  readonly kernel: KernelName
   /** 1,024 rows of as many senders, none of them in the kernel's cache of keys. */
   readonly kernelPerSecondPerCore: number
+  /** The same of the WebAssembly build, whichever is live. */
+  readonly webAssemblyPerSecondPerCore: number
   readonly nodeCryptoSinglePerSecond: number
   readonly batches: readonly BatchRate[]
 }
@@ -49,9 +52,11 @@ export function measureSignatureRates(secondsEach = 0.5): SignatureRates {
     knownKeysPerSecond: rateOf(secondsEach, rows, () => mustAccept(kernel, jobOf(signed, rows))),
   }))
   const measured = batches.find(({ rows }) => rows === MEASURED_ROWS)
+  const inWebAssembly = freshCheck(SignatureKernel.load('webassembly'), signed, MEASURED_ROWS)
   return {
-    kernel: kernelName,
+    kernel: liveKernel().name,
     kernelPerSecondPerCore: measured?.freshKeysPerSecond ?? 0,
+    webAssemblyPerSecondPerCore: rateOf(secondsEach, MEASURED_ROWS, inWebAssembly),
     nodeCryptoSinglePerSecond: nodeCryptoRate(signed, secondsEach),
     batches,
   }

@@ -48,6 +48,7 @@ export function resourcesOf(
     eventLoopDelayP99Ms: largest((reading) => reading.eventLoopDelaySeconds) * 1_000,
     signatureChecks: sum((reading) => reading.signatureChecks),
     signatureSeconds: sum((reading) => reading.signatureSeconds),
+    signatureKernels: [...new Set(pairs.flatMap(({ after }) => after.signatureKernel ?? []))],
     networkSentBytes: sum(sentBytesOf),
     networkQueuedBytesMax: largest((reading) => reading.queuedBytes),
     networkDroppedFrames: sum((reading) => reading.droppedFrames),

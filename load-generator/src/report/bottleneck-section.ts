@@ -61,6 +61,7 @@ function resourceDetails(resources: LoadResult['resources']): Markup {
     ['Event loop delay, 99 %', timeText(resources.eventLoopDelayP99Ms)],
     ['Signature checks', countText(resources.signatureChecks)],
     ['In the signature kernel', seconds(resources.signatureSeconds)],
+    ['Signature kernel', resources.signatureKernels?.join(' and ') || '–'],
     ['Sent between validators', bytesText(resources.networkSentBytes)],
     ['Most bytes waiting for peers', bytesText(resources.networkQueuedBytesMax)],
     ['Frames dropped', countText(resources.networkDroppedFrames)],

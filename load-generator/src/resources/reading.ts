@@ -5,6 +5,9 @@ import type { Scrape } from './scrape.ts'
 export const networkPurposes = catalogue.bytesSent.labels.purpose
 export type NetworkPurpose = (typeof networkPurposes)[number]
 
+/** Builds of the signature kernel: labels of the metric. */
+const signatureKernels = catalogue.signatureKernel.labels.kernel
+
 /** The metrics of one validator at one moment; counters since its start. */
 export interface ValidatorReading {
   readonly shard: number
@@ -16,6 +19,8 @@ export interface ValidatorReading {
   readonly eventLoopDelaySeconds: number
   readonly signatureChecks: number
   readonly signatureSeconds: number
+  /** None with lean metrics. */
+  readonly signatureKernel: (typeof signatureKernels)[number] | null
   readonly sentBytes: Readonly<Record<NetworkPurpose, number>>
   readonly queuedBytes: number
   readonly droppedFrames: number
@@ -57,6 +62,8 @@ export function readingOf(
     eventLoopDelaySeconds: total(catalogue.eventLoopDelaySeconds),
     signatureChecks: total(catalogue.signaturesChecked),
     signatureSeconds: total(catalogue.signatureCpuSeconds),
+    signatureKernel:
+      signatureKernels.find((kernel) => total(catalogue.signatureKernel, { kernel }) > 0) ?? null,
     sentBytes: {
       consensus: sent('consensus'),
       data: sent('data'),

@@ -20,6 +20,10 @@ export const Resources = z
     eventLoopDelayP99Ms: ms.nullable().describe('Of the validator with the longest.'),
     signatureChecks: count,
     signatureSeconds: amount.describe('Processor time of the signature workers, all validators.'),
+    signatureKernels: z
+      .array(z.enum(['webassembly', 'native']))
+      .optional()
+      .describe('Builds of the signature kernel that validators use.'),
     networkSentBytes: amount,
     networkQueuedBytesMax: amount.describe('Most bytes that one validator had waiting for peers.'),
     networkDroppedFrames: count,

@@ -112,6 +112,8 @@ shardnet_process_cpu_seconds_total{mode="system"} ${factor}
 shardnet_network_sent_bytes_total{purpose="data"} ${1_000 * factor}
 shardnet_network_sent_bytes_total{purpose="crossshard"} ${100 * factor}
 shardnet_network_dropped_frames_total{purpose="data",reason="shaped"} ${5 * factor}
+shardnet_signatures_kernel_live{kernel="webassembly"} 0
+shardnet_signatures_kernel_live{kernel="native"} 1
 shardnet_log_fsync_seconds_sum ${0.5 * factor}
 shardnet_log_fsync_seconds_bucket{le="0.01"} ${90 * factor}
 shardnet_log_fsync_seconds_bucket{le="+Inf"} ${100 * factor}
@@ -128,6 +130,7 @@ test('resources are the difference of two readings; a validator that was started
   })
   const readings = [at(0, 1, [7, 7]), at(5_000, 2, [7, 7]), at(20_000, 4, [7, 9])]
   const resources = resourcesOf(readings, { fromMs: 4_000, toMs: 21_000 }, 2)
+  assert.deepEqual(resources?.signatureKernels, ['native'])
   assert.deepEqual(
     [resources?.fromMs, resources?.toMs, resources?.validators, resources?.validatorsMissing],
     [5_000, 20_000, 1, 2],

@@ -155,6 +155,7 @@ test('measured egress follows what validators say they sent, by purpose', () => 
     eventLoopDelaySeconds: 0,
     signatureChecks: 0,
     signatureSeconds: 0,
+    signatureKernel: null,
     sentBytes: { consensus: bytes, data: 2 * bytes, sync: 0, crossshard: 4 * bytes },
     queuedBytes: 0,
     droppedFrames: 0,
