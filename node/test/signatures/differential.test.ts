@@ -40,7 +40,9 @@ function steppedResponse(signature: Uint8Array, step: bigint): Uint8Array {
 
 test('batches of 1 to 300 rows: with and without one forged row, exactly that one is refused', () => {
   const rows = signedRows(300, 200)
-  for (let size = 1; size <= rows.length; size++) {
+  // Each size costs a check in every build. Steps of 3 still leave every number of lanes empty.
+  const step = process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 3 : 1
+  for (let size = 1; size <= rows.length; size += size < 36 ? 1 : step) {
     const batch = rows.slice(0, size)
     assert.deepEqual([...kernel.verifyRows(jobOf(batch))], Array(size).fill(1), `${size} honest`)
     const forged = (size * 13) % size
