@@ -88,10 +88,11 @@ export class Forwarder {
    */
   wrap(shard: number, validators: readonly number[], frame: Uint8Array): Send[] {
     const { self: origin, networkId, crypto } = this.#options
-    const signature = crypto.signPeer(forwardPreimage(networkId, frame))
     return validators.map((validator) => {
       const path = this.#path++ % 2 ** 32
-      const envelope = { origin, receiver: { shard, validator }, path, signature, frame }
+      const receiver = { shard, validator }
+      const signature = crypto.signPeer(forwardPreimage(networkId, receiver, frame))
+      const envelope = { origin, receiver, path, signature, frame }
       const to = must(routeOf(this.#options, envelope)[1], 'a route leaves its shard')
       return { kind: 'send', to, frame: encodeEnvelope(envelope) }
     })
@@ -125,10 +126,10 @@ export class Forwarder {
   }
 
   /** The replica charges and silences a bundle's sender: no forwarder may lie in its name. */
-  #open({ origin, signature, frame }: Envelope): Forwarded {
+  #open({ origin, receiver, signature, frame }: Envelope): Forwarded {
     const { networkId, crypto } = this.#options
     const key = must(peerKeyOf(this.#options, origin), 'an origin has a seat')
-    return crypto.verifyPeer(key, forwardPreimage(networkId, frame), signature)
+    return crypto.verifyPeer(key, forwardPreimage(networkId, receiver, frame), signature)
       ? { kind: 'arrived', origin, frame }
       : { kind: 'refused', code: 'badSignature' }
   }

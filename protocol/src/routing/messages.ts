@@ -72,9 +72,14 @@ export function recordPreimage(
   return bytesOfHash(domainHash('shardnet/address/v1', writer.finish()))
 }
 
-/** What the origin of a forwarded frame signs. */
-export function forwardPreimage(networkId: Hash, frame: Uint8Array): Uint8Array {
-  return bytesOfHash(domainHash('shardnet/forward/v1', bytesOfHash(networkId), frame))
+/**
+ * What the origin of a forwarded frame signs. The receiver is part of it, because a shard silences
+ * the sender of a bundle that is for another shard.
+ */
+export function forwardPreimage(networkId: Hash, receiver: Seat, frame: Uint8Array): Uint8Array {
+  const writer = new ByteWriter().hash(networkId)
+  writeSeat(writer, receiver)
+  return bytesOfHash(domainHash('shardnet/forward/v1', writer.finish(), frame))
 }
 
 export function encodeFinderMessage(message: FindSeat | Seats): Uint8Array {

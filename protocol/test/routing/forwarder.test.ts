@@ -90,6 +90,20 @@ test('a forwarder cannot put other bytes under the name of the origin', () => {
   assert.equal(codeOf(follow(send, membership, () => forged).fate), 'badSignature')
 })
 
+test('a forwarder cannot take a bundle to a receiver of its own choice', () => {
+  const { first, envelope } = farEnvelope()
+  // Another shard would silence the origin for it; in a large one each member would spread it.
+  const others = allSeatsOf(membership).filter((seat) => !isSameSeat(seat, envelope.receiver))
+  const codes = others.flatMap((receiver) => {
+    if (receiver.shard === ORIGIN.shard) return []
+    const [, to] = routeOf(membership, { ...envelope, receiver })
+    if (to === undefined || !isSameSeat(to, first)) return []
+    const frame = encodeEnvelope({ ...envelope, receiver })
+    return [codeOf(follow({ kind: 'send', to, frame }).fate)]
+  })
+  assert.deepEqual([...new Set(codes)], ['badSignature'])
+})
+
 test('envelopes that are cut off, too long or name no seats are refused', () => {
   const { send, first, envelope } = farEnvelope()
   const codeFor = (frame: Uint8Array) => codeOf(forwarderOf(first).onFrame(ORIGIN, frame, 0))
