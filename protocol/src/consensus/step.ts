@@ -69,7 +69,8 @@ function handle(replica: Replica, input: Input): void {
       if (input.name === 'tick') return onTick(replica)
       if (input.name === 'range') return checkRange(replica)
       if (input.name === 'tree') return onTreeTimer(replica)
-      if (input.name === 'propose') replica.pacemaker.onProposalDue()
+      if (input.name === 'acks') return replica.heldAcks.onDue()
+      replica.pacemaker.onProposalDue()
       return
     case 'paced':
       replica.pacemaker.setStretch(input.stretch)

@@ -169,6 +169,22 @@ test('a proposer gets few messages from each member, however many batches they a
   assert(Math.max(...counts.values()) <= 3, `${Math.max(...counts.values())} messages`)
 })
 
+test('held acknowledgements leave with their timer, even if that is early by the clock', () => {
+  const cluster = new Cluster(20, 1)
+  cluster.run(100)
+  const { replica } = cluster.machine(10)
+  cluster.pack(8, 'sent at once')
+  while (replica.heldAcks.dueAtMs <= replica.nowMs) cluster.run(1)
+  cluster.pack(9, 'held')
+  for (let ms = 0; ms < 100 && replica.heldAcks.isEmpty; ms++) cluster.run(1)
+  assert(!replica.heldAcks.isEmpty)
+  const countOf = countMessages(cluster)
+  const sequence = [1, 2, 3].find((one) => replica.output.isCurrent('acks', one))
+  assert(sequence !== undefined)
+  cluster.feed(10, { kind: 'timer', name: 'acks', sequence })
+  assert.deepEqual([replica.heldAcks.isEmpty, countOf('acks')], [true, 1])
+})
+
 test('a member that passes on the bundles of a liar is still heard', () => {
   const { cluster, neighbour } = withNeighbour(20, 10_000)
   const { replica } = cluster.machine(0)

@@ -22,6 +22,11 @@ export class HeldAcks {
     this.#entries.add(entry)
   }
 
+  /** The timer decides: it may fire a millisecond before the clock shows its time. */
+  onDue(): void {
+    if (!this.isEmpty) this.#dueAtMs = 0
+  }
+
   /** Another proposer is next: it gets these at once, and no others. */
   restart(entries: Iterable<Held>): void {
     this.#entries.clear()
