@@ -13,7 +13,7 @@ import { peerKeyOfSeed } from '../src/config/validator-keys.ts'
 import { AdmissionQueue } from '../src/host/batches/admission-queue.ts'
 import { BatchChecker } from '../src/host/batches/batch-checker.ts'
 import { createPeerSigner } from '../src/host/crypto/peer-signatures.ts'
-import { kernelName } from '../src/host/signatures/kernel.ts'
+import { liveKernel } from '../src/host/signatures/kernel.ts'
 import { SignaturePool } from '../src/host/signatures/signature-pool.ts'
 import { type Cost, medianCostOf } from './median-cost.ts'
 
@@ -44,7 +44,7 @@ export async function measureBatchCosts(): Promise<BatchCosts> {
   const checking = await checkingCostOf(pool, body)
   const admitting = await admittingCostOf(pool, body)
   return {
-    kernel: kernelName,
+    kernel: liveKernel().name,
     signature: checking.otherThreads / COUNT,
     form: checking.thisThread / COUNT,
     admission: admitting.thisThread / COUNT,
