@@ -12,7 +12,10 @@ export interface RowHashing {
 }
 
 const EVERYWHERE: RowHashing = { name: 'wasm', hashRows: hashInto }
-/** Builds of hashtree have ended the process on processors without these, instead of throwing. */
+/**
+ * Builds of hashtree have crashed on processors without AVX, instead of throwing
+ * (https://github.com/ChainSafe/lodestar/pull/7887). The other two flags are a margin.
+ */
 const FLAGS_NEEDED = ['avx', 'avx2', 'bmi2']
 
 /**
