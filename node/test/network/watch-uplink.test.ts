@@ -29,10 +29,11 @@ test('a validator learns of a slow uplink from the frames that wait for it', asy
   assert.equal(readUplink(), null)
   const slow = { bytesPerSecond: 1_000_000, isShared: true, untilMs: Date.now() + 600_000 }
   shaper.set([LinkRule.parse({ id: 'uplink', direction: 'outbound', peers: 'all', ...slow })])
-  for (let i = 0; i < 10; i++) sendToAll(25_000)
-  // The wait begins now, however late a busy machine takes its next sample.
-  readUplink()
-  await allHave(11)
+  // A busy machine may take too few samples of one wait.
+  for (let round = 1; round <= 20 && readUplink() === null; round++) {
+    for (let i = 0; i < 10; i++) sendToAll(25_000)
+    await allHave(1 + 10 * round)
+  }
   const { bytesPerMs, backlogBytes } = must(readUplink(), 'an estimate')
   t.diagnostic(`${Math.round(bytesPerMs)} bytes a millisecond`)
   assert.equal(backlogBytes, 0)

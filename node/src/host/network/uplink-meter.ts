@@ -2,6 +2,10 @@ import type { Uplink } from '@shardnet/protocol/consensus'
 
 /** A shorter wait may be the receivers' or our own thread's, and is not worth a second hop. */
 const BUSY_MS_MIN = 200
+/** Samples are due every 50 ms. What is later than this shows a busy thread, not a busy uplink. */
+const GAP_MS_MAX = 70
+/** Less than any body that has a code: a few votes that wait for a stream begin no wait. */
+const WAITING_BYTES_MIN = 4_096
 /** Chunks may never make a queue wait: after so long a whole batch measures the uplink anew. */
 const VALID_MS = 30_000
 
@@ -21,6 +25,9 @@ export interface QueueSample {
 export class UplinkMeter {
   /** The first sample of the current wait. */
   #first: QueueSample | null = null
+  /** How much of the current wait was watched, and when last. */
+  #watchedMs = 0
+  #sampledAtMs = 0
   #measured: { readonly bytesPerMs: number; readonly atMs: number } | null = null
 
   get isBusy(): boolean {
@@ -31,14 +38,20 @@ export class UplinkMeter {
   take(sample: QueueSample): Uplink | null {
     const { nowMs, sentBytes, waitingBytes } = sample
     const first = this.#first
-    if (first !== null && nowMs - first.nowMs >= BUSY_MS_MIN) {
+    this.#watchedMs += Math.min(nowMs - this.#sampledAtMs, GAP_MS_MAX)
+    this.#sampledAtMs = nowMs
+    if (first !== null && this.#watchedMs >= BUSY_MS_MIN) {
       const bytesPerMs = Math.max(1, (sentBytes - first.sentBytes) / (nowMs - first.nowMs))
       this.#measured = { bytesPerMs, atMs: nowMs }
     }
     const median = waitingBytes.toSorted((a, b) => b - a)[waitingBytes.length >> 1] ?? 0
-    if (median === 0) this.#first = null
     // A long wait is measured in parts, so that the estimate follows a change.
-    else if (first === null || nowMs - first.nowMs > VALID_MS) this.#first = sample
+    const isNew = first === null ? median >= WAITING_BYTES_MIN : nowMs - first.nowMs > VALID_MS
+    if (median === 0) this.#first = null
+    else if (isNew) {
+      this.#first = sample
+      this.#watchedMs = 0
+    }
     if (this.#measured === null || nowMs - this.#measured.atMs > VALID_MS) return null
     return { bytesPerMs: this.#measured.bytesPerMs, backlogBytes: median * waitingBytes.length }
   }
