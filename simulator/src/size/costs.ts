@@ -32,7 +32,8 @@ export const COSTS = {
 export const EVENT_FACTOR = 3
 
 /** How well that fits, for the result. */
-export const CALIBRATION = 'see docs/size-runs.md'
+export const CALIBRATION =
+  'fitted to real runs of 1 x 4; NOT within 20 % of 2 x 4 and 1 x 16 on two cores (docs/size-runs.md)'
 
 /** What one validator has. */
 export interface MachineType {
