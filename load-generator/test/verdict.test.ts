@@ -187,7 +187,7 @@ test('the JSON Schema describes every field of the result', () => {
   )
   assert.deepEqual(
     Object.keys(schema.properties).toSorted(),
-    Object.keys(exampleResult()).toSorted(),
+    [...Object.keys(exampleResult()), 'simulated'].toSorted(),
   )
 })
 
