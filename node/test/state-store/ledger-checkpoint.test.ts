@@ -7,7 +7,7 @@ import { accountsOfShard, deriveAccountTable } from '../../src/config/accounts.t
 import { StateStoreError, Ledger } from '@shardnet/protocol/ledger'
 import { domainHash } from '@shardnet/protocol/primitives'
 import { tableHash } from '../../src/host/table-hash.ts'
-import { Checkpointer, checkpointPauseMsOf } from '../../src/host/chain/checkpointer.ts'
+import { Checkpointer } from '../../src/host/chain/checkpointer.ts'
 import { EventHistory } from '../../src/host/chain/event-history.ts'
 import { RootsHistory } from '../../src/host/chain/roots-history.ts'
 import { StateStore } from '../../src/host/state-store/state-store.ts'
@@ -97,17 +97,4 @@ test('a checkpoint waits for its log and is of one height, whatever is executed 
   const restored = Ledger.restore(parameters, history.load(stored.entries), tableHash)
   assert.equal(restored.height, 1)
   assert.equal(history.entries.at(-1)?.height, 1)
-})
-
-test('a checkpoint waits for longer while some thousand rows change, and not when more do', () => {
-  assert.deepEqual(
-    [0, 3_000, 10_000, 16_384, 16_385, 2 ** 21].map(checkpointPauseMsOf),
-    [5_000, 5_000, 15_000, 24_576, 5_000, 5_000],
-  )
-  const rows = accountsOfShard(table, plan.perShard, 1)
-  const ledger = Ledger.genesis(parameters, rows, 1_000, tableHash)
-  ledger.executeBlock(emptyBlock(1))
-  assert.equal(ledger.dirtyRows, plan.perShard)
-  ledger.takeDirty()
-  assert.equal(ledger.dirtyRows, 0)
 })

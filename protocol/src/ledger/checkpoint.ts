@@ -2,51 +2,17 @@ import type { Outbox } from '../crossshard/outbox.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import type { Roots } from '../wire/block.ts'
 import { CELL_KEY_BYTES } from '../wire/cell-form.ts'
-import { ADDRESS_BYTES, arenaOf } from '../wire/transaction.ts'
+import { addressEntriesOf, PAGE_ROWS, valueEntriesOf } from './account-pages.ts'
 import type { AccountTable } from './account-table.ts'
 import type { CellTable } from './cell-table.ts'
-import { DirtyRows } from './dirty-rows.ts'
+import { DirtyPages } from './dirty-pages.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import type { PairTable } from './pair-table.ts'
 import type { PotTable } from './pot-table.ts'
+import { ENTRY_KIND, joinEntries, STATE_FORMAT_VERSION } from './state-entry.ts'
+import type { StateChanges, StateEntry } from './state-entry.ts'
 import type { ExecutedState } from './transaction-executor.ts'
 
-/**
- * The stored state is not one that this code wrote for this shard, or is damaged; the log can
- * rebuild it.
- */
-export class StateStoreError extends Error {
-  override readonly name = 'StateStoreError'
-}
-
-/** One pair of a key-value store. */
-export interface StateEntry {
-  readonly key: Uint8Array
-  readonly value: Uint8Array
-}
-
-/** Everything that turns the stored state of an earlier height into that of `height`. */
-export interface StateChanges {
-  readonly height: number
-  /** Later blocks do not change them, and they can be read more than once. */
-  readonly puts: Iterable<StateEntry>
-  readonly deletes: readonly Uint8Array[]
-}
-
-/** First byte of a key: what the entry is. */
-export const ENTRY_KIND = {
-  account: 0x61,
-  cell: 0x63,
-  head: 0x68,
-  message: 0x6d,
-  pot: 0x6f,
-  pair: 0x70,
-} as const
-/** Of the entries as a whole; the head carries it. */
-export const STATE_FORMAT_VERSION = 3
-const ACCOUNT_KEY_BYTES = 1 + ADDRESS_BYTES
-/** Key, balance (u64), nonce base (u64), nonce bitmap (u64). */
-const ACCOUNT_ENTRY_BYTES = ACCOUNT_KEY_BYTES + 24
 const SLICE_ENTRIES = 4_096
 
 /** Remembers what was stored last, so that a checkpoint writes differences only. */
@@ -56,8 +22,10 @@ export class Checkpoint {
   readonly #pairs: PairTable
   readonly #cells: CellTable
   readonly #pots: PotTable
-  readonly #dirtyAccounts = new DirtyRows()
-  readonly #dirtyCells = new DirtyRows()
+  readonly #dirtyAccounts = new DirtyPages(PAGE_ROWS)
+  readonly #dirtyCells = new DirtyPages(1)
+  /** Accounts whose addresses are stored. */
+  #storedCount = 0
   /** Per shard: messages stored, from .. to - 1. */
   readonly #storedFrom: number[]
   readonly #storedTo: number[]
@@ -78,12 +46,9 @@ export class Checkpoint {
     this.#dirtyCells.note(this.#cells)
   }
 
-  get dirtyRows(): number {
-    return this.#dirtyAccounts.count + this.#dirtyCells.count
-  }
-
   /** Everything in memory is stored already. */
   noteStored(): void {
+    this.#storedCount = this.#accounts.count
     this.#pots.unstored.clear()
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       this.#storedFrom[other] = outbox?.acknowledged ?? 0
@@ -93,7 +58,16 @@ export class Checkpoint {
 
   /** The changes since the last call. */
   take(height: number, roots: Roots): StateChanges {
-    const accounts = this.#accountEntries(this.#dirtyAccounts.take())
+    const pages = this.#dirtyAccounts.take()
+    const { count } = this.#accounts
+    // A new account is touched in its first block, so its page is among these.
+    const longer = pages.filter(
+      (page) => Math.min(count, (page + 1) * PAGE_ROWS) > this.#storedCount,
+    )
+    const accounts = joinEntries(
+      valueEntriesOf(this.#accounts, pages),
+      addressEntriesOf(this.#accounts, longer),
+    )
     const puts = this.#dirtyCells.take().map((row) => this.#cellEntry(row))
     const deletes: Uint8Array[] = []
     for (const place of this.#pots.unstored) {
@@ -110,7 +84,8 @@ export class Checkpoint {
 
   /** Every entry, dirty or not, in slices; the head is last. */
   *all(height: number, roots: Roots): Iterable<readonly StateEntry[]> {
-    for (const rows of slicesOf(0, this.#accounts.count)) yield [...this.#accountEntries(rows)]
+    for (const pages of slicesOf(0, Math.ceil(this.#accounts.count / PAGE_ROWS)))
+      yield [...valueEntriesOf(this.#accounts, pages), ...addressEntriesOf(this.#accounts, pages)]
     for (const rows of slicesOf(0, this.#cells.count)) yield rows.map((row) => this.#cellEntry(row))
     const { places } = this.#pots
     for (const slice of slicesOf(0, places.length))
@@ -157,24 +132,6 @@ export class Checkpoint {
     return { key: Uint8Array.of(ENTRY_KIND.head), value: writer.finish() }
   }
 
-  /**
-   * Copies the accounts into one array, and makes an entry only when it is read: as objects that
-   * live until they are saved, a hundred thousand take tens of megabytes.
-   */
-  #accountEntries(rows: readonly number[]): Iterable<StateEntry> {
-    const accounts = this.#accounts
-    const { bytes, view } = arenaOf(new Uint8Array(rows.length * ACCOUNT_ENTRY_BYTES))
-    const addresses = new DataView(accounts.keyWords.buffer)
-    for (const [i, row] of rows.entries()) {
-      const at = i * ACCOUNT_ENTRY_BYTES
-      bytes[at] = ENTRY_KIND.account
-      for (let j = 0; j < ADDRESS_BYTES; j += 4)
-        view.setInt32(at + 1 + j, addresses.getInt32(row * ADDRESS_BYTES + j))
-      accounts.writeValue(row, view, at + ACCOUNT_KEY_BYTES)
-    }
-    return { [Symbol.iterator]: () => accountEntriesIn(bytes) }
-  }
-
   #cellEntry(row: number): StateEntry {
     const key = new Uint8Array(1 + CELL_KEY_BYTES)
     key[0] = ENTRY_KIND.cell
@@ -191,22 +148,6 @@ export class Checkpoint {
     writer.u64(this.#pairs.inNext[other] ?? 0).u64(this.#pairs.totalIn[other] ?? 0)
     const value = writer.list(outbox.frontier(), (to, hash) => to.hash(hash)).finish()
     return { key: new ByteWriter(3).u8(ENTRY_KIND.pair).u16(other).finish(), value }
-  }
-}
-
-/** The entries of all parts in order; nothing is copied. */
-export function joinEntries(...parts: readonly Iterable<StateEntry>[]): Iterable<StateEntry> {
-  return {
-    *[Symbol.iterator]() {
-      for (const part of parts) yield* part
-    },
-  }
-}
-
-function* accountEntriesIn(bytes: Uint8Array): Generator<StateEntry> {
-  for (let at = 0; at < bytes.length; at += ACCOUNT_ENTRY_BYTES) {
-    const value = bytes.subarray(at + ACCOUNT_KEY_BYTES, at + ACCOUNT_ENTRY_BYTES)
-    yield { key: bytes.subarray(at, at + ACCOUNT_KEY_BYTES), value }
   }
 }
 

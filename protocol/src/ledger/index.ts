@@ -15,7 +15,7 @@ export {
   verifyCellProof,
   writeCellProof,
 } from './cell-proof.ts'
-export { joinEntries, type StateChanges, type StateEntry, StateStoreError } from './checkpoint.ts'
+export { joinEntries, type StateChanges, type StateEntry, StateStoreError } from './state-entry.ts'
 export { type CommittedBatch, type CommittedBlock, type ExecutedBlock } from './executed-block.ts'
 export { type FrozenState } from './frozen-state.ts'
 export { NO_ROW } from './key-table.ts'

@@ -13,7 +13,7 @@ import { NO_ACCOUNT, type AccountTable, type AccountRow } from './account-table.
 import type { CellProof } from './cell-proof.ts'
 import { CellTable } from './cell-table.ts'
 import { CellTree } from './cell-tree.ts'
-import { Checkpoint, type StateChanges, type StateEntry } from './checkpoint.ts'
+import { Checkpoint } from './checkpoint.ts'
 import { executeImport } from './execute-import.ts'
 import type { CommittedBatch, CommittedBlock, ExecutedBlock } from './executed-block.ts'
 import { freezeAccounts, freezeCells, freezePairs, type FrozenState } from './frozen-state.ts'
@@ -26,6 +26,7 @@ import { judgeNonce, type NonceJudgement } from './nonce-window.ts'
 import { PairTable } from './pair-table.ts'
 import { PotTable, type PotSummary } from './pot-table.ts'
 import { batchesRootOf, resultLeafOf, resultRootOf } from './receipt.ts'
+import type { StateChanges, StateEntry } from './state-entry.ts'
 import { accountAt, StateProver } from './state-prover.ts'
 import { StateTree } from './state-tree.ts'
 import { loadState } from './stored-state.ts'
@@ -122,7 +123,10 @@ export class Ledger {
     return ledger
   }
 
-  /** A ledger over tables whose rows are all touched. It counts as stored; compare its roots. */
+  /**
+   * A ledger over tables whose rows are all touched; compare its roots. It counts as stored, and
+   * its changes fit only a store with the same order of rows: fill an empty one by `allEntries`.
+   */
   static ofStored(parameters: LedgerParameters, parts: LedgerParts): Ledger {
     const ledger = new Ledger(parameters, parts)
     ledger.#checkpoint.noteStored()
@@ -287,11 +291,6 @@ export class Ledger {
       totalOut,
       totalIn: Array.from(this.#pairs.totalIn, BigInt),
     }
-  }
-
-  /** Accounts and cells that `takeDirty` would return now. */
-  get dirtyRows(): number {
-    return this.#checkpoint.dirtyRows
   }
 
   /**

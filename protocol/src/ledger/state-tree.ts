@@ -159,28 +159,34 @@ export class StateTree {
    * Hashes the parents, at `depth`, of the `count` marked nodes below; they become the marked ones.
    */
   #hashDense(depth: number, count: number): number {
+    let parents = 0
+    for (let i = 0; i < count; i++) {
+      const parent = (this.#marked[i] ?? 0) >> 1
+      if (parents === 0 || this.#marked[parents - 1] !== parent) this.#marked[parents++] = parent
+    }
+    for (let first = 0; first < parents; first += SLICE_ROWS)
+      this.#hashParents(depth, first, Math.min(SLICE_ROWS, parents - first))
+    return parents
+  }
+
+  #hashParents(depth: number, first: number, count: number): void {
     const own = (this.#starts[depth] ?? 0) - (this.#firsts[depth] ?? 0)
     const below = (this.#starts[depth + 1] ?? 0) - (this.#firsts[depth + 1] ?? 0)
     const hasher = this.#hasher
     const pages = this.#nodes
     hasher.reserve(count)
-    let parents = 0
     for (let i = 0; i < count; i++) {
-      const parent = (this.#marked[i] ?? 0) >> 1
-      if (parents > 0 && this.#marked[parents - 1] === parent) continue
-      this.#marked[parents] = parent
-      const nodes = pages.wordsAt(below + parent * 2)
-      const children = pages.offsetOf(below + parent * 2)
-      copyDigest(hasher.rows, parents * 16, nodes, children)
-      copyDigest(hasher.rows, parents * 16 + HASH_WORDS, nodes, children + HASH_WORDS)
-      parents += 1
+      const left = below + 2 * (this.#marked[first + i] ?? 0)
+      const nodes = pages.wordsAt(left)
+      const children = pages.offsetOf(left)
+      copyDigest(hasher.rows, i * 16, nodes, children)
+      copyDigest(hasher.rows, i * 16 + HASH_WORDS, nodes, children + HASH_WORDS)
     }
-    hasher.run(parents)
-    for (let i = 0; i < parents; i++) {
-      const position = own + (this.#marked[i] ?? 0)
+    hasher.run(count)
+    for (let i = 0; i < count; i++) {
+      const position = own + (this.#marked[first + i] ?? 0)
       copyDigest(pages.wordsAt(position), pages.offsetOf(position), hasher.digests, i * HASH_WORDS)
     }
-    return parents
   }
 }
 

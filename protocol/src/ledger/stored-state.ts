@@ -6,12 +6,17 @@ import type { Hash } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import type { Roots } from '../wire/block.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
-import { ADDRESS_BYTES } from '../wire/transaction.ts'
 import { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX } from '../wire/cell-form.ts'
+import { StoredAccounts } from './account-pages.ts'
 import { AccountTable } from './account-table.ts'
 import { CELLS_MAX } from './cell-limits.ts'
 import { CellTable } from './cell-table.ts'
-import { ENTRY_KIND, STATE_FORMAT_VERSION, StateStoreError, type StateEntry } from './checkpoint.ts'
+import {
+  ENTRY_KIND,
+  STATE_FORMAT_VERSION,
+  StateStoreError,
+  type StateEntry,
+} from './state-entry.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { PairTable } from './pair-table.ts'
 import { decodePot } from './pot.ts'
@@ -42,6 +47,7 @@ export function loadState(
   hash: KeyedHash,
 ): LoadedState {
   const accounts = new AccountTable(hash, parameters.accountsMax)
+  const pages = new StoredAccounts(parameters.accountsMax)
   const cells = new CellTable(hash)
   const pairs = new Map<number, StoredPair>()
   const messages = new Map<number, Map<number, Uint8Array>>()
@@ -52,7 +58,7 @@ export function loadState(
       const keyReader = new ByteReader(key)
       const kind = keyReader.u8()
       const reader = new ByteReader(value)
-      if (kind === ENTRY_KIND.account) readAccount(accounts, keyReader, reader)
+      if (kind === ENTRY_KIND.account || kind === ENTRY_KIND.address) pages.add({ key, value })
       else if (kind === ENTRY_KIND.cell) readCell(cells, keyReader.raw(CELL_KEY_BYTES), value)
       else if (kind === ENTRY_KIND.pot) pots[keyReader.u16()] = checkedPot(value)
       else if (kind === ENTRY_KIND.head) head = readHead(parameters, reader)
@@ -60,6 +66,7 @@ export function loadState(
       else if (kind === ENTRY_KIND.message) addMessage(messages, keyReader, value)
       else throw new StateStoreError(`unknown entry kind ${kind}`)
     }
+    pages.addTo(accounts)
   } catch (error) {
     if (error instanceof FormatError) throw new StateStoreError(error.message, { cause: error })
     throw error
@@ -100,18 +107,6 @@ function readHead(
     height: reader.u64(),
     roots: { state: reader.hash(), outbox: reader.hash(), result: reader.hash() },
   }
-}
-
-function readAccount(accounts: AccountTable, key: ByteReader, reader: ByteReader): void {
-  const address = key.raw(ADDRESS_BYTES)
-  if (accounts.freeRows === 0)
-    throw new StateStoreError('more accounts are stored than a shard has')
-  const row = accounts.findOrAdd(new DataView(address.buffer, address.byteOffset, ADDRESS_BYTES), 0)
-  accounts.balances[row] = reader.u64()
-  accounts.nonceBases[row] = reader.u64()
-  accounts.nonceHighs[row] = reader.u32()
-  accounts.nonceLows[row] = reader.u32()
-  accounts.touch(row)
 }
 
 function readCell(cells: CellTable, key: Uint8Array, value: Uint8Array): void {

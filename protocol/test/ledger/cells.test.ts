@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CELL_CREATION_FEE, CELLS_MAX } from '../../src/ledger/cell-limits.ts'
-import { StateStoreError, type StateEntry } from '../../src/ledger/checkpoint.ts'
+import { StateStoreError, type StateEntry } from '../../src/ledger/state-entry.ts'
 import { feeAddressOf } from '../../src/ledger/ledger-parameters.ts'
 import { Ledger } from '../../src/ledger/ledger.ts'
 import { asciiBytes, hexOf } from '../../src/primitives/bytes.ts'

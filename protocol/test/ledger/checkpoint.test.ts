@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { StateStoreError, type StateEntry } from '../../src/ledger/checkpoint.ts'
+import { StateStoreError, type StateEntry } from '../../src/ledger/state-entry.ts'
 import { Ledger } from '../../src/ledger/ledger.ts'
 import { hexOf } from '../../src/primitives/bytes.ts'
 import {
@@ -52,8 +52,29 @@ test('a checkpoint writes what changed since the last one', () => {
   ])
   const { puts, deletes, height } = ledger.takeDirty()
   assert.equal(height, 3)
-  assert.equal([...puts].filter(({ key }) => key[0] === 0x61).length, 2)
+  assert.ok([1, 2].includes([...puts].filter(({ key }) => key[0] === 0x61).length))
+  assert.equal([...puts].filter(({ key }) => key[0] === 0x62).length, 0, 'addresses stay')
   assert.deepEqual(deletes, [])
+})
+
+test('pages that grow fit the store after every restart, in whichever order it is read', () => {
+  const store = new Map<string, StateEntry>()
+  let ledger = genesisLedger(0, 2)
+  for (let nonce = 0; nonce < 20; nonce++) {
+    const to = [0, 1, 2].map((at) => ({
+      address: testAccount(0, 2, 1_000 + 3 * nonce + at).address,
+      amount: 1 + nonce,
+    }))
+    const { accountCount } = ledger
+    executeTransfers(ledger, [{ from: alice, nonce, to }])
+    assert.equal(ledger.accountCount, accountCount + 3)
+    const puts = [...ledger.takeDirty().puts]
+    for (const entry of puts) store.set(hexOf(entry.key), entry)
+    if (nonce > 0) assert.ok(puts.length <= 7, 'head, pair, the payer, and two pages at the end')
+    const restored = Ledger.restore(ledger.parameters, [...store.values()].toReversed(), TABLE_HASH)
+    assert.deepEqual(restored.roots, ledger.roots)
+    if (nonce % 3 === 0) ledger = restored
+  }
 })
 
 test('the changes that were taken stay those of their height', () => {
@@ -64,7 +85,6 @@ test('the changes that were taken stay those of their height', () => {
   const texts = () => [...puts].map(({ key, value }) => hexOf(key) + hexOf(value))
   const before = texts()
   executeTransfers(ledger, [{ from: alice, nonce: 8, to }])
-  assert.equal(ledger.dirtyRows, 2)
   ledger.takeDirty()
   assert.deepEqual(texts(), before)
 })
@@ -83,11 +103,24 @@ const damages: readonly {
 }[] = [
   { name: 'no entries', damage: () => [] },
   { name: 'no head', damage: (entries) => entries.filter(({ key }) => key[0] !== 0x68) },
+  { name: 'lost balances', damage: (entries) => without(entries, ['6100000000']) },
+  { name: 'lost addresses', damage: (entries) => without(entries, ['6200000000']) },
+  { name: 'a lost page', damage: (entries) => without(entries, ['6100000000', '6200000000']) },
   {
-    name: 'a lost account',
-    damage: (entries) =>
-      entries.filter(({ key }) => hexOf(key.subarray(1)) !== hexOf(alice.address)),
+    name: 'a page beyond the most accounts',
+    damage: (entries) => [
+      ...entries,
+      { key: Uint8Array.of(0x61, 255, 0, 0, 0), value: new Uint8Array(24) },
+    ],
   },
+  {
+    name: 'an account of format 3',
+    damage: (entries) => [
+      { key: Uint8Array.of(0x61, ...alice.address), value: new Uint8Array(24) },
+      ...entries,
+    ],
+  },
+  { name: 'a flipped bit in an address', damage: (entries) => flip(entries, 0x62, 20) },
   {
     name: 'a lost message',
     damage: (entries) => entries.filter(({ key }) => key[0] !== 0x6d || key[10] !== 4),
@@ -112,6 +145,10 @@ const damages: readonly {
   { name: 'another network', damage: (entries) => flip(entries, 0x68, 3) },
   { name: 'a newer format', damage: (entries) => flip(entries, 0x68, 0) },
 ]
+
+function without(entries: readonly StateEntry[], keys: readonly string[]): StateEntry[] {
+  return entries.filter(({ key }) => !keys.includes(hexOf(key)))
+}
 
 function flip(entries: readonly StateEntry[], kind: number, offset: number): StateEntry[] {
   return entries.map(({ key, value }) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { StateEntry } from '../../src/ledger/checkpoint.ts'
+import type { StateEntry } from '../../src/ledger/state-entry.ts'
 import { Ledger } from '../../src/ledger/ledger.ts'
 import { hexOf } from '../../src/primitives/bytes.ts'
 import { Random } from '../../src/primitives/random.ts'
@@ -78,10 +78,15 @@ class Network {
     for (const entry of puts) store.set(hexOf(entry.key), entry)
     for (const key of deletes) store.delete(hexOf(key))
     const context = snapshotContextOf(ledger)
-    const next = this.#random.chance(0.5)
+    const isFromStore = this.#random.chance(0.5)
+    const next = isFromStore
       ? Ledger.restore(ledger.parameters, store.values(), TABLE_HASH)
       : readSnapshot(fileOf(ledger, context), context, TABLE_HASH).ledger
     assert.deepEqual(next.roots, ledger.roots)
+    if (!isFromStore) {
+      store.clear()
+      for (const entry of [...next.allEntries()].flat()) store.set(hexOf(entry.key), entry)
+    }
     this.shards.ledgers[shard] = next
   }
 }

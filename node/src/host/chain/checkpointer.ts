@@ -8,19 +8,6 @@ import type { RootsHistory } from './roots-history.ts'
 
 const PAUSE_MS = 5_000
 const BLOCKS_MAX = 512
-/** Saving a row takes about 6 µs: with this pause, 0.4 % of a core. */
-const PAUSE_MS_PER_ROW = 1.5
-/** Rows that may wait for longer: consensus stands still while they are handed to the store. */
-const WAITING_ROWS_MAX = 16_384
-
-/**
- * Milliseconds from one save to the next, 5,000 to 24,576. A row is saved once however often it
- * changed, so waiting saves work while the same rows change again and again. When ever more rows
- * change, waiting would only make the save longer.
- */
-export function checkpointPauseMsOf(dirtyRows: number): number {
-  return dirtyRows > WAITING_ROWS_MAX ? PAUSE_MS : Math.max(PAUSE_MS, dirtyRows * PAUSE_MS_PER_ROW)
-}
 
 /**
  * Saves the executed state now and then, so that a restart executes only the last seconds
@@ -55,10 +42,9 @@ export class Checkpointer {
 
   /** Called after each executed block; starts a save when one is due and none is under way. */
   consider(): void {
-    const { height, dirtyRows } = this.#ledger
+    const { height } = this.#ledger
     const isDue =
-      performance.now() - this.#savedAtMs >= checkpointPauseMsOf(dirtyRows) ||
-      height - this.#savedHeight >= BLOCKS_MAX
+      performance.now() - this.#savedAtMs >= PAUSE_MS || height - this.#savedHeight >= BLOCKS_MAX
     if (this.#saving === null && isDue && height > this.#savedHeight) this.#saving = this.#save()
   }
 

@@ -1,13 +1,17 @@
 import { crc32 } from 'node:zlib'
 
-const CHECKSUM_BYTES = 4
+export const CHECKSUM_BYTES = 4
 
 /**
  * A value behind a checksum over key and value: LevelDB has checksums of its own but reads without
  * looking at them.
+ * @param sealed is written and returned; `CHECKSUM_BYTES` longer than the value.
  */
-export function sealEntry(key: Uint8Array, value: Uint8Array): Uint8Array {
-  const sealed = Buffer.allocUnsafe(CHECKSUM_BYTES + value.length)
+export function sealEntry(
+  key: Uint8Array,
+  value: Uint8Array,
+  sealed: Buffer = Buffer.allocUnsafe(CHECKSUM_BYTES + value.length),
+): Uint8Array {
   sealed.writeUInt32BE(checksumOf(key, value))
   sealed.set(value, CHECKSUM_BYTES)
   return sealed

@@ -9,7 +9,7 @@ import {
   type Hash,
 } from '@shardnet/protocol/primitives'
 import { PackedEntries } from './packed-entries.ts'
-import { openEntry, sealEntry } from './sealed-entry.ts'
+import { CHECKSUM_BYTES, openEntry, sealEntry } from './sealed-entry.ts'
 import { platformError } from './state-folder-error.ts'
 
 /** Whose state it is. */
@@ -136,10 +136,13 @@ export class StateStore {
     this.#isSaving = true
     try {
       const batch = this.#batchOf(puts)
-      batch.put(META_KEY, sealEntry(META_KEY, encodeMeta(this.#options, height)))
+      const meta = sealEntry(META_KEY, encodeMeta(this.#options, height))
+      batch.put(META_KEY, meta)
       for (const key of deletes) batch.del(storedKey(key))
       await batch.write({ sync: false })
       this.#height = height
+      // LevelDB moves a full table from memory to disk only when the next write comes.
+      await this.#level.put(META_KEY, meta)
     } catch (error) {
       throw platformError(error, this.#options.directory)
     } finally {
@@ -160,9 +163,12 @@ export class StateStore {
 
   #batchOf(puts: Iterable<StateEntry>) {
     const batch = this.#level.batch()
+    // The batch copies what it is given, so entries of one length share their buffers.
+    let [stored, sealed] = [Buffer.alloc(0), Buffer.alloc(0)]
     for (const { key, value } of puts) {
-      const stored = storedKey(key)
-      batch.put(stored, sealEntry(stored, value))
+      stored = resized(stored, 1 + key.length)
+      sealed = resized(sealed, CHECKSUM_BYTES + value.length)
+      batch.put(storedKey(key, stored), sealEntry(stored, value, sealed))
     }
     return batch
   }
@@ -172,9 +178,12 @@ export class StateStore {
   }
 }
 
-function storedKey(key: Uint8Array): Uint8Array {
-  // From Node's pool: a small array of its own is moved off V8's heap when native code reads it.
-  const stored = Buffer.allocUnsafe(key.length + 1)
+/** From Node's pool: a small array of its own is moved off V8's heap when native code reads it. */
+function resized(buffer: Buffer<ArrayBuffer>, length: number): Buffer<ArrayBuffer> {
+  return buffer.length === length ? buffer : Buffer.allocUnsafe(length)
+}
+
+function storedKey(key: Uint8Array, stored = Buffer.allocUnsafe(1 + key.length)): Uint8Array {
   stored[0] = ENTRY
   stored.set(key, 1)
   return stored

@@ -1,0 +1,45 @@
+/**
+ * The stored state is not one that this code wrote for this shard, or is damaged; the log can
+ * rebuild it.
+ */
+export class StateStoreError extends Error {
+  override readonly name = 'StateStoreError'
+}
+
+/** One pair of a key-value store. */
+export interface StateEntry {
+  readonly key: Uint8Array
+  readonly value: Uint8Array
+}
+
+/** Everything that turns the stored state of an earlier height into that of `height`. */
+export interface StateChanges {
+  readonly height: number
+  /** Later blocks do not change them, and they can be read more than once. */
+  readonly puts: Iterable<StateEntry>
+  readonly deletes: readonly Uint8Array[]
+}
+
+/** First byte of a key: what the entry is. */
+export const ENTRY_KIND = {
+  /** Balances and nonces of a page of accounts. */
+  account: 0x61,
+  /** Their addresses. */
+  address: 0x62,
+  cell: 0x63,
+  head: 0x68,
+  message: 0x6d,
+  pot: 0x6f,
+  pair: 0x70,
+} as const
+/** Of the entries as a whole; the head carries it. */
+export const STATE_FORMAT_VERSION = 4
+
+/** The entries of all parts in order; nothing is copied. */
+export function joinEntries(...parts: readonly Iterable<StateEntry>[]): Iterable<StateEntry> {
+  return {
+    *[Symbol.iterator]() {
+      for (const part of parts) yield* part
+    },
+  }
+}
