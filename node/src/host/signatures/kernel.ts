@@ -24,6 +24,9 @@ const REFUSALS: readonly string[] = [
   'a row points outside of the arena',
 ]
 
+/** The addon without arithmetic of our own. */
+const DALEK = 'native-portable'
+
 let live: KernelChoice | undefined
 
 /**
@@ -48,16 +51,20 @@ export function usableKernels(): readonly KernelName[] {
  */
 export class SignatureKernel {
   readonly #instance: KernelInstance
+  readonly #loadReference: (() => SignatureKernel) | null
+  #reference: SignatureKernel | null = null
 
-  private constructor(instance: KernelInstance) {
+  /** @param loadReference gives the kernel that repeats a refusal; null when this one decides. */
+  constructor(instance: KernelInstance, loadReference: (() => SignatureKernel) | null = null) {
     this.#instance = instance
+    this.#loadReference = loadReference
   }
 
   /** Starts an instance of a build. @throws when that build cannot be loaded here. */
   static load(name: KernelName = liveKernel().name): SignatureKernel {
-    return new SignatureKernel(
-      name === 'webassembly' ? createWebAssemblyInstance() : createAddonInstance(name),
-    )
+    if (name === 'webassembly') return new SignatureKernel(createWebAssemblyInstance())
+    const loadReference = name === DALEK ? null : () => SignatureKernel.load(DALEK)
+    return new SignatureKernel(createAddonInstance(name), loadReference)
   }
 
   /**
@@ -73,7 +80,7 @@ export class SignatureKernel {
    * The same verdicts as `verifyRows` for each job, from one call of the kernel when every row of
    * every job holds: large batches are cheaper per signature. A wrong row costs the jobs beside it
    * a second check, so only jobs that name their author, and end his credit when they are wrong, go
-   * together.
+   * together. That costs a member its place, so dalek repeats what our own arithmetic refuses.
    */
   verifyTogether(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {
     const [first] = jobs
@@ -81,7 +88,19 @@ export class SignatureKernel {
     const isOnePrefix = jobs.every(({ prefix }) => equalBytes(prefix, first.prefix))
     if (jobs.length > 1 && isOnePrefix && this.#verify(first.prefix, jobs, true)[0] === 1)
       return jobs.map((job) => new Uint8Array(rowCount(job)).fill(1))
-    return jobs.map((job) => this.verifyRows(job))
+    return jobs.map((job) => this.#confirmed(job))
+  }
+
+  #confirmed(job: SignatureJob): Uint8Array<ArrayBuffer> {
+    const verdicts = this.verifyRows(job)
+    if (this.#loadReference === null || !verdicts.includes(0)) return verdicts
+    this.#reference ??= this.#loadReference()
+    const repeated = this.#reference.verifyRows(job)
+    if (!equalBytes(repeated, verdicts))
+      process.emitWarning(
+        `the signature kernel refused what dalek accepts: set ${KERNEL_VARIABLE}=${DALEK}, and report it`,
+      )
+    return repeated
   }
 
   /** Verdicts of all rows, job after job; with `allOrNone` they are all the same. */
