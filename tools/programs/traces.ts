@@ -10,7 +10,8 @@ import { fileURLToPath } from 'node:url'
 Error.prepareStackTrace = (error, frames) =>
   [headOf(error), ...frames.map((frame) => `    at ${placed(frame)}`)].join('\n')
 
-const maps = new Map<string, SourceMap | null>()
+/** Held weakly: the map of a validator takes 14 MB, and a process may live on after one trace. */
+const maps = new Map<string, WeakRef<SourceMap>>()
 
 /** As Node begins a trace. */
 function headOf(error: Error & { readonly code?: unknown }): string {
@@ -34,10 +35,11 @@ function placed(frame: NodeJS.CallSite & { toString(): string }): string {
 }
 
 function mapOf(url: string): SourceMap | null {
-  const known = maps.get(url)
+  const known = maps.get(url)?.deref()
   if (known !== undefined) return known
   const file = `${fileURLToPath(url)}.map`
-  const map = existsSync(file) ? new SourceMap(JSON.parse(readFileSync(file, 'utf8'))) : null
-  maps.set(url, map)
+  if (!existsSync(file)) return null
+  const map = new SourceMap(JSON.parse(readFileSync(file, 'utf8')))
+  maps.set(url, new WeakRef(map))
   return map
 }
