@@ -34,8 +34,9 @@ function transactionOf(nonce: number): Uint8Array {
 /**
  * A log in memory with a batch of one transaction for each height, and a book that has heard of all
  * of them.
+ * @param results how many transactions each block claims to have executed.
  */
-function openBook(heights: number) {
+function openBook(heights: number, results = 1) {
   const index = new ChainIndex()
   const records: Uint8Array[] = []
   const unreadable = new Set<number>()
@@ -66,7 +67,7 @@ function openBook(heights: number) {
     const record: LogRecord = { kind: 'batch', signed, body }
     index.add(record, records.length)
     records.push(encodeLogRecord(record))
-    const effects = { results: Uint8Array.of(0), reads: new Uint8Array(0) }
+    const effects = { results: new Uint8Array(results), reads: new Uint8Array(0) }
     // The parts of an execution that the book reads.
     book.add({
       hash: SOME_HASH,
@@ -109,6 +110,13 @@ test('who asks again reads the one batch that has the answer, and no other', asy
   reads.length = 0
   await ask(7)
   assert.deepEqual(reads, [6])
+})
+
+test('blocks are forgotten when later ones have more transactions than the index holds', async () => {
+  const { ask, reads } = openBook(10, 2 ** 15)
+  assert.equal((await ask(7))?.height, 7)
+  assert.equal(await ask(6), null)
+  assert.deepEqual(new Set(reads), new Set([6, 7, 8, 9]))
 })
 
 for (const isIndexed of [false, true]) {

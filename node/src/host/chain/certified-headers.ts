@@ -17,10 +17,21 @@ export class CertifiedHeaders {
   }
 
   /** In order of height. */
-  add(certified: CertifiedHeader): void {
-    const { height, roots } = certified.header.executed
+  add({ header, certificate }: CertifiedHeader): void {
+    // Small arrays share 8 KiB with their neighbours, and would keep these for as long.
+    const [signers, signature] = [certificate.signers.slice(), certificate.signature.slice()]
+    const certified = { header, certificate: { ...certificate, signers, signature } }
+    const { height, roots } = header.executed
     if (!this.#byHeight.has(height)) this.#put(this.#byHeight, height, certified)
     this.#put(this.#byState, roots.state, certified)
+  }
+
+  /** Nobody will ask for the results or the state of this height any more. */
+  forget(height: number): void {
+    const state = this.#byHeight.get(height)?.header.executed.roots.state
+    this.#byHeight.delete(height)
+    if (state !== undefined && this.#byState.get(state)?.header.executed.height === height)
+      this.#byState.delete(state)
   }
 
   /** The first that shows the results of this height or a little above. */

@@ -34,6 +34,7 @@ interface ExecutedLeaves {
   /** The block's own root over its batches; null without any. */
   readonly batchesRoot: Hash | null
   readonly leaves: readonly Hash[]
+  readonly transactions: number
   readonly batches: readonly ({ readonly digest: Hash } & BatchEffects)[]
 }
 
@@ -70,6 +71,8 @@ export class ReceiptBook {
   readonly #blocks = new Map<number, ExecutedLeaves>()
   /** Heights whose transactions are not in the index yet, ascending. */
   readonly #unindexed = new Set<number>()
+  /** Of all blocks that are remembered. */
+  #transactions = 0
   #resultRoot: Hash
   #indexing: Promise<unknown> = Promise.resolve()
 
@@ -89,10 +92,12 @@ export class ReceiptBook {
     })
     const batchesRoot = batchesRootOf(resultLeaves)
     const previous = this.#resultRoot
-    this.#blocks.set(height, { hash, previous, batchesRoot, leaves: resultLeaves, batches })
+    const transactions = batches.reduce((sum, { results }) => sum + results.length, 0)
+    const leaves = resultLeaves
+    this.#blocks.set(height, { hash, previous, batchesRoot, leaves, transactions, batches })
     this.#unindexed.add(height)
-    this.#blocks.delete(height - BLOCKS_MAX)
-    this.#unindexed.delete(height - BLOCKS_MAX)
+    this.#transactions += transactions
+    this.#forgetOldest()
     this.#resultRoot = executed.roots.result
     if (certificate !== null) this.headers.add({ header: proposal.header, certificate })
   }
@@ -115,7 +120,8 @@ export class ReceiptBook {
     }
     const batch = must(block.batches[place.batch], 'the batch of an indexed transaction')
     const record = await this.#batchOf(place.height, batch.digest)
-    if (record === null) return null
+    // A receipt needs the blocks above its own, which are forgotten after it.
+    if (record === null || !this.#blocks.has(place.height)) return null
     const transaction = transactionAt(record.body, place.position)
     if (transaction === null || transactionIdOf(this.#networkId, transaction) !== id) return null
     const isPledge = transaction[offsetOf.kind] === transactionKind.pledge
@@ -127,6 +133,18 @@ export class ReceiptBook {
       read: readAt(batch.reads, place.position),
       deal: isPledge ? dealIdOf(this.#networkId, decodePledge(transaction).terms) : null,
       receipt: withReceipt ? this.#receiptOf(place, block, record) : null,
+    }
+  }
+
+  /** Keeps no more than the index holds: the results of ten busy minutes take tens of megabytes. */
+  #forgetOldest(): void {
+    for (const [height, { transactions }] of this.#blocks) {
+      const isTooMuch = this.#blocks.size > BLOCKS_MAX || this.#transactions > INDEXED_MAX
+      if (!isTooMuch || this.#blocks.size === 1) return
+      this.#blocks.delete(height)
+      this.#unindexed.delete(height)
+      this.headers.forget(height)
+      this.#transactions -= transactions
     }
   }
 
@@ -170,13 +188,15 @@ export class ReceiptBook {
   }
 
   /**
-   * Puts into the index what was executed since somebody asked last, as far back as the index
-   * reaches. A block whose batches cannot be read stays for the next time, and holds up no other:
-   * resolves with what went wrong, null when nothing did.
+   * Puts into the index what was executed since somebody asked last. A block whose batches cannot
+   * be read stays for the next time, and holds up no other: resolves with what went wrong, null
+   * when nothing did.
    */
   async #catchUp(): Promise<Error | null> {
     let unread: Error | null = null
-    for (const height of this.#takeUnindexed()) {
+    const heights = [...this.#unindexed].sort((a, b) => a - b)
+    this.#unindexed.clear()
+    for (const height of heights) {
       try {
         await this.#indexBlock(height)
       } catch (error) {
@@ -185,22 +205,6 @@ export class ReceiptBook {
       }
     }
     return unread
-  }
-
-  /**
-   * Ascending. Blocks older than the index are never read: the first request after a long load
-   * would wait for all of them.
-   */
-  #takeUnindexed(): readonly number[] {
-    const newest = [...this.#unindexed].sort((a, b) => b - a)
-    this.#unindexed.clear()
-    let transactions = 0
-    const reached = newest.findIndex((height) => {
-      const batches = this.#blocks.get(height)?.batches ?? []
-      transactions += batches.reduce((sum, { results }) => sum + results.length, 0)
-      return transactions > INDEXED_MAX
-    })
-    return (reached === -1 ? newest : newest.slice(0, reached)).toReversed()
   }
 
   async #indexBlock(height: number): Promise<void> {
