@@ -45,7 +45,7 @@ type Batch = Extract<PeerMessage, { kind: 'batch' }>
  * it knows the chain; what it says is changed on the way out, and much is said that it never would.
  */
 export class HostileMember {
-  readonly #setup: Omit<NodeSetup, 'provenKeys'>
+  readonly #setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>
   readonly #crypto: CryptoPort
   readonly #peers: readonly Seat[]
   readonly #changes = new Map<string, number>()
@@ -60,7 +60,7 @@ export class HostileMember {
   #sequence = 0
   #epoch = 0
 
-  constructor(setup: Omit<NodeSetup, 'provenKeys'>) {
+  constructor(setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>) {
     const { config, genesis, keys } = setup
     this.#setup = setup
     this.#crypto = createCrypto(keys)

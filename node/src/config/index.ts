@@ -66,7 +66,7 @@ export {
   type PeerAddress,
 } from './node-config.ts'
 export { programFile } from './program-file.ts'
-export { validatorNodeFlags } from './node-flags.ts'
+export { validatorEnvironment, validatorNodeFlags } from './node-flags.ts'
 export { loadNodeSetup, type NodeSetup } from './node-setup.ts'
 export { writeFileDurably } from './files.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'

@@ -1,7 +1,20 @@
 /**
- * Flags of Node itself that a validator's process is started with. Young objects get 4 MiB instead
+ * Flags of Node itself that a validator's process is started with. Young objects get 2 MiB instead
  * of 32: most of a validator's memory would be room for garbage, and buffers that wait in it for a
- * late collection count as old ones and make V8 mark the whole heap, three times as often
- * (docs/performance-internals.md).
+ * late collection count as old ones and make V8 mark the whole heap
+ * (docs/performance-internals.md#memory).
  */
-export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=4']
+export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
+
+/**
+ * Variables for glibc's allocator; other C libraries ignore them. By default it keeps a heap for
+ * each thread, and after the first checkpoint puts arrays of megabytes into them, which it then
+ * cannot give back (docs/performance-internals.md#memory).
+ */
+export const validatorEnvironment: Readonly<Record<string, string>> = {
+  GLIBC_TUNABLES: [
+    'glibc.malloc.arena_max=1',
+    'glibc.malloc.mmap_threshold=131072',
+    'glibc.malloc.trim_threshold=1048576',
+  ].join(':'),
+}

@@ -23,8 +23,11 @@ export interface NodeSetup {
   readonly provenKeys: ProvenKeys
   readonly networkId: Hash
   readonly keys: ValidatorKeys
-  /** Rows (key, address) of this validator's shard. */
-  readonly accounts: Uint8Array
+  /**
+   * Reads the rows (key, address) of this validator's shard, 64 bytes each; nobody keeps them.
+   * @throws ConfigError when the table is missing, or not that of the genesis.
+   */
+  readonly loadAccounts: () => Promise<Uint8Array>
   readonly peers: readonly PeerAddress[]
 }
 
@@ -51,7 +54,7 @@ export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
     provenKeys,
     networkId,
     keys,
-    accounts: await loadShardAccounts(config.accountsFile, genesis.accounts, config.shard),
+    loadAccounts: () => loadShardAccounts(config.accountsFile, genesis.accounts, config.shard),
     peers: await loadAddressBook(config.peersFile),
   }
 }

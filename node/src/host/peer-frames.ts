@@ -33,7 +33,7 @@ export interface FramePorts {
 
 /** The network of a validator and its search for addresses, not yet started, frames decoded. */
 export function createNetwork(
-  setup: Omit<NodeSetup, 'provenKeys' | 'accounts'>,
+  setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>,
   shaper: LinkShaper,
   ports: FramePorts,
 ): { readonly network: PeerNetwork; readonly finder: FinderHost } {

@@ -4,7 +4,7 @@ import { createPeerSigner, PeerVerifier } from './crypto/peer-signatures.ts'
 
 /** The seat and the peer key with which a validator signs its address and its envelopes. */
 export function routingOptionsOf(
-  setup: Omit<NodeSetup, 'provenKeys' | 'accounts'>,
+  setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>,
 ): RoutingOptions {
   const { config, genesis, networkId, keys } = setup
   const verifier = new PeerVerifier()

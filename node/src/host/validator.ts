@@ -13,6 +13,7 @@ import {
 import { FaultApi } from './admin/fault-api.ts'
 import { BatchChecker } from './batches/batch-checker.ts'
 import { AdmissionQueue } from './batches/admission-queue.ts'
+import { BufferCollector } from './buffer-collector.ts'
 import { BlockExecutor, type Execution } from './chain/block-executor.ts'
 import { BodyCache } from './chain/body-cache.ts'
 import { ChainReader } from './chain/chain-reader.ts'
@@ -44,7 +45,7 @@ import { SnapshotHost } from './snapshot/snapshot-host.ts'
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
 const RING_NOTICES_MAX = 4_096
-const RING_BYTES_MAX = 16 * 1_048_576
+const RING_BYTES_MAX = 4 * 1_048_576
 const SIGNATURE_JOBS_MAX = 1_024
 
 /** One validator, wired: log, ledger, replica, network, servers. Started once, stopped once. */
@@ -59,6 +60,7 @@ export class Validator {
   readonly #bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
   readonly #ring = new CommitRing({ noticesMax: RING_NOTICES_MAX, bytesMax: RING_BYTES_MAX })
   readonly #live = new LiveStats()
+  readonly #buffers = new BufferCollector()
   readonly #decisions = new DecisionBook()
   readonly #receipts: ReceiptBook
   readonly #reader: ChainReader
@@ -303,8 +305,10 @@ export class Validator {
   #onLogged(record: LogRecord, position: number): void {
     this.#chain.index.add(record, position)
     if (record.kind === 'epochStart') this.#snapshots.onEpochStart(record)
-    if (record.kind === 'batch')
+    if (record.kind === 'batch') {
       this.#bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
+      this.#buffers.onBatch(record.body.length)
+    }
     if (record.kind === 'import')
       this.#bundles.put(
         importDigestOf(record.bundle),

@@ -68,7 +68,7 @@ test('a validator finds all that its configuration names, beside it', async () =
     })
     assert.equal(setup.networkId, networkIdOf(genesis))
     assert.equal(setup.keys.blsKey, genesis.committees[1]?.members[2]?.blsKey)
-    assert.deepEqual(setup.accounts, table.subarray(10 * 64))
+    assert.deepEqual(await setup.loadAccounts(), table.subarray(10 * 64))
     assert.deepEqual(setup.peers, [{ shard: 0, validator: 0, address: 'localhost:1' }])
   })
 })
@@ -115,7 +115,8 @@ test('files that do not belong together are refused', async () => {
     )
   })
   await withValidator({ accountsFile: 'genesis.json' }, async (file) => {
-    await assert.rejects(loadNodeSetup(file), /expected the table with hash/)
+    const setup = await loadNodeSetup(file)
+    await assert.rejects(setup.loadAccounts(), /expected the table with hash/)
   })
   await withValidator({ genesisFile: 'none.json' }, async (file) => {
     await assert.rejects(loadNodeSetup(file), /none\.json: expected a readable file, got ENOENT/)

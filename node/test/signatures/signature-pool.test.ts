@@ -48,7 +48,7 @@ test('a job that one wrong row spoils is refused whole, also in a worker', async
   )
 })
 
-test('bytes outside of shared memory are copied, and the caller keeps them', async () => {
+test('bytes are copied, and the caller keeps them', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 4 })
   const job = jobOf(signedRows(5))
   const slab = Buffer.alloc(job.bytes.length + 20, 0xee)

@@ -1,4 +1,4 @@
-import { validatorNodeFlags } from '@shardnet/node/config'
+import { validatorEnvironment, validatorNodeFlags } from '@shardnet/node/config'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -71,6 +71,7 @@ export function startValidator(
   const log = openSync(logFile, 'a')
   try {
     const child = spawn(process.execPath, [...validatorNodeFlags, program, 'run', configFile], {
+      env: { ...validatorEnvironment, ...process.env },
       stdio: ['ignore', log, log, 'ipc'],
     })
     const { pid } = child

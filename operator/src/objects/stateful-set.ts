@@ -1,4 +1,4 @@
-import { validatorNodeFlags } from '@shardnet/node/config'
+import { validatorEnvironment, validatorNodeFlags } from '@shardnet/node/config'
 import type { PodConfig } from '@shardnet/node/pod'
 import { quantityBytes } from '../api/quantity.ts'
 import { diskBytesMaxOf } from '../plan/disk-budget.ts'
@@ -104,6 +104,7 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): obje
     env: [
       { name: 'SHARDNET_POD', value: JSON.stringify(podConfigOf(shard)) },
       { name: 'NODE_OPTIONS', value: nodeOptions(shard) },
+      ...Object.entries(validatorEnvironment).map(([name, value]) => ({ name, value })),
     ],
     ports: [
       { name: 'p2p', containerPort: PORTS.p2p, protocol: 'TCP' },

@@ -25,7 +25,7 @@ export function rowsOfBatch(
   count: number,
   rules: FormRules,
 ): Uint32Array | FormRejection {
-  const rows = new Uint32Array(new SharedArrayBuffer(count * ROW_WORDS * 4))
+  const rows = new Uint32Array(count * ROW_WORDS)
   let offset = 0
   for (let index = 0; index < count; index++) {
     const length = checkForm(arena, offset, rules)

@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Arena, arenaOf } from '@shardnet/protocol/wire'
 import { refusalCode } from '../../client/refusal-code.ts'
+import { releaseBytes } from '../release-bytes.ts'
 import { ROW_WORDS, type SignatureJob } from '../signatures/signature-job.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 import { writeRow } from './batch-rows.ts'
@@ -34,7 +35,7 @@ export interface SignatureCheckPorts {
   neededInMs(): number
   /** The signature of the transaction at `offset` holds; false when its nonce is taken. */
   takeNonce(view: DataView, offset: number): boolean
-  /** These have their nonces; `bytes` are the very bytes that were checked. */
+  /** These have their nonces; `bytes` are the very bytes that were checked, freed after it. */
   accept(run: Unchecked, bytes: Uint8Array): void
   /** A job is done. */
   checked(valid: number, invalid: number): void
@@ -102,6 +103,7 @@ export class SignatureCheck {
       const job = jobOf(this.#prefix, runs)
       const verdicts = await this.#verdictsOf(job)
       if (verdicts !== null) this.#settle(runs, verdicts, arenaOf(job.bytes))
+      releaseBytes(job.bytes)
     } catch (error) {
       if (!this.#isClosed) this.#ports.fatal(error)
     }
@@ -150,10 +152,10 @@ export class SignatureCheck {
   }
 }
 
-/** Copies the transactions into memory that the workers share. */
+/** Copies the transactions into one array. */
 function jobOf(prefix: Uint8Array, runs: readonly Unchecked[]): SignatureJob {
-  const bytes = new Uint8Array(new SharedArrayBuffer(byteLengthOf(runs)))
-  const rows = new Uint32Array(new SharedArrayBuffer(countOf(runs) * ROW_WORDS * 4))
+  const bytes = new Uint8Array(byteLengthOf(runs))
+  const rows = new Uint32Array(countOf(runs) * ROW_WORDS)
   copyRuns(runs, bytes)
   let row = 0
   let offset = 0

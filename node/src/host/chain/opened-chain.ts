@@ -58,9 +58,9 @@ export async function openChain(
   let retention: Retention | null = null
   const budget = { diskBytesMax, otherBytes: () => retention?.bytesUsed ?? 0 }
   const folder = new SnapshotFolder(folders.snapshot)
-  const opened = await openLog({ directory: folders.log, networkId, ...budget, onSync }, folder)
   // In a list that is emptied: it may be large, and the functions made here live on.
-  const genesis = [createGenesisLedger(setup)]
+  const genesis = [await loadGenesisLedger(setup)]
+  const opened = await openLog({ directory: folders.log, networkId, ...budget, onSync }, folder)
   const options = replicaOptionsOf(setup, must(genesis[0], 'a genesis').roots)
   const recovery = new Recovery(options, [])
   const { index, summary, join } = await replayLog(opened, recovery, folders.log)
@@ -70,7 +70,7 @@ export async function openChain(
     .open()
     .catch((error: unknown) => Promise.reject(asLogError(error, folder.path)))
   if (files.length > 0) genesis.pop()
-  const takeGenesis = () => genesis.pop() ?? createGenesisLedger(setup)
+  const takeGenesis = async () => genesis.pop() ?? (await loadGenesisLedger(setup))
   const state = await openState({ index, store, folder, context, genesis: takeGenesis, join, warn })
   genesis.pop()
   const { log } = opened
@@ -151,7 +151,7 @@ function parametersOf({ config, genesis, networkId }: NodeSetup): LedgerParamete
 }
 
 /** The ledger before the first block. */
-function createGenesisLedger(setup: NodeSetup): Ledger {
-  const { genesis, accounts } = setup
-  return Ledger.genesis(parametersOf(setup), accounts, balanceOf(genesis), tableHash)
+async function loadGenesisLedger(setup: NodeSetup): Promise<Ledger> {
+  const accounts = await setup.loadAccounts()
+  return Ledger.genesis(parametersOf(setup), accounts, balanceOf(setup.genesis), tableHash)
 }

@@ -31,7 +31,7 @@ export interface StateOptions {
   readonly store: StateStoreOptions
   readonly folder: SnapshotFolder
   readonly context: SnapshotContext
-  genesis(): Ledger
+  genesis(): Promise<Ledger>
   /** Continues the log in the epoch of a snapshot that is ahead of it. */
   join(start: EpochStart): Promise<void>
   warn(sentence: string): void
@@ -56,7 +56,7 @@ export async function openState(options: StateOptions): Promise<OpenedState> {
     return { store: await emptied(store, options.store), hasState, ledger, ...histories }
   }
   for (const source of stateSourcesOf(index, store?.height ?? null, files)) {
-    if (source.kind === 'genesis') return anew(options.genesis())
+    if (source.kind === 'genesis') return anew(await options.genesis())
     if (source.kind === 'checkpoint') {
       const state = await loadCheckpoint(must(store, 'a height is stored'), context).catch(
         nullIfDamaged,

@@ -10,6 +10,7 @@ import {
 } from '@shardnet/protocol/consensus'
 import { encodeLogRecord, type LogRecord, encodePeerMessage } from '@shardnet/protocol/wire'
 
+import { releaseBytes } from '../release-bytes.ts'
 import { HaltError } from './halt-error.ts'
 import { isOfBlock, Pace } from './pace.ts'
 
@@ -140,10 +141,9 @@ export class ReplicaDriver {
   /** Groups are synced in the order of their effects, so `persisted` inputs ascend. */
   async #persist({ id, records }: EffectOf<'persist'>): Promise<void> {
     try {
-      const positions = await this.#ports.append(
-        records.map(encodeLogRecord),
-        records[0]?.kind === 'epochStart',
-      )
+      const encoded = records.map(encodeLogRecord)
+      const positions = await this.#ports.append(encoded, records[0]?.kind === 'epochStart')
+      for (const bytes of encoded) releaseBytes(bytes)
       for (const [index, record] of records.entries())
         this.#ports.logged(record, positions[index] ?? 0)
       this.feed({ kind: 'persisted', id })

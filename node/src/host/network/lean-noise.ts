@@ -1,5 +1,6 @@
 import type { ConnectionEncrypter, MessageStream, SecuredConnection } from '@libp2p/interface'
 import { mustHold } from '@shardnet/protocol/primitives'
+import { releaseBytes } from '../release-bytes.ts'
 import { receiveDirectly, sendDirectly } from './direct-stream.ts'
 import type { StreamBytes } from './frame-reader.ts'
 
@@ -54,7 +55,11 @@ function shortened<Secured extends SecuredConnection>(
   // The library may have read the start of a message already.
   cutter.cut(decoder.buffer.subarray())
   decoder.decode = (bytes) => cutter.cut(bytes)
-  inside.decrypt = (sealed) => handshake.decrypt(sealed)
+  inside.decrypt = (sealed) => {
+    const opened = handshake.decrypt(sealed)
+    releaseBytes(sealed)
+    return opened
+  }
   inside.encrypt = (pieces) => sealedOf(pieces, handshake)
   sendDirectly(plain, (bytes) => [bytes.subarray()])
   sendDirectly(secured.connection, (bytes) => bytes)
@@ -74,6 +79,7 @@ function sealedOf(plain: Pieces, cipher: NoiseInside['handshake']): Uint8Array {
     to = bytes.writeUInt16BE(sealed.length, to)
     bytes.set(sealed, to)
     to += sealed.length
+    releaseBytes(sealed)
   }
   return bytes
 }

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer'
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { asCrypto, defaultCrypto } from '@libp2p/noise/crypto'
 import type { ICryptoInterface } from '@libp2p/noise'
+import { releaseBytes } from '../release-bytes.ts'
 
 const CIPHER = 'chacha20-poly1305'
 const TAG_BYTES = 16
@@ -43,7 +44,9 @@ export const fastNoiseCrypto: ICryptoInterface = {
     for (const part of plaintext instanceof Uint8Array ? [plaintext] : plaintext)
       parts.push(cipher.update(part))
     parts.push(cipher.final(), cipher.getAuthTag())
-    return Buffer.concat(parts, plaintext.byteLength + TAG_BYTES)
+    const sealed = Buffer.concat(parts, plaintext.byteLength + TAG_BYTES)
+    for (const part of parts) releaseBytes(part)
+    return sealed
   },
   chaCha20Poly1305Decrypt(sealed: Bytes, nonce, additional, key) {
     if (sealed.byteLength < NATIVE_FROM_BYTES) {

@@ -6,10 +6,7 @@ import { mustHold } from '@shardnet/protocol/primitives'
  */
 export const ROW_WORDS = 4
 
-/**
- * Signatures to check: each row's is over `prefix ‖ message`, and its parts lie in `bytes`, which
- * may be shared memory.
- */
+/** Signatures to check: each row's is over `prefix ‖ message`, and its parts lie in `bytes`. */
 export type SignatureJob = {
   readonly prefix: Uint8Array
   readonly bytes: Uint8Array

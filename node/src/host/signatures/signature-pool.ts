@@ -40,7 +40,7 @@ const JOBS_PER_WORKER = 32
 type Verdicts = Uint8Array<ArrayBuffer>
 
 type Outstanding = {
-  readonly job: SignatureJob
+  readonly job: ReturnType<typeof copyOf>
   readonly acceptedAtMs: number
   readonly resolve: (verdicts: Verdicts) => void
   readonly reject: (error: SignaturePoolError) => void
@@ -108,9 +108,9 @@ export class SignaturePool {
   }
 
   /**
-   * One byte per row, 1 when the signature is valid. Bytes and rows in shared memory are not copied
-   * here, and must stay as they are until the answer; others are copied at once. `full`: there is
-   * no capacity now, and nothing was checked. Rejects with `SignaturePoolError` when the pool ends.
+   * One byte per row, 1 when the signature is valid. Bytes and rows are copied at once. `full`:
+   * there is no capacity now, and nothing was checked. Rejects with `SignaturePoolError` when the
+   * pool ends.
    */
   verify(job: SignatureJob): Promise<Verdicts | 'full'> {
     const size = rowCount(job) * (4 * ROW_WORDS + 1) + job.prefix.length + job.bytes.length
@@ -120,8 +120,7 @@ export class SignaturePool {
     if (this.#jobs[kind] >= this.#jobsMax) return Promise.resolve('full')
     this.#jobs[kind] += 1
     this.warmUp()
-    const { prefix, bytes, rows } = job
-    const ours = { ...job, prefix: own(prefix), bytes: own(bytes), rows: own(rows) }
+    const ours = copyOf(job)
     return new Promise((resolve, reject) => {
       this.#waiting.push({ job: ours, acceptedAtMs: performance.now(), resolve, reject })
       this.#hand()
@@ -172,11 +171,8 @@ export class SignaturePool {
       if (lane.asked.length >= JOBS_PER_WORKER) return
       const next = must(this.#waiting.shift(), 'a waiting job')
       lane.asked.push(next)
-      const moved = [next.job.prefix.buffer, next.job.bytes.buffer, next.job.rows.buffer]
-      lane.worker.postMessage(
-        next.job,
-        moved.filter((buffer) => buffer instanceof ArrayBuffer),
-      )
+      const { prefix, bytes, rows } = next.job
+      lane.worker.postMessage(next.job, [prefix.buffer, bytes.buffer, rows.buffer])
     }
   }
 
@@ -220,12 +216,11 @@ export class SignaturePool {
 }
 
 /**
- * Shared memory goes as it is; other memory is copied, so that the caller keeps its own and only
- * the view's part moves.
+ * The copy moves to a worker, which frees it after the check. Shared memory would stay until both
+ * threads have collected their garbage.
  */
-function own<View extends Uint8Array | Uint32Array>(view: View): View {
-  if (view.buffer instanceof SharedArrayBuffer) return view
+function copyOf(job: SignatureJob) {
   // Not `slice`: that of a Buffer is a view of the same memory.
-  const copy = view instanceof Uint8Array ? new Uint8Array(view) : new Uint32Array(view)
-  return copy as View
+  const [prefix, bytes] = [new Uint8Array(job.prefix), new Uint8Array(job.bytes)]
+  return { ...job, prefix, bytes, rows: new Uint32Array(job.rows) }
 }

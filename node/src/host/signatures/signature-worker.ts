@@ -1,5 +1,6 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads'
 import { must } from '@shardnet/protocol/primitives'
+import { releaseBytes } from '../release-bytes.ts'
 import type { KernelName } from './kernel-instance.ts'
 import { KERNEL_INPUT_BYTES_MAX, SignatureKernel } from './kernel.ts'
 import { rowCount, type SignatureJob } from './signature-job.ts'
@@ -35,6 +36,7 @@ pool.on('message', (first: SignatureJob) => {
     bytes += job.bytes.length
   }
   for (const verdicts of verdictsOf(jobs)) pool.postMessage(verdicts, [verdicts.buffer])
+  for (const job of jobs) for (const part of [job.bytes, job.rows]) releaseBytes(part)
   const { user, system } = process.threadCpuUsage()
   cpuSeconds[0] = (user + system) / 1e6
 })

@@ -384,7 +384,9 @@ spec:
             - name: SHARDNET_POD
               value: '{"format":1,"shard":0,"genesisParts":1,"peerHost":"demo-g1-shard-{shard}-{validator}.demo-g1-shard-{shard}","diskBytesMax":8589934592}'
             - name: NODE_OPTIONS
-              value: --max-semi-space-size=4 --max-old-space-size=614
+              value: --max-semi-space-size=2 --max-old-space-size=614
+            - name: GLIBC_TUNABLES
+              value: glibc.malloc.arena_max=1:glibc.malloc.mmap_threshold=131072:glibc.malloc.trim_threshold=1048576
           ports:
             - name: p2p
               containerPort: 9000

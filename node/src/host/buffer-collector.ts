@@ -1,0 +1,35 @@
+import { setFlagsFromString } from 'node:v8'
+import { runInNewContext } from 'node:vm'
+
+/** A batch is copied several times in a validator, so these bytes leave megabytes of garbage. */
+const BATCH_BYTES_PER_COLLECTION = 524_288
+/** Of the live heap: what batches that waited for their block may leave until a full collection. */
+const HEAP_GROWING_PERCENT = 100
+
+type Collect = (options: { readonly type: 'minor' }) => void
+
+/**
+ * Collects young garbage by the bytes of batches. V8 does so by the bytes of objects, of which a
+ * batch makes few; meanwhile dead buffers count as growth of the heap, and V8 marks all of it three
+ * times a second at saturation (docs/performance-internals.md#memory).
+ */
+export class BufferCollector {
+  #collect: Collect | null = null
+  #bytes = 0
+
+  onBatch(bodyBytes: number): void {
+    this.#bytes += bodyBytes
+    if (this.#bytes < BATCH_BYTES_PER_COLLECTION) return
+    this.#bytes = 0
+    this.#collect ??= startV8()
+    this.#collect({ type: 'minor' })
+  }
+}
+
+/** Not at the start of the process: V8 refuses code that was cached under other flags. */
+function startV8(): Collect {
+  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`)
+  setFlagsFromString('--expose-gc')
+  // Contexts that are made from now on have this function.
+  return runInNewContext('gc') as Collect
+}
