@@ -1,5 +1,5 @@
 import { saveLargeNetwork, measureFirstContacts } from '@shardnet/node/bench'
-import { programFile, validatorNodeFlags } from '@shardnet/node/config'
+import { programFile, validatorEnvironment, validatorNodeFlags } from '@shardnet/node/config'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
@@ -41,6 +41,7 @@ export async function measureLargeStart({ signal, note }: BenchContext): Promise
 async function measureStart(command: readonly string[], signal: AbortSignal): Promise<Figures> {
   const startMs = performance.now()
   const child = spawn(process.execPath, [...validatorNodeFlags, ...command], {
+    env: { ...validatorEnvironment, ...process.env },
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   })
   const ended = once(child, 'exit')

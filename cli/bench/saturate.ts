@@ -1,4 +1,9 @@
-import { type LoadResult, runSaturation, type Scrape } from '@shardnet/load-generator'
+import {
+  type LoadResult,
+  runSaturation,
+  type SaturationOptions,
+  type Scrape,
+} from '@shardnet/load-generator'
 import { BenchError } from './bench-error.ts'
 import { benchDocument, type BenchTestnet, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext, Shape } from './context.ts'
@@ -8,8 +13,8 @@ import { commitsIn, type Cost, costOf, type Moment, momentOf, type Timing } from
 
 /** What transactions are signed for at first, with four validators in a shard. */
 const EXPECTED_PER_SECOND = 12_000
-/** How much of the expected rate is in flight: 16,000 transactions, as in `saturation`. */
-const IN_FLIGHT_SECONDS = 4 / 3
+/** In flight to four validators: what their admission queues hold. With half of it cores idle. */
+export const IN_FLIGHT_MAX = 32_000
 /** Transactions that are signed ahead for one account; its window has 64. */
 const NONCES = 55
 const START_MS_MAX = 120_000
@@ -57,8 +62,9 @@ export async function saturate(
       return { ...attempt, saturation }
     }
     context.say('the signed transactions ran out before the end of the window; again with more')
-    // The mean of a short run is below its limit, because the code is cold at first.
-    perSecond = 1.5 * Math.max(perSecond, (1_000 * result.counts.committed) / result.elapsedMs)
+    // The code is cold at first, so the second half of a short run is nearer to its limit.
+    const late = costOf(moments.slice(moments.length >> 1))
+    perSecond = 1.4 * Math.max(perSecond, late?.committedPerSecond ?? 0)
   }
 }
 
@@ -83,26 +89,36 @@ async function attemptAt(
   perSecond: number,
 ): Promise<Attempt> {
   const forMsMax = warmUpMs + windowMs
-  const inFlightMax = Math.ceil(perSecond * IN_FLIGHT_SECONDS)
+  const inFlightMax = Math.ceil((IN_FLIGHT_MAX * VALIDATORS) / shape.validators)
   const transactions = Math.ceil((perSecond * forMsMax) / 1_000) + inFlightMax
   const accounts = Math.max(shape.accounts, Math.ceil(transactions / shape.shards / NONCES))
   return withTestnetOf({ ...shape, accounts }, signal, async (testnet) => {
-    const { network, targets, pids, fileSystem } = testnet
+    const { pids, fileSystem } = testnet
     const before = await testnet.scrapeAll(signal)
     const moments: Moment[] = []
     say(`signing ${transactions} transactions`)
-    const result = await runSaturation({
-      ...{ network, targets, signal, transactions, inFlightMax, warmUpMs, forMsMax },
-      workload: benchWorkload(1),
-      criteria: benchCriteria,
-      pauses: patientPauses,
+    const result = await runClosedLoop(testnet, signal, {
+      ...{ transactions, inFlightMax, warmUpMs, forMsMax },
       onProgress: (progress) => moments.push(momentOf(pids, progress)),
     })
-    signal.throwIfAborted()
     const memoryMegabytes = megabytesOf(pids).mean
     const after = await testnet.scrapeAll(signal)
     return { result, moments, before, after, accounts, inFlightMax, fileSystem, memoryMegabytes }
   })
+}
+
+type LoopPlan = Omit<SaturationOptions, 'network' | 'targets' | 'workload' | 'criteria' | 'signal'>
+
+/** The load of every bench at saturation. @throws LoadError, and the reason of the signal. */
+export async function runClosedLoop(
+  { network, targets }: BenchTestnet,
+  signal: AbortSignal,
+  plan: LoopPlan,
+): Promise<LoadResult> {
+  const load = { workload: benchWorkload(1), criteria: benchCriteria, pauses: patientPauses }
+  const result = await runSaturation({ network, targets, signal, ...load, ...plan })
+  signal.throwIfAborted()
+  return result
 }
 
 /** `withBenchTestnet` for any size, with a limit on the time until its first block. */

@@ -1,14 +1,14 @@
-import { bucketsBetween, quantileOf, runSaturation, type Scrape } from '@shardnet/load-generator'
+import { bucketsBetween, quantileOf, type Scrape } from '@shardnet/load-generator'
 import { availableParallelism } from 'node:os'
 import { VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
-import { benchCriteria, benchWorkload } from './load-settings.ts'
-import type { SaturatedRun } from './saturate.ts'
+import { runClosedLoop, type SaturatedRun } from './saturate.ts'
 import { costOf, type Moment, momentOf } from './window.ts'
 
-/** Enough for the longest window at the rate of today. */
-const TRANSACTIONS = 200_000
+/** Enough for a window of seconds on fast cores, and within the nonces of 10,000 accounts. */
+const TRANSACTIONS = 400_000
+/** As in every earlier commit, for `--against`. */
 const IN_FLIGHT_MAX = 16_000
 const WARM_UP_MS = 4_000
 const FOR_MS_MAX = 16_000
@@ -23,12 +23,7 @@ export async function measureSaturation(context: BenchContext): Promise<Figures>
     const before = await testnet.scrapeAll(signal)
     const moments: Moment[] = []
     say(`saturation: signing ${TRANSACTIONS} transactions`)
-    const result = await runSaturation({
-      network: testnet.network,
-      targets: testnet.targets,
-      workload: benchWorkload(1),
-      criteria: benchCriteria,
-      signal,
+    const result = await runClosedLoop(testnet, signal, {
       transactions: TRANSACTIONS,
       inFlightMax: IN_FLIGHT_MAX,
       warmUpMs: WARM_UP_MS,
@@ -36,7 +31,6 @@ export async function measureSaturation(context: BenchContext): Promise<Figures>
       onSigned: () => say('saturation: sending'),
       onProgress: (progress) => moments.push(momentOf(testnet.pids, progress)),
     })
-    signal.throwIfAborted()
     const after = await testnet.scrapeAll(signal)
     context.note('file system', testnet.fileSystem)
     context.note('saturation', `${IN_FLIGHT_MAX} in flight, ${TRANSACTIONS} signed before`)

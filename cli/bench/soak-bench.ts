@@ -1,16 +1,14 @@
-import { type LoadProgress, runSaturation } from '@shardnet/load-generator'
+import type { LoadProgress } from '@shardnet/load-generator'
 import { BenchError } from './bench-error.ts'
 import { usualShape } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
-import { benchCriteria, benchWorkload, patientPauses } from './load-settings.ts'
 import { megabytesOf } from './process-readings.ts'
-import { withTestnetOf } from './saturate.ts'
+import { IN_FLIGHT_MAX, runClosedLoop, withTestnetOf } from './saturate.ts'
 import type { Row } from './tables.ts'
 
 const ACCOUNTS = 100_000
 const FOR_MS = 600_000
-const IN_FLIGHT_MAX = 16_000
 const READINGS = 20
 
 /**
@@ -22,11 +20,10 @@ export async function measureSoak(context: BenchContext): Promise<Figures> {
   const forMs = context.choices.windowMs ?? FOR_MS
   const rows: Row<'soak'>[] = []
   await withTestnetOf({ ...usualShape, accounts: ACCOUNTS }, signal, async (testnet) => {
-    const { network, targets, pids } = testnet
     let last = { elapsedMs: 0, committed: 0 }
     const onProgress = ({ elapsedMs, committed }: LoadProgress): void => {
       if (rows.length === READINGS || elapsedMs < ((rows.length + 1) * forMs) / READINGS) return
-      const { mean, max } = megabytesOf(pids)
+      const { mean, max } = megabytesOf(testnet.pids)
       const seconds = Math.round(elapsedMs / 1_000)
       const committedPerSecond =
         (1_000 * (committed - last.committed)) / (elapsedMs - last.elapsedMs)
@@ -34,18 +31,14 @@ export async function measureSoak(context: BenchContext): Promise<Figures> {
       last = { elapsedMs, committed }
       say(`soak: ${seconds} s, ${Math.round(committedPerSecond)}/s, ${Math.round(max)} MB`)
     }
-    const { counts } = await runSaturation({
-      ...{ network, targets, signal, onProgress },
-      workload: benchWorkload(1),
-      criteria: benchCriteria,
-      pauses: patientPauses,
+    const { counts } = await runClosedLoop(testnet, signal, {
+      onProgress,
       transactions: IN_FLIGHT_MAX,
       signsMore: true,
       inFlightMax: IN_FLIGHT_MAX,
       warmUpMs: 0,
       forMsMax: forMs,
     })
-    signal.throwIfAborted()
     if (counts.lost > 0) context.object(`${counts.lost} transactions were lost`)
   })
   note('soak', `${ACCOUNTS} accounts, ${IN_FLIGHT_MAX} in flight, signed while they are sent`)

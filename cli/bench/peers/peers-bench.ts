@@ -29,6 +29,8 @@ const WORK = {
   'CometBFT signs': 'proposals and votes with ed25519; its clients sign nothing',
   'shardnet executes': 'a transfer: balances, nonce and a Merkle root of the state',
   'CometBFT executes': 'kvstore: one key is set, in memory; the state has no Merkle root',
+  'shardnet indexes': 'the last 131,072 transactions in memory, when a client asks for one',
+  'CometBFT indexes': 'with its defaults every transaction on disk; tuned, none',
   'shardnet syncs': 'each batch before it is acknowledged, and each vote before it is sent',
   'CometBFT syncs': 'its own proposals and votes before they are sent, and each block; no mempool',
   'shardnet encrypts': 'links between validators (Noise); not those of clients',
@@ -69,7 +71,10 @@ export async function measurePeers(context: BenchContext): Promise<Figures> {
 async function measureOurs(context: BenchContext, timing: Timing): Promise<Saturation> {
   const run = await saturate(context, usualShape, timing)
   checkCounts(context, run)
-  context.note(`${OUR_SIDE}, defaults`, `${run.inFlightMax} in flight; ${run.accounts} accounts`)
+  context.note(
+    `pair ${context.turn}, ${OUR_SIDE}'s load`,
+    `${run.inFlightMax} in flight; ${run.accounts} accounts`,
+  )
   context.note('signature kernel', liveKernelsOf(run.after))
   return run.saturation
 }

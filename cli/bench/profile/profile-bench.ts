@@ -1,4 +1,4 @@
-import { type LoadProgress, runSaturation, type Scrape } from '@shardnet/load-generator'
+import type { LoadProgress, Scrape } from '@shardnet/load-generator'
 import { must } from '@shardnet/protocol/primitives'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -8,13 +8,12 @@ import { type BenchTestnet, withBenchTestnet } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'
 import { CpuProfile } from '../cpu-profile.ts'
 import type { Figures } from '../figures.ts'
-import { benchCriteria, benchWorkload } from '../load-settings.ts'
+import { IN_FLIGHT_MAX, runClosedLoop } from '../saturate.ts'
 import { type Flame, flameOf, flameOfProfile, partsOf } from './flames.ts'
 import { pictureOf, type Wait } from './picture.ts'
 import { MAIN_THREAD, threadTimesBetween, threadTimesOf, type ThreadTimes } from './threads.ts'
 
-const TRANSACTIONS = 160_000
-const IN_FLIGHT_MAX = 16_000
+const TRANSACTIONS = 550_000
 /** V8 compiles most of what is hot in this time. */
 const WARM_UP_MS = 8_000
 const FOR_MS_MAX = 20_000
@@ -79,12 +78,7 @@ async function saturate(testnet: BenchTestnet, { signal, say }: BenchContext) {
   const pid = must(testnet.pids[0], 'a validator runs')
   const moments: Moment[] = []
   say(`profile: signing ${TRANSACTIONS} transactions`)
-  await runSaturation({
-    network: testnet.network,
-    targets: testnet.targets,
-    workload: benchWorkload(1),
-    criteria: benchCriteria,
-    signal,
+  await runClosedLoop(testnet, signal, {
     transactions: TRANSACTIONS,
     inFlightMax: IN_FLIGHT_MAX,
     warmUpMs: WARM_UP_MS,
@@ -99,7 +93,6 @@ async function saturate(testnet: BenchTestnet, { signal, say }: BenchContext) {
       process.kill(pid, 'SIGUSR2')
     },
   })
-  signal.throwIfAborted()
   const [first, last] = moments
   if (first === undefined || last === undefined || last.committed === first.committed)
     throw new Error('nothing was committed in the measured window')
