@@ -143,7 +143,7 @@ const methods = {
   },
   shardnet_getTransaction: {
     text:
-      'What became of a transaction. About 130,000 of them and 4,096 blocks are remembered, ' +
+      'What became of a transaction. The last 130,000 are remembered, of at most 4,096 blocks, ' +
       "and none from before the validator's start or from a pruned part of its log. " +
       'One validator may say anything: ' +
       '`awaitOutcome` of `@shardnet/node/client` waits until f + 1 say the same, and ' +
@@ -244,7 +244,8 @@ export const subscriptionMethods = {
       'Begins a subscription, over a WebSocket alone and at most 5 at once. Notices come as ' +
       '`{"method": "shardnet_subscription", "params": {"subscription", "result"}}`. Commits ' +
       'come without a gap, from `fromHeight` as far as the validator still has them (4,096 ' +
-      'events or 16 MiB in memory; 256 survive a restart). A prepared block may still be ' +
+      'events or 4 MiB in memory, and up to 16 MiB for the newest 64; at most 256 survive a ' +
+      'restart). A prepared block may still be ' +
       'skipped, and a client that has to wait for its turn gets the newest one only.',
     params: z.strictObject({
       topic: z.enum(['commits', 'prepared']),

@@ -32,7 +32,7 @@ export interface NodeSetup {
 }
 
 /**
- * Reads a configuration and every file that it names.
+ * Reads a configuration and every file that it names, but for the table of accounts.
  * @throws ConfigError when one of them is wrong, or they do not belong together.
  */
 export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {

@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 /** A batch is copied several times in a validator, so these bytes leave megabytes of garbage. */
 const BATCH_BYTES_PER_COLLECTION = 524_288
 /** Of the live heap: what batches that waited for their block may leave until a full collection. */
-const HEAP_GROWING_PERCENT = 100
+const HEAP_GROWING_PERCENT = 70
 
 type Collect = (options: { readonly type: 'minor' }) => void
 

@@ -7,7 +7,9 @@ import { WriteAheadLog } from './log/write-ahead-log.ts'
 /** Writes the birth records of new validators; a folder that has a log already stays as it is. */
 export async function initialise(configFiles: readonly string[]): Promise<void> {
   for (const file of configFiles) {
-    const { config, networkId } = await loadNodeSetup(file)
+    const { config, networkId, loadAccounts } = await loadNodeSetup(file)
+    // No validator is born that could not start.
+    await loadAccounts()
     const { log, recovered } = await WriteAheadLog.open({
       directory: dataFoldersOf(config.dataDirectory).log,
       networkId,

@@ -5,7 +5,7 @@ import { seatName } from './network/seat.ts'
 
 /**
  * The text of a validator's address book, cut down to its own shard and its contacts.
- * @throws ConfigError when the configuration or a file that it names is wrong.
+ * @throws ConfigError when the configuration or its genesis, keys or book are wrong.
  */
 export async function smallBookOf(configFile: string): Promise<string> {
   const { config, genesis, networkId, peers } = await loadNodeSetup(configFile)

@@ -35,7 +35,7 @@ import type { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
 import type { Seat } from './network/seat.ts'
 import { watchUplink } from './network/watch-uplink.ts'
-import { CommitRing } from './rpc/commit-ring.ts'
+import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
@@ -44,8 +44,6 @@ import { SnapshotHost } from './snapshot/snapshot-host.ts'
 
 /** Twice what one block may name: what is executed later than that comes from the log. */
 const BODY_BYTES_MAX = 8 * 1_048_576
-const RING_NOTICES_MAX = 4_096
-const RING_BYTES_MAX = 4 * 1_048_576
 const SIGNATURE_JOBS_MAX = 1_024
 
 /** One validator, wired: log, ledger, replica, network, servers. Started once, stopped once. */
@@ -58,7 +56,7 @@ export class Validator {
   readonly #pool: SignaturePool
   readonly #bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
   readonly #bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
-  readonly #ring = new CommitRing({ noticesMax: RING_NOTICES_MAX, bytesMax: RING_BYTES_MAX })
+  readonly #ring = new CommitRing(RING_RULES)
   readonly #live = new LiveStats()
   readonly #buffers = new BufferCollector()
   readonly #decisions = new DecisionBook()

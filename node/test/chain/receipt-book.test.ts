@@ -113,10 +113,16 @@ test('who asks again reads the one batch that has the answer, and no other', asy
 })
 
 test('blocks are forgotten when later ones have more transactions than the index holds', async () => {
-  const { ask, reads } = openBook(10, 2 ** 15)
-  assert.equal((await ask(7))?.height, 7)
-  assert.equal(await ask(6), null)
-  assert.deepEqual(new Set(reads), new Set([6, 7, 8, 9]))
+  const { ask, reads } = openBook(40, 2 ** 12)
+  assert.equal((await ask(9))?.height, 9)
+  assert.equal(await ask(8), null)
+  assert.equal(new Set(reads).size, 32)
+})
+
+test('the newest blocks stay until headers can show their results, however large they are', async () => {
+  const { ask } = openBook(20, 2 ** 15)
+  assert.equal((await ask(5))?.height, 5)
+  assert.equal(await ask(4), null)
 })
 
 for (const isIndexed of [false, true]) {

@@ -6,7 +6,7 @@ import { catalogue, type NodeCatalogue } from '../../src/host/metrics/catalogue.
 import { createMetrics, type Metrics } from '../../src/host/metrics/create-metrics.ts'
 import { LiveStats } from '../../src/host/live/live-stats.ts'
 import type { LiveReading } from '../../src/host/rpc/validator-api.ts'
-import { CommitRing } from '../../src/host/rpc/commit-ring.ts'
+import { CommitRing, RING_RULES } from '../../src/host/rpc/commit-ring.ts'
 import { RpcServer, type RpcServerOptions } from '../../src/host/rpc/rpc-server.ts'
 import type { RpcLimits } from '../../src/host/rpc/rpc-limits.ts'
 import type {
@@ -81,7 +81,7 @@ export class FakeApi implements ValidatorApi {
   }
 
   constructor(noticesMax = 100) {
-    this.ring = new CommitRing({ noticesMax, bytesMax: 50_000_000 })
+    this.ring = new CommitRing({ ...RING_RULES, noticesMax, bytesMax: 50_000_000, newest: 0 })
   }
 
   status() {

@@ -3,6 +3,7 @@ import type { TransactionProof } from '../../client/proof.ts'
 import { batchesRootOf, proveResult, type BatchEffects } from '@shardnet/protocol/ledger'
 import { must, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
+  EXECUTION_LAG_MAX,
   readAt,
   type LogRecord,
   isWithoutTrace,
@@ -23,6 +24,8 @@ import { TransactionIndex, type TransactionPlace } from './transaction-index.ts'
 
 /** Executed blocks whose transactions can be found. */
 const BLOCKS_MAX = 4_096
+/** A receipt needs the later header that shows its result, and a client needs time to ask. */
+const BLOCKS_MIN = 2 * EXECUTION_LAG_MAX
 /** 2^17 transactions are remembered, in 3 MiB. */
 const INDEX_POWER = 17
 const INDEXED_MAX = 2 ** INDEX_POWER
@@ -140,7 +143,7 @@ export class ReceiptBook {
   #forgetOldest(): void {
     for (const [height, { transactions }] of this.#blocks) {
       const isTooMuch = this.#blocks.size > BLOCKS_MAX || this.#transactions > INDEXED_MAX
-      if (!isTooMuch || this.#blocks.size === 1) return
+      if (!isTooMuch || this.#blocks.size <= BLOCKS_MIN) return
       this.#blocks.delete(height)
       this.#unindexed.delete(height)
       this.headers.forget(height)

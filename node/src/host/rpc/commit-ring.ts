@@ -5,6 +5,17 @@ import type { CommitNotice, Unsubscribe } from './validator-api.ts'
 export interface CommitRingRules {
   readonly noticesMax: number
   readonly bytesMax: number
+  /** So many may take `newestBytesMax`, so that large events do not cut readers off at once. */
+  readonly newest: number
+  readonly newestBytesMax: number
+}
+
+/** Those of a validator. */
+export const RING_RULES: CommitRingRules = {
+  noticesMax: 4_096,
+  bytesMax: 4 * 1_048_576,
+  newest: 64,
+  newestBytesMax: 16 * 1_048_576,
 }
 
 /**
@@ -14,7 +25,7 @@ export interface CommitRingRules {
 export class CommitRing {
   readonly #rules: CommitRingRules
   readonly #listeners = new Set<(notice: CommitNotice) => void>()
-  #notices: CommitNotice[] = []
+  readonly #notices: CommitNotice[] = []
   #bytes = 0
 
   constructor(rules: CommitRingRules) {
@@ -51,12 +62,10 @@ export class CommitRing {
   }
 
   #trim(): void {
-    let surplus = Math.max(0, this.#notices.length - this.#rules.noticesMax)
-    for (let i = 0; i < surplus; i++) this.#bytes -= this.#notices[i]?.event.length ?? 0
-    while (this.#bytes > this.#rules.bytesMax && surplus < this.#notices.length - 1) {
-      this.#bytes -= this.#notices[surplus]?.event.length ?? 0
-      surplus++
+    const { noticesMax, bytesMax, newest, newestBytesMax } = this.#rules
+    for (let count = this.#notices.length; count > 1; count--) {
+      if (count <= noticesMax && this.#bytes <= (count > newest ? bytesMax : newestBytesMax)) return
+      this.#bytes -= this.#notices.shift()?.event.length ?? 0
     }
-    if (surplus > 0) this.#notices.splice(0, surplus)
   }
 }

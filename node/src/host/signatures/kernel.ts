@@ -80,7 +80,7 @@ export class SignatureKernel {
    * The same verdicts as `verifyRows` for each job, from one call of the kernel when every row of
    * every job holds: large batches are cheaper per signature. A wrong row costs the jobs beside it
    * a second check, so only jobs that name their author, and end his credit when they are wrong, go
-   * together. That costs a member its place, so dalek repeats what our own arithmetic refuses.
+   * together. A refusal stops an author's sequence, so dalek repeats one of our own arithmetic.
    */
   verifyTogether(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {
     const [first] = jobs

@@ -33,6 +33,8 @@ const STORE_FORMAT_VERSION = 1
 const META_KEY = Uint8Array.of(0)
 const ENTRY = 1
 const READ_AT_ONCE = 1_024
+/** A quarter of LevelDB's default: nothing is read while it runs, so memory gains nothing. */
+const WRITE_BUFFER_BYTES = 1_048_576
 
 /**
  * The executed state in LevelDB: a cache of the log, so that a restart need not execute everything
@@ -64,6 +66,7 @@ export class StateStore {
       const level: Level = new ClassicLevel(directory, {
         keyEncoding: 'view',
         valueEncoding: 'view',
+        writeBufferSize: WRITE_BUFFER_BYTES,
       })
       await level.open()
       try {
