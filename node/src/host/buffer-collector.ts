@@ -4,7 +4,7 @@ import { runInNewContext } from 'node:vm'
 /** A batch is copied several times in a validator, so these bytes leave megabytes of garbage. */
 const BATCH_BYTES_PER_COLLECTION = 524_288
 /** Of the live heap: what batches that waited for their block may leave until a full collection. */
-const HEAP_GROWING_PERCENT = 70
+const HEAP_GROWING_PERCENT = 55
 
 type Collect = (options: { readonly type: 'minor' }) => void
 
@@ -29,6 +29,9 @@ export class BufferCollector {
 /** Not at the start of the process: V8 refuses code that was cached under other flags. */
 function startV8(): Collect {
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`)
+  // Objects that outlive two of these collections do not live long for that; V8 would conclude so,
+  // and make all later ones of their kind among the old.
+  setFlagsFromString('--no-allocation-site-pretenuring')
   setFlagsFromString('--expose-gc')
   // Contexts that are made from now on have this function.
   return runInNewContext('gc') as Collect

@@ -18,6 +18,7 @@ import {
   type LogOptions,
   type OpenedLog,
 } from '../log/write-ahead-log.ts'
+import { releaseBytes } from '../release-bytes.ts'
 import { rowHashing } from '../row-hashing.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
@@ -153,5 +154,7 @@ function parametersOf({ config, genesis, networkId }: NodeSetup): LedgerParamete
 /** The ledger before the first block. */
 async function loadGenesisLedger(setup: NodeSetup): Promise<Ledger> {
   const accounts = await setup.loadAccounts()
-  return Ledger.genesis(parametersOf(setup), accounts, balanceOf(setup.genesis), tableHash)
+  const ledger = Ledger.genesis(parametersOf(setup), accounts, balanceOf(setup.genesis), tableHash)
+  releaseBytes(accounts)
+  return ledger
 }
