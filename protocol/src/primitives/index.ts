@@ -1,10 +1,18 @@
 export { ByteReader, type Decoded, FormatError, decodeWith } from './byte-reader.ts'
 export { ByteWriter } from './byte-writer.ts'
-export { asciiBytes, bytesOfHex, equalBytes, hexOf, joinBytes } from './bytes.ts'
+export { asciiBytes, bytesOfHex, equalBytes, hexOf, joinBytes, writeHex } from './bytes.ts'
 export { type CoderPort } from './coder-port.ts'
 export { type CryptoPort } from './crypto-port.ts'
 export { Defect, must, mustHold } from './errors.ts'
-export { type Hash, ZERO_HASH, bytesOfHash, domainHash, hashOfBytes, sha256 } from './hash.ts'
+export {
+  HASH_BYTES,
+  type Hash,
+  ZERO_HASH,
+  bytesOfHash,
+  domainHash,
+  hashOfBytes,
+  sha256,
+} from './hash.ts'
 export { KeyedHash } from './keyed-hash.ts'
 export { Random } from './random.ts'
 export { smallBytes } from './small-copy.ts'

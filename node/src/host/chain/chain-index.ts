@@ -6,6 +6,7 @@ import {
   type LogRecord,
   type EpochLink,
 } from '@shardnet/protocol/wire'
+import { PositionTable } from './position-table.ts'
 
 /** A final block as the index knows it. */
 export interface IndexedBlock {
@@ -29,10 +30,10 @@ export interface LogPart {
  * the log at every start.
  */
 export class ChainIndex {
-  readonly #batches = new Map<Hash, number>()
-  readonly #imports = new Map<Hash, number>()
-  readonly #proposals = new Map<Hash, number>()
-  readonly #commitCertificates = new Map<Hash, number>()
+  readonly #batches = new PositionTable()
+  readonly #imports = new PositionTable()
+  readonly #proposals = new PositionTable()
+  readonly #commitCertificates = new PositionTable()
   /** Hash of the final block i + 1 heights above the first part's. */
   readonly #final: Hash[] = []
   readonly #parts: LogPart[] = [{ epoch: 0, height: 0, position: 0, link: null }]
@@ -97,7 +98,7 @@ export class ChainIndex {
       this.#proposals,
       this.#commitCertificates,
     ])
-      for (const [hash, position] of positions) if (position < part.position) positions.delete(hash)
+      positions.dropBefore(part.position)
   }
 
   get height(): number {

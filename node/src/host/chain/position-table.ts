@@ -1,0 +1,76 @@
+import { HASH_BYTES, type Hash, writeHex } from '@shardnet/protocol/primitives'
+import { tableHash } from '../table-hash.ts'
+
+const HASH_WORDS = HASH_BYTES / 4
+const FIRST_CAPACITY = 32
+
+/** The hash that is being looked for. */
+const wanted = new Int32Array(HASH_WORDS)
+const wantedBytes = new Uint8Array(wanted.buffer)
+const wantedView = new DataView(wanted.buffer)
+
+/**
+ * Positions in the log by hash, in 48 bytes each. A `Map` of three epochs took 10 MB of the heap,
+ * and half as much again as room for garbage. Members can choose among the digests of their
+ * batches, so a hash with a secret says where each lies.
+ */
+export class PositionTable {
+  #hashes = new Int32Array(FIRST_CAPACITY * HASH_WORDS)
+  #positions = new Float64Array(FIRST_CAPACITY)
+  /** Open addressing, at most half full: 0 is empty, n is row n - 1. */
+  #slots = new Int32Array(2 * FIRST_CAPACITY)
+  #count = 0
+
+  get(hash: Hash): number | undefined {
+    writeHex(hash, wantedBytes, 0)
+    const entry = this.#slots[this.#findSlot()] ?? 0
+    return entry === 0 ? undefined : this.#positions[entry - 1]
+  }
+
+  set(hash: Hash, position: number): void {
+    if (this.#count === this.#positions.length) this.#rebuild(2 * this.#count, 0)
+    writeHex(hash, wantedBytes, 0)
+    this.#put(position)
+  }
+
+  /** Forgets the hashes at lower positions. */
+  dropBefore(position: number): void {
+    this.#rebuild(this.#positions.length, position)
+  }
+
+  #rebuild(capacity: number, positionMin: number): void {
+    const [hashes, positions] = [this.#hashes, this.#positions.subarray(0, this.#count)]
+    this.#hashes = new Int32Array(capacity * HASH_WORDS)
+    this.#positions = new Float64Array(capacity)
+    this.#slots = new Int32Array(2 * capacity)
+    this.#count = 0
+    for (const [row, position] of positions.entries()) {
+      if (position < positionMin) continue
+      wanted.set(hashes.subarray(row * HASH_WORDS, (row + 1) * HASH_WORDS))
+      this.#put(position)
+    }
+  }
+
+  #put(position: number): void {
+    const slot = this.#findSlot()
+    if (this.#slots[slot] === 0) this.#slots[slot] = ++this.#count
+    const row = (this.#slots[slot] ?? 0) - 1
+    this.#hashes.set(wanted, row * HASH_WORDS)
+    this.#positions[row] = position
+  }
+
+  /** The slot of the wanted hash, or the empty one where it belongs. */
+  #findSlot(): number {
+    const mask = this.#slots.length - 1
+    for (let slot = tableHash.of(wantedView, 0, HASH_BYTES) & mask; ; slot = (slot + 1) & mask) {
+      const entry = this.#slots[slot] ?? 0
+      if (entry === 0 || this.#isWanted(entry - 1)) return slot
+    }
+  }
+
+  #isWanted(row: number): boolean {
+    for (let word = 0; word < HASH_WORDS; word++)
+      if (this.#hashes[row * HASH_WORDS + word] !== wanted[word]) return false
+    return true
+  }
+}

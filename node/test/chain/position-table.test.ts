@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { hashOfBytes } from '@shardnet/protocol/primitives'
+import * as fc from 'fast-check'
+import { PositionTable } from '../../src/host/chain/position-table.ts'
+
+/** They differ in one byte, wherever it is. */
+const HASHES = Array.from({ length: 160 }, (_, at) =>
+  hashOfBytes(new Uint8Array(32).with(at % 32, 1 + (at >> 5))),
+)
+
+test('property: a table answers as a map does, while it grows and forgets', () => {
+  const step = fc.record({
+    hash: fc.constantFrom(...HASHES),
+    position: fc.nat(20).map((segment) => segment * 2 ** 32),
+    isDrop: fc.nat(60).map((roll) => roll === 30),
+  })
+  fc.assert(
+    fc.property(fc.array(step, { maxLength: 400, size: 'max' }), (steps) => {
+      const [table, map] = [new PositionTable(), new Map<string, number>()]
+      for (const { hash, position, isDrop } of steps) {
+        table.set(hash, position)
+        map.set(hash, position)
+        if (!isDrop) continue
+        table.dropBefore(position)
+        for (const [known, at] of map) if (at < position) map.delete(known)
+      }
+      for (const hash of HASHES) assert.equal(table.get(hash), map.get(hash))
+    }),
+  )
+})
