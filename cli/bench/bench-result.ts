@@ -73,7 +73,9 @@ export function missedLimits(figures: BenchResult['figures']): string[] {
     const median = figures[name]?.median
     if (median === undefined) return []
     if (atMost !== undefined && median > atMost)
-      return [`${name} is ${median.toFixed(1)} ${unit}, promised are at most ${atMost}`]
+      return [
+        `${name} is ${median.toFixed(median < 10 ? 3 : 1)} ${unit}, promised are at most ${atMost}`,
+      ]
     if (atLeast !== undefined && median < atLeast)
       return [`${name} is ${median.toFixed(2)} ${unit}, promised are at least ${atLeast}`]
     return []

@@ -158,13 +158,13 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     measure: measureMicro,
   },
   peers: {
-    text: 'saturation in turns with CometBFT; only by name, two minutes, needs Go to build it',
+    text: 'saturation in turns with CometBFT; only by name, three minutes, needs Go to build it',
     needs: [],
     isOnlyByName: true,
     measure: measurePeers,
   },
   curves: {
-    text: 'saturation by shards, validators and accounts; only by name, seven minutes',
+    text: 'saturation by shards, validators and accounts; only by name, a quarter of an hour',
     needs: [],
     isOnlyByName: true,
     measure: measureCurves,
