@@ -78,9 +78,8 @@ async function childrenOf(folder: string): Promise<readonly string[]> {
 async function hierarchies(): Promise<readonly string[]> {
   if (isVersion2()) return [ROOT]
   const entries = await readdir(ROOT, { withFileTypes: true })
-  return entries
-    .filter((entry) => entry.isDirectory() && entry.name !== 'unified')
-    .map(({ name }) => join(ROOT, name))
+  // With `unified`: it has no controllers beside version 1, but runc makes its groups there too.
+  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(ROOT, name))
 }
 
 function isVersion2(): boolean {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { globSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { after, before, describe, test } from 'node:test'
 import { type Cluster, startCluster } from '../../cluster/cluster.ts'
@@ -85,17 +86,20 @@ test('nothing is left of a cluster with nodes: no namespace, no mount, no proces
     prefix = cluster.nodes?.prefix ?? ''
     folder = cluster.folder
     assert.ok((await namespaces()).some((name) => name.startsWith(prefix)))
+    assert.notDeepEqual(controlGroups(prefix), [])
   }
   assert.deepEqual(
     (await namespaces()).filter((name) => name.startsWith(prefix)),
     [],
   )
-  assert.equal(
-    (await readdir('/sys/fs/cgroup/memory')).filter((name) => name.startsWith(prefix)).length,
-    0,
-  )
+  assert.deepEqual(controlGroups(prefix), [])
   assert.equal(folder === '', false)
 })
+
+/** Version 2 of control groups has one hierarchy, version 1 one for each controller. */
+function controlGroups(prefix: string): readonly string[] {
+  return globSync([`/sys/fs/cgroup/${prefix}*`, `/sys/fs/cgroup/*/${prefix}*`])
+}
 
 function namespaces(): Promise<readonly string[]> {
   return readdir('/run/netns')
