@@ -19,7 +19,7 @@ machine's architecture. The Dockerfile builds it for others as well, and pushes 
   --out FILE    where the archive goes (default: .cache/image/shardnet.tar)
   --name NAME   what a container runtime calls it after the import (default: localhost/shardnet:VERSION)
   --sbom FILE   also writes what the image is made of (CycloneDX), which is in it as /app/bom.cdx.json
-  --program FILE an image of that one static program instead; needs --name
+  --program FILE an image of that one static program instead, with the arguments behind --; needs --name
   --tree FOLDER writes Node and the application's files there instead of an image: the Dockerfile's way
   --platform P  of the tree: linux/amd64 or linux/arm64 (default: this machine's)
 `
@@ -35,7 +35,8 @@ const options = {
 } as const
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options })
+  const allowPositionals = process.argv.includes('--program')
+  const { values, positionals } = parseArgs({ options, allowPositionals })
   if (values.help) return void process.stdout.write(USAGE)
   if (values.tree !== undefined) {
     const platform =
@@ -45,7 +46,9 @@ async function main(): Promise<void> {
   if (values.platform !== undefined)
     throw new ImageError('--platform is for --tree: the Dockerfile makes images of any platform')
   const image =
-    values.program === undefined ? await projectImage(values.sbom) : programImage(values.program)
+    values.program === undefined
+      ? await projectImage(values.sbom)
+      : programImage(values.program, positionals)
   const name = values.name ?? `localhost/shardnet:${projectVersion()}`
   mkdirSync(dirname(resolve(values.out)), { recursive: true })
   writeFileSync(values.out, archiveOf(image, name))
@@ -71,11 +74,11 @@ async function projectImage(sbom: string | undefined): Promise<OciImage> {
 /**
  * For the clusters of our tests, which need a program or two that no registry has to be asked for.
  */
-function programImage(program: string): OciImage {
+function programImage(program: string, words: readonly string[]): OciImage {
   const path = basename(program)
   const file: ImageFile = { kind: 'file', path, mode: 0o755, content: { from: resolve(program) } }
   const identity = { platform: platformOfMachine(), version: projectVersion(), revision: '' }
-  return imageOf([layerOf([file])], { ...identity, command: [`/${path}`], words: [] })
+  return imageOf([layerOf([file])], { ...identity, command: [`/${path}`], words })
 }
 
 function writeTree(files: readonly ImageFile[], folder: string): void {

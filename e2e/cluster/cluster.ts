@@ -5,7 +5,7 @@ import { type ApiAccess, ApiClient } from './api/api-client.ts'
 import { readKubeconfig } from './api/kubeconfig.ts'
 import { storageClassPath } from './api/paths.ts'
 import { ensureTools } from './build/build-tools.ts'
-import { kubernetesTools } from './build/tool-set.ts'
+import { kubernetesTools, kwokTools } from './build/tool-set.ts'
 import { clustersFolder } from './clusters-folder.ts'
 import { ControlPlane, startControlPlane } from './control-plane/control-plane.ts'
 import type { Proportions } from './control-plane/flags.ts'
@@ -17,7 +17,7 @@ import {
   startFakeKubelet,
 } from './fake-nodes/fake-nodes.ts'
 import { type Captured, capture } from './process/capture.ts'
-import { PAUSE_IMAGE } from './real-nodes/node-files.ts'
+import { PAUSE_IMAGE, PAUSE_PROGRAM } from './real-nodes/node-files.ts'
 import { apiAddressOf, type Site } from './real-nodes/internet.ts'
 import { RealNodes } from './real-nodes/real-nodes.ts'
 import { takeDownNodes } from './real-nodes/take-down.ts'
@@ -29,11 +29,9 @@ export interface ClusterOptions {
   /** Lower-case letters, digits and dashes; several clusters of one name may run at once. */
   readonly name: string
   readonly fakeNodes?: Partial<FakeNodes>
-  /** Needs root and the system's containerd; see `missingForRealPods`. */
+  /** Needs root and the system's containerd; see `missingFor`. */
   readonly realNodes?: { readonly count: number; readonly site?: Site }
   readonly proportions?: Proportions
-  /** Lines for people: what takes its time. */
-  readonly say?: (line: string) => void
 }
 
 /** How a cluster is reached as its administrator. */
@@ -129,9 +127,9 @@ export class Cluster {
 const STARTS_MAX = 4
 let started = 0
 
-/** Builds what is missing, removes what a killed run left, and brings a cluster up. */
+/** Gets the programs, removes what a killed run left, and brings a cluster up. */
 export async function startCluster(options: ClusterOptions): Promise<Cluster> {
-  const tools = await ensureTools(kubernetesTools, options.say ?? (() => {}))
+  const tools = await ensureTools(kubernetesTools())
   await removeLeftOvers(clustersFolder(), takeDownNodes)
   for (let tries = 1; ; tries++) {
     const processes = await newFolder(options.name)
@@ -151,7 +149,7 @@ export async function startCluster(options: ClusterOptions): Promise<Cluster> {
  * `stop`.
  */
 export async function joinCluster(name: string, kubeconfig: string): Promise<Cluster> {
-  const tools = await ensureTools(kubernetesTools, () => {})
+  const tools = await ensureTools(kubernetesTools())
   const access = readKubeconfig(await readFile(kubeconfig, 'utf8'))
   const reach = { name, kubeconfig, access, api: new ApiClient(access) }
   return new Cluster(tools, await newFolder(name), reach)
@@ -173,7 +171,7 @@ async function bringUp(
   const nodes = realNodes === undefined ? null : new RealNodes(realNodes.count, processes, site)
   await nodes?.prepare()
   const pause = join(processes.folder, 'pause.tar')
-  if (nodes !== null) await buildProgramImage(PAUSE_IMAGE, join(tools, 'pause'), pause)
+  if (nodes !== null) await buildProgramImage(PAUSE_IMAGE, [PAUSE_PROGRAM, '-P'], pause)
   const users = nodes?.users ?? []
   const egress = nodes?.egress ?? null
   const controlPlane = await startControlPlane({
@@ -187,7 +185,7 @@ async function bringUp(
   })
   await nodes?.join(tools, controlPlane, pause)
   if (fakeNodes !== undefined) {
-    startFakeKubelet(tools, processes, controlPlane)
+    startFakeKubelet(await ensureTools(kwokTools), processes, controlPlane)
     if (nodes === null && controlPlane.bindsVolumes)
       await controlPlane.api.apply(storageClassPath(fakeStorageClass), fakeStorageClass)
     await addFakeNodes(controlPlane.api, { count: 3, zones: 3, podsPerNode: 110, ...fakeNodes })

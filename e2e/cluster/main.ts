@@ -24,14 +24,13 @@ const { values } = parseArgs({
 /** Runs until it is asked to stop. */
 async function keep(): Promise<void> {
   const stopped = Promise.race([once(process, 'SIGINT'), once(process, 'SIGTERM')])
-  const say = (line: string): void => void process.stderr.write(`${line}\n`)
   const count = Number(values['fake-nodes'])
   const clusters: Cluster[] = []
   try {
     for (let index = 0; index < Number(values.clusters); index++) {
       const name = index === 0 ? values.name : `${values.name}-${index}`
       const fakeNodes = count > 0 ? { fakeNodes: { count } } : {}
-      const cluster = await startCluster({ name, say, ...fakeNodes })
+      const cluster = await startCluster({ name, ...fakeNodes })
       clusters.push(cluster)
       const kubeconfig = index === 0 ? values.kubeconfig : undefined
       if (kubeconfig !== undefined) await copyFile(cluster.kubeconfig, resolve(kubeconfig))

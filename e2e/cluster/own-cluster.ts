@@ -43,7 +43,7 @@ interface Config {
  * @throws {E2eError} in the words of kubectl where that does not work.
  */
 export async function openOwnCluster(kubeconfig: string): Promise<OwnCluster> {
-  const tools = await ensureTools(kubernetesTools, (line) => void process.stderr.write(`${line}\n`))
+  const tools = await ensureTools(kubernetesTools())
   await removeLeftOvers(clustersFolder(), takeDownNodes)
   const env = { ...process.env, KUBECONFIG: kubeconfig }
   const kubectl = async (...words: readonly string[]): Promise<string> => {

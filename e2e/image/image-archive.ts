@@ -12,9 +12,13 @@ export function shardnetImage(folder: string): Promise<string> {
   return build(['--name', SHARDNET_IMAGE, '--out', file], file)
 }
 
-/** An image of one static program. */
-export function buildProgramImage(name: string, program: string, file: string): Promise<string> {
-  return build(['--name', name, '--program', program, '--out', file], file)
+/** An image of one static program, which starts with these arguments. */
+export function buildProgramImage(
+  name: string,
+  [program, ...words]: readonly [program: string, ...words: string[]],
+  file: string,
+): Promise<string> {
+  return build(['--name', name, '--out', file, '--program', program, '--', ...words], file)
 }
 
 async function build(words: readonly string[], file: string): Promise<string> {

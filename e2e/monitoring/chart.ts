@@ -31,7 +31,7 @@ export async function helm(
   { values = {}, kinds = [] }: Rendering,
   ...flags: readonly string[]
 ): Promise<Captured> {
-  const tools = await ensureTools(kubernetesTools, (line) => void process.stderr.write(`${line}\n`))
+  const tools = await ensureTools(kubernetesTools())
   const name = verb === 'lint' ? [] : ['monitoring']
   const versions = kinds.map((kind) => `--api-versions=${kind}`)
   const words = [verb, ...name, CHART, '--values', '-', ...versions, ...flags]

@@ -8,6 +8,5 @@ import { prometheusTools } from '../cluster/build/tool-set.ts'
  */
 export async function prometheusProgram(name: 'prometheus' | 'promtool'): Promise<string> {
   const named = process.env['SHARDNET_PROMETHEUS_FOLDER']
-  const say = (line: string): void => void process.stderr.write(`${line}\n`)
-  return join(named ?? (await ensureTools(prometheusTools, say)), name)
+  return join(named ?? (await ensureTools(prometheusTools)), name)
 }

@@ -28,7 +28,7 @@ interface RenderedSpec {
 
 /** What `helm template` makes of the operator's chart, in the namespace `shardnet`. */
 export async function renderOperator(values: Values): Promise<readonly RenderedObject[]> {
-  const tools = await ensureTools(kubernetesTools, (line) => void process.stderr.write(`${line}\n`))
+  const tools = await ensureTools(kubernetesTools())
   const { code, text } = await capture(join(tools, 'helm'), [
     ...['template', RELEASE, join(CHARTS, 'shardnet-operator'), '--namespace', 'shardnet'],
     ...settingsOf(values),

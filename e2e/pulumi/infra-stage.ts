@@ -38,7 +38,7 @@ export class InfraStage {
     const folder = await mkdtemp(join(tmpdir(), 'shardnet-infra-'))
     const clusters: Cluster[] = []
     try {
-      const project = await makeProject(folder, (line) => void process.stderr.write(`${line}\n`))
+      const project = await makeProject(folder)
       for (const name of names) clusters.push(await startCluster({ name, fakeNodes: { count: 3 } }))
       return new InfraStage(folder, clusters, project)
     } catch (error) {

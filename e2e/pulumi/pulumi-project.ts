@@ -27,11 +27,8 @@ export interface PulumiProject {
  * Puts one together in an empty folder. The program is the real one, by links; its stacks' files
  * and state lie in the folder.
  */
-export async function makeProject(
-  folder: string,
-  say: (line: string) => void,
-): Promise<PulumiProject> {
-  const tools = await ensureTools(pulumiTools, say)
+export async function makeProject(folder: string): Promise<PulumiProject> {
+  const tools = await ensureTools(pulumiTools)
   const [project, home, bin, state, clouds] = ['infra', 'home', 'bin', 'state', 'clouds'].map(
     (name) => join(folder, name),
   ) as [string, string, string, string, string]

@@ -1,76 +1,79 @@
 import { existsSync } from 'node:fs'
 import { chromiumProgram } from '../browser/chromium.ts'
-import { capture } from '../cluster/process/capture.ts'
+import {
+  kubernetesTools,
+  kwokTools,
+  prometheusTools,
+  pulumiTools,
+  type ToolSet,
+} from '../cluster/build/tool-set.ts'
 import { E2eError } from '../cluster/e2e-error.ts'
+import { capture } from '../cluster/process/capture.ts'
 import { CNI_FOLDER } from '../cluster/real-nodes/cni.ts'
+import { PAUSE_PROGRAM } from '../cluster/real-nodes/node-files.ts'
 import type { SuiteName } from './suite.ts'
 
-/** Debian's names for what real nodes need of the system. */
-const POD_PACKAGES = [
-  'containerd',
-  'runc',
-  'containernetworking-plugins',
-  'iptables',
-  'conntrack',
-  'iproute2',
-  'util-linux',
-] as const
-const PROGRAMS = ['containerd', 'runc', 'iptables', 'conntrack', 'ip', 'nsenter'] as const
-const PLUGINS = ['bridge', 'host-local', 'loopback', 'portmap'] as const
+/** What real nodes need of the system: by Debian's package, a program or a file that it brings. */
+const NODE_PACKAGES = {
+  catatonit: PAUSE_PROGRAM,
+  conntrack: 'conntrack',
+  containerd: 'containerd',
+  'containernetworking-plugins': `${CNI_FOLDER}/bridge`,
+  iproute2: 'ip',
+  iptables: 'iptables',
+  procps: 'sysctl',
+  runc: 'runc',
+  'util-linux': 'nsenter',
+} as const
 
-const BROWSER_PACKAGES = ['chromium'] as const
+/** The program that provides each kind of tools, and where to get it. */
+const PROVIDERS = {
+  packaged: ['micromamba', 'micromamba on the PATH (https://mamba.readthedocs.io)'],
+  compiled: ['go', 'Go 1.26 or newer on the PATH (https://go.dev/dl)'],
+} as const
 
-/** What a suite needs of the system, with Debian's packages that have it. */
-const needs: Partial<Record<SuiteName, Need>> = {
-  'live-page': { missing: missingForBrowser, packages: BROWSER_PACKAGES },
-  'real-pods': { missing: missingForRealPods, packages: POD_PACKAGES },
-  clouds: { missing: missingForRealPods, packages: POD_PACKAGES },
+/** The programs that a suite runs. */
+export function toolsOf(suite: SuiteName): readonly ToolSet[] {
+  const cluster = kubernetesTools()
+  const isOwnCluster = process.env['KUBECONFIG'] !== undefined
+  const sets: Record<SuiteName, readonly ToolSet[]> = {
+    'live-page': [],
+    monitoring: [cluster, kwokTools, prometheusTools],
+    infra: [cluster, kwokTools, pulumiTools],
+    'control-plane': isOwnCluster ? [cluster] : [cluster, kwokTools],
+    'real-pods': [cluster],
+    clouds: [cluster, pulumiTools],
+  }
+  return sets[suite]
 }
 
-interface Need {
-  missing(): Promise<string | null>
-  readonly packages: readonly string[]
-}
-
-/** Why a suite cannot run on this machine, with what to do about it; null when it can. */
+/** Why a suite cannot run on this machine, with all that it lacks; null when it can. */
 export async function missingFor(suite: SuiteName): Promise<string | null> {
-  return (await needs[suite]?.missing()) ?? null
-}
-
-async function missingForBrowser(): Promise<string | null> {
-  return (await chromiumProgram()) === null
-    ? `there is no Chromium on the PATH; ${howToInstall(BROWSER_PACKAGES)}`
-    : null
-}
-
-async function missingForRealPods(): Promise<string | null> {
-  if (process.env['KUBECONFIG'] !== undefined)
+  if (hasRealNodes(suite) && process.env['KUBECONFIG'] !== undefined)
     return 'KUBECONFIG names a cluster, and it makes nodes of its own.'
-  if (process.platform !== 'linux') return 'real nodes need Linux.'
-  if (process.getuid?.() !== 0) return 'real nodes need root: they make network namespaces.'
-  const programs = await Promise.all(
-    PROGRAMS.map(async (name) => ((await capture('which', [name])).code === 0 ? [] : [name])),
-  )
-  const plugins = PLUGINS.filter((name) => !existsSync(`${CNI_FOLDER}/${name}`))
-  const missing = [...programs.flat(), ...plugins.map((name) => `the CNI plugin ${name}`)]
-  if (missing.length === 0) return null
-  return `${missing.join(', ')} ${missing.length === 1 ? 'is' : 'are'} missing; ${howToInstall(POD_PACKAGES)}`
+  const needs = await missingBesidePackages(suite)
+  const packages = await missingPackages(suite)
+  if (packages.length > 0)
+    needs.push(`Debian's packages ${packages.join(', ')}, which --install installs as root`)
+  return needs.length === 0 ? null : `it needs\n${needs.map((need) => `  - ${need}`).join('\n')}`
 }
 
-function howToInstall(packages: readonly string[]): string {
-  return `\`npm run e2e -- --install\` installs Debian's packages: ${packages.join(', ')}.`
-}
-
-/** Installs them where one is missing. Only ever called because a person or CI asked. */
+/**
+ * Installs the missing packages with apt-get, for the suites that lack nothing else. Without root
+ * or apt-get it does nothing: `missingFor` then names the packages.
+ * @throws {E2eError} with the output of apt-get.
+ */
 export async function installSystemPackages(
   suites: readonly SuiteName[],
   say: (line: string) => void,
 ): Promise<void> {
-  const packages: string[] = []
+  if (process.getuid?.() !== 0 || !(await exists('apt-get'))) return
+  const packages = new Set<string>()
   for (const suite of suites)
-    if ((await missingFor(suite)) !== null) packages.push(...(needs[suite]?.packages ?? []))
-  if (packages.length === 0) return
-  say(`Installing system packages: ${packages.join(', ')}…`)
+    if ((await missingBesidePackages(suite)).length === 0)
+      for (const name of await missingPackages(suite)) packages.add(name)
+  if (packages.size === 0) return
+  say(`Installing system packages: ${[...packages].join(', ')}…`)
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }
   for (const words of [
     ['update', '-qq'],
@@ -79,4 +82,35 @@ export async function installSystemPackages(
     const { code, text } = await capture('apt-get', words, { env })
     if (code !== 0) throw new E2eError(`apt-get ${words[0]} failed:\n${text.slice(-2_000)}`)
   }
+}
+
+function hasRealNodes(suite: SuiteName): boolean {
+  return suite === 'real-pods' || suite === 'clouds'
+}
+
+async function missingBesidePackages(suite: SuiteName): Promise<string[]> {
+  const needs: string[] = []
+  if (hasRealNodes(suite) && process.platform !== 'linux') needs.push('Linux')
+  if (hasRealNodes(suite) && process.getuid?.() !== 0)
+    needs.push('root, to make network namespaces')
+  for (const kind of new Set(toolsOf(suite).map((set) => set.kind))) {
+    const [program, need] = PROVIDERS[kind]
+    if (!(await exists(program))) needs.push(need)
+  }
+  return needs
+}
+
+/** Only these are installed: Debian's containerd would displace the one that Docker brought. */
+async function missingPackages(suite: SuiteName): Promise<readonly string[]> {
+  if (suite === 'live-page') return (await chromiumProgram()) === null ? ['chromium'] : []
+  const missing: string[] = []
+  for (const [name, program] of hasRealNodes(suite) ? Object.entries(NODE_PACKAGES) : [])
+    if (!(await exists(program))) missing.push(name)
+  return missing
+}
+
+/** @param program an absolute path, or a name on the PATH. */
+async function exists(program: string): Promise<boolean> {
+  if (program.startsWith('/')) return existsSync(program)
+  return (await capture('which', [program])).code === 0
 }

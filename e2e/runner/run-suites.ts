@@ -4,12 +4,11 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { constants, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ensureTools } from '../cluster/build/build-tools.ts'
-import { kubernetesTools, pulumiTools } from '../cluster/build/tool-set.ts'
 import { E2eError } from '../cluster/e2e-error.ts'
 import { capture } from '../cluster/process/capture.ts'
 import { CommonGround } from './common-ground.ts'
 import { idleSuites } from './idle-suites.ts'
-import { installSystemPackages, missingFor } from './requirements.ts'
+import { installSystemPackages, missingFor, toolsOf } from './requirements.ts'
 import type { SuiteName } from './suite.ts'
 
 export interface SuiteRun {
@@ -18,6 +17,8 @@ export interface SuiteRun {
   readonly mustRun: boolean
   readonly install: boolean
   readonly only: string | null
+  /** Of real-pods, only the tests that every change has to pass. */
+  readonly isShort: boolean
   /** How many cases of long lists; null as many as the suites take by themselves. */
   readonly cases: number | 'all' | null
 }
@@ -25,11 +26,6 @@ export interface SuiteRun {
 const COUNTER = join(import.meta.dirname, 'test-counter.ts')
 
 const say = (line: string): void => void process.stderr.write(`${line}\n`)
-
-/** Builds what every suite needs. */
-export async function buildPrograms(): Promise<void> {
-  await ensureTools(kubernetesTools, say)
-}
 
 /**
  * Runs suites one after the other; resolves with an exit code: 0 when all passed, 1 when a test
@@ -41,8 +37,9 @@ export async function runSuites(wanted: SuiteRun): Promise<number> {
   const filesBySuite = new Map<SuiteName, readonly string[]>()
   // What cannot run is told before minutes go into building what it would run on.
   for (const name of wanted.suites) filesBySuite.set(name, await filesOf(name, wanted))
-  if (wanted.suites.some((name) => name !== 'live-page')) await buildPrograms()
-  if (wanted.suites.some((name) => name === 'infra' || name === 'clouds')) await prepareInfra()
+  const running = wanted.suites.filter((name) => filesBySuite.get(name)?.length !== 0)
+  for (const set of running.flatMap(toolsOf)) await ensureTools(set)
+  if (running.some((name) => name === 'infra' || name === 'clouds')) await prepareInfra()
   const ran = new Map<SuiteName, number>()
   let failed = 0
   for (const [name, files] of filesBySuite) {
@@ -57,23 +54,26 @@ export async function runSuites(wanted: SuiteRun): Promise<number> {
   return idle.length > 0 ? Math.max(failed, 1) : failed
 }
 
-/** infra/ has packages of its own, and its suite programs of its own. */
+/** infra/ has packages of its own. */
 async function prepareInfra(): Promise<void> {
-  await ensureTools(pulumiTools, say)
   const installer = join(import.meta.dirname, '..', '..', 'tools', 'test-infra.ts')
   const { code, text } = await capture(process.execPath, [installer, '--install-only'])
   if (code !== 0) throw new E2eError(`the packages of infra/ cannot be installed:\n${text}`)
 }
 
-async function filesOf(name: SuiteName, { mustRun }: SuiteRun): Promise<readonly string[]> {
-  if (process.env['KUBECONFIG'] !== undefined && name === 'control-plane') return ownFiles()
+async function filesOf(
+  name: SuiteName,
+  { mustRun, isShort }: SuiteRun,
+): Promise<readonly string[]> {
   const missing = await missingFor(name)
   if (missing !== null) {
     if (mustRun) throw new E2eError(`${name} cannot run here: ${missing}`)
     say(`${name} is left out: ${missing}`)
     return []
   }
+  if (process.env['KUBECONFIG'] !== undefined && name === 'control-plane') return ownFiles()
   const folder = join(import.meta.dirname, '..', 'suites', name)
+  if (isShort) return [join(folder, 'testnet.test.ts')]
   return readdirSync(folder)
     .filter((file) => file.endsWith('.test.ts'))
     .sort()
@@ -108,7 +108,7 @@ interface Ran {
 async function runTests(
   name: SuiteName,
   files: readonly string[],
-  { only, cases }: SuiteRun,
+  { only, cases, isShort }: SuiteRun,
 ): Promise<Ran> {
   if (files.length === 0) return { code: 0, tests: 0 }
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-suite-'))
@@ -125,9 +125,10 @@ async function runTests(
       : cases === 'all'
         ? { SHARDNET_EXHAUSTIVE: '1' }
         : { SHARDNET_CASES: String(cases) }
+  const form = { SHARDNET_SHORT: isShort ? '1' : undefined }
   try {
     await using ground = await CommonGround.of(name, folder)
-    const env = { ...process.env, ...choices, ...ground.environment }
+    const env = { ...process.env, ...choices, ...form, ...ground.environment }
     const code = await exitCodeOf([...words, ...files], env)
     return { code, tests: code > 128 ? 0 : Number(await readFile(count, 'utf8')) }
   } finally {

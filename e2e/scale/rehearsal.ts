@@ -173,7 +173,6 @@ async function bringUp(
       name: `scale-${index}`,
       fakeNodes,
       proportions: PROPORTIONS,
-      say,
     })
     clusters.push(cluster)
     const role = count === 1 || index === 0 ? 'both' : 'member'

@@ -47,6 +47,23 @@ describe('a suite that has to run', () => {
     assert.equal(code, 3)
     assert.match(complaints, /^real-pods cannot run here: KUBECONFIG names a cluster/)
   })
+
+  test('names all that the machine lacks at once, and installs nothing then', async () => {
+    const bare = { PATH: '/nowhere', KUBECONFIG: undefined, SHARDNET_KUBERNETES: undefined }
+    const asNobody = '--import=data:text/javascript,process.getuid = () => 65534'
+    const words = [asNobody, join(E2E, 'main.ts'), 'real-pods', '--install']
+    const { code, complaints } = await run(words, bare)
+    assert.equal(code, 3)
+    assert.match(complaints, /^real-pods cannot run here: it needs\n/)
+    assert.match(
+      complaints,
+      /- root, .*\n {2}- micromamba .*\n {2}- Debian's packages .*containerd/,
+    )
+    assert.doesNotMatch(complaints, /\bGo\b/)
+    const newest = await run([...words, '--kubernetes', 'newest'], bare)
+    assert.match(newest.complaints, /- Go 1\.26/)
+    assert.doesNotMatch(newest.complaints, /micromamba/)
+  })
 })
 
 test('tests are counted, and not files in which none ran, suites, or what was skipped', async () => {

@@ -3,8 +3,8 @@ import { ensureTools } from './build-tools.ts'
 import { toolSets } from './tool-set.ts'
 
 /**
- * `node e2e/cluster/build/main.ts [NAME…]`: builds the sets of that name (default: all), prints the
- * folder of each.
+ * `node e2e/cluster/build/main.ts [NAME…]`: installs or compiles the sets of that name (default:
+ * all), and prints the folder of each.
  */
 const names = process.argv.slice(2)
 const unknown = names.filter((name) => !toolSets.some((set) => set.name === name))
@@ -14,8 +14,7 @@ try {
       `no such set of tools: ${unknown.join(', ')}; there are ${toolSets.map(({ name }) => name).join(', ')}`,
     )
   for (const set of toolSets.filter(({ name }) => names.length === 0 || names.includes(name))) {
-    const folder = await ensureTools(set, (line) => void process.stderr.write(`${line}\n`))
-    console.log(folder)
+    console.log(await ensureTools(set))
   }
 } catch (error) {
   if (!(error instanceof E2eError)) throw error

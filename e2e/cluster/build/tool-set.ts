@@ -1,17 +1,27 @@
 import { join } from 'node:path'
 
+/** Programs that the suites run, in pinned versions. Only what has no package is compiled. */
+export type ToolSet = PackagedTools | CompiledTools
+
+/** Programs from packages of conda-forge. */
+export interface PackagedTools {
+  readonly kind: 'packaged'
+  readonly name: string
+  /** Each as `NAME==VERSION`. */
+  readonly packages: readonly string[]
+  readonly programs: readonly string[]
+}
+
 /** Programs that one Go module pins and builds. */
-export interface ToolSet {
+export interface CompiledTools {
+  readonly kind: 'compiled'
   readonly name: string
   /** Folder of the module. */
   readonly module: string
   /** What `go build` is given; `tool` stands for the module's tool directives. */
   readonly packages: readonly string[]
   readonly tags: readonly string[]
-  /**
-   * The module whose version the programs give as their own, where they have to be told; see
-   * `versionFlags`.
-   */
+  /** The module whose version the programs give as their own, where they have to be told. */
   readonly versionOf: string | null
   /** Links by which a program that is several goes under all its names. */
   readonly links: Readonly<Record<string, string>>
@@ -22,37 +32,65 @@ export interface ToolSet {
   readonly data: Readonly<Record<string, { readonly module: string; readonly path: string }>>
 }
 
+/** The version of Kubernetes that the suites run on unless `SHARDNET_KUBERNETES` has another. */
+export const KUBERNETES_DEFAULT = '1.34.3'
+
+const CLUSTER_MODULE = join(import.meta.dirname, '..', 'tools')
+const CLUSTER_PROGRAMS = [
+  ...['etcd', 'helm', 'kubectl', 'kubelet'],
+  ...['kube-apiserver', 'kube-controller-manager', 'kube-proxy', 'kube-scheduler'],
+]
+
 /**
- * All of a Kubernetes cluster that Go can bring: what nodes need of the system (containerd, runc)
- * is not in it.
+ * A control plane, a node's programs, kubectl, Helm and CoreDNS. What nodes need of the system
+ * (containerd, runc) is not in it.
+ * @param version one that conda-forge has, or `newest`: that of the Go module in `cluster/tools`,
+ * which has no package.
  */
-export const kubernetesTools: ToolSet = {
-  name: 'kubernetes',
-  module: join(import.meta.dirname, '..', 'tools'),
-  packages: ['./kube', './coredns', './pause', 'tool'],
+export function kubernetesTools(
+  version = process.env['SHARDNET_KUBERNETES'] ?? KUBERNETES_DEFAULT,
+): ToolSet {
+  if (version === 'newest') return newestKubernetes
+  return {
+    kind: 'packaged',
+    name: 'kubernetes',
+    packages: [
+      ...['server', 'node', 'client'].map((part) => `kubernetes-${part}==${version}`),
+      ...['kubernetes-helm==4.2.0', 'etcd==3.4.16', 'coredns==1.8.4'],
+    ],
+    programs: [...CLUSTER_PROGRAMS, 'coredns'],
+  }
+}
+
+const newestKubernetes: ToolSet = {
+  kind: 'compiled',
+  name: 'newest-kubernetes',
+  module: CLUSTER_MODULE,
+  packages: ['./kube', './coredns'],
   tags: [],
   versionOf: 'k8s.io/kubernetes',
-  links: Object.fromEntries(
-    [
-      'etcd',
-      'helm',
-      'kube-apiserver',
-      'kube-controller-manager',
-      'kube-proxy',
-      'kube-scheduler',
-      'kubectl',
-      'kubelet',
-      'kwok',
-    ].map((name) => [name, 'kube']),
-  ),
+  links: Object.fromEntries(CLUSTER_PROGRAMS.map((name) => [name, 'kube'])),
+  data: {},
+}
+
+/** kwok, which plays fake nodes, with its stages; and kubeconform. */
+export const kwokTools: ToolSet = {
+  kind: 'compiled',
+  name: 'kwok',
+  module: CLUSTER_MODULE,
+  packages: ['tool'],
+  tags: [],
+  versionOf: null,
+  links: {},
   data: { stages: { module: 'sigs.k8s.io/kwok', path: 'kustomize/stage' } },
 }
 
 /**
- * Prometheus and promtool; of its ways to find targets only files and Kubernetes, which halves the
- * build.
+ * Prometheus 3 and promtool; Debian and conda-forge have version 2. Of its ways to find targets
+ * only files, DNS and Kubernetes are compiled, which halves the build.
  */
 export const prometheusTools: ToolSet = {
+  kind: 'compiled',
   name: 'prometheus',
   module: join(import.meta.dirname, '..', 'prometheus'),
   packages: ['tool'],
@@ -64,6 +102,7 @@ export const prometheusTools: ToolSet = {
 
 /** Pulumi's engine and command line, and its provider for Kubernetes. */
 export const pulumiTools: ToolSet = {
+  kind: 'compiled',
   name: 'pulumi',
   module: join(import.meta.dirname, '..', '..', 'pulumi', 'tools'),
   packages: ['./pulumi-resource-kubernetes', 'tool'],
@@ -75,6 +114,7 @@ export const pulumiTools: ToolSet = {
 
 /** The node that `npm run bench -- peers` runs beside ours. No suite needs it. */
 const cometbftTools: ToolSet = {
+  kind: 'compiled',
   name: 'cometbft',
   module: join(import.meta.dirname, '..', 'cometbft'),
   packages: ['tool'],
@@ -85,23 +125,10 @@ const cometbftTools: ToolSet = {
 }
 
 export const toolSets: readonly ToolSet[] = [
-  kubernetesTools,
+  kubernetesTools(KUBERNETES_DEFAULT),
+  newestKubernetes,
+  kwokTools,
   prometheusTools,
   pulumiTools,
   cometbftTools,
 ]
-
-/**
- * What the linker writes into programs of Kubernetes 1.X: charts and clients decide by the version
- * that a server gives.
- */
-export function versionFlags(version: string): readonly string[] {
-  const [major = '', minor = ''] = version.replace(/^v/, '').split('.')
-  const place = 'k8s.io/component-base/version'
-  return [
-    `-X ${place}.gitVersion=${version}`,
-    `-X ${place}.gitMajor=${major}`,
-    `-X ${place}.gitMinor=${minor}`,
-    `-X ${place}.gitTreeState=clean`,
-  ]
-}

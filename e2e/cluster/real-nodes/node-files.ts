@@ -2,11 +2,10 @@ import { stringify } from 'yaml'
 import { CNI_FOLDER } from './cni.ts'
 import { DNS_SERVICE_ADDRESS, POD_RANGE, type RealNode } from './addresses.ts'
 
-/**
- * The image that holds a pod's network open; built from a program of ours, so that nothing is
- * pulled.
- */
+/** The image that holds a pod's namespaces open; made here, so that nothing is pulled. */
 export const PAUSE_IMAGE = 'localhost/shardnet-pause:1'
+/** Its one program: a static init, which with `-P` only waits and reaps, as in Podman's pods. */
+export const PAUSE_PROGRAM = '/usr/bin/catatonit'
 
 export function containerdSocket({ folder }: RealNode): string {
   return `${folder}/containerd.sock`

@@ -272,7 +272,10 @@ require (
 	sigs.k8s.io/yaml v1.6.0 // indirect
 )
 
-tool github.com/yannh/kubeconform/cmd/kubeconform
+tool (
+	github.com/yannh/kubeconform/cmd/kubeconform
+	sigs.k8s.io/kwok/cmd/kwok
+)
 
 // k8s.io/kubernetes asks for its staging modules at v0.0.0, which nobody serves: the same minor and patch are.
 replace (

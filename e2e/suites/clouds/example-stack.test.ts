@@ -74,9 +74,8 @@ describe('the example stack', () => {
     folder = await mkdtemp(join(tmpdir(), 'shardnet-clouds-'))
     outside = await newFolder('internet')
     const internet = await Internet.lay(outside)
-    const say = (line: string): void => void process.stderr.write(`${line}\n`)
     const project = {
-      ...(await makeProject(folder, say)),
+      ...(await makeProject(folder)),
       networkNamespace: internet.namespace,
     }
     const example = parse(await readFile(EXAMPLE, 'utf8')) as {

@@ -62,7 +62,7 @@ async function render(chart: string, { text, name }: Words): Promise<unknown> {
   const fileOf = (name: string) => readFile(join(CHARTS, chart, name), 'utf8')
   const schema = await fileOf('values.schema.json').then(JSON.parse, () => ({ type: 'object' }))
   const values = schema.properties && filled(schema, parse(await fileOf('values.yaml')), text)
-  const tools = await ensureTools(kubernetesTools, (line) => void process.stderr.write(`${line}\n`))
+  const tools = await ensureTools(kubernetesTools())
   const words = ['template', name, join(CHARTS, chart), '--namespace', name, '--values', '-']
   const input = JSON.stringify(values ?? {})
   const rendered = await capture(join(tools, 'helm'), words, { input })

@@ -3,6 +3,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { SCHEMA_FILES, writeKindSchemas } from '../../cluster/api/kind-schemas.ts'
+import { ensureTools } from '../../cluster/build/build-tools.ts'
+import { kwokTools } from '../../cluster/build/tool-set.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { capture, type Captured } from '../../cluster/process/capture.ts'
 import {
@@ -69,7 +71,7 @@ describe('the charts', () => {
     const file = join(cluster.folder, 'rendered.yaml')
     await writeFile(file, text)
     const words = ['-strict', '-summary', '-schema-location', join(schemas, SCHEMA_FILES), file]
-    return capture(join(cluster.tools, 'kubeconform'), words)
+    return capture(join(await ensureTools(kwokTools), 'kubeconform'), words)
   }
 
   for (const chart of ['shardnet-crds', 'shardnet-operator'])

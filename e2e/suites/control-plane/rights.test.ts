@@ -97,7 +97,7 @@ describe("the operators' rights", () => {
     const idle: string[] = []
     for (const [index, { grant, right }] of picked.entries()) {
       const startedAt = performance.now()
-      // That an operator goes on by itself takes its back-off: once, and all of them at night.
+      // That an operator goes on by itself takes its back-off: once, or all with --exhaustive.
       const isMissed = await lose(grant, right, areAll || index === 0)
       if (!isMissed) idle.push(keyOf({ grant, right }))
       const seconds = ((performance.now() - startedAt) / 1_000).toFixed(0)

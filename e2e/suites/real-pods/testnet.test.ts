@@ -31,6 +31,11 @@ const RECORDED = {
   traceConfigMap: 'recorded',
 }
 
+/** A test that `--short` leaves out. No other test may depend on what it leaves behind. */
+function longTest(name: string, body: () => Promise<void>): void {
+  if (process.env['SHARDNET_SHORT'] === undefined) void test(name, body)
+}
+
 /**
  * Two shards of four validators, loads, faults, a rollout and a reshard, in pods of the image, as a
  * user would have them.
@@ -92,28 +97,31 @@ describe('a testnet of real pods', () => {
     await access(join(stage.folder, 'light', 'report.html'))
   })
 
-  test('has load tests take turns, and says why one ends when a pod of it is taken away', async () => {
-    await stage.apply('LoadTest', 'halved', {
-      testnet: 'demo',
-      generators: 2,
-      arrivals: { schedule: [{ rate: 20, for: '10m' }] },
-    })
-    await stage.until('jsonpath={.status.startTime}', 'loadtest/halved')
-    await stage.apply('LoadTest', 'unrecorded', RECORDED)
-    await stage.until('jsonpath={.status.conditions[0].reason}=Waiting', 'loadtest/unrecorded')
-    const { conditions } = await stage.read('loadtest', 'unrecorded')
-    assert.match(JSON.stringify(conditions), /when LoadTest halved has ended/)
-    const pods = await stage.podsOf('shardnet.dev/loadtest=halved')
-    assert.equal(pods.length, 2)
-    const [doomed] = pods
-    assert.ok(doomed !== undefined)
-    await stage.kubectl('delete', 'pod', doomed.metadata.name, '--force', '--grace-period=0')
-    await stage.until('jsonpath={.status.verdict}=Aborted', 'loadtest/halved')
-    const { message } = await stage.read('loadtest', 'halved')
-    assert.match(String(message), /^The load was ended: /)
-  })
+  longTest(
+    'has load tests take turns, and says why one ends when a pod of it is taken away',
+    async () => {
+      await stage.apply('LoadTest', 'halved', {
+        testnet: 'demo',
+        generators: 2,
+        arrivals: { schedule: [{ rate: 20, for: '10m' }] },
+      })
+      await stage.until('jsonpath={.status.startTime}', 'loadtest/halved')
+      await stage.apply('LoadTest', 'unrecorded', RECORDED)
+      await stage.until('jsonpath={.status.conditions[0].reason}=Waiting', 'loadtest/unrecorded')
+      const { conditions } = await stage.read('loadtest', 'unrecorded')
+      assert.match(JSON.stringify(conditions), /when LoadTest halved has ended/)
+      const pods = await stage.podsOf('shardnet.dev/loadtest=halved')
+      assert.equal(pods.length, 2)
+      const [doomed] = pods
+      assert.ok(doomed !== undefined)
+      await stage.kubectl('delete', 'pod', doomed.metadata.name, '--force', '--grace-period=0')
+      await stage.until('jsonpath={.status.verdict}=Aborted', 'loadtest/halved')
+      const { message } = await stage.read('loadtest', 'halved')
+      assert.match(String(message), /^The load was ended: /)
+    },
+  )
 
-  test('replays a recorded load, and says when there is none', async () => {
+  longTest('replays a recorded load, and says when there is none', async () => {
     await stage.until('jsonpath={.status.verdict}=Error', 'loadtest/unrecorded')
     const { message } = await stage.read('loadtest', 'unrecorded')
     assert.match(String(message), /traceConfigMap/)
@@ -179,7 +187,7 @@ describe('a testnet of real pods', () => {
     return stage.kubectl('exec', pod, '--', '/usr/local/bin/node', '-e', script)
   }
 
-  test('comes to run another image under load without losing a transaction', async () => {
+  longTest('comes to run another image under load without losing a transaction', async () => {
     await stage.apply('LoadTest', 'rolled', {
       testnet: 'demo',
       arrivals: { schedule: [{ rate: 50, for: '20m' }] },
@@ -213,23 +221,26 @@ describe('a testnet of real pods', () => {
     assert.equal(counts.committed, counts.sent)
   })
 
-  test('is scaled to three shards: the old network serves until the new one is ready, and a load test says why it ended', async () => {
-    await stage.apply('LoadTest', 'replaced', {
-      testnet: 'demo',
-      arrivals: { schedule: [{ rate: 20, for: '10m' }] },
-    })
-    await stage.until('jsonpath={.status.startTime}', 'loadtest/replaced')
-    await stage.kubectl('scale', 'testnet/demo', '--replicas=3')
-    await oldServesUntilNewIsReady()
-    await stage.until('condition=Ready', 'testnet/demo')
-    await stage.until('jsonpath={.status.verdict}=Aborted', 'loadtest/replaced')
-    await stage.kubectl('get', 'tn,shards')
-    await stage.kubectl('get', 'loadtests', '-o', 'wide')
-    const { message } = await stage.read('loadtest', 'replaced')
-    assert.match(String(message), /Generation 2 of the testnet replaced generation 1/)
-    const volumes = await stage.kubectl('get', 'pvc', '-o', 'name')
-    assert.equal(volumes.trim().split('\n').length, 12, 'disks of the old network are gone')
-  })
+  longTest(
+    'is scaled to three shards: the old network serves until the new one is ready, and a load test says why it ended',
+    async () => {
+      await stage.apply('LoadTest', 'replaced', {
+        testnet: 'demo',
+        arrivals: { schedule: [{ rate: 20, for: '10m' }] },
+      })
+      await stage.until('jsonpath={.status.startTime}', 'loadtest/replaced')
+      await stage.kubectl('scale', 'testnet/demo', '--replicas=3')
+      await oldServesUntilNewIsReady()
+      await stage.until('condition=Ready', 'testnet/demo')
+      await stage.until('jsonpath={.status.verdict}=Aborted', 'loadtest/replaced')
+      await stage.kubectl('get', 'tn,shards')
+      await stage.kubectl('get', 'loadtests', '-o', 'wide')
+      const { message } = await stage.read('loadtest', 'replaced')
+      assert.match(String(message), /Generation 2 of the testnet replaced generation 1/)
+      const volumes = await stage.kubectl('get', 'pvc', '-o', 'name')
+      assert.equal(volumes.trim().split('\n').length, 12, 'disks of the old network are gone')
+    },
+  )
 
   async function oldServesUntilNewIsReady(): Promise<void> {
     const endMs = performance.now() + MAX_MS
@@ -263,7 +274,7 @@ describe('a testnet of real pods', () => {
     )
   })
 
-  test('lives as the page for its users shows it', async () => {
+  longTest('lives as the page for its users shows it', async () => {
     const page = await readFile(PAGE, 'utf8')
     const typed: Typed[] = []
     for (const { command } of typedIn(page, HEADING))
@@ -275,7 +286,7 @@ describe('a testnet of real pods', () => {
     assert.deepEqual(formsOf(typed), formsOf(typedIn(page, HEADING)), await stage.account())
   })
 
-  test('mends a deleted volume claim: its validator joins and votes again', async () => {
+  longTest('mends a deleted volume claim: its validator joins and votes again', async () => {
     await stage.apply('Testnet', 'mended', {
       shards: 1,
       protocol: { epochBlocks: 20, idleBlockIntervalMs: 250 },

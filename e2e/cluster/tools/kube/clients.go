@@ -13,13 +13,9 @@ import (
 	"k8s.io/component-base/logs"
 	kubectlcmd "k8s.io/kubectl/pkg/cmd"
 	kubectlutil "k8s.io/kubectl/pkg/cmd/util"
-	kwokconfig "sigs.k8s.io/kwok/pkg/config"
-	kwokcmd "sigs.k8s.io/kwok/pkg/kwok/cmd"
-	kwoklog "sigs.k8s.io/kwok/pkg/log"
-	kwoksignals "sigs.k8s.io/kwok/pkg/utils/signals"
 )
 
-// The packages of the servers register flags for the whole process; these three would show them as their own.
+// The packages of the servers register flags for the whole process; these two would show them as their own.
 func forgetGlobalFlags() {
 	name := os.Args[0]
 	flag.CommandLine = flag.NewFlagSet(name, flag.ExitOnError)
@@ -50,24 +46,6 @@ func helm() int {
 			return coded.ExitCode
 		}
 		return 1
-	}
-	return 0
-}
-
-func fakeNodes() int {
-	forgetGlobalFlags()
-	flags := pflag.NewFlagSet("global", pflag.ContinueOnError)
-	flags.ParseErrorsAllowlist.UnknownFlags = true
-	flags.Usage = func() {}
-	ctx, _ := kwoklog.InitFlags(kwoksignals.SetupSignalContext(), flags)
-	ctx, err := kwokconfig.InitFlags(ctx, flags)
-	if err != nil {
-		return fail(err)
-	}
-	command := kwokcmd.NewCommand(ctx)
-	command.PersistentFlags().AddFlagSet(flags)
-	if err := command.ExecuteContext(ctx); err != nil {
-		return fail(err)
 	}
 	return 0
 }

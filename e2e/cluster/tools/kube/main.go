@@ -1,5 +1,5 @@
 // Command kube is the programs of a Kubernetes cluster in one binary: it acts as the one it is called as (by a link of
-// that name). They share nearly all of their packages, so one link step takes the place of nine.
+// that name). They share nearly all of their packages, so one link step takes the place of eight.
 package main
 
 import (
@@ -26,7 +26,6 @@ var programs = map[string]func() int{
 	"kube-scheduler":          scheduler,
 	"kubectl":                 kubectl,
 	"kubelet":                 kubelet,
-	"kwok":                    fakeNodes,
 }
 
 func main() {
