@@ -42,9 +42,7 @@ var PLATFORM_FAILED = 3
  */
 var programs = {
   test: { testnets: true, needs: EVERYTHING, file: 'tools/test.ts' },
-  'test:all': { testnets: true, needs: EVERYTHING, file: 'tools/test.ts', words: ['--all'] },
-  gate: { testnets: true, needs: EVERYTHING, file: 'tools/gate.ts' },
-  night: { needs: EVERYTHING, file: 'tools/night.ts' },
+  suites: { needs: EVERYTHING, file: 'tools/suites.ts' },
   check: { needs: EVERYTHING, file: 'tools/check.ts' },
   fmt: { needs: EVERYTHING, file: 'tools/format.ts' },
   generate: { needs: EVERYTHING, file: 'tools/generate.ts' },
@@ -78,7 +76,7 @@ function main() {
   var word = process.argv[2]
   var own = Object.prototype.hasOwnProperty.call(programs, word)
   var program = own ? programs[word] : commandLine
-  var words = (program.words || []).concat(process.argv.slice(own ? 3 : 2))
+  var words = process.argv.slice(own ? 3 : 2)
   ensureInstalled(program.needs, function (isFresh) {
     findNode(function (node) {
       if (program.testnets) bundles.make(node)

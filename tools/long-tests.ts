@@ -1,7 +1,4 @@
-/**
- * Tests that `npm test` leaves to `npm run test:all`, because together they take longer than
- * anybody waits.
- */
+/** Tests that `npm test` leaves out because they take minutes. Each group is a suite. */
 export interface LongTests {
   readonly name: string
   /** Folders and files, from the root. */
@@ -14,25 +11,25 @@ export interface LongTests {
 }
 
 export const longTests = [
-  { name: 'command line on testnets', paths: ['cli/test'], startsTestnets: true },
+  { name: 'cli', paths: ['cli/test'], startsTestnets: true },
   {
-    name: 'processes of a testnet',
+    name: 'processes',
     paths: ['node/test/process', 'operator/test/local', 'operator/test/run/program.test.ts'],
     startsTestnets: true,
   },
   {
-    name: 'loads in real time',
+    name: 'loads',
     paths: ['load-generator/test/run-load.e2e.test.ts', 'load-generator/test/share'],
     startsTestnets: true,
   },
-  { name: 'tests of the simulator', paths: ['simulator/test'], startsTestnets: false },
+  { name: 'simulator', paths: ['simulator/test'], startsTestnets: false },
   {
-    name: 'signatures against a second implementation',
+    name: 'signatures',
     paths: ['node/test/signatures/differential.test.ts'],
     startsTestnets: false,
   },
   {
-    name: 'verdicts over many seeds',
+    name: 'verdicts',
     paths: ['load-generator/test/search', 'load-generator/test/analysis'],
     startsTestnets: false,
   },

@@ -4,27 +4,23 @@ import { availableParallelism } from 'node:os'
 import { dirname, join, relative, resolve } from 'node:path'
 import { readCommandLine } from './command-line.ts'
 import { longTests } from './long-tests.ts'
-import { projectRoot, run } from './run.ts'
+import { projectRoot } from './run.ts'
 import { summedCounts, type Counts } from './test-counts.ts'
 
-const USAGE = `usage: npm test [-- PATH…] [--only PATTERN]
-       npm run test:all
+const USAGE = `usage: npm test [-- PATH…] [--only PATTERN] [--exhaustive]
 
-Without a path, npm test leaves out what starts testnets of real validators or plays many seeds, and says so. npm run
-test:all runs all tests, and simulated testnets.
+Without a path, npm test leaves out what starts testnets of real validators or plays many seeds, and names the suites
+that run it.
 
   PATH            a file, or a folder with tests
   --only PATTERN  tests whose name matches
-  --exhaustive    more seeds, longer runs, every case of a table (npm run night)
+  --exhaustive    more seeds, longer runs, every case of a table
 `
 /** Ends a test that hangs: how long one takes is a matter of the machine. */
 const TEST_MS_MAX = 20 * 60_000
-/** Simulated testnets that have to be clean beside the tests; the night runs more of them. */
-const SEEDS = 2_000
 
 const { values, positionals } = readCommandLine(
   {
-    all: { type: 'boolean', default: false },
     exhaustive: { type: 'boolean', default: false },
     only: { type: 'string' },
   },
@@ -100,12 +96,6 @@ async function runBatch({ files }: Batch, isShown: boolean): Promise<Counts> {
   return counts
 }
 
-async function runSeeds(): Promise<Counts> {
-  const words = ['simulator/src/run/main.ts', '--seeds', String(SEEDS)]
-  const code = await run(process.execPath, words)
-  return { passed: code === 0 ? 1 : 0, failed: code === 0 ? 0 : 1 }
-}
-
 const files = testFiles()
 // Read by the tests that have an exhaustive form.
 if (values.exhaustive) process.env['SHARDNET_EXHAUSTIVE'] = '1'
@@ -122,15 +112,14 @@ const counts = [
     cores,
   )),
 ]
-const isWhole = values.all || values.exhaustive || positionals.length > 0
+const isWhole = positionals.length > 0
 for (const tests of isWhole ? longTests : []) {
   const batches = (groups.get(tests) ?? []).map((file) => ({ name: file, files: [file] }))
   counts.push(...(await runBatches(batches, tests.startsTestnets ? 1 : cores)))
 }
-if (values.all && positionals.length === 0) counts.push(await runSeeds())
 if (!isWhole)
   console.log(
-    `\nleft out: ${longTests.map(({ name }) => name).join(', ')}; npm run test:all runs them too`,
+    `\nthe slow tests are left out: npm run suites -- ${longTests.map(({ name }) => name).join(' ')}`,
   )
 const passed = counts.reduce((sum, each) => sum + each.passed, 0)
 const failed = counts.reduce((sum, each) => sum + each.failed, 0)

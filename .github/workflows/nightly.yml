@@ -1,0 +1,61 @@
+name: Nightly
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .node-version
+      - id: list
+        shell: bash
+        run: |
+          suites=$(.ci/run --all --list | jq --raw-input --null-input --compact-output '[inputs | split(" ")[0]]')
+          echo "suites=$suites" >>"$GITHUB_OUTPUT"
+
+  suite:
+    needs: list
+    name: ${{ matrix.suite }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.list.outputs.suites) }}
+    env:
+      SUITE: ${{ matrix.suite }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version-file: .node-version
+      - uses: actions/setup-go@v6
+        with:
+          go-version: '1.26'
+          cache: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - if: matrix.suite != 'kernel' && matrix.suite != 'proof'
+        run: sudo env "PATH=$PATH" .ci/run --exhaustive "$SUITE"
+      # These two need the versions of Rust and Coq that Debian 12 has.
+      - if: matrix.suite == 'kernel' || matrix.suite == 'proof'
+        run: |
+          docker run --rm --volume "$PWD:/shardnet" --volume "$MAMBA_EXE:/usr/local/bin/micromamba" \
+            node:24-bookworm sh -c "git config --global safe.directory /shardnet && /shardnet/.ci/run $SUITE"

@@ -1,0 +1,83 @@
+import { longTests } from '../long-tests.ts'
+
+/** One command that passes or fails. */
+export interface Suite {
+  readonly name: string
+  /** For `sh`, in the project's root. */
+  readonly command: string
+  /** What `--exhaustive` runs in its place: more seeds, longer runs, every case. */
+  readonly exhaustive?: string
+}
+
+/** Of cli/test: what a first user types, and the launcher. */
+const CLI_SHORT = ['launch', 'npx', 'testnet', 'fault'].map((name) => `cli/test/${name}.test.ts`)
+
+/**
+ * What every change has to pass, quickest failure first. It compiles nothing, and has to end within
+ * 30 minutes on a new machine with two slow cores.
+ */
+export const fixedSuites: readonly Suite[] = [
+  { name: 'check', command: 'npm run check' },
+  { name: 'generated', command: 'npm run generate -- --check' },
+  { name: 'test', command: 'npm test', exhaustive: 'npm test -- --exhaustive' },
+  { name: 'start', command: 'npm start -- --rate 50 --duration 10s' },
+  { name: 'seeds-short', command: 'npm run sim -- --seeds 200' },
+  { name: 'infra-mocks', command: 'npm run test:infra' },
+  { name: 'cli-short', command: `npm test -- ${CLI_SHORT.join(' ')}` },
+  { name: 'pods-short', command: 'npm run e2e -- real-pods --short --install' },
+]
+
+/** The seed chooses the same kills, lost events and rights each time. */
+const CONTROL_PLANE = 'env SHARDNET_SEED=7 npm run e2e -- control-plane'
+
+/** What runs by name, with `--all`, and every night. CONTRIBUTING.md has a table of them. */
+export const slowSuites: readonly Suite[] = [
+  ...longTests.map(({ name, paths }) => {
+    const command = `npm test -- ${paths.join(' ')}`
+    return { name, command, exhaustive: `${command} --exhaustive` }
+  }),
+  {
+    name: 'seeds',
+    command: 'npm run sim -- --seeds 2000',
+    exhaustive: 'npm run sim -- --seeds 50000',
+  },
+  {
+    name: 'twins',
+    command: 'npm run sim -- --twins 20000',
+    exhaustive: 'npm run sim -- --twins 250000',
+  },
+  {
+    name: 'mutants',
+    command: 'npm run sim -- --mutants --quick --within 300',
+    exhaustive: 'npm run sim -- --mutants',
+  },
+  { name: 'proof', command: 'npm run prove -- --install' },
+  { name: 'kernel', command: 'native/check.sh --install' },
+  { name: 'chaos', command: 'npm run chaos -- --seed 1 --for 1m' },
+  {
+    name: 'epochs',
+    command: 'npm run chaos -- --play epochs --seed 1 --rate 40',
+    exhaustive: 'npm run chaos -- --play epochs --epochs 200',
+  },
+  {
+    name: 'deals',
+    command: 'npm run chaos -- --play deals --seed 1 --rate 40',
+    exhaustive: 'npm run chaos -- --play deals',
+  },
+  { name: 'hostile-clients', command: 'npm run chaos -- --play hostile-clients' },
+  { name: 'hostile-member', command: 'npm run chaos -- --play hostile-member' },
+  { name: 'live-page', command: 'npm run e2e -- live-page --install' },
+  { name: 'pods', command: 'npm run e2e -- real-pods --install' },
+  { name: 'pods-newest', command: 'npm run e2e -- real-pods --install --kubernetes newest' },
+  {
+    name: 'control-plane',
+    command: `${CONTROL_PLANE} --cases 20`,
+    exhaustive: `${CONTROL_PLANE} --exhaustive`,
+  },
+  { name: 'control-plane-newest', command: `${CONTROL_PLANE} --cases 20 --kubernetes newest` },
+  { name: 'scale', command: 'npm run bench -- --operator --check' },
+  { name: 'monitoring', command: 'npm run e2e -- monitoring' },
+  { name: 'infra-engine', command: 'npm run e2e -- infra' },
+  { name: 'clouds', command: 'npm run e2e -- clouds --install' },
+  { name: 'workflows', command: '.ci/lint' },
+]
