@@ -20,15 +20,11 @@ test('options say what is to be done', () => {
     isTraced: true,
     without: [],
   })
-  assert.deepEqual(parseArguments(['--seeds=5', '--resume', 'counter.json']).task, {
-    kind: 'seeds',
-    count: 5,
-    resume: 'counter.json',
-  })
-  assert.deepEqual(parseArguments(['--twins', '9', '--resume=c.json']).task, {
+  assert.deepEqual(parseArguments(['--seeds=5']).task, { kind: 'seeds', first: 1, count: 5 })
+  assert.deepEqual(parseArguments(['--twins', '9', '--first=20']).task, {
     kind: 'twins',
+    first: 20,
     count: 9,
-    resume: 'c.json',
   })
   assert.deepEqual(parseArguments(['--mutants', '--only', 'quorum']).task, {
     kind: 'mutants',
@@ -40,11 +36,11 @@ test('options say what is to be done', () => {
 })
 
 test('everything that is wrong or contradicts is named at once', () => {
-  const lines = linesOf(['--seed', 'x', '--seeds', '0', '--bench', '--trase', '--resume', 'file'])
+  const lines = linesOf(['--seed', 'x', '--seeds', '0', '--bench', '--trase', '--first', '3'])
   assert.equal(lines.length, 5)
   assert.match(lines.join('\n'), /--seed: expected a whole number.*got x/)
   assert.match(lines.join('\n'), /--trase: expected one of the options/)
   assert.match(lines.join('\n'), /--seeds, --seed, --bench: one of them at a time/)
-  assert.match(lines.join('\n'), /--resume: not with/)
+  assert.match(lines.join('\n'), /--first: not with/)
   assert.deepEqual(linesOf(['--trace']), ['--trace: needs --seed or --twin'])
 })

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { MUTANTS } from '../src/mutants/bank.ts'
 import type { Mutant } from '../src/mutants/mutant.ts'
-import { sourceState } from '../src/run/source-state.ts'
 
 const MAIN = fileURLToPath(new URL('../src/run/main.ts', import.meta.url))
 const BROKEN_NODE = new URL('broken-node.ts', import.meta.url).href
@@ -101,50 +101,42 @@ test('1: a fork that stops nobody, a seed that leaves two traces, and a measurem
   assert.match(bench.stdout, /^seed \d+ breaks I3 certified: .*; the figures are of a part only$/m)
 })
 
-test('2: what cannot be written or read is said before anything is run, in a sentence each', (context) => {
+test('2: a file that cannot be written is refused before anything is run', (context) => {
   const folder = emptyFolder(context)
-  const { fingerprint } = sourceState('seeds')
-  const entry = { fingerprint, commit: 'c', isDirty: false, counted: 'seeds', count: 1, totals: {} }
-  const format = 'shardnet-simulator-counter/2'
-  const refused = (words: readonly string[], content: unknown, expected: RegExp): void => {
-    writeFileSync(join(folder, 'counter.json'), JSON.stringify(content))
-    const { status, stdout, stderr } = sim(['--seeds', '1', ...words], {}, folder)
+  for (const [file, expected] of [
+    ['.', /^shardnet sim: --json: expected a file, got the folder .*\n$/],
+    ['missing/result.json', /^shardnet sim: --json: there is no folder .*missing.*\n$/],
+  ] as const) {
+    const { status, stdout, stderr } = sim(['--seeds', '1', '--json', file], {}, folder)
     assert.deepEqual([status, stdout], [2, ''], stderr)
-    assert.match(stderr, /^shardnet sim: /)
     assert.match(stderr, expected)
-    assert.doesNotMatch(stderr, /\n +at /)
   }
-  const resume = ['--resume', 'counter.json']
-  refused(['--json', '.'], null, /--json: expected a file, got the folder /)
-  refused(
-    ['--json', 'missing/result.json', '--resume', 'mistyped/counter.json'],
-    null,
-    /--json: there is no folder .*missing.*\n.*--resume: there is no folder .*mistyped/,
-  )
-  refused([...resume, '--json', 'counter.json'], null, /expected two files/)
-  refused(resume, null, /counter\.json: document: expected an object, got null/)
-  refused(resume, { format: 'x' }, /format: expected "shardnet-simulator-counter\/2", got "x"/)
-  refused(resume, { format, counters: {} }, /counters: expected a list, got \{\}/)
-  refused(
-    resume,
-    { format, counters: [{ ...entry, count: 'x', counted: null }, 7] },
-    /counters\[0\]\.counted: .*got null\n.*counters\[0\]\.count: .*got "x"\n.*counters\[1\]: .*got 7/,
-  )
-  refused(resume, { format, counters: [entry] }, /counters\[0\]\.totals\.seeds: .*got nothing/)
-  assert.deepEqual(readdirSync(folder), ['counter.json'])
+  assert.deepEqual(readdirSync(folder), [])
 })
 
-test('0: files are those of the folder that the user stands in, and a new counter file is told of', (context) => {
+test("0: --first runs the seeds from that one on, and --json writes into the user's folder", (context) => {
   const folder = emptyFolder(context)
-  const words = ['--twins', '1', '--resume', 'counter.json', '--json', 'result.json']
-  const first = sim(words, {}, folder)
-  assert.equal(first.status, 0, first.stderr)
-  assert.match(first.stdout, /^starts a new counter file .*counter\.json$/m)
-  assert.deepEqual(readdirSync(folder).toSorted(), ['counter.json', 'result.json'])
-  const second = sim(words, {}, folder)
-  assert.equal(second.status, 0, second.stderr)
-  assert.doesNotMatch(second.stdout, /starts a new/)
-  assert.match(readFileSync(join(folder, 'result.json'), 'utf8'), /"firstScenario": 2,/)
+  const range = sim(['--seeds', '2', '--first', '7', '--json', 'result.json'], {}, folder)
+  assert.equal(range.status, 0, range.stderr)
+  const { firstSeed, totals } = JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8'))
+  const eventsOf = (seed: string): number =>
+    JSON.parse(sim(['--seed', seed, '--json', '-']).stdout).events
+  assert.deepEqual([firstSeed, totals.seeds, totals.events], [7, 2, eventsOf('7') + eventsOf('8')])
+})
+
+test('130: an interrupted run writes its totals, and names the number to go on with', async () => {
+  const words = [MAIN, '--twins', '1000000000', '--first', '100', '--json', '-']
+  const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'pipe'] })
+  let [json, messages] = ['', '']
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (json += text))
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    messages += text
+    if (!child.killed && messages.includes(' of 1,000,000,000 Twins')) child.kill('SIGINT')
+  })
+  assert.deepEqual(await once(child, 'close'), [130, null], messages)
+  const { isInterrupted, totals } = JSON.parse(json)
+  assert.equal(isInterrupted, true)
+  assert.match(messages, new RegExp(`go on with --first ${100 + totals.scenarios}\n`))
 })
 
 test('3: a defect of the program, a thread without an answer, and a medium that is full', () => {

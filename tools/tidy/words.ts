@@ -39,8 +39,6 @@ const DOOR_EXCEPTIONS: readonly { readonly paths: RegExp; readonly use: RegExp }
   { paths: /\.md$/, use: /`door(?:\.\w+)?`/g },
   // An export of the committed kernel.wasm: another name needs another binary.
   { paths: /^native\/|^node\/src\/host\/signatures\//, use: /door_version/g },
-  // Comments of the protocol: its sources are in the fingerprint of recorded simulations.
-  { paths: /^protocol\/src\//, use: /^\s*\/?\*.*/g },
   // The rule and its test have to spell the word.
   { paths: /^tools\/(?:tidy\/words|test\/tidy\.test)\.ts$/, use: /.+/g },
 ]

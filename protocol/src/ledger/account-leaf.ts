@@ -2,7 +2,7 @@ import { asciiBytes } from '../primitives/bytes.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { sha256 } from '../primitives/hash.ts'
 
-/** An account as doors and proofs show it. */
+/** An account as RPC answers and proofs show it. */
 export interface Account {
   readonly balance: bigint
   /** The lowest nonce not used yet. */

@@ -50,7 +50,7 @@ export class StateProver {
   }
 }
 
-/** The account at a row as doors and proofs show it. */
+/** The account at a row as RPC answers and proofs show it. */
 export function accountAt(accounts: AccountTable, row: AccountRow): Account {
   const { balances, nonceBases, nonceLows, nonceHighs } = accounts
   return {

@@ -37,7 +37,7 @@ const EMPTY = new Uint8Array(0)
 
 /**
  * Encodes a cell transaction with its signature bytes left zero, as `encodeTransfer` does for a
- * transfer. The cell's slot has to be of the payer's shard; every door refuses another one.
+ * transfer. The cell's slot has to be of the payer's shard; admission refuses another one.
  */
 export function encodeCellTransaction(fields: CellTransactionFields): Uint8Array {
   const { operation, payload } = fields

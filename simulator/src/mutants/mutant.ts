@@ -22,7 +22,7 @@ export interface Mutant {
   readonly focus?: Focus
   /** Or in drawn worlds with these changes. */
   readonly changes?: PlanChanges
-  /** Takes more seeds than a gate has: hunted at night. */
+  /** Takes hundreds of seeds, so `--quick` leaves it out. */
   readonly isRare?: boolean
 }
 

@@ -4,7 +4,7 @@ import { InputError } from './input-error.ts'
 /** What the program is asked to do. */
 export type SimulatorTask =
   | { readonly kind: 'help' }
-  | { readonly kind: 'seeds'; readonly count: number; readonly resume: string | null }
+  | { readonly kind: 'seeds'; readonly first: number; readonly count: number }
   | {
       readonly kind: 'seed'
       readonly seed: number
@@ -12,7 +12,7 @@ export type SimulatorTask =
       /** Faults that the world is to be without. */
       readonly without: readonly string[]
     }
-  | { readonly kind: 'twins'; readonly count: number; readonly resume: string | null }
+  | { readonly kind: 'twins'; readonly first: number; readonly count: number }
   | {
       readonly kind: 'twin'
       readonly index: number
@@ -42,15 +42,16 @@ const SEED_MAX = 2 ** 40
 const MUTANT_SEEDS = 2_000
 
 /** Text of `--help`. */
-export const usage = `usage: npm run sim -- [--seeds N] [--seed N] [--twins N] [--twin N] [--trace] [--mutants] [--bench] [--resume FILE] [--json FILE]
+export const usage = `usage: npm run sim -- [--seeds N] [--seed N] [--twins N] [--twin N] [--trace] [--mutants] [--bench] [--first N] [--json FILE]
        npm run sim -- --size 112x370 [--rate 120000] [--cross 50%] [--for 60s] [--json FILE]
 
 Runs whole testnets in one process under a clock, a network and disks that a seed decides, and checks every promise.
 
-  --seeds N       runs N seeds on all cores (default ${SEEDS_DEFAULT.toLocaleString('en')}); with --resume the next N
+  --seeds N       runs N seeds on all cores (default ${SEEDS_DEFAULT.toLocaleString('en')})
   --seed N        runs one seed
-  --twins N       runs N Twins scenarios on all cores; with --resume the next N
+  --twins N       runs N Twins scenarios on all cores
   --twin N        runs one Twins scenario
+  --first N       with --seeds or --twins: begins with this number (default 1)
   --trace         with --seed or --twin: prints everything that happens
   --without LIST  with --seed or --twin: leaves faults out, as a shrunk failure says;
                   with --seed also all variants of one: kill, partition, … (docs/faults.md)
@@ -59,7 +60,6 @@ Runs whole testnets in one process under a clock, a network and disks that a see
   --quick         with --mutants: leaves out those that take hundreds of seeds
   --within N      with --mutants: within N seeds (default ${MUTANT_SEEDS.toLocaleString('en')})
   --bench         measures worlds per hour, simulated time and Twins scenarios on this machine, two minutes
-  --resume FILE   keeps a counter of what was clean with this source, and goes on behind it; starts a new one where there is none
   --json FILE     writes the totals as JSON; - is standard output
   --help          this text
 
@@ -101,7 +101,7 @@ interface Typed {
   isQuick: boolean
   isMutants: boolean
   isBench: boolean
-  resume: string | null
+  first: number | null
   json: string | null
 }
 
@@ -133,7 +133,7 @@ function readWords(words: readonly string[], problems: string[]): Typed {
     isQuick: false,
     isMutants: false,
     isBench: false,
-    resume: null,
+    first: null,
     json: null,
   }
   const rest = words.flatMap(splitFlag)
@@ -149,7 +149,7 @@ function readWords(words: readonly string[], problems: string[]): Typed {
     else if (word === '--only') typed.only = textOf(word, rest.shift(), problems)
     else if (word === '--within') typed.within = numberOf(word, rest.shift(), 1, problems)
     else if (word === '--without') typed.without = textOf(word, rest.shift(), problems).split(',')
-    else if (word === '--resume') typed.resume = textOf(word, rest.shift(), problems)
+    else if (word === '--first') typed.first = numberOf(word, rest.shift(), 0, problems)
     else if (word === '--json') typed.json = textOf(word, rest.shift(), problems)
     else problems.push(`${word}: expected one of the options that --help lists`)
   }
@@ -201,16 +201,17 @@ function contradictionsOf(typed: Typed): string[] {
   if (!typed.isMutants && typed.only !== null) problems.push('--only: needs --mutants')
   if (!typed.isMutants && typed.isQuick) problems.push('--quick: needs --mutants')
   if (!typed.isMutants && typed.within !== null) problems.push('--within: needs --mutants')
-  const isCounting = seed === null && twin === null && !typed.isMutants && !typed.isBench
-  if (typed.resume !== null && !isCounting) problems.push(`--resume: not with ${tasks.join(', ')}`)
+  const isRange = seed === null && twin === null && !typed.isMutants && !typed.isBench
+  if (typed.first !== null && !isRange) problems.push(`--first: not with ${tasks.join(', ')}`)
   return problems
 }
 
 function taskOf(typed: Typed): SimulatorTask {
-  const { seeds, seed, twins, twin, isTraced, without, resume } = typed
+  const { seeds, seed, twins, twin, isTraced, without } = typed
+  const first = typed.first ?? 1
   if (seed !== null) return { kind: 'seed', seed, isTraced, without: without ?? [] }
   if (twin !== null) return { kind: 'twin', index: twin, isTraced, without: without ?? [] }
-  if (twins !== null) return { kind: 'twins', count: twins, resume }
+  if (twins !== null) return { kind: 'twins', first, count: twins }
   if (typed.isMutants)
     return {
       kind: 'mutants',
@@ -219,5 +220,5 @@ function taskOf(typed: Typed): SimulatorTask {
       isQuick: typed.isQuick,
     }
   if (typed.isBench) return { kind: 'bench' }
-  return { kind: 'seeds', count: seeds ?? SEEDS_DEFAULT, resume }
+  return { kind: 'seeds', first, count: seeds ?? SEEDS_DEFAULT }
 }

@@ -1,8 +1,7 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { inspect } from 'node:util'
 import { parseArguments, usage, type SimulatorTask } from './arguments.ts'
 import { runBench } from './bench.ts'
-import { whileCountingAlone } from './counter-lock.ts'
 import { runMutants } from '../mutants/run-mutants.ts'
 import { performSize } from '../size/size-task.ts'
 import { InputError } from './input-error.ts'
@@ -28,7 +27,7 @@ interface Outcome {
 
 type Say = (line: string) => void
 
-async function perform(task: SimulatorTask, resume: string | null, say: Say): Promise<Outcome> {
+async function perform(task: SimulatorTask, say: Say): Promise<Outcome> {
   switch (task.kind) {
     case 'help':
       say(usage)
@@ -44,8 +43,7 @@ async function perform(task: SimulatorTask, resume: string | null, say: Say): Pr
       return { code: BROKEN, result }
     }
     case 'seeds': {
-      const { count } = task
-      const result = await counted(resume, say, () => runMany({ count, resume }, say))
+      const result = await runMany(task, say)
       return { code: codeOf(result), result }
     }
     case 'twin': {
@@ -58,8 +56,7 @@ async function perform(task: SimulatorTask, resume: string | null, say: Say): Pr
       return { code: BROKEN, result }
     }
     case 'twins': {
-      const { count } = task
-      const result = await counted(resume, say, () => runManyTwins({ count, resume }, say))
+      const result = await runManyTwins(task, say)
       return { code: codeOf(result), result }
     }
     case 'mutants': {
@@ -77,14 +74,6 @@ async function perform(task: SimulatorTask, resume: string | null, say: Say): Pr
   }
 }
 
-/** Counts in a file that nobody else counts in meanwhile, if in any. */
-function counted<T>(file: string | null, say: Say, run: () => Promise<T>): Promise<T> {
-  return whileCountingAlone(file, () => {
-    if (file !== null && !existsSync(file)) say(`starts a new counter file ${file}`)
-    return run()
-  })
-}
-
 function codeOf(run: { readonly failure: object | null; readonly isInterrupted: boolean }): number {
   if (run.failure !== null) return BROKEN
   return run.isInterrupted ? INTERRUPTED : CLEAN
@@ -93,24 +82,15 @@ function codeOf(run: { readonly failure: object | null; readonly isInterrupted: 
 async function main(): Promise<number> {
   const { task, json: typed } = parseArguments(process.argv.slice(2))
   const json = typed === null || typed === '-' ? typed : resolveTyped(typed)
-  const resume = 'resume' in task && task.resume !== null ? resolveTyped(task.resume) : null
-  mustBeWritable(json === '-' ? null : json, resume)
+  // Before a long run, whose result would be lost.
+  const problem = json === null || json === '-' ? null : writeProblemOf('--json', json)
+  if (problem !== null) throw new InputError([problem])
   const stream = json === '-' ? process.stderr : process.stdout
-  const { code, result } = await perform(task, resume, (line) => void stream.write(`${line}\n`))
+  const { code, result } = await perform(task, (line) => void stream.write(`${line}\n`))
   const text = `${JSON.stringify(result, null, 2)}\n`
   if (json === '-') process.stdout.write(text)
   else if (json !== null) writeFileSync(json, text)
   return code
-}
-
-/** Finds out before a long run what would lose its result. */
-function mustBeWritable(json: string | null, resume: string | null): void {
-  const problems = [
-    json === null ? null : writeProblemOf('--json', json),
-    resume === null ? null : writeProblemOf('--resume', resume),
-    json !== null && json === resume ? `--json, --resume: expected two files, got ${json}` : null,
-  ].filter((each) => each !== null)
-  if (problems.length > 0) throw new InputError(problems)
 }
 
 function onError(error: unknown): void {
