@@ -5,6 +5,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ApiClient, type ApiAccess } from '../api/api-client.ts'
 import { kubeconfigText } from '../api/kubeconfig.ts'
+import { kubernetesTools } from '../build/tool-set.ts'
 import type { Processes } from '../process/processes.ts'
 import { waitUntil } from '../process/wait-until.ts'
 import {
@@ -14,6 +15,7 @@ import {
   type ControlPlanePorts,
   controllerManagerFlags,
   etcdFlags,
+  OLD_ETCD_FLAGS,
   type Proportions,
   runtimeVariables,
   schedulerFlags,
@@ -195,10 +197,14 @@ function commandsOf(
   ports: ControlPlanePorts,
   files: ControlPlaneFiles,
 ): Readonly<Record<Program, readonly string[]>> {
+  const hasOldEtcd = kubernetesTools().kind === 'packaged'
   const at = (program: Program, flags: readonly string[]) => [join(tools, program), ...flags]
   return {
-    etcd: at('etcd', etcdFlags(ports, files)),
-    'kube-apiserver': at('kube-apiserver', apiServerFlags(ports, files, proportions, advertised)),
+    etcd: at('etcd', [...etcdFlags(ports, files), ...(hasOldEtcd ? OLD_ETCD_FLAGS.etcd : [])]),
+    'kube-apiserver': at('kube-apiserver', [
+      ...apiServerFlags(ports, files, proportions, advertised),
+      ...(hasOldEtcd ? OLD_ETCD_FLAGS['kube-apiserver'] : []),
+    ]),
     'kube-controller-manager': at(
       'kube-controller-manager',
       controllerManagerFlags(files, proportions),

@@ -96,6 +96,17 @@ export function runtimeVariables(
   return isServer ? { GOGC: '200', GOMEMLIMIT: '8GiB' } : { GOGC: '400', GOMEMLIMIT: '2500MiB' }
 }
 
+/**
+ * What conda-forge's etcd 3.4.16 needs, because it cannot be asked how far a watch has come
+ * (findings/kube-apiserver-old-etcd.sh). Without the first, a quiet watch gets no bookmarks and the
+ * operator takes it for dead. Without the second, Kubernetes 1.34 refuses every watch that names no
+ * resource version, as kwok's do.
+ */
+export const OLD_ETCD_FLAGS = {
+  etcd: ['--experimental-watch-progress-notify-interval=5s'],
+  'kube-apiserver': ['--feature-gates=WatchList=false'],
+} as const
+
 export function etcdFlags(ports: ControlPlanePorts, files: ControlPlaneFiles): readonly string[] {
   const client = `http://${LOOPBACK}:${ports.etcd}`
   const peer = `http://${LOOPBACK}:${ports.etcdPeer}`
