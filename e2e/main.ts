@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util'
-import { KUBERNETES_DEFAULT } from './cluster/build/tool-set.ts'
+import { KUBERNETES_DEFAULT, kubernetesProblem } from './cluster/build/tool-set.ts'
 import { E2eError } from './cluster/e2e-error.ts'
 import { runSuites } from './runner/run-suites.ts'
 import { isSuiteName, suiteNames } from './runner/suite.ts'
@@ -47,15 +47,14 @@ async function main(): Promise<number> {
     return 2
   }
   const { cases, kubernetes } = values
+  const versionProblem = kubernetesProblem(kubernetes ?? KUBERNETES_DEFAULT)
   const problems = [
     cases !== undefined && values.exhaustive && '--cases, --exhaustive: expected one of them',
     cases !== undefined &&
       !/^[1-9]\d*$/.test(cases) &&
       `--cases: expected a whole number of at least 1, got "${cases}"`,
     values.short && name !== 'real-pods' && `--short: expected the suite real-pods, got ${name}`,
-    kubernetes !== undefined &&
-      !/^(?:1\.\d+\.\d+|newest)$/.test(kubernetes) &&
-      `--kubernetes: expected a version such as ${KUBERNETES_DEFAULT}, or newest, got "${kubernetes}"`,
+    versionProblem !== null && `--kubernetes: ${versionProblem}`,
   ].filter((problem) => problem !== false)
   if (problems.length > 0) {
     process.stderr.write(`${problems.join('\n')}\n`)

@@ -92,7 +92,7 @@ async function missingBesidePackages(suite: SuiteName): Promise<string[]> {
   const needs: string[] = []
   if (hasRealNodes(suite) && process.platform !== 'linux') needs.push('Linux')
   if (hasRealNodes(suite) && process.getuid?.() !== 0)
-    needs.push('root, to make network namespaces')
+    needs.push('root, to make network namespaces: put sudo env "PATH=$PATH" before the command')
   for (const kind of new Set(toolsOf(suite).map((set) => set.kind))) {
     const [program, need] = PROVIDERS[kind]
     if (!(await exists(program))) needs.push(need)

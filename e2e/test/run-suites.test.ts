@@ -66,6 +66,15 @@ describe('a suite that has to run', () => {
   })
 })
 
+test('a short form or a Kubernetes that does not exist is refused', async () => {
+  const main = join(E2E, 'main.ts')
+  const flags = await run([main, 'infra', '--short', '--kubernetes', '1.*'])
+  assert.equal(flags.code, 2)
+  assert.match(flags.complaints, /^--short: expected .*\n--kubernetes: expected .* got "1\.\*"\n$/)
+  const variable = await run([main, 'infra'], { SHARDNET_KUBERNETES: '' })
+  assert.match(variable.complaints, /^SHARDNET_KUBERNETES: expected a version/)
+})
+
 test('tests are counted, and not files in which none ran, suites, or what was skipped', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-counted-'))
   try {

@@ -1,7 +1,7 @@
 import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, rename, rm } from 'node:fs/promises'
+import { mkdtemp, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { keepRecentlyUsed } from '../../../tools/recently-used.ts'
@@ -41,11 +41,14 @@ async function provide(set: ToolSet, folder: string): Promise<void> {
       ? `Compiling ${set.name} (once; this takes minutes)…\n`
       : `Installing ${set.packages.join(', ')} from conda-forge (once)…\n`,
   )
-  const half = `${folder}.half`
-  await rm(half, { recursive: true, force: true })
-  await mkdir(half, { recursive: true })
-  await (set.kind === 'compiled' ? compile(set, half) : installPackages(set, half))
-  await rename(half, folder)
+  // A name of its own: the compiler or installer of a killed run may still be writing.
+  const half = await mkdtemp(`${folder}.half-`)
+  try {
+    await (set.kind === 'compiled' ? compile(set, half) : installPackages(set, half))
+    await rename(half, folder)
+  } finally {
+    await rm(half, { recursive: true, force: true })
+  }
   process.stderr.write(`Done in ${Math.round((performance.now() - startedAt) / 1_000)} s.\n`)
 }
 

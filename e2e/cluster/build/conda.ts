@@ -11,10 +11,11 @@ import type { PackagedTools } from './tool-set.ts'
  */
 export async function installPackages(set: PackagedTools, folder: string): Promise<void> {
   const downloads = join(folder, 'downloads')
-  const { code, text } = await capture('micromamba', [
+  const words = [
     ...['create', '--quiet', '--yes', '--override-channels', '--channel=conda-forge'],
     ...[`--root-prefix=${downloads}`, `--prefix=${join(folder, 'conda')}`, ...set.packages],
-  ])
+  ]
+  const { code, text } = await capture('micromamba', words)
   if (code !== 0)
     throw new E2eError(`micromamba did not install ${set.name}:\n${text.slice(-4_000)}`)
   await rm(downloads, { recursive: true, force: true })

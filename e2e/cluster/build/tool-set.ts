@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { E2eError } from '../e2e-error.ts'
 
 /** Programs that the suites run, in pinned versions. Only what has no package is compiled. */
 export type ToolSet = PackagedTools | CompiledTools
@@ -35,6 +36,12 @@ export interface CompiledTools {
 /** The version of Kubernetes that the suites run on unless `SHARDNET_KUBERNETES` has another. */
 export const KUBERNETES_DEFAULT = '1.34.3'
 
+/** Why a text names no Kubernetes for `kubernetesTools`; null when it does. */
+export function kubernetesProblem(version: string): string | null {
+  if (/^(?:1\.\d+\.\d+|newest)$/.test(version)) return null
+  return `expected a version such as ${KUBERNETES_DEFAULT}, or newest, got "${version}"`
+}
+
 const CLUSTER_MODULE = join(import.meta.dirname, '..', 'tools')
 const CLUSTER_PROGRAMS = [
   ...['etcd', 'helm', 'kubectl', 'kubelet'],
@@ -46,10 +53,13 @@ const CLUSTER_PROGRAMS = [
  * (containerd, runc) is not in it.
  * @param version one that conda-forge has, or `newest`: that of the Go module in `cluster/tools`,
  * which has no package.
+ * @throws {E2eError} when it is neither.
  */
 export function kubernetesTools(
   version = process.env['SHARDNET_KUBERNETES'] ?? KUBERNETES_DEFAULT,
 ): ToolSet {
+  const problem = kubernetesProblem(version)
+  if (problem !== null) throw new E2eError(`SHARDNET_KUBERNETES: ${problem}`)
   if (version === 'newest') return newestKubernetes
   return {
     kind: 'packaged',
