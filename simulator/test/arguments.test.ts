@@ -42,5 +42,6 @@ test('everything that is wrong or contradicts is named at once', () => {
   assert.match(lines.join('\n'), /--trase: expected one of the options/)
   assert.match(lines.join('\n'), /--seeds, --seed, --bench: one of them at a time/)
   assert.match(lines.join('\n'), /--first: not with/)
+  assert.match(linesOf(['--twins', '2', '--first', `${2 ** 40}`]).join(), /expected a range/)
   assert.deepEqual(linesOf(['--trace']), ['--trace: needs --seed or --twin'])
 })

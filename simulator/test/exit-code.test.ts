@@ -136,7 +136,17 @@ test('130: an interrupted run writes its totals, and names the number to go on w
   assert.deepEqual(await once(child, 'close'), [130, null], messages)
   const { isInterrupted, totals } = JSON.parse(json)
   assert.equal(isInterrupted, true)
-  assert.match(messages, new RegExp(`go on with --first ${100 + totals.scenarios}\n`))
+  const rest = `--twins ${1e9 - totals.scenarios} --first ${100 + totals.scenarios}`
+  assert.ok(messages.endsWith(`go on with ${rest}\n`), messages)
+})
+
+test('a broken invariant never ends with 0, also when nobody reads the output', async () => {
+  const env = { ...process.env, SHARDNET_EDITS: JSON.stringify(editsOf('quorum f + 1')) }
+  const words = ['--import', BROKEN_NODE, MAIN, '--twins', '10']
+  const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'pipe', 'inherit'] })
+  child.stdout.destroy()
+  const [code] = await once(child, 'close')
+  assert.ok(code === 1 || code === 130, `ended with ${code}`)
 })
 
 test('3: a defect of the program, a thread without an answer, and a medium that is full', () => {

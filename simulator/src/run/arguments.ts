@@ -203,6 +203,8 @@ function contradictionsOf(typed: Typed): string[] {
   if (!typed.isMutants && typed.within !== null) problems.push('--within: needs --mutants')
   const isRange = seed === null && twin === null && !typed.isMutants && !typed.isBench
   if (typed.first !== null && !isRange) problems.push(`--first: not with ${tasks.join(', ')}`)
+  if ((typed.first ?? 1) + (seeds ?? twins ?? SEEDS_DEFAULT) - 1 > SEED_MAX)
+    problems.push(`--first: expected a range that ends at ${SEED_MAX} or before`)
   return problems
 }
 

@@ -100,10 +100,10 @@ function onError(error: unknown): void {
   process.stderr.write(`shardnet sim: ${text}\n`)
 }
 
-// Whoever reads along may stop reading: `--trace | head`.
+// Whoever reads along may stop reading: `--trace | head`. That makes no run clean.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error
-  process.exit(CLEAN)
+  process.exit(process.exitCode ?? INTERRUPTED)
 })
 process.on('uncaughtException', (error) => {
   onError(error)

@@ -4,7 +4,15 @@ import { runRange, type Range, type RangeRun } from './run-range.ts'
 import { SEED_JOBS, type Failure, type SeedJobResult } from './seed-job.ts'
 import { emptyTotals, mergeTotals, type Totals } from './totals.ts'
 
-const SEEDS = { name: 'seeds', jobs: SEED_JOBS, emptyTotals, mergeTotals }
+const SEEDS = {
+  name: 'seeds',
+  flag: '--seeds',
+  jobs: SEED_JOBS,
+  emptyTotals,
+  mergeTotals,
+  totalsText: (totals: Totals, seconds: number) =>
+    `${totalsText(totals, seconds)}\n${faultsText(totals)}`,
+} as const
 
 /** What many seeds came to, as `--json` writes it. */
 export interface ManyResult extends RangeRun<Totals, Failure> {
@@ -15,8 +23,6 @@ export interface ManyResult extends RangeRun<Totals, Failure> {
 /** Runs seeds on all cores, and prints their totals and the first failure. */
 export async function runMany(range: Range, say: (line: string) => void): Promise<ManyResult> {
   const run = await runRange<Totals, SeedJobResult>(range, SEEDS, say)
-  say(totalsText(run.totals, run.seconds))
-  say(faultsText(run.totals))
   if (run.failure !== null) {
     say(failureText(run.failure))
     describeFailure(run.failure, [], say)

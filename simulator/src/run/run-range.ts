@@ -16,16 +16,18 @@ export interface Range {
 interface RangeKind<Totals> {
   /** In the plural, for messages. */
   readonly name: string
+  readonly flag: '--seeds' | '--twins'
   readonly jobs: { readonly worker: URL; readonly perJob: number }
   readonly emptyTotals: () => Totals
   readonly mergeTotals: (into: Totals, more: Totals) => void
+  readonly totalsText: (totals: Totals, seconds: number) => string
 }
 
 /** What was run until the end of a range, the first failure, or a signal. */
 export interface RangeRun<Totals, Failure> {
   /** The commit of the checkout when the run began; null without git. */
   readonly commit: string | null
-  /** Whether the checkout differed from that commit; null without git. */
+  /** Whether a file of that commit was changed; null without git. */
   readonly isDirty: boolean | null
   readonly threads: number
   readonly seconds: number
@@ -36,8 +38,8 @@ export interface RangeRun<Totals, Failure> {
 }
 
 /**
- * Runs a range on all cores. SIGINT and SIGTERM end it after the jobs under way. Jobs begin in
- * order, so what was run then has no gap, and `--first` can go on behind it.
+ * Runs a range on all cores and prints its totals. SIGINT and SIGTERM end it after the jobs under
+ * way. Jobs begin in order, so what was run then has no gap, and `--first` can go on behind it.
  */
 export async function runRange<Totals, Result extends JobResult & { readonly totals: Totals }>(
   { first, count }: Range,
@@ -49,7 +51,10 @@ export async function runRange<Totals, Result extends JobResult & { readonly tot
   const failed: Result[] = []
   const startMs = Date.now()
   let [saidMs, done, isSignalled] = [startMs, 0, false]
-  const onSignal = (): void => void (isSignalled = true)
+  const onSignal = (): void => {
+    if (!isSignalled) say(`Ending after the ${kind.name} that have been dealt out…`)
+    isSignalled = true
+  }
   const signals = ['SIGINT', 'SIGTERM'] as const
   for (const name of signals) process.on(name, onSignal)
   try {
@@ -72,9 +77,10 @@ export async function runRange<Totals, Result extends JobResult & { readonly tot
   }
   const failure = failed.toSorted((a, b) => a.job.first - b.job.first)[0]?.failure ?? null
   const isInterrupted = isSignalled && done < count
-  if (isInterrupted && failure === null)
-    say(`Interrupted after ${number(done)} ${kind.name}; go on with --first ${first + done}`)
   const seconds = (Date.now() - startMs) / 1_000
+  say(kind.totalsText(totals, seconds))
+  if (isInterrupted && failure === null)
+    say(`Interrupted; go on with ${kind.flag} ${count - done} --first ${first + done}`)
   return { ...checkout, threads: availableParallelism(), seconds, isInterrupted, totals, failure }
 }
 
@@ -82,7 +88,10 @@ function readCheckout(): { readonly commit: string | null; readonly isDirty: boo
   const git = (...words: string[]): string =>
     execFileSync('git', words, { cwd: import.meta.dirname, encoding: 'utf8', stdio: 'pipe' }).trim()
   try {
-    return { commit: git('rev-parse', 'HEAD'), isDirty: git('status', '--porcelain') !== '' }
+    return {
+      commit: git('rev-parse', 'HEAD'),
+      isDirty: git('status', '--porcelain', '-uno') !== '',
+    }
   } catch {
     // A downloaded archive, or a machine without git.
     return { commit: null, isDirty: null }

@@ -6,10 +6,12 @@ import { TWINS_JOBS, type TwinsFailure, type TwinsJobResult } from './twins-job.
 
 const SCENARIOS = {
   name: 'Twins scenarios',
+  flag: '--twins',
   jobs: TWINS_JOBS,
   emptyTotals: emptyTwinsTotals,
   mergeTotals: mergeTwinsTotals,
-}
+  totalsText: twinsText,
+} as const
 
 /** What many scenarios came to, as `--json` writes it. */
 export interface ManyTwinsResult extends RangeRun<TwinsTotals, TwinsFailure> {
@@ -23,7 +25,6 @@ export async function runManyTwins(
   say: (line: string) => void,
 ): Promise<ManyTwinsResult> {
   const run = await runRange<TwinsTotals, TwinsJobResult>(range, SCENARIOS, say)
-  say(twinsText(run.totals, run.seconds))
   if (run.failure !== null) {
     say(twinsFailureText(run.failure))
     describeTwinsFailure(run.failure, [], say)
