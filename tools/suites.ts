@@ -10,7 +10,7 @@ Runs suites one after the other, and reports how long each took: npm run suites 
 commit in a fresh clone. Without a name it runs the fixed list that every change has to pass. CONTRIBUTING.md says which
 suite to run after which change. Some suites need root, micromamba or Go, and install Debian's packages.
 
-  SUITE         runs these suites, and no others
+  SUITE         runs these suites, in the order of --all --list
   --all         runs every suite
   --exhaustive  takes the long form of each suite that has one; some take hours
   --list        prints the name and command of each chosen suite, and runs nothing
@@ -19,23 +19,28 @@ Ends with 0 when all passed, 1 when one failed or cannot run here, 2 on bad inpu
 `
 /** Above the longest step without output: the compilation of Kubernetes on slow cores. */
 const SILENCE_MS_MAX = 45 * 60_000
-/** What would make a suite run on another cluster, or run other cases than its command names. */
-const CHOICES = [
-  'KUBECONFIG',
-  ...['CASE', 'CASES', 'EXHAUSTIVE', 'KUBERNETES'].map((name) => `SHARDNET_${name}`),
-]
 const BAD_INPUT = 2
 const INTERRUPTED = 130
 
 const allSuites = [...fixedSuites, ...slowSuites]
 const nameWidth = Math.max(...allSuites.map(({ name }) => name.length))
 
-async function runAll(suites: readonly Suite[]): Promise<number> {
+/** Removes what would make a suite run other tests than its command names, or on other parts. */
+function resetEnvironment(): void {
+  const { env } = process
+  for (const name of Object.keys(env))
+    if (name === 'KUBECONFIG' || name.startsWith('SHARDNET_')) delete env[name]
+  if (env['NODE_OPTIONS']?.includes('--test') === true) delete env['NODE_OPTIONS']
   // With it, a test that cannot run on this machine fails instead of being skipped.
-  process.env['CI'] = 'true'
-  for (const name of CHOICES) delete process.env[name]
+  env['CI'] = 'true'
+}
+
+async function runAll(suites: readonly Suite[]): Promise<number> {
+  resetEnvironment()
   const stop = new AbortController()
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort(signal))
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort())
+  // The terminal was closed, or the reader of a pipe has gone.
+  process.stdout.on('error', () => stop.abort())
   const outcomes = new Map<string, Outcome>()
   for (const { name, command } of suites) {
     console.log(`\n==== ${name}: ${command}`)
@@ -45,7 +50,10 @@ async function runAll(suites: readonly Suite[]): Promise<number> {
       interruption: stop.signal,
       silenceMsMax: SILENCE_MS_MAX,
     })
-    if (stop.signal.aborted) return INTERRUPTED
+    if (stop.signal.aborted) {
+      console.log(`\nInterrupted in ${name}, after ${outcomes.size} of ${suites.length} suites.`)
+      return INTERRUPTED
+    }
     outcomes.set(name, outcome)
   }
   printSummary(outcomes)

@@ -26,5 +26,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      # Real pods need root, for their network namespaces.
+      # Real pods need root for their network namespaces, and this module for their Services.
+      - run: sudo modprobe br_netfilter
       - run: sudo env "PATH=$PATH" .ci/run

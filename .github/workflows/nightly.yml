@@ -52,10 +52,12 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      - run: sudo modprobe br_netfilter
       - if: matrix.suite != 'kernel' && matrix.suite != 'proof'
         run: sudo env "PATH=$PATH" .ci/run --exhaustive "$SUITE"
       # These two need the versions of Rust and Coq that Debian 12 has.
       - if: matrix.suite == 'kernel' || matrix.suite == 'proof'
         run: |
           docker run --rm --volume "$PWD:/shardnet" --volume "$MAMBA_EXE:/usr/local/bin/micromamba" \
-            node:24-bookworm sh -c "git config --global safe.directory /shardnet && /shardnet/.ci/run $SUITE"
+            --workdir /shardnet node:24-bookworm \
+            sh -c "git config --global safe.directory /shardnet && .ci/run --exhaustive $SUITE"

@@ -30,6 +30,11 @@ export const fixedSuites: readonly Suite[] = [
 /** The seed chooses the same kills, lost events and rights each time. */
 const CONTROL_PLANE = 'env SHARDNET_SEED=7 npm run e2e -- control-plane'
 
+/** Long runs of the simulator take other numbers each day, and so find more over time. */
+function ofToday(count: number): string {
+  return `${count} --first ${Math.floor(Date.now() / 86_400_000) * count}`
+}
+
 /** What runs by name, with `--all`, and every night. CONTRIBUTING.md has a table of them. */
 export const slowSuites: readonly Suite[] = [
   ...longTests.map(({ name, paths }) => {
@@ -39,12 +44,12 @@ export const slowSuites: readonly Suite[] = [
   {
     name: 'seeds',
     command: 'npm run sim -- --seeds 2000',
-    exhaustive: 'npm run sim -- --seeds 50000',
+    exhaustive: `npm run sim -- --seeds ${ofToday(50_000)}`,
   },
   {
     name: 'twins',
     command: 'npm run sim -- --twins 20000',
-    exhaustive: 'npm run sim -- --twins 250000',
+    exhaustive: `npm run sim -- --twins ${ofToday(250_000)}`,
   },
   {
     name: 'mutants',

@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { spawn, type ChildProcess } from 'node:child_process'
 import { countsOf, reasonsOf, type Counts } from '../test-counts.ts'
 
 /** A process that a suite left behind may hold its output open for ever. */
@@ -14,7 +14,7 @@ export interface Outcome extends Counts {
 interface RunOptions {
   readonly root: string
   readonly print: (text: string) => void
-  /** Its reason is the name of a signal, which the command gets. */
+  /** Sends the command SIGTERM. */
   readonly interruption: AbortSignal
   /** A command that prints nothing for so long hangs, and is killed with its process group. */
   readonly silenceMsMax: number
@@ -36,6 +36,8 @@ async function runCommand(
 ): Promise<{ code: number; log: string }> {
   const child = spawn('sh', ['-c', `exec ${command}`], {
     cwd: root,
+    // npm signals only the shell of a script. dash passes no signal on; bash becomes the program.
+    env: { ...process.env, npm_config_script_shell: 'bash' },
     stdio: ['ignore', 'pipe', 'pipe'],
     detached: true,
   })
@@ -46,7 +48,7 @@ async function runCommand(
   }
   const silence = setTimeout(() => {
     onOutput(`\nkilled after ${silenceMsMax / 60_000} minutes without output\n`)
-    if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
+    killGroup(child, 'SIGKILL')
   }, silenceMsMax)
   const streams = [child.stdout, child.stderr]
   for (const stream of streams)
@@ -54,14 +56,15 @@ async function runCommand(
       silence.refresh()
       onOutput(text)
     })
-  // To the command alone, which takes down what it started.
-  const handOn = (): void => void child.kill(interruption.reason as NodeJS.Signals)
+  // To the command alone, so that it can take down its testnets and clusters in order.
+  const handOn = (): void => void child.kill('SIGTERM')
   interruption.addEventListener('abort', handOn)
   try {
     const code = await new Promise<number>((resolve, reject) => {
       child.on('error', reject)
       child.on('exit', () => {
         clearTimeout(silence)
+        killGroup(child, 'SIGTERM')
         setTimeout(() => streams.forEach((stream) => stream.destroy()), REST_MS).unref()
       })
       child.on('close', (status) => resolve(status ?? 1))
@@ -70,5 +73,14 @@ async function runCommand(
   } finally {
     clearTimeout(silence)
     interruption.removeEventListener('abort', handOn)
+  }
+}
+
+/** Signals all that is left of the command's process group. */
+function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, signal)
+  } catch {
+    // Nothing is left.
   }
 }

@@ -1,17 +1,9 @@
 import assert from 'node:assert/strict'
-import { execFileSync, spawnSync } from 'node:child_process'
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { spawnSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, test, type TestContext } from 'node:test'
+import { describe, test } from 'node:test'
 import { projectRoot } from '../run.ts'
 import { fixedSuites, slowSuites } from '../suites/list.ts'
 import { runSuite } from '../suites/run-suite.ts'
@@ -21,11 +13,10 @@ const namesOf = (suites: readonly { readonly name: string }[]) => suites.map(({ 
 
 describe('a suite', () => {
   async function run(script: string, silenceMsMax = 600_000) {
-    const stop = new AbortController()
     const { passed, failed, reasons } = await runSuite(`sh -c '${script}'`, {
       root: tmpdir(),
-      interruption: stop.signal,
-      print: (text) => (text.includes('interrupt me') ? stop.abort('SIGTERM') : undefined),
+      interruption: new AbortController().signal,
+      print: () => {},
       silenceMsMax,
     })
     return [passed, failed, reasons] as const
@@ -42,11 +33,6 @@ describe('a suite', () => {
     assert.deepEqual([passed, failed], [0, 1])
     assert.match(reasons, /killed after .* without output/)
   })
-
-  test('gets the signal that interrupts the run', async () => {
-    const [, failed] = await run('echo interrupt me; exec tail -f /dev/null')
-    assert.equal(failed, 1)
-  })
 })
 
 describe('the list of suites', () => {
@@ -62,7 +48,10 @@ describe('the list of suites', () => {
     assert.deepEqual(listed().names, namesOf(fixedSuites))
     assert.deepEqual(listed('--all').names, namesOf(allSuites))
     assert.deepEqual(listed('pods', 'check').names, ['check', 'pods'])
-    assert.match(listed('seeds', '--exhaustive').stdout, /^seeds +npm run sim -- --seeds 50000\n$/)
+    assert.match(
+      listed('seeds', '--exhaustive').stdout,
+      /^seeds +npm run sim -- --seeds 50000 --first \d+\n$/,
+    )
   })
 
   test('refuses a name that it lacks, also beside a right one', () => {
@@ -89,34 +78,4 @@ describe('the list of suites', () => {
     const names = new Set(named.flatMap((words) => words.split(' ')))
     assert.deepEqual([...names].toSorted(), namesOf(slowSuites).toSorted())
   })
-})
-
-describe('.ci/run', () => {
-  /** A repository whose suites print the file `state` and their arguments, and end with 7. */
-  function repository(context: TestContext): string {
-    const root = mkdtempSync(join(tmpdir(), 'shardnet-ci-'))
-    context.after(() => rmSync(root, { recursive: true }))
-    cpSync(join(projectRoot, '.ci/run'), join(root, '.ci/run'))
-    const suites = `sh -c 'echo $(cat state) $(ls -d node_modules 2>/dev/null) "$@"; exit 7' --`
-    writeFileSync(join(root, 'package.json'), JSON.stringify({ scripts: { suites } }))
-    writeFileSync(join(root, 'state'), 'committed')
-    const author = ['-c', 'user.name=a', '-c', 'user.email=a@example.com']
-    const commit = [...author, 'commit', '--no-gpg-sign', '--message=a']
-    for (const words of [['init'], ['add', '.'], commit])
-      execFileSync('git', words, { cwd: root, stdio: 'pipe' })
-    return root
-  }
-
-  const changes: Record<string, (root: string) => void> = {
-    'a fresh clone': () => {},
-    'a checkout with changes': (root) => writeFileSync(join(root, 'state'), 'changed'),
-    'a checkout with packages': (root) => mkdirSync(join(root, 'node_modules')),
-  }
-  for (const [name, change] of Object.entries(changes))
-    test(`runs the last commit alone and passes its exit code on, in ${name}`, (context) => {
-      const root = repository(context)
-      change(root)
-      const { status, stdout } = spawnSync(join(root, '.ci/run'), ['pods'], { encoding: 'utf8' })
-      assert.deepEqual([status, stdout], [7, 'committed pods\n'])
-    })
 })

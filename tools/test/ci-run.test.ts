@@ -1,0 +1,119 @@
+import assert from 'node:assert/strict'
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { projectRoot } from '../run.ts'
+
+const REAL = [
+  '.ci/run',
+  ...['suites', 'suites/run-suite', 'command-line', 'run', 'test-counts'].map(
+    (name) => `tools/${name}.ts`,
+  ),
+]
+/** Ends in order on SIGTERM, and leaves a process behind that reports its own end. */
+const WAITING = `
+  const isHelper = process.argv[2] === 'helper'
+  process.on('SIGTERM', () => {
+    console.log(isHelper ? 'helper ends' : 'program ends')
+    process.exit()
+  })
+  if (isHelper) console.log('interrupt me')
+  else require('node:child_process').fork(__filename, ['helper'])
+  setTimeout(() => {}, 120_000)
+`
+const FIXED = [
+  { name: 'good', command: 'echo 3 passed, 0 failed' },
+  { name: 'bad', command: 'false' },
+  { name: 'last', command: 'echo 1 passed, 0 failed' },
+]
+const SLOW = [
+  { name: 'waiting', command: 'npm run waiting' },
+  { name: 'files', command: 'echo "files: $(cat state) $(ls -d node_modules 2>/dev/null)."' },
+  { name: 'variables', command: 'echo "variables: $CI $SHARDNET_CASE$KUBECONFIG$NODE_OPTIONS."' },
+]
+const STAND_INS = {
+  'package.json': JSON.stringify({ type: 'module', scripts: { waiting: 'node waiting.cjs' } }),
+  'cli/launch.cjs': "process.argv.splice(2, 1); import('../tools/suites.ts')",
+  'tools/suites/list.ts': `export const [fixedSuites, slowSuites] = ${JSON.stringify([FIXED, SLOW])}`,
+  'waiting.cjs': WAITING,
+  state: 'committed',
+}
+
+/** A repository with the real script and runner, and suites that take no time. */
+function createRepository(context: TestContext): string {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-ci-'))
+  context.after(() => rmSync(folder, { recursive: true }))
+  const root = join(folder, 'repository')
+  mkdirSync(join(folder, 'clones'))
+  for (const path of REAL) cpSync(join(projectRoot, path), join(root, path))
+  for (const [path, text] of Object.entries(STAND_INS)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), text)
+  }
+  const author = ['-c', 'user.name=a', '-c', 'user.email=a@example.com']
+  const commit = [...author, 'commit', '--no-gpg-sign', '--message=a']
+  for (const words of [['init'], ['add', '.'], commit])
+    execFileSync('git', words, { cwd: root, stdio: 'pipe' })
+  return root
+}
+
+async function run(
+  root: string,
+  words: readonly string[],
+  { signal, variables }: { signal?: NodeJS.Signals; variables?: NodeJS.ProcessEnv } = {},
+) {
+  const clones = join(root, '../clones')
+  const PATH = `${dirname(process.execPath)}:${process.env['PATH']}`
+  // npm would keep its compiled code in TMPDIR.
+  const ours = { PATH, TMPDIR: clones, NODE_DISABLE_COMPILE_CACHE: '1', ...variables }
+  const child = spawn(join(root, '.ci/run'), words, { env: { ...process.env, ...ours } })
+  let output = ''
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    output += text
+    if (!child.killed && output.includes('interrupt me')) child.kill(signal)
+  })
+  const [code]: readonly unknown[] = await once(child, 'close')
+  assert.deepEqual(readdirSync(clones), [], 'the clone is removed')
+  return { code, output }
+}
+
+const CHECKOUTS: Record<string, (root: string) => void> = {
+  'a fresh clone': () => {},
+  'a checkout with changes': (root) => writeFileSync(join(root, 'state'), 'changed'),
+  'a checkout with packages': (root) => mkdirSync(join(root, 'node_modules')),
+}
+
+for (const [name, change] of Object.entries(CHECKOUTS))
+  test(`.ci/run runs the last commit, and fails with any one suite, in ${name}`, async (context) => {
+    const root = createRepository(context)
+    change(root)
+    const fixed = await run(root, [])
+    assert.equal(fixed.code, 1)
+    assert.match(fixed.output, /==== failed: bad\n[^]*\n4 passed, 1 failed\n$/)
+    const named = await run(root, ['files'])
+    assert.equal(named.code, 0)
+    assert.match(named.output, /^files: committed \.$/m)
+  })
+
+test('no variable of the caller chooses what a suite runs', async (context) => {
+  const variables = {
+    CI: '',
+    KUBECONFIG: 'mine',
+    SHARDNET_CASE: 'one',
+    NODE_OPTIONS: '--test-skip-pattern=failing',
+  }
+  const { output } = await run(createRepository(context), ['variables'], { variables })
+  assert.match(output, /^variables: true \.$/m)
+})
+
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  test(`${signal} reaches a suite through npm, and ends what that left behind`, async (context) => {
+    const root = createRepository(context)
+    mkdirSync(join(root, 'node_modules'))
+    const { code, output } = await run(root, ['waiting', 'files'], { signal })
+    assert.equal(code, 130)
+    assert.match(output, /program ends\nhelper ends\n\nInterrupted in waiting, after 0 of 2 .*\n$/)
+  })
