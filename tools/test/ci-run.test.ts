@@ -13,13 +13,15 @@ const REAL = [
     (name) => `tools/${name}.ts`,
   ),
 ]
-/** Ends in order on SIGTERM, and leaves a process behind that reports its own end. */
+/** Takes a moment to end on SIGTERM, and leaves a process behind that reports its own end. */
 const WAITING = `
   const isHelper = process.argv[2] === 'helper'
-  process.on('SIGTERM', () => {
-    console.log(isHelper ? 'helper ends' : 'program ends')
+  const end = () => {
+    const hasClone = require('node:fs').existsSync(__filename)
+    console.log(isHelper ? 'helper ends' : hasClone ? 'program ends' : 'the clone is gone')
     process.exit()
-  })
+  }
+  process.on('SIGTERM', () => setTimeout(end, isHelper ? 0 : 300))
   if (isHelper) console.log('interrupt me')
   else require('node:child_process').fork(__filename, ['helper'])
   setTimeout(() => {}, 120_000)
