@@ -47,11 +47,11 @@ var programs = {
   fmt: { needs: EVERYTHING, file: 'tools/format.ts' },
   generate: { needs: EVERYTHING, file: 'tools/generate.ts' },
   'test:infra': { needs: EVERYTHING, file: 'tools/test-infra.ts' },
-  bench: { testnets: true, needs: RUN_TIME, file: 'cli/bench/main.ts' },
-  sim: { needs: RUN_TIME, file: 'simulator/src/run/main.ts' },
-  prove: { needs: RUN_TIME, file: 'proof/main.ts' },
-  chaos: { testnets: true, needs: RUN_TIME, file: 'e2e/chaos/main.ts' },
-  e2e: { testnets: true, needs: EVERYTHING, file: 'e2e/main.ts' },
+  bench: { testnets: true, needs: RUN_TIME, file: 'verification/bench/src/main.ts' },
+  sim: { needs: RUN_TIME, file: 'verification/simulator/src/run/main.ts' },
+  prove: { needs: RUN_TIME, file: 'verification/proof/main.ts' },
+  chaos: { testnets: true, needs: RUN_TIME, file: 'verification/chaos/src/main.ts' },
+  e2e: { testnets: true, needs: EVERYTHING, file: 'verification/e2e/main.ts' },
   image: { needs: EVERYTHING, file: 'tools/image.ts' },
 }
 var commandLine = { testnets: true, needs: RUN_TIME, file: 'cli/src/main.ts' }

@@ -18,9 +18,10 @@ interface GeneratedFile {
 type Generate = () => Promise<readonly GeneratedFile[]>
 
 /**
- * A room that generates files has a `generate.ts` beside its package.json that exports `generate`.
+ * A package that generates files has a `generate.ts` beside its package.json that exports
+ * `generate`.
  */
-const rooms = ['node', 'load-generator', 'simulator', 'operator', 'dashboards', 'charts', 'cli']
+const packages = ['node', 'load-generator', 'operator', 'dashboards', 'verification/bench']
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -49,13 +50,8 @@ if (values.check && stale.length > 0) {
  */
 async function generateAll(): Promise<readonly GeneratedFile[]> {
   if (positionals.includes('pictures')) return generateWith('cli/pictures.ts')
-  const chosen = positionals.length > 0 ? positionals : rooms
-  const files = await Promise.all(
-    chosen
-      .map((room) => `${room}/generate.ts`)
-      .filter((path) => positionals.length > 0 || existsSync(join(projectRoot, path)))
-      .map(generateWith),
-  )
+  const chosen = positionals.length > 0 ? positionals : packages
+  const files = await Promise.all(chosen.map((folder) => generateWith(`${folder}/generate.ts`)))
   return files.flat()
 }
 

@@ -11,7 +11,7 @@ export interface LongTests {
 }
 
 export const longTests = [
-  { name: 'cli', paths: ['cli/test'], startsTestnets: true },
+  { name: 'cli', paths: ['cli/test', 'verification/bench/test'], startsTestnets: true },
   {
     name: 'processes',
     paths: ['node/test/process', 'operator/test/local', 'operator/test/run/program.test.ts'],
@@ -22,7 +22,7 @@ export const longTests = [
     paths: ['load-generator/test/run-load.e2e.test.ts', 'load-generator/test/share'],
     startsTestnets: true,
   },
-  { name: 'simulator', paths: ['simulator/test'], startsTestnets: false },
+  { name: 'simulator', paths: ['verification/simulator/test'], startsTestnets: false },
   {
     name: 'signatures',
     paths: ['node/test/signatures/differential.test.ts'],

@@ -44,7 +44,10 @@ function testFiles(): readonly string[] {
 function filesOf(typed: string): readonly string[] {
   const path = relative(projectRoot, resolve(projectRoot, typed))
   const pattern = /\.ts$|\*/.test(path) ? path : `${path}/**/*.test.ts`
-  const files = globSync(pattern, { cwd: projectRoot, exclude: ['**/node_modules', 'e2e/suites'] })
+  const files = globSync(pattern, {
+    cwd: projectRoot,
+    exclude: ['**/node_modules', 'verification/e2e/suites'],
+  })
   if (files.length > 0) return files
   console.error(`${typed}: expected a test file, or a folder with some`)
   process.exit(2)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createPublicKey, verify } from 'node:crypto'
 import { test } from 'node:test'
-import { checkBatchForm } from '@shardnet/node/audit'
+import { checkBatchForm } from '@shardnet/audit'
 import { accountSeed } from '@shardnet/node/config'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { slotRangeOf } from '@shardnet/protocol/wire'

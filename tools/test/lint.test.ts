@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { installed, projectRoot } from '../run.ts'
 
-/** One planted sin per rule that we rely on: [rule, path, source]. */
-const planted: readonly (readonly [rule: string, path: string, source: string])[] = [
+/** A violation of each rule that we rely on, in a folder or one of the short names below. */
+const planted: readonly (readonly [rule: string, folder: string, source: string])[] = [
   ['no-floating-promises', 'a', 'const later = async () => 1\nlater()'],
   ['no-misused-promises', 'a', '[1].forEach(async (x) => { await Promise.resolve(x) })'],
   [
@@ -43,31 +43,54 @@ const planted: readonly (readonly [rule: string, path: string, source: string])[
   ['no-restricted-properties', 'core', 'export const x = Math.random()'],
   ['no-restricted-imports', 'core', "import { x } from 'node:fs'\nexport const y = x"],
   ['no-async-await', 'core', 'export async function f() { return 1 }'],
+  ...(
+    [
+      ['cli/src', '../../node/src/host/x.ts'],
+      ['core', '../../node/src/config/x.ts'],
+      ['verification/chaos/src', '../../simulator/src/x.ts'],
+      ['a', '@shardnet/audit'],
+      ['node/src/client', '../host/x.ts'],
+      ['node/src/config', '../client/x.ts'],
+      ['operator/src/plan', '../client/x.ts'],
+      ['operator/src/client', '../hub/x.ts'],
+      ['operator/src/hub', '../member/x.ts'],
+      ['operator/src/member', '../hub/x.ts'],
+      ['tools', '@shardnet/protocol/wire'],
+      ['tools', '../verification/e2e/x.ts'],
+    ] as const
+  ).flatMap(([folder, path]) => [
+    [
+      'no-restricted-imports',
+      folder,
+      `import type { X } from '${path}'\nexport type Y = X[]`,
+    ] as const,
+    ['no-restricted-imports', folder, `export const x = import('${path}')`] as const,
+  ]),
 ]
 
 const folders: Readonly<Record<string, string>> = { a: 'node/src/host', core: 'protocol/src' }
 
 describe('each lint rule we rely on fires', () => {
-  let world = ''
+  let project = ''
   let found: ReadonlyMap<string, ReadonlySet<string>> = new Map()
 
   before(async () => {
-    world = await mkdtemp(join(tmpdir(), 'shardnet-lint-'))
+    project = await mkdtemp(join(tmpdir(), 'shardnet-lint-'))
     for (const name of ['.oxlintrc.json', 'tsconfig.json', 'package.json']) {
-      await copyFile(join(projectRoot, name), join(world, name))
+      await copyFile(join(projectRoot, name), join(project, name))
     }
-    await symlink(join(projectRoot, 'node_modules'), join(world, 'node_modules'))
+    await symlink(join(projectRoot, 'node_modules'), join(project, 'node_modules'))
     for (const [index, [, folder, source]] of planted.entries()) {
-      const path = join(world, pathOf(index, folder))
+      const path = join(project, pathOf(index, folder))
       await mkdir(dirname(path), { recursive: true })
       await writeFile(path, source)
     }
     const cycle = planted.findIndex(([rule]) => rule === 'no-cycle')
     const partner = `import type { A } from './planted-${cycle}.ts'\nexport type B = A | null\n`
-    await writeFile(join(world, 'node/src/host/cycle.ts'), partner)
-    found = await lint(world)
+    await writeFile(join(project, 'node/src/host/cycle.ts'), partner)
+    found = await lint(project)
   })
-  after(() => rm(world, { recursive: true, force: true }))
+  after(() => rm(project, { recursive: true, force: true }))
 
   for (const [index, [rule, folder, source]] of planted.entries()) {
     test(`${rule}: ${source.split('\n')[0]}`, () => {
@@ -78,7 +101,7 @@ describe('each lint rule we rely on fires', () => {
 })
 
 function pathOf(index: number, folder: string): string {
-  return `${folders[folder]}/planted-${index}.ts`
+  return `${folders[folder] ?? folder}/planted-${index}.ts`
 }
 
 /** Rule names by file, as Oxlint reports them. */

@@ -4,19 +4,16 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { projectRoot } from '../run.ts'
 import {
+  auditIndependenceProblems,
   barrelProblems,
-  nodeArrowProblems,
-  operatorArrowProblems,
-  roomArrowProblems,
-  roomsInOrder,
-  toolArrowProblems,
-} from '../tidy/arrows.ts'
+  packageOrderProblems,
+} from '../tidy/dependencies.ts'
 import {
   commentWidthProblems,
   leftoverProblems,
   lengthProblems,
   nameProblems,
-  roomProblems,
+  readmeProblems,
   titleProblems,
 } from '../tidy/files.ts'
 import { linkProblems } from '../tidy/links.ts'
@@ -24,29 +21,28 @@ import { lockProblems, type Lock } from '../tidy/lock.ts'
 import { replicaPartProblems } from '../tidy/replica-parts.ts'
 import { readSourceFiles, type SourceFile } from '../tidy/source-file.ts'
 import { versionProblems } from '../tidy/version.ts'
-import { wordProblems } from '../tidy/words.ts'
 
 const file = (path: string, text = ''): SourceFile => ({ path, text })
 
 describe('the project is tidy', () => {
   const files = readSourceFiles(projectRoot)
   const lock: Lock = JSON.parse(readFileSync(join(projectRoot, 'package-lock.json'), 'utf8'))
+  const { workspaces }: { workspaces: readonly string[] } = JSON.parse(
+    readFileSync(join(projectRoot, 'package.json'), 'utf8'),
+  )
   const rules: Readonly<Record<string, () => readonly string[]>> = {
-    'a room imports only rooms above it, through their exports': () => roomArrowProblems(files),
-    'tools import no room': () => toolArrowProblems(files),
-    'the folders of the node keep their arrows': () => nodeArrowProblems(files),
-    'the folders of the operator keep their arrows': () => operatorArrowProblems(files),
+    'a package depends only on packages before it': () => packageOrderProblems(files, workspaces),
+    'the audit shares no code with what it checks': () => auditIndependenceProblems(files),
     'a part of the replica alone writes its fields': () => replicaPartProblems(files),
     'only an index re-exports': () => barrelProblems(files),
     'files are short': () => lengthProblems(files),
     'comments are as narrow as code': () => commentWidthProblems(files),
     'file names are kebab-case': () => nameProblems(files),
-    'names are those of the field': () => wordProblems(files),
     'no unfinished work is left in the sources': () => leftoverProblems(files),
     'a page has one title': () => titleProblems(files),
     'links lead to files and headings': () =>
       linkProblems(files, (path) => existsSync(join(projectRoot, path))),
-    'every room says what lives there': () => roomProblems(files, roomsInOrder),
+    'every package has a README': () => readmeProblems(files, workspaces),
     'the lock installs everywhere': () => lockProblems(lock),
     'the launcher brings the Node of the lock': () => launcherProblems(files, lock),
     'packages and charts have the version of the root': () => versionProblems(files),
@@ -80,72 +76,36 @@ describe('the rules fire on planted sources', () => {
     ])
   })
 
-  test('an import of a room below, or of one that is not in the table', () => {
+  test('a dependency on a later package, or on an unknown one', () => {
+    const manifest = (folder: string, ...needs: readonly string[]): SourceFile => {
+      const dependencies = Object.fromEntries(needs.map((name) => [name, '1.0.0']))
+      return file(
+        `${folder}/package.json`,
+        JSON.stringify({ name: `@shardnet/${folder}`, dependencies }),
+      )
+    }
     const planted = [
-      file('node/src/host/a.ts', "import { up } from '@shardnet/operator/local'"),
-      file('operator/src/a.ts', "await import('@shardnet/cli')"),
-      file('operator/src/b.ts', "import type { X } from '@shardnet/operator/api'"),
-      file('cli/src/a.ts', "import { x } from '@shardnet/unknown'"),
+      manifest('a', '@shardnet/b', 'zod'),
+      manifest('b', '@shardnet/a', '@shardnet/c'),
     ]
-    assert.equal(roomArrowProblems(planted).length, 4)
+    assert.deepEqual(packageOrderProblems(planted, ['a', 'b']), [
+      "a/package.json: @shardnet/b is not before it in the root's workspaces",
+      "b/package.json: @shardnet/c is not before it in the root's workspaces",
+    ])
   })
 
-  test('a path into another room', () => {
-    const planted = [file('cli/src/a.ts', "export { x } from '../../node/src/host/x.ts'")]
-    assert.match(roomArrowProblems(planted).join(), /leaves the room/)
-  })
-
-  test('rooms above, packages and comments pass', () => {
-    const text =
-      "import { z } from 'zod'\nimport x from '@shardnet/protocol/wire'\n// from '@shardnet/e2e'\n"
-    assert.deepEqual(roomArrowProblems([file('cli/src/a.ts', text)]), [])
-  })
-
-  test('a tool that imports a room, by path or by name', () => {
+  test('the audit reaching the ledger or the host through a file in between', () => {
     const planted = [
-      file('tools/image/a.ts', "import { x } from '../../e2e/cluster/x.ts'"),
-      file('tools/a.ts', "import { x } from '@shardnet/protocol/wire'"),
-      file('tools/b.ts', "import { x } from './image/x.ts'\nimport { z } from 'zod'"),
-    ]
-    assert.equal(toolArrowProblems(planted).length, 2)
-  })
-
-  test('the protocol importing the node', () => {
-    const planted = [file('protocol/src/wire/a.ts', "import { b } from '@shardnet/node/config'")]
-    assert.equal(roomArrowProblems(planted).length, 1)
-  })
-
-  test('the configuration importing the host, and the client starting a worker of the host', () => {
-    const planted = [
-      file('node/src/config/a.ts', "import { b } from '../host/b.ts'"),
-      file('node/src/client/a.ts', "new Worker(new URL('../host/worker.ts', import.meta.url))"),
-      file('node/src/host/a.ts', "import { b } from '../config/b.ts'"),
-    ]
-    assert.equal(nodeArrowProblems(planted).length, 2)
-  })
-
-  test('a role of the operator importing the other one, the client a role, and a plan the client', () => {
-    const planted = [
-      file('operator/src/hub/a.ts', "import type { B } from '../member/b.ts'"),
-      file('operator/src/member/a.ts', "import { b } from '../hub/b.ts'"),
-      file('operator/src/client/a.ts', "import { b } from '../hub/b.ts'"),
-      file('operator/src/plan/a.ts', "import { b } from '../client/b.ts'"),
-    ]
-    const good = [
-      file('operator/src/hub/b.ts', "import { b } from '../client/b.ts'\nimport '../plan/b.ts'"),
-      file('operator/src/run/a.ts', "import { b } from '../hub/b.ts'\nimport '../member/b.ts'"),
-      file('operator/src/main.ts', "import { b } from './run/b.ts'"),
-    ]
-    assert.equal(operatorArrowProblems([...planted, ...good]).length, planted.length)
-  })
-
-  test('the audit reaching the executor through a file in between', () => {
-    const planted = [
-      file('node/src/audit/a.ts', "import { b } from '@shardnet/protocol/wire'"),
+      file('audit/src/a.ts', "import '@shardnet/protocol/wire'\nimport '@shardnet/node/config'"),
+      file('protocol/package.json', '{ "exports": { "./wire": "./src/wire/index.ts" } }'),
       file('protocol/src/wire/index.ts', "export { run } from '../ledger/execute.ts'"),
-      file('protocol/src/ledger/execute.ts'),
+      file('node/package.json', '{ "exports": { "./config": "./src/config/index.ts" } }'),
+      file('node/src/config/index.ts', "await import('../host/b.ts')"),
     ]
-    assert.match(nodeArrowProblems(planted).join(), /wire\/index\.ts: .* no code with the executor/)
+    assert.deepEqual(auditIndependenceProblems(planted), [
+      'protocol/src/wire/index.ts: the audit must share no code with protocol/src/ledger/execute.ts',
+      'node/src/config/index.ts: the audit must share no code with node/src/host/b.ts',
+    ])
   })
 
   test('a barrel, not an index', () => {
@@ -218,40 +178,6 @@ describe('the rules fire on planted sources', () => {
     assert.equal(nameProblems([...good, ...bad]).length, 3)
   })
 
-  test('retired words as names of files, in code and in comments', () => {
-    const planted = [
-      file('node/src/b.ts', '/** As `LiveBook` has it. */'),
-      file('cli/src/c.ts', 'const { troubles } = found'),
-    ]
-    const good = [file('node/src/d.ts', "// Troubles, told.\nconst name = 'LiveBook'")]
-    assert.deepEqual(wordProblems([...planted, ...good]), [
-      'node/src/b.ts: LiveBook has a retired word; say LiveStats',
-      'cli/src/c.ts: troubles has a retired word; say problem or fault',
-    ])
-  })
-
-  test('"door" in names of any case, strings, comments and pages, but for its exceptions', () => {
-    const planted = [
-      ...['class FaultDoor {}', 'let doors', 'let doorOf', 'let ADMIN_DOOR', "f('a door')"].map(
-        (text) => file('node/src/a.ts', text),
-      ),
-      file('node/src/b.ts', '// Doors answer.'),
-      file('docs/a.md', 'The door answers.'),
-      file('load-generator/src/a.ts', 'const door = result.door'),
-      file('protocol/src/a.ts', 'let door'),
-    ]
-    const good = [
-      file('load-generator/src/b.ts', 'f({ door: answers }, result.door.busy)'),
-      file('docs/b.md', 'The field `door.busy` is no backdoor.'),
-      file('node/src/host/signatures/kernel.ts', 'functions.door_version()'),
-    ]
-    const problem = '"door" is a retired word; say API, admin API, endpoint or admission queue'
-    assert.deepEqual(wordProblems([file('node/src/admin-door.ts'), ...planted, ...good]), [
-      `node/src/admin-door.ts: ${problem}`,
-      ...planted.map(({ path }) => `${path}:1: ${problem}`),
-    ])
-  })
-
   test('unfinished work', () => {
     const marker = ['TO', 'DO'].join('')
     assert.deepEqual(leftoverProblems([file('a.ts', `x\n// ${marker}: later\n`)]), [
@@ -287,10 +213,10 @@ describe('the rules fire on planted sources', () => {
     )
   })
 
-  test('a room without a page, and a fixed name that is gone', () => {
-    const problems = roomProblems([file('node/package.json'), file('package.json')], roomsInOrder)
-    assert.ok(problems.includes('node/README.md: is missing'))
-    assert.ok(problems.includes('charts/: is missing'))
+  test('a package without a README, and a fixed name that is gone', () => {
+    const problems = readmeProblems([file('package.json')], ['verification/a'])
+    assert.ok(problems.includes('verification/a/README.md: is missing'))
+    assert.ok(problems.includes('charts/README.md: is missing'))
     assert.ok(problems.includes('tsconfig.json: is missing'))
   })
 

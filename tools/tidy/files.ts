@@ -69,20 +69,18 @@ function titlesOf(text: string): number {
   return prose.match(/^# \S/gm)?.length ?? 0
 }
 
-/**
- * Every room that exists says what lives there; the names at the root are fixed, others build on
- * them.
- */
-export function roomProblems(
+/** Names at the root that users and their scripts rely on. */
+const FIXED_FILES = ['package.json', 'tsconfig.json']
+const FIXED_FOLDERS = ['node', 'operator', 'infra', 'charts', 'dashboards', 'load-generator']
+
+/** The fixed names exist, and each of those folders and each package has a README. */
+export function readmeProblems(
   files: readonly SourceFile[],
-  rooms: readonly string[],
+  workspaces: readonly string[],
 ): readonly string[] {
   const paths = new Set(files.map(({ path }) => path))
-  const existing = rooms.filter((room) => [...paths].some((path) => path.startsWith(`${room}/`)))
-  const fixed = ['package.json', 'tsconfig.json', ...existing.map((room) => `${room}/README.md`)]
-  const named = ['node', 'operator', 'infra', 'charts', 'dashboards', 'load-generator']
-  const missing = named.filter((room) => !existing.includes(room)).map((room) => `${room}/`)
-  return [...missing, ...fixed.filter((path) => !paths.has(path))].map(
-    (path) => `${path}: is missing`,
-  )
+  const readmes = [...new Set([...FIXED_FOLDERS, ...workspaces])].map((at) => `${at}/README.md`)
+  return [...FIXED_FILES, ...readmes]
+    .filter((path) => !paths.has(path))
+    .map((path) => `${path}: is missing`)
 }

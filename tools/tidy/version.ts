@@ -1,6 +1,6 @@
 import type { SourceFile } from './source-file.ts'
 
-const MANIFEST = /^(?:[^/]+\/package\.json|charts\/[^/]+\/Chart\.yaml)$/
+const MANIFEST = /^(?:.+\/package\.json|charts\/[^/]+\/Chart\.yaml)$/
 const VERSION = /(?<=^(?: {2}"version"|version|appVersion): ["']?)[\w.+-]+/gm
 
 /** The root's package.json states the version. npm and Helm need a copy in each manifest. */

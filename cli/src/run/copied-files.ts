@@ -1,4 +1,4 @@
-import type { AuditInput } from '@shardnet/node/audit'
+import type { AuditInput } from '@shardnet/audit'
 import { ensureAccountTable, networkIdOf, parseGenesis } from '@shardnet/node/config'
 import { SignatureKernel } from '@shardnet/node/signatures'
 import { seatOfClaim } from '@shardnet/operator/disk-claims'

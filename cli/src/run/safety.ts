@@ -1,5 +1,5 @@
 import type { SafetyCheck } from '@shardnet/load-generator'
-import type { AuditInput } from '@shardnet/node/audit'
+import type { AuditInput } from '@shardnet/audit'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { upNetworkOf } from './load-network.ts'
 
@@ -24,7 +24,7 @@ export async function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {
  */
 export async function checkFiles(files: AuditInput): Promise<SafetyCheck> {
   const { auditTestnet, describeFinding, describeReplayStart, summaryOf } =
-    await import('@shardnet/node/audit')
+    await import('@shardnet/audit')
   const report = await auditTestnet(files)
   const summary = summaryOf(report)
   const start = describeReplayStart(report)

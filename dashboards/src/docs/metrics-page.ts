@@ -30,7 +30,7 @@ ${markdownTable(['Name', 'Meaning'], recordedRows(groups))}
 ## Alerts
 
 \`page\` wakes somebody, \`warning\` waits for working hours, \`info\` needs no action. The file is
-\`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`e2e/monitoring\`.
+\`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`verification/e2e/monitoring\`.
 
 ${markdownTable(['Alert', 'Severity', 'For', 'Runbook'], alerts.map(alertRow))}
 

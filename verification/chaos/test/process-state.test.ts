@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { test } from 'node:test'
+import { stateInStat, stateOfProcess } from '../src/process-state.ts'
+
+test('the letter behind the name decides, whatever the name is', () => {
+  const stat = (letter: string) => `812 (a) T (b) ${letter} 1 812 812 0`
+  for (const letter of 'RSDI') assert.equal(stateInStat(stat(letter)), 'going', letter)
+  for (const letter of 'Tt') assert.equal(stateInStat(stat(letter)), 'stopped', letter)
+  for (const letter of 'ZX') assert.equal(stateInStat(stat(letter)), 'gone', letter)
+  assert.equal(stateInStat(null), 'gone')
+})
+
+test('a process is seen going, stopped and gone', async () => {
+  // It says a word when it runs, so that nobody looks before; a signal to stop is over when the
+  // parent is told of it, which Node is not.
+  const child = spawn(process.execPath, ['-e', 'console.log(1);setInterval(() => {}, 1e6)'], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  })
+  const { pid } = child
+  try {
+    await once(child.stdout, 'data')
+    assert(pid !== undefined)
+    assert.equal(stateOfProcess(pid), 'going')
+    child.kill('SIGSTOP')
+    while (stateOfProcess(pid) === 'going');
+    assert.equal(stateOfProcess(pid), 'stopped')
+  } finally {
+    child.kill('SIGKILL')
+  }
+  await once(child, 'exit')
+  assert.equal(stateOfProcess(pid), 'gone')
+})

@@ -1,0 +1,72 @@
+import { claimFolder, releaseClaim } from '@shardnet/operator/claim'
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { mkdtemp, rename, rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { keepRecentlyUsed } from '../../../../tools/recently-used.ts'
+import { userCacheFolder } from '../../../../tools/user-cache-folder.ts'
+import { compile, compilerInputs } from './compile.ts'
+import { installPackages } from './conda.ts'
+import type { ToolSet } from './tool-set.ts'
+
+const POLL_EVERY_MS = 500
+
+/**
+ * Folder with the programs of a set, in the user's cache. They are installed or compiled first
+ * unless this very set is there. Several callers at once wait for the one that does it.
+ * @throws {E2eError} when micromamba or Go is missing, or fails.
+ */
+export async function ensureTools(set: ToolSet): Promise<string> {
+  const parent = join(userCacheFolder(), 'tools')
+  const folder = join(parent, `${set.name}-${await stampOf(set)}`)
+  const isThere = (): boolean => existsSync(folder)
+  if (!isThere())
+    await whileClaimed(join(parent, `${set.name}.lock`), isThere, () => provide(set, folder))
+  keepRecentlyUsed(folder, `${set.name}-`)
+  return folder
+}
+
+/** Equal for equal programs. */
+async function stampOf(set: ToolSet): Promise<string> {
+  const inputs = set.kind === 'compiled' ? await compilerInputs(set) : [set, process.arch]
+  return createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16)
+}
+
+/** Into a folder beside it, then in one step into place: what stands there is whole. */
+async function provide(set: ToolSet, folder: string): Promise<void> {
+  const startedAt = performance.now()
+  process.stderr.write(
+    set.kind === 'compiled'
+      ? `Compiling ${set.name} (once; this takes minutes)…\n`
+      : `Installing ${set.packages.join(', ')} from conda-forge (once)…\n`,
+  )
+  // A name of its own: the compiler or installer of a killed run may still be writing.
+  const half = await mkdtemp(`${folder}.half-`)
+  try {
+    await (set.kind === 'compiled' ? compile(set, half) : installPackages(set, half))
+    await rename(half, folder)
+  } finally {
+    await rm(half, { recursive: true, force: true })
+  }
+  process.stderr.write(`Done in ${Math.round((performance.now() - startedAt) / 1_000)} s.\n`)
+}
+
+async function whileClaimed(
+  lock: string,
+  isDone: () => boolean,
+  work: () => Promise<void>,
+): Promise<void> {
+  while (claimFolder(lock) !== null) {
+    await delay(POLL_EVERY_MS)
+    if (isDone()) return
+  }
+  const release = (): void => releaseClaim(lock)
+  process.once('exit', release)
+  try {
+    if (!isDone()) await work()
+  } finally {
+    process.off('exit', release)
+    release()
+  }
+}

@@ -1,0 +1,158 @@
+import assert from 'node:assert/strict'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { parse } from 'yaml'
+import { storageClassPath } from '../../cluster/api/paths.ts'
+import { type Cluster, newFolder, startCluster, takeDown } from '../../cluster/cluster.ts'
+import type { Processes } from '../../cluster/process/processes.ts'
+import { apiAddressOf, Internet } from '../../cluster/real-nodes/internet.ts'
+import { SHARDNET_IMAGE, shardnetImage } from '../../image/image-archive.ts'
+import { CloudMachines, type CloudSite } from '../../pulumi/cloud-machines.ts'
+import { makeProject } from '../../pulumi/pulumi-project.ts'
+import { PulumiStack, succeeded } from '../../pulumi/pulumi-stack.ts'
+import { RecordedClouds } from '../../pulumi/recorded-clouds.ts'
+
+const EXAMPLE = join(import.meta.dirname, '../../../../infra/Pulumi.example.yaml')
+const LOAD_MAX = '--timeout=600s'
+
+/** What each cloud's clusters have before anybody asks: on EKS no class is the default one. */
+const CLOUDS = [
+  {
+    name: 'aws-us-east-1',
+    pools: ['floor', 'hub'],
+    disks: { name: 'gp2', provisioner: 'ebs.csi.aws.com', isDefault: false },
+  },
+  {
+    name: 'gcp-europe-west4',
+    pools: ['floor'],
+    disks: { name: 'standard-rwo', provisioner: 'pd.csi.storage.gke.io', isDefault: true },
+  },
+  {
+    name: 'azure-westeurope',
+    pools: ['floor'],
+    disks: { name: 'default', provisioner: 'disk.csi.azure.com', isDefault: true },
+  },
+] as const
+
+/** What two cores carry. */
+const CUT = {
+  monitoring: false,
+  testnet: {
+    name: 'demo',
+    shards: 2,
+    validatorsPerShard: 4,
+    genesis: { seed: 'demo', accountsPerShard: 100 },
+    protocol: {
+      viewTimeoutMs: 8_000,
+      idleBlockIntervalMs: 4_000,
+      networkDelayMs: 500,
+      blockIntervalMs: 1_000,
+      batchAgeMs: 1_000,
+    },
+  },
+  load: {
+    workload: { crossShard: '30%' },
+    arrivals: { schedule: [{ rate: 20, for: '20s' }] },
+    criteria: { lostMax: 0 },
+  },
+} as const
+
+/**
+ * The example stack, cut to what two cores carry, under the real engine: real API servers and pods,
+ * with the public addresses, firewalls, disks and taints of three clouds.
+ */
+describe('the example stack', () => {
+  let folder: string
+  let outside: Processes
+  let sites: CloudSite[] = []
+  let machines: CloudMachines
+  let stack: PulumiStack
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'shardnet-clouds-'))
+    outside = await newFolder('internet')
+    const internet = await Internet.lay(outside)
+    const project = {
+      ...(await makeProject(folder)),
+      networkNamespace: internet.namespace,
+    }
+    const example = parse(await readFile(EXAMPLE, 'utf8')) as {
+      readonly config: Readonly<Record<string, unknown>>
+    }
+    const config = Object.fromEntries(
+      Object.entries(example.config).map(([key, value]) => [key.replace('shardnet:', ''), value]),
+    )
+    const image = await shardnetImage(folder)
+    for (const [index, { name, pools, disks }] of CLOUDS.entries()) {
+      const site = { internet, index }
+      const cluster = await startCluster({ name, realNodes: { count: pools.length, site } })
+      sites.push({ name, cluster, site, pools })
+      await cluster.nodes?.load(image, { [String(config['image'])]: SHARDNET_IMAGE })
+      await addDisks(cluster, disks)
+    }
+    const clouds = new RecordedClouds(project.clouds)
+    await clouds.standIn(Object.fromEntries(sites.map((each) => [each.name, accessTo(each)])))
+    machines = new CloudMachines(clouds, sites)
+    stack = await PulumiStack.init(project, 'mine')
+    await stack.configure({ ...config, ...CUT })
+  })
+  after(async () => {
+    try {
+      await machines?.stop()
+    } finally {
+      // The last one started saw the kernel's settings as the others had left them.
+      for (const { cluster } of sites.toReversed()) await cluster.stop()
+      if (outside !== undefined) await takeDown(outside)
+      await rm(folder, { recursive: true, force: true })
+    }
+  })
+
+  const inHub = (...words: readonly string[]): Promise<string> => {
+    const [hub] = sites
+    assert.ok(hub !== undefined)
+    return hub.cluster.mustRun('kubectl', ['--namespace', 'shardnet', ...words])
+  }
+  const account = async (): Promise<string> =>
+    `${await inHub('get', 'tn,shards,loadtests,pods', '-o', 'wide')}\n${await inHub('get', 'events')}`
+
+  test('ends in a testnet that carries its load', async () => {
+    const run = await stack.up()
+    assert.equal(run.code, 0, `${run.said}\n${await account()}`)
+    const verdict = '--for=jsonpath={.status.verdict}'
+    await inHub('wait', verdict, 'loadtest/demo', LOAD_MAX)
+    const words = ['get', 'loadtest', 'demo', '-o', 'jsonpath={.status.verdict}']
+    assert.equal(await inHub(...words), 'Passed', await account())
+  })
+
+  test('is taken down whole', async () => {
+    succeeded(await stack.destroy())
+    assert.deepEqual(await stack.resources(), [])
+  })
+})
+
+/** As everybody reaches its API server, and not this machine alone. */
+function accessTo({ cluster, site }: CloudSite) {
+  const { access, ports } = cluster.controlPlane
+  return { ...access, url: `https://${apiAddressOf(site)}:${ports.api}` }
+}
+
+async function addDisks(
+  { api }: Cluster,
+  {
+    name,
+    provisioner,
+    isDefault,
+  }: { readonly name: string; readonly provisioner: string; readonly isDefault: boolean },
+): Promise<void> {
+  const annotations = { 'storageclass.kubernetes.io/is-default-class': String(isDefault) }
+  const disks = {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name, annotations },
+    provisioner,
+    volumeBindingMode: 'WaitForFirstConsumer',
+  }
+  await api.apply(storageClassPath(disks), disks)
+}

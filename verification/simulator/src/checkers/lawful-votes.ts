@@ -1,0 +1,88 @@
+import {
+  describeBroken,
+  LawfulLog,
+  type EpochBase,
+  type Lineage,
+  type RuleRecord,
+} from '@shardnet/audit'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { blockHashOf, type LogRecord } from '@shardnet/protocol/wire'
+import type { Verdict } from './verdict.ts'
+
+/** One validator's log of one epoch. */
+interface EpochLog {
+  readonly base: EpochBase
+  /** Of all logs of that epoch. */
+  readonly headers: Map<Hash, Lineage>
+  readonly reader: LawfulLog
+  readonly records: RuleRecord[]
+  length: number
+}
+
+/** I9: every vote in the logs of one shard obeys the rules that the safety proof rests on. */
+export class LawfulVotes {
+  /** `npm run prove` damages the records, and hands them to the proved reader. */
+  readonly logs: EpochLog[] = []
+  /** Votes that were checked. */
+  count = 0
+  readonly #verdict: Verdict
+  readonly #genesis: EpochBase
+  readonly #headers: Map<Hash, Lineage>[] = []
+  /** By validator. */
+  readonly #current = new Map<string, EpochLog>()
+
+  constructor(verdict: Verdict, genesisHash: Hash) {
+    this.#verdict = verdict
+    this.#genesis = { hash: genesisHash, view: 0, height: 0 }
+  }
+
+  headersOf(epoch: number): Map<Hash, Lineage> {
+    return (this.#headers[epoch] ??= new Map<Hash, Lineage>())
+  }
+
+  onWiped(name: string): void {
+    this.#current.delete(name)
+  }
+
+  /** The next records in the log of the validator with this name. */
+  onDurable(name: string, records: readonly LogRecord[]): void {
+    let log = this.#current.get(name) ?? this.#begin(name, 0, this.#genesis)
+    for (const record of records) {
+      if (record.kind === 'epochStart') {
+        const { header } = record.link
+        const { epoch, view, height } = header
+        log = this.#begin(name, epoch + 1, { hash: blockHashOf(header), view, height })
+      }
+      log.length++
+      const next = this.#read(record, log)
+      if (next === null) continue
+      log.records.push(next)
+      const broken = log.reader.take(next)
+      if (next.record !== 'vote') continue
+      this.count++
+      if (broken.length === 0) continue
+      const place = `${name}, record ${log.length} above height ${log.base.height}`
+      this.#verdict.report('I9 lawful votes', `${place}: ${describeBroken(next, broken)}`)
+    }
+  }
+
+  #begin(name: string, epoch: number, base: EpochBase): EpochLog {
+    const headers = this.headersOf(epoch)
+    const reader = new LawfulLog(base, (hash) => headers.get(hash))
+    const log = { base, headers, reader, records: [], length: 0 }
+    this.logs.push(log)
+    this.#current.set(name, log)
+    return log
+  }
+
+  #read(record: LogRecord, { headers }: EpochLog): RuleRecord | null {
+    if (record.kind === 'proposal') {
+      const value = blockHashOf(record.proposal.header)
+      headers.set(value, record.proposal.header)
+      return { record: 'block', value }
+    }
+    if (record.kind !== 'vote' && record.kind !== 'certificate') return null
+    const { kind, view, value } = record.kind === 'vote' ? record.vote : record.certificate
+    return { record: record.kind, kind, view, value }
+  }
+}
