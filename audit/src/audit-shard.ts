@@ -8,7 +8,7 @@ import { checkHistory, unbrokenFrom, type KeptEpoch } from './history.ts'
 import type { PlaceReader } from './place-reader.ts'
 import { Replay, type ReplayHooks } from './replay.ts'
 import type { ShardReport } from './report.ts'
-import type { ShardBook } from './shard-book.ts'
+import type { ShardRecords } from './shard-records.ts'
 import { loadSnapshot, type Snapshot } from './snapshot-reader.ts'
 
 interface ShardTools {
@@ -19,7 +19,7 @@ interface ShardTools {
 
 /** Checks what one shard's folders hold, and replays it from the oldest state that allows it. */
 export function auditShard(
-  book: ShardBook,
+  book: ShardRecords,
   folders: readonly FolderFacts[],
   tools: ShardTools,
 ): ReplayedShard & { readonly report: ShardReport } {
@@ -56,7 +56,7 @@ export function auditShard(
 
 /** The oldest proved one from which the blocks are complete; null if the genesis does, or none. */
 function snapshotToBeginWith(
-  book: ShardBook,
+  book: ShardRecords,
   folders: readonly FolderFacts[],
   kept: readonly KeptEpoch[],
 ): Snapshot | null {
@@ -88,7 +88,7 @@ function reportOf(
     transactions: Object.values(replay.results).reduce((sum, count) => sum + count, 0),
     results: { ...replay.results },
     decisions: { ...replay.deals.decisions },
-    openPots: replay.deals.pots.count,
+    openEscrows: replay.deals.escrows.count,
     roots: execution.roots,
     rootsConfirmedTo: execution.confirmedTo,
     accounts: replay.accounts.count,

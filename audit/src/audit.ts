@@ -7,7 +7,7 @@ import { shardRulesOf, type NetworkFacts } from './network.ts'
 import { PlaceReader } from './place-reader.ts'
 import type { ReplayHooks } from './replay.ts'
 import type { AuditReport } from './report.ts'
-import { ShardBook } from './shard-book.ts'
+import { ShardRecords } from './shard-records.ts'
 import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
 import { SignatureQueue } from './signature-queue.ts'
 
@@ -40,7 +40,7 @@ export async function auditNetwork(
   const verifier = options.verifier ?? ownVerifier()
   const reader = new PlaceReader()
   try {
-    const books = shardRulesOf(facts).map((rules) => new ShardBook(rules, findings))
+    const books = shardRulesOf(facts).map((rules) => new ShardRecords(rules, findings))
     const folderFacts = await readFolders(books, folders, {
       findings,
       verifier,
@@ -82,7 +82,7 @@ interface ReadingContext {
  * they were listed.
  */
 async function readFolders(
-  books: readonly ShardBook[],
+  books: readonly ShardRecords[],
   folders: readonly ValidatorFolder[],
   { findings, verifier, faulty }: ReadingContext,
 ): Promise<FolderFacts[][]> {

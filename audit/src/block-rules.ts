@@ -11,7 +11,7 @@ import { blockAt, type Chain } from './chain.ts'
 import { ClosingCheck } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
-import type { BookedBlock, ProposalCopy, EpochBook } from './epoch-book.ts'
+import type { BookedBlock, ProposalCopy, EpochRecords } from './epoch-records.ts'
 
 /** A block's place: what it stands on. */
 interface Parent {
@@ -28,7 +28,7 @@ type Report = (code: FindingCode, message: string) => void
  * Checks the rules that a proposal must keep: for every committed block, and for every other one
  * that a quorum PREPAREd.
  */
-export function checkBlocks(book: EpochBook, chain: Chain, findings: FindingLog): void {
+export function checkBlocks(book: EpochRecords, chain: Chain, findings: FindingLog): void {
   const { shard } = book.rules
   const certified = [...book.ballots.certified('prepare'), ...book.ballots.certified('commit')]
   const blocks = new Set(chain.blocks)
@@ -55,7 +55,7 @@ export function checkBlocks(book: EpochBook, chain: Chain, findings: FindingLog)
   }
 }
 
-function parentOf({ header }: BookedBlock, book: EpochBook, chain: Chain): Parent | null {
+function parentOf({ header }: BookedBlock, book: EpochRecords, chain: Chain): Parent | null {
   if (header.parentHash === chain.base.hash) {
     return { ...chain.base, executedHeight: chain.base.height }
   }
@@ -67,7 +67,7 @@ function parentOf({ header }: BookedBlock, book: EpochBook, chain: Chain): Paren
 
 function checkIdentity(
   { hash, header, body, copies }: BookedBlock,
-  book: EpochBook,
+  book: EpochRecords,
   report: Report,
 ): void {
   const { rules } = book
@@ -118,7 +118,7 @@ function checkHeader({ header }: BookedBlock, parent: Parent, report: Report): v
 }
 
 interface JustificationContext {
-  readonly book: EpochBook
+  readonly book: EpochRecords
   readonly chain: Chain
   readonly report: Report
 }
@@ -165,7 +165,7 @@ function names(certificate: Certificate | null, view: number, value: Hash): bool
 }
 
 /** Every view between the parent's and this one has a verified skip certificate in some log. */
-function checkSkips(header: BlockHeader, book: EpochBook, report: Report): void {
+function checkSkips(header: BlockHeader, book: EpochRecords, report: Report): void {
   for (let view = header.parentView + 1; view < header.view; view++) {
     if (!book.ballots.isCertified(['skip'], view, ZERO_HASH)) {
       report(

@@ -93,8 +93,8 @@ function messageProblem(
   if ((amount === 0n) !== (kind === messageKinds.refusal) || amount > Number.MAX_SAFE_INTEGER)
     return `has the amount ${amount}`
   if (kind === messageKinds.credit || kind === messageKinds.return)
-    return deadline === 0 ? null : 'has a deadline, and is not meant for a pot'
-  if (index < 1 || index >= PAYERS_MAX) return `is of pledge ${index}`
+    return deadline === 0 ? null : 'has a deadline, and is not meant for an escrow'
+  if (index < 1 || index >= PAYERS_MAX) return `is of lock ${index}`
   return shardOf(from, shards) === source ? null : 'names a payer of another shard'
 }
 

@@ -2,7 +2,7 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, type EpochLink } from '@shardnet/protocol/wire'
 import type { EpochBase } from './lawful-log.ts'
 import type { FindingLog } from './finding-log.ts'
-import type { BookedBlock, EpochBook } from './epoch-book.ts'
+import type { BookedBlock, EpochRecords } from './epoch-records.ts'
 
 /** What the blocks of one epoch are judged against. */
 export interface ChainStart {
@@ -22,7 +22,7 @@ export function blockAt({ base, blocks }: Chain, height: number): BookedBlock | 
 }
 
 /** The links of an epoch whose certificates hold. */
-export function provedLinks({ links, ballots }: EpochBook): readonly EpochLink[] {
+export function provedLinks({ links, ballots }: EpochRecords): readonly EpochLink[] {
   return [...links.values()].filter(({ certificate: { view, value } }) =>
     ballots.isCertified(['commit'], view, value),
   )
@@ -33,7 +33,7 @@ export function provedLinks({ links, ballots }: EpochBook): readonly EpochLink[]
  * Two blocks at one height are a fork. The chain is the longest proved one that reaches the base
  * without a gap.
  */
-export function committedChain(book: EpochBook, start: ChainStart, findings: FindingLog): Chain {
+export function committedChain(book: EpochRecords, start: ChainStart, findings: FindingLog): Chain {
   const { shard } = book.rules
   const walk = new AncestorWalk(book, start, findings)
   const ends = provedLinks(book).map(({ header }) => ({ ...header, value: blockHashOf(header) }))
@@ -70,14 +70,14 @@ function isHigher(block: BookedBlock, than: BookedBlock | null): boolean {
 }
 
 class AncestorWalk {
-  readonly #book: EpochBook
+  readonly #book: EpochRecords
   readonly #start: ChainStart
   readonly #findings: FindingLog
   /** Committed blocks, and whether each reaches the base. */
   readonly #reached = new Map<Hash, boolean>()
   readonly #atHeight = new Map<number, Set<Hash>>()
 
-  constructor(book: EpochBook, start: ChainStart, findings: FindingLog) {
+  constructor(book: EpochRecords, start: ChainStart, findings: FindingLog) {
     this.#book = book
     this.#start = start
     this.#findings = findings

@@ -1,16 +1,16 @@
 import type { PairState } from '@shardnet/protocol/wire'
 import { blockAt } from './chain.ts'
-import type { BookedBlock, BookedImport } from './epoch-book.ts'
+import type { BookedBlock, BookedImport } from './epoch-records.ts'
 import { isFillerOf } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { KeptEpoch } from './history.ts'
 import type { Replay } from './replay.ts'
 import type { SupplyReport } from './report.ts'
-import type { ShardBook } from './shard-book.ts'
+import type { ShardRecords } from './shard-records.ts'
 
 /** One shard after its replay. */
 export interface ReplayedShard {
-  readonly book: ShardBook
+  readonly book: ShardRecords
   readonly kept: readonly KeptEpoch[]
   /** Those of the kept epochs that the replay executed. */
   readonly replayed: readonly KeptEpoch[]
@@ -91,8 +91,8 @@ function isSamePair(a: PairState, b: PairState): boolean {
 }
 
 /**
- * I7: balances (fee accounts included) + pots + in flight = genesis supply, at the cut where every
- * shard's chain ends.
+ * I7: balances (fee accounts included) + escrows + in flight = genesis supply, at the cut where
+ * every shard's chain ends.
  *
  * In flight is what the source sent and the destination's next number says is not taken: a
  * message taken with another amount breaks the sum. A snapshot has every message that is not
@@ -101,13 +101,13 @@ function isSamePair(a: PairState, b: PairState): boolean {
 export function checkSupply(shards: readonly ReplayedShard[], findings: FindingLog): SupplyReport {
   let genesis = 0n
   let balances = 0n
-  let pots = 0n
+  let escrows = 0n
   let inFlight = 0n
   for (const { replay } of shards) {
     const { rules } = replay
     genesis += rules.balance * BigInt(rules.accounts.length / 64)
     balances += replay.accounts.balances()
-    pots += replay.deals.pots.total()
+    escrows += replay.deals.escrows.total()
     for (const [other, channel] of replay.channels.entries()) {
       if (other === rules.shard) continue
       const taken = shards[other]?.replay.channels[rules.shard]?.taken ?? 0
@@ -120,17 +120,17 @@ export function checkSupply(shards: readonly ReplayedShard[], findings: FindingL
     }
   }
   const isKnown = shards.every(({ isWhole }) => isWhole)
-  const holds = isKnown && balances + pots + inFlight === genesis
+  const holds = isKnown && balances + escrows + inFlight === genesis
   if (!holds) {
     const message = isKnown
-      ? `balances ${balances} + pots ${pots} + in flight ${inFlight} are not the genesis supply ${genesis}`
+      ? `balances ${balances} + escrows ${escrows} + in flight ${inFlight} are not the genesis supply ${genesis}`
       : 'the supply is not proved: the replay of a shard ended before its chain'
     findings.add({ code: 'supplyBroken', shard: 0, message })
   }
   return {
     genesis: String(genesis),
     balances: String(balances),
-    pots: String(pots),
+    escrows: String(escrows),
     inFlight: String(inFlight),
     holds,
   }

@@ -1,11 +1,11 @@
-import { addressOf, amountOf } from './pledge-form.ts'
+import { addressOf, amountOf } from './lock-form.ts'
 import { hexOfText, type Message } from './replay-message.ts'
-import type { Pot } from './replay-pots.ts'
+import type { Escrow } from './replay-escrows.ts'
 
 /**
- * All or nobody, judged by double entry over what enters and leaves the pots of one deciding shard.
- * It knows no rule of a pot, so it finds a wrong rule that the ledger and the replay share. Checks
- * of the imports cover the rest of the way. Ids and addresses are latin1 text.
+ * All or nobody, judged by double entry over what enters and leaves the escrows of one coordinator
+ * shard. It knows no rule of an escrow, so it finds a wrong rule that the ledger and the replay
+ * share. Checks of the imports cover the rest of the way. Ids and addresses are latin1 text.
  */
 export class DealCheck {
   /** By deal and payer: paid in, less what was returned and the share of a settled deal. */
@@ -15,7 +15,7 @@ export class DealCheck {
   readonly #decided = new Set<string>()
   readonly #decidedAgain = new Set<string>()
 
-  /** Money was debited for a deal and has reached this shard, or was in a pot at the start. */
+  /** Money was debited for a deal and has reached this shard, or was in an escrow at the start. */
   onDeposit({ to, from, amount }: Message): void {
     add(this.#paidIn, to + from, amount)
   }
@@ -29,7 +29,7 @@ export class DealCheck {
   }
 
   /** `settled` has the terms of a deal that settled, and is null for any other decision. */
-  onDecision(deal: string, settled: Pick<Pot, 'payers' | 'payees'> | null): void {
+  onDecision(deal: string, settled: Pick<Escrow, 'payers' | 'payees'> | null): void {
     if (this.#decided.has(deal)) this.#decidedAgain.add(deal)
     this.#decided.add(deal)
     for (const one of settled?.payers ?? [])
@@ -37,10 +37,10 @@ export class DealCheck {
     for (const one of settled?.payees ?? []) add(this.#owed, deal + addressOf(one), amountOf(one))
   }
 
-  /** One sentence for each broken promise, given the pots that are open now. */
-  problems(open: readonly Pot[]): string[] {
+  /** One sentence for each broken promise, given the escrows that are open now. */
+  problems(open: readonly Escrow[]): string[] {
     const paidIn = new Map(this.#paidIn)
-    for (const { to, from, amount } of open.flatMap((pot) => pot.deposits))
+    for (const { to, from, amount } of open.flatMap((escrow) => escrow.deposits))
       add(paidIn, to + from, -amount)
     const describe = (key: string, role: string) =>
       `deal ${hexOfText(key.slice(0, 32))}: ${role} ${hexOfText(key.slice(32))}`

@@ -7,7 +7,7 @@ import {
   type BlockHeader,
   type EpochLink,
 } from '@shardnet/protocol/wire'
-import type { BookedBlock } from './epoch-book.ts'
+import type { BookedBlock } from './epoch-records.ts'
 import type { EpochBase } from './lawful-log.ts'
 import type { ShardRules } from './network.ts'
 

@@ -4,7 +4,7 @@ import { readLogRecord, type EpochStart } from '@shardnet/protocol/wire'
 import { PartReading, type FolderSinks, type PartFacts } from './log-part.ts'
 import { readLog, type RecordPlace } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
-import type { ShardBook } from './shard-book.ts'
+import type { ShardRecords } from './shard-records.ts'
 import type { SnapshotFile } from './snapshot-check.ts'
 
 /** A validator's data folder as the caller names it. */
@@ -25,7 +25,7 @@ export interface FolderFacts {
 /** Reads a folder's log once, in order, and its snapshots. */
 export async function readFolder(
   { validator, dataDirectory }: ValidatorFolder,
-  book: ShardBook,
+  book: ShardRecords,
   sinks: FolderSinks,
 ): Promise<FolderFacts> {
   const reading = new FolderReading(validator, book, sinks)
@@ -49,14 +49,14 @@ export async function readFolder(
 /** Divides a log into its parts. */
 class FolderReading {
   readonly #validator: number
-  readonly #book: ShardBook
+  readonly #book: ShardRecords
   readonly #sinks: FolderSinks
   readonly #parts: PartReading[] = []
   #epoch = 0
   #records = 0
   #isReadable = true
 
-  constructor(validator: number, book: ShardBook, sinks: FolderSinks) {
+  constructor(validator: number, book: ShardRecords, sinks: FolderSinks) {
     this.#validator = validator
     this.#book = book
     this.#sinks = sinks

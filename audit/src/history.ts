@@ -2,14 +2,14 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf } from '@shardnet/protocol/wire'
 import { checkBlocks } from './block-rules.ts'
 import { committedChain, provedLinks, type Chain, type ChainStart } from './chain.ts'
-import type { EpochBook } from './epoch-book.ts'
+import type { EpochRecords } from './epoch-records.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FolderFacts } from './folder.ts'
 import { checkLawful, type PartFacts } from './log-part.ts'
 import { orderChain, type OrderedBlock } from './ordering.ts'
 import { ownHeightOf } from './own-height.ts'
 import { checkWritten } from './own-signatures.ts'
-import type { ShardBook } from './shard-book.ts'
+import type { ShardRecords } from './shard-records.ts'
 
 /** An epoch of which some log has a part, checked in everything but its execution. */
 export interface KeptEpoch {
@@ -23,7 +23,7 @@ export interface KeptEpoch {
 
 /** Checks the links of a shard, and votes, forks and blocks in all kept epochs; ascending. */
 export function checkHistory(
-  shard: ShardBook,
+  shard: ShardRecords,
   folders: readonly FolderFacts[],
   genesisHash: Hash,
   findings: FindingLog,
@@ -76,7 +76,7 @@ function baseOf({ start }: PartFacts, genesisHash: Hash): ChainStart['base'] {
 }
 
 /** Each epoch has one end, and the next end names it: also where the blocks between are gone. */
-function checkLinks(shard: ShardBook, genesisHash: Hash, findings: FindingLog): void {
+function checkLinks(shard: ShardRecords, genesisHash: Hash, findings: FindingLog): void {
   const ends = new Map([[-1, new Set([genesisHash])]])
   const note = (epoch: number, hash: Hash) =>
     ends.set(epoch, (ends.get(epoch) ?? new Set<Hash>()).add(hash))
@@ -96,7 +96,7 @@ function checkLinks(shard: ShardBook, genesisHash: Hash, findings: FindingLog): 
   }
 }
 
-function committedEnds({ ballots, blocks }: EpochBook): readonly Hash[] {
+function committedEnds({ ballots, blocks }: EpochRecords): readonly Hash[] {
   return ballots.certified('commit').flatMap(({ value }) => {
     const mark = blocks.get(value)?.body.mark
     if (mark === undefined || mark.kind === 'closing') return []

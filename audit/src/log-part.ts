@@ -6,8 +6,8 @@ import type { FindingLog } from './finding-log.ts'
 import { describeBroken, type EpochBase, LawfulLog, type RuleRecord } from './lawful-log.ts'
 import type { RecordPlace } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
-import type { EpochBook, SignatureWork } from './epoch-book.ts'
-import type { ShardBook } from './shard-book.ts'
+import type { EpochRecords, SignatureWork } from './epoch-records.ts'
+import type { ShardRecords } from './shard-records.ts'
 
 /** What one validator's log says about itself in one epoch. */
 export interface PartFacts {
@@ -16,7 +16,7 @@ export interface PartFacts {
   /** Null in epoch 0. */
   readonly start: EpochStart | null
   readonly isObserver: boolean
-  /** Born, and read without a problem: what its owner signed in this epoch is in it. */
+  /** Activated, and read without a problem: what its owner signed in this epoch is in it. */
   readonly isWhole: boolean
   readonly votes: number
   /** Its own votes: kind and view to value. */
@@ -35,7 +35,7 @@ type Placed = RuleRecord & { readonly place: RecordPlace }
 
 /** Where a folder's records go beside the facts. */
 export interface FolderSinks {
-  readonly books: readonly ShardBook[]
+  readonly books: readonly ShardRecords[]
   readonly findings: FindingLog
   /** Returns a promise when there is too much work under way. */
   readonly checkSignatures: (work: SignatureWork) => Promise<void> | undefined
@@ -47,7 +47,7 @@ export interface FolderSinks {
  */
 export function checkLawful(
   { validator, history }: PartFacts,
-  book: EpochBook,
+  book: EpochRecords,
   base: EpochBase,
   findings: FindingLog,
 ): void {
@@ -73,7 +73,7 @@ type PartRecord = Exclude<LogRecord, { kind: 'epochStart' | 'link' }>
 export class PartReading {
   readonly #validator: number
   readonly #start: EpochStart | null
-  readonly #book: EpochBook
+  readonly #book: EpochRecords
   readonly #sinks: FolderSinks
   readonly #blocks = new Set<Hash>()
   readonly #batches = new Set<Hash>()
@@ -86,7 +86,7 @@ export class PartReading {
   #records = 0
   #isObserver = true
 
-  constructor(validator: number, start: EpochStart | null, book: EpochBook, sinks: FolderSinks) {
+  constructor(validator: number, start: EpochStart | null, book: EpochRecords, sinks: FolderSinks) {
     this.#validator = validator
     this.#start = start
     this.#book = book
@@ -121,8 +121,8 @@ export class PartReading {
     const validator = this.#validator
     this.#records += 1
     switch (record.kind) {
-      case 'birth':
-        this.#takeBirth(record)
+      case 'activation':
+        this.#takeActivation(record)
         return undefined
       case 'batch': {
         const { digest, work } = this.#book.addBatch(record.signed, record.body, {
@@ -156,16 +156,23 @@ export class PartReading {
     }
   }
 
-  #takeBirth(birth: Extract<LogRecord, { kind: 'birth' }>): void {
+  #takeActivation(activation: Extract<LogRecord, { kind: 'activation' }>): void {
     const { rules } = this.#book
     const { shard, epoch } = rules
     if (this.#records !== 1)
-      return this.#report('birthWrong', `birth record at place ${this.#records} of epoch ${epoch}`)
-    if (birth.networkId !== rules.networkId)
-      return this.#report('networkMismatch', `born in network ${birth.networkId}`)
-    if (birth.shard !== shard || birth.validator !== this.#validator || birth.epoch !== epoch) {
-      const born = `validator ${birth.validator} of shard ${birth.shard} in epoch ${birth.epoch}`
-      return this.#report('birthWrong', `the folder is that of ${born}`)
+      return this.#report(
+        'activationWrong',
+        `activation record at place ${this.#records} of epoch ${epoch}`,
+      )
+    if (activation.networkId !== rules.networkId)
+      return this.#report('networkMismatch', `activated in network ${activation.networkId}`)
+    if (
+      activation.shard !== shard ||
+      activation.validator !== this.#validator ||
+      activation.epoch !== epoch
+    ) {
+      const activated = `validator ${activation.validator} of shard ${activation.shard} in epoch ${activation.epoch}`
+      return this.#report('activationWrong', `the folder is that of ${activated}`)
     }
     this.#isObserver = false
   }
@@ -185,7 +192,7 @@ export class PartReading {
     this.#history.push({ record: 'vote', kind, view, value, place })
     this.#votesSeen += 1
     if (this.#isObserver)
-      this.#report('voteByObserver', `${kind} in view ${view} without a birth record`)
+      this.#report('voteByObserver', `${kind} in view ${view} without an activation record`)
     const earlier = this.#votes.get(`${kind} ${view}`)
     if (earlier !== undefined && earlier !== value) {
       this.#report('doubleVote', `${kind} in view ${view} on ${earlier} and on ${value}`)

@@ -11,9 +11,9 @@ import {
   networkTagOf,
 } from '@shardnet/protocol/wire'
 
-/** Accounts and pots that a shard has room for: once more, from docs/protocol.md. */
+/** Accounts and escrows that a shard has room for: once more, from docs/protocol.md. */
 const ACCOUNTS_MAX = 2_097_152
-const POTS_MAX = 16_384
+const ESCROWS_MAX = 16_384
 
 /** What the genesis says, as far as the audit needs it. */
 export interface NetworkFacts {
@@ -52,7 +52,7 @@ export interface ShardRules {
   readonly epochBlocks: number
   readonly epochBytes: number
   readonly accountsMax: number
-  readonly potsMax: number
+  readonly escrowsMax: number
   readonly balance: bigint
   readonly accounts: Uint8Array
 }
@@ -86,7 +86,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       epochBlocks: facts.epochBlocks,
       epochBytes: facts.epochBytes,
       accountsMax: ACCOUNTS_MAX,
-      potsMax: POTS_MAX,
+      escrowsMax: ESCROWS_MAX,
       balance: facts.balance,
       accounts: must(facts.accounts[shard], 'every shard has an account table'),
     }

@@ -2,7 +2,7 @@ import type { BatchReference, EpochStart, ImportReference } from '@shardnet/prot
 import type { Chain } from './chain.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
-import type { BookedBatch, BookedBlock, BookedImport, EpochBook } from './epoch-book.ts'
+import type { BookedBatch, BookedBlock, BookedImport, EpochRecords } from './epoch-records.ts'
 
 /** A committed block with everything it names, ready to execute. */
 export interface OrderedBlock {
@@ -18,7 +18,7 @@ export interface OrderedBlock {
  * in each epoch; messages go on from `start`, which is null in epoch 0.
  */
 export function orderChain(
-  book: EpochBook,
+  book: EpochRecords,
   chain: Chain,
   start: EpochStart | null,
   findings: FindingLog,
@@ -37,7 +37,7 @@ export function orderChain(
 const REPEATED_MESSAGES_MAX = 256
 
 class OrderCheck {
-  readonly #book: EpochBook
+  readonly #book: EpochRecords
   readonly #findings: FindingLog
   readonly #isPruned: boolean
   readonly #lastSequence: number[]
@@ -46,7 +46,7 @@ class OrderCheck {
   /** Messages that the imports of the current block repeat, less those that they add, by source. */
   readonly #surplus = new Map<number, number>()
 
-  constructor(book: EpochBook, chain: Chain, start: EpochStart | null, findings: FindingLog) {
+  constructor(book: EpochRecords, chain: Chain, start: EpochStart | null, findings: FindingLog) {
     this.#isPruned = chain.isPruned
     this.#book = book
     this.#findings = findings

@@ -1,7 +1,7 @@
 import type { Chain } from './chain.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { PartFacts } from './log-part.ts'
-import type { EpochBook } from './epoch-book.ts'
+import type { EpochRecords } from './epoch-records.ts'
 
 /** What a validator vouched for with its PREPARE votes, as heights. */
 interface Vouched {
@@ -27,7 +27,7 @@ interface Missing {
 export function ownHeightOf(
   facts: PartFacts,
   chain: Chain,
-  book: EpochBook,
+  book: EpochRecords,
   findings: FindingLog,
 ): number {
   const vouched = vouchedBy(facts, book)
@@ -44,7 +44,7 @@ export function ownHeightOf(
   return own
 }
 
-function vouchedBy(facts: PartFacts, book: EpochBook): Vouched {
+function vouchedBy(facts: PartFacts, book: EpochRecords): Vouched {
   let blocks = 0
   let bodies = 0
   for (const hash of facts.prepared) {

@@ -1,16 +1,16 @@
 import type { FindingLog } from './finding-log.ts'
 import type { PartFacts } from './log-part.ts'
-import type { EpochBook } from './epoch-book.ts'
+import type { EpochRecords } from './epoch-records.ts'
 
 /**
  * A validator writes down what it signs before it sends it. So whoever signed a vote that is in a
  * verified certificate, a block that a quorum prepared, or a batch, has it in its own log, in every
  * part that is whole. What is missing there was signed behind the log's back or is lost, and
- * after the next start it might be signed differently. A validator that lost its disk has no birth
- * record in any epoch in which it signed before.
+ * after the next start it might be signed differently. A validator that lost its disk has no
+ * activation record in any epoch in which it signed before.
  */
 export function checkWritten(
-  book: EpochBook,
+  book: EpochRecords,
   facts: readonly PartFacts[],
   findings: FindingLog,
 ): void {

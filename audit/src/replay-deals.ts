@@ -1,36 +1,36 @@
 import { must } from '@shardnet/protocol/primitives'
 import { DealCheck } from './deal-check.ts'
 import type { ShardRules } from './network.ts'
-import { addressOf, amountOf, dealOf, readPledge } from './pledge-form.ts'
+import { addressOf, amountOf, dealOf, readLock } from './lock-form.ts'
 import type { ReplayAccount } from './replay-accounts.ts'
 import { hexOfText, messageKinds, type Message } from './replay-message.ts'
 import type { Origin, ReplayPayments } from './replay-payments.ts'
-import { ReplayPots, type Pot } from './replay-pots.ts'
+import { ReplayEscrows, type Escrow } from './replay-escrows.ts'
 
 /** Once more, from docs/protocol.md. */
-const PLEDGE_FEE = 100n
+const LOCK_FEE = 100n
 const DEADLINE_HEIGHTS_MAX = 1_000
 const TIMEOUTS_PER_BLOCK_MAX = 256
 
-export type DealRules = Pick<ShardRules, 'shard' | 'networkIdBytes' | 'potsMax'>
+export type DealRules = Pick<ShardRules, 'shard' | 'networkIdBytes' | 'escrowsMax'>
 
 /** The end of one deal, as the audit executed it. */
 export interface ExecutedDecision {
-  /** The deciding shard. */
+  /** The coordinator shard. */
   readonly shard: number
   readonly height: number
-  /** The deal's id and the tag of its pledge 0, in hexadecimal. */
+  /** The deal's id and the tag of its lock 0, in hexadecimal. */
   readonly deal: string
   readonly tag: string
   readonly decision: 'SETTLED' | 'REFUSED' | 'TIMED_OUT'
 }
 
-type Terms = Pick<Pot, 'payees' | 'payers'>
-type PledgeResult = 'PLEDGED' | 'INSUFFICIENT' | 'FULL' | 'BUSY' | 'DECLINED'
+type Terms = Pick<Escrow, 'payees' | 'payers'>
+type LockResult = 'LOCKED' | 'INSUFFICIENT' | 'FULL' | 'BUSY' | 'DECLINED'
 
 /** The rules of docs/protocol.md, "Deals", in the audit's own execution of one shard. */
 export class ReplayDeals {
-  readonly pots = new ReplayPots()
+  readonly escrows = new ReplayEscrows()
   readonly decisions = { SETTLED: 0, REFUSED: 0, TIMED_OUT: 0 }
   readonly #check = new DealCheck()
   readonly #rules: DealRules
@@ -38,19 +38,19 @@ export class ReplayDeals {
   #height = 0
   #ofBlock: ExecutedDecision[] = []
 
-  /** `pots` are those of a snapshot. */
-  constructor(rules: DealRules, payments: ReplayPayments, pots: readonly Pot[]) {
+  /** `escrows` are those of a snapshot. */
+  constructor(rules: DealRules, payments: ReplayPayments, escrows: readonly Escrow[]) {
     this.#rules = rules
     this.#payments = payments
-    for (const pot of pots) {
-      this.pots.put(pot)
-      for (const deposit of pot.deposits) this.#check.onDeposit(deposit)
+    for (const escrow of escrows) {
+      this.escrows.put(escrow)
+      for (const deposit of escrow.deposits) this.#check.onDeposit(deposit)
     }
   }
 
   /** The deals that did not pay all or nobody so far, or were decided twice. */
   problems(): string[] {
-    return this.#check.problems(this.pots.all())
+    return this.#check.problems(this.escrows.all())
   }
 
   beginBlock(height: number): void {
@@ -60,9 +60,9 @@ export class ReplayDeals {
 
   /** Lets deadlines pass, unless the block has a mark. Returns the block's decisions in order. */
   endBlock(hasMark: boolean): readonly ExecutedDecision[] {
-    const due = hasMark ? [] : this.pots.all().filter(({ deadline }) => deadline < this.#height)
+    const due = hasMark ? [] : this.escrows.all().filter(({ deadline }) => deadline < this.#height)
     due.sort((a, b) => a.deadline - b.deadline || a.place - b.place)
-    for (const pot of due.slice(0, TIMEOUTS_PER_BLOCK_MAX)) this.#dissolve(pot, 'TIMED_OUT')
+    for (const escrow of due.slice(0, TIMEOUTS_PER_BLOCK_MAX)) this.#dissolve(escrow, 'TIMED_OUT')
     return this.#ofBlock
   }
 
@@ -74,24 +74,24 @@ export class ReplayDeals {
     else this.#return(message)
   }
 
-  /** Executes a pledge that has used its nonce and paid `fee`. */
-  pledge(payer: ReplayAccount, transaction: Buffer, origin: Origin, fee: bigint): PledgeResult {
-    const { index, deadline, payees, payers } = readPledge(Buffer.from(transaction))
+  /** Executes a lock that has used its nonce and paid `fee`. */
+  lock(payer: ReplayAccount, transaction: Buffer, origin: Origin, fee: bigint): LockResult {
+    const { index, deadline, payees, payers } = readLock(Buffer.from(transaction))
     const to = dealOf(transaction, this.#rules.networkIdBytes).toString('latin1')
-    const amount = amountOf(must(payers[index], 'a pledge is of one of its payers'))
+    const amount = amountOf(must(payers[index], 'a lock is of one of its payers'))
     const [kind, source] = [messageKinds.deposit, this.#rules.shard]
     const deposit = { ...origin, kind, index, source, deadline, to, amount }
     const terms = index === 0 ? { payees, payers } : null
-    const result = fee < PLEDGE_FEE ? 'INSUFFICIENT' : this.#pay(payer, deposit, terms)
-    if (index === 0 && result !== 'PLEDGED') {
-      const pot = this.pots.find(to, deadline)
-      if (pot !== undefined) this.#dissolve(pot, 'REFUSED')
+    const result = fee < LOCK_FEE ? 'INSUFFICIENT' : this.#pay(payer, deposit, terms)
+    if (index === 0 && result !== 'LOCKED') {
+      const escrow = this.escrows.find(to, deadline)
+      if (escrow !== undefined) this.#dissolve(escrow, 'REFUSED')
       this.#decide(deposit, 'REFUSED', null)
     }
     return result
   }
 
-  #pay(payer: ReplayAccount, deposit: Message, terms: Terms | null): PledgeResult {
+  #pay(payer: ReplayAccount, deposit: Message, terms: Terms | null): LockResult {
     const payments = this.#payments
     const isHere = payments.isOwn(deposit.to)
     if (payer.balance < deposit.amount) {
@@ -104,60 +104,60 @@ export class ReplayDeals {
       if (!payments.hasCapacity(deposit.to)) return 'BUSY'
       payer.balance -= deposit.amount
       payments.deliver(deposit)
-      return 'PLEDGED'
+      return 'LOCKED'
     }
     const obstacle = payments.obstacleTo(terms?.payees ?? []) ?? this.#obstacleTo(deposit)
     if (obstacle !== null) return obstacle
     payer.balance -= deposit.amount
     this.#check.onDeposit(deposit)
     this.#keep(deposit, terms)
-    return 'PLEDGED'
+    return 'LOCKED'
   }
 
-  /** Why no pot takes the deposit; null when one does. */
+  /** Why no escrow takes the deposit; null when one does. */
   #obstacleTo(deposit: Message): 'BUSY' | 'DECLINED' | null {
     const { to, deadline, index } = deposit
     if (deadline < this.#height || deadline > this.#height + DEADLINE_HEIGHTS_MAX) return 'DECLINED'
-    const pot = this.pots.find(to, deadline)
-    if (pot === undefined) return this.pots.count < this.#rules.potsMax ? null : 'BUSY'
-    return agrees(pot, deposit) && depositOf(pot, index) === undefined ? null : 'DECLINED'
+    const escrow = this.escrows.find(to, deadline)
+    if (escrow === undefined) return this.escrows.count < this.#rules.escrowsMax ? null : 'BUSY'
+    return agrees(escrow, deposit) && depositOf(escrow, index) === undefined ? null : 'DECLINED'
   }
 
   #keep(deposit: Message, terms: Terms | null): void {
     const { to: deal, deadline } = deposit
-    const before = this.pots.find(deal, deadline)
+    const before = this.escrows.find(deal, deadline)
     const { payees = [], payers = [] } = terms ?? before ?? {}
     const offered = [...(before?.deposits ?? []), deposit]
     for (const one of offered) if (!agrees({ payers }, one)) this.#return(one)
     const deposits = offered.filter((one) => agrees({ payers }, one))
-    const place = before?.place ?? this.pots.lowestFreePlace()
-    const pot = { place, deal, deadline, payees, payers, deposits }
-    if (deposits.length === payers.length) this.#settle(pot)
-    else this.pots.put(pot)
+    const place = before?.place ?? this.escrows.lowestFreePlace()
+    const escrow = { place, deal, deadline, payees, payers, deposits }
+    if (deposits.length === payers.length) this.#settle(escrow)
+    else this.escrows.put(escrow)
   }
 
-  #settle(pot: Pot): void {
-    const first = must(depositOf(pot, 0), 'the payers come with pledge 0')
-    this.pots.remove(pot)
-    for (const credit of this.#payments.creditsOf(pot.payees, first)) {
-      this.#check.onCredit(pot.deal, credit)
+  #settle(escrow: Escrow): void {
+    const first = must(depositOf(escrow, 0), 'the payers come with lock 0')
+    this.escrows.remove(escrow)
+    for (const credit of this.#payments.creditsOf(escrow.payees, first)) {
+      this.#check.onCredit(escrow.deal, credit)
       this.#payments.deliver(credit)
     }
-    this.#decide(first, 'SETTLED', pot)
+    this.#decide(first, 'SETTLED', escrow)
   }
 
   #refuse({ to, deadline, index, from }: Message): void {
-    const pot = this.pots.find(to, deadline)
-    if (pot === undefined || depositOf(pot, index) !== undefined) return
-    const payer = pot.payers[index]
-    const isPayer = payer === undefined ? pot.payers.length === 0 : addressOf(payer) === from
-    if (isPayer) this.#dissolve(pot, 'REFUSED')
+    const escrow = this.escrows.find(to, deadline)
+    if (escrow === undefined || depositOf(escrow, index) !== undefined) return
+    const payer = escrow.payers[index]
+    const isPayer = payer === undefined ? escrow.payers.length === 0 : addressOf(payer) === from
+    if (isPayer) this.#dissolve(escrow, 'REFUSED')
   }
 
-  #dissolve(pot: Pot, decision: 'REFUSED' | 'TIMED_OUT'): void {
-    this.pots.remove(pot)
-    for (const deposit of pot.deposits) this.#return(deposit)
-    const first = depositOf(pot, 0)
+  #dissolve(escrow: Escrow, decision: 'REFUSED' | 'TIMED_OUT'): void {
+    this.escrows.remove(escrow)
+    for (const deposit of escrow.deposits) this.#return(deposit)
+    const first = depositOf(escrow, 0)
     if (first !== undefined) this.#decide(first, decision, null)
   }
 
@@ -176,12 +176,12 @@ export class ReplayDeals {
   }
 }
 
-function depositOf({ deposits }: Pot, index: number): Message | undefined {
+function depositOf({ deposits }: Escrow, index: number): Message | undefined {
   return deposits.find((deposit) => deposit.index === index)
 }
 
 /** Any deposit agrees with payers that are not known yet. */
-function agrees({ payers }: Pick<Pot, 'payers'>, { index, from, amount }: Message): boolean {
+function agrees({ payers }: Pick<Escrow, 'payers'>, { index, from, amount }: Message): boolean {
   const payer = payers[index]
   if (payer === undefined) return payers.length === 0
   return addressOf(payer) === from && amountOf(payer) === amount

@@ -1,14 +1,14 @@
 import { must } from '@shardnet/protocol/primitives'
 import { messageLeafOf } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
-import { addressOf, amountOf, sumOf } from './pledge-form.ts'
+import { addressOf, amountOf, sumOf } from './lock-form.ts'
 import type { ReplayAccount, ReplayAccounts } from './replay-accounts.ts'
 import type { Channel } from './replay-channel.ts'
 import { encodeMessage, messageKinds, shardOf, type Message } from './replay-message.ts'
 
 /** A pair's tree has 32 levels; its last place stays free. */
 const MESSAGES_MAX = 2 ** 32 - 1
-/** Messages that the pots of a shard can owe. */
+/** Messages that the escrows of a shard can owe. */
 const OWED_MAX = 262_144
 
 export type PaymentRules = Pick<

@@ -2,7 +2,7 @@ import { must, bytesOfHash, hashOfBytes, ZERO_HASH, type Hash } from '@shardnet/
 import { type Roots, pairLeafOf, type PairState } from '@shardnet/protocol/wire'
 import type { ShardRules } from './network.ts'
 import { addressOfKey, nodeOf, rootOfLeaves, ZERO_NODE } from './own-hash.ts'
-import { cut } from './pledge-form.ts'
+import { cut } from './lock-form.ts'
 import { ReplayAccounts, type ReplayAccount } from './replay-accounts.ts'
 import { channelOf, pairOf, type Channel, type ChannelState } from './replay-channel.ts'
 import { resultAfter, type BatchResult } from './replay-results.ts'
@@ -10,7 +10,7 @@ import { ReplayCells } from './replay-cells.ts'
 import { ReplayDeals, type DealRules, type ExecutedDecision } from './replay-deals.ts'
 import { MESSAGE_BYTES, messageKinds, readMessage } from './replay-message.ts'
 import { ReplayPayments, type PaymentRules } from './replay-payments.ts'
-import type { Pot } from './replay-pots.ts'
+import type { Escrow } from './replay-escrows.ts'
 import { kinds, transactionLayout } from './transaction-form.ts'
 
 /** Results in the order of their codes. */
@@ -24,7 +24,7 @@ const RESULTS = [
   'CAS_MISMATCH',
   'BUSY',
   'FULL',
-  'PLEDGED',
+  'LOCKED',
   'DECLINED',
 ] as const
 type Result = (typeof RESULTS)[number]
@@ -91,7 +91,7 @@ export interface ReplayState {
   readonly result: Hash
   readonly accounts: Iterable<Buffer>
   readonly cells: Iterable<Buffer>
-  readonly pots: readonly Pot[]
+  readonly escrows: readonly Escrow[]
   /** By shard; null in the own place. */
   readonly channels: readonly (ChannelState | null)[]
 }
@@ -140,11 +140,11 @@ export class Replay {
       CAS_MISMATCH: 0,
       BUSY: 0,
       FULL: 0,
-      PLEDGED: 0,
+      LOCKED: 0,
       DECLINED: 0,
     }
     this.#payments = new ReplayPayments(rules, this.accounts, this.channels)
-    this.deals = new ReplayDeals(rules, this.#payments, state?.pots ?? [])
+    this.deals = new ReplayDeals(rules, this.#payments, state?.escrows ?? [])
     this.height = state?.height ?? 0
     this.#result = state?.result ?? ZERO_HASH
     if (state === undefined) this.accounts.addGenesis(rules.accounts, rules.balance)
@@ -176,7 +176,7 @@ export class Replay {
     )
     this.#pairsAt.set(this.height, pairs)
     const leaves = pairs.map((pair) =>
-      pair === null ? this.deals.pots.root() : bytesOfHash(pairLeafOf(pair)),
+      pair === null ? this.deals.escrows.root() : bytesOfHash(pairLeafOf(pair)),
     )
     return {
       state: hashOfBytes(this.#stateRoot()),
@@ -266,12 +266,11 @@ export class Replay {
       BigInt(transaction.readUInt32BE(transactionLayout.fee)),
     )
     const kind = transaction.readUInt8(transactionLayout.kind)
-    if (kind !== kinds.transfer && kind !== kinds.pledge)
-      return this.cells.execute(transaction, fee)
+    if (kind !== kinds.transfer && kind !== kinds.lock) return this.cells.execute(transaction, fee)
     const signature = transaction.length - transactionLayout.signatureBytes
     const origin = { tag: transaction.toString('latin1', signature, signature + 8), nonce, from }
-    if (kind === kinds.pledge)
-      return { result: this.deals.pledge(payer, transaction, origin, fee), read: null }
+    if (kind === kinds.lock)
+      return { result: this.deals.lock(payer, transaction, origin, fee), read: null }
     const { payees, payeeBytes } = transactionLayout
     const parties = cut(transaction.subarray(payees), transaction.readUInt8(60), payeeBytes)
     return { result: this.#payments.transfer(payer, parties, origin), read: null }

@@ -20,8 +20,8 @@ type FolderCode =
   | 'logFormatOlder'
   | 'networkMismatch'
   | 'recordMalformed'
-  /** The birth record is of another seat or epoch, or does not begin its part of the log. */
-  | 'birthWrong'
+  /** The activation record is of another seat or epoch, or does not begin its part of the log. */
+  | 'activationWrong'
   /** No folder of this shard was given, so nothing about it is proved. */
   | 'shardUncovered'
   | 'folderUnexpected'
@@ -178,8 +178,8 @@ export interface ShardReport {
   readonly results: ResultCounts
   /** Of the deals that this shard decided. */
   readonly decisions: Readonly<Record<ExecutedDecision['decision'], number>>
-  /** Pots after the last committed block. */
-  readonly openPots: number
+  /** Escrows after the last committed block. */
+  readonly openEscrows: number
   /** Roots after the last committed block, from the audit's own execution. */
   readonly roots: Roots
   /** Greatest height whose roots a header named and the audit confirmed. */
@@ -201,15 +201,17 @@ interface ValidatorReport {
   readonly height: number
   /** Own votes in its log. */
   readonly votes: number
-  /** No birth record in its newest epoch: it may follow, and must not vote. */
+  /** No activation record in its newest epoch: it may follow, and must not vote. */
   readonly isObserver: boolean
 }
 
-/** The supply equation: balances (fee accounts included) + pots + in flight = genesis. Decimal. */
+/**
+ * The supply equation: balances (fee accounts included) + escrows + in flight = genesis. Decimal.
+ */
 export interface SupplyReport {
   readonly genesis: string
   readonly balances: string
-  readonly pots: string
+  readonly escrows: string
   readonly inFlight: string
   readonly holds: boolean
 }

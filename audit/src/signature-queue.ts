@@ -4,7 +4,7 @@ import {
   type TransactionSignatures,
   type TransactionVerifier,
 } from './signature-check.ts'
-import type { SignatureWork } from './epoch-book.ts'
+import type { SignatureWork } from './epoch-records.ts'
 import { transactionLayout } from './transaction-form.ts'
 
 /** Keeps a bounded number of batches under way at the verifier while the logs are read. */

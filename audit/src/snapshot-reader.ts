@@ -5,7 +5,7 @@ import { ByteReader, FormatError } from '@shardnet/protocol/primitives'
 import { readEpochLink, readPairState, type EpochLink } from '@shardnet/protocol/wire'
 import type { ShardRules } from './network.ts'
 import { sha256Of } from './own-hash.ts'
-import { GROUP_PLACES, readPot, type Pot } from './replay-pots.ts'
+import { GROUP_PLACES, readEscrow, type Escrow } from './replay-escrows.ts'
 import type { ReplayState } from './replay.ts'
 
 const FORMAT_VERSION = 2
@@ -22,7 +22,8 @@ export interface Snapshot extends ReplayState {
 
 /**
  * Reads a file as docs/snapshot-format.md describes it; shares no code with the writer. Of the
- * manifest it reads only the pairs and the lengths of the pots' groups: the rows are hashed anew.
+ * manifest it reads only the pairs and the lengths of the escrows' groups: the rows are hashed
+ * anew.
  * @throws FormatError when it is no snapshot of this shard, and errors of the file system.
  */
 export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
@@ -41,7 +42,7 @@ export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
   const rows = new ByteReader(bytes.subarray(HEAD_BYTES, linkAt))
   const top = new ByteReader(manifest)
   const pairs = readPairs(top, rules)
-  const pots = readPots(top, rows, rules)
+  const escrows = readEscrows(top, rows, rules)
   const accounts = take(rows, counts.accounts * ROW_BYTES.account)
   const cells = take(rows, counts.cells * ROW_BYTES.cell)
   const channels = readChannels(pairs, rows)
@@ -54,7 +55,7 @@ export function loadSnapshot(file: string, rules: ShardRules): Snapshot {
     result: link.header.executed.roots.result,
     accounts: rowsOf(accounts, ROW_BYTES.account),
     cells: rowsOf(cells, ROW_BYTES.cell),
-    pots,
+    escrows,
     channels,
   }
 }
@@ -79,23 +80,24 @@ function readPairs(manifest: ByteReader, rules: ShardRules) {
   })
 }
 
-function readPots(manifest: ByteReader, rows: ByteReader, rules: ShardRules): Pot[] {
-  const lengths = manifest.list(rules.potsMax / GROUP_PLACES, (from) => {
+function readEscrows(manifest: ByteReader, rows: ByteReader, rules: ShardRules): Escrow[] {
+  const lengths = manifest.list(rules.escrowsMax / GROUP_PLACES, (from) => {
     const length = from.u32()
     if (length > 0) from.hash()
     return length
   })
-  const pots: Pot[] = []
+  const escrows: Escrow[] = []
   for (const [group, length] of lengths.entries()) {
     if (length === 0) continue
     const places = new ByteReader(take(rows, length))
     for (let at = 0; at < GROUP_PLACES; at++) {
       const bytes = take(places, places.u16())
-      if (bytes.length > 0) pots.push(readPot(group * GROUP_PLACES + at, bytes))
+      if (bytes.length > 0) escrows.push(readEscrow(group * GROUP_PLACES + at, bytes))
     }
-    if (places.left > 0) throw new FormatError(`${places.left} bytes behind group ${group} of pots`)
+    if (places.left > 0)
+      throw new FormatError(`${places.left} bytes behind group ${group} of escrows`)
   }
-  return pots
+  return escrows
 }
 
 function readChannels(

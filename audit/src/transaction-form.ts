@@ -1,5 +1,5 @@
 import type { ShardRules } from './network.ts'
-import { pledgeProblem } from './pledge-form.ts'
+import { lockProblem } from './lock-form.ts'
 
 /**
  * The layout of a version 1 transaction, read here from its description and not through
@@ -16,7 +16,7 @@ const CELL_VALUE_BYTES_MAX = 128
 const SAFE_MAX = 9_007_199_254_740_991n
 const NONCES_ABOVE_BASE = 64n
 
-export const kinds = { transfer: 1, put: 2, compareAndSet: 3, get: 4, pledge: 5 } as const
+export const kinds = { transfer: 1, put: 2, compareAndSet: 3, get: 4, lock: 5 } as const
 
 /** Where the parts of a transaction begin, counted from its own start. */
 export const transactionLayout = {
@@ -96,14 +96,14 @@ function problemAt(
 ): string | null {
   if (view.getUint8(offset) !== 1) return `version ${view.getUint8(offset)}`
   const kind = view.getUint8(offset + 1)
-  if (kind < kinds.transfer || kind > kinds.pledge) return `kind ${kind}`
+  if (kind < kinds.transfer || kind > kinds.lock) return `kind ${kind}`
   if (view.getUint32(offset + 4) !== rules.networkTag) return 'tag of another network'
   const slot = view.getUint16(offset + 2)
   if (slot < rules.slotFirst || slot >= rules.slotEnd) return `payer slot ${slot} of another shard`
   if (view.getBigUint64(offset + 40) > SAFE_MAX - NONCES_ABOVE_BASE) return 'nonce too large'
-  if (kind === kinds.pledge) {
-    const pledge = Buffer.from(view.buffer, view.byteOffset + offset, length)
-    return pledgeProblem(pledge, rules.payloadBytesMax)
+  if (kind === kinds.lock) {
+    const lock = Buffer.from(view.buffer, view.byteOffset + offset, length)
+    return lockProblem(lock, rules.payloadBytesMax)
   }
   return kind === kinds.transfer
     ? transferProblemAt(view, offset, rules)

@@ -121,12 +121,12 @@ finds('a start with wrong counts', /epochStartWrong.*\[1\] taken/, (shard, netwo
   handOver(shard)
   rewrite(network, 0, (one) => (one.kind === 'epochStart' ? { ...one, inNext: [1] } : one))
 })
-finds('a vote on the birth of an earlier epoch', /voteByObserver/, (shard) => {
+finds('a vote on the activation of an earlier epoch', /voteByObserver/, (shard) => {
   handOver(shard)
   shard.logs[0]?.at(-1)?.pop()
   shard.extend()
 })
-finds('a birth in an epoch whose votes were lost', /signatureUnwritten/, (shard) => {
+finds('an activation in an epoch whose votes were lost', /signatureUnwritten/, (shard) => {
   handOver(shard)
   shard.extend()
   shard.logs[0]?.splice(-3)

@@ -82,7 +82,7 @@ testCorruptions({
     },
   },
   'the folder of another validator': {
-    code: 'birthWrong',
+    code: 'activationWrong',
     where: { shard: 0, validator: 1 },
     damage: (written) => {
       const [zero, one, ...rest] = written.validators
@@ -94,10 +94,10 @@ testCorruptions({
       return Promise.resolve({ ...written, validators: [...swapped, ...rest] })
     },
   },
-  'a second birth': {
-    code: 'birthWrong',
+  'a second activation': {
+    code: 'activationWrong',
     bend: (network) =>
-      network.shard(0).log(1, must(network.shard(0).logs[1]?.[0]?.[0], 'the birth record')),
+      network.shard(0).log(1, must(network.shard(0).logs[1]?.[0]?.[0], 'the activation record')),
   },
   'a folder of no seat': {
     code: 'folderUnexpected',

@@ -7,7 +7,7 @@ import { OTHER } from './support/corruption.ts'
 import { FixtureNetwork } from './support/fixture-network.ts'
 import { codesOf, run } from './support/run.ts'
 
-type OrderingFault = Extract<ReturnType<typeof applyOrdering>, string>
+type OrderingViolation = Extract<ReturnType<typeof applyOrdering>, string>
 
 const SHARDS = 3
 const VALIDATORS = 4
@@ -25,7 +25,7 @@ const bundle = (source: number, first: number, count: number) => ({
  * For each ordering rule, a first block of shard 0 that breaks it, and the audit's finding. The
  * audit implements the rules a second time: a new rule does not compile until it has a row here.
  */
-const violations: Record<OrderingFault, Partial<BlockBody> & { readonly code: FindingCode }> = {
+const violations: Record<OrderingViolation, Partial<BlockBody> & { readonly code: FindingCode }> = {
   batchOutOfSequence: { code: 'batchOutOfSequence', batches: [batch(0, 2)] },
   unknownAuthor: { code: 'batchOutOfSequence', batches: [batch(VALIDATORS, 1)] },
   importOutOfSequence: { code: 'importOutOfSequence', imports: [bundle(1, 1, 1)] },

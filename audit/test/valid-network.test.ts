@@ -17,7 +17,7 @@ test('a valid network passes, and every check had something to check', async () 
   assert.deepEqual(report.supply, {
     genesis: '16000000',
     balances: '15999966',
-    pots: '0',
+    escrows: '0',
     inFlight: '34',
     holds: true,
   })
@@ -127,11 +127,11 @@ test('zero bytes behind the last group are a write that was cut off', async () =
   assert.deepEqual([report.ok, report.checked.tornBytes], [true, 500])
 })
 
-test('a folder without a birth record and without votes is an observer', async () => {
+test('a folder without an activation record and without votes is an observer', async () => {
   const network = play()
   const observer = must(network.shard(0).logs[3], 'a log')
   network.shard(0).logs[3] = observer
-    .map((group) => group.filter(({ kind }) => kind !== 'birth' && kind !== 'vote'))
+    .map((group) => group.filter(({ kind }) => kind !== 'activation' && kind !== 'vote'))
     .filter((group) => group.length > 0)
   const report = await run(network)
   assert.deepEqual(report.findings, [])

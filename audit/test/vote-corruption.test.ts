@@ -160,7 +160,7 @@ testCorruptions({
     where: { shard: 1, validator: 0 },
     bend: (network) =>
       rewrite(network, 1, (record, validator) =>
-        record.kind === 'birth' && validator === 0 ? null : record,
+        record.kind === 'activation' && validator === 0 ? null : record,
       ),
   },
   'an own vote with a forged signature': {
@@ -234,7 +234,7 @@ function changeVote(
   })
 }
 
-test('a log that is cut off, or has no birth, owes no votes', async () => {
+test('a log that is cut off, or has no activation, owes no votes', async () => {
   const cut = await run(play(), {
     damage: (written) => changeLog(written, 1, (bytes) => bytes.subarray(0, bytes.length / 2)),
   })

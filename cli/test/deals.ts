@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { awaitDecision, awaitOutcome, createDeal, signPledge } from '@shardnet/node/client'
+import { awaitDecision, awaitOutcome, createDeal, signLock } from '@shardnet/node/client'
 import { statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
@@ -25,7 +25,7 @@ const [ANN, BOB] = [
 const Outcome = z.object({
   id: z.string(),
   result: z.string(),
-  pledges: z.array(z.object({ id: z.string(), result: z.string() })),
+  locks: z.array(z.object({ id: z.string(), result: z.string() })),
 })
 
 /** Deals of two unused accounts, on a running testnet of two shards that has decided none yet. */
@@ -40,7 +40,7 @@ export async function mustSendDeals(place: Workplace, name: string): Promise<voi
 
   const swap = await send(place, '--payer 0/11=10 --payer 1/11=7 --payee 1/11=10 --payee 0/11=7')
   assert.equal(swap.code, 0, swap.errors + swap.output)
-  assert.match(swap.output, /^Pledge of 1\/11, \w{64}: PLEDGED in block \d+ of shard 1$/m)
+  assert.match(swap.output, /^Lock of 1\/11, \w{64}: LOCKED in block \d+ of shard 1$/m)
   assert.match(swap.output, /^Deal \w{64}: SETTLED in block \d+ of shard 0$/m)
   await mustHave(-103, -97)
 
@@ -51,16 +51,16 @@ export async function mustSendDeals(place: Workplace, name: string): Promise<voi
   const payees = [{ account: '0/12', amount: start + 5 }]
   writeFileSync(join(place.home, 'poor.json'), JSON.stringify({ payers, payees }))
   const poor = await send(place, '--file poor.json --json -')
-  const { id, result, pledges } = Outcome.parse(JSON.parse(poor.output))
+  const { id, result, locks } = Outcome.parse(JSON.parse(poor.output))
   assert.deepEqual(
-    [poor.code, result, ...pledges.map((pledge) => pledge.result)],
-    [1, 'REFUSED', 'PLEDGED', 'INSUFFICIENT'],
+    [poor.code, result, ...locks.map((lock) => lock.result)],
+    [1, 'REFUSED', 'LOCKED', 'INSUFFICIENT'],
   )
   await mustHave(-203, -197)
-  const dealAt = async (shard: number, pledge: number) =>
+  const dealAt = async (shard: number, lock: number) =>
     (
       await clientOf(status, shard).call('shardnet_getTransaction', {
-        id: pledges[pledge]?.id ?? '',
+        id: locks[lock]?.id ?? '',
       })
     )?.deal
   assert.deepEqual(await dealAt(1, 0), { id, decision: 'REFUSED' })
@@ -74,7 +74,7 @@ export async function mustSendDeals(place: Workplace, name: string): Promise<voi
       text,
       new RegExp(`^shardnet_ledger_decisions_total\\{decision="${decision}".* 1$`, 'm'),
     )
-  assert.match(text, /^shardnet_ledger_pots\{.* 0$/m)
+  assert.match(text, /^shardnet_ledger_escrows\{.* 0$/m)
 }
 
 const send = (place: Workplace, line: string) => place.run(['send', 'deal', ...line.split(' ')])
@@ -100,12 +100,12 @@ async function mustTimeOut(status: TestnetStatus, heights = 8): Promise<number> 
   const { signer, terms } = await readyPayer(status, ANN, { client, fee: 100 })
   const deadline = (await client.status()).executedHeight + heights
   const deal = await createDeal({ payers, payees: payers, deadline }, client)
-  const { id } = await client.sendTransaction(signPledge(deal, signer, terms))
+  const { id } = await client.sendTransaction(signLock(deal, signer, terms))
   const outcome = await awaitOutcome(id, question)
   const decided = await awaitDecision(deal.id, question)
   await until(async () => (await client.call('shardnet_getDeal', { id: deal.id })) !== null, true)
   if (outcome?.result === 'DECLINED') return 100 + (await mustTimeOut(status, 4 * heights))
-  assert.deepEqual([outcome?.result, decided?.decision], ['PLEDGED', 'TIMED_OUT'])
+  assert.deepEqual([outcome?.result, decided?.decision], ['LOCKED', 'TIMED_OUT'])
   assert.ok((decided?.height ?? 0) > deadline)
   return 100
 }

@@ -148,7 +148,7 @@ export class Dispatcher {
     flight.retryMs[row] = nowMs() + pauses.acknowledgedMs
     if (flight.acknowledged[row] === 1) return
     flight.acknowledged[row] = 1
-    if (flight.role[row] !== flightRole.secondPledge) tally.acknowledged += 1
+    if (flight.role[row] !== flightRole.secondLock) tally.acknowledged += 1
   }
 
   /**

@@ -24,7 +24,7 @@ export type Fate =
 export interface FateListener {
   /** The payer's shard is done with it: its nonce is used up, or free again. */
   onNonce(row: number, spent: boolean): void
-  /** Also for the second pledge of a deal, whose fate is none of the load. */
+  /** Also for the second lock of a deal, whose fate is none of the load. */
   onFate(row: number, fate: Fate): void
   /**
    * A block ordered it with a result that left no trace and that may change: worth sending again.
@@ -48,7 +48,7 @@ const LOST: Fate = { kind: 'lost' }
 export class FateCounter {
   readonly #flight: FlightTable
   readonly #listener: FateListener
-  /** By the row of a deal: how its second pledge ended without paying. It cannot settle then. */
+  /** By the row of a deal: how its second lock ended without paying. It cannot settle then. */
   readonly #unpaid = new Map<number, Fate>()
 
   constructor(flight: FlightTable, listener: FateListener) {
@@ -102,7 +102,7 @@ export class FateCounter {
 
   /**
    * The run is over: what has no fate is lost. A deal that only waits for its deadline ends as its
-   * second pledge did.
+   * second lock did.
    */
   close(): void {
     for (let row = 0; row < this.#flight.rowsUsed; row++) {
@@ -111,7 +111,7 @@ export class FateCounter {
       else if (state === flightState.debited) this.#end(row, LOST)
     }
     for (let row = 0; row < this.#flight.rowsUsed; row++) {
-      if (this.#flight.state[row] === flightState.pledged)
+      if (this.#flight.state[row] === flightState.locked)
         this.#end(row, this.#unpaid.get(row) ?? LOST)
     }
   }
@@ -126,8 +126,8 @@ export class FateCounter {
       this.#flight.state[row] === flightState.pending
     if (!isOurs) return
     if (this.#flight.role[row] === flightRole.deal && !isWithoutTrace(code)) {
-      // A first pledge that uses its nonce leads to exactly one decision, whatever its result.
-      this.#flight.state[row] = flightState.pledged
+      // A first lock that uses its nonce leads to exactly one decision, whatever its result.
+      this.#flight.state[row] = flightState.locked
       this.#listener.onNonce(row, true)
       return
     }
@@ -137,8 +137,8 @@ export class FateCounter {
         this.#listener.onNonce(row, true)
         if (this.#flight.creditsLeft[row] === 0) this.#end(row, COMMITTED)
         return
-      case resultCode.pledged:
-        // Of a second pledge: its part is done.
+      case resultCode.locked:
+        // Of a second lock: its part is done.
         this.#listener.onNonce(row, true)
         this.#end(row, COMMITTED)
         return
@@ -162,7 +162,7 @@ export class FateCounter {
   #onDecision({ tag, code }: Decision, shard: number): void {
     const row = this.#rowAt(viewOf(tag), 0)
     if (row === NO_ROW || this.#flight.payerShard[row] !== shard) return
-    if (this.#flight.state[row] !== flightState.pledged) return
+    if (this.#flight.state[row] !== flightState.locked) return
     const name = decisionNameOf(code)
     if (name !== 'SETTLED') return this.#end(row, { kind: 'failed', code: name })
     this.#flight.state[row] = flightState.debited
@@ -185,7 +185,7 @@ export class FateCounter {
   #end(row: number, fate: Fate): void {
     mustHold(this.#flight.state[row] !== flightState.free, 'a transaction has one fate')
     const partner = this.#flight.partner[row] ?? NO_ROW
-    const isSecond = this.#flight.role[row] === flightRole.secondPledge
+    const isSecond = this.#flight.role[row] === flightRole.secondLock
     if (isSecond && partner !== NO_ROW && fate !== COMMITTED) this.#unpaid.set(partner, fate)
     this.#unpaid.delete(row)
     this.#listener.onFate(row, fate)

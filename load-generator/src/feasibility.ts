@@ -1,4 +1,4 @@
-import { PLEDGE_FEE } from '@shardnet/protocol/wire'
+import { LOCK_FEE } from '@shardnet/protocol/wire'
 import { expectedCount, peakRate, scheduleMs, type Arrivals } from './arrivals.ts'
 import {
   SIGNATURES_PER_WORKER,
@@ -61,7 +61,7 @@ export function problemsOfLoad(
 }
 
 /**
- * Deals and stories are signed as the run goes, and each pledge pays a fee that accounts notice.
+ * Deals and stories are signed as the run goes, and each lock pays a fee that accounts notice.
  */
 function inTimeProblems(
   workload: Workload,
@@ -79,12 +79,12 @@ function inTimeProblems(
       got: `${Math.round(peakRate(arrivals))}/s`,
     })
   }
-  const pledges = 2 * share * expectedCount(arrivals) * busiestShareOf(workload, surroundings)
-  const fees = Math.ceil(pledges) * Math.max(workload.fee, PLEDGE_FEE)
+  const locks = 2 * share * expectedCount(arrivals) * busiestShareOf(workload, surroundings)
+  const fees = Math.ceil(locks) * Math.max(workload.fee, LOCK_FEE)
   if (fees > balance) {
     problems.push({
       path: 'spec.workload',
-      expected: `deals whose fees a balance of ${balance} covers (a pledge pays ${PLEDGE_FEE} at least)`,
+      expected: `deals whose fees a balance of ${balance} covers (a lock pays ${LOCK_FEE} at least)`,
       got: `about ${fees} in fees from one account`,
     })
   }

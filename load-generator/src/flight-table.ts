@@ -3,13 +3,13 @@ import { SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import { ByteSlab } from './byte-slab.ts'
 
 /** What a transaction in flight waits for: a block, its credits, or the decision of its deal. */
-export const flightState = { free: 0, pending: 1, debited: 2, pledged: 3 } as const
+export const flightState = { free: 0, pending: 1, debited: 2, locked: 3 } as const
 
 /**
- * A deal is one transaction of the load, in the row of its first pledge. The second pledge has a
+ * A deal is one transaction of the load, in the row of its first lock. The second lock has a
  * row in order to be sent and to settle its nonce.
  */
-export const flightRole = { single: 0, deal: 1, secondPledge: 2 } as const
+export const flightRole = { single: 0, deal: 1, secondLock: 2 } as const
 
 /** No row has this number. */
 export const NO_ROW = -1
@@ -28,7 +28,7 @@ export interface Departure {
   readonly creditsLeft: number
   /** Its number in a story; 0 or none outside of one. */
   readonly step?: number
-  /** The second pledge, where this is the first one of a deal. */
+  /** The second lock, where this is the first one of a deal. */
   readonly second?: Departure
 }
 
@@ -49,7 +49,7 @@ export class FlightTable {
   readonly capacity: number
   readonly state: Uint8Array
   readonly role: Uint8Array
-  /** Row of the other pledge of a deal while both are in flight, else `NO_ROW`. */
+  /** Row of the other lock of a deal while both are in flight, else `NO_ROW`. */
   readonly partner: Int32Array
   /**
    * Grows each time a row is freed: it distinguishes a late answer from one to the row's present
@@ -83,7 +83,7 @@ export class FlightTable {
   readonly #slab: ByteSlab
   readonly #freeRows: Int32Array
   #freeCount: number
-  #secondPledges = 0
+  #secondLocks = 0
   /** Rows that were in use at some time: all others are behind them. */
   #rowsTouched = 0
   readonly #index: Int32Array
@@ -124,7 +124,7 @@ export class FlightTable {
 
   /** Transactions of the load without a fate: a deal is one. */
   get openCount(): number {
-    return this.count - this.#secondPledges
+    return this.count - this.#secondLocks
   }
 
   /** Rows in use. */
@@ -137,7 +137,7 @@ export class FlightTable {
     return this.#rowsTouched
   }
 
-  /** Whether one more transaction of that length can leave, or the two pledges of a deal. */
+  /** Whether one more transaction of that length can leave, or the two locks of a deal. */
   hasCapacityFor(length: number, count = 1): boolean {
     return this.count + count <= this.capacity && this.#slab.hasCapacityFor(length, count)
   }
@@ -157,10 +157,10 @@ export class FlightTable {
     if (departure.second === undefined) return row
     const second = this.#take(departure.second, scheduledMs)
     this.role[row] = flightRole.deal
-    this.role[second] = flightRole.secondPledge
+    this.role[second] = flightRole.secondLock
     this.partner[row] = second
     this.partner[second] = row
-    this.#secondPledges += 1
+    this.#secondLocks += 1
     return row
   }
 
@@ -201,7 +201,7 @@ export class FlightTable {
     mustHold(this.state[row] !== flightState.free, 'a free row is not freed again')
     const partner = this.partner[row] ?? NO_ROW
     if (partner !== NO_ROW) this.partner[partner] = NO_ROW
-    if (this.role[row] === flightRole.secondPledge) this.#secondPledges -= 1
+    if (this.role[row] === flightRole.secondLock) this.#secondLocks -= 1
     this.#delete(row)
     this.#slab.giveBack(this.#sizeClass[row] ?? 0, this.#slot[row] ?? 0)
     this.state[row] = flightState.free

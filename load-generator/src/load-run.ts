@@ -302,7 +302,7 @@ export class LoadRun {
   #onFate(row: number, fate: Fate): void {
     const { flight, tally } = this.#parts
     this.#dispatcher.forget(row)
-    if (flight.role[row] === flightRole.secondPledge) return
+    if (flight.role[row] === flightRole.secondLock) return
     this.#parts.story?.onFate(flight.step[row] ?? 0, fate)
     tally.onFate({
       fate,
@@ -316,7 +316,7 @@ export class LoadRun {
 }
 
 function isPending(flight: FlightTable, row: number): boolean {
-  return flight.state[row] === flightState.pending && flight.role[row] !== flightRole.secondPledge
+  return flight.state[row] === flightState.pending && flight.role[row] !== flightRole.secondLock
 }
 
 /**

@@ -44,8 +44,8 @@ export interface PlannedPayer {
 /** A cell's key takes the place of payees; its number is written in 8 bytes where there is one. */
 export const CELL_VALUE_BYTES = 8
 
-/** A pledge of a deal with two payers and two payees, without its payload. */
-export const PLEDGE_BYTES =
+/** A lock of a deal with two payers and two payees, without its payload. */
+export const LOCK_BYTES =
   TRANSACTION_HEADER_BYTES + DEAL_HEAD_BYTES + 4 * PAYEE_BYTES + SIGNATURE_BYTES
 
 /** Writes row `i`. */
@@ -79,7 +79,7 @@ export function planned(rows: Float64Array, i: number, column: number): number {
   return rows[i * PLAN_COLUMNS + column] ?? 0
 }
 
-/** Whether row `i` is a deal, which is signed as two pledges of one length. */
+/** Whether row `i` is a deal, which is signed as two locks of one length. */
 export function isPlannedDeal(rows: Float64Array, i: number): boolean {
   return planned(rows, i, planColumn.kind) === draftKind.deal
 }
@@ -100,7 +100,7 @@ export function draftBytes({ kind, value, expected, payloadBytes }: Draft): numb
 }
 
 function bytesOfKind(kind: number, writes: boolean, expects: boolean, payload: number): number {
-  if (kind === draftKind.deal) return 2 * (PLEDGE_BYTES + payload)
+  if (kind === draftKind.deal) return 2 * (LOCK_BYTES + payload)
   const frame = TRANSACTION_HEADER_BYTES + SIGNATURE_BYTES + payload
   if (kind === draftKind.transfer) return frame + PAYEE_BYTES
   return frame + ADDRESS_BYTES + CELL_VALUE_BYTES * (Number(writes) + Number(expects))

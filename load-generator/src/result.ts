@@ -30,7 +30,7 @@ const Counts = z.strictObject({
   sent: count.describe('Distinct transactions that left the generator.'),
   committed: count.describe('Committed in every shard that they touch; each once.'),
   committedCrossShard: count,
-  sentDeals: count.default(0).describe('Of those sent, deals: one for both pledges.'),
+  sentDeals: count.default(0).describe('Of those sent, deals: one for both locks.'),
   committedDeals: count
     .default(0)
     .describe('Of those committed, deals: settled, and every payee paid.'),

@@ -149,7 +149,7 @@ export function mustBeNoStory({ workload }: RunOptions, reason: string): void {
 }
 
 /**
- * A generator signs both pledges of its deals, so it needs two accounts wherever they are drawn.
+ * A generator signs both locks of its deals, so it needs two accounts wherever they are drawn.
  */
 function mustHavePayers({ shards, accountsPerShard }: LoadNetwork, { of }: Share): void {
   const needed = shards > 1 ? of : 2 * of

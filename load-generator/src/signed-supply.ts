@@ -126,7 +126,7 @@ export class SignedSupply {
     }
   }
 
-  /** Whether the table has room for the next transaction, with both pledges if it is a deal. */
+  /** Whether the table has room for the next transaction, with both locks if it is a deal. */
   fitsInto(flight: FlightTable): boolean {
     const lot = this.#lots[0]
     if (lot === undefined) return false

@@ -13,8 +13,8 @@ import {
   encodeTransfer,
   cellKeyOf,
   encodeCellTransaction,
-  encodePledge,
-  PLEDGE_FEE,
+  encodeLock,
+  LOCK_FEE,
   SIGNATURE_BYTES,
   slotRangeOf,
   type CellOperation,
@@ -99,16 +99,16 @@ export class Signer {
       firstNonce: header.nonce,
       payload,
     }
-    const pledge = (fields: HeaderFields, index: number): Uint8Array =>
-      encodePledge({ ...fields, fee: Math.max(fields.fee, PLEDGE_FEE) }, { terms, index })
+    const lock = (fields: HeaderFields, index: number): Uint8Array =>
+      encodeLock({ ...fields, fee: Math.max(fields.fee, LOCK_FEE) }, { terms, index })
     const other = this.#headerOf(
       second,
       at(planColumn.secondNonce),
       at(planColumn.secondValidUntil),
     )
     return [
-      { payer, transaction: pledge(header, 0) },
-      { payer: second, transaction: pledge(other, 1) },
+      { payer, transaction: lock(header, 0) },
+      { payer: second, transaction: lock(other, 1) },
     ]
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { decisionNameOf, decodePledge, resultCode, transactionKind } from '@shardnet/protocol/wire'
+import { decisionNameOf, decodeLock, resultCode, transactionKind } from '@shardnet/protocol/wire'
 import { NonceTracker } from '../src/nonces.ts'
 import { renderReport } from '../src/report/render-report.ts'
 import { runPart } from '../src/run-load.ts'
@@ -16,13 +16,13 @@ function resultsOf({ events }: LedgerShards): number[] {
   return events.flatMap(({ batches }) => batches.flatMap(({ results }) => [...results]))
 }
 
-function leavingOutPledge(index: number): LedgerShards['tamper'] {
+function leavingOutLock(index: number): LedgerShards['tamper'] {
   return (bytes) =>
-    bytes[1] === transactionKind.pledge && decodePledge(bytes).index === index ? null : bytes
+    bytes[1] === transactionKind.lock && decodeLock(bytes).index === index ? null : bytes
 }
 
 for (const count of [1, 3]) {
-  test(`with ${count} shards a deal counts once, and both pledges settle their nonces`, async (t) => {
+  test(`with ${count} shards a deal counts once, and both locks settle their nonces`, async (t) => {
     const { shards, load } = await ledgerTestnet(t, { shards: count })
     const nonces = new NonceTracker(count * 20)
     const { counts } = await load({ atomic: 0.5, payloadBytes: 9 }, { nonces })
@@ -49,18 +49,18 @@ test('deals of payers without the money fail by the name of their decision', asy
   assert.match(renderReport(result), /REFUSED/)
 })
 
-test('a deal whose second pledge no block orders is pledged, times out, and never commits', async (t) => {
+test('a deal whose second lock no block orders is locked, times out, and never commits', async (t) => {
   const { shards, load } = await ledgerTestnet(t)
-  shards.tamper = leavingOutPledge(1)
+  shards.tamper = leavingOutLock(1)
   const { counts } = await load({ atomic: 1, validityHeights: 100 })
   assert.equal(counts.committed, 0)
   assert.equal(counts.failedByCode['TIMED_OUT'], decisionsOf(shards, 'TIMED_OUT'))
   assert.equal(counts.lost, 0)
 })
 
-test('a deal whose first pledge no block orders expires at its deadline', async (t) => {
+test('a deal whose first lock no block orders expires at its deadline', async (t) => {
   const { shards, load } = await ledgerTestnet(t)
-  shards.tamper = leavingOutPledge(0)
+  shards.tamper = leavingOutLock(0)
   const { counts } = await load({ atomic: 1, validityHeights: 100 })
   assert.ok(counts.sent > 0)
   assert.equal(counts.expired, counts.sent)

@@ -49,13 +49,13 @@ class Story {
 
   /** The first payer lives in shard 0, the second one, who is paid too, in shard 1. */
   sendDeal(name: string): void {
-    const pledge = (label: string, payerShard: number) => {
+    const lock = (label: string, payerShard: number) => {
       const bytes = new Uint8Array(BYTES)
       bytes.set(tag(label), BYTES - 64)
       const signed = { bytes, offset: 0, length: BYTES, account: payerShard, nonce: 0 }
       return { ...signed, payerShard, validUntil: 100, creditsLeft: 1 - payerShard }
     }
-    const row = this.flight.add({ ...pledge(name, 0), second: pledge('second', 1) }, 0)
+    const row = this.flight.add({ ...lock(name, 0), second: lock('second', 1) }, 0)
     this.#names.set(row, name).set(this.flight.partner[row] ?? 0, 'second')
   }
 
@@ -307,15 +307,15 @@ function decided(name: string, code: keyof typeof decisionCode, shard = 0): Comm
   return { ...eventOf({ shard }), decisions: [decision] }
 }
 
-const PLEDGED = eventOf({ orders: { deal: resultCode.pledged } })
+const LOCKED = eventOf({ orders: { deal: resultCode.locked } })
 const PAID = eventOf({ shard: 1, credits: ['deal'], from: 0 })
 
-test('a deal commits with the last of pledge, decision and credit, in any order of shards', () => {
+test('a deal commits with the last of lock, decision and credit, in any order of shards', () => {
   const settled = decided('deal', 'settled')
   const orders = [
-    [PLEDGED, settled, PAID],
-    [PLEDGED, PAID, settled],
-    [PAID, PLEDGED, settled],
+    [LOCKED, settled, PAID],
+    [LOCKED, PAID, settled],
+    [PAID, LOCKED, settled],
   ]
   for (const events of orders) {
     const story = new Story()
@@ -331,20 +331,20 @@ test('a deal commits with the last of pledge, decision and credit, in any order 
 test('money that arrives under the tag of a deal that is not settled is no credit', () => {
   const story = new Story()
   story.sendDeal('deal')
-  for (const event of [PLEDGED, PAID, decided('deal', 'settled', 1), decided('deal', 'timedOut')])
+  for (const event of [LOCKED, PAID, decided('deal', 'settled', 1), decided('deal', 'timedOut')])
     story.counter.onEvent(event)
   assert.deepEqual(story.fatesInWords(), ['deal failed TIMED_OUT'])
 })
 
-test('a deal without a decision is lost, or ends as the pledge that can never pay', () => {
+test('a deal without a decision is lost, or ends as the lock that can never pay', () => {
   const ends = [
-    [resultCode.pledged, 'deal lost'],
+    [resultCode.locked, 'deal lost'],
     [resultCode.busy, 'deal failed BUSY'],
   ] as const
   for (const [code, fate] of ends) {
     const story = new Story()
     story.sendDeal('deal')
-    story.counter.onEvent(PLEDGED)
+    story.counter.onEvent(LOCKED)
     story.counter.onEvent(eventOf({ shard: 1, orders: { second: code } }))
     assert.equal(story.flight.openCount, 1)
     story.counter.close()

@@ -47,8 +47,8 @@ function play(run: StoryRun, failure: (draft: Draft) => Fate | null = () => null
   return sent
 }
 
-/** A seller to whom every deal is as good as settled once it is pledged. */
-function grantingOnPledged(story: Story): Story {
+/** A seller to whom every deal is as good as settled once it is locked. */
+function grantingOnLocked(story: Story): Story {
   function* trusting(steps: Steps): Steps {
     for (let next = steps.next([]); next.done !== true;) {
       const outcomes = yield next.value
@@ -64,7 +64,7 @@ function grantingOnPledged(story: Story): Story {
   }
 }
 
-test('a market that grants on PLEDGED is caught by the deals that time out', () => {
+test('a market that grants on LOCKED is caught by the deals that time out', () => {
   const outcomeOf = (change: (story: Story) => Story) => {
     const story = marketStory({ dataBytes: 0, insolvent: 0 }, { seed: 1, space, trace: null })
     const run = new StoryRun(change(story))
@@ -72,7 +72,7 @@ test('a market that grants on PLEDGED is caught by the deals that time out', () 
     return run.result()
   }
   assert.equal(outcomeOf((story) => story).outcome, 'holds')
-  assert.match(outcomeOf(grantingOnPledged).example ?? '', /access without a settled deal/)
+  assert.match(outcomeOf(grantingOnLocked).example ?? '', /access without a settled deal/)
 })
 
 test('a market whose ledger settles a deal without the money is caught', () => {

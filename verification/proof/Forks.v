@@ -149,7 +149,7 @@ Qed.
 
 (** One member loses its disk, keeps its key and votes on: with one liar beside it that is enough.
     *)
-Theorem without_birth_record : Fork (blocksOf beside) (without [birth_record]) 4 3 [0].
+Theorem without_activation_record : Fork (blocksOf beside) (without [activation_record]) 4 3 [0].
 Proof.
   fork beside [1; 2; 3] [ votes 1 (PREPARE 1 1); votes 2 (PREPARE 1 1); learns 1 (PREPARE 1 1);
     learns 2 (PREPARE 1 1);

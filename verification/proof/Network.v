@@ -20,7 +20,7 @@ Inductive action :=
 Record state := State {
   synced : member -> list record;
   waiting : member -> list record;
-  mute : member -> bool;              (* it has no birth record: it never votes *)
+  mute : member -> bool;              (* it has no activation record: it never votes *)
   signed : list (member * vote) }.
 
 Definition start : state := State (fun _ => []) (fun _ => []) (fun _ => false) [].
@@ -73,7 +73,7 @@ Section Network.
     | Wipe m =>
         (* With the rule the old log stays here as history, and nothing follows it but certificates
             and blocks. *)
-        if on birth_record then Some (State (synced s) (waiting s) (change (mute s) m true) (signed
+        if on activation_record then Some (State (synced s) (waiting s) (change (mute s) m true) (signed
           s))
         else Some (State (change (synced s) m []) (change (waiting s) m []) (mute s) (signed s))
     end.
@@ -135,7 +135,7 @@ Section Network.
 
   Hypothesis checks : on certificate_checked = true.
   Hypothesis waits : on durable_before_it_counts = true.
-  Hypothesis born : on birth_record = true.
+  Hypothesis activated : on activation_record = true.
 
   Lemma step_sound : forall s a t, sound s -> step s a = Some t -> sound t.
   Proof.
@@ -173,7 +173,7 @@ Section Network.
         rewrite <- (firstn_skipn j (waiting s m)). apply in_or_app. now left. }
       split; unfold logOf; simpl; rewrite ?Nat.eqb_refl; auto.
       apply (lawful_prefix _ _ _ (skipn j (waiting s m))). now rewrite <- app_assoc, firstn_skipn.
-    - rewrite born in H. inversion H; subst; clear H. split; auto.
+    - rewrite activated in H. inversion H; subst; clear H. split; auto.
   Qed.
 
   Lemma run_sound : forall actions s t, sound s -> run s actions = Some t -> sound t.

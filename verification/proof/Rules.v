@@ -45,7 +45,7 @@ Inductive rule :=
 | R6_old_ignored          (* a certificate at or below the committed view changes nothing *)
 | durable_before_it_counts
 | certificate_checked     (* a certificate counts only with a quorum of true signatures *)
-| birth_record.           (* a member that lost its log never votes again *)
+| activation_record.           (* a member that lost its log never votes again *)
 
 (** What a replica remembers of its log. *)
 Record memory := Memory {

@@ -8,7 +8,7 @@ Import ListNotations.
 Definition safetyRules : list rule :=
   [ R2_one_prepare; R2_view_of_block; R2_parent_certified; R2_gap_skipped;
     R3_prepared; R3_not_after_skip; R6_above_committed;
-    durable_before_it_counts; certificate_checked; birth_record ].
+    durable_before_it_counts; certificate_checked; activation_record ].
 
 (** [b] is [c] or one of its ancestors. *)
 Inductive extends (proposal : Hash -> header) (b : Hash) : Hash -> Prop :=

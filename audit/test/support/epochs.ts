@@ -28,10 +28,14 @@ export function handOver(shard: FixtureShard, link = commitEnd(shard)): void {
   const inNext = pairs.map((pair) => pair?.inNext ?? 0)
   const acknowledged = pairs.map((pair) => pair?.acknowledged ?? 0)
   shard.beginEpoch(link.header)
-  const birth = { networkId: ledger.parameters.networkId, shard: shard.index, epoch: shard.epoch }
+  const activation = {
+    networkId: ledger.parameters.networkId,
+    shard: shard.index,
+    epoch: shard.epoch,
+  }
   shard.logAll((validator) => [
     { kind: 'epochStart', link, inNext, acknowledged },
-    { kind: 'birth', ...birth, validator },
+    { kind: 'activation', ...activation, validator },
   ])
   const snapshot = snapshotOf(ledger, link)
   for (const files of shard.snapshots) files.set(shard.epoch, snapshot)

@@ -22,7 +22,7 @@ import {
   cellKeyOf,
   encodeCellTransaction,
   type CellOperation,
-  encodePledge,
+  encodeLock,
   encodeTransfer,
 } from '@shardnet/protocol/wire'
 import type { ValidatorFolder } from '../../src/index.ts'
@@ -51,12 +51,12 @@ export interface TransferPlan {
   readonly payload?: Uint8Array
 }
 
-export interface PledgePlan {
+export interface LockPlan {
   readonly payers: TransferPlan['payees']
   readonly payees: TransferPlan['payees']
   readonly deadline: number
   readonly index: number
-  /** Of this pledge and of pledge 0. */
+  /** Of this lock and of lock 0. */
   readonly nonce?: number
   readonly fee?: number
 }
@@ -165,13 +165,13 @@ export class FixtureNetwork {
     return this.#signed(plan.payer, encodeTransfer({ ...this.#headerOf(plan), payees }))
   }
 
-  /** A signed pledge. */
-  pledge({ index, deadline, nonce = 0, fee = 100, ...plan }: PledgePlan): Uint8Array {
+  /** A signed lock. */
+  lock({ index, deadline, nonce = 0, fee = 100, ...plan }: LockPlan): Uint8Array {
     const payer = must(plan.payers[index], 'a payer')
     const { payload, ...header } = this.#headerOf({ payer, nonce, fee })
     const [payers, payees] = [this.#partiesOf(plan.payers), this.#partiesOf(plan.payees)]
     const terms = { payers, payees, deadline, firstNonce: nonce, payload }
-    return this.#signed(payer, encodePledge(header, { terms, index }))
+    return this.#signed(payer, encodeLock(header, { terms, index }))
   }
 
   /** A signed transaction on a cell. */

@@ -137,7 +137,7 @@ export class FixtureShard {
     this.base = this.tip.hash
     this.#sequences = Array.from({ length: this.size }, () => 0)
     this.logs = Array.from({ length: this.size }, (_, validator) => [
-      [{ kind: 'birth', networkId, shard: this.index, validator, epoch: 0 }],
+      [{ kind: 'activation', networkId, shard: this.index, validator, epoch: 0 }],
     ])
   }
 

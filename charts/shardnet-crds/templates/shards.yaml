@@ -1277,7 +1277,7 @@ spec:
                   type: string
                   description: Ready validators of all, such as 4/4.
                   maxLength: 32
-                born:
+                activated:
                   type: boolean
                   description: Whether all validators were ready once. From then on an empty disk votes only from a later epoch.
                 defaultImage:

@@ -56,15 +56,15 @@ groups:
           summary: The clock is off by {{ $value | humanizeDuration }} at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
           description: Safety does not depend on clocks, but the times in blocks do, and with them what reports say about latency.
           runbook_url: docs/runbooks/clock-offset.md
-      - alert: ShardnetPotOld
-        expr: shard:shardnet_oldest_pot_age:seconds > 1200
+      - alert: ShardnetEscrowOld
+        expr: shard:shardnet_oldest_escrow_age:seconds > 1200
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: A deal has held money for {{ $value | humanizeDuration }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
           description: "No deadline is that far at a block a second. Nothing is lost: the deposits return when the shard passes the height of the deadline."
-          runbook_url: docs/runbooks/pot-old.md
+          runbook_url: docs/runbooks/escrow-old.md
       - alert: ShardnetQueueFull
         expr: instance:shardnet_turned_away:rate > 0 or instance:shardnet_dropped_frames:rate > 0
         for: 1m

@@ -42,8 +42,8 @@ groups:
         expr: quantile by (namespace, testnet, generation, job, shard, decision) (0.5, rate(shardnet_ledger_decisions_total[2m]))
       - record: shard:shardnet_committed:rate
         expr: sum by (namespace, testnet, generation, job, shard) (shard:shardnet_results:rate{result="OK"} or shard:shardnet_decisions:rate{decision="SETTLED"})
-      - record: shard:shardnet_oldest_pot_age:seconds
-        expr: quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_ledger_oldest_pot_age_seconds)
+      - record: shard:shardnet_oldest_escrow_age:seconds
+        expr: quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_ledger_oldest_escrow_age_seconds)
       - record: instance:shardnet_behind:seconds
         expr: (shard:shardnet_height:max - on (namespace, testnet, generation, job, shard) group_right () shardnet_consensus_committed_height) / on (namespace, testnet, generation, job, shard) group_left () clamp_min(shard:shardnet_height:rate, 0.2)
       - record: instance:shardnet_clock_offset:seconds

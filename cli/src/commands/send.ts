@@ -58,7 +58,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     )
     .option(
       '--fee <N>',
-      'fee (default: 1; 100 for put and compareAndSet, the price of a new cell, and for each pledge of a deal)',
+      'fee (default: 1; 100 for put and compareAndSet, the price of a new cell, and for each lock of a deal)',
     )
     .option('--json <FILE>', 'write the outcome to FILE; - is standard output')
     .action(async (kind: Kind, flags: SendFlags) => end(await send(kind, flags)))
@@ -108,8 +108,8 @@ async function sendDeal(status: TestnetStatus, flags: SendFlags): Promise<ExitCo
   const input = parseDeal(status, flags)
   await mustRun(status)
   const outcome = await run.sendDeal(status, input)
-  const lines = outcome.pledges.map(({ payer, id, result, height, shard }) => {
-    return `Pledge of ${payer}${id === null ? '' : `, ${id}`}: ${result}${placeOf(height, shard)}`
+  const lines = outcome.locks.map(({ payer, id, result, height, shard }) => {
+    return `Lock of ${payer}${id === null ? '' : `, ${id}`}: ${result}${placeOf(height, shard)}`
   })
   const { id, result, height, shard, deadline } = outcome
   const open = `; unless it settles, the deposits return after block ${deadline} of shard ${shard}`

@@ -1,6 +1,6 @@
 import { parseWith } from '@shardnet/node/config'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { PLEDGE_FEE } from '@shardnet/protocol/wire'
+import { LOCK_FEE } from '@shardnet/protocol/wire'
 import { parse as parseYaml } from 'yaml'
 import { z } from 'zod'
 import { flagProblem, InputError } from '../input-error.ts'
@@ -63,9 +63,9 @@ export function parseDeal(status: TestnetStatus, typed: TypedDeal): DealInput {
     })
   const payers = named('payers', (text) => accountNamed(status, text))
   const payees = named('payees', (text) => payeeNamed(status, text))
-  const fee = wholeOf(typed.fee ?? String(PLEDGE_FEE), PLEDGE_FEE, FEE_MAX)
+  const fee = wholeOf(typed.fee ?? String(LOCK_FEE), LOCK_FEE, FEE_MAX)
   if (fee === null) {
-    const expected = `a whole number from ${PLEDGE_FEE} to 2^32 - 1`
+    const expected = `a whole number from ${LOCK_FEE} to 2^32 - 1`
     problems.push(flagProblem('--fee', expected, JSON.stringify(typed.fee)))
   }
   const deadline =

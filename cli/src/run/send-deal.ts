@@ -4,7 +4,7 @@ import {
   createDeal,
   type Deal,
   DealError,
-  signPledge,
+  signLock,
 } from '@shardnet/node/client'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
@@ -20,14 +20,14 @@ import {
   refusalOf,
 } from './sending.ts'
 
-/** What became of one payer's pledge. */
-interface PledgeOutcome {
+/** What became of one payer's lock. */
+interface LockOutcome {
   /** As shard/index. */
   readonly payer: string
   readonly shard: number
   /** Null when no validator took it. */
   readonly id: string | null
-  /** Result code, why it was refused, PENDING, or NOT_SENT after a first pledge that failed. */
+  /** Result code, why it was refused, PENDING, or NOT_SENT after a first lock that failed. */
   readonly result: string
   readonly height: number | null
 }
@@ -37,19 +37,19 @@ export interface DealOutcome {
   readonly id: string
   /**
    * The decision; PENDING when f + 1 validators did not agree on one in time; NOT_SENT when the
-   * first pledge was refused.
+   * first lock was refused.
    */
   readonly result: string
-  /** The deciding shard, of which `height` and `deadline` are. */
+  /** The coordinator shard, of which `height` and `deadline` are. */
   readonly shard: number
   readonly height: number | null
   readonly deadline: number
-  readonly pledges: readonly PledgeOutcome[]
+  readonly locks: readonly LockOutcome[]
 }
 
 /**
- * Signs and sends all pledges, and follows the deal to its decision. The first pledge goes ahead: a
- * refusal that arrives before the pot exists has no effect, and the deal would time out.
+ * Signs and sends all locks, and follows the deal to its decision. The first lock goes ahead: a
+ * refusal that arrives before the escrow exists has no effect, and the deal would time out.
  * @throws {InputError} before anything is sent.
  */
 export async function sendDeal(status: TestnetStatus, input: DealInput): Promise<DealOutcome> {
@@ -60,13 +60,13 @@ export async function sendDeal(status: TestnetStatus, input: DealInput): Promise
       const client = clientOf(status, account.shard)
       const { signer, terms } = await readyPayer(status, account, { client, fee: input.fee })
       const nonce = index === 0 ? deal.terms.firstNonce : terms.nonce
-      return { account, bytes: signPledge(deal, signer, { ...terms, nonce }) }
+      return { account, bytes: signLock(deal, signer, { ...terms, nonce }) }
     }),
   )
-  const first = await sendPledge(status, must(head, 'a deal has payers'), signal)
+  const first = await sendLock(status, must(head, 'a deal has payers'), signal)
   const others =
-    first.result === 'PLEDGED'
-      ? await Promise.all(rest.map((pledge) => sendPledge(status, pledge, signal)))
+    first.result === 'LOCKED'
+      ? await Promise.all(rest.map((lock) => sendLock(status, lock, signal)))
       : rest.map(({ account }) => untaken(account, 'NOT_SENT'))
   const { shard } = first
   const validators = committeeClients(status, shard)
@@ -77,7 +77,7 @@ export async function sendDeal(status: TestnetStatus, input: DealInput): Promise
     shard,
     height: decided?.height ?? null,
     deadline: deal.terms.deadline,
-    pledges: [first, ...others],
+    locks: [first, ...others],
   }
 }
 
@@ -105,11 +105,11 @@ async function dealOf(status: TestnetStatus, input: DealInput): Promise<Deal> {
   }
 }
 
-async function sendPledge(
+async function sendLock(
   status: TestnetStatus,
   { account, bytes }: { readonly account: AccountName; readonly bytes: Uint8Array },
   signal: AbortSignal,
-): Promise<PledgeOutcome> {
+): Promise<LockOutcome> {
   try {
     const { id } = await clientOf(status, account.shard).sendTransaction(bytes, { signal })
     const validators = committeeClients(status, account.shard)
@@ -126,6 +126,6 @@ async function sendPledge(
   }
 }
 
-function untaken({ shard, index }: AccountName, result: string): PledgeOutcome {
+function untaken({ shard, index }: AccountName, result: string): LockOutcome {
   return { payer: `${shard}/${index}`, shard, id: null, result, height: null }
 }

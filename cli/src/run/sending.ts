@@ -8,7 +8,7 @@ import {
 } from '@shardnet/node/client'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
-import { PLEDGE_FEE } from '@shardnet/protocol/wire'
+import { LOCK_FEE } from '@shardnet/protocol/wire'
 import { flagProblem, InputError } from '../input-error.ts'
 import { type FundedAccount, fundedAccount } from './funded-account.ts'
 import { upNetworkOf } from './load-network.ts'
@@ -114,7 +114,7 @@ export async function readyPayer(
   const { executedHeight } = await client.status()
   const state = await client.account(Buffer.from(account.address).toString('hex'))
   const balance = Number(state?.balance ?? 0)
-  if (fee > Math.max(balance, PLEDGE_FEE)) {
+  if (fee > Math.max(balance, LOCK_FEE)) {
     const expected = `at most the balance of ${shard}/${index}, ${balance}`
     throw new InputError([flagProblem('--fee', expected, String(fee))])
   }

@@ -76,16 +76,19 @@ export const crossShard: Board = {
           { expression: from(shard.decisions), legend: 'shard {{shard}} {{decision}}' },
         ),
         plot(
-          { title: 'Oldest pot', description: shard.potAge.help, unit: 's' },
-          { expression: from(shard.potAge), legend: 'shard {{shard}}' },
+          { title: 'Oldest escrow', description: shard.escrowAge.help, unit: 's' },
+          { expression: from(shard.escrowAge), legend: 'shard {{shard}}' },
         ),
         plot(
-          { title: 'Open pots', description: validator.pots.help, unit: 'short' },
-          { expression: `max by (shard) (${raw(validator.pots)})`, legend: 'shard {{shard}}' },
+          { title: 'Open escrows', description: validator.escrows.help, unit: 'short' },
+          { expression: `max by (shard) (${raw(validator.escrows)})`, legend: 'shard {{shard}}' },
         ),
         plot(
-          { title: 'Money in pots', description: validator.potAmount.help, unit: 'short' },
-          { expression: `max by (shard) (${raw(validator.potAmount)})`, legend: 'shard {{shard}}' },
+          { title: 'Money in escrows', description: validator.escrowAmount.help, unit: 'short' },
+          {
+            expression: `max by (shard) (${raw(validator.escrowAmount)})`,
+            legend: 'shard {{shard}}',
+          },
         ),
       ],
     },

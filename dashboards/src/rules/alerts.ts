@@ -95,16 +95,16 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
 function dealAlerts({ short }: AlertPace): readonly Alert[] {
   return [
     {
-      name: 'ShardnetPotOld',
+      name: 'ShardnetEscrowOld',
       severity: 'warning',
       for: short,
       // The farthest deadline is 1,000 heights, 1,000 s in an idle shard: a payer who stays away
       // is no reason for an alert.
-      expression: `${shard.potAge.record} > 1200`,
+      expression: `${shard.escrowAge.record} > 1200`,
       summary: `A deal has held money for {{ $value | humanizeDuration }} in ${ofShard}`,
       description:
         'No deadline is that far at a block a second. Nothing is lost: the deposits return when the shard passes the height of the deadline.',
-      page: 'pot-old',
+      page: 'escrow-old',
     },
   ]
 }

@@ -160,7 +160,7 @@ function safetyRules() {
     supply: {
       record: 'shard:shardnet_supply:amount',
       unit: 'short',
-      help: 'Balances and pots of a shard plus what it sent minus what it received: never changes.',
+      help: 'Balances and escrows of a shard plus what it sent minus what it received: never changes.',
       expression: middle(byShard, `(${supply.name} > 0)`),
     },
   } as const satisfies Record<string, RecordingRule>
@@ -204,7 +204,7 @@ function outboxRules({ now }: RuleWindows) {
 }
 
 function dealRules({ now }: RuleWindows) {
-  const { decisions, potAge } = validator
+  const { decisions, escrowAge } = validator
   return {
     decisions: {
       record: 'shard:shardnet_decisions:rate',
@@ -218,11 +218,11 @@ function dealRules({ now }: RuleWindows) {
       help: 'Transactions per second that a shard commits: results OK, and one for each deal that it settles.',
       expression: `sum ${byShard} (shard:shardnet_results:rate{result="OK"} or shard:shardnet_decisions:rate{decision="SETTLED"})`,
     },
-    potAge: {
-      record: 'shard:shardnet_oldest_pot_age:seconds',
+    escrowAge: {
+      record: 'shard:shardnet_oldest_escrow_age:seconds',
       unit: 's',
-      help: 'Age of the oldest pot of a shard: how long a deal has waited for a payer.',
-      expression: middle(byShard, potAge.name),
+      help: 'Age of the oldest escrow of a shard: how long a deal has waited for a payer.',
+      expression: middle(byShard, escrowAge.name),
     },
   } as const satisfies Record<string, RecordingRule>
 }
@@ -252,7 +252,7 @@ export function testnetRules({ now }: RuleWindows) {
     supply: {
       record: 'testnet:shardnet_supply:amount',
       unit: 'short',
-      help: 'Sum over the shards of balances and pots plus sent minus received: the supply of the genesis, always.',
+      help: 'Sum over the shards of balances and escrows plus sent minus received: the supply of the genesis, always.',
       expression: `sum ${byTestnet} (shard:shardnet_supply:amount)`,
     },
     cpu: {

@@ -14,8 +14,8 @@ const BID_MAX = 1_000
 
 /**
  * A last-bidder game as they were the rage of 2018: whoever bid last when time runs out takes the
- * pot, so everybody pays into one account, each a little more than the last. The writes meet in one
- * balance of one shard, from all shards.
+ * escrow, so everybody pays into one account, each a little more than the last. The writes meet in
+ * one balance of one shard, from all shards.
  */
 export const hotAccount = profileOf({
   summary: 'a last-bidder game: one account is paid by most transactions',

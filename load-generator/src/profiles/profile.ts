@@ -8,9 +8,9 @@ export interface AccountSpace {
   readonly accountsPerShard: number
 }
 
-const { transfer, put, compareAndSet, get, pledge } = transactionKind
-/** What a transaction does, by the number that it has on the wire; a deal is two pledges. */
-export const draftKind = { transfer, put, compareAndSet, get, deal: pledge } as const
+const { transfer, put, compareAndSet, get, lock } = transactionKind
+/** What a transaction does, by the number that it has on the wire; a deal is two locks. */
+export const draftKind = { transfer, put, compareAndSet, get, deal: lock } as const
 export type DraftKind = (typeof draftKind)[keyof typeof draftKind]
 
 /** One transaction as drawn: who does what, before nonce, validity and signature. */

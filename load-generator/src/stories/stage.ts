@@ -93,7 +93,7 @@ export class Stage {
     return this.#step(role, from, to, { kind: draftKind.transfer, amount: 1, payloadBytes })
   }
 
-  /** The buyer pays the price. The seller consents with a pledge of 1, which goes to the buyer. */
+  /** The buyer pays the price. The seller consents with a lock of 1, which goes to the buyer. */
   deal(role: string, buyer: Party, seller: Party, price: number): Step {
     return this.#step(role, buyer, seller, { kind: draftKind.deal, amount: price, value: 1 })
   }

@@ -5,7 +5,7 @@ import {
   encodeCellTransaction,
   type CellOperation,
   type DealTerms,
-  encodePledge,
+  encodeLock,
   encodeTransfer,
   NONCE_WINDOW,
   SIGNATURE_BYTES,
@@ -77,12 +77,12 @@ export class AccountSigner {
     return this.#signed(encodeCellTransaction({ ...this.#headerOf(terms), operation }))
   }
 
-  /** A pledge as it is given; `signPledge` finds the index and checks it first. */
-  pledge(
+  /** A lock as it is given; `signLock` finds the index and checks it first. */
+  lock(
     terms: Omit<TransactionTerms, 'payload'>,
-    pledge: { readonly terms: DealTerms; readonly index: number },
+    lock: { readonly terms: DealTerms; readonly index: number },
   ): Uint8Array {
-    return this.#signed(encodePledge(this.#headerOf(terms), pledge))
+    return this.#signed(encodeLock(this.#headerOf(terms), lock))
   }
 
   /** The key of a named cell in the account's own slot, which is always of its shard. */

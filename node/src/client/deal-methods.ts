@@ -2,13 +2,13 @@ import { z } from 'zod'
 import { DECISION_NAMES } from '@shardnet/protocol/wire'
 import { bytes32, hash, whole } from './rpc-shapes.ts'
 
-/** What `shardnet_getTransaction` adds for a pledge. */
-export const dealOfPledge = () =>
+/** What `shardnet_getTransaction` adds for a lock. */
+export const dealOfLock = () =>
   z
     .object({ id: hash, decision: z.enum(DECISION_NAMES).nullable() })
     .nullable()
     .describe(
-      'of a pledge, null for all others. Only the deciding shard knows the decision: in ' +
+      'of a lock, null for all others. Only the coordinator shard knows the decision: in ' +
         "another one it stays null, so ask the first payer's shard with `shardnet_getDeal`",
     )
 
@@ -16,7 +16,7 @@ export const dealOfPledge = () =>
 export const dealMethods = {
   shardnet_getDeal: {
     text:
-      'How a [deal](deals.md) ended. Ask the deciding shard, that of the first payer: any ' +
+      'How a [deal](deals.md) ended. Ask the coordinator shard, that of the first payer: any ' +
       'other one answers `-32008` with the right shard in `data.shard`. At least the latest ' +
       '32,768 decisions are remembered; after a restart those of the last 256 heights, after a ' +
       'join none. A decision has no proof: `awaitDecision` of `@shardnet/node/client` waits ' +

@@ -8,8 +8,8 @@ import {
   type Payee,
   PAYEES_MAX,
   PAYLOAD_BYTES_MAX,
-  PLEDGE_FEE,
-  PLEDGES_MAX,
+  LOCK_FEE,
+  LOCKS_MAX,
   shardOfKey,
 } from '@shardnet/protocol/wire'
 import type { Problem } from '../config/problems.ts'
@@ -26,7 +26,7 @@ export interface DealOrder {
   readonly payers: readonly Payee[]
   /** 1 to 16, with the same sum. */
   readonly payees: readonly Payee[]
-  /** A height of the deciding shard; by default 200 above its present one. */
+  /** A height of the coordinator shard; by default 200 above its present one. */
   readonly deadline?: number
   readonly payload?: Uint8Array
 }
@@ -38,20 +38,20 @@ export interface Deal {
   readonly terms: DealTerms
 }
 
-/** What each payer decides about its own pledge. */
-export interface PledgeOptions {
+/** What each payer decides about its own lock. */
+export interface LockOptions {
   /** The first payer needs none: its nonce stands in the terms. */
   readonly nonce?: number
-  /** Last height of the payer's own shard at which the pledge may execute. */
+  /** Last height of the payer's own shard at which the lock may execute. */
   readonly validUntil: number
   /** By default the least, 100. */
   readonly fee?: number
 }
 
-/** How a deal ended, as f + 1 validators of the deciding shard report it. */
+/** How a deal ended, as f + 1 validators of the coordinator shard report it. */
 export type DealDecision = NonNullable<RpcReply<'shardnet_getDeal'>>
 
-/** A deal or a pledge cannot be made; `message` has a line for each problem. */
+/** A deal or a lock cannot be made; `message` has a line for each problem. */
 export class DealError extends Error {
   override readonly name = 'DealError'
   readonly problems: readonly Problem[]
@@ -84,9 +84,13 @@ export async function createDeal(
     problems.push(problemOf('payload', `at most ${PAYLOAD_BYTES_MAX} bytes`, payload.length))
   if (problems.length > 0) throw new DealError(problems)
   const { address } = must(payers[0], 'a deal has payers')
-  const deciding = shardOfKey(address, shards)
-  if (deciding !== shard)
-    refuse('client', `a validator of the first payer's shard, ${deciding}`, `one of shard ${shard}`)
+  const coordinator = shardOfKey(address, shards)
+  if (coordinator !== shard)
+    refuse(
+      'client',
+      `a validator of the first payer's shard, ${coordinator}`,
+      `one of shard ${shard}`,
+    )
   const account = await client.account(hexOf(address))
   if (account === null) refuse('payers[0].address', 'an account that exists', hexOf(address))
   const terms = { payers, payees, deadline, firstNonce: freeNonceOf(account), payload }
@@ -94,31 +98,31 @@ export async function createDeal(
 }
 
 /**
- * The signer's pledge, for a validator of the signer's own shard. A payer reads the terms before it
+ * The signer's lock, for a validator of the signer's own shard. A payer reads the terms before it
  * signs; the id is checked against them here, as the payer will ask for the decision by it.
- * @throws DealError for a pledge that could only be refused or lose its fee.
+ * @throws DealError for a lock that could only be refused or lose its fee.
  */
-export function signPledge(
+export function signLock(
   { id, terms }: Deal,
   signer: AccountSigner,
-  { nonce, validUntil, fee = PLEDGE_FEE }: PledgeOptions,
+  { nonce, validUntil, fee = LOCK_FEE }: LockOptions,
 ): Uint8Array {
   const ownId = hexOf(dealIdOf(bytesOfHash(signer.networkId), terms))
   if (id !== ownId) refuse('id', `${ownId}, that of the terms in the signer's network`, id)
   const address = addressOf(signer.slot, signer.key)
   const index = terms.payers.findIndex((payer) => equalBytes(payer.address, address))
   if (index === -1) refuse('signer', 'a payer of the deal', hexOf(address))
-  if (fee < PLEDGE_FEE) refuse('fee', `at least ${PLEDGE_FEE}`, fee)
+  if (fee < LOCK_FEE) refuse('fee', `at least ${LOCK_FEE}`, fee)
   if (index === 0 && nonce !== undefined && nonce !== terms.firstNonce)
     refuse('nonce', `${terms.firstNonce}, which the terms name for the first payer`, nonce)
   const own = index === 0 ? terms.firstNonce : nonce
   if (own === undefined) refuse('nonce', 'a free nonce of the payer', 'nothing')
-  return signer.pledge({ nonce: own, validUntil, fee }, { terms, index })
+  return signer.lock({ nonce: own, validUntil, fee }, { terms, index })
 }
 
 /**
- * Waits until f + 1 validators of the deciding shard report the same decision. Null when `signal`
- * ends it first; a deal whose first pledge is never executed gets no decision.
+ * Waits until f + 1 validators of the coordinator shard report the same decision. Null when
+ * `signal` ends it first; a deal whose first lock is never executed gets no decision.
  * @throws RpcCallError when f + 1 of the validators answer that another shard decides.
  */
 export async function awaitDecision(
@@ -145,7 +149,7 @@ function keepWrongShard(error: unknown): RpcCallError {
 
 function partyProblems({ payers, payees }: DealOrder): Problem[] {
   const problems = [
-    ...listProblems('payers', payers, 2, PLEDGES_MAX),
+    ...listProblems('payers', payers, 2, LOCKS_MAX),
     ...listProblems('payees', payees, 1, PAYEES_MAX),
   ]
   const [paid, received] = [sumOf(payers), sumOf(payees)]
@@ -154,7 +158,7 @@ function partyProblems({ payers, payees }: DealOrder): Problem[] {
     problems.push(problemOf('payers', 'a sum below 2^53', paid))
   else if (problems.length === 0 && paid !== received)
     problems.push(problemOf('payees', `the sum of the payers, ${paid}`, received))
-  for (const [index, { address }] of payers.slice(0, PLEDGES_MAX).entries()) {
+  for (const [index, { address }] of payers.slice(0, LOCKS_MAX).entries()) {
     const first = payers.findIndex((other) => equalBytes(other.address, address))
     if (first < index)
       problems.push(problemOf(`payers[${index}]`, 'each payer once', `payers[${first}] again`))
@@ -187,7 +191,7 @@ function listProblems(
 function deadlineProblems(deadline: number, height: number): Problem[] {
   const [min, max] = [height + 1, height + DEADLINE_HEIGHTS_MAX]
   if (Number.isInteger(deadline) && deadline >= min && deadline <= max) return []
-  const expected = `a height from ${min} to ${max} (the deciding shard is at ${height})`
+  const expected = `a height from ${min} to ${max} (the coordinator shard is at ${height})`
   return [problemOf('deadline', expected, deadline)]
 }
 

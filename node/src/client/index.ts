@@ -16,8 +16,8 @@ export {
   type DealDecision,
   DealError,
   type DealOrder,
-  type PledgeOptions,
-  signPledge,
+  type LockOptions,
+  signLock,
 } from './deal.ts'
 export {
   fetchTrust,

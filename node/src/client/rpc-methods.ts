@@ -2,7 +2,7 @@ import { z } from 'zod'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { TRANSACTION_BYTES_MAX } from '@shardnet/protocol/wire'
 import { GenesisDocument } from '../config/genesis-document.ts'
-import { dealMethods, dealOfPledge } from './deal-methods.ts'
+import { dealMethods, dealOfLock } from './deal-methods.ts'
 import { proofMethods } from './proof-methods.ts'
 import { amount, bits, bytes32, bytesUpTo, hash, hex, listOf, whole } from './rpc-shapes.ts'
 
@@ -165,7 +165,7 @@ const methods = {
           read: hex
             .nullable()
             .describe('what a `get` that ended OK read, empty: no such cell; null for all others'),
-          deal: dealOfPledge(),
+          deal: dealOfLock(),
           receipt: hex
             .nullable()
             .describe(

@@ -22,7 +22,7 @@ const KEPT = 3
 
 /**
  * The least `diskBytesMax` with which a validator runs for ever (docs/epochs.md), in bytes; 0
- * without epochs, where none is enough. Accounts, cells and pots that clients add come on top.
+ * without epochs, where none is enough. Accounts, cells and escrows that clients add come on top.
  */
 export function diskBytesNeeded({
   shards,

@@ -81,7 +81,7 @@ export type ProtocolParameters = z.infer<typeof ProtocolParameters>
 export const DEFAULT_PROTOCOL: ProtocolParameters = ProtocolParameters.parse({})
 
 /**
- * Length of a transfer with the given payload and as many payees as it may have. A pledge may be
+ * Length of a transfer with the given payload and as many payees as it may have. A lock may be
  * longer; the admission queue refuses one that fits no batch.
  */
 export function transferBytesMax(payloadBytesMax: number): number {

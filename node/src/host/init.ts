@@ -4,11 +4,13 @@ import { encodeLogRecord } from '@shardnet/protocol/wire'
 import { dataFoldersOf } from './data-folders.ts'
 import { WriteAheadLog } from './log/write-ahead-log.ts'
 
-/** Writes the birth records of new validators; a folder that has a log already stays as it is. */
+/**
+ * Writes the activation records of new validators; a folder that has a log already stays as it is.
+ */
 export async function initialise(configFiles: readonly string[]): Promise<void> {
   for (const file of configFiles) {
     const { config, networkId, loadAccounts } = await loadNodeSetup(file)
-    // No validator is born that could not start.
+    // No validator is activated that could not start.
     await loadAccounts()
     const { log, recovered } = await WriteAheadLog.open({
       directory: dataFoldersOf(config.dataDirectory).log,
@@ -17,14 +19,14 @@ export async function initialise(configFiles: readonly string[]): Promise<void> 
     })
     let records = 0
     for await (const record of recovered) if (record.bytes.length > 0) records++
-    const birth = {
-      kind: 'birth',
+    const activation = {
+      kind: 'activation',
       networkId,
       shard: config.shard,
       validator: config.validator,
       epoch: GENESIS_EPOCH,
     } as const
-    if (records === 0) await log.append([encodeLogRecord(birth)])
+    if (records === 0) await log.append([encodeLogRecord(activation)])
     await log.close()
   }
 }

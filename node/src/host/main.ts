@@ -8,7 +8,7 @@ import { RpcError } from './rpc/rpc-error.ts'
 import { StateFolderError } from './state-store/state-folder-error.ts'
 
 const USAGE = `usage: main.ts run CONFIG        run one validator until it is asked to stop
-       main.ts init CONFIG...    write the birth records of new validators, once
+       main.ts init CONFIG...    write the activation records of new validators, once
        main.ts book CONFIG       print its address book, cut down to its shard and its contacts
        main.ts pod               run the validator that this pod of a cluster is
        main.ts prepare           load everything and end: fills Node's compile cache

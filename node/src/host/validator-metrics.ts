@@ -81,9 +81,9 @@ export class ValidatorMetrics {
     this.metrics.onScrape(() => {
       const { replica, ledger } = chain
       handles.accounts.set(ledger.accountCount)
-      const pots = ledger.potSummary()
-      handles.pots.set(pots.count)
-      handles.potAge.set(pots.oldestAgeMs / 1000)
+      const escrows = ledger.escrowSummary()
+      handles.escrows.set(escrows.count)
+      handles.escrowAge.set(escrows.oldestAgeMs / 1000)
       handles.signatureCpuSeconds.total(signatures.cpuSeconds)
       handles.headerAge.set(this.#headerAges.median)
       handles.pendingTransactions.set(transactions.pending)
@@ -243,13 +243,13 @@ export class ValidatorMetrics {
       if (pair !== null) this.#outboxAges.note(other, height, pair.outSequence)
     if (!isCompared(height)) return
     const { handles } = this.metrics
-    const { balances, pots, totalOut, totalIn } = ledger.supplyParts()
+    const { balances, escrows, totalOut, totalIn } = ledger.supplyParts()
     const sent = totalOut.reduce((sum, amount) => sum + amount, 0n)
     const received = totalIn.reduce((sum, amount) => sum + amount, 0n)
     handles.comparedHeight.set(height)
     handles.comparedFingerprint.set(Number.parseInt(roots.state.slice(0, FINGERPRINT_DIGITS), 16))
-    handles.supply.set(Number(BigInt.asUintN(53, balances + pots + sent - received)))
-    handles.potAmount.set(Number(pots))
+    handles.supply.set(Number(BigInt.asUintN(53, balances + escrows + sent - received)))
+    handles.escrowAmount.set(Number(escrows))
     handles.sentAmount.total(Number(sent))
     handles.receivedAmount.total(Number(received))
   }

@@ -17,12 +17,12 @@ import { BufferCollector } from './buffer-collector.ts'
 import { BlockExecutor, type Execution } from './chain/block-executor.ts'
 import { BodyCache } from './chain/body-cache.ts'
 import { ChainReader } from './chain/chain-reader.ts'
-import { DecisionBook } from './chain/decision-book.ts'
+import { DecisionCache } from './chain/decision-cache.ts'
 import { decodeStoredEvent } from './chain/event-history.ts'
 import { executedInputOf } from './chain/final-block.ts'
 import { openChain, type OpenedChain } from './chain/opened-chain.ts'
 import { PeerAnswers } from './chain/peer-answers.ts'
-import { ReceiptBook } from './chain/receipt-book.ts'
+import { ReceiptCache } from './chain/receipt-cache.ts'
 import { RelayHost } from './chain/relay-host.ts'
 import { blockDueAtMs, secondsSinceArrival } from './consensus/arrival.ts'
 import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
@@ -59,8 +59,8 @@ export class Validator {
   readonly #ring = new CommitRing(RING_RULES)
   readonly #live = new LiveStats()
   readonly #buffers = new BufferCollector()
-  readonly #decisions = new DecisionBook()
-  readonly #receipts: ReceiptBook
+  readonly #decisions = new DecisionCache()
+  readonly #receipts: ReceiptCache
   readonly #reader: ChainReader
   readonly #executor: BlockExecutor
   readonly #network: PeerNetwork
@@ -105,7 +105,7 @@ export class Validator {
         this.#logger.error({ err: error }, 'a peer asked for a record that is damaged here'),
       fatal: (error) => this.#isRunning && this.#fatal(error),
     })
-    this.#receipts = new ReceiptBook(this.#reader, networkId, chain.ledger.roots.result)
+    this.#receipts = new ReceiptCache(this.#reader, networkId, chain.ledger.roots.result)
     this.#executor = new BlockExecutor({
       ledger: chain.ledger,
       reader: this.#reader,
@@ -211,7 +211,7 @@ export class Validator {
     )
     if (!replica.canVote)
       this.#logger.warn(
-        'this validator only observes: its log has no birth record, or is missing what its key signed',
+        'this validator only observes: its log has no activation record, or is missing what its key signed',
       )
     await this.#network.start()
     this.#finder.start(this.#setup.peers)

@@ -10,7 +10,7 @@ import { ConfigError } from '../../src/config/problems.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { AdminServer } from '../../src/host/admin/admin-server.ts'
 import { loadAdminToken } from '../../src/host/admin/admin-token.ts'
-import { LinkBook } from '../../src/host/admin/link-book.ts'
+import { LinkRuleStore } from '../../src/host/admin/link-rule-store.ts'
 import { RuleLinkShaper } from '../../src/host/network/rule-link-shaper.ts'
 
 const TOKEN = 'a-token-of-the-tests-0123'
@@ -22,7 +22,7 @@ async function startServer(context: TestContext, folder?: string) {
   const logger = pino({ level: 'info' }, { write: (line: string) => void lines.push(line) })
   const shaper = new RuleLinkShaper((rule) => logger.warn({ rule }, 'link rule over'))
   const file = join(home, 'link-rules.json')
-  const links = await LinkBook.open(file, shaper, logger)
+  const links = await LinkRuleStore.open(file, shaper, logger)
   const token = new Secret(Buffer.from(TOKEN))
   const server = new AdminServer({ listen: { host: '127.0.0.1', port: 0 }, token, links, logger })
   await server.start()

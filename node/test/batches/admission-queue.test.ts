@@ -257,9 +257,9 @@ test('a renewed batch from before a restart is not taken for one that waits for 
   queue.close()
 })
 
-test('a pledge that fits no batch is refused, and one that fills a batch is packed', async () => {
+test('a lock that fits no batch is refused, and one that fills a batch is packed', async () => {
   const signer = new AccountSigner(NETWORK_ID, sha256(Uint8Array.of(9)), 7)
-  const pledgeOf = (count: number, nonce: number) => {
+  const lockOf = (count: number, nonce: number) => {
     const payers = Array.from({ length: count }, (_, i) => ({
       address: addressOf(7 + i, signer.key),
       amount: 1,
@@ -271,9 +271,9 @@ test('a pledge that fits no batch is refused, and one that fills a batch is pack
       firstNonce: nonce,
       payload: new Uint8Array(0),
     }
-    return signer.pledge({ nonce, validUntil: 100, fee: 100 }, { terms, index: 0 })
+    return signer.lock({ nonce, validUntil: 100, fee: 100 }, { terms, index: 0 })
   }
-  const [large, fitting] = [pledgeOf(16, 0), pledgeOf(15, 1)]
+  const [large, fitting] = [lockOf(16, 0), lockOf(15, 1)]
   const queue = openQueue({}, fitting.length)
   assert.deepEqual(await submit(queue, [large, fitting]), ['TOO_LARGE', 'acknowledged'])
   queue.close()

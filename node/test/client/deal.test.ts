@@ -6,13 +6,13 @@ import {
   arenaOf,
   checkForm,
   decisionCode,
-  decodePledge,
+  decodeLock,
   networkTagOf,
 } from '@shardnet/protocol/wire'
 import { AccountSigner } from '../../src/client/account-signer.ts'
-import { awaitDecision, createDeal, type DealOrder, signPledge } from '../../src/client/deal.ts'
+import { awaitDecision, createDeal, type DealOrder, signLock } from '../../src/client/deal.ts'
 import { RpcClient } from '../../src/client/rpc-client.ts'
-import { DecisionBook } from '../../src/host/chain/decision-book.ts'
+import { DecisionCache } from '../../src/host/chain/decision-cache.ts'
 import { dealLookups } from '../../src/host/rpc/lookups.ts'
 import { FakeApi, NETWORK_ID, startServer } from '../rpc/fixture.ts'
 
@@ -30,7 +30,7 @@ const SWAP = { payers: [party(ann, 10), party(bob, 7)], payees: [party(bob, 10),
 /** A validator at height 50, at which only Ann has an account, with the nonces 0 to 3 used. */
 async function openValidator() {
   const api = new FakeApi()
-  const book = new DecisionBook()
+  const book = new DecisionCache()
   api.height = 50
   api.lookups.shardnet_getDeal = dealLookups(api.identity, book).shardnet_getDeal
   const account = { height: 50, balance: '9', nonceBase: 3, nonceBitmap: '0x5', proof: null }
@@ -39,7 +39,7 @@ async function openValidator() {
   return { api, book, client: new RpcClient((await startServer({}, { api })).address) }
 }
 
-test("a deal takes the first payer's next nonce and 200 heights, and its pledges pass the static check", async () => {
+test("a deal takes the first payer's next nonce and 200 heights, and its locks pass the static check", async () => {
   const deal = await createDeal(SWAP, (await openValidator()).client)
   assert.deepEqual([deal.terms.firstNonce, deal.terms.deadline], [4, 250])
   const rules = {
@@ -48,13 +48,13 @@ test("a deal takes the first payer's next nonce and 200 heights, and its pledges
     slotEnd: 65_536,
     payloadBytesMax: 0,
   }
-  const pledges = [
-    signPledge(deal, ann, { validUntil: 99 }),
-    signPledge(deal, bob, { nonce: 8, validUntil: 99 }),
+  const locks = [
+    signLock(deal, ann, { validUntil: 99 }),
+    signLock(deal, bob, { nonce: 8, validUntil: 99 }),
   ]
-  for (const [index, pledge] of pledges.entries()) {
-    assert.equal(checkForm(arenaOf(pledge), 0, rules), pledge.length)
-    assert.deepEqual(decodePledge(pledge), { terms: deal.terms, index })
+  for (const [index, lock] of locks.entries()) {
+    assert.equal(checkForm(arenaOf(lock), 0, rules), lock.length)
+    assert.deepEqual(decodeLock(lock), { terms: deal.terms, index })
   }
 })
 
@@ -81,15 +81,15 @@ test('an order that cannot settle is refused with the field and what was expecte
   for (const deadline of [51, 1_050]) await createDeal({ ...SWAP, deadline }, client)
 })
 
-test('nobody signs a pledge that could only fail, or terms under the id of others', async () => {
+test('nobody signs a lock that could only fail, or terms under the id of others', async () => {
   const deal = await createDeal(SWAP, (await openValidator()).client)
   const options = { nonce: 4, validUntil: 99 }
   const changed = { ...deal, terms: { ...deal.terms, payees: [party(eve, 17)] } }
-  assert.throws(() => signPledge(changed, bob, options), /id: expected/)
-  assert.throws(() => signPledge(deal, eve, options), /signer: expected a payer/)
-  assert.throws(() => signPledge(deal, ann, { ...options, nonce: 5 }), /nonce: expected 4/)
-  assert.throws(() => signPledge(deal, bob, { validUntil: 99 }), /nonce: expected a free/)
-  assert.throws(() => signPledge(deal, bob, { ...options, fee: 99 }), /fee: expected at least 100/)
+  assert.throws(() => signLock(changed, bob, options), /id: expected/)
+  assert.throws(() => signLock(deal, eve, options), /signer: expected a payer/)
+  assert.throws(() => signLock(deal, ann, { ...options, nonce: 5 }), /nonce: expected 4/)
+  assert.throws(() => signLock(deal, bob, { validUntil: 99 }), /nonce: expected a free/)
+  assert.throws(() => signLock(deal, bob, { ...options, fee: 99 }), /fee: expected at least 100/)
 })
 
 const dealOf = (number: number) => new Uint8Array(32).fill(0x40).fill(number, 31)
@@ -121,7 +121,7 @@ test('a decision needs f + 1 validators: one that lies about it, or about the sh
   })
 })
 
-test('another shard than the deciding one names it, and the waiting ends', async () => {
+test('another shard than the coordinator names it, and the waiting ends', async () => {
   const { client } = await openValidator()
   assert.equal(await client.call('shardnet_getDeal', { id: hexOf(dealOf(1)) }), null)
   const question = { validators: [client], signal: new AbortController().signal }
@@ -137,7 +137,7 @@ test('another shard than the deciding one names it, and the waiting ends', async
 })
 
 test('a validator remembers one generation of decisions at least, and two at most', () => {
-  const book = new DecisionBook(3)
+  const book = new DecisionCache(3)
   for (let number = 1; number <= 7; number++)
     book.add(decided(number, 'timedOut', 2 ** 40 + number))
   const known = [1, 2, 3, 4, 5, 6, 7, 8].filter((number) => book.find(dealOf(number)) !== null)
@@ -146,7 +146,7 @@ test('a validator remembers one generation of decisions at least, and two at mos
 })
 
 test('refusals, which cost nothing, displace no other decision', () => {
-  const book = new DecisionBook(2)
+  const book = new DecisionCache(2)
   book.add(decided(1, 'settled', 1))
   for (let number = 2; number <= 9; number++) book.add(decided(number, 'refused', number))
   assert.deepEqual(

@@ -144,13 +144,13 @@ test('an answer stays below 64 KiB, whatever the size of the network and of its 
   assert.equal(shown(reading).peers[0]?.['validator'], 251, 'who is gone is never left out')
 })
 
-test('a settled deal is one committed transaction; a pledge is none, and no failure', () => {
+test('a settled deal is one committed transaction; a lock is none, and no failure', () => {
   const book = new LiveStats(() => 0)
   const results = Uint8Array.of(
     resultCode.ok,
-    resultCode.pledged,
-    resultCode.pledged,
-    resultCode.pledged,
+    resultCode.locked,
+    resultCode.locked,
+    resultCode.locked,
     resultCode.declined,
   )
   const resultCounts = Object.values(resultCode).map(

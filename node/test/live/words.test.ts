@@ -74,8 +74,8 @@ test('rows name what failed, who is gone and where a credit came from', () => {
   assert.match(text(words.transactionCells(shown.transactions[0])), /STALE \| validator 3/)
   const refused = { ...(shown.peers[1] as object), lastError: 'connect ECONNREFUSED 127.0.0.1:9' }
   assert.match(text(words.peerCells(refused)), /○ gone: ECONNREFUSED \|/)
-  const pledge = { kind: 'ordered', tag: '09', height: 4, author: 1, result: 'PLEDGED' }
-  assert.deepEqual(words.transactionCells(pledge)[2], { text: 'PLEDGED' })
+  const lock = { kind: 'ordered', tag: '09', height: 4, author: 1, result: 'LOCKED' }
+  assert.deepEqual(words.transactionCells(lock)[2], { text: 'LOCKED' })
   const deposit = { kind: 'dealMessage', tag: '00', height: 4, source: 2 }
   assert.match(text(words.transactionCells(deposit)), /part of a deal \| shard 2/)
   const credit = { kind: 'credit', tag: '09', height: 4, source: 2 }

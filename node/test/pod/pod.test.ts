@@ -15,7 +15,7 @@ import {
   shardSecretOf,
 } from '../../src/config/index.ts'
 import { addressesIn } from '../../src/host/pod/cluster-book.ts'
-import { mayBeBorn, ordinalOf, parsePodConfig } from '../../src/host/pod/pod-config.ts'
+import { mayBeActivated, ordinalOf, parsePodConfig } from '../../src/host/pod/pod-config.ts'
 import { setUpPod } from '../../src/host/pod/pod-setup.ts'
 import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
 
@@ -29,7 +29,7 @@ const POD = {
 } as const
 
 /** What kubelet would have mounted for a pod of shard 1. */
-async function mounted(context: TestContext, births: string | null) {
+async function mounted(context: TestContext, activations: string | null) {
   const root = await mkdtemp(join(tmpdir(), 'shardnet-pod-'))
   context.after(() => rm(root, { recursive: true, force: true }))
   const place = (name: string) => join(root, name)
@@ -57,7 +57,7 @@ async function mounted(context: TestContext, births: string | null) {
   await writeFile(join(places.genesis, 'genesis-1'), bytes.subarray(half))
   const secret = Buffer.from(shardSecretOf(rootSecret, 1).reveal()).toString('hex')
   await writeFile(join(places.keys, 'secret'), secret)
-  if (births !== null) await writeFile(join(places.keys, 'births'), births)
+  if (activations !== null) await writeFile(join(places.keys, 'activations'), activations)
   return places
 }
 
@@ -73,19 +73,19 @@ test('a pod makes the configuration of the validator that its name says, from wh
   assert.equal(setup.peers[0]?.address, 'demo-g1-shard-0-0.demo-g1-shard-0:9000')
   const { mode } = await stat(join(places.run, 'validator.key'))
   assert.equal(mode & 0o077, 0, 'nobody else reads the key')
-  assert.ok(pod.mayBeBorn)
+  assert.ok(pod.mayBeActivated)
 })
 
-test('a pod is born only while its Secret says so: closed, missing or anything else is no', async (context) => {
-  for (const births of ['closed', 'OPEN ', null]) {
-    const places = await mounted(context, births)
+test('a pod is activated only while its Secret says so: closed, missing or anything else is no', async (context) => {
+  for (const activations of ['closed', 'OPEN ', null]) {
+    const places = await mounted(context, activations)
     const pod = await setUpPod(POD, 0, places)
-    assert.equal(pod.mayBeBorn, false, String(births))
+    assert.equal(pod.mayBeActivated, false, String(activations))
   }
 })
 
-test('while some validators may still be born, their numbers say which', () => {
-  const may = [0, 1, 3, 13].map((validator) => mayBeBorn('3 13', validator))
+test('while some validators may still be activated, their numbers say which', () => {
+  const may = [0, 1, 3, 13].map((validator) => mayBeActivated('3 13', validator))
   assert.deepEqual(may, [false, false, true, true])
 })
 

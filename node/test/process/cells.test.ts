@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test'
 import { auditTestnet } from '@shardnet/audit'
 import { AccountSigner } from '../../src/client/account-signer.ts'
 import { decodeCellProof } from '../../src/client/cell-proof.ts'
-import { createDeal, signPledge } from '../../src/client/deal.ts'
+import { createDeal, signLock } from '../../src/client/deal.ts'
 import { awaitOutcome, type TransactionOutcome } from '../../src/client/outcome.ts'
 import { trustOf } from '../../src/client/commit-proof.ts'
 import {
@@ -99,34 +99,34 @@ async function execute(index: number, operation: CellOperation, validator = 0) {
 }
 
 /**
- * A deal of the accounts `first` and `first + 1`, which nothing else uses, with so many pledges of
- * 5; its id, and that of its last pledge.
+ * A deal of the accounts `first` and `first + 1`, which nothing else uses, with so many locks of
+ * 5; its id, and that of its last lock.
  */
-async function sendDeal(first: number, pledges: number): Promise<{ deal: string; pledge: string }> {
+async function sendDeal(first: number, locks: number): Promise<{ deal: string; lock: string }> {
   const client = must(clients[0], 'a client')
   const signers = [signerOf(first), signerOf(first + 1)]
   const payers = signers.map(({ slot, key }) => ({ address: addressOf(slot, key), amount: 5 }))
   const deadline = (await client.status()).executedHeight + 1_000
   const deal = await createDeal({ payers, payees: payers, deadline }, client)
-  let pledge = ''
-  for (const signer of signers.slice(0, pledges))
-    pledge = await sendBytes(signPledge(deal, signer, { nonce: 0, validUntil: 5_000 }))
-  return { deal: deal.id, pledge }
+  let lock = ''
+  for (const signer of signers.slice(0, locks))
+    lock = await sendBytes(signLock(deal, signer, { nonce: 0, validUntil: 5_000 }))
+  return { deal: deal.id, lock }
 }
 
 const cell = () => signerOf(0).ownCell('register')
 const [one, two] = [Buffer.from('one'), Buffer.from('two')]
 
-// The pot stays open for the restarts and the snapshot below.
-test('the metrics show a pot that waits for a payer, and the supply includes it', async () => {
+// The escrow stays open for the restarts and the snapshot below.
+test('the metrics show an escrow that waits for a payer, and the supply includes it', async () => {
   await sendDeal(16, 1)
   const valueOf = await untilSome(async () => {
     const { text } = await must(clients[0], 'a client').get('/metrics', { timeoutMs: WAIT_MS })
     const read = (name: string) =>
       Number(new RegExp(`^shardnet_ledger_${name}\\{.* (\\S+)$`, 'm').exec(text)?.[1])
-    return read('pots_amount') > 0 && read('oldest_pot_age_seconds') > 0 ? read : null
+    return read('escrows_amount') > 0 && read('oldest_escrow_age_seconds') > 0 ? read : null
   })
-  assert.deepEqual(['pots', 'pots_amount', 'supply_amount'].map(valueOf), [
+  assert.deepEqual(['escrows', 'escrows_amount', 'supply_amount'].map(valueOf), [
     1,
     5,
     ACCOUNTS * 1_000_000,
@@ -212,7 +212,7 @@ test('every method answers what the table of methods says, and no field more', a
   const { height } = await outcomeOf(id)
   const terms = { nonce: nextNonceOf(0), validUntil: 5_000, fee: 100 }
   const transaction = signer.cellTransaction(terms, { kind: 'get', cell: cell() })
-  const { deal, pledge } = await sendDeal(18, 2)
+  const { deal, lock } = await sendDeal(18, 2)
   const params: { readonly [M in RpcMethod]: RpcParams<M> } = {
     shardnet_status: {},
     shardnet_getNetwork: {},
@@ -222,7 +222,7 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_getGenesis: {},
     shardnet_getProof: { kind: 'cell', key: hexOf(cell()) },
     shardnet_sendTransaction: { transaction: hexOf(transaction) },
-    shardnet_getTransaction: { id: pledge },
+    shardnet_getTransaction: { id: lock },
     shardnet_getDeal: { id: deal },
     shardnet_getBlock: { height },
     shardnet_getCertificate: { height },

@@ -110,7 +110,7 @@ export const ShardStatus = z.strictObject({
     .optional()
     .describe('Those that run the wanted image and settings.'),
   ready: z.string().max(32).optional().describe('Ready validators of all, such as 4/4.'),
-  born: z
+  activated: z
     .boolean()
     .optional()
     .describe(

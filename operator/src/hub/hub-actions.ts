@@ -1,7 +1,7 @@
 import { shardSecretOf } from '@shardnet/node/config'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { TESTNET_UID } from '../objects/labels.ts'
-import { shardSecret, withBirths } from '../objects/shard-secret.ts'
+import { shardSecret, withActivations } from '../objects/shard-secret.ts'
 import type { Action } from '../plan/action.ts'
 import type { ApplyShard } from '../plan/budget-lending.ts'
 import { hubShard } from '../plan/hub-shard.ts'
@@ -13,13 +13,13 @@ import type { FoundedNetworks } from './founded-networks.ts'
 import { adminTokenOf } from './founding.ts'
 import { type FoundShard, networkIdOf, type TestnetSnapshot } from './hub-snapshot.ts'
 import type { MemberCluster } from './member-clusters.ts'
-import type { NetworkKeeper } from './network-keeper.ts'
+import type { NetworkReconciler } from './network-reconciler.ts'
 import { ensureRoot, readRoot, retiredRoot, testnetOwner } from './root-secret.ts'
 
 export interface HubActionsOptions {
   readonly own: MemberCluster
   readonly founded: FoundedNetworks
-  readonly networks: NetworkKeeper
+  readonly networks: NetworkReconciler
 }
 
 /**
@@ -34,7 +34,7 @@ const ASK_AGAIN_MS = 30_000
 const KEYS_READ_WITHIN_MS = 30_000
 /**
  * For keys that are put back. The manager that made the first ones would take away what they say of
- * births.
+ * activations.
  */
 const KEYS_MANAGER = 'shardnet-hub-keys'
 
@@ -43,7 +43,7 @@ const KEYS_MANAGER = 'shardnet-hub-keys'
  */
 export class HubActions {
   readonly #options: HubActionsOptions
-  readonly #networks: NetworkKeeper
+  readonly #networks: NetworkReconciler
   /** Since when a state of an object that is being removed has been known. */
   readonly #going = new WeakMap<KubernetesObject, number>()
   /** When Shards were given keys lately, by their uids. */
@@ -140,7 +140,7 @@ export class HubActions {
     this.#keysGivenMs.set(metadata.uid ?? '', nowMs)
   }
 
-  /** The keys of a Shard that was made a moment ago: none of its validators was born yet. */
+  /** The keys of a Shard that was made a moment ago: none of its validators was activated yet. */
   async #giveKeys(
     shard: ShardPlan,
     member: MemberCluster,
@@ -149,10 +149,10 @@ export class HubActions {
   ): Promise<void> {
     const keys = await this.#keysOf(shard, owner, snapshot)
     try {
-      await member.writer.apply(withBirths(keys, 'open'), null)
+      await member.writer.apply(withActivations(keys, 'open'), null)
     } catch (error) {
       if (!isApiError(error, 409)) throw error
-      // Left by whoever was here before: what it says of births is for the member to judge.
+      // Left by whoever was here before: what it says of activations is for the member to judge.
       await member.writer.apply(keys)
     }
     this.#noteKeys(owner)

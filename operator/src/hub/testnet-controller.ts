@@ -21,7 +21,7 @@ import { type HubCopies, networkIdOf, type TestnetSnapshot, snapshotOf } from '.
 import { IdleWatch } from './idle-watch.ts'
 import { keyOf } from '../client/informer.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
-import { NetworkKeeper } from './network-keeper.ts'
+import { NetworkReconciler } from './network-reconciler.ts'
 import { readRoot } from './root-secret.ts'
 import { endpointsIn, keepRpcService } from './rpc-services.ts'
 import { CapacityTracker } from './capacity-tracker.ts'
@@ -46,7 +46,7 @@ const SOON_MS = 2_000
 export class TestnetController {
   readonly #options: TestnetControllerOptions
   readonly #actions: HubActions
-  readonly #networks: NetworkKeeper
+  readonly #networks: NetworkReconciler
   readonly #pace = new StatusPace()
   readonly #idle = new IdleWatch()
   readonly #capacity = new CapacityTracker()
@@ -56,7 +56,7 @@ export class TestnetController {
     const { cacheFolder, nodePorts } = options
     const { own } = options.members
     const founded = new FoundedNetworks(own, cacheFolder)
-    this.#networks = new NetworkKeeper({ own, founded, nodePorts })
+    this.#networks = new NetworkReconciler({ own, founded, nodePorts })
     this.#actions = new HubActions({ own, founded, networks: this.#networks })
   }
 

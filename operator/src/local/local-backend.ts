@@ -1,4 +1,4 @@
-import { initialise } from '@shardnet/node/birth'
+import { initialise } from '@shardnet/node/activation'
 import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import type { Action } from '../plan/action.ts'
@@ -95,9 +95,11 @@ export class LocalBackend {
     const nowMs = performance.now()
     const plans = sets.map((set) => ({ set, plan: set.planAt(nowMs) }))
     const steps = plans.flatMap(({ set, plan }) => plan.actions.map((action) => ({ set, action })))
-    const births = steps.filter(({ action }) => action.kind === 'initialiseValidator')
-    if (births.length > 0)
-      await this.#initialise(births.map(({ set, action }) => ({ set, seat: action.validator })))
+    const activations = steps.filter(({ action }) => action.kind === 'initialiseValidator')
+    if (activations.length > 0)
+      await this.#initialise(
+        activations.map(({ set, action }) => ({ set, seat: action.validator })),
+      )
     const starts = steps.filter(({ action }) => action.kind === 'startValidator')
     for (const { set, action } of starts) {
       if (!this.#isStopping) set.start(action.validator.validator)
@@ -172,7 +174,7 @@ export class LocalBackend {
       p2pPort: ports[2 * index] ?? 0,
       httpPort: ports[2 * index + 1] ?? 0,
       adminPort: ports[2 * count + index] ?? 0,
-      isBorn: false,
+      isActivated: false,
       process: null,
       restarts: 0,
     }))
@@ -186,9 +188,9 @@ export class LocalBackend {
   }
 
   async #initialise(
-    births: readonly { set: ValidatorSet; seat: { validator: number } }[],
+    activations: readonly { set: ValidatorSet; seat: { validator: number } }[],
   ): Promise<void> {
-    const files = births.map(({ set, seat }) => set.filesOf(seat.validator))
+    const files = activations.map(({ set, seat }) => set.filesOf(seat.validator))
     // Left by an attempt that failed half-way. No validator ever ran on it: that is saved before a
     // first start.
     await Promise.all(
@@ -200,7 +202,7 @@ export class LocalBackend {
       const reason = error instanceof Error ? error.message : String(error)
       throw new LocalError('launchFailed', `The validators could not be initialised: ${reason}`)
     }
-    for (const { set, seat } of births) set.markBorn(seat.validator)
+    for (const { set, seat } of activations) set.markActivated(seat.validator)
     this.#save()
   }
 

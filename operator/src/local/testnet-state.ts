@@ -14,10 +14,10 @@ const ValidatorState = z.strictObject({
   /** Of the admin API; null in testnets from before there was one. */
   adminPort: Port.nullable().default(null),
   /**
-   * Its folder has its birth record. Saved before its first start, so that nothing ever starts it
-   * with two births.
+   * Its folder has its activation record. Saved before its first start, so that nothing ever starts
+   * it with two activations.
    */
-  isBorn: z.boolean(),
+  isActivated: z.boolean(),
   /** The last process that ran it, alive or not. */
   process: ProcessIdentity.nullable(),
   restarts: z.int().min(0),

@@ -74,7 +74,7 @@ export class ValidatorSet {
       return {
         validator: seat.state.validator,
         isRunning: seat.process !== null,
-        isBorn: seat.state.isBorn,
+        isActivated: seat.state.isActivated,
         notBeforeMs: startableAt(seat),
       }
     })
@@ -92,11 +92,11 @@ export class ValidatorSet {
   }
 
   /**
-   * Notes that validators have their birth record; the caller saves the state before it starts
+   * Notes that validators have their activation record; the caller saves the state before it starts
    * them.
    */
-  markBorn(validator: number): void {
-    this.#seatOf(validator).state.isBorn = true
+  markActivated(validator: number): void {
+    this.#seatOf(validator).state.isActivated = true
   }
 
   /** Starts one validator; it is remembered in the state, which the caller saves at once. */

@@ -13,12 +13,12 @@ import { objectPath, RESOURCES } from '../client/resource.ts'
  */
 export async function isDraining(
   shard: Shard,
-  { born, draining }: ShardStatus,
+  { activated, draining }: ShardStatus,
   { client, survey }: { readonly client: ApiClient; readonly survey: Survey },
 ): Promise<boolean> {
   const { ordinals, network } = shard.spec
   const isPart = ordinals.count < network.validatorsPerShard
-  if (!isPart || born !== true || (budgetIn(shard) > 0 && draining !== true)) return false
+  if (!isPart || activated !== true || (budgetIn(shard) > 0 && draining !== true)) return false
   const { machines } = await survey()
   const names = [...new Set(machines.values())]
   return (await Promise.all(names.map((name) => isCordoned(client, name)))).some(Boolean)

@@ -94,7 +94,7 @@ export class ShardChildren {
         continue
       }
       const isOld = before.observedGeneration === object.metadata.generation
-      if (isOld && isWatchedKind(child.kind) && (!isBudget || before.born === true)) {
+      if (isOld && isWatchedKind(child.kind) && (!isBudget || before.activated === true)) {
         this.#options.metrics.handles.drift.inc({ kind: child.kind })
       }
     }
@@ -105,10 +105,10 @@ export class ShardChildren {
   async #growNewDisks(
     shard: Shard,
     set: KubernetesObject | undefined,
-    { born = false }: ShardStatus,
+    { activated = false }: ShardStatus,
   ): Promise<PodProblem | null> {
     const { copies, writer } = this.#options
-    return born && set !== undefined ? growNewDisks({ ...copies, writer }, shard, set) : null
+    return activated && set !== undefined ? growNewDisks({ ...copies, writer }, shard, set) : null
   }
 
   forget(key: string): void {

@@ -15,7 +15,7 @@ import { type PodProblem, podProblemOf } from '../plan/pod-problem.ts'
 import { planRollout } from '../plan/rollout.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import {
-  isBorn,
+  isActivated,
   NO_FIGURES,
   shardNews,
   shardReport,
@@ -33,7 +33,7 @@ import { PodPolling } from './pod-polling.ts'
 import { type PodSurvey, type Survey, surveyPods } from './pod-survey.ts'
 import { Refusals } from '../client/refusals.ts'
 import { budgetReportOf, evictionsIn, hasOutdatedPods, setStatus } from './set-report.ts'
-import { ShardBirths } from './shard-births.ts'
+import { ShardActivations } from './shard-activations.ts'
 import { type ChildCopies, ShardChildren } from './shard-children.ts'
 import { gatewaysOfShard } from './shard-gateways.ts'
 import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
@@ -55,7 +55,7 @@ const MANAGER = 'shardnet-member'
 export class ShardController {
   readonly #options: ShardControllerOptions
   readonly #writer: Writer
-  readonly #births: ShardBirths
+  readonly #activations: ShardActivations
   readonly #children: ShardChildren
   readonly #scraper = new ShardScraper()
   readonly #pace = new StatusPace()
@@ -67,7 +67,7 @@ export class ShardController {
     this.#options = options
     const { client } = options.session
     this.#writer = options.session.writer(MANAGER)
-    this.#births = new ShardBirths(client, this.#writer)
+    this.#activations = new ShardActivations(client, this.#writer)
     this.#children = new ShardChildren({ ...options, client, writer: this.#writer })
     this.#refusals = new Refusals(client, 'StatefulSet')
   }
@@ -105,7 +105,7 @@ export class ShardController {
     const set = this.#children.setReport(object)
     const { client } = this.#options.session
     let keys: ShardKeysFound | null = null
-    if (before.born === true && isBorn({ shard, set })) polling.hasKeys = true
+    if (before.activated === true && isActivated({ shard, set })) polling.hasKeys = true
     else if (polling.dueInMs <= 0) {
       keys = await readShardKeys(client, object)
       // In a dry run a Shard that is not made yet has no keys either: both come together.
@@ -137,7 +137,7 @@ export class ShardController {
       done,
       hasOutdatedPods: found !== undefined && hasOutdatedPods(found),
       hasKeys: polling.hasKeys,
-      births: keys?.births,
+      activations: keys?.activations,
       arePodsDue: polling.dueInMs <= 0,
       ageMs: Date.now() - Date.parse(object.metadata.creationTimestamp ?? ''),
       defaultImage: this.#children.defaultImage(object, shard, before),
@@ -148,8 +148,8 @@ export class ShardController {
   async #carryOut(step: ShardStep, run: Run, observed: ShardObservation): Promise<number | null> {
     const { object, shard, before, keys } = run
     switch (step.kind) {
-      case 'setBirths':
-        if (keys !== null) await this.#births.set(keys, shard, step.births)
+      case 'setActivations':
+        if (keys !== null) await this.#activations.set(keys, shard, step.activations)
         return 0
       case 'wait':
         return step.ms
@@ -166,8 +166,8 @@ export class ShardController {
       case 'recover':
         await this.#recover(run)
         return null
-      case 'closeBirths':
-        await this.#births.close(object, shard)
+      case 'closeActivations':
+        await this.#activations.close(object, shard)
         return null
       case 'report':
         return this.#report(run, await this.#snapshotOf(run, observed, step.problem))
@@ -199,7 +199,7 @@ export class ShardController {
   async #inspectPods(run: Run): Promise<void> {
     const { object, shard, before, polling } = run
     const pods = await run.survey()
-    if (before.born !== true) await this.#births.closeFor(pods.ready, object, shard)
+    if (before.activated !== true) await this.#activations.closeFor(pods.ready, object, shard)
     polling.looked(await this.#podProblem(run, pods), pods.count)
   }
 
@@ -231,9 +231,9 @@ export class ShardController {
     { set, defaultImage }: ShardObservation,
     problem: PodProblem | null,
   ): Promise<ShardSnapshot> {
-    if (set === null || isBorn({ shard, set })) polling.done()
+    if (set === null || isActivated({ shard, set })) polling.done()
     // Nobody would answer before the first one is ready.
-    const isUp = before.born === true || (set?.ready ?? 0) > 0
+    const isUp = before.activated === true || (set?.ready ?? 0) > 0
     const { session, copies } = this.#options
     const { client } = session
     const sources = { client, services: copies.services, polling, survey }
@@ -273,7 +273,7 @@ export class ShardController {
     this.#pace.wrote(key)
     for (const news of newsAmong(before.conditions ?? [], shardStatements(snapshot))) {
       // That it comes up for the first time, its Testnet reports.
-      if (news.type !== 'Ready' || before.born === true) await this.#recordNews(object, news)
+      if (news.type !== 'Ready' || before.activated === true) await this.#recordNews(object, news)
     }
     return againMs
   }

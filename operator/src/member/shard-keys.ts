@@ -8,8 +8,8 @@ import { objectPath, RESOURCES } from '../client/resource.ts'
 /** The Secret with a Shard's keys as it was found. */
 export interface ShardKeysFound {
   readonly metadata: ObjectMetadata
-  /** What it says of births; null when nobody said it yet. */
-  readonly births: string | null
+  /** What it says of activations; null when nobody said it yet. */
+  readonly activations: string | null
 }
 
 /** Null when it is not there, or holds no keys. */
@@ -25,10 +25,10 @@ export async function readShardKeys(
       readonly data?: Readonly<Record<string, string>>
     }
     if (secret.data?.[SHARD_SECRET_KEYS.secret] === undefined) return null
-    const births = secret.data[SHARD_SECRET_KEYS.births]
+    const activations = secret.data[SHARD_SECRET_KEYS.activations]
     return {
       metadata: secret.metadata,
-      births: births === undefined ? null : Buffer.from(births, 'base64').toString(),
+      activations: activations === undefined ? null : Buffer.from(activations, 'base64').toString(),
     }
   } catch (error) {
     if (isApiError(error, 404)) return null

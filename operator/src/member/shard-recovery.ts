@@ -31,8 +31,8 @@ export interface RecoveryOptions {
   readonly ask?: (host: string) => Promise<VotingReport | null>
 }
 
-/** A Shard whose births are closed, with its StatefulSet. */
-interface BornShard {
+/** A Shard whose activations are closed, with its StatefulSet. */
+interface ActivatedShard {
   readonly object: KubernetesObject
   readonly shard: Shard
   readonly set: KubernetesObject
@@ -65,88 +65,88 @@ export class ShardRecovery {
    * @param unready names of pods that were just found not ready
    * @throws ApiError
    */
-  async advance(born: BornShard, unready: readonly string[]): Promise<void> {
-    const { shard } = born
+  async advance(activated: ActivatedShard, unready: readonly string[]): Promise<void> {
+    const { shard } = activated
     const { protocol } = shard.spec.network
     const lost = validatorsOf(shardPlanOf(shard))
       .map(({ name }) => name)
       .filter((name) => {
-        const claim = this.#claimOf(born, name)
-        return claim === 'deleted' || (claim === 'gone' && !areAllReady(born))
+        const claim = this.#claimOf(activated, name)
+        return claim === 'deleted' || (claim === 'gone' && !areAllReady(activated))
       })
-    for (const name of lost) await this.#enter(born, name, lostStage(name, protocol))
-    if (lost.length > 0) await this.#evict(born)
+    for (const name of lost) await this.#enter(activated, name, lostStage(name, protocol))
+    if (lost.length > 0) await this.#evict(activated)
     const unknown = unready.filter((name) => !this.#stages.has(name)).slice(0, ASKED_MAX)
     const followed = [...this.#stages.keys(), ...unknown].filter((name) => !lost.includes(name))
-    await Promise.all(followed.map((name) => this.#follow(born, name)))
+    await Promise.all(followed.map((name) => this.#follow(activated, name)))
   }
 
-  async #evict(born: BornShard): Promise<void> {
+  async #evict(activated: ActivatedShard): Promise<void> {
     const { client, writer } = this.#options
-    const { shard, object } = born
+    const { shard, object } = activated
     const { namespace = '' } = object.metadata
     const found = await podsOfShard(client, namespace, shardPlanOf(shard))
-    const pods = await Promise.all(found.map((pod) => this.#observe(born, pod)))
+    const pods = await Promise.all(found.map((pod) => this.#observe(activated, pod)))
     const budget = shard.spec.network.protocol.epochBlocks === 0 ? 0 : budgetIn(shard)
     for (const { name, uid } of planRecovery(pods, shard.spec.ordinals.count, budget))
       await writer.evict({ name, namespace, uid })
   }
 
-  async #observe(born: BornShard, { metadata, status }: Pod): Promise<PodOnDisk> {
+  async #observe(activated: ActivatedShard, { metadata, status }: Pod): Promise<PodOnDisk> {
     const { name, uid = '', deletionTimestamp } = metadata
     // A claim is made before its pod, but the copy may be older than both.
-    if (this.#claimOf(born, name) !== 'there')
-      await this.#options.claims.refresh(claimAddress(born, name))
+    if (this.#claimOf(activated, name) !== 'there')
+      await this.#options.claims.refresh(claimAddress(activated, name))
     const conditionOf = (type: string) => status?.conditions?.find((each) => each.type === type)
     // The pod's own readiness is a quarter of a minute late.
-    const report = conditionOf('Ready')?.status === 'True' ? await this.#ask(born, name) : null
+    const report = conditionOf('Ready')?.status === 'True' ? await this.#ask(activated, name) : null
     return {
       name,
       uid,
-      claim: this.#claimOf(born, name),
+      claim: this.#claimOf(activated, name),
       isUnscheduled: conditionOf('PodScheduled')?.status === 'False',
       isLeaving: deletionTimestamp !== undefined,
       isVoting: report?.notReady === null,
     }
   }
 
-  async #follow(born: BornShard, name: string): Promise<void> {
+  async #follow(activated: ActivatedShard, name: string): Promise<void> {
     if (this.#stages.get(name)?.reason === 'VolumeLost')
-      await this.#enter(born, name, joiningStage(name))
-    const report = await this.#ask(born, name)
-    const stage = report && reportedStage(name, report, born.shard.spec.network.protocol)
+      await this.#enter(activated, name, joiningStage(name))
+    const report = await this.#ask(activated, name)
+    const stage = report && reportedStage(name, report, activated.shard.spec.network.protocol)
     const isVoting = stage?.reason === 'ValidatorVoting'
     // One that only restarted is no news.
     if (stage !== null && (!isVoting || this.#stages.has(name)))
-      await this.#enter(born, name, stage)
-    if (isVoting || (report === null && areAllReady(born))) this.#stages.delete(name)
+      await this.#enter(activated, name, stage)
+    if (isVoting || (report === null && areAllReady(activated))) this.#stages.delete(name)
   }
 
-  async #enter({ object }: BornShard, name: string, stage: RecoveryStage): Promise<void> {
+  async #enter({ object }: ActivatedShard, name: string, stage: RecoveryStage): Promise<void> {
     if (this.#stages.get(name)?.note === stage.note) return
     this.#stages.set(name, stage)
     const type = stage.reason === 'VolumeLost' ? 'Warning' : 'Normal'
     await this.#options.events.report(object, { type, action: 'Recover', ...stage })
   }
 
-  #claimOf(born: BornShard, validator: string): PodOnDisk['claim'] {
-    const { namespace, name } = claimAddress(born, validator)
+  #claimOf(activated: ActivatedShard, validator: string): PodOnDisk['claim'] {
+    const { namespace, name } = claimAddress(activated, validator)
     const claim = this.#options.claims.get(`${namespace}/${name}`)
     if (claim === undefined) return 'gone'
     return claim.metadata.deletionTimestamp === undefined ? 'there' : 'deleted'
   }
 
-  #ask({ object: { metadata } }: BornShard, name: string): Promise<VotingReport | null> {
+  #ask({ object: { metadata } }: ActivatedShard, name: string): Promise<VotingReport | null> {
     const { ask = askValidator } = this.#options
     return ask(`${name}.${metadata.name}.${metadata.namespace ?? ''}.svc`)
   }
 }
 
-function areAllReady({ shard, set }: BornShard): boolean {
+function areAllReady({ shard, set }: ActivatedShard): boolean {
   return reportOf(set).ready >= shard.spec.ordinals.count
 }
 
-function claimAddress({ object, shard, set }: BornShard, validator: string) {
+function claimAddress({ object, shard, set }: ActivatedShard, validator: string) {
   const [template] = claimTemplates(shard, set)
   const { namespace = '' } = object.metadata
   return { namespace, name: `${template?.metadata.name ?? ''}-${validator}` }

@@ -9,7 +9,7 @@ import type { KubernetesObject } from './kubernetes-object.ts'
 import { networkPolicy } from './network-policy.ts'
 import { rpcService } from './rpc-service.ts'
 import { shardChildren } from './shard-children.ts'
-import { birthsOfShard, shardSecret } from './shard-secret.ts'
+import { activationsOfShard, shardSecret } from './shard-secret.ts'
 
 const CONTEXT = {
   namespace: 'default',
@@ -54,7 +54,7 @@ export function goldenObjects(): readonly KubernetesObject[] {
     networkPolicy(shard.network, { port: 30_000, endPort: 32_767 }, CONTEXT),
     ...addressBookConfigMaps(shard.network, book, CONTEXT),
     shardSecret(shard, { secret: nothing, adminToken: nothing }, CONTEXT),
-    birthsOfShard(shard, 'open', CONTEXT.namespace),
+    activationsOfShard(shard, 'open', CONTEXT.namespace),
     ...shardChildren(object, 'localhost/shardnet:0.1.0', CONTEXT),
   ]
 }

@@ -1,5 +1,5 @@
 import type { Secret } from '@shardnet/node/config'
-import { mayBeBorn } from '@shardnet/node/pod'
+import { mayBeActivated } from '@shardnet/node/pod'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { KubernetesObject } from './kubernetes-object.ts'
@@ -9,15 +9,15 @@ import { shardSecretName } from './names.ts'
 /** Keys of a shard's Secret. */
 export const SHARD_SECRET_KEYS = {
   secret: 'secret',
-  births: 'births',
+  activations: 'activations',
   admin: 'admin-token',
 } as const
 
 /**
- * Which validators that find an empty disk may be born: `open` (all), `closed` (none), or their
- * numbers with blanks between them.
+ * Which validators that find an empty disk may be activated: `open` (all), `closed` (none), or
+ * their numbers with blanks between them.
  */
-export type Births = string
+export type Activations = string
 
 /** What a shard's pods know that others must not. */
 export interface ShardKeys {
@@ -28,8 +28,8 @@ export interface ShardKeys {
 }
 
 /**
- * The Secret that the pods of one shard mount. Whether an empty disk may still be born is in it
- * too: the hub makes it `open` together with the Shard, and the member's controller closes it,
+ * The Secret that the pods of one shard mount. Whether an empty disk may still be activated is in
+ * it too: the hub makes it `open` together with the Shard, and the member's controller closes it,
  * under a manager of its own.
  */
 export function shardSecret(
@@ -57,37 +57,51 @@ function hexAsBase64(secret: Secret): string {
   return Buffer.from(Buffer.from(secret.reveal()).toString('hex')).toString('base64')
 }
 
-/** The same Secret, with whether an empty disk may be born. */
-export function withBirths(secret: KubernetesObject, births: Births): KubernetesObject {
+/** The same Secret, with whether an empty disk may be activated. */
+export function withActivations(
+  secret: KubernetesObject,
+  activations: Activations,
+): KubernetesObject {
   const data = (secret['data'] ?? {}) as Readonly<Record<string, string>>
-  return { ...secret, data: { ...data, [SHARD_SECRET_KEYS.births]: birthsText(births) } }
+  return {
+    ...secret,
+    data: { ...data, [SHARD_SECRET_KEYS.activations]: activationsText(activations) },
+  }
 }
 
 /**
- * What remains of births once some validators, by name, were seen ready. For them the answer is no
- * for ever: an empty disk then is a lost one, and its validator has votes that it forgot.
+ * What remains of activations once some validators, by name, were seen ready. For them the answer
+ * is no for ever: an empty disk then is a lost one, and its validator has votes that it forgot.
  */
-export function birthsAfter(births: Births, shard: ShardPlan, ready: ReadonlySet<string>): Births {
-  const before = validatorsOf(shard).filter(({ validator }) => mayBeBorn(births, validator))
+export function activationsAfter(
+  activations: Activations,
+  shard: ShardPlan,
+  ready: ReadonlySet<string>,
+): Activations {
+  const before = validatorsOf(shard).filter(({ validator }) =>
+    mayBeActivated(activations, validator),
+  )
   const left = before.filter(({ name }) => !ready.has(name))
   if (left.length === 0) return 'closed'
-  return left.length === before.length ? births : left.map(({ validator }) => validator).join(' ')
+  return left.length === before.length
+    ? activations
+    : left.map(({ validator }) => validator).join(' ')
 }
 
-/** The Secret of a shard as far as it says who may be born. */
-export function birthsOfShard(
+/** The Secret of a shard as far as it says who may be activated. */
+export function activationsOfShard(
   shard: ShardPlan,
-  births: Births,
+  activations: Activations,
   namespace: string,
 ): KubernetesObject {
   return {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name: shardSecretName(shard), namespace },
-    data: { [SHARD_SECRET_KEYS.births]: birthsText(births) },
+    data: { [SHARD_SECRET_KEYS.activations]: activationsText(activations) },
   }
 }
 
-function birthsText(births: Births): string {
-  return Buffer.from(births).toString('base64')
+function activationsText(activations: Activations): string {
+  return Buffer.from(activations).toString('base64')
 }

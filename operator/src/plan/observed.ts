@@ -23,7 +23,7 @@ export interface ObservedGeneration {
   readonly network: NetworkPlan
   readonly shards: readonly ObservedShard[]
   /**
-   * Its removal has begun, whatever is wanted since: a set that is gone would be born a second
+   * Its removal has begun, whatever is wanted since: a set that is gone would be activated a second
    * time.
    */
   readonly isEnding?: boolean

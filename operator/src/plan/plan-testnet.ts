@@ -89,7 +89,7 @@ function targetNetwork(
 
 /**
  * The oldest generation, where it is what is wanted again before a newer one could take its place:
- * its ledger is the one in use. It has to be whole, because a set that is gone would be born a
+ * its ledger is the one in use. It has to be whole, because a set that is gone would be activated a
  * second time.
  */
 function servingNetwork(

@@ -4,8 +4,8 @@ import { type ShardPlan, type ValidatorPlan, validatorsOf } from './shard-plan.t
 export interface ObservedValidator {
   readonly validator: number
   readonly isRunning: boolean
-  /** Its folder has its birth record: without one it would not vote in the first epoch. */
-  readonly isBorn: boolean
+  /** Its folder has its activation record: without one it would not vote in the first epoch. */
+  readonly isActivated: boolean
   /** After a death it stays down until then, on the caller's clock. */
   readonly notBeforeMs: number
 }
@@ -23,8 +23,8 @@ export interface ValidatorsPlan {
 
 /**
  * Decides which validators of a set to initialise or start: what a StatefulSet's controller does in
- * a cluster. A validator that was born is never initialised again: a second birth would forget its
- * votes.
+ * a cluster. A validator that was activated is never initialised again: a second activation would
+ * forget its votes.
  */
 export function planValidators(
   shard: ShardPlan,
@@ -41,7 +41,7 @@ export function planValidators(
       wakeAtMs = Math.min(wakeAtMs, here.notBeforeMs)
       continue
     }
-    if (here?.isBorn !== true) actions.push({ kind: 'initialiseValidator', validator })
+    if (here?.isActivated !== true) actions.push({ kind: 'initialiseValidator', validator })
     actions.push({ kind: 'startValidator', validator })
   }
   return { actions, wakeAtMs }

@@ -47,14 +47,14 @@ export interface ShardSnapshot {
 }
 
 /**
- * What a Shard runs that names no image: once its validators were born, what they were born with,
- * so that another version of the operator replaces none of them.
+ * What a Shard runs that names no image: once its validators were activated, what they were
+ * activated with, so that another version of the operator replaces none of them.
  */
 export function defaultImageOf(
   { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
   operatorImage: string,
 ): string {
-  if (before.born !== true) return operatorImage
+  if (before.activated !== true) return operatorImage
   // An operator that did not report it yet left it in the set alone.
   const found = shard.spec.image === undefined ? set?.image : undefined
   return before.defaultImage ?? found ?? operatorImage
@@ -72,7 +72,7 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     readyValidators: ready,
     updatedValidators: set?.isCurrent === true ? set.updated : 0,
     ready: `${ready}/${validators}`,
-    born: before.born === true || isBorn(snapshot),
+    activated: before.activated === true || isActivated(snapshot),
     ...(snapshot.defaultImage === '' ? {} : { defaultImage: snapshot.defaultImage }),
     ...(snapshot.isDraining ? { draining: true } : {}),
     ...(figures.height === null ? kept(before, 'height') : { height: figures.height }),
@@ -89,7 +89,7 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
 /**
  * All validators were ready at once: from then on each of them has votes that it must not forget.
  */
-export function isBorn({ shard, set }: Pick<ShardSnapshot, 'shard' | 'set'>): boolean {
+export function isActivated({ shard, set }: Pick<ShardSnapshot, 'shard' | 'set'>): boolean {
   return set !== null && set.isCurrent && set.ready >= shard.spec.ordinals.count
 }
 
@@ -101,7 +101,7 @@ export function needsBudget(
   { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
   maxUnavailable: number,
 ): boolean {
-  if (before.born === true) return true
+  if (before.activated === true) return true
   return set !== null && set.ready + maxUnavailable >= shard.spec.ordinals.count
 }
 
@@ -124,7 +124,7 @@ export function isInForce(
 ): boolean {
   const { ordinals, network } = shard.spec
   if (ordinals.count >= network.validatorsPerShard) return true
-  if (budget === null) return before.born !== true
+  if (budget === null) return before.activated !== true
   return budget.isCurrent && budget.healthy >= (set?.ready ?? 0)
 }
 
@@ -169,7 +169,7 @@ export function shardStatements({
   const isReady = set !== null && set.isCurrent && ready >= wanted
   const isUpdated = set !== null && set.isCurrent && set.updated >= wanted
   // Before all of them were up once there is nothing to roll over.
-  const isRollOut = !isUpdated && before.born === true
+  const isRollOut = !isUpdated && before.activated === true
   const count = `${ready} of ${wanted} validators are ready`
   return [
     {
@@ -202,9 +202,9 @@ export function shardStatements({
  * all is one.
  */
 export function shardNews(status: ShardStatus): unknown {
-  const { born, defaultImage, draining, gateways = [], conditions = [] } = status
+  const { activated, defaultImage, draining, gateways = [], conditions = [] } = status
   const claims = conditions
     .map(({ type, status: value, reason }) => `${type} ${value} ${reason}`)
     .sort()
-  return [born, defaultImage, draining, gateways, claims, status.observedGeneration]
+  return [activated, defaultImage, draining, gateways, claims, status.observedGeneration]
 }

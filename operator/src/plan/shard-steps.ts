@@ -1,7 +1,7 @@
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
 import type { PodProblem } from './pod-problem.ts'
-import { isBorn, type SetReport } from './shard-status.ts'
+import { isActivated, type SetReport } from './shard-status.ts'
 
 /** What a member knows of a Shard between two steps of one reconciliation. */
 export interface ShardObservation {
@@ -16,10 +16,10 @@ export interface ShardObservation {
   /** Whether the Secret with the keys was there when it was read last. */
   readonly hasKeys: boolean
   /**
-   * What that Secret says of births, null when it says nothing; undefined when it was not read this
-   * time.
+   * What that Secret says of activations, null when it says nothing; undefined when it was not read
+   * this time.
    */
-  readonly births: string | null | undefined
+  readonly activations: string | null | undefined
   readonly arePodsDue: boolean
   /** Of the Shard's object. */
   readonly ageMs: number
@@ -29,21 +29,21 @@ export interface ShardObservation {
   readonly done: ReadonlySet<ShardStep['kind']>
 }
 
-/** The next step of a reconciliation. `setBirths`, `wait` and `report` end it. */
+/** The next step of a reconciliation. `setActivations`, `wait` and `report` end it. */
 export type ShardStep =
-  /** Nobody said yet whether a validator that finds an empty disk may be born. */
-  | { readonly kind: 'setBirths'; readonly births: 'open' | 'closed' }
+  /** Nobody said yet whether a validator that finds an empty disk may be activated. */
+  | { readonly kind: 'setActivations'; readonly activations: 'open' | 'closed' }
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'applyChildren' }
   /** Replace outdated pods, as many as may be away. */
   | { readonly kind: 'rollOut' }
   /** Find out what keeps validators from starting. */
   | { readonly kind: 'inspectPods' }
-  /** Replace deleted disks. Not before births are closed: an empty disk would vote at once. */
+  /** Replace deleted disks. Not before activations are closed: an empty disk would vote at once. */
   | { readonly kind: 'recover' }
   /** Apply what only a Shard needs whose validators are all ready: its disruption budget. */
   | { readonly kind: 'completeChildren' }
-  | { readonly kind: 'closeBirths' }
+  | { readonly kind: 'closeActivations' }
   | { readonly kind: 'report'; readonly problem: PodProblem | null }
 
 /**
@@ -63,43 +63,47 @@ const IMAGE_MISSING: PodProblem = {
 
 /**
  * Decides what a member does next about a Shard. Pure. That all validators were ready is reported
- * only after the disruption budget is applied and births are closed: whoever reads the report
+ * only after the disruption budget is applied and activations are closed: whoever reads the report
  * relies on both.
  */
 export function planShard(observed: ShardObservation): ShardStep {
   const { shard, before, set, done } = observed
-  const wasBorn = before.born === true
-  const births = missingBirths(observed)
-  if (births !== null) return { kind: 'setBirths', births }
-  if (!observed.hasKeys && !wasBorn && observed.ageMs < KEYS_WITHIN_MS) {
+  const wasActivated = before.activated === true
+  const activations = missingActivations(observed)
+  if (activations !== null) return { kind: 'setActivations', activations }
+  if (!observed.hasKeys && !wasActivated && observed.ageMs < KEYS_WITHIN_MS) {
     return { kind: 'wait', ms: PAUSE_MS_MIN }
   }
   const problem = observed.hasKeys ? imageProblem(observed) : KEYS_MISSING
   const once = (kind: Intermediate, isWanted: boolean): readonly ShardStep[] =>
     isWanted && !done.has(kind) ? [{ kind }] : []
-  const isReady = isBorn({ shard, set })
-  const isFirstTime = isReady && !(wasBorn && observed.hadSet)
+  const isReady = isActivated({ shard, set })
+  const isFirstTime = isReady && !(wasActivated && observed.hadSet)
   const [step] = [
     ...once('applyChildren', problem === null),
     ...once('rollOut', observed.hasOutdatedPods),
     ...once('inspectPods', set !== null && !isReady && observed.arePodsDue),
     ...once('completeChildren', isFirstTime && problem === null),
-    ...once('closeBirths', isFirstTime),
-    ...once('recover', wasBorn && set !== null && problem === null),
+    ...once('closeActivations', isFirstTime),
+    ...once('recover', wasActivated && set !== null && problem === null),
   ]
   return step ?? { kind: 'report', problem }
 }
 
-type Intermediate = Exclude<ShardStep['kind'], 'setBirths' | 'wait' | 'report'>
+type Intermediate = Exclude<ShardStep['kind'], 'setActivations' | 'wait' | 'report'>
 
 /**
- * The hub opens births with the keys that it makes first, and says nothing of them when it puts
- * back keys that were lost.
+ * The hub opens activations with the keys that it makes first, and says nothing of them when it
+ * puts back keys that were lost.
  */
-function missingBirths({ before, set, births }: ShardObservation): 'open' | 'closed' | null {
-  if (births === undefined) return null
-  if (before.born === true) return births === 'closed' ? null : 'closed'
-  if (births !== null) return null
+function missingActivations({
+  before,
+  set,
+  activations,
+}: ShardObservation): 'open' | 'closed' | null {
+  if (activations === undefined) return null
+  if (before.activated === true) return activations === 'closed' ? null : 'closed'
+  if (activations !== null) return null
   return (set?.ready ?? 0) === 0 ? 'open' : 'closed'
 }
 
@@ -130,6 +134,6 @@ export function nextReconcileMs(
   const rolloutMs = Math.min(SOON_MS, ROLLOUT_MS_PER_VALIDATOR * count)
   const readyMs = (set?.updated ?? 0) < count ? rolloutMs : FIGURES_MS
   const startingMs = set === null ? SOON_MS : Math.min(SOON_MS, due.podsInMs)
-  const podsMs = isBorn({ shard, set }) ? readyMs : startingMs
+  const podsMs = isActivated({ shard, set }) ? readyMs : startingMs
   return Math.max(PAUSE_MS_MIN, Math.min(podsMs, due.gatewaysInMs ?? FIGURES_MS))
 }

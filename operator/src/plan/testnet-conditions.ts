@@ -97,8 +97,8 @@ export function testnetState(snapshot: StatusSnapshot): string {
   const countOf = (count: 'readyValidators' | 'updatedValidators'): string =>
     `${shards.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${wanted}`
   if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
-  const born = shards.filter(({ status }) => status.born === true)
-  if (born.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
+  const activated = shards.filter(({ status }) => status.activated === true)
+  if (activated.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
   const available = availableStatement(snapshot)
   if (available.status === 'Unknown') return `Unknown: ${available.reason}`
   if (available.status === 'False') return 'Unavailable'
@@ -172,7 +172,7 @@ function progressStatement({ hub, shards }: StatusSnapshot): Statement {
   )
   const rolling = shards.filter(
     ({ plan, status, isReported }) =>
-      status.born === true &&
+      status.activated === true &&
       (!isReported ||
         changed.has(placeOf(plan)) ||
         status.updatedValidators !== plan.ordinals.count),

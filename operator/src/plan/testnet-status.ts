@@ -10,15 +10,15 @@ import {
   testnetState,
 } from './testnet-conditions.ts'
 
-/** Image of the validators: the one that is named, else the one that they were born with. */
+/** Image of the validators: the one that is named, else the one that they were activated with. */
 export function imageOf(
   { desired, hub, shards, before }: Pick<StatusSnapshot, 'desired' | 'hub' | 'shards' | 'before'>,
   operatorImage: string,
 ): string {
   const known = before.generation === hub.plan.network.generation ? before.image : undefined
   if (desired.spec.paused && known !== undefined) return known
-  const born = shards.flatMap(({ status }) => status.defaultImage ?? []).at(0)
-  return desired.spec.image ?? born ?? known ?? operatorImage
+  const activated = shards.flatMap(({ status }) => status.defaultImage ?? []).at(0)
+  return desired.spec.image ?? activated ?? known ?? operatorImage
 }
 
 /**

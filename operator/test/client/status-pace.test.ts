@@ -26,5 +26,5 @@ test('one object is not held back by what was written of another', () => {
   pace.wrote('default/one')
   assert.equal(pace.dueInMs('default/one', figures), 30_000)
   assert.equal(pace.dueInMs('default/other', figures), 0)
-  assert.equal(pace.dueInMs('default/other', { ...figures, after: { born: true } }), 0)
+  assert.equal(pace.dueInMs('default/other', { ...figures, after: { activated: true } }), 0)
 })

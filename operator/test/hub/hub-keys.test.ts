@@ -24,7 +24,7 @@ test('keys that came late are not written again because their member has not rea
   assert.equal(east.requests.filter((request) => request === `PATCH ${KEYS}`).length, 1)
 })
 
-test('keys are put back by a manager of their own, which takes nothing away from what was said of births', async (context) => {
+test('keys are put back by a manager of their own, which takes nothing away from what was said of activations', async (context) => {
   const managers: (string | null)[] = []
   const { east } = await startHub(context, {
     spec: { placement: { clusters: [{ name: 'east' }] } },

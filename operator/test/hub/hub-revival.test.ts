@@ -9,7 +9,7 @@ import { waitUntil } from '../wait-until.ts'
 const EAST = `${OWN}/shards/demo-g1-shard-0`
 const WEST = `${OWN}/shards/demo-g1-shard-1`
 
-test('a testnet whose ttl is taken away while its end is half done gets a new generation, and no birth in the old one', async (context) => {
+test('a testnet whose ttl is taken away while its end is half done gets a new generation, and no activation in the old one', async (context) => {
   const { hub, east, west } = await startHub(context, { spec: { ttl: '1h' } })
   const { interfere } = east
   east.interfere = (method, path, query) =>

@@ -66,7 +66,7 @@ test('a LoadTest whose testnet is in other clusters alone waits until its genera
     ...{ type, status: 'True', reason: 'AllValidatorsReady', message: '' },
     ...{ observedGeneration: 1, lastTransitionTime: '2026-01-01T00:00:00Z' },
   }))
-  const status = { readyValidators: 4, updatedValidators: 4, born: true, conditions }
+  const status = { readyValidators: 4, updatedValidators: 4, activated: true, conditions }
   setStatus(east, `${OWN}/shards/demo-g1-shard-0`, status)
   setStatus(west, `${OWN}/shards/demo-g1-shard-1`, status)
   const isReady = () =>

@@ -26,7 +26,7 @@ function run(file: string): void {
   const order = existsSync(orders) ? readFileSync(orders, 'utf8') : ''
   process.on('disconnect', () => process.exit(0))
   process.on('SIGTERM', () => process.exit(0))
-  if (!existsSync(join(dataDirectory, 'log'))) return fail('it has no birth record')
+  if (!existsSync(join(dataDirectory, 'log'))) return fail('it has no activation record')
   if (order === 'die') return fail('it was ordered to')
   console.log(`started ${file}`)
   const [host, port] = listen.http.split(':')

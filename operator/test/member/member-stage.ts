@@ -29,7 +29,7 @@ export async function startMember(context: TestContext, more: object = {}) {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name: `${NAME}-keys`, namespace: 'default', uid: 'keys' },
-    data: { secret: base64('secret'), births: base64('open') },
+    data: { secret: base64('secret'), activations: base64('open') },
   })
   const metrics = new OperatorMetrics()
   const logger = pino({ level: 'silent' })

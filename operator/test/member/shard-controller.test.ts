@@ -48,9 +48,9 @@ function followTurns(context: TestContext): (ready: number) => Promise<void> {
   }
 }
 
-function birthsIn(server: FakeApiServer): string {
+function activationsIn(server: FakeApiServer): string {
   const data = server.get(SECRET)?.['data'] as Readonly<Record<string, string>>
-  return Buffer.from(data['births'] ?? '', 'base64').toString()
+  return Buffer.from(data['activations'] ?? '', 'base64').toString()
 }
 
 test('a set whose validators come one by one costs two statuses, no list of pods and no event', async (context) => {
@@ -66,7 +66,7 @@ test('a set whose validators come one by one costs two statuses, no list of pods
     await turnWith(ready)
   }
   await waitUntil(() => server.get(BUDGET) !== undefined, 'the budget: one may be away')
-  assert.equal(birthsIn(server), 'open')
+  assert.equal(activationsIn(server), 'open')
   becomeReady(server, VALIDATORS)
   await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
   const calls = (what: string) => server.requests.filter((request) => request === what).length
@@ -78,7 +78,7 @@ test('a set whose validators come one by one costs two statuses, no list of pods
   )
 })
 
-test('births are closed and the budget is there before it is said that a shard was born, whenever its last validator came', async (context) => {
+test('activations are closed and the budget is there before it is said that a shard was activated, whenever its last validator came', async (context) => {
   const server = await startMember(context)
   await waitUntil(() => isTrue(server, 'Progressing'), 'that it is on its way')
   const set = server.get(SET) as KubernetesObject
@@ -91,8 +91,8 @@ test('births are closed and the budget is there before it is said that a shard w
     return { status: 200, body: server.get(SET) ?? {} }
   }
   server.remove(SET)
-  await waitUntil(() => statusOf(server).born === true, 'its birth')
-  assert.equal(birthsIn(server), 'closed')
+  await waitUntil(() => statusOf(server).activated === true, 'its activation')
+  assert.equal(activationsIn(server), 'closed')
   const reported = server.requests.lastIndexOf(`PATCH ${SHARD}/status`)
   for (const path of [BUDGET, SECRET]) {
     const made = server.requests.indexOf(`PATCH ${path}`)
@@ -100,7 +100,7 @@ test('births are closed and the budget is there before it is said that a shard w
   }
 })
 
-test('while one validator never comes up, those that were ready are not born again', async (context) => {
+test('while one validator never comes up, those that were ready are not activated again', async (context) => {
   const server = await startMember(context)
   await waitUntil(() => server.get(SET) !== undefined, 'the set')
   const columnDefinitions = ['Name', 'Ready', 'Status', 'Node'].map((name) => ({ name }))
@@ -116,12 +116,12 @@ test('while one validator never comes up, those that were ready are not born aga
     return { status: 200, body: { columnDefinitions, rows } }
   }
   becomeReady(server, 3)
-  await waitUntil(() => birthsIn(server) !== 'open', 'an end of their births')
-  assert.equal(birthsIn(server), '3')
+  await waitUntil(() => activationsIn(server) !== 'open', 'an end of their activations')
+  assert.equal(activationsIn(server), '3')
   // A disk is lost, and the one that was missing comes: whoever was ready stays out for ever.
   ready = [1, 2, 3]
-  await waitUntil(() => birthsIn(server) !== '3', 'the end of the last birth')
-  assert.equal(birthsIn(server), 'closed')
+  await waitUntil(() => activationsIn(server) !== '3', 'the end of the last activation')
+  assert.equal(activationsIn(server), 'closed')
 })
 
 test('the set of a Shard that changed is applied once, also where nothing is wanted that it lacks: a field may be gone', async (context) => {
@@ -139,21 +139,24 @@ test('the set of a Shard that changed is applied once, also where nothing is wan
   assert.equal(applied(), 2)
 })
 
-test('keys that are lost after the birth are missed once a validator waits for them, and are known to be back without a birth', async (context) => {
+test('keys that are lost after the activation are missed once a validator waits for them, and are known to be back without an activation', async (context) => {
   const server = await startMember(context)
   await waitUntil(() => server.get(SET) !== undefined, 'the set')
   becomeReady(server, VALIDATORS)
-  await waitUntil(() => isTrue(server, 'Ready') && birthsIn(server) === 'closed', 'its birth')
+  await waitUntil(
+    () => isTrue(server, 'Ready') && activationsIn(server) === 'closed',
+    'its activation',
+  )
   const secret = server.get(SECRET) as KubernetesObject
   server.remove(SECRET)
   becomeReady(server, VALIDATORS - 1)
   await waitUntil(() => isTrue(server, 'Degraded'), 'what lacks')
   const degraded = statusOf(server).conditions?.find(({ type }) => type === 'Degraded')
   assert.equal(degraded?.reason, 'KeysMissing')
-  // The hub applies what it knows, which says nothing of births.
+  // The hub applies what it knows, which says nothing of activations.
   server.put(SECRET, { ...secret, data: { secret: base64('secret') } })
   await waitUntil(() => !isTrue(server, 'Degraded'), 'that nothing lacks any more')
-  assert.equal(birthsIn(server), 'closed', 'a disk that was lost is not born again')
+  assert.equal(activationsIn(server), 'closed', 'a disk that was lost is not activated again')
   becomeReady(server, VALIDATORS)
   await waitUntil(() => isTrue(server, 'Ready'), 'Ready')
 })

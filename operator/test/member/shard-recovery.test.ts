@@ -152,7 +152,10 @@ test('a member replaces a pod that waits for a claim that is gone, and grows a s
     server.put(SET, { ...(server.get(SET) as KubernetesObject), status })
   }
   report(4)
-  await waitUntil(() => JSON.stringify(server.get(SHARD)).includes('"born":true'), 'its birth')
+  await waitUntil(
+    () => JSON.stringify(server.get(SHARD)).includes('"activated":true'),
+    'its activation',
+  )
   putPod(server, 2, 'PodScheduled', 'False')
   putClaim(server, 2, DELETED)
   await waitUntil(() => server.requests.includes(`GET ${CORE}/pods`), 'that the deletion is seen')

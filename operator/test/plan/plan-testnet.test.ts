@@ -216,7 +216,7 @@ test('a generation of which anything is gone is not gone back to: its numbers ar
   assert.equal(planTestnet(wanted, ready).network.generation, 3, 'nor one that was replaced')
 })
 
-test('revived while it is taken down, a testnet gets a new generation: what was removed is not born a second time', () => {
+test('revived while it is taken down, a testnet gets a new generation: what was removed is not activated a second time', () => {
   const wanted = testnetWith({ shards: 3 })
   const mortal = testnetWith({ shards: 3, ttl: '1h' })
   const { snapshot } = settle(mortal, NOTHING_OBSERVED)
@@ -225,9 +225,11 @@ test('revived while it is taken down, a testnet gets a new generation: what was 
     const half = carriedOut({ ...ending, actions: ending.actions.slice(0, count) }, snapshot)
     const { actions, network } = planTestnet(wanted, half)
     assert.equal(network.generation, 2)
-    const born = actions.flatMap((action) => (action.kind === 'applyShard' ? [action.shard] : []))
+    const activated = actions.flatMap((action) =>
+      action.kind === 'applyShard' ? [action.shard] : [],
+    )
     assert.deepEqual(
-      born.map(({ name }) => name),
+      activated.map(({ name }) => name),
       ['demo-g2-shard-0', 'demo-g2-shard-1', 'demo-g2-shard-2'],
     )
     const gone = actions.filter(({ kind }) => kind.startsWith('remove'))
@@ -310,8 +312,8 @@ test('a plan of 4,096 validators takes no time worth counting', () => {
 test('validators: unborn ones are initialised before they start, dead ones wait, running ones are left alone', () => {
   const [shard] = planTestnet(testnetWith({ shards: 1 }), NOTHING_OBSERVED).shards
   assert.ok(shard)
-  const at = (validator: number, isRunning: boolean, isBorn: boolean, notBeforeMs: number) => {
-    return { validator, isRunning, isBorn, notBeforeMs }
+  const at = (validator: number, isRunning: boolean, isActivated: boolean, notBeforeMs: number) => {
+    return { validator, isRunning, isActivated, notBeforeMs }
   }
   const found = [
     at(0, true, true, 0),

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
-import { isBorn } from '../../src/plan/shard-status.ts'
+import { isActivated } from '../../src/plan/shard-status.ts'
 import {
   nextReconcileMs,
   planShard,
@@ -22,18 +22,18 @@ const setWith = (ready: number) => ({ ready, updated: 4, isCurrent: true })
 /** A Shard that came up long ago and of which nothing is due. */
 const STEADY: ShardObservation = {
   shard,
-  before: { born: true },
+  before: { activated: true },
   set: setWith(4),
   hadSet: true,
   hasOutdatedPods: false,
   hasKeys: true,
-  births: undefined,
+  activations: undefined,
   arePodsDue: false,
   ageMs: 60_000,
   defaultImage: 'image',
   done: new Set(),
 }
-const NEW = { before: {}, set: null, hadSet: false, births: 'open', ageMs: 0 }
+const NEW = { before: {}, set: null, hadSet: false, activations: 'open', ageMs: 0 }
 
 /**
  * The steps of one reconciliation. `moves` are what is observed otherwise before the first, the
@@ -50,7 +50,7 @@ function stepsFrom(
     const step = planShard({ ...STEADY, ...changes, ...moved, done })
     assert.ok(!done.has(step.kind), `${step.kind} comes twice`)
     steps.push(step)
-    if (['setBirths', 'wait', 'report'].includes(step.kind)) return steps
+    if (['setActivations', 'wait', 'report'].includes(step.kind)) return steps
   }
 }
 
@@ -66,7 +66,7 @@ test('a Shard that is as it should be is compared with its children and claims a
 })
 
 test('a Shard waits for its first keys for a while, and is then reported without a child', () => {
-  const keyless = { ...NEW, hasKeys: false, births: undefined }
+  const keyless = { ...NEW, hasKeys: false, activations: undefined }
   assert.deepEqual(kindsFrom({ ...keyless, ageMs: 9_000 }), ['wait'])
   const [step] = stepsFrom({ ...keyless, ageMs: 11_000 })
   assert.ok(step?.kind === 'report' && step.problem?.reason === 'KeysMissing')
@@ -80,22 +80,26 @@ test('without an image nothing is applied, and pods that are there are looked af
   assert.ok(steps[1]?.kind === 'report' && steps[1].problem?.reason === 'ImageMissing')
 })
 
-test('births that nobody spoke of are opened only while no validator can have voted', () => {
-  const birthsOf = (changes: Partial<ShardObservation>) => {
-    const [step] = stepsFrom({ births: null, ...changes })
-    return step?.kind === 'setBirths' ? step.births : null
+test('activations that nobody spoke of are opened only while no validator can have voted', () => {
+  const activationsOf = (changes: Partial<ShardObservation>) => {
+    const [step] = stepsFrom({ activations: null, ...changes })
+    return step?.kind === 'setActivations' ? step.activations : null
   }
-  assert.equal(birthsOf({ before: {}, set: null }), 'open')
-  assert.equal(birthsOf({ before: {}, set: setWith(0) }), 'open')
-  assert.equal(birthsOf({ before: {}, set: setWith(1) }), 'closed')
-  assert.equal(birthsOf({ set: null }), 'closed', 'its set was lost, its disks may not be')
-  assert.equal(birthsOf({ births: 'open' }), 'closed', 'an operator died before it closed them')
-  assert.equal(birthsOf({ before: {}, births: '2 3' }), null)
-  assert.equal(birthsOf({ births: 'closed' }), null)
+  assert.equal(activationsOf({ before: {}, set: null }), 'open')
+  assert.equal(activationsOf({ before: {}, set: setWith(0) }), 'open')
+  assert.equal(activationsOf({ before: {}, set: setWith(1) }), 'closed')
+  assert.equal(activationsOf({ set: null }), 'closed', 'its set was lost, its disks may not be')
+  assert.equal(
+    activationsOf({ activations: 'open' }),
+    'closed',
+    'an operator died before it closed them',
+  )
+  assert.equal(activationsOf({ before: {}, activations: '2 3' }), null)
+  assert.equal(activationsOf({ activations: 'closed' }), null)
 })
 
 test('pods are inspected when that is due, and never once all of them are ready', () => {
-  const starting = { before: {}, set: setWith(3), births: '3' }
+  const starting = { before: {}, set: setWith(3), activations: '3' }
   assert.deepEqual(kindsFrom(starting), ['applyChildren', 'report'])
   const due = { ...starting, arePodsDue: true }
   assert.deepEqual(kindsFrom(due), ['applyChildren', 'inspectPods', 'report'])
@@ -103,9 +107,9 @@ test('pods are inspected when that is due, and never once all of them are ready'
   assert.deepEqual(kindsFrom({ ...NEW, arePodsDue: true }), ['applyChildren', 'report'])
 })
 
-test('a set that is complete for the first time gets its budget and the end of births before anybody reads of it', () => {
-  const completed = ['applyChildren', 'completeChildren', 'closeBirths', 'report']
-  assert.deepEqual(kindsFrom({ before: {}, births: 'open' }), completed)
+test('a set that is complete for the first time gets its budget and the end of activations before anybody reads of it', () => {
+  const completed = ['applyChildren', 'completeChildren', 'closeActivations', 'report']
+  assert.deepEqual(kindsFrom({ before: {}, activations: 'open' }), completed)
   assert.deepEqual(kindsFrom(NEW, [{}, { set: setWith(4) }]), completed, 'while we apply')
   const again = completed.toSpliced(-1, 0, 'recover')
   assert.deepEqual(kindsFrom({ hadSet: false }), again, 'a set that was lost and came back')
@@ -118,21 +122,21 @@ const anyMove = fc.record({
   ageMs: fc.constantFrom(0, 60_000),
 })
 const anyStart = fc.record({
-  before: fc.constantFrom({}, { born: true }),
+  before: fc.constantFrom({}, { activated: true }),
   hadSet: fc.boolean(),
   hasKeys: fc.boolean(),
-  births: fc.constantFrom(undefined, null, 'open', '3', 'closed'),
+  activations: fc.constantFrom(undefined, null, 'open', '3', 'closed'),
   defaultImage: fc.constantFrom('', 'image'),
 })
 
-test('whatever changes between its steps, a reconciliation ends, and reports a first birth after births were closed', () => {
+test('whatever changes between its steps, a reconciliation ends, and reports a first activation after activations were closed', () => {
   fc.assert(
     fc.property(anyStart, fc.array(anyMove, { minLength: 9, maxLength: 9 }), (start, moves) => {
       const steps = stepsFrom(start, moves)
       const set = moves[steps.length - 1]?.set ?? null
-      const isFirstBirth = isBorn({ shard, set }) && start.before.born !== true
-      if (steps.at(-1)?.kind !== 'report' || !isFirstBirth) return
-      assert.ok(steps.some(({ kind }) => kind === 'closeBirths'))
+      const isFirstActivation = isActivated({ shard, set }) && start.before.activated !== true
+      if (steps.at(-1)?.kind !== 'report' || !isFirstActivation) return
+      assert.ok(steps.some(({ kind }) => kind === 'closeActivations'))
       const isApplied = steps.some(({ kind }) => kind === 'applyChildren')
       assert.equal(
         steps.some(({ kind }) => kind === 'completeChildren'),

@@ -8,7 +8,7 @@ import { type PodReport, podProblemOf } from '../../src/plan/pod-problem.ts'
 import { figuresOf, type ShardReading } from '../../src/plan/shard-figures.ts'
 import {
   defaultImageOf,
-  isBorn,
+  isActivated,
   isInForce,
   needsBudget,
   NO_FIGURES,
@@ -39,17 +39,21 @@ function snapshotWith(changes: Partial<ShardSnapshot>): ShardSnapshot {
   return { shard, set, ...known, defaultImage: 'new', ...changes }
 }
 
-test('an operator of another version replaces no validator that was born', () => {
+test('an operator of another version replaces no validator that was activated', () => {
   const set = { ready: 4, updated: 4, isCurrent: true, image: 'old' }
   const imageAfter = (before: ShardStatus, changes: Partial<ShardSnapshot> = {}) =>
     defaultImageOf(snapshotWith({ set, before, ...changes }), 'new')
   assert.equal(imageAfter({}), 'new', 'a wrong image is put right by another one')
-  assert.equal(imageAfter({ born: true }), 'old', 'also where nobody reported it yet')
+  assert.equal(imageAfter({ activated: true }), 'old', 'also where nobody reported it yet')
   const { defaultImage } = shardStatus(snapshotWith({ defaultImage: 'old' }))
-  assert.equal(imageAfter({ born: true, defaultImage }, { set: null }), 'old', 'or the set is gone')
+  assert.equal(
+    imageAfter({ activated: true, defaultImage }, { set: null }),
+    'old',
+    'or the set is gone',
+  )
   const named = { ...shard, spec: { ...shard.spec, image: 'named' } }
   const rolled = { shard: named, set: { ...set, image: 'named' } }
-  assert.equal(imageAfter({ born: true, defaultImage }, rolled), 'old', 'what it goes back to')
+  assert.equal(imageAfter({ activated: true, defaultImage }, rolled), 'old', 'what it goes back to')
 })
 
 test('a condition keeps its time until its status changes, and names the generation it is about', () => {
@@ -66,15 +70,15 @@ test('a condition keeps its time until its status changes, and names the generat
   assert.equal(newsAmong(first, say('False', 'Other')).length, 1, 'another reason is news')
 })
 
-test('a shard is born when all of its validators were ready at once, and stays born', () => {
-  assert.ok(isBorn(snapshotWith({})))
-  assert.ok(!isBorn(snapshotWith({ set: { ready: 3, updated: 4, isCurrent: true } })))
-  assert.ok(!isBorn(snapshotWith({ set: { ready: 4, updated: 4, isCurrent: false } })))
+test('a shard is activated when all of its validators were ready at once, and stays activated', () => {
+  assert.ok(isActivated(snapshotWith({})))
+  assert.ok(!isActivated(snapshotWith({ set: { ready: 3, updated: 4, isCurrent: true } })))
+  assert.ok(!isActivated(snapshotWith({ set: { ready: 4, updated: 4, isCurrent: false } })))
   const later = snapshotWith({
     set: { ready: 0, updated: 4, isCurrent: true },
-    before: { born: true },
+    before: { activated: true },
   })
-  assert.equal(shardStatus(later).born, true)
+  assert.equal(shardStatus(later).activated, true)
 })
 
 /** What a controller last wrote of an object, and whether it may write the next state of it. */
@@ -108,14 +112,14 @@ const claim = (type: string, status: 'True' | 'False', reason: string, message: 
   message,
 })
 
-test('a shard gets its budget once the budget may allow something, and keeps it from its birth on', () => {
+test('a shard gets its budget once the budget may allow something, and keeps it from its activation on', () => {
   const ready = (count: number, before: ShardSnapshot['before'] = {}) =>
     needsBudget(snapshotWith({ set: { ready: count, updated: 4, isCurrent: true }, before }), 1)
   assert.deepEqual(
     [0, 1, 2, 3, 4].map((count) => ready(count)),
     [false, false, false, true, true],
   )
-  assert.ok(ready(0, { born: true }))
+  assert.ok(ready(0, { activated: true }))
   assert.ok(!needsBudget(snapshotWith({ set: null }), 1))
 })
 
@@ -125,7 +129,7 @@ test('figures alone are written every half a minute, news at once, and nothing w
   assert.equal(at({ readyValidators: 4, height: 10 }), null)
   assert.equal(at({ ...before, height: 11 }), 35_000)
   assert.equal(at({ ...before, readyValidators: 3 }), 35_000)
-  assert.equal(at({ ...before, born: true }), 0)
+  assert.equal(at({ ...before, activated: true }), 0)
   assert.equal(at({ ...before, observedGeneration: 2 }), 0)
   assert.equal(at({ ...before, gateways: [{ validator: 0, address: 'a:1' }] }), 0)
 })
@@ -284,14 +288,14 @@ test('figures come from two readings; a validator that began anew says nothing',
 })
 
 test('a part of a spread shard is what it was told once its budget counts so, and nobody is on the way out any more', () => {
-  const whole = snapshotWith({ before: { born: true } })
+  const whole = snapshotWith({ before: { activated: true } })
   assert.ok(isInForce(whole, null), 'nobody lends to a shard that lies in one cluster')
   const ordinals = { start: 0, count: 2 }
   const part = Shard.parse({ ...shard, spec: { ...shard.spec, ordinals } })
   const set = { ready: 2, updated: 2, isCurrent: true }
-  const snapshot = snapshotWith({ shard: part, set, before: { born: true } })
+  const snapshot = snapshotWith({ shard: part, set, before: { activated: true } })
   assert.ok(!isInForce(snapshot, null))
-  assert.ok(isInForce({ ...snapshot, before: {} }, null), 'before the birth there is none')
+  assert.ok(isInForce({ ...snapshot, before: {} }, null), 'before the activation there is none')
   assert.ok(!isInForce(snapshot, { isCurrent: false, healthy: 2 }))
   assert.ok(!isInForce(snapshot, { isCurrent: true, healthy: 1 }), 'one is ready, and leaves')
   assert.ok(isInForce(snapshot, { isCurrent: true, healthy: 2 }))

@@ -22,7 +22,7 @@ const desired = Testnet.parse({
 type Report = ShardStatus & { readonly isReported?: boolean; readonly ageMs?: number }
 
 const running: ShardStatus = {
-  born: true,
+  activated: true,
   readyValidators: VALIDATORS,
   updatedValidators: VALIDATORS,
 }
@@ -279,7 +279,7 @@ test('what nobody measured is left out, and a shard that lies in several cluster
     assert.ok(!(field in silent), field)
   const clusters = ['a', 'b', 'c', 'd'].map((name) => ({ name }))
   const spread = withSpec({ placement: { spread: 'Validators', clusters } })
-  const part: ShardStatus = { born: true, readyValidators: 1, updatedValidators: 1 }
+  const part: ShardStatus = { activated: true, readyValidators: 1, updatedValidators: 1 }
   const work = { height: 7, committedPerSecond: 900 }
   const snapshot = lifeOf(spread, [[spread, { ...part, ...work }]])
   assert.partialDeepStrictEqual(testnetStatus(snapshot), { ...work, committedPerSecond: 1_800 })

@@ -25,5 +25,5 @@ export {
 export { type ExecutedRoots, Recovery } from './recovery.ts'
 export { Replica } from './replica.ts'
 export { step } from './step.ts'
-export { TurnBook } from './state/turn-book.ts'
+export { ProposerStats } from './state/proposer-stats.ts'
 export { votingEpochOf } from './rules/rejoin.ts'

@@ -85,8 +85,8 @@ export class Recovery {
         return replica.beginEpoch(record)
       case 'link':
         return adoptLink(replica, record.link)
-      case 'birth':
-        return replica.own.onBirth(
+      case 'activation':
+        return replica.own.onActivation(
           record.networkId === parameters.networkId &&
             record.shard === parameters.shard &&
             record.validator === parameters.self &&

@@ -17,19 +17,19 @@ import { BatchPool } from './state/batch-pool.ts'
 import { type BlockEntry, BlockTree } from './state/block-tree.ts'
 import { CatchUp } from './state/catch-up.ts'
 import { CertificateStore } from './state/certificate-store.ts'
-import { ChunkBook } from './state/chunk-book.ts'
-import { Debts } from './state/debts.ts'
-import { EvidenceBook } from './state/evidence-book.ts'
+import { ChunkAssembler } from './state/chunk-assembler.ts'
+import { PeerBudgets } from './state/peer-budgets.ts'
+import { EvidencePool } from './state/evidence-pool.ts'
 import { ExecutionState } from './state/execution-state.ts'
-import { FetchBook } from './state/fetch-book.ts'
+import { FetchQueue } from './state/fetch-queue.ts'
 import { type FinalBlock, FinalChain } from './state/final-chain.ts'
 import { HeldAcks } from './state/held-acks.ts'
 import { ImportPool } from './state/import-pool.ts'
 import { Pacemaker } from './state/pacemaker.ts'
-import { PartialBook } from './state/partial-book.ts'
+import { VoteAggregator } from './state/vote-aggregator.ts'
 import { SignatureChecks } from './state/signature-checks.ts'
 import { type AfterPersist, StepOutput } from './state/step-output.ts'
-import { TurnBook } from './state/turn-book.ts'
+import { ProposerStats } from './state/proposer-stats.ts'
 import { UplinkLoad } from './state/uplink-load.ts'
 import { Handover } from './state/handover.ts'
 import { genesisOrdering, type Ordering } from './state/ordering.ts'
@@ -55,23 +55,23 @@ export class Replica {
   readonly standing = new AuthorStanding()
   readonly load = new UplinkLoad()
   readonly pacemaker = new Pacemaker()
-  readonly turns: TurnBook
+  readonly turns: ProposerStats
   /** All signatures are checked here: `parameters.crypto`. */
   readonly checks: SignatureChecks
-  readonly debts: Debts
+  readonly debts: PeerBudgets
   readonly output = new StepOutput()
 
   constructor(options: ReplicaOptions) {
     this.checks = new SignatureChecks(options.crypto, options.isLean === true)
     const parameters = { ...deriveParameters(options), crypto: this.checks }
     this.#epoch = createEpochParts(parameters, {})
-    this.debts = new Debts(parameters.size)
+    this.debts = new PeerBudgets(parameters.size)
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
-    this.turns = new TurnBook(parameters.size, parameters.faultyMax)
+    this.turns = new ProposerStats(parameters.size, parameters.faultyMax)
     this.imports = new ImportPool()
   }
 
-  /** Starts from an epoch end as a network starts from its genesis block: without a birth. */
+  /** Starts from an epoch end as a network starts from its genesis block: without an activation. */
   beginEpoch({ link, inNext, acknowledged }: EpochStart): void {
     // mutant: filler-as-base
     const parameters = parametersAfter(this.parameters, link.header)
@@ -111,7 +111,7 @@ export class Replica {
     return this.#epoch.votes
   }
 
-  get partials(): PartialBook {
+  get partials(): VoteAggregator {
     return this.#epoch.partials
   }
 
@@ -127,7 +127,7 @@ export class Replica {
     return this.#epoch.batches
   }
 
-  get chunks(): ChunkBook {
+  get chunks(): ChunkAssembler {
     return this.#epoch.chunks
   }
 
@@ -141,16 +141,16 @@ export class Replica {
   }
 
   /** What votes and the final chain wait for. */
-  get fetches(): FetchBook {
+  get fetches(): FetchQueue {
     return this.#epoch.fetches
   }
 
   /** What others announced and nothing waits for; apart, so that lies crowd out nothing. */
-  get hints(): FetchBook {
+  get hints(): FetchQueue {
     return this.#epoch.hints
   }
 
-  get evidence(): EvidenceBook {
+  get evidence(): EvidencePool {
     return this.#epoch.evidence
   }
 
@@ -263,16 +263,16 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     tree: new BlockTree(base, { ...genesisOrdering(size, committees.length), ...carried }),
     certificates: new CertificateStore(base),
     votes: new BallotBox(),
-    partials: new PartialBook(),
+    partials: new VoteAggregator(),
     own: new OwnBallots(),
     final: new FinalChain(base),
     batches: new BatchPool(),
-    chunks: new ChunkBook(),
+    chunks: new ChunkAssembler(),
     batchAcks: new Announcements(),
     heldAcks: new HeldAcks(),
-    fetches: new FetchBook(),
-    hints: new FetchBook(size),
-    evidence: new EvidenceBook(),
+    fetches: new FetchQueue(),
+    hints: new FetchQueue(size),
+    evidence: new EvidencePool(),
     catchUp: new CatchUp(),
     handover: new Handover(),
   } as const

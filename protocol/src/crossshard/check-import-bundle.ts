@@ -10,7 +10,7 @@ import {
   type ImportBundle,
 } from '../wire/import-bundle.ts'
 import {
-  isForPot,
+  isForEscrow,
   isWellFormed,
   OUTBOX_MESSAGE_BYTES,
   readOutboxMessage,
@@ -132,7 +132,7 @@ function isMessageGood(reader: ByteReader, source: number, context: BundleContex
   const message = readOutboxMessage(reader)
   const shards = context.committees.length
   if (!isWellFormed(message) || message.source !== source) return false
-  // No shard pledges or refuses for the accounts of another.
-  if (isForPot(message.kind) && shardOfKey(message.from, shards) !== source) return false
+  // No shard locks or refuses for the accounts of another.
+  if (isForEscrow(message.kind) && shardOfKey(message.from, shards) !== source) return false
   return shardOfKey(message.to, shards) === context.ourShard
 }

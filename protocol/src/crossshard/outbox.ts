@@ -5,7 +5,9 @@ import { Accumulator, ACCUMULATOR_SIZE_MAX } from './accumulator.ts'
 import { messageLeavesOf } from './message-leaf.ts'
 import { RowDeque } from './row-deque.ts'
 
-/** Messages that the pots of a shard can owe to one other: 16,384 pots of 16 payees or payers. */
+/**
+ * Messages that the escrows of a shard can owe to one other: 16,384 escrows of 16 payees or payers.
+ */
 const OWED_MAX = 2 ** 18
 
 /** What an outbox restarts from. */
@@ -47,15 +49,15 @@ export class Outbox {
   }
 
   /**
-   * Messages that transactions may still start before the other shard acknowledges more. What pots
-   * owe comes on top of the window.
+   * Messages that transactions may still start before the other shard acknowledges more. What
+   * escrows owe comes on top of the window.
    */
   capacityOf(window: number): number {
     const end = Math.min(this.acknowledged + window, ACCUMULATOR_SIZE_MAX - 2 * OWED_MAX)
     return Math.max(0, end - this.outSequence)
   }
 
-  /** False when the other shard leaves more messages untaken than window and pots explain. */
+  /** False when the other shard leaves more messages untaken than window and escrows explain. */
   takesReturns(window: number): boolean {
     const end = Math.min(this.acknowledged + window + 2 * OWED_MAX, ACCUMULATOR_SIZE_MAX - OWED_MAX)
     return this.outSequence < end

@@ -244,8 +244,8 @@ export class Relay {
   #sendNew(route: Route): RelayOrder[] {
     const pair = this.#pairOf(route)
     if (pair === null) return []
-    // Pots make an outbox longer than its window. The rest waits for acknowledgements, and follows
-    // in whole bundles.
+    // Escrows make an outbox longer than its window. The rest waits for acknowledgements, and
+    // follows in whole bundles.
     const underWayMax = Math.max(this.#parameters.outboxWindow, UNDER_WAY_MIN)
     const bundles = Math.ceil(
       (route.acknowledged + underWayMax - route.sent) / MESSAGES_PER_BUNDLE_MAX,

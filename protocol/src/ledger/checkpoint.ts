@@ -8,7 +8,7 @@ import type { CellTable } from './cell-table.ts'
 import { DirtyPages } from './dirty-pages.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import type { PairTable } from './pair-table.ts'
-import type { PotTable } from './pot-table.ts'
+import type { EscrowTable } from './escrow-table.ts'
 import { ENTRY_KIND, joinEntries, STATE_FORMAT_VERSION } from './state-entry.ts'
 import type { StateChanges, StateEntry } from './state-entry.ts'
 import type { ExecutedState } from './transaction-executor.ts'
@@ -21,7 +21,7 @@ export class Checkpoint {
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
   readonly #cells: CellTable
-  readonly #pots: PotTable
+  readonly #escrows: EscrowTable
   readonly #dirtyAccounts = new DirtyPages(PAGE_ROWS)
   readonly #dirtyCells = new DirtyPages(1)
   /** Accounts whose addresses are stored. */
@@ -30,12 +30,12 @@ export class Checkpoint {
   readonly #storedFrom: number[]
   readonly #storedTo: number[]
 
-  constructor(parameters: LedgerParameters, { accounts, pairs, cells, pots }: ExecutedState) {
+  constructor(parameters: LedgerParameters, { accounts, pairs, cells, escrows }: ExecutedState) {
     this.#parameters = parameters
     this.#accounts = accounts
     this.#pairs = pairs
     this.#cells = cells
-    this.#pots = pots
+    this.#escrows = escrows
     this.#storedFrom = Array.from<number>({ length: parameters.shards }).fill(0)
     this.#storedTo = Array.from<number>({ length: parameters.shards }).fill(0)
   }
@@ -49,7 +49,7 @@ export class Checkpoint {
   /** Everything in memory is stored already. */
   noteStored(): void {
     this.#storedCount = this.#accounts.count
-    this.#pots.unstored.clear()
+    this.#escrows.unstored.clear()
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       this.#storedFrom[other] = outbox?.acknowledged ?? 0
       this.#storedTo[other] = outbox?.outSequence ?? 0
@@ -70,10 +70,10 @@ export class Checkpoint {
     )
     const puts = this.#dirtyCells.take().map((row) => this.#cellEntry(row))
     const deletes: Uint8Array[] = []
-    for (const place of this.#pots.unstored) {
-      const pot = this.#pots.places[place]
-      if (pot) puts.push(potEntry(place, pot))
-      else deletes.push(potKey(place))
+    for (const place of this.#escrows.unstored) {
+      const escrow = this.#escrows.places[place]
+      if (escrow) puts.push(escrowEntry(place, escrow))
+      else deletes.push(escrowKey(place))
     }
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       if (outbox !== null) this.#takePair(other, outbox, { puts, deletes })
@@ -87,9 +87,9 @@ export class Checkpoint {
     for (const pages of slicesOf(0, Math.ceil(this.#accounts.count / PAGE_ROWS)))
       yield [...valueEntriesOf(this.#accounts, pages), ...addressEntriesOf(this.#accounts, pages)]
     for (const rows of slicesOf(0, this.#cells.count)) yield rows.map((row) => this.#cellEntry(row))
-    const { places } = this.#pots
+    const { places } = this.#escrows
     for (const slice of slicesOf(0, places.length))
-      yield slice.flatMap((place) => (places[place] ? [potEntry(place, places[place])] : []))
+      yield slice.flatMap((place) => (places[place] ? [escrowEntry(place, places[place])] : []))
     const pairs: StateEntry[] = []
     for (const [other, outbox] of this.#pairs.outboxes.entries()) {
       if (outbox === null) continue
@@ -160,12 +160,12 @@ function messageEntry(other: number, outbox: Outbox, sequence: number): StateEnt
   return { key: messageKey(other, sequence), value: outbox.messagesOf(sequence, 1) }
 }
 
-function potEntry(place: number, pot: Uint8Array): StateEntry {
-  return { key: potKey(place), value: pot.slice() }
+function escrowEntry(place: number, escrow: Uint8Array): StateEntry {
+  return { key: escrowKey(place), value: escrow.slice() }
 }
 
-function potKey(place: number): Uint8Array {
-  return new ByteWriter(3).u8(ENTRY_KIND.pot).u16(place).finish()
+function escrowKey(place: number): Uint8Array {
+  return new ByteWriter(3).u8(ENTRY_KIND.escrow).u16(place).finish()
 }
 
 function messageKey(other: number, sequence: number): Uint8Array {

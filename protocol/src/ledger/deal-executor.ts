@@ -18,23 +18,23 @@ import { resultCode, type ResultCode } from '../wire/result-code.ts'
 import type { Payee } from '../wire/transaction.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
 import { totalAfter, type PairTable } from './pair-table.ts'
-import type { Pot } from './pot.ts'
-import type { PotTable } from './pot-table.ts'
+import type { Escrow } from './escrow.ts'
+import type { EscrowTable } from './escrow-table.ts'
 
-/** Pots that one block times out; the others follow in the next blocks. */
+/** Escrows that one block times out; the others follow in the next blocks. */
 const TIMEOUTS_PER_BLOCK_MAX = 256
 
 /** What the rules of deals change. */
 interface DealPorts {
-  readonly pots: PotTable
+  readonly escrows: EscrowTable
   readonly pairs: PairTable
   /** Adds to an account of this shard; cannot fail. */
   credit(address: Uint8Array, amount: number): void
 }
 
 /**
- * The rules of the deciding shard (docs/protocol.md, "Deals"). A pot pays out what is in it and
- * goes in the same step, so nothing is remembered of a deal that has ended.
+ * The rules of the coordinator shard (docs/protocol.md, "Deals"). An escrow pays out what is in it
+ * and goes in the same step, so nothing is remembered of a deal that has ended.
  */
 export class DealExecutor {
   readonly #parameters: LedgerParameters
@@ -54,46 +54,46 @@ export class DealExecutor {
   /** A deposit or a refusal from another shard. */
   onMessage(message: OutboxMessage, height: number): void {
     if (message.kind === outboxMessageKind.refusal) this.onRefusal(message)
-    else if (this.offer(message, height, null) !== resultCode.pledged) this.#return(message)
+    else if (this.offer(message, height, null) !== resultCode.locked) this.#return(message)
   }
 
   /**
-   * Takes a deposit into its pot, and settles the deal with the last one. With any other result
-   * than PLEDGED nothing has changed. `terms` come with the first payer's deposit.
+   * Takes a deposit into its escrow, and settles the deal with the last one. With any other result
+   * than LOCKED nothing has changed. `terms` come with the first payer's deposit.
    */
   offer(deposit: OutboxMessage, height: number, terms: DealTerms | null): ResultCode {
-    const { pots } = this.#ports
+    const { escrows } = this.#ports
     // mutant: late-deposit
     if (deposit.deadline < height) return resultCode.declined
     // mutant: far-deadline
     if (deposit.deadline > height + DEADLINE_HEIGHTS_MAX) return resultCode.declined
-    const before = pots.find(deposit)
-    // mutant: crowded-pots
-    if (before === null && pots.isFull) return resultCode.busy
+    const before = escrows.find(deposit)
+    // mutant: crowded-escrows
+    if (before === null && escrows.isFull) return resultCode.busy
     const { payees = [], payers = [] } = terms ?? before ?? {}
     const earlier = before?.deposits ?? []
     if (!isAsAgreed(deposit, payers)) return resultCode.declined
-    // mutant: pledged-twice
+    // mutant: locked-twice
     if (earlier.some(({ index }) => index === deposit.index)) return resultCode.declined
     for (const other of earlier) if (!isAsAgreed(other, payers)) this.#return(other)
     const deposits = [...earlier.filter((other) => isAsAgreed(other, payers)), deposit]
-    const pot = { payees, payers, deposits }
+    const escrow = { payees, payers, deposits }
     // mutant: settled-early
-    if (deposits.length === payers.length) this.#settle(pot)
-    else pots.put(pot)
-    return resultCode.pledged
+    if (deposits.length === payers.length) this.#settle(escrow)
+    else escrows.put(escrow)
+    return resultCode.locked
   }
 
-  /** A payer cannot pay. One whose pledge is in the pot cannot take it back this way. */
+  /** A payer cannot pay. One whose lock is in the escrow cannot take it back this way. */
   onRefusal(refusal: OutboxMessage): void {
-    const pot = this.#ports.pots.find(refusal)
-    if (pot === null || pot.deposits.some(({ index }) => index === refusal.index)) return
-    const named = pot.payers[refusal.index]
+    const escrow = this.#ports.escrows.find(refusal)
+    if (escrow === null || escrow.deposits.some(({ index }) => index === refusal.index)) return
+    const named = escrow.payers[refusal.index]
     const isPayer = named !== undefined && equalBytes(named.address, refusal.from)
-    if (pot.payers.length === 0 || isPayer) this.#cancel(pot, decisionCode.refused)
+    if (escrow.payers.length === 0 || isPayer) this.#cancel(escrow, decisionCode.refused)
   }
 
-  /** The first payer's pledge has used its nonce and paid nothing: the deal can never settle. */
+  /** The first payer's lock has used its nonce and paid nothing: the deal can never settle. */
   onFirstFailed(deposit: OutboxMessage): void {
     this.onRefusal(deposit)
     this.#decide(deposit, decisionCode.refused)
@@ -101,8 +101,8 @@ export class DealExecutor {
 
   /** After the imports and batches of a block. */
   timeOut(height: number): void {
-    for (const pot of this.#ports.pots.overdueAt(height, TIMEOUTS_PER_BLOCK_MAX))
-      this.#cancel(pot, decisionCode.timedOut)
+    for (const escrow of this.#ports.escrows.overdueAt(height, TIMEOUTS_PER_BLOCK_MAX))
+      this.#cancel(escrow, decisionCode.timedOut)
   }
 
   /** Appends a message to the outbox of the shard that it is for, whatever that holds. */
@@ -116,19 +116,19 @@ export class DealExecutor {
     outbox.totalOut = totalAfter(outbox.totalOut, message.amount)
   }
 
-  #settle({ payees, deposits }: Pot): void {
+  #settle({ payees, deposits }: Escrow): void {
     const first = must(firstOf(deposits), 'the terms came with the first deposit')
-    // mutant: settled-pot-stays
-    this.#ports.pots.remove(first)
+    // mutant: settled-escrow-stays
+    this.#ports.escrows.remove(first)
     const credit = { ...first, kind: outboxMessageKind.credit, deadline: 0 }
     for (const [index, { address, amount }] of payees.entries())
       this.#pay({ ...credit, index, to: address, amount })
     this.#decide(first, decisionCode.settled)
   }
 
-  #cancel({ deposits }: Pot, code: DecisionCode): void {
-    // mutant: returned-pot-stays
-    this.#ports.pots.remove(must(deposits[0], 'a pot has a deposit'))
+  #cancel({ deposits }: Escrow, code: DecisionCode): void {
+    // mutant: returned-escrow-stays
+    this.#ports.escrows.remove(must(deposits[0], 'an escrow has a deposit'))
     // mutant: unreturned-deposit
     for (const deposit of deposits) this.#return(deposit)
     const first = firstOf(deposits)
@@ -136,8 +136,8 @@ export class DealExecutor {
   }
 
   /**
-   * A captured shard could send deposits for ever and acknowledge no return. Beyond what all pots
-   * together can owe it, its money goes to the fee account.
+   * A captured shard could send deposits for ever and acknowledge no return. Beyond what all
+   * escrows together can owe it, its money goes to the fee account.
    */
   #return(deposit: OutboxMessage): void {
     const { shard, shards, outboxWindow } = this.#parameters

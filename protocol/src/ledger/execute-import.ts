@@ -3,7 +3,7 @@ import { must, mustHold } from '../primitives/errors.ts'
 import type { CreditOutcome } from '../wire/commit-event.ts'
 import type { ImportBundle } from '../wire/import-bundle.ts'
 import {
-  isForPot,
+  isForEscrow,
   OUTBOX_MESSAGE_BYTES,
   outboxMessageKind,
   readOutboxMessage,
@@ -48,7 +48,7 @@ export function executeImport(
     const amount = amountAt(arena, at + MESSAGE_AMOUNT)
     const kind = arena.view.getUint8(at)
     total = totalAfter(total, amount)
-    if (isForPot(kind)) {
+    if (isForEscrow(kind)) {
       const message = readOutboxMessage(new ByteReader(arena.bytes.subarray(at)))
       executor.deals.onMessage(message, height)
       continue

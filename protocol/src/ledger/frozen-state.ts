@@ -8,7 +8,7 @@ import { setSafeInteger, type AccountTable } from './account-table.ts'
 import type { CellTable } from './cell-table.ts'
 import type { Row } from './key-table.ts'
 import type { PairTable } from './pair-table.ts'
-import type { PotPlaces } from './pot.ts'
+import type { EscrowPlaces } from './escrow.ts'
 
 export const KEY_BYTES = 32
 /** Address, balance (u64), nonce base (u64), nonce bitmap. */
@@ -24,7 +24,7 @@ export interface FrozenState {
   readonly cells: FrozenTable
   /** By shard; null for the own. */
   readonly pairs: readonly (FrozenPair | null)[]
-  readonly pots: PotPlaces
+  readonly escrows: EscrowPlaces
 }
 
 /** The first `count` rows of a table. */

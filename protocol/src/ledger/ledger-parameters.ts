@@ -22,8 +22,8 @@ export interface LedgerParameters {
   readonly outboxWindow: number
   /** Accounts that the shard has room for; the last place is the fee account's. */
   readonly accountsMax: number
-  /** Places for pots, `POTS_MAX` by default. For tests, which cannot fill so many. */
-  readonly potsMax?: number
+  /** Places for escrows, `ESCROWS_MAX` by default. For tests, which cannot fill so many. */
+  readonly escrowsMax?: number
   /** No rule, and so each validator's own: it changes how long a block takes, never a byte. */
   readonly hashRows?: HashRows
 }

@@ -24,7 +24,7 @@ import { merklePathOf } from './merkle.ts'
 import { NO_ROW } from './key-table.ts'
 import { judgeNonce, type NonceJudgement } from './nonce-window.ts'
 import { PairTable } from './pair-table.ts'
-import { PotTable, type PotSummary } from './pot-table.ts'
+import { EscrowTable, type EscrowSummary } from './escrow-table.ts'
 import { batchesRootOf, resultLeafOf, resultRootOf } from './receipt.ts'
 import type { StateChanges, StateEntry } from './state-entry.ts'
 import { accountAt, StateProver } from './state-prover.ts'
@@ -45,22 +45,22 @@ export interface BundleRange {
 /** Where the shard's money is, for the supply equation. */
 export interface SupplyParts {
   readonly balances: bigint
-  readonly pots: bigint
+  readonly escrows: bigint
   readonly totalOut: readonly bigint[]
   readonly totalIn: readonly bigint[]
 }
 
 /**
- * A shard's executed state: accounts, cells, pots, outboxes and what was taken from other shards,
- * with the roots that headers carry. Blocks are executed in place, in height order, once they
- * are committed; the same blocks give the same bytes everywhere.
+ * A shard's executed state: accounts, cells, escrows, outboxes and what was taken from other
+ * shards, with the roots that headers carry. Blocks are executed in place, in height order, once
+ * they are committed; the same blocks give the same bytes everywhere.
  */
 export class Ledger {
   readonly parameters: LedgerParameters
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
   readonly #cells: CellTable
-  readonly #pots: PotTable
+  readonly #escrows: EscrowTable
   readonly #tree: StateTree
   readonly #cellTree: CellTree
   readonly #executor: TransactionExecutor
@@ -74,7 +74,7 @@ export class Ledger {
     this.#accounts = parts.accounts
     this.#pairs = parts.pairs
     this.#cells = parts.cells
-    this.#pots = parts.pots
+    this.#escrows = parts.escrows
     this.#height = parts.height
     this.#tree = new StateTree(parameters, parts.accounts)
     this.#cellTree = new CellTree(parts.cells, parameters.hashRows)
@@ -100,7 +100,7 @@ export class Ledger {
       accounts: genesisTableOf(parameters, accounts, balance, hash),
       pairs,
       cells: new CellTable(hash),
-      pots: new PotTable(parameters.potsMax),
+      escrows: new EscrowTable(parameters.escrowsMax),
       height: 0,
       resultRoot: ZERO_HASH,
     })
@@ -147,7 +147,7 @@ export class Ledger {
     mustHold(block.height === this.#height + 1, 'blocks execute in order')
     this.#accounts.beginBlock()
     this.#cells.beginBlock()
-    this.#pots.beginBlock(block.timeMs)
+    this.#escrows.beginBlock(block.timeMs)
     const credits = block.imports.map((bundle) =>
       executeImport(bundle, block.height, this.#pairs, this.#executor),
     )
@@ -189,8 +189,8 @@ export class Ledger {
     return this.#accounts.count
   }
 
-  potSummary(): PotSummary {
-    return this.#pots.summary()
+  escrowSummary(): EscrowSummary {
+    return this.#escrows.summary()
   }
 
   accountOf(address: Uint8Array): Account | null {
@@ -278,7 +278,7 @@ export class Ledger {
     return { pair, pairPath, first, count, messages: outbox.messagesOf(first, count), proof }
   }
 
-  /** Balances + pots + all totalOut - all totalIn = the shard's genesis supply, modulo 2^53. */
+  /** Balances + escrows + all totalOut - all totalIn = the shard's genesis supply, modulo 2^53. */
   supplyParts(): SupplyParts {
     // Exact: no partial sum exceeds the supply, which the genesis bounds by 2^53 - 1.
     let balances = 0
@@ -287,7 +287,7 @@ export class Ledger {
     const totalOut = this.#pairs.outboxes.map((outbox) => BigInt(outbox?.totalOut ?? 0))
     return {
       balances: BigInt(balances),
-      pots: this.#pots.total(),
+      escrows: this.#escrows.total(),
       totalOut,
       totalIn: Array.from(this.#pairs.totalIn, BigInt),
     }
@@ -321,8 +321,8 @@ export class Ledger {
       accounts: freezeAccounts(this.#accounts, this.#tree.tries.places),
       cells: freezeCells(this.#cells, this.#cellTree.tries.places),
       pairs: freezePairs(this.#pairs, this.#height),
-      // mutant: no-pots
-      pots: this.#pots.places.slice(),
+      // mutant: no-escrows
+      escrows: this.#escrows.places.slice(),
     }
   }
 
@@ -335,7 +335,7 @@ export class Ledger {
     this.#tree.update()
     this.#cellTree.update()
     const state = stateRootOf(this.#tree.root(), this.#cellTree.root())
-    return { state, outbox: this.#pairs.seal(this.#height, this.#pots.seal()), result }
+    return { state, outbox: this.#pairs.seal(this.#height, this.#escrows.seal()), result }
   }
 
   /** Whether the slot in front of a key is this shard's. */

@@ -19,7 +19,7 @@ export function totalAfter(total: number, amount: number): number {
 
 /**
  * All pairs of this shard as of one executed height; the own shard's place is null, and its leaf
- * is the root of the pots: the outbox root covers all money that is in no account.
+ * is the root of the escrows: the outbox root covers all money that is in no account.
  */
 export interface PairRecord {
   readonly height: number
@@ -59,7 +59,7 @@ export class PairTable {
   }
 
   /** Closes a height: hashes new messages, keeps the summaries, returns the outbox root. */
-  seal(height: number, pots: Hash): Hash {
+  seal(height: number, escrows: Hash): Hash {
     const last = this.#history.at(-1)
     const pairs: (PairState | null)[] = []
     const leaves =
@@ -67,7 +67,7 @@ export class PairTable {
     for (const [other, outbox] of this.outboxes.entries()) {
       const pair = this.#pairOf(other, outbox, last)
       pairs.push(pair)
-      if (pair === null) leaves.set(bytesOfHash(pots), other * HASH_BYTES)
+      if (pair === null) leaves.set(bytesOfHash(escrows), other * HASH_BYTES)
       // mutant: unproved-shard
       if (pair !== null && pair !== last?.pairs[other])
         leaves.set(bytesOfHash(pairLeafOf(pair)), other * HASH_BYTES)

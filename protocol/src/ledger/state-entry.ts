@@ -29,7 +29,7 @@ export const ENTRY_KIND = {
   cell: 0x63,
   head: 0x68,
   message: 0x6d,
-  pot: 0x6f,
+  escrow: 0x6f,
   pair: 0x70,
 } as const
 /** Of the entries as a whole; the head carries it. */

@@ -19,8 +19,8 @@ import {
 } from './state-entry.ts'
 import type { LedgerParameters } from './ledger-parameters.ts'
 import { PairTable } from './pair-table.ts'
-import { decodePot } from './pot.ts'
-import { PotTable } from './pot-table.ts'
+import { decodeEscrow } from './escrow.ts'
+import { EscrowTable } from './escrow-table.ts'
 import type { ExecutedState } from './transaction-executor.ts'
 
 /** A state as it was stored, with the roots that it must lead to. */
@@ -51,7 +51,7 @@ export function loadState(
   const cells = new CellTable(hash)
   const pairs = new Map<number, StoredPair>()
   const messages = new Map<number, Map<number, Uint8Array>>()
-  const pots: (Uint8Array | null)[] = []
+  const escrows: (Uint8Array | null)[] = []
   let head: { height: number; roots: Roots } | null = null
   try {
     for (const { key, value } of stored) {
@@ -60,7 +60,7 @@ export function loadState(
       const reader = new ByteReader(value)
       if (kind === ENTRY_KIND.account || kind === ENTRY_KIND.address) pages.add({ key, value })
       else if (kind === ENTRY_KIND.cell) readCell(cells, keyReader.raw(CELL_KEY_BYTES), value)
-      else if (kind === ENTRY_KIND.pot) pots[keyReader.u16()] = checkedPot(value)
+      else if (kind === ENTRY_KIND.escrow) escrows[keyReader.u16()] = checkedEscrow(value)
       else if (kind === ENTRY_KIND.head) head = readHead(parameters, reader)
       else if (kind === ENTRY_KIND.pair) pairs.set(keyReader.u16(), readPair(reader))
       else if (kind === ENTRY_KIND.message) addMessage(messages, keyReader, value)
@@ -76,7 +76,7 @@ export function loadState(
   return {
     accounts,
     cells,
-    pots: new PotTable(parameters.potsMax, pots),
+    escrows: new EscrowTable(parameters.escrowsMax, escrows),
     pairs: pairTableOf(parameters, pairs, messages),
     height,
     roots,
@@ -88,7 +88,7 @@ function mustMatch(recomputed: Roots, stored: Roots): void {
   if (recomputed.state !== stored.state)
     throw new StateStoreError('the stored accounts and cells have another state root')
   if (recomputed.outbox !== stored.outbox)
-    throw new StateStoreError('the stored outboxes and pots have another root')
+    throw new StateStoreError('the stored outboxes and escrows have another root')
 }
 
 function readHead(
@@ -117,8 +117,8 @@ function readCell(cells: CellTable, key: Uint8Array, value: Uint8Array): void {
   cells.setValue(cells.findOrAdd(view, 0), value, 0, value.length)
 }
 
-function checkedPot(value: Uint8Array): Uint8Array {
-  decodePot(value)
+function checkedEscrow(value: Uint8Array): Uint8Array {
+  decodeEscrow(value)
   return Uint8Array.from(value)
 }
 

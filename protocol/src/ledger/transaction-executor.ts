@@ -1,7 +1,7 @@
 import { must } from '../primitives/errors.ts'
 import { bytesOfHash } from '../primitives/hash.ts'
 import { ownerOfSlot, shardOfKey, slotRangeOf } from '../wire/committee.ts'
-import { dealIdOf, decodePledge, PLEDGE_FEE, type DealTerms } from '../wire/deal.ts'
+import { dealIdOf, decodeLock, LOCK_FEE, type DealTerms } from '../wire/deal.ts'
 import {
   OUTBOX_MESSAGE_BYTES,
   outboxMessageKind,
@@ -28,7 +28,7 @@ import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
 import { consumeNonce, judgeNonce } from './nonce-window.ts'
 import { totalAfter, type PairTable } from './pair-table.ts'
 import { PayerAddresses } from './payer-addresses.ts'
-import type { PotTable } from './pot-table.ts'
+import type { EscrowTable } from './escrow-table.ts'
 
 const AMOUNT_OFFSET = ADDRESS_BYTES
 
@@ -45,11 +45,11 @@ export interface ExecutedState {
   readonly accounts: AccountTable
   readonly pairs: PairTable
   readonly cells: CellTable
-  readonly pots: PotTable
+  readonly escrows: EscrowTable
 }
 
-/** A pledge whose nonce is used and whose fee is paid, with the deposit that it would make. */
-interface PaidPledge {
+/** A lock whose nonce is used and whose fee is paid, with the deposit that it would make. */
+interface PaidLock {
   readonly arena: Arena
   readonly offset: number
   readonly payer: AccountRow
@@ -59,7 +59,7 @@ interface PaidPledge {
 }
 
 /**
- * Executes transactions in place; cells and pots have executors of their own. Bodies passed the
+ * Executes transactions in place; cells and escrows have executors of their own. Bodies passed the
  * static check when they were ordered, so amounts are 1 .. 2^53 - 1, payers are of this shard, and
  * the sum of a transfer is a safe integer.
  */
@@ -79,7 +79,7 @@ export class TransactionExecutor {
   /** Null until a fee is paid; rows never move. */
   #feeRow: AccountRow | null = null
 
-  constructor(parameters: LedgerParameters, { accounts, pairs, cells, pots }: ExecutedState) {
+  constructor(parameters: LedgerParameters, { accounts, pairs, cells, escrows }: ExecutedState) {
     const slots = slotRangeOf(parameters.shard, parameters.shards)
     this.#parameters = parameters
     this.#accounts = accounts
@@ -88,7 +88,7 @@ export class TransactionExecutor {
     this.#cells = new CellExecutor(cells)
     const credit = (address: Uint8Array, amount: number) =>
       this.credit(arenaOf(address).view, 0, amount)
-    this.deals = new DealExecutor(parameters, { pots, pairs, credit })
+    this.deals = new DealExecutor(parameters, { escrows, pairs, credit })
     this.#networkId = bytesOfHash(parameters.networkId)
     this.#slotFirst = slots.first
     this.#slotEnd = slots.end
@@ -149,16 +149,16 @@ export class TransactionExecutor {
     const feePaid = this.#payFee(payer, view.getUint32(offset + offsetOf.fee))
     const kind = view.getUint8(offset + offsetOf.kind)
     if (kind === transactionKind.transfer) return this.#transfer(arena, i, payer)
-    if (kind !== transactionKind.pledge)
+    if (kind !== transactionKind.lock)
       return this.#cells.execute({ arena, offset, position: i, feePaid })
     const end = must(this.#payers.offsets[i + 1], 'end of a transaction')
-    const pledge = this.#depositOf(arena.bytes.subarray(offset, end), nonce)
-    return this.#pledge({ arena, offset, payer, height, ...pledge }, feePaid)
+    const lock = this.#depositOf(arena.bytes.subarray(offset, end), nonce)
+    return this.#lock({ arena, offset, payer, height, ...lock }, feePaid)
   }
 
-  #depositOf(transaction: Uint8Array, nonce: number): Pick<PaidPledge, 'terms' | 'deposit'> {
-    const { terms, index } = decodePledge(transaction)
-    const { address, amount } = must(terms.payers[index], 'a pledge is of a payer')
+  #depositOf(transaction: Uint8Array, nonce: number): Pick<PaidLock, 'terms' | 'deposit'> {
+    const { terms, index } = decodeLock(transaction)
+    const { address, amount } = must(terms.payers[index], 'a lock is of a payer')
     const deposit = {
       kind: outboxMessageKind.deposit,
       index,
@@ -173,22 +173,22 @@ export class TransactionExecutor {
     return { terms, deposit }
   }
 
-  #pledge(pledge: PaidPledge, feePaid: number): ResultCode {
-    const { deposit } = pledge
-    // mutant: cheap-pledge
-    const result = feePaid < PLEDGE_FEE ? resultCode.insufficient : this.#payIn(pledge)
-    if (result !== resultCode.pledged && deposit.index === 0) this.deals.onFirstFailed(deposit)
+  #lock(lock: PaidLock, feePaid: number): ResultCode {
+    const { deposit } = lock
+    // mutant: cheap-lock
+    const result = feePaid < LOCK_FEE ? resultCode.insufficient : this.#payIn(lock)
+    if (result !== resultCode.locked && deposit.index === 0) this.deals.onFirstFailed(deposit)
     return result
   }
 
-  /** Sends the deposit to the deciding shard, or offers it to the pot here. */
-  #payIn({ arena, offset, payer, height, terms, deposit }: PaidPledge): ResultCode {
-    const deciding = shardOfKey(deposit.to, this.#parameters.shards)
-    const isHere = deciding === this.#parameters.shard
+  /** Sends the deposit to the coordinator shard, or offers it to the escrow here. */
+  #payIn({ arena, offset, payer, height, terms, deposit }: PaidLock): ResultCode {
+    const coordinator = shardOfKey(deposit.to, this.#parameters.shards)
+    const isHere = coordinator === this.#parameters.shard
     const canSend =
-      !isHere && this.#pairs.outboxOf(deciding).capacityOf(this.#parameters.outboxWindow) > 0
+      !isHere && this.#pairs.outboxOf(coordinator).capacityOf(this.#parameters.outboxWindow) > 0
     const balance = this.#accounts.balances[payer] ?? 0
-    // mutant: pledge-on-credit
+    // mutant: lock-on-credit
     if (deposit.amount > balance) {
       if (isHere) this.deals.onRefusal(deposit)
       if (canSend) this.deals.send({ ...deposit, kind: outboxMessageKind.refusal, amount: 0 })
@@ -199,14 +199,14 @@ export class TransactionExecutor {
     // mutant: no-room-for-payees
     if (isFirst && !this.#hasCapacity(arena, offset, terms.payees.length)) return resultCode.busy
     if (!isHere && !canSend) return resultCode.busy
-    // Before the pot pays out: the payer may be a payee too.
+    // Before the escrow pays out: the payer may be a payee too.
     this.#accounts.balances[payer] = balance - deposit.amount
     if (!isHere) {
       this.deals.send(deposit)
-      return resultCode.pledged
+      return resultCode.locked
     }
     const result = this.deals.offer(deposit, height, isFirst ? terms : null)
-    if (result !== resultCode.pledged) this.#accounts.balances[payer] = balance
+    if (result !== resultCode.locked) this.#accounts.balances[payer] = balance
     return result
   }
 

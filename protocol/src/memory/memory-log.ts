@@ -32,7 +32,7 @@ export class MemoryLog {
       case 'epochStart':
         return void this.#links.set(record.link.header.epoch, { kind: 'link', link: record.link })
       case 'link':
-      case 'birth':
+      case 'activation':
       case 'vote':
       case 'evidence':
         return

@@ -41,7 +41,7 @@ export abstract class MemoryReplica {
     this.#options = options
     this.queue = queue
     this.replica = new Replica(options)
-    this.disk = [{ kind: 'birth', networkId, shard, validator: self, epoch }]
+    this.disk = [{ kind: 'activation', networkId, shard, validator: self, epoch }]
   }
 
   protected abstract send(to: 'all' | readonly number[], message: PeerMessage): void

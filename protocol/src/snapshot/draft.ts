@@ -1,5 +1,5 @@
 import { KEY_BYTES, type FrozenState, type FrozenTable } from '../ledger/frozen-state.ts'
-import { encodeGroup, GROUP_PLACES, type PotPlaces } from '../ledger/pot.ts'
+import { encodeGroup, GROUP_PLACES, type EscrowPlaces } from '../ledger/escrow.ts'
 import { SLOT_DEPTH } from '../ledger/state-tree.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must, mustHold } from '../primitives/errors.ts'
@@ -14,7 +14,7 @@ import {
   lengthOf,
   messageShapesOf,
   pieceHashOf,
-  potsShapeOf,
+  escrowsShapeOf,
   ROW_BYTES,
   rowsMaxOf,
   type PieceShape,
@@ -63,8 +63,8 @@ export function draftSnapshot(
 }
 
 function bytesMaxOf(frozen: FrozenState, context: SnapshotContext): number {
-  let bytes = 2 + groupCountOf(frozen.pots) * (2 * GROUP_PLACES + PIECE_OVERHEAD_BYTES)
-  for (const pot of frozen.pots) bytes += pot?.length ?? 0
+  let bytes = 2 + groupCountOf(frozen.escrows) * (2 * GROUP_PLACES + PIECE_OVERHEAD_BYTES)
+  for (const escrow of frozen.escrows) bytes += escrow?.length ?? 0
   for (const kind of ['accounts', 'cells'] as const) {
     const { count } = frozen[kind]
     // Forks of one level have different rows below them, and a trie has fewer branches than rows.
@@ -102,7 +102,7 @@ function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotC
     writePairState(manifest, state)
     manifest.list(frontier, (to, hash) => to.hash(hash))
   }
-  yield* cutPots(frozen.pots, manifest)
+  yield* cutEscrows(frozen.escrows, manifest)
   for (const kind of ['accounts', 'cells'] as const) {
     const table = frozen[kind]
     const order = new Int32Array(table.count)
@@ -125,17 +125,17 @@ function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotC
   }
 }
 
-function groupCountOf(pots: PotPlaces): number {
-  return Math.ceil((pots.findLastIndex((pot) => pot !== null) + 1) / GROUP_PLACES)
+function groupCountOf(escrows: EscrowPlaces): number {
+  return Math.ceil((escrows.findLastIndex((escrow) => escrow !== null) + 1) / GROUP_PLACES)
 }
 
-function* cutPots(pots: PotPlaces, manifest: ByteWriter): Steps {
-  const groups = groupCountOf(pots)
+function* cutEscrows(escrows: EscrowPlaces, manifest: ByteWriter): Steps {
+  const groups = groupCountOf(escrows)
   manifest.u16(groups)
   for (let group = 0; group < groups; group++) {
-    const bytes = encodeGroup(pots, group).slice()
+    const bytes = encodeGroup(escrows, group).slice()
     manifest.u32(bytes.length)
-    if (bytes.length > 0) yield* addPiece(manifest, potsShapeOf(bytes.length), bytes)
+    if (bytes.length > 0) yield* addPiece(manifest, escrowsShapeOf(bytes.length), bytes)
   }
 }
 

@@ -3,7 +3,7 @@ import { CELLS_MAX } from '../ledger/cell-limits.ts'
 import { branchHashOf } from '../ledger/key-trie.ts'
 import { stateRootOf } from '../ledger/key-walk.ts'
 import { merkleRootOf, packHashes } from '../ledger/merkle.ts'
-import { GROUP_BYTES_MAX, GROUPS_MAX, potsRootOf } from '../ledger/pot.ts'
+import { GROUP_BYTES_MAX, GROUPS_MAX, escrowsRootOf } from '../ledger/escrow.ts'
 import { SLOT_DEPTH } from '../ledger/state-tree.ts'
 import {
   decodeWith,
@@ -19,7 +19,7 @@ import {
   foldNodes,
   lengthOf,
   messageShapesOf,
-  potsShapeOf,
+  escrowsShapeOf,
   readFrontier,
   rowsMaxOf,
   type PairSummary,
@@ -40,8 +40,8 @@ export interface Manifest {
   readonly bytes: Uint8Array
   /** By shard; null for the own. */
   readonly pairs: readonly (PairSummary | null)[]
-  /** By group, up to the last one that has a pot; null for a group without any. */
-  readonly pots: readonly (Piece | null)[]
+  /** By group, up to the last one that has an escrow; null for a group without any. */
+  readonly escrows: readonly (Piece | null)[]
   /** In the order of the file. */
   readonly pieces: readonly Piece[]
   readonly accounts: number
@@ -64,12 +64,12 @@ export function parseManifest(
 ): Decoded<Manifest> {
   return decodeWith(bytes, (reader) => {
     const pairs = readPairs(reader, context)
-    const pots = readPots(reader)
-    const potsRoot = potsRootOf(pots.map((piece) => piece?.hash ?? ZERO_HASH))
-    const leaves = pairs.map((pair) => (pair === null ? potsRoot : pairLeafOf(pair.state)))
+    const escrows = readEscrows(reader)
+    const escrowsRoot = escrowsRootOf(escrows.map((piece) => piece?.hash ?? ZERO_HASH))
+    const leaves = pairs.map((pair) => (pair === null ? escrowsRoot : pairLeafOf(pair.state)))
     if (merkleRootOf(packHashes(leaves)) !== roots.outbox)
-      throw new FormatError('pairs and pots have another root')
-    const pieces = pots.filter((piece) => piece !== null)
+      throw new FormatError('pairs and escrows have another root')
+    const pieces = escrows.filter((piece) => piece !== null)
     const reading = { reader, context, pieces }
     const accounts = readNode(reading, 'accounts', ROOT_DEPTHS.accounts)
     const cells = readNode(reading, 'cells', ROOT_DEPTHS.cells)
@@ -77,7 +77,7 @@ export function parseManifest(
       throw new FormatError('accounts and cells have another root')
     for (const pair of pairs) if (pair !== null) readMessagePieces(reading, pair)
     const rowBytes = pieces.reduce((sum, piece) => sum + lengthOf(piece), 0)
-    return { bytes, pairs, pots, pieces, accounts: accounts.count, cells: cells.count, rowBytes }
+    return { bytes, pairs, escrows, pieces, accounts: accounts.count, cells: cells.count, rowBytes }
   })
 }
 
@@ -94,16 +94,16 @@ function readPairs(reader: ByteReader, { parameters }: SnapshotContext): Manifes
   })
 }
 
-function readPots(reader: ByteReader): Manifest['pots'] {
+function readEscrows(reader: ByteReader): Manifest['escrows'] {
   const groups = reader.list(GROUPS_MAX, (from) => {
     const bytes = from.u32()
     if (bytes === 0) return null
     const hash = from.hash()
     if (bytes > GROUP_BYTES_MAX || hash === ZERO_HASH)
-      throw new FormatError(`no group of pots has ${bytes} bytes and this hash`)
-    return { ...potsShapeOf(bytes), hash }
+      throw new FormatError(`no group of escrows has ${bytes} bytes and this hash`)
+    return { ...escrowsShapeOf(bytes), hash }
   })
-  if (groups.at(-1) === null) throw new FormatError('the last group has no pot')
+  if (groups.at(-1) === null) throw new FormatError('the last group has no escrow')
   return groups
 }
 

@@ -2,7 +2,7 @@ import { ACCUMULATOR_DEPTH, zeroNodeOf } from '../crossshard/accumulator.ts'
 import { messageLeavesOf } from '../crossshard/message-leaf.ts'
 import { parentsOf, widened } from '../crossshard/range-proof.ts'
 import { ACCOUNT_ROW_BYTES, CELL_ROW_BYTES } from '../ledger/frozen-state.ts'
-import { hashOfPlaces, readGroup } from '../ledger/pot.ts'
+import { hashOfPlaces, readGroup } from '../ledger/escrow.ts'
 import { bitCountOf } from '../ledger/stored-state.ts'
 import { decodeWith, FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
@@ -12,15 +12,15 @@ import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 import { pieceBytesOf, type SnapshotContext } from './context.ts'
 import { subtreeHashOf, type Work } from './subtree-hash.ts'
 
-const KINDS = ['accounts', 'cells', 'messages', 'pots'] as const
+const KINDS = ['accounts', 'cells', 'messages', 'escrows'] as const
 type PieceKind = (typeof KINDS)[number]
 
 export const ROW_BYTES = {
   accounts: ACCOUNT_ROW_BYTES,
   cells: CELL_ROW_BYTES,
   messages: OUTBOX_MESSAGE_BYTES,
-  /** Pots differ in length, so a group of them is counted in bytes. */
-  pots: 1,
+  /** Escrows differ in length, so a group of them is counted in bytes. */
+  escrows: 1,
 } as const
 
 /** How the rows of a piece are hashed. */
@@ -46,9 +46,9 @@ export interface PairSummary {
   readonly frontier: readonly Hash[]
 }
 
-/** The piece of one group of pots. */
-export function potsShapeOf(bytes: number): PieceShape {
-  return { kind: 'pots', count: bytes, level: 0, skipped: 0, frontier: [] }
+/** The piece of one group of escrows. */
+export function escrowsShapeOf(bytes: number): PieceShape {
+  return { kind: 'escrows', count: bytes, level: 0, skipped: 0, frontier: [] }
 }
 
 /** Bytes of its rows. */
@@ -104,7 +104,7 @@ export function foldNodes(
 /** Null when the rows cannot be a piece of this shape. */
 export function* pieceHashOf(shape: PieceShape, rows: Uint8Array): Work<Hash | null> {
   if (rows.length !== lengthOf(shape)) return null
-  if (shape.kind === 'pots') {
+  if (shape.kind === 'escrows') {
     const group = decodeWith(rows, readGroup)
     yield rows.length / HASH_BYTES
     return group.kind === 'value' ? hashOfPlaces(group.value) : null

@@ -4,8 +4,8 @@ import { CellTable } from '../ledger/cell-table.ts'
 import { addAccountRows, addCellRows } from '../ledger/frozen-state.ts'
 import { Ledger } from '../ledger/ledger.ts'
 import { PairTable } from '../ledger/pair-table.ts'
-import { GROUP_PLACES, readGroup } from '../ledger/pot.ts'
-import { PotTable } from '../ledger/pot-table.ts'
+import { GROUP_PLACES, readGroup } from '../ledger/escrow.ts'
+import { EscrowTable } from '../ledger/escrow-table.ts'
 import type { ExecutedState } from '../ledger/transaction-executor.ts'
 import { ByteReader } from '../primitives/byte-reader.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
@@ -76,8 +76,8 @@ function readTables(
   hash: KeyedHash,
 ): ExecutedState {
   const free = Array.from({ length: GROUP_PLACES }, () => null)
-  const places = manifest.pots.flatMap((piece) => (piece === null ? free : readGroup(rows)))
-  const pots = new PotTable(parameters.potsMax, places)
+  const places = manifest.escrows.flatMap((piece) => (piece === null ? free : readGroup(rows)))
+  const escrows = new EscrowTable(parameters.escrowsMax, places)
   const accounts = new AccountTable(hash, parameters.accountsMax)
   addAccountRows(accounts, rows.raw(manifest.accounts * ROW_BYTES.accounts))
   const cells = new CellTable(hash)
@@ -93,5 +93,5 @@ function readTables(
     pairs.inNext[other] = pair?.state.inNext ?? 0
     pairs.totalIn[other] = pair?.state.totalIn ?? 0
   }
-  return { accounts, cells, pairs, pots }
+  return { accounts, cells, pairs, escrows }
 }

@@ -16,8 +16,8 @@ import { transactionKind } from './transaction-kind.ts'
 
 /** A deadline may lie this many heights above the block in which a deposit arrives. */
 export const DEADLINE_HEIGHTS_MAX = 1_000
-/** The least fee of a pledge: it may hold one of a shard's pots until the deadline. */
-export const PLEDGE_FEE = 100
+/** The least fee of a lock: it may hold one of a shard's escrows until the deadline. */
+export const LOCK_FEE = 100
 
 /** What all payers of a deal sign. The sums of payers and payees are equal. */
 export interface DealTerms {
@@ -25,15 +25,15 @@ export interface DealTerms {
   readonly payers: readonly Payee[]
   /** 1 to 16. */
   readonly payees: readonly Payee[]
-  /** Last height of the deciding shard at which the deal may settle. */
+  /** Last height of the coordinator shard at which the deal may settle. */
   readonly deadline: number
-  /** The nonce of the first payer's pledge. It is used once, so a deal settles once at most. */
+  /** The nonce of the first payer's lock. It is used once, so a deal settles once at most. */
   readonly firstNonce: number
   readonly payload: Uint8Array
 }
 
 /** One payer's transaction for a deal. */
-export interface Pledge {
+export interface Lock {
   readonly terms: DealTerms
   /** The payer's place in `terms.payers`. */
   readonly index: number
@@ -53,38 +53,38 @@ export function decisionNameOf(code: DecisionCode): DecisionName {
   return name
 }
 
-/** The end of a deal. A deal has exactly one once the first payer's pledge has used its nonce. */
+/** The end of a deal. A deal has exactly one once the first payer's lock has used its nonce. */
 export interface Decision {
   /** 32 bytes. */
   readonly deal: Uint8Array
-  /** Of the first payer's pledge; the credits of a settled deal carry it. */
+  /** Of the first payer's lock; the credits of a settled deal carry it. */
   readonly tag: Uint8Array
   readonly code: DecisionCode
 }
 
-/** Encodes a pledge with its signature bytes left zero, as `encodeTransfer` does for a transfer. */
-export function encodePledge(header: HeaderFields, { terms, index }: Pledge): Uint8Array {
+/** Encodes a lock with its signature bytes left zero, as `encodeTransfer` does for a transfer. */
+export function encodeLock(header: HeaderFields, { terms, index }: Lock): Uint8Array {
   const writer = new ByteWriter().raw(new Uint8Array(offsetOf.items))
   const bytes = writeTerms(writer, terms).raw(new Uint8Array(SIGNATURE_BYTES)).finish()
   const { view } = arenaOf(bytes)
-  writeTransactionHeader(bytes, transactionKind.pledge, header)
+  writeTransactionHeader(bytes, transactionKind.lock, header)
   const data = DEAL_HEAD_BYTES + terms.payers.length * PAYEE_BYTES + terms.payload.length
   view.setUint32(offsetOf.payloadLength, data)
   view.setUint8(offsetOf.payeeCount, terms.payees.length)
-  view.setUint8(offsetOf.pledgeCount, terms.payers.length)
-  view.setUint8(offsetOf.pledgeIndex, index)
+  view.setUint8(offsetOf.lockCount, terms.payers.length)
+  view.setUint8(offsetOf.lockIndex, index)
   return bytes
 }
 
-/** Reads one whole pledge that passed `checkForm`. The fields are views of its bytes. */
-export function decodePledge(transaction: Uint8Array): Pledge {
+/** Reads one whole lock that passed `checkForm`. The fields are views of its bytes. */
+export function decodeLock(transaction: Uint8Array): Lock {
   const reader = new ByteReader(transaction.subarray(offsetOf.items, -SIGNATURE_BYTES))
   const payees = readParties(reader, transaction[offsetOf.payeeCount] ?? 0)
   const deadline = reader.u32()
   const firstNonce = reader.u64()
-  const payers = readParties(reader, transaction[offsetOf.pledgeCount] ?? 0)
+  const payers = readParties(reader, transaction[offsetOf.lockCount] ?? 0)
   const terms = { payers, payees, deadline, firstNonce, payload: reader.raw(reader.left) }
-  return { terms, index: transaction[offsetOf.pledgeIndex] ?? 0 }
+  return { terms, index: transaction[offsetOf.lockIndex] ?? 0 }
 }
 
 /**

@@ -116,13 +116,13 @@ export {
   type DealTerms,
   type Decision,
   type DecisionName,
-  PLEDGE_FEE,
-  type Pledge,
+  LOCK_FEE,
+  type Lock,
   dealIdOf,
   decisionCode,
   decisionNameOf,
-  decodePledge,
-  encodePledge,
+  decodeLock,
+  encodeLock,
 } from './deal.ts'
 export { transactionKind } from './transaction-kind.ts'
 export {
@@ -131,7 +131,7 @@ export {
   DEAL_HEAD_BYTES,
   type HeaderFields,
   PAYEES_MAX,
-  PLEDGES_MAX,
+  LOCKS_MAX,
   PAYEE_BYTES,
   PAYLOAD_BYTES_MAX,
   type Payee,

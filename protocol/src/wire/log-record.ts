@@ -29,7 +29,7 @@ export type LogRecord =
   | { readonly kind: 'link'; readonly link: EpochLink }
   /** Whose part of the log this is. Without it a validator does not vote in that epoch. */
   | {
-      readonly kind: 'birth'
+      readonly kind: 'activation'
       readonly networkId: Hash
       readonly shard: number
       readonly validator: number
@@ -63,7 +63,7 @@ export interface VoteEvidence {
 }
 
 const TAGS = {
-  birth: 1,
+  activation: 1,
   batch: 2,
   import: 3,
   proposal: 4,
@@ -102,7 +102,7 @@ export function encodeLogRecord(record: LogRecord): Uint8Array {
     case 'link':
       writeEpochLink(writer, record.link)
       break
-    case 'birth':
+    case 'activation':
       writer.hash(record.networkId).u16(record.shard).u16(record.validator).u64(record.epoch)
       break
     case 'batch':
@@ -164,9 +164,9 @@ export function readLogRecord(reader: ByteReader): LogRecord {
     }
     case TAGS.link:
       return { kind: 'link', link: readEpochLink(reader) }
-    case TAGS.birth:
+    case TAGS.activation:
       return {
-        kind: 'birth',
+        kind: 'activation',
         networkId: reader.hash(),
         shard: reader.u16(),
         validator: reader.u16(),

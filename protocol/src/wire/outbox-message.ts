@@ -1,6 +1,6 @@
 import type { ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
-import { ADDRESS_BYTES, PLEDGES_MAX, TAG_BYTES } from './transaction.ts'
+import { ADDRESS_BYTES, LOCKS_MAX, TAG_BYTES } from './transaction.ts'
 
 /**
  * A message from one shard to another, as bytes in an outbox. Fixed layout, 96 bytes, big-endian:
@@ -16,11 +16,11 @@ export const OUTBOX_MESSAGE_BYTES = 96
 export const outboxMessageKind = {
   /** From a payer to the payee of that index, for a transfer or a settled deal. */
   credit: 1,
-  /** From the payer of that pledge to a deal's id, with the deal's deadline. */
+  /** From the payer of that lock to a deal's id, with the deal's deadline. */
   deposit: 2,
   /** Like a deposit without an amount: the payer does not have the money. */
   refusal: 3,
-  /** From a deal's id back to the payer of that pledge. */
+  /** From a deal's id back to the payer of that lock. */
   return: 4,
 } as const
 
@@ -56,14 +56,14 @@ export function readOutboxMessage(reader: ByteReader): OutboxMessage {
   }
 }
 
-/** Whether the message is for a pot, and not for an account. */
-export function isForPot(kind: number): boolean {
+/** Whether the message is for an escrow, and not for an account. */
+export function isForEscrow(kind: number): boolean {
   return kind === outboxMessageKind.deposit || kind === outboxMessageKind.refusal
 }
 
-/** Whether a shard can have sent it. Pledge 0 executes in the deciding shard and never travels. */
+/** Whether a shard can have sent it. Lock 0 executes in the coordinator shard and never travels. */
 export function isWellFormed({ kind, index, deadline, amount }: OutboxMessage): boolean {
   if ((amount === 0) !== (kind === outboxMessageKind.refusal)) return false
-  if (isForPot(kind)) return index >= 1 && index < PLEDGES_MAX
+  if (isForEscrow(kind)) return index >= 1 && index < LOCKS_MAX
   return (kind === outboxMessageKind.credit || kind === outboxMessageKind.return) && deadline === 0
 }

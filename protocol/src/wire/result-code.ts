@@ -15,17 +15,17 @@ export const resultCode = {
   unknown: 4,
   insufficient: 5,
   casMismatch: 6,
-  /** An outbox that the transaction needs is full, or no pot is free; that passes. */
+  /** An outbox that the transaction needs is full, or no escrow is free; that passes. */
   busy: 7,
   /**
    * The shard has no room for an account or a cell that the transaction would bring into being; it
    * gets none again.
    */
   full: 8,
-  /** The money of a pledge is in its deal's pot, or on the way there. */
-  pledged: 9,
+  /** The money of a lock is in its deal's escrow, or on the way there. */
+  locked: 9,
   /**
-   * The pot in the payer's own shard does not take the pledge: the deadline has passed or is too
+   * The escrow in the payer's own shard does not take the lock: the deadline has passed or is too
    * far, or this payer has paid already. Nothing but the fee was taken.
    */
   declined: 10,
@@ -48,7 +48,7 @@ const RESULT_NAMES = [
   'CAS_MISMATCH',
   'BUSY',
   'FULL',
-  'PLEDGED',
+  'LOCKED',
   'DECLINED',
 ] as const
 export type ResultName = (typeof RESULT_NAMES)[number]

@@ -13,7 +13,7 @@ import { transactionKind } from './transaction-kind.ts'
  *     1  u8   kind                  52  u32  fee
  *     2  u16  payer's slot          56  u32  length of the data behind the items
  *     4  4    network tag           60  u8   payees (transfer: 1..16, else 0)
- *     8  32   payer's ed25519 key   61  3    zero (cells, pledges: two bytes, zero)
+ *     8  32   payer's ed25519 key   61  3    zero (cells, locks: two bytes, zero)
  *    40  u64  nonce                 64       items, data, 64-byte signature
  *
  * An item of a transfer is an address (32) and an amount (u64), its data is the payload; what the
@@ -29,12 +29,12 @@ export const ADDRESS_BYTES = 32
 export const PAYEES_MAX = 16
 export const PAYLOAD_BYTES_MAX = 65_536
 /** Payers of a deal. */
-export const PLEDGES_MAX = 16
-/** A pledge's data in front of the payers: deadline (u32) and the first payer's nonce (u64). */
+export const LOCKS_MAX = 16
+/** A lock's data in front of the payers: deadline (u32) and the first payer's nonce (u64). */
 export const DEAL_HEAD_BYTES = 12
 export const TRANSACTION_BYTES_MAX =
   TRANSACTION_HEADER_BYTES +
-  (PAYEES_MAX + PLEDGES_MAX) * PAYEE_BYTES +
+  (PAYEES_MAX + LOCKS_MAX) * PAYEE_BYTES +
   DEAL_HEAD_BYTES +
   PAYLOAD_BYTES_MAX +
   SIGNATURE_BYTES
@@ -51,8 +51,8 @@ export const offsetOf = {
   payloadLength: 56,
   payeeCount: 60,
   reserved: 61,
-  pledgeCount: 61,
-  pledgeIndex: 62,
+  lockCount: 61,
+  lockIndex: 62,
   items: TRANSACTION_HEADER_BYTES,
 } as const
 
@@ -94,12 +94,12 @@ export function checkForm(arena: Arena, offset: number, rules: FormRules): numbe
   if (view.getUint8(offset + offsetOf.version) !== TRANSACTION_VERSION) return 'UNSUPPORTED_VERSION'
   if (view.getUint32(offset + offsetOf.networkTag) !== rules.networkTag) return 'WRONG_NETWORK'
   const kind = view.getUint8(offset + offsetOf.kind)
-  if (kind < transactionKind.transfer || kind > transactionKind.pledge) return 'UNSUPPORTED_KIND'
+  if (kind < transactionKind.transfer || kind > transactionKind.lock) return 'UNSUPPORTED_KIND'
   const slot = view.getUint16(offset + offsetOf.payerSlot)
   if (slot < rules.slotFirst || slot >= rules.slotEnd) return 'WRONG_SHARD'
   if (amountAt(arena, offset + offsetOf.nonce) > Number.MAX_SAFE_INTEGER - 64) return 'MALFORMED'
   if (kind === transactionKind.transfer) return checkTransferForm(arena, offset, rules) ?? length
-  if (kind === transactionKind.pledge) return checkPledgeForm(arena, offset, rules) ?? length
+  if (kind === transactionKind.lock) return checkLockForm(arena, offset, rules) ?? length
   return checkCellForm(view, offset, rules) ?? length
 }
 
@@ -115,13 +115,13 @@ function checkTransferForm(arena: Arena, offset: number, rules: FormRules): Form
   return total + fee > Number.MAX_SAFE_INTEGER ? 'BAD_AMOUNT' : null
 }
 
-function checkPledgeForm(arena: Arena, offset: number, rules: FormRules): FormRejection | null {
+function checkLockForm(arena: Arena, offset: number, rules: FormRules): FormRejection | null {
   const { view } = arena
   const payees = view.getUint8(offset + offsetOf.payeeCount)
-  const payers = view.getUint8(offset + offsetOf.pledgeCount)
-  const index = view.getUint8(offset + offsetOf.pledgeIndex)
-  if (payees < 1 || payees > PAYEES_MAX || payers < 2 || payers > PLEDGES_MAX) return 'MALFORMED'
-  if (index >= payers || view.getUint8(offset + offsetOf.pledgeIndex + 1) !== 0) return 'MALFORMED'
+  const payers = view.getUint8(offset + offsetOf.lockCount)
+  const index = view.getUint8(offset + offsetOf.lockIndex)
+  if (payees < 1 || payees > PAYEES_MAX || payers < 2 || payers > LOCKS_MAX) return 'MALFORMED'
+  if (index >= payers || view.getUint8(offset + offsetOf.lockIndex + 1) !== 0) return 'MALFORMED'
   const data = view.getUint32(offset + offsetOf.payloadLength)
   const payload = data - DEAL_HEAD_BYTES - payers * PAYEE_BYTES
   if (payload < 0) return 'MALFORMED'

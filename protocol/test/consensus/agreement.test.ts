@@ -108,7 +108,7 @@ test('a large committee votes to two collectors and falls back to everybody when
   assert(cluster.checkAgreement() >= 15, `height ${cluster.checkAgreement()}`)
 })
 
-test('a folder without its birth record follows and never signs', () => {
+test('a folder without its activation record follows and never signs', () => {
   const cluster = new Cluster(4, 9)
   cluster.kill(2)
   cluster.machine(2).disk.length = 0

@@ -253,7 +253,7 @@ test('a vote counts and leaves only after its persist came back', () => {
   const cluster = new Cluster(4, 29)
   const forge = new Forge(cluster)
   const replica = new Replica(cluster.optionsOf(0))
-  replica.own.onBirth(true)
+  replica.own.onActivation(true)
   step(replica, { kind: 'start' }, CLOCK)
   const proposal = forge.proposal(1)
   const first = step(

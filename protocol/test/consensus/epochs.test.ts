@@ -243,7 +243,7 @@ test('a wiped validator votes again, in an epoch that did not exist when it was 
     const newest = epochOf(cluster, 0)
     const machine = wipe(cluster, 3)
     cluster.run(25_000)
-    assert.ok(must(recordsOf(machine, 'birth')[0], 'it votes again').epoch > newest)
+    assert.ok(must(recordsOf(machine, 'activation')[0], 'it votes again').epoch > newest)
   }
   cluster.kill(0)
   const height = cluster.checkAgreement()

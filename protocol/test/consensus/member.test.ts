@@ -201,7 +201,7 @@ test('a replica that meets its own signature on a vote that its log lacks signs 
   // The certificate is in the log, so a restart finds it again.
   const recovery = new Recovery(cluster.optionsOf(0), [])
   const { networkId } = cluster.optionsOf(0)
-  recovery.take({ kind: 'birth', networkId, shard: 0, validator: 0, epoch: 0 })
+  recovery.take({ kind: 'activation', networkId, shard: 0, validator: 0, epoch: 0 })
   for (const effect of effects)
     if (effect.kind === 'persist') for (const record of effect.records) recovery.take(record)
   assert.equal(recovery.finish().canVote, false)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { TurnBook } from '../../src/consensus/state/turn-book.ts'
+import { ProposerStats } from '../../src/consensus/state/proposer-stats.ts'
 import { blockHashOf } from '../../src/wire/block.ts'
 import { Cluster } from './cluster.ts'
 
@@ -103,7 +103,7 @@ test('a member that comes back has its turn within sixteen rounds, and every tur
 test('members with other counts of strikes still wait in the same turns', () => {
   const strikesMax = 40
   const books = Array.from({ length: strikesMax }, (_, strikes) => {
-    const book = new TurnBook(4, 1)
+    const book = new ProposerStats(4, 1)
     for (let turn = 1; turn <= strikes; turn++) book.end(4 * turn + 2, true)
     return book
   })
@@ -117,7 +117,7 @@ test('members with other counts of strikes still wait in the same turns', () => 
 
 test('no more members are given up than may be faulty, and those with most strikes', () => {
   const size = 7
-  const book = new TurnBook(size, 2)
+  const book = new ProposerStats(size, 2)
   // The seats 0 to 4 were skipped 2 to 6 times in a row.
   for (let seat = 0; seat < 5; seat++)
     for (let turn = 1; turn <= seat + 2; turn++) book.end(size * turn + seat, true)

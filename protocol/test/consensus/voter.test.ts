@@ -36,7 +36,7 @@ test('a restarted voter does not PREPARE another block in a view in which it vot
   )
   const recovery = new Recovery(cluster.optionsOf(0), [])
   const { networkId } = cluster.optionsOf(0)
-  recovery.take({ kind: 'birth', networkId, shard: 0, validator: 0, epoch: 0 })
+  recovery.take({ kind: 'activation', networkId, shard: 0, validator: 0, epoch: 0 })
   for (const record of written) recovery.take(record)
   const replica = recovery.finish()
   const started = step(replica, { kind: 'start' }, CLOCK)

@@ -7,13 +7,13 @@ import type { Cluster } from './cluster.ts'
 /** A moment at which every voter of these tests lives. */
 export const CLOCK = { monotonicMs: 1000, wallMs: 1_800_000_001_000 }
 
-/** A voter that has written its birth record, alone on its machine. */
+/** A voter that has written its activation record, alone on its machine. */
 export function voter(
   cluster: Cluster,
   index: number,
 ): { replica: Replica; feed: (message: PeerMessage, from: number) => readonly Effect[] } {
   const replica = new Replica(cluster.optionsOf(index))
-  replica.own.onBirth(true)
+  replica.own.onActivation(true)
   step(replica, { kind: 'start' }, CLOCK)
   const feed = (message: PeerMessage, from: number): readonly Effect[] => {
     const effects = [...step(replica, { kind: 'message', from, message }, CLOCK)]

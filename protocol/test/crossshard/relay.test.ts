@@ -203,7 +203,7 @@ test('validators that saw certificates of different blocks still agree on whose 
   assert.deepEqual(a, b)
 })
 
-test('of an outbox that pots made long, four bundles are under way at a time', () => {
+test('of an outbox that escrows made long, four bundles are under way at a time', () => {
   const committee = new Committee()
   const long = pairOf(500_000)
   const bundlesOf = (sent: readonly Sent[]) => [...new Set(sent.map(({ first }) => first / 4096))]

@@ -6,7 +6,7 @@ import { hexOf } from '../../src/primitives/bytes.ts'
 import { Random } from '../../src/primitives/random.ts'
 import { readSnapshot } from '../../src/snapshot/index.ts'
 import { fileOf, snapshotContextOf } from '../snapshot/support.ts'
-import { pledgeOf, Shards } from './support/shards.ts'
+import { lockOf, Shards } from './support/shards.ts'
 import { TABLE_HASH, termsOf, testAccount, type TestAccount } from './support/world.ts'
 
 const NETWORKS = process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 25 : 4_000
@@ -19,21 +19,21 @@ interface Deal {
   readonly payees: readonly TestAccount[]
 }
 
-/** Pledges, deliveries, empty blocks and restarts in any order. */
+/** Locks, deliveries, empty blocks and restarts in any order. */
 class Network {
   readonly shards: Shards
   readonly deals: Deal[] = []
   readonly accounts = [0, 1, 2].flatMap((shard) => [0, 1].map((i) => testAccount(shard, 3, i)))
-  /** Pledges that each account has signed. */
+  /** Locks that each account has signed. */
   readonly signed = new Map<TestAccount, number>()
-  readonly unsent: ReturnType<typeof pledgeOf>[] = []
+  readonly unsent: ReturnType<typeof lockOf>[] = []
   readonly #random: Random
   readonly #stores = [0, 1, 2].map(() => new Map<string, StateEntry>())
 
   constructor(seed: number) {
     const random = new Random(seed, 'deals')
     this.#random = random
-    const limits = { window: random.pick([2, 8, 64]), potsMax: random.pick([1, 3, 40]) }
+    const limits = { window: random.pick([2, 8, 64]), escrowsMax: random.pick([1, 3, 40]) }
     this.shards = new Shards({ count: 2, balance: BALANCE, ...limits })
   }
 
@@ -49,8 +49,8 @@ class Network {
   }
 
   submitOne(): void {
-    const pledges = this.unsent.splice(this.#random.below(Math.min(4, this.unsent.length) || 1), 1)
-    if (pledges.length > 0) this.shards.submit(...pledges)
+    const locks = this.unsent.splice(this.#random.below(Math.min(4, this.unsent.length) || 1), 1)
+    if (locks.length > 0) this.shards.submit(...locks)
   }
 
   #draw(): void {
@@ -67,7 +67,7 @@ class Network {
       if (random.chance(0.05)) continue
       const nonce = this.signed.get(payer) ?? 0
       this.signed.set(payer, nonce + 1)
-      this.unsent.push(pledgeOf(payer, terms, nonce))
+      this.unsent.push(lockOf(payer, terms, nonce))
     }
   }
 
@@ -92,7 +92,7 @@ class Network {
 }
 
 function checkAtRest({ shards, deals, accounts, signed }: Network): void {
-  assert.equal(shards.pots, 0)
+  assert.equal(shards.escrows, 0)
   const settled = deals.filter(({ payers, payees }) => {
     const [one, other] = shards.balancesOf(...payees).map((balance) => balance || 0)
     assert.equal(one, other, 'all payees are paid, or none')

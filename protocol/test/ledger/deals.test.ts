@@ -4,7 +4,7 @@ import { feeAddressOf } from '../../src/ledger/ledger-parameters.ts'
 import { bytesOfHash } from '../../src/primitives/hash.ts'
 import { dealIdOf, type DealTerms } from '../../src/wire/deal.ts'
 import type { OutboxMessage } from '../../src/wire/outbox-message.ts'
-import { pledgeOf, Shards } from './support/shards.ts'
+import { lockOf, Shards } from './support/shards.ts'
 import { NETWORK, tagOf, termsOf, testAccount } from './support/world.ts'
 
 const [alice, ann] = [testAccount(0, 3, 0), testAccount(0, 3, 1)]
@@ -21,28 +21,28 @@ function forged(changes: Partial<OutboxMessage> = {}): OutboxMessage {
   return { ...head, tag: new Uint8Array(8), nonce: 0, ...parties, ...changes }
 }
 
-test('the last deposit pays the payees, under the tag of the first pledge', () => {
+test('the last deposit pays the payees, under the tag of the first lock', () => {
   const shards = new Shards()
-  const first = pledgeOf(alice, gift)
-  assert.deepEqual(shards.submit(first), ['PLEDGED'])
-  assert.deepEqual(shards.submit(pledgeOf(bob, gift)), ['PLEDGED'])
+  const first = lockOf(alice, gift)
+  assert.deepEqual(shards.submit(first), ['LOCKED'])
+  assert.deepEqual(shards.submit(lockOf(bob, gift)), ['LOCKED'])
   assert.deepEqual(shards.balancesOf(alice, bob, carol), [890, 890, 1000])
-  assert.equal(shards.at(0).supplyParts().pots, 10n)
+  assert.equal(shards.at(0).supplyParts().escrows, 10n)
   const { decisions, credits } = shards.deliver(1, 0).event
   assert.deepEqual(decisions, [{ deal: idOf(gift), tag: tagOf(first), code: 1 }])
   assert.deepEqual(credits[0]?.tags, new Uint8Array(8), 'a deposit is no credit')
   assert.deepEqual(shards.deliver(0, 2).event.credits[0]?.tags, tagOf(first))
   assert.deepEqual(shards.balancesOf(alice, bob, carol), [890, 890, 1020])
-  assert.equal(shards.pots, 0)
+  assert.equal(shards.escrows, 0)
 })
 
 test('the first payer may come last, and a deal of one shard settles within a block', () => {
   const shards = new Shards()
-  shards.submit(pledgeOf(bob, gift))
+  shards.submit(lockOf(bob, gift))
   shards.deliver(1, 0)
-  shards.submit(pledgeOf(alice, gift))
+  shards.submit(lockOf(alice, gift))
   const local = termsOf([alice, ann], [alice], { firstNonce: 1 })
-  shards.submit(pledgeOf(ann, local), pledgeOf(alice, local))
+  shards.submit(lockOf(ann, local), lockOf(alice, local))
   assert.deepEqual(shards.decisions, ['SETTLED', 'SETTLED'])
   assert.deepEqual(shards.balancesOf(alice, ann), [800, 890])
 })
@@ -50,10 +50,10 @@ test('the first payer may come last, and a deal of one shard settles within a bl
 test('a payer without the money refuses, and the others get theirs back at once', () => {
   const shards = new Shards()
   const terms = termsOf([alice, bob, carol], [ann])
-  shards.submit(pledgeOf(alice, terms))
-  shards.submit(pledgeOf(carol, terms))
+  shards.submit(lockOf(alice, terms))
+  shards.submit(lockOf(carol, terms))
   shards.deliver(2, 0)
-  assert.deepEqual(shards.submit({ ...pledgeOf(bob, terms), fee: 991 }), ['INSUFFICIENT'])
+  assert.deepEqual(shards.submit({ ...lockOf(bob, terms), fee: 991 }), ['INSUFFICIENT'])
   shards.deliver(1, 0)
   const { credits } = shards.deliver(0, 2).event
   assert.deepEqual(credits[0]?.tags, new Uint8Array(8), 'a return is no credit')
@@ -61,28 +61,28 @@ test('a payer without the money refuses, and the others get theirs back at once'
   assert.deepEqual(shards.balancesOf(alice, bob, carol, ann), [900, 9, 900, 1000])
 })
 
-test('a pledge whose fee is too low opens no pot and sends nothing', () => {
+test('a lock whose fee is too low opens no escrow and sends nothing', () => {
   const shards = new Shards()
-  assert.deepEqual(shards.submit({ ...pledgeOf(bob, gift), fee: 99 }), ['INSUFFICIENT'])
+  assert.deepEqual(shards.submit({ ...lockOf(bob, gift), fee: 99 }), ['INSUFFICIENT'])
   assert.equal(shards.at(1).pairAt(1, 0)?.outSequence, 0)
 })
 
-test('a first pledge that fails is the decision, and returns what others paid', () => {
+test('a first lock that fails is the decision, and returns what others paid', () => {
   const shards = new Shards()
-  shards.submit(pledgeOf(bob, gift))
+  shards.submit(lockOf(bob, gift))
   shards.deliver(1, 0)
-  assert.deepEqual(shards.submit({ ...pledgeOf(alice, gift), fee: 0 }), ['INSUFFICIENT'])
+  assert.deepEqual(shards.submit({ ...lockOf(alice, gift), fee: 0 }), ['INSUFFICIENT'])
   shards.deliver(0, 1)
   assert.deepEqual(shards.decisions, ['REFUSED'])
   assert.deepEqual(shards.balancesOf(alice, bob), [1000, 900])
 })
 
-test('a payer cannot take a pledge back by a second one that it cannot pay', () => {
+test('a payer cannot take a lock back by a second one that it cannot pay', () => {
   const shards = new Shards()
-  const again = { ...pledgeOf(bob, gift, 1), fee: 890 }
-  assert.deepEqual(shards.submit(pledgeOf(bob, gift), again), ['PLEDGED', 'INSUFFICIENT'])
+  const again = { ...lockOf(bob, gift, 1), fee: 890 }
+  assert.deepEqual(shards.submit(lockOf(bob, gift), again), ['LOCKED', 'INSUFFICIENT'])
   shards.deliver(1, 0)
-  shards.submit(pledgeOf(alice, gift))
+  shards.submit(lockOf(alice, gift))
   assert.deepEqual(shards.decisions, ['SETTLED'])
 })
 
@@ -92,8 +92,8 @@ for (const [height, decision, balances] of [
 ] as const)
   test(`with deadline 10, a deposit that arrives at height ${height} leads to ${decision}`, () => {
     const shards = new Shards()
-    shards.submit(pledgeOf(alice, gift))
-    shards.submit(pledgeOf(bob, gift))
+    shards.submit(lockOf(alice, gift))
+    shards.submit(lockOf(bob, gift))
     shards.idle(0, height - 1)
     shards.deliver(1, 0)
     assert.deepEqual(shards.decisions, [decision])
@@ -101,11 +101,11 @@ for (const [height, decision, balances] of [
     assert.deepEqual(shards.balancesOf(alice, bob, carol), balances)
   })
 
-test('a pot stays at the height of its deadline, and no closing block times it out', () => {
+test('an escrow stays at the height of its deadline, and no closing block times it out', () => {
   const shards = new Shards()
-  shards.submit(pledgeOf(alice, gift))
+  shards.submit(lockOf(alice, gift))
   shards.idle(0, 10)
-  assert.deepEqual(shards.at(0).potSummary(), { count: 1, oldestAgeMs: 9_000 })
+  assert.deepEqual(shards.at(0).escrowSummary(), { count: 1, oldestAgeMs: 9_000 })
   const { roots } = shards.at(0)
   assert.deepEqual(shards.execute(0, { isClosing: true }).roots, roots)
   shards.execute(0, {})
@@ -115,21 +115,21 @@ test('a pot stays at the height of its deadline, and no closing block times it o
 
 test('a deadline in the past or more than 1,000 heights ahead costs only the fee', () => {
   const shards = new Shards()
-  const pledges = [0, 1, 1_001, 1_002].map((deadline, firstNonce) =>
-    pledgeOf(alice, giftWith({ deadline, firstNonce })),
+  const locks = [0, 1, 1_001, 1_002].map((deadline, firstNonce) =>
+    lockOf(alice, giftWith({ deadline, firstNonce })),
   )
-  assert.deepEqual(shards.submit(...pledges), ['DECLINED', 'PLEDGED', 'PLEDGED', 'DECLINED'])
+  assert.deepEqual(shards.submit(...locks), ['DECLINED', 'LOCKED', 'LOCKED', 'DECLINED'])
   assert.deepEqual(shards.decisions, ['REFUSED', 'REFUSED'])
   assert.deepEqual(shards.balancesOf(alice), [580])
 })
 
 test('a deal settles once, however often a payer signs again', () => {
   const shards = new Shards()
-  shards.submit(pledgeOf(bob, gift), pledgeOf(bob, gift, 1))
+  shards.submit(lockOf(bob, gift), lockOf(bob, gift, 1))
   shards.deliver(1, 0)
-  const first = pledgeOf(alice, gift)
-  assert.deepEqual(shards.submit(first, { ...first, salt: 1 }), ['PLEDGED', 'STALE'])
-  shards.submit(pledgeOf(bob, gift, 2))
+  const first = lockOf(alice, gift)
+  assert.deepEqual(shards.submit(first, { ...first, salt: 1 }), ['LOCKED', 'STALE'])
+  shards.submit(lockOf(bob, gift, 2))
   shards.deliver(1, 0)
   shards.idle(0, 11)
   shards.exchange()
@@ -138,49 +138,49 @@ test('a deal settles once, however often a payer signs again', () => {
 })
 
 test('a full table is BUSY for a new deal, returns deposits, and lets open deals settle', () => {
-  const shards = new Shards({ potsMax: 1 })
+  const shards = new Shards({ escrowsMax: 1 })
   const other = giftWith({ firstNonce: 1 })
-  const results = shards.submit(pledgeOf(alice, gift), pledgeOf(alice, other))
-  assert.deepEqual(results, ['PLEDGED', 'BUSY'])
-  shards.submit(pledgeOf(bob, other), pledgeOf(bob, gift, 1))
+  const results = shards.submit(lockOf(alice, gift), lockOf(alice, other))
+  assert.deepEqual(results, ['LOCKED', 'BUSY'])
+  shards.submit(lockOf(bob, other), lockOf(bob, gift, 1))
   shards.exchange()
   assert.deepEqual(shards.decisions, ['REFUSED', 'SETTLED'])
   assert.deepEqual(shards.balancesOf(alice, bob, carol), [790, 790, 1020])
 })
 
-test('a block times out 256 pots at most, the earliest deadlines first', () => {
+test('a block times out 256 escrows at most, the earliest deadlines first', () => {
   const shards = new Shards({ balance: 1_000_000 })
   const deadlines = [3, ...Array.from({ length: 256 }, () => 2)]
   const deals = deadlines.map((deadline, firstNonce) => giftWith({ deadline, firstNonce }))
-  shards.submit(...deals.map((terms) => pledgeOf(alice, terms)))
+  shards.submit(...deals.map((terms) => lockOf(alice, terms)))
   for (const _ of [2, 3]) shards.execute(0, { isClosing: true })
   const decided = [4, 5].map(() => shards.execute(0, {}).event.decisions.map(({ deal }) => deal))
   assert.deepEqual(decided, [deals.slice(1).map(idOf), deals.slice(0, 1).map(idOf)])
 })
 
-test('pledges need capacity to the deciding shard, and the first one to the payees', () => {
+test('locks need capacity to the coordinator shard, and the first one to the payees', () => {
   const shards = new Shards({ window: 1 })
   const other = giftWith({ firstNonce: 1 })
-  assert.deepEqual(shards.submit(pledgeOf(bob, gift), pledgeOf(bob, other, 1)), ['PLEDGED', 'BUSY'])
+  assert.deepEqual(shards.submit(lockOf(bob, gift), lockOf(bob, other, 1)), ['LOCKED', 'BUSY'])
   shards.deliver(1, 0)
-  const results = shards.submit(pledgeOf(alice, gift), pledgeOf(alice, other))
-  assert.deepEqual(results, ['PLEDGED', 'BUSY'])
+  const results = shards.submit(lockOf(alice, gift), lockOf(alice, other))
+  assert.deepEqual(results, ['LOCKED', 'BUSY'])
 })
 
-test('the first pledge is FULL when the shard has no room for a payee', () => {
+test('the first lock is FULL when the shard has no room for a payee', () => {
   const shards = new Shards({ accountsMax: 9 })
   const terms = termsOf([alice, bob], [testAccount(0, 3, 99)])
-  assert.deepEqual(shards.submit(pledgeOf(alice, terms)), ['FULL'])
+  assert.deepEqual(shards.submit(lockOf(alice, terms)), ['FULL'])
 })
 
 test('a captured shard cannot pay or refuse for a payer of another shard', () => {
   const shards = new Shards()
   shards.forge(2, 0, [forged()])
-  shards.submit(pledgeOf(alice, gift))
+  shards.submit(lockOf(alice, gift))
   shards.forge(2, 0, [forged(), forged({ index: 2 }), forged({ kind: 3, amount: 0 })])
   assert.deepEqual(shards.decisions, [])
   assert.equal(shards.at(0).pairAt(3, 2)?.totalOut, 30, 'all three deposits went back')
-  shards.submit(pledgeOf(bob, gift))
+  shards.submit(lockOf(bob, gift))
   shards.deliver(1, 0)
   assert.deepEqual(shards.decisions, ['SETTLED'])
 })
@@ -188,7 +188,7 @@ test('a captured shard cannot pay or refuse for a payer of another shard', () =>
 test('a captured shard cannot pay less than agreed, or keep a deposit beyond its deadline', () => {
   const shards = new Shards()
   shards.forge(2, 0, [forged({ index: 2, deadline: 1_000 })])
-  shards.submit(pledgeOf(alice, gift))
+  shards.submit(lockOf(alice, gift))
   shards.forge(1, 0, [forged({ source: 1, from: bob.address, amount: 9 })])
   shards.idle(0, 11)
   assert.deepEqual(shards.decisions, ['TIMED_OUT'])

@@ -16,7 +16,7 @@ import {
   snapshotLinkOf,
 } from './support.ts'
 
-const small = ledgerOf({ count: 3, cells: 2, sent: 5, pots: 1 })
+const small = ledgerOf({ count: 3, cells: 2, sent: 5, escrows: 1 })
 const smallContext = snapshotContextOf(small, 192)
 
 test('a file gives a ledger with the same roots, file, checkpoint and further execution', () => {
@@ -26,7 +26,7 @@ test('a file gives a ledger with the same roots, file, checkpoint and further ex
     cells: fc.nat(12),
     sent: fc.nat(40),
     taken: fc.nat(40),
-    pots: fc.constantFrom(0, 1, 33),
+    escrows: fc.constantFrom(0, 1, 33),
   })
   const property = fc.property(
     shapes,

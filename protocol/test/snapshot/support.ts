@@ -91,28 +91,28 @@ export function serverOf(context: SnapshotContext, ...files: readonly Uint8Array
   }
 }
 
-type Shape = Partial<Record<'count' | 'spread' | 'cells' | 'sent' | 'taken' | 'pots', number>>
+type Shape = Partial<Record<'count' | 'spread' | 'cells' | 'sent' | 'taken' | 'escrows', number>>
 
 /** The middle shard of three, with a gap in a nonce window and traffic to and from shard 2. */
 export function ledgerOf(shape: Shape = {}): Ledger {
-  const { count = 20, spread = 4, cells = 3, sent = 9, taken = 3, pots = 2 } = shape
+  const { count = 20, spread = 4, cells = 3, sent = 9, taken = 3, escrows = 2 } = shape
   const options = { balance: 2 ** 33, window: sent + 1 }
   const ledger = genesisLedger(1, SHARDS, { ...options, count, spread })
   const other = genesisLedger(2, SHARDS, { ...options, count: 1 })
-  change(ledger, { cells, sent, pots })
+  change(ledger, { cells, sent, escrows })
   other.executeBlock(blockOf(other, { imports: [bundleOf(ledger, 2, 0, taken)] }))
   const to = [{ address: PAYER.address, amount: 5 }]
   executeTransfers(other, [{ from: testAccount(2, SHARDS, 0), to }])
   ledger.executeBlock(blockOf(ledger, { imports: [bundleOf(other, 1, 0)] }))
   executeTransfers(
     ledger,
-    [5, 40].map((gap) => ({ from: PAYER, nonce: cells + sent + pots + gap, to })),
+    [5, 40].map((gap) => ({ from: PAYER, nonce: cells + sent + escrows + gap, to })),
   )
   return ledger
 }
 
-/** One block that writes the first cells, sends messages, and makes accounts and pots. */
-export function change(ledger: Ledger, { cells = 0, sent = 0, accounts = 0, pots = 0 }): void {
+/** One block that writes the first cells, sends messages, and makes accounts and escrows. */
+export function change(ledger: Ledger, { cells = 0, sent = 0, accounts = 0, escrows = 0 }): void {
   const pay = (shard: number, index: number): TestTransaction => ({
     from: PAYER,
     to: [{ address: testAccount(shard, SHARDS, index).address, amount: 1 }],
@@ -132,10 +132,10 @@ export function change(ledger: Ledger, { cells = 0, sent = 0, accounts = 0, pots
   ]
   const base = ledger.accountOf(PAYER.address)?.nonceBase ?? 0
   const payers = [PAYER, testAccount(2, SHARDS, 0)]
-  for (let i = 0; i < pots; i++) {
+  for (let i = 0; i < escrows; i++) {
     const firstNonce = base + transactions.length
     const terms = termsOf(payers, [PAYER], { firstNonce, deadline: 900 })
-    transactions.push({ from: PAYER, fee: 100, pledge: { terms, index: 0 } })
+    transactions.push({ from: PAYER, fee: 100, lock: { terms, index: 0 } })
   }
   executeTransfers(
     ledger,

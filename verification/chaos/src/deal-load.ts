@@ -1,5 +1,5 @@
 import { hexOf, must, type Random } from '@shardnet/protocol/primitives'
-import { PLEDGE_FEE, shardOfKey, type DealTerms } from '@shardnet/protocol/wire'
+import { LOCK_FEE, shardOfKey, type DealTerms } from '@shardnet/protocol/wire'
 import type { LedgerClient } from './ledger-client.ts'
 import { Payer, type SigningNetwork } from './signer.ts'
 
@@ -13,12 +13,12 @@ export interface DealLoadOptions {
   readonly balance: number
 }
 
-/** The accounts of each shard that pledge, and do nothing else. */
+/** The accounts of each shard that lock, and do nothing else. */
 const FIRST_PAYER = 128
 const PAYERS = 32
 const IN_FLIGHT_MAX = 24
 const VALID_FOR_HEIGHTS = 9_000
-/** Short, because the end of a run waits for the last pot, at one block a second. */
+/** Short, because the end of a run waits for the last escrow, at one block a second. */
 export const DEADLINE_HEIGHTS = 20
 /** Share of deals with a payer who never comes, and of those with one who cannot pay. */
 const ODD_SHARE = 0.04
@@ -41,12 +41,12 @@ export class DealLoad {
     )
   }
 
-  /** Sends the pledges of one deal, unless one of its payers has too many under way. */
+  /** Sends the locks of one deal, unless one of its payers has too many under way. */
   create(): void {
     const { client, random, shards, balance } = this.#options
-    const deciding = random.below(shards)
+    const coordinator = random.below(shards)
     const payers = Array.from({ length: Math.min(shards, 2 + random.below(2)) }, (_, i) =>
-      random.pick(must(this.#payers[(deciding + i) % shards], 'a shard')),
+      random.pick(must(this.#payers[(coordinator + i) % shards], 'a shard')),
     )
     if (payers.some((payer) => (this.#inFlight.get(payer) ?? 0) >= IN_FLIGHT_MAX)) return
     const poor = random.chance(ODD_SHARE) ? random.pick(payers) : null
@@ -59,7 +59,7 @@ export class DealLoad {
     const terms = {
       payers: paying,
       payees: [1, total - 1].map((amount) => ({ address: random.bytes(32), amount })),
-      deadline: client.heightOf(deciding) + DEADLINE_HEIGHTS,
+      deadline: client.heightOf(coordinator) + DEADLINE_HEIGHTS,
       firstNonce: must(payers[0], 'a first payer').nextNonce,
       payload: new Uint8Array(0),
     }
@@ -68,7 +68,7 @@ export class DealLoad {
       if (payer === absent) continue
       const validUntil = client.heightOf(payer.shard) + VALID_FOR_HEIGHTS
       this.#count(payer, 1)
-      const signed = payer.pledge({ terms, index }, validUntil)
+      const signed = payer.lock({ terms, index }, validUntil)
       client.submit(payer.shard, signed, () => this.#count(payer, -1))
     }
   }
@@ -95,7 +95,7 @@ export class DealLoad {
     }
     for (const payer of this.#payers.flat()) {
       const address = hexOf(payer.address)
-      const expected = balance - PLEDGE_FEE * payer.nextNonce - (spent.get(address) ?? 0)
+      const expected = balance - LOCK_FEE * payer.nextNonce - (spent.get(address) ?? 0)
       const found = await balanceOf(payer.shard, address)
       if (found !== expected) violations.push(`payer ${address} has ${found}, not ${expected}`)
     }

@@ -6,7 +6,7 @@ import { commitOfClone } from './commit.ts'
 import { DEADLINE_HEIGHTS } from './deal-load.ts'
 import { EndWatch } from './end-watch.ts'
 import { killAll } from './kill-plays.ts'
-import { LedgerLoad, POTS_METRIC } from './ledger-load.ts'
+import { LedgerLoad, ESCROWS_METRIC } from './ledger-load.ts'
 import { onOwnTestnet } from './own-testnet.ts'
 import { StuckError, type TestnetUnderChaos } from './testnet-under-chaos.ts'
 
@@ -68,11 +68,11 @@ async function underLoad(
 
 async function play(testnet: TestnetUnderChaos, ends: EndWatch, say: Say): Promise<void> {
   const witness = { shard: 0, validator: 0 }
-  const pots = async () =>
-    testnet.metric((await testnet.validator(witness)).httpAddress, POTS_METRIC)
+  const escrows = async () =>
+    testnet.metric((await testnet.validator(witness)).httpAddress, ESCROWS_METRIC)
   await untilHigher(testnet, 0, DEADLINE_HEIGHTS)
   say(
-    `Killing all, with ${await testnet.poll('pots', async () => (await pots()) || null)} pots open`,
+    `Killing all, with ${await testnet.poll('escrows', async () => (await escrows()) || null)} escrows open`,
   )
   const kills = { killsOfEach: 1, killsOfAll: Infinity, sentence: null }
   const release = ends.expect({ shard: null, validator: null, ...kills })
@@ -83,7 +83,7 @@ async function play(testnet: TestnetUnderChaos, ends: EndWatch, say: Say): Promi
   const { id } = await testnet.put({ action: 'pause', for: '2h', selector })
   await untilHigher(testnet, 0, 2 * DEADLINE_HEIGHTS)
   if ((await testnet.heightOf(STILL_SHARD)) > 0) throw new StuckError('the paused shard answers')
-  say(`Shard ${STILL_SHARD} stood still for two deadlines; shard 0 has ${await pots()} pots`)
+  say(`Shard ${STILL_SHARD} stood still for two deadlines; shard 0 has ${await escrows()} escrows`)
   await testnet.clear(id)
   await testnet.until('the shard answers', async () => (await testnet.heightOf(STILL_SHARD)) > 0)
   await untilHigher(testnet, STILL_SHARD, DEADLINE_HEIGHTS)

@@ -13,7 +13,7 @@ import type { CheckedFigures } from './chaos-result.ts'
 
 const CROSS_SHARD = 0.3
 const IN_FLIGHT_METRIC = 'shardnet_crossshard_outbox_in_flight'
-export const POTS_METRIC = 'shardnet_ledger_pots'
+export const ESCROWS_METRIC = 'shardnet_ledger_escrows'
 
 /** How the honest load works. */
 export interface LedgerLoadOptions {
@@ -85,8 +85,8 @@ export class LedgerLoad {
   }
 
   /**
-   * Ends the sending; waits until everything that was sent is committed, no pot is left, and these
-   * validators are in sync. Then it reads what the deals paid.
+   * Ends the sending; waits until everything that was sent is committed, no escrow is left, and
+   * these validators are in sync. Then it reads what the deals paid.
    * @throws {StuckError} when it does not come to that.
    */
   async comeToRest(testnet: TestnetUnderChaos, seats: readonly Seat[]): Promise<void> {
@@ -95,8 +95,8 @@ export class LedgerLoad {
     const isAll = (): Promise<boolean> => Promise.resolve(this.client.underWay === 0)
     await testnet.until('everything sent is committed', isAll, left)
     for (const seat of seats) await testnet.untilInSync(seat)
-    // Deposits arrive, their pots end, and what those pay arrives.
-    for (const metric of [IN_FLIGHT_METRIC, POTS_METRIC, IN_FLIGHT_METRIC])
+    // Deposits arrive, their escrows end, and what those pay arrives.
+    for (const metric of [IN_FLIGHT_METRIC, ESCROWS_METRIC, IN_FLIGHT_METRIC])
       await untilZero(testnet, seats, metric)
     for (const seat of seats) await testnet.untilInSync(seat)
     const faulty = new Set(this.#faulty.map(nameOf))

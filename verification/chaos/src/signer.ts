@@ -5,8 +5,8 @@ import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
 import { type Hash, hexOf } from '@shardnet/protocol/primitives'
 import {
   type CellOperation,
-  type Pledge,
-  PLEDGE_FEE,
+  type Lock,
+  LOCK_FEE,
   SIGNATURE_BYTES,
   TAG_BYTES,
 } from '@shardnet/protocol/wire'
@@ -65,9 +65,9 @@ export class Payer {
   }
 
   /** This account's part of a deal. */
-  pledge(pledge: Pledge, validUntil: number): SignedTransaction {
-    const terms = { nonce: this.#nonce++, validUntil, fee: PLEDGE_FEE }
-    return signed(this.#signer.pledge(terms, pledge))
+  lock(lock: Lock, validUntil: number): SignedTransaction {
+    const terms = { nonce: this.#nonce++, validUntil, fee: LOCK_FEE }
+    return signed(this.#signer.lock(terms, lock))
   }
 
   /** An operation on a cell of this account's shard. */

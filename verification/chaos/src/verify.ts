@@ -73,7 +73,7 @@ function ownHeights({ perShard }: AuditReport) {
 }
 
 /**
- * Findings of the safety check, and money that is still between two shards or in a pot after
+ * Findings of the safety check, and money that is still between two shards or in an escrow after
  * everything came to rest.
  */
 export function auditProblems(report: AuditReport): readonly string[] {
@@ -81,6 +81,6 @@ export function auditProblems(report: AuditReport): readonly string[] {
   if (!report.supply.holds) problems.push(`supply is broken: ${JSON.stringify(report.supply)}`)
   if (report.supply.inFlight !== '0')
     problems.push(`${report.supply.inFlight} are still in flight between the shards`)
-  if (report.supply.pots !== '0') problems.push(`${report.supply.pots} are still in pots`)
+  if (report.supply.escrows !== '0') problems.push(`${report.supply.escrows} are still in escrows`)
   return problems
 }

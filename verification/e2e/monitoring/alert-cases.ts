@@ -197,10 +197,10 @@ export const alertCases: readonly AlertCase[] = [
     ],
   },
   {
-    alert: 'ShardnetPotOld',
-    title: 'a pot outlives every deadline in a slow shard, then it times out',
+    alert: 'ShardnetEscrowOld',
+    title: 'an escrow outlives every deadline in a slow shard, then it times out',
     series: shardOf(
-      'shardnet_ledger_oldest_pot_age_seconds',
+      'shardnet_ledger_oldest_escrow_age_seconds',
       Array.from({ length: 4 }, () => '1000+15x30 0x40'),
     ),
     expected: [
@@ -210,9 +210,9 @@ export const alertCases: readonly AlertCase[] = [
     ],
   },
   {
-    alert: 'ShardnetPotOld',
+    alert: 'ShardnetEscrowOld',
     title: 'a payer stays away until the farthest deadline, and one validator reports nonsense',
-    series: shardOf('shardnet_ledger_oldest_pot_age_seconds', [
+    series: shardOf('shardnet_ledger_oldest_escrow_age_seconds', [
       '0+15x70 0x20',
       '0+15x70 0x20',
       '0+15x70 0x20',

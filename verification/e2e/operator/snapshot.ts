@@ -135,8 +135,8 @@ function essenceOf(kind: string, { metadata, spec, data, status }: ApiObject): u
     finalizers: metadata.finalizers,
     isBeingDeleted: metadata.deletionTimestamp !== undefined,
     keys: data === undefined ? undefined : Object.keys(data).sort(),
-    // Whether an empty disk may be born is no secret, and must never be told otherwise again.
-    births: data?.['births'],
+    // Whether an empty disk may be activated is no secret, and must never be told otherwise again.
+    activations: data?.['activations'],
     // Where a pod landed and what its volume is called is the cluster's business.
     spec: kind === 'Pod' || kind === 'PersistentVolumeClaim' ? undefined : spec,
     conditions: kind === 'Pod' || isOfChart ? undefined : conditions,

@@ -40,16 +40,16 @@ attacks('a replayed return makes money for its payer', 'return', NAIVE_RULES.ret
   naive: [1_000, 920, 1_000],
   ours: [1_000, 900, 1_000],
 })
-attacks('an abort after the settlement revives spent money', 'lateAbort', NAIVE_RULES.pot, {
+attacks('an abort after the settlement revives spent money', 'lateAbort', NAIVE_RULES.escrow, {
   naive: [900, 880, 1_030],
   ours: SETTLED,
 })
-attacks('pledges submitted again, to both shards, pay twice', 'submittedTwice', NAIVE_RULES.nonce, {
+attacks('locks submitted again, to both shards, pay twice', 'submittedTwice', NAIVE_RULES.nonce, {
   naive: [780, 760, 1_060],
   ours: SETTLED,
 })
-attacks('pledges signed again pay twice', 'signedTwice', NAIVE_RULES.firstNonce, {
+attacks('locks signed again pay twice', 'signedTwice', NAIVE_RULES.firstNonce, {
   naive: [780, 760, 1_060],
-  // The second payer loses the fee of its second pledge, and gets the deposit back.
+  // The second payer loses the fee of its second lock, and gets the deposit back.
   ours: [890, 780, 1_030],
 })

@@ -5,7 +5,7 @@ import { batchOf, blockOf, makeBundle, parametersOf, testAccount } from '@shardn
 import {
   arenaOf,
   checkForm,
-  encodePledge,
+  encodeLock,
   importRangeOf,
   networkTagOf,
   slotRangeOf,
@@ -22,7 +22,7 @@ const bystanderOf = (shard: number) => testAccount(shard, 2, 2)
 /**
  * Two real ledgers behind the rules of form and ordering, and an attacker as their only relay. The
  * first payer (shard 0) pays 10, the second (shard 1) its share, and the payee (shard 1) gets both.
- * Everybody begins with 1,000, and a pledge costs 100.
+ * Everybody begins with 1,000, and a lock costs 100.
  */
 class Stage {
   readonly #shards = SHARDS.map((shard) => {
@@ -37,8 +37,8 @@ class Stage {
     this.#share = share
   }
 
-  /** Submits the pledge of payer 0 or 1, by default to its own shard. */
-  pledge(index: number, { nonce = 0, shard = index } = {}): this {
+  /** Submits the lock of payer 0 or 1, by default to its own shard. */
+  lock(index: number, { nonce = 0, shard = index } = {}): this {
     const { networkId } = parametersOf(shard, 2)
     const { slot, key } = index === 0 ? FIRST : SECOND
     const payers = [
@@ -48,7 +48,7 @@ class Stage {
     const payees = [{ address: PAYEE.address, amount: 10 + this.#share }]
     const terms = { payers, payees, deadline: DEADLINE, firstNonce: 0, payload: new Uint8Array(0) }
     const header = { networkId, payerSlot: slot, payerKey: key, nonce, validUntil: 99, fee: 100 }
-    const body = encodePledge(header, { terms, index })
+    const body = encodeLock(header, { terms, index })
     const { first: slotFirst, end: slotEnd } = slotRangeOf(shard, 2)
     const rules = { networkTag: networkTagOf(networkId), slotFirst, slotEnd, payloadBytesMax: 0 }
     if (checkForm(arenaOf(body), 0, rules) !== body.length) return this
@@ -115,19 +115,19 @@ class Stage {
   }
 }
 
-const settled = () => new Stage().pledge(0).pledge(1).relay(1)
+const settled = () => new Stage().lock(0).lock(1).relay(1)
 
 /** Each script ends with the balances of the first payer, the second payer and the payee. */
 export const ATTACKS = {
-  deposit: () => new Stage().pledge(1).relay(1).replay(1).pledge(0).balances(),
+  deposit: () => new Stage().lock(1).relay(1).replay(1).lock(0).balances(),
   refusal: () => {
-    const refused = new Stage(950).pledge(1).relay(1).pledge(0).replay(1)
-    return refused.pay(0, SECOND.address, 500).relay(0).pledge(1, { nonce: 1 }).balances()
+    const refused = new Stage(950).lock(1).relay(1).lock(0).replay(1)
+    return refused.pay(0, SECOND.address, 500).relay(0).lock(1, { nonce: 1 }).balances()
   },
   credit: () => settled().relay(0).replay(0).balances(),
-  return: () => new Stage().pledge(1).relay(1).passDeadline().relay(0).replay(0).balances(),
+  return: () => new Stage().lock(1).relay(1).passDeadline().relay(0).replay(0).balances(),
   lateAbort: () => settled().balances(),
   submittedTwice: () =>
-    settled().pledge(0).pledge(1).pledge(0, { shard: 1 }).pledge(1, { shard: 0 }).balances(),
-  signedTwice: () => settled().pledge(0, { nonce: 1 }).pledge(1, { nonce: 1 }).balances(),
+    settled().lock(0).lock(1).lock(0, { shard: 1 }).lock(1, { shard: 0 }).balances(),
+  signedTwice: () => settled().lock(0, { nonce: 1 }).lock(1, { nonce: 1 }).balances(),
 }

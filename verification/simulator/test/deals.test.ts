@@ -8,7 +8,7 @@ test('deals end in every way, send every message, and pay all or nobody', () => 
     'import that repeats messages',
     ...['SETTLED', 'REFUSED', 'TIMED_OUT'].map((name) => `deal: ${name}`),
     ...['deposit', 'refusal', 'credit', 'return'].map((name) => `deal message: ${name}`),
-    ...['PLEDGED', 'DECLINED', 'BUSY', 'INSUFFICIENT', 'STALE'].map((name) => `pledge: ${name}`),
+    ...['LOCKED', 'DECLINED', 'BUSY', 'INSUFFICIENT', 'STALE'].map((name) => `lock: ${name}`),
   ])
   for (let seed = 1; seed <= 20 && open.size > 0; seed++) {
     const plan = drawFocusedPlan(seed, { faults: ['crash of one'], hasDeals: true })

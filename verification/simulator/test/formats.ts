@@ -150,7 +150,7 @@ function partsOf(bytes: Uint8Array): string {
     .join(' and ')
 }
 
-/** The records of a log that are no messages: a birth, and evidence of each kind of lie. */
+/** The records of a log that are no messages: an activation, and evidence of each kind of lie. */
 function ownRecords(random: Random): LogRecord[] {
   const hash = () => hashOfBytes(random.bytes(32))
   const evidence = (['prepare', 'commit', 'skip', 'proposal', 'batch'] as const).map((kind) => {
@@ -169,7 +169,7 @@ function ownRecords(random: Random): LogRecord[] {
       second,
     } as const
   })
-  return [{ kind: 'birth', networkId: hash(), shard: 1, validator: 2, epoch: 0 }, ...evidence]
+  return [{ kind: 'activation', networkId: hash(), shard: 1, validator: 2, epoch: 0 }, ...evidence]
 }
 
 function recordsOf(message: PeerMessage): LogRecord[] {

@@ -8,9 +8,9 @@ import {
   cellKeyOf,
   cellOffsetOf,
   checkForm,
-  decodePledge,
+  decodeLock,
   encodeCellTransaction,
-  encodePledge,
+  encodeLock,
   encodeTransfer,
   networkTagOf,
   offsetOf,
@@ -54,19 +54,19 @@ export function drawTransactions(random: Random, perKind: number): Uint8Array[] 
     })
     return [
       encodeTransfer({ ...terms(), payees }),
-      drawPledge(random, terms(), payees),
+      drawLock(random, terms(), payees),
       ...operations.map((operation) => encodeCellTransaction({ ...terms(), operation })),
     ].map((bytes) => withSignature(bytes, random.bytes(SIGNATURE_BYTES)))
   }).flat()
 }
 
-function drawPledge(random: Random, header: HeaderFields, others: readonly Payee[]): Uint8Array {
+function drawLock(random: Random, header: HeaderFields, others: readonly Payee[]): Uint8Array {
   const index = random.below(others.length + 1)
   const own = { address: addressOf(header.payerSlot, header.payerKey), amount: 1 }
   const payers = others.toSpliced(index, 0, own)
   const [deadline, payload] = [random.below(1_000), random.bytes(random.below(40))]
   const terms = { payers, payees: payers.toReversed(), deadline, firstNonce: header.nonce, payload }
-  return encodePledge(header, { terms, index })
+  return encodeLock(header, { terms, index })
 }
 
 /**
@@ -86,8 +86,8 @@ export function rewritten(bytes: Uint8Array): Uint8Array | null {
     fee: view.getUint32(offsetOf.fee),
   }
   const signature = bytes.subarray(-SIGNATURE_BYTES)
-  if (bytes[offsetOf.kind] === transactionKind.pledge)
-    return withSignature(encodePledge(terms, decodePledge(bytes)), signature)
+  if (bytes[offsetOf.kind] === transactionKind.lock)
+    return withSignature(encodeLock(terms, decodeLock(bytes)), signature)
   if (bytes[offsetOf.kind] !== transactionKind.transfer) {
     const { operation, end } = operationOf(bytes)
     const payload = bytes.subarray(end, -SIGNATURE_BYTES)

@@ -8,14 +8,14 @@ import type { Secret } from '../../config/secret.ts'
 import type { HostAndPort } from '../../config/shapes.ts'
 import { ownerOf, Places } from '../shares/places.ts'
 import { AdminError } from './admin-error.ts'
-import type { LinkBook } from './link-book.ts'
+import type { LinkRuleStore } from './link-rule-store.ts'
 
 /** What an admin server is made of. */
 export interface AdminServerOptions {
   readonly listen: HostAndPort
   /** A client with this token may do everything here. */
   readonly token: Secret
-  readonly links: LinkBook
+  readonly links: LinkRuleStore
   readonly logger: Logger
 }
 

@@ -6,7 +6,7 @@ import { parseHostPort } from '../network/peer-address.ts'
 import { RuleLinkShaper } from '../network/rule-link-shaper.ts'
 import { AdminServer } from './admin-server.ts'
 import { loadAdminToken } from './admin-token.ts'
-import { LinkBook } from './link-book.ts'
+import { LinkRuleStore } from './link-rule-store.ts'
 
 /**
  * The fault injection of a validator: nothing but an idle shaper unless the configuration enables
@@ -30,7 +30,7 @@ export class FaultApi {
     if (config.admin === undefined) return new FaultApi(shaper, null)
     const token = await loadAdminToken(config.admin.tokenFile)
     const { linkRules } = dataFoldersOf(config.dataDirectory)
-    const links = await LinkBook.open(linkRules, shaper, logger)
+    const links = await LinkRuleStore.open(linkRules, shaper, logger)
     const listen = parseHostPort(config.admin.listen)
     return new FaultApi(shaper, new AdminServer({ listen, token, links, logger }))
   }

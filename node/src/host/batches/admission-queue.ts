@@ -250,7 +250,7 @@ export class AdmissionQueue {
   #refusalOf(arena: Arena, offset: number, index: number): RefusalCode | null {
     const form = checkForm(arena, offset, this.#options.rules)
     if (typeof form === 'string') return refusalCode[form]
-    // The genesis makes every transfer fit a batch, but a pledge may be 652 bytes longer.
+    // The genesis makes every transfer fit a batch, but a lock may be 652 bytes longer.
     if (form > this.#options.batchBytesMax) return refusalCode.TOO_LARGE
     const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
     const height = this.#ports.executedHeight()

@@ -62,7 +62,7 @@ export class ChainIndex {
         return
       }
       case 'link':
-      case 'birth':
+      case 'activation':
       case 'vote':
       case 'evidence':
         return

@@ -23,7 +23,7 @@ export interface BlockRow {
   readonly transactions: number
   /** Transactions with the result OK, and deals that settled. */
   readonly committed: number
-  /** Transactions that ended neither OK nor PLEDGED. */
+  /** Transactions that ended neither OK nor LOCKED. */
   readonly failed: number
   readonly batches: number
   readonly imports: number
@@ -135,7 +135,7 @@ export class LiveStats {
       timeMs: header.timeMs,
       transactions,
       committed,
-      failed: transactions - ok - (resultCounts[resultCode.pledged] ?? 0),
+      failed: transactions - ok - (resultCounts[resultCode.locked] ?? 0),
       batches: event.batches.length,
       imports: imports.length,
     })

@@ -147,8 +147,8 @@ export function blockCells({ height, hash, proposer, failed, ...row }, nowMs) {
   ]
 }
 
-/** A pledge that paid is neither committed nor failed: the decision of its deal comes later. */
-const RESULT_STATES = { OK: { state: 'good' }, PLEDGED: {} }
+/** A lock that paid is neither committed nor failed: the decision of its deal comes later. */
+const RESULT_STATES = { OK: { state: 'good' }, LOCKED: {} }
 
 export function transactionCells({ tag, height, kind, ...row }) {
   const arrived = kind === 'credit' ? { text: 'credit', state: 'good' } : { text: 'part of a deal' }

@@ -182,7 +182,7 @@ const ledger = {
     kind: 'counter',
     name: 'shardnet_ledger_results_total',
     isLean: true,
-    help: 'Transactions that committed blocks ordered, by what became of them. PLEDGED is neither committed nor failed: a deal counts by its decision.',
+    help: 'Transactions that committed blocks ordered, by what became of them. LOCKED is neither committed nor failed: a deal counts by its decision.',
     labels: {
       result: [
         'OK',
@@ -194,7 +194,7 @@ const ledger = {
         'CAS_MISMATCH',
         'BUSY',
         'FULL',
-        'PLEDGED',
+        'LOCKED',
         'DECLINED',
       ],
     },
@@ -222,7 +222,7 @@ const ledger = {
     kind: 'gauge',
     name: 'shardnet_ledger_supply_amount',
     isLean: true,
-    help: 'Balances plus pots plus amounts sent to other shards minus amounts received, modulo 2^53, at the compared height. It never changes.',
+    help: 'Balances plus escrows plus amounts sent to other shards minus amounts received, modulo 2^53, at the compared height. It never changes.',
   },
   executeSeconds: {
     kind: 'histogram',
@@ -240,21 +240,21 @@ const deals = {
     help: 'Deals that this shard decided, by how they ended. SETTLED counts as one committed transaction.',
     labels: { decision: ['SETTLED', 'REFUSED', 'TIMED_OUT'] },
   },
-  pots: {
+  escrows: {
     kind: 'gauge',
-    name: 'shardnet_ledger_pots',
-    help: 'Pots of deals that wait for a payer; a shard has places for 16,384.',
+    name: 'shardnet_ledger_escrows',
+    help: 'Escrows of deals that wait for a payer; a shard has places for 16,384.',
   },
-  potAge: {
+  escrowAge: {
     kind: 'gauge',
-    name: 'shardnet_ledger_oldest_pot_age_seconds',
+    name: 'shardnet_ledger_oldest_escrow_age_seconds',
     isLean: true,
-    help: 'Age of the oldest pot by the times in blocks; 0 without one. Ages begin anew with the process.',
+    help: 'Age of the oldest escrow by the times in blocks; 0 without one. Ages begin anew with the process.',
   },
-  potAmount: {
+  escrowAmount: {
     kind: 'gauge',
-    name: 'shardnet_ledger_pots_amount',
-    help: 'Money in all pots at the compared height.',
+    name: 'shardnet_ledger_escrows_amount',
+    help: 'Money in all escrows at the compared height.',
   },
 } as const satisfies MetricCatalogue
 

@@ -40,10 +40,10 @@ export function ordinalOf(podName: string): number {
 }
 
 /**
- * Whether a validator that finds an empty disk may be born, by what `births` of its shard's Secret
- * says: `open` (each of them), `closed`, or the numbers of those that may, with blanks between
- * them.
+ * Whether a validator that finds an empty disk may be activated, by what `activations` of its
+ * shard's Secret says: `open` (each of them), `closed`, or the numbers of those that may, with
+ * blanks between them.
  */
-export function mayBeBorn(births: string | null, validator: number): boolean {
-  return births === 'open' || (births ?? '').split(' ').includes(String(validator))
+export function mayBeActivated(activations: string | null, validator: number): boolean {
+  return activations === 'open' || (activations ?? '').split(' ').includes(String(validator))
 }

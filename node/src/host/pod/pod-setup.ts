@@ -13,7 +13,7 @@ import { Secret } from '../../config/secret.ts'
 import { saveValidatorKeys, validatorKeysOf } from '../../config/validator-keys.ts'
 import { SignatureKernel } from '../signatures/kernel.ts'
 import { addressesIn, mountedBook } from './cluster-book.ts'
-import { mayBeBorn, type PodConfig } from './pod-config.ts'
+import { mayBeActivated, type PodConfig } from './pod-config.ts'
 
 /** Where things lie in a pod; `node/src/host/pod` and the operator's StatefulSet agree on it. */
 export interface PodPlaces {
@@ -46,8 +46,8 @@ const BOOK_FILE = 'peers.json'
 /** A pod whose files are written. */
 export interface PodSetup {
   readonly configFile: string
-  /** Whether an empty disk may be born: it may not once its validator was seen ready. */
-  readonly mayBeBorn: boolean
+  /** Whether an empty disk may be activated: it may not once its validator was seen ready. */
+  readonly mayBeActivated: boolean
   /** Writes the address book again, when the mounted one changed. */
   readonly refreshPeers: () => Promise<void>
 }
@@ -97,8 +97,12 @@ export async function setUpPod(
   await saveValidatorKeys(files.key, keys)
   await refreshPeers()
   await writeFileDurably(files.config, new TextEncoder().encode(`${JSON.stringify(node)}\n`))
-  const births = await readIfThere(join(places.keys, 'births'))
-  return { configFile: files.config, mayBeBorn: mayBeBorn(births, validator), refreshPeers }
+  const activations = await readIfThere(join(places.keys, 'activations'))
+  return {
+    configFile: files.config,
+    mayBeActivated: mayBeActivated(activations, validator),
+    refreshPeers,
+  }
 }
 
 /** Where a pod with these addresses listens. `[::]` takes IPv4 too, and needs IPv6 switched on. */

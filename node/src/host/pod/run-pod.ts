@@ -13,15 +13,15 @@ const SETTLE_MS = 200
 
 /**
  * Runs the validator that this pod is, until `stopped` resolves. Its name says which one; a disk
- * without a log is born only while the operator says that it may be.
+ * without a log is activated only while the operator says that it may be.
  * @throws ConfigError when what is mounted is missing or wrong.
  */
 export async function runPod(stopped: Promise<string>, die: (error: unknown) => void) {
   const config = parsePodConfig(process.env['SHARDNET_POD'])
   const validator = ordinalOf(hostname())
   const logger = pino({ base: { shard: config.shard, validator } })
-  const { configFile, mayBeBorn, refreshPeers } = await setUpPod(config, validator)
-  if (mayBeBorn) await initialise([configFile])
+  const { configFile, mayBeActivated, refreshPeers } = await setUpPod(config, validator)
+  if (mayBeActivated) await initialise([configFile])
   else {
     const setup = await loadNodeSetup(configFile)
     if (!existsSync(dataFoldersOf(setup.config.dataDirectory).log)) {

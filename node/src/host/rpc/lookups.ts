@@ -11,8 +11,8 @@ import {
   signersOf,
 } from '@shardnet/protocol/wire'
 import type { ChainReader } from '../chain/chain-reader.ts'
-import type { DecisionBook } from '../chain/decision-book.ts'
-import type { ReceiptBook } from '../chain/receipt-book.ts'
+import type { DecisionCache } from '../chain/decision-cache.ts'
+import type { ReceiptCache } from '../chain/receipt-cache.ts'
 import { canonicalText, proofLookups } from './proof-lookups.ts'
 import type { Lookups, PeerAnswer, ValidatorIdentity, ValidatorStatus } from './validator-api.ts'
 import { WrongShardError } from './wrong-shard-error.ts'
@@ -26,8 +26,8 @@ export interface LookupSources {
   readonly peers: () => readonly PeerAnswer[]
   readonly ledger: Ledger
   readonly reader: ChainReader
-  readonly receipts: ReceiptBook
-  readonly decisions: DecisionBook
+  readonly receipts: ReceiptCache
+  readonly decisions: DecisionCache
 }
 
 /**
@@ -77,7 +77,7 @@ function stateLookups(ledger: Ledger) {
   } satisfies Partial<Lookups>
 }
 
-function transactionLookups(receipts: ReceiptBook, decisions: DecisionBook) {
+function transactionLookups(receipts: ReceiptCache, decisions: DecisionCache) {
   return {
     shardnet_getTransaction: async ({ id, receipt: isWithReceipt }) => {
       const found = await receipts.answerFor(id, isWithReceipt)
@@ -96,14 +96,14 @@ function transactionLookups(receipts: ReceiptBook, decisions: DecisionBook) {
   } satisfies Partial<Lookups>
 }
 
-/** A deal's id begins with the slot of its first payer, so it names the deciding shard. */
-export function dealLookups({ shard, shards }: ValidatorIdentity, decisions: DecisionBook) {
+/** A deal's id begins with the slot of its first payer, so it names the coordinator shard. */
+export function dealLookups({ shard, shards }: ValidatorIdentity, decisions: DecisionCache) {
   return {
     shardnet_getDeal: ({ id }) => {
-      const deciding = shardOfKey(id, shards)
-      if (deciding === shard) return decisions.find(id)
-      const message = `shard ${deciding} decides this deal, and this validator is of shard ${shard}`
-      throw new WrongShardError(deciding, message)
+      const coordinator = shardOfKey(id, shards)
+      if (coordinator === shard) return decisions.find(id)
+      const message = `shard ${coordinator} decides this deal, and this validator is of shard ${shard}`
+      throw new WrongShardError(coordinator, message)
     },
   } satisfies Partial<Lookups>
 }

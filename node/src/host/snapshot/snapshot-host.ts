@@ -14,7 +14,7 @@ import type { OpenedChain } from '../chain/opened-chain.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 import { asLogError } from '../log/disk-error.ts'
 import { JoinHost } from './join-host.ts'
-import { SnapshotKeeper } from './snapshot-keeper.ts'
+import { SnapshotManager } from './snapshot-manager.ts'
 import { isHalfOver, SnapshotPace } from './snapshot-pace.ts'
 
 /** A peer has this many network delays for a piece of the state, and at least this time. */
@@ -33,7 +33,7 @@ export class SnapshotHost {
   readonly #setup: NodeSetup
   readonly #chain: OpenedChain
   readonly #reports: Reports
-  readonly #keeper: SnapshotKeeper
+  readonly #keeper: SnapshotManager
   readonly #checkpointer: Checkpointer
   readonly #joined = Promise.withResolvers<void>()
   #join: JoinHost | null = null
@@ -46,7 +46,7 @@ export class SnapshotHost {
     const pace = new SnapshotPace(
       () => this.#join !== null || isHalfOver(dueEpoch(), chain.replica),
     )
-    this.#keeper = new SnapshotKeeper(chain.snapshots, pace, (sentence) =>
+    this.#keeper = new SnapshotManager(chain.snapshots, pace, (sentence) =>
       reports.logger.warn(sentence),
     )
     this.#checkpointer = new Checkpointer(chain, reports.onFatal)

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import type { Arbitrary } from 'fast-check'
 import type { TransactionProof } from '../../../src/client/proof.ts'
 import type { AccountProof } from '@shardnet/protocol/ledger'
-import { pledge } from './pledge-codec.ts'
+import { lock } from './lock-codec.ts'
 import { ZERO_HASH } from '@shardnet/protocol/primitives'
 import {
   type BatchHeader,
@@ -232,8 +232,8 @@ const recordKinds: { readonly [K in LogRecord['kind']]: Arbitrary<LogRecord & { 
     acknowledged: fc.array(u64),
   }),
   link: fc.record({ kind: fc.constant('link'), link }),
-  birth: fc.record({
-    kind: fc.constant('birth'),
+  activation: fc.record({
+    kind: fc.constant('activation'),
     networkId: hash,
     shard: u16,
     validator: u16,
@@ -348,7 +348,7 @@ const transactionProof: Arbitrary<TransactionProof> = fc.record({
 export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K]> } = {
   transaction,
   cellTransaction,
-  pledge,
+  lock,
   batchHeader,
   signedBatchHeader,
   blockHeader,

@@ -76,7 +76,7 @@ import {
   encodeSignedCellTransaction,
   type SignedCellTransaction,
 } from './cell-codec.ts'
-import { decodeSignedPledge, encodeSignedPledge, type SignedPledge } from './pledge-codec.ts'
+import { decodeSignedLock, encodeSignedLock, type SignedLock } from './lock-codec.ts'
 import { decodeTransfer, encodeSignedTransfer, type SignedTransfer } from './transfer-codec.ts'
 
 /** Both directions of one format. */
@@ -89,7 +89,7 @@ export interface Codec<T> {
 export interface FormatValues {
   readonly transaction: SignedTransfer
   readonly cellTransaction: SignedCellTransaction
-  readonly pledge: SignedPledge
+  readonly lock: SignedLock
   readonly batchHeader: BatchHeader
   readonly signedBatchHeader: SignedBatchHeader
   readonly blockHeader: BlockHeader
@@ -135,7 +135,7 @@ function mustReadMessage(reader: ByteReader): OutboxMessage {
 export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
   transaction: { decode: decodeTransfer, encode: encodeSignedTransfer },
   cellTransaction: { decode: decodeCellTransaction, encode: encodeSignedCellTransaction },
-  pledge: { decode: decodeSignedPledge, encode: encodeSignedPledge },
+  lock: { decode: decodeSignedLock, encode: encodeSignedLock },
   batchHeader: codecOf(readBatchHeader, writeBatchHeader),
   signedBatchHeader: codecOf(readSignedBatchHeader, writeSignedBatchHeader),
   blockHeader: codecOf(readBlockHeader, writeBlockHeader),

@@ -20,7 +20,7 @@ import {
   SHARDS,
   signWith,
 } from './fixed-testnet.ts'
-import { encodeSignedPledge, type SignedPledge } from './pledge-codec.ts'
+import { encodeSignedLock, type SignedLock } from './lock-codec.ts'
 import {
   digestOf,
   domainOf,
@@ -41,17 +41,17 @@ const terms: DealTerms = {
 }
 const id = dealIdOf(bytesOfHash(networkId), terms)
 
-function signedBytesOf(pledge: SignedPledge): Uint8Array {
-  return joinBytes([bytesOfHash(networkId), encodeSignedPledge(pledge).subarray(0, -64)])
+function signedBytesOf(lock: SignedLock): Uint8Array {
+  return joinBytes([bytesOfHash(networkId), encodeSignedLock(lock).subarray(0, -64)])
 }
 
-const pledges = payers.map(({ slot, key, seed }, index): SignedPledge => {
+const locks = payers.map(({ slot, key, seed }, index): SignedLock => {
   const header = { payerSlot: slot, payerKey: key, nonce: 3 + index, validUntil: 100, fee: 100 }
   const unsigned = { ...header, terms, index, signature: new Uint8Array(64) }
   return { ...unsigned, signature: signWith(seed, signedBytesOf(unsigned)) }
 })
-const first = must(pledges[0], 'pledge 0')
-const bytes = encodeSignedPledge(first)
+const first = must(locks[0], 'lock 0')
+const bytes = encodeSignedLock(first)
 const deposit = {
   kind: 2,
   index: 0,
@@ -76,10 +76,10 @@ export function dealVectors(): VectorFile {
   const twice = { ...terms, payers: terms.payers.map((one) => ({ ...one, address: deposit.from })) }
   return {
     about:
-      'A deal of accounts 0 and 1 of shard 0, and the pot that its pledge 0 opens in that shard at height 1.',
+      'A deal of accounts 0 and 1 of shard 0, and the escrow that its lock 0 opens in that shard at height 1.',
     vectors: [
-      ...pledges.map((pledge) => vectorOf(`pledge ${pledge.index}`, 'pledge', pledge)),
-      vectorOf('a deposit of pledge 1', 'outboxMessage', { ...deposit, index: 1 }),
+      ...locks.map((lock) => vectorOf(`lock ${lock.index}`, 'lock', lock)),
+      vectorOf('a deposit of lock 1', 'outboxMessage', { ...deposit, index: 1 }),
     ],
     digests: [
       digestOf(
@@ -87,28 +87,28 @@ export function dealVectors(): VectorFile {
         hexOf(id).slice(4) + lastBytes,
         preimage,
       ),
-      ...potDigests(),
+      ...escrowDigests(),
     ],
-    signatures: pledges.map((pledge) => ({
-      name: `pledge ${pledge.index}`,
+    signatures: locks.map((lock) => ({
+      name: `lock ${lock.index}`,
       scheme: 'ed25519',
-      keys: [hexOf(pledge.payerKey)],
-      message: hexOf(signedBytesOf(pledge)),
-      signature: hexOf(pledge.signature),
+      keys: [hexOf(lock.payerKey)],
+      message: hexOf(signedBytesOf(lock)),
+      signature: hexOf(lock.signature),
     })),
     refused: [
-      refusedOf('one payer', 'pledge', withByte(bytes, 61, 1)),
-      refusedOf('the index of another payer', 'pledge', withByte(bytes, 62, 1)),
-      refusedOf('a reserved byte', 'pledge', withByte(bytes, 63, 1)),
-      refusedOf('sums that differ', 'pledge', withByte(bytes, 103, 22)),
-      refusedOf('pledge 0 with another nonce', 'pledge', withByte(bytes, 47, 4)),
-      refusedOf('one payer twice', 'pledge', encodeSignedPledge({ ...first, terms: twice })),
+      refusedOf('one payer', 'lock', withByte(bytes, 61, 1)),
+      refusedOf('the index of another payer', 'lock', withByte(bytes, 62, 1)),
+      refusedOf('a reserved byte', 'lock', withByte(bytes, 63, 1)),
+      refusedOf('sums that differ', 'lock', withByte(bytes, 103, 22)),
+      refusedOf('lock 0 with another nonce', 'lock', withByte(bytes, 47, 4)),
+      refusedOf('one payer twice', 'lock', encodeSignedLock({ ...first, terms: twice })),
     ],
   }
 }
 
 /** Each preimage is put together from the digest before it; the last digest is the ledger's. */
-function potDigests(): DigestVector[] {
+function escrowDigests(): DigestVector[] {
   const digests: DigestVector[] = []
   const hashOf = (name: string, ...parts: Uint8Array[]): Uint8Array => {
     const digest = sha256(joinBytes(parts))
@@ -116,10 +116,15 @@ function potDigests(): DigestVector[] {
     return digest
   }
   const parties = [Uint8Array.of(1, 2), bytes.subarray(64, 104), bytes.subarray(116, 196)]
-  const pot = joinBytes([...parties, codecs.outboxMessage.encode(deposit)])
-  const leaf = hashOf('leaf of the pot', domainOf('shardnet/pot/v1'), pot)
-  const group = hashOf('group 0', domainOf('shardnet/pot-group/v1'), leaf, new Uint8Array(31 * 32))
-  const root = hashOf('root of the pots', domainOf('shardnet/pots/v1'), group)
+  const escrow = joinBytes([...parties, codecs.outboxMessage.encode(deposit)])
+  const leaf = hashOf('leaf of the escrow', domainOf('shardnet/escrow/v1'), escrow)
+  const group = hashOf(
+    'group 0',
+    domainOf('shardnet/escrow-group/v1'),
+    leaf,
+    new Uint8Array(31 * 32),
+  )
+  const root = hashOf('root of the escrows', domainOf('shardnet/escrows/v1'), group)
   const ledger = Ledger.genesis(
     { networkId, shard: 0, shards: SHARDS, outboxWindow: 16, accountsMax: ACCOUNTS_MAX },
     accountsOfShard(accountTable, ACCOUNTS_PER_SHARD, 0),

@@ -93,7 +93,7 @@ export function peerMessageVectors(): VectorFile {
 }
 
 const fixedLogRecords: readonly LogRecord[] = [
-  { kind: 'birth', networkId, shard: 0, validator: 2, epoch: 0 },
+  { kind: 'activation', networkId, shard: 0, validator: 2, epoch: 0 },
   { kind: 'batch', signed: signedBatch, body: fixedBatchBody() },
   { kind: 'import', bundle: fixedBundle },
   { kind: 'proposal', proposal: secondProposal },
@@ -122,7 +122,7 @@ const fixedLogRecords: readonly LogRecord[] = [
 
 /** docs/vectors/log-record.json */
 export function logRecordVectors(): VectorFile {
-  const birth = codecs.logRecord.encode(must(fixedLogRecords[0], 'a birth'))
+  const activation = codecs.logRecord.encode(must(fixedLogRecords[0], 'an activation'))
   return {
     about:
       'One record of each kind that a validator writes down; framing is in docs/log-format.md.',
@@ -130,9 +130,9 @@ export function logRecordVectors(): VectorFile {
     digests: [],
     signatures: [],
     refused: [
-      refusedOf('tag 0', 'logRecord', withByte(birth, 0, 0)),
-      refusedOf('tag 10', 'logRecord', withByte(birth, 0, 10)),
-      refusedOf('a byte short', 'logRecord', birth.subarray(0, -1)),
+      refusedOf('tag 0', 'logRecord', withByte(activation, 0, 0)),
+      refusedOf('tag 10', 'logRecord', withByte(activation, 0, 10)),
+      refusedOf('a byte short', 'logRecord', activation.subarray(0, -1)),
     ],
   }
 }

@@ -153,7 +153,7 @@ export function crossShardVectors(): VectorFile & { readonly outboxRoot: string 
     signatures: [],
     refused: [
       refusedOf('message kind 5', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 5)),
-      refusedOf('a deposit of pledge 0', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 2)),
+      refusedOf('a deposit of lock 0', 'outboxMessage', withByte(must(messages[0], 'one'), 0, 2)),
       refusedOf(
         'a credit with a deadline',
         'outboxMessage',
@@ -182,7 +182,7 @@ export const fixedEvent: CommitEvent = {
     },
   ],
   credits: [{ source: 1, first: 0, count: 2, tags: fixedBytes('credited', 16) }],
-  decisions: [{ deal: fixedBytes('deal', 32), tag: fixedBytes('pledge', 8), code: 1 }],
+  decisions: [{ deal: fixedBytes('deal', 32), tag: fixedBytes('lock', 8), code: 1 }],
 }
 
 /** docs/vectors/commit-event.json */

@@ -143,7 +143,7 @@ metadata:
   name: demo-g1-shard-0-keys
   namespace: default
 data:
-  births: b3Blbg==
+  activations: b3Blbg==
 ---
 apiVersion: v1
 kind: Service

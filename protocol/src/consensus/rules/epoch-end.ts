@@ -6,7 +6,7 @@ import { checkEpochLink, type EpochLink, type EpochStart } from '../../wire/epoc
 import type { LogRecord } from '../../wire/log-record.ts'
 import { ALL_TO_ALL_SIZE_MAX, trustOf } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
-import { NOTHING_NEW } from '../state/debts.ts'
+import { NOTHING_NEW } from '../state/peer-budgets.ts'
 import { signBatch, unorderedOwnBatches, writeBatch } from './batches.ts'
 import { acceptCertificate } from './certificate.ts'
 import { enterView } from './enter-view.ts'
@@ -67,7 +67,7 @@ export function tryHandOver(replica: Replica): void {
   const records = startRecordsOf(replica, start)
   replica.beginEpoch(start)
   for (const record of records) {
-    if (record.kind === 'birth') replica.own.onBirth(true)
+    if (record.kind === 'activation') replica.own.onActivation(true)
     // mutant: unlogged-start
     if (record.kind !== 'batch') replica.log(record)
     else {
@@ -83,7 +83,7 @@ export function tryHandOver(replica: Replica): void {
 
 /**
  * The group that begins a part of the log. Nothing behind it refers to anything in front of it: it
- * repeats the birth record, and our batches that no block ordered, signed for the new epoch.
+ * repeats the activation record, and our batches that no block ordered, signed for the new epoch.
  */
 export function startRecordsOf(replica: Replica, start: EpochStart): readonly LogRecord[] {
   const { networkId, shard, self } = replica.parameters
@@ -94,7 +94,7 @@ export function startRecordsOf(replica: Replica, start: EpochStart): readonly Lo
     const header = { ...signed.header, epoch, sequence: at + 1 }
     return { kind: 'batch', signed: signBatch(replica, header), body }
   })
-  return [first, { kind: 'birth', networkId, shard, validator: self, epoch }, ...batches]
+  return [first, { kind: 'activation', networkId, shard, validator: self, epoch }, ...batches]
 }
 
 /** On the stream of the votes, so that it is there before the first proposal of the new epoch. */

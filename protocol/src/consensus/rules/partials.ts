@@ -1,6 +1,6 @@
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import type { Replica } from '../replica.ts'
-import { NOTHING_NEW } from '../state/debts.ts'
+import { NOTHING_NEW } from '../state/peer-budgets.ts'
 import { headOf } from '../vote-tree.ts'
 import { adoptCertificate, badSignersOf, refuseVote, type Summand, sumOf } from './certificate.ts'
 import { isCertificateValid, isSumValid } from './check-signature.ts'

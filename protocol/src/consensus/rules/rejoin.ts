@@ -1,7 +1,7 @@
 import type { Replica } from '../replica.ts'
 
 /**
- * A replica without a birth record may have signed anything in any epoch that existed when it
+ * A replica without an activation record may have signed anything in any epoch that existed when it
  * started. It asks the members whether the epoch that it follows is still open: peers that are
  * behind, or lie, could show it an old one as the newest.
  */

@@ -1,6 +1,6 @@
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
-import type { Climb } from '../state/partial-book.ts'
+import type { Climb } from '../state/vote-aggregator.ts'
 import { collectorsOf, groupOf, groupWaitMsOf, headOf } from '../vote-tree.ts'
 import { badSignersOf, refuseVote, type Summand, sumOf } from './certificate.ts'
 import { isSumValid } from './check-signature.ts'

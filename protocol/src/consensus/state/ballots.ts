@@ -85,11 +85,11 @@ export class OwnBallots {
   readonly #ofView = new Map<number, OwnBallot>()
   #forgottenView = 0
   #hasUnknownVote = false
-  // mutant: no-birth-record
+  // mutant: no-activation-record
   #canVote = false
 
   /**
-   * False for a folder without its birth record, and once our key turned out to have signed
+   * False for a folder without its activation record, and once our key turned out to have signed
    * something that is missing from the log. Such a replica follows and never signs.
    */
   get canVote(): boolean {
@@ -97,7 +97,7 @@ export class OwnBallots {
   }
 
   /** The log names its owner: this validator, or another one. */
-  onBirth(isOurs: boolean): void {
+  onActivation(isOurs: boolean): void {
     this.#canVote = isOurs
   }
 

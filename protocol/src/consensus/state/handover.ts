@@ -5,7 +5,7 @@ import { RateLimit } from './rate-limit.ts'
 export class Handover {
   /** Requests for the link, by member. */
   readonly requests = new RateLimit()
-  /** Questions of a replica without a birth record. */
+  /** Questions of a replica without an activation record. */
   readonly questions = new RateLimit()
   readonly #gone = new Set<number>()
   readonly #open = new Set<number>()

@@ -7,7 +7,7 @@ import {
   type ImportReference,
 } from '../../wire/block.ts'
 import { importDigestOf, importRangeOf, type ImportBundle } from '../../wire/import-bundle.ts'
-import type { FetchBook } from './fetch-book.ts'
+import type { FetchQueue } from './fetch-queue.ts'
 import { ImportCosts } from './import-costs.ts'
 import { compareUse, ImportShares, type Claim, type Payer } from './import-shares.ts'
 import { RateLimit } from './rate-limit.ts'
@@ -273,7 +273,7 @@ export class ImportPool {
    * Drops the bundles that bring nothing new to a chain with this ordering state, and requests them
    * no more.
    */
-  dropTaken(ordering: Ordering, hints: FetchBook): void {
+  dropTaken(ordering: Ordering, hints: FetchQueue): void {
     for (const entry of this.#byDigest.values())
       if (hasTaken(ordering, entry.range)) this.#remove(entry)
     for (const [digest, range] of this.#announced) {

@@ -39,7 +39,7 @@ export function genesisOrdering(committeeSize: number, shards: number): Ordering
 }
 
 /** Why a body does not follow its parent. */
-export type OrderingFault =
+export type OrderingViolation =
   | 'batchOutOfSequence'
   | 'unknownAuthor'
   | 'importOutOfSequence'
@@ -93,7 +93,7 @@ export class ImportOrder {
   }
 
   /** The rule that a bundle breaks here; null when it may be next. */
-  faultOf(range: ImportRange): OrderingFault | null {
+  faultOf(range: ImportRange): OrderingViolation | null {
     const { source, first, count, acknowledged } = range
     const next = this.#inNext.values[source]
     if (next === undefined) return 'unknownSource'
@@ -141,7 +141,7 @@ export class BatchOrder {
   }
 
   /** The rule that a batch breaks here; null when it may be next. */
-  faultOf({ author, sequence }: BatchReference): OrderingFault | null {
+  faultOf({ author, sequence }: BatchReference): OrderingViolation | null {
     const last = this.#lastSequence.values[author]
     if (last === undefined) return 'unknownAuthor'
     // mutant: repeated-batch-1
@@ -163,7 +163,7 @@ export function applyOrdering(
   parent: Ordering,
   body: BlockBody,
   height: number,
-): Ordering | OrderingFault {
+): Ordering | OrderingViolation {
   const state = body.imports.length + body.batches.length === 0 ? parent : stateAfter(parent, body)
   if (typeof state === 'string') return state
   // An import without messages only acknowledges: nobody has to be shown its effect soon.
@@ -178,7 +178,7 @@ type Sequences = Pick<Ordering, 'lastSequence' | 'inNext' | 'acknowledged'>
 /** Replicas of one process that get the same body on the same arrays share the next ones too. */
 const lastApplied = new WeakMap<BlockBody, { readonly from: Sequences; readonly to: Sequences }>()
 
-function stateAfter(parent: Ordering, body: BlockBody): Sequences | OrderingFault {
+function stateAfter(parent: Ordering, body: BlockBody): Sequences | OrderingViolation {
   const { from, to } = lastApplied.get(body) ?? {}
   const isSame =
     from?.lastSequence === parent.lastSequence &&

@@ -13,15 +13,15 @@ import {
   resultsOf,
   type GenesisOptions,
   type TestAccount,
-  type TestPledge,
+  type TestLock,
   type TestTransaction,
 } from './world.ts'
 
-/** The pledge of an account for a deal, with the least fee. */
-export function pledgeOf(from: TestAccount, terms: DealTerms, nonce?: number): TestPledge {
+/** The lock of an account for a deal, with the least fee. */
+export function lockOf(from: TestAccount, terms: DealTerms, nonce?: number): TestLock {
   const index = terms.payers.findIndex(({ address }) => address === from.address)
   const own = nonce ?? (index === 0 ? terms.firstNonce : 0)
-  return { from, nonce: own, fee: 100, pledge: { terms, index } }
+  return { from, nonce: own, fee: 100, lock: { terms, index } }
 }
 
 /** The ledgers of three shards; the test decides who executes what, and when. */
@@ -81,16 +81,16 @@ export class Shards {
     return accounts.map(({ shard, address }) => Number(this.at(shard).accountOf(address)?.balance))
   }
 
-  get pots(): number {
-    return this.ledgers.reduce((sum, ledger) => sum + ledger.potSummary().count, 0)
+  get escrows(): number {
+    return this.ledgers.reduce((sum, ledger) => sum + ledger.escrowSummary().count, 0)
   }
 
-  /** Balances, pots and messages under way. */
+  /** Balances, escrows and messages under way. */
   get supply(): bigint {
     let supply = 0n
     for (const ledger of this.ledgers) {
-      const { balances, pots, totalOut, totalIn } = ledger.supplyParts()
-      supply += balances + pots
+      const { balances, escrows, totalOut, totalIn } = ledger.supplyParts()
+      supply += balances + escrows
       for (const [other, sent] of totalOut.entries()) supply += sent - (totalIn[other] ?? 0n)
     }
     return supply

@@ -6,7 +6,7 @@ import type {
   ExecutedBlock,
 } from '../../../src/ledger/executed-block.ts'
 import type { LedgerParameters } from '../../../src/ledger/ledger-parameters.ts'
-import { POTS_MAX } from '../../../src/ledger/pot.ts'
+import { ESCROWS_MAX } from '../../../src/ledger/escrow.ts'
 import { hexOf, joinBytes } from '../../../src/primitives/bytes.ts'
 import { hashOfBytes, ZERO_HASH, type Hash } from '../../../src/primitives/hash.ts'
 import { KeyedHash } from '../../../src/primitives/keyed-hash.ts'
@@ -14,7 +14,7 @@ import type { BlockHeader } from '../../../src/wire/block.ts'
 import { encodeCellTransaction, type CellOperation } from '../../../src/wire/cell-operation.ts'
 import { readsIn } from '../../../src/wire/cell-reads.ts'
 import { slotRangeOf } from '../../../src/wire/committee.ts'
-import { encodePledge, type DealTerms, type Pledge } from '../../../src/wire/deal.ts'
+import { encodeLock, type DealTerms, type Lock } from '../../../src/wire/deal.ts'
 import type { ImportBundle } from '../../../src/wire/import-bundle.ts'
 import { resultNameOf, type ResultName } from '../../../src/wire/result-code.ts'
 import { addressOf, encodeTransfer } from '../../../src/wire/transaction.ts'
@@ -63,10 +63,10 @@ export interface TestTransfer extends TestHeader {
 export interface TestCellTransaction extends TestHeader {
   readonly operation: CellOperation
 }
-export interface TestPledge extends TestHeader {
-  readonly pledge: Pledge
+export interface TestLock extends TestHeader {
+  readonly lock: Lock
 }
-export type TestTransaction = TestTransfer | TestCellTransaction | TestPledge
+export type TestTransaction = TestTransfer | TestCellTransaction | TestLock
 
 /** Each payer pays 10 for each payee, and each payee gets 10 of each payer. */
 export function termsOf(
@@ -98,8 +98,8 @@ export function transactionBytes(transaction: TestTransaction): Uint8Array {
   const bytes =
     'to' in transaction
       ? encodeTransfer({ ...header, payees: transaction.to })
-      : 'pledge' in transaction
-        ? encodePledge(header, transaction.pledge)
+      : 'lock' in transaction
+        ? encodeLock(header, transaction.lock)
         : encodeCellTransaction({ ...header, operation: transaction.operation })
   bytes.set(tagOf(transaction), bytes.length - 64)
   return bytes
@@ -160,9 +160,9 @@ export function resultsOf(executed: ExecutedBlock): ResultName[] {
 export function parametersOf(
   shard: number,
   shards: number,
-  { window = 64, accountsMax = 10_000, potsMax = POTS_MAX }: GenesisOptions = {},
+  { window = 64, accountsMax = 10_000, escrowsMax = ESCROWS_MAX }: GenesisOptions = {},
 ): LedgerParameters {
-  return { networkId: NETWORK, shard, shards, outboxWindow: window, accountsMax, potsMax }
+  return { networkId: NETWORK, shard, shards, outboxWindow: window, accountsMax, escrowsMax }
 }
 
 /** A shard's ledger with `count` accounts. */
@@ -182,7 +182,7 @@ export interface GenesisOptions {
   readonly reversed?: boolean
   readonly hash?: KeyedHash
   readonly accountsMax?: number
-  readonly potsMax?: number
+  readonly escrowsMax?: number
 }
 
 /**

@@ -82,8 +82,8 @@ describe('a testnet on a cluster', () => {
       'shards',
       'statefulsets',
     ])
-    // With the keys, and when all were ready: from then on nobody is born. Where validators come up
-    // slowly, births are closed for those that are ready first.
+    // With the keys, and when all were ready: from then on nobody is activated. Where validators
+    // come up slowly, activations are closed for those that are ready first.
     const secrets = resources.filter((resource) => resource === 'secrets').length
     assert.ok(
       secrets >= 2 && secrets <= 1 + VALIDATORS_PER_SHARD,
@@ -134,7 +134,7 @@ describe('a testnet on a cluster', () => {
     })
   })
 
-  test('gets keys back that somebody deletes, and no birth with them', async () => {
+  test('gets keys back that somebody deletes, and no activation with them', async () => {
     await demo.apply()
     await demo.becomes('Ready', 'True', MAX_MS)
     // No pod is let in meanwhile: only one that waits for its keys is missed by anybody.
@@ -142,10 +142,10 @@ describe('a testnet on a cluster', () => {
     await kubectl('wait', '--for=jsonpath={.status.hard.pods}=0', 'quota/full', '--timeout=60s')
     await kubectl('delete', 'secret', 'demo-g1-shard-0-keys')
     await kubectl('delete', 'pod', 'demo-g1-shard-0-0')
-    const births = 'jsonpath={.data.births}'
-    const words = ['get', 'secret', 'demo-g1-shard-0-keys', '--ignore-not-found', '-o', births]
+    const activations = 'jsonpath={.data.activations}'
+    const words = ['get', 'secret', 'demo-g1-shard-0-keys', '--ignore-not-found', '-o', activations]
     const closed = Buffer.from('closed').toString('base64')
-    await waitUntil('closed births', MAX_MS, async () => (await kubectl(...words)) === closed)
+    await waitUntil('closed activations', MAX_MS, async () => (await kubectl(...words)) === closed)
     await kubectl('delete', 'quota', 'full')
     await demo.becomes('Ready', 'True', MAX_MS)
     assert.equal(await kubectl(...words), closed)

@@ -145,7 +145,7 @@ export class Forger implements Actor {
     if (decoded.kind === 'value') this.#hear(from, decoded.value)
     // Whoever meets its own signature on what it never signed stops voting; a liar goes on.
     const replica = this.#machine.process?.replica
-    if (replica !== undefined) replica.own.onBirth(true)
+    if (replica !== undefined) replica.own.onActivation(true)
     this.#machine.onFrame(from, frame)
   }
 

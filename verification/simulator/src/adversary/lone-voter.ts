@@ -53,7 +53,7 @@ export class LoneVoter {
     this.#blocks = [{ hash: genesisHash, view: 0, height: 0 }]
     // The others have lost their disk.
     if (this.#random.chance(0.95))
-      this.#write([{ kind: 'birth', networkId, shard: 0, validator: 0, epoch: 0 }])
+      this.#write([{ kind: 'activation', networkId, shard: 0, validator: 0, epoch: 0 }])
     this.#replica = this.#recover()
   }
 
@@ -181,8 +181,11 @@ export class LoneVoter {
     this.#disk.push(...records)
     this.votes.onDurable('the voter', records)
     for (const record of records) {
-      if (record.kind === 'vote' && this.#disk[0]?.kind !== 'birth')
-        this.verdict.report('I9 lawful votes', 'a vote from an empty folder breaks birth_record')
+      if (record.kind === 'vote' && this.#disk[0]?.kind !== 'activation')
+        this.verdict.report(
+          'I9 lawful votes',
+          'a vote from an empty folder breaks activation_record',
+        )
       if (record.kind === 'certificate' && this.#facts.faultOf(record.certificate, 0) !== null)
         this.verdict.report('I3 certified', 'a forgery in the log breaks certificate_checked')
     }

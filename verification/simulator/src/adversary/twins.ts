@@ -83,7 +83,7 @@ class Twins implements Actor {
   /** Whoever meets its own signature on what it never signed stops voting; a twin goes on. */
   #hear(side: Side, from: Seat, frame: Frame): void {
     const half = this.#halves[side]
-    if (half.process !== null) half.process.replica.own.onBirth(true)
+    if (half.process !== null) half.process.replica.own.onActivation(true)
     half.onFrame(from, frame)
   }
 }

@@ -146,7 +146,7 @@ export class Checkers implements MachineWatch {
     this.blame.onDurable(shard, part)
     for (const record of part.records) {
       if (record.kind === 'epochStart') this.#epochs[shard]?.onStart(machine.name, record)
-      if (record.kind === 'birth') this.folders.onBirth(machine, record.epoch)
+      if (record.kind === 'activation') this.folders.onActivation(machine, record.epoch)
     }
   }
 

@@ -2,7 +2,7 @@ import { ByteReader, bytesOfHash, hexOf, must } from '@shardnet/protocol/primiti
 import {
   dealIdOf,
   decisionNameOf,
-  decodePledge,
+  decodeLock,
   isWithoutTrace,
   OUTBOX_MESSAGE_BYTES,
   outboxMessageKind,
@@ -22,27 +22,27 @@ import type { Verdict } from './verdict.ts'
 interface Deal {
   readonly name: string
   readonly terms: DealTerms
-  /** By payer: its pledges that ended PLEDGED, and the returns that its shard imported. */
+  /** By payer: its locks that ended LOCKED, and the returns that its shard imported. */
   readonly debits: number[]
   readonly returns: number[]
   /** By payee: the credits that its shard imported. */
   readonly credits: number[]
-  /** Pledge 0 has used its nonce. */
+  /** Lock 0 has used its nonce. */
   isBegun: boolean
   decision: DecisionName | null
 }
 
 /**
  * I21, all or nobody, from the results, decisions and imported messages of the real ledgers. It
- * knows no rule of a pot. Money that stays in the deciding shard is in no message: the audit's
- * `DealCheck` follows that.
+ * knows no rule of an escrow. Money that stays in the coordinator shard is in no message: the
+ * audit's `DealCheck` follows that.
  */
 export class DealOutcomes {
   readonly #verdict: Verdict
   readonly #world: MachineWorld
   readonly #heights: number[]
   readonly #byId = new Map<string, Deal>()
-  /** By the tag of pledge 0, which the credits carry. */
+  /** By the tag of lock 0, which the credits carry. */
   readonly #byTag = new Map<string, Deal>()
 
   constructor(verdict: Verdict, world: MachineWorld) {
@@ -64,48 +64,48 @@ export class DealOutcomes {
     for (const [at, { body }] of block.batches.entries()) {
       const { results } = must(event.batches[at], 'a batch has an outcome')
       for (const [position, transaction] of transactionsOf(body).entries())
-        if (transaction[1] === transactionKind.pledge)
-          this.#onPledge(transaction.slice(), results[position] ?? 0)
+        if (transaction[1] === transactionKind.lock)
+          this.#onLock(transaction.slice(), results[position] ?? 0)
     }
     for (const decision of event.decisions) this.#onDecision(decision, block.height)
   }
 
-  /** Call it when no pot is left and no message is on its way. */
+  /** Call it when no escrow is left and no message is on its way. */
   checkAtRest(): void {
     const { shards } = this.#world.plan
     for (const deal of this.#byId.values()) {
       const { terms, debits, returns, credits, isBegun, decision } = deal
       this.#check(isBegun === (decision !== null), deal, 'used its nonce and has no decision')
       const times = decision === 'SETTLED' ? 1 : 0
-      const deciding = shardOfKey(must(terms.payers[0], 'a payer').address, shards)
+      const coordinator = shardOfKey(must(terms.payers[0], 'a payer').address, shards)
       for (const [index, { address }] of terms.payers.entries()) {
         const paid = (debits[index] ?? 0) - (returns[index] ?? 0)
-        if (shardOfKey(address, shards) !== deciding)
+        if (shardOfKey(address, shards) !== coordinator)
           this.#check(paid === times, deal, `is ${decision}, and payer ${index} paid ${paid} times`)
       }
       for (const [index, { address }] of terms.payees.entries()) {
         const got = credits[index] ?? 0
-        if (shardOfKey(address, shards) !== deciding)
+        if (shardOfKey(address, shards) !== coordinator)
           this.#check(got === times, deal, `is ${decision}, and payee ${index} got ${got} credits`)
       }
     }
   }
 
-  #onPledge(pledge: Uint8Array, code: number): void {
+  #onLock(lock: Uint8Array, code: number): void {
     const { genesis, counts } = this.#world
-    const { terms, index } = decodePledge(pledge)
+    const { terms, index } = decodeLock(lock)
     const result = resultNameOf(code)
-    counts.add(`pledge: ${result}`)
+    counts.add(`lock: ${result}`)
     if (isWithoutTrace(code)) return
     const name = hexOf(dealIdOf(bytesOfHash(genesis.networkId), terms))
     const empty = { debits: [], returns: [], credits: [], isBegun: false, decision: null }
     const deal: Deal = this.#byId.get(name) ?? { name, terms, ...empty }
     this.#byId.set(name, deal)
-    if (result === 'PLEDGED') deal.debits[index] = (deal.debits[index] ?? 0) + 1
+    if (result === 'LOCKED') deal.debits[index] = (deal.debits[index] ?? 0) + 1
     if (index > 0) return
-    this.#check(!deal.isBegun, deal, 'executes its pledge 0 twice')
+    this.#check(!deal.isBegun, deal, 'executes its lock 0 twice')
     deal.isBegun = true
-    this.#byTag.set(hexOf(pledge.subarray(-64, -56)), deal)
+    this.#byTag.set(hexOf(lock.subarray(-64, -56)), deal)
   }
 
   #onMessage({ kind, index, tag, from, to, amount }: OutboxMessage): void {
@@ -129,7 +129,7 @@ export class DealOutcomes {
     this.#world.counts.add(`deal: ${decision}`)
     const deal = this.#byTag.get(hexOf(tag))
     if (deal?.name !== hexOf(id))
-      return this.#verdict.report('I21 deals', `deal ${hexOf(id)} is ${decision} without pledge 0`)
+      return this.#verdict.report('I21 deals', `deal ${hexOf(id)} is ${decision} without lock 0`)
     this.#check(deal.decision === null, deal, `is ${deal.decision}, and then ${decision}`)
     deal.decision = decision
     const { payers, deadline } = deal.terms
@@ -138,7 +138,7 @@ export class DealOutcomes {
       this.#check(isInTime === (decision === 'SETTLED'), deal, `is ${decision} at height ${height}`)
     }
     const isPaid = payers.every((_, index) => deal.debits[index] !== undefined)
-    this.#check(isPaid || decision !== 'SETTLED', deal, 'is SETTLED, and a payer did not pledge')
+    this.#check(isPaid || decision !== 'SETTLED', deal, 'is SETTLED, and a payer did not lock')
   }
 
   #check(condition: boolean, { name }: Deal, fault: string): void {

@@ -57,7 +57,7 @@ export class Folders {
     history.excusedThrough = this.#epochsOf(machine).epoch
   }
 
-  onBirth(machine: Machine, epoch: number): void {
+  onActivation(machine: Machine, epoch: number): void {
     const history = this.#historyOf(machine)
     if (history.wipedIn === null) return
     this.#verdict.check(epoch > history.wipedIn, 'I20 wiped', () => {

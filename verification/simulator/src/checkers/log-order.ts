@@ -22,7 +22,7 @@ class Shelf {
   readonly epoch: number
   count = 0
   base = { view: 0, height: 0 }
-  isBorn = false
+  isActivated = false
   readonly ownBatches: BatchHeader[] = []
   readonly blocks = new Map<Hash, Proposal>()
   readonly names = new Set<Hash>()
@@ -150,8 +150,8 @@ export class LogOrder {
         return
       case 'link':
         return this.#mustBeOfEpoch(machine, shelf, record.link.header)
-      case 'birth':
-        shelf.isBorn = true
+      case 'activation':
+        shelf.isActivated = true
         return this.#mustBeOfEpoch(machine, shelf, record)
     }
   }
@@ -168,7 +168,7 @@ export class LogOrder {
     })
     this.#mustBeOfEpoch(machine, shelf, header)
     shelf.names.add(batchDigestOf(header))
-    if (shelf.isBorn && header.author === machine.seat.validator) shelf.ownBatches.push(header)
+    if (shelf.isActivated && header.author === machine.seat.validator) shelf.ownBatches.push(header)
   }
 
   #takeImport(machine: Machine, shelf: Shelf, digest: Hash): void {
@@ -183,7 +183,7 @@ export class LogOrder {
     shelf.blocks.set(blockHashOf(proposal.header), proposal)
     this.#mustBeOfEpoch(machine, shelf, proposal.header)
     // A wiped validator fetches its old blocks like those of others.
-    if (shelf.isBorn && proposal.header.proposer === machine.seat.validator)
+    if (shelf.isActivated && proposal.header.proposer === machine.seat.validator)
       this.#mustBeJustified(machine, shelf, proposal)
   }
 
@@ -199,8 +199,8 @@ export class LogOrder {
   }
 
   #mustHoldBody(machine: Machine, shelf: Shelf, { kind, value }: Vote): void {
-    this.#verdict.check(shelf.isBorn, 'I4 what votes rest on', () => {
-      return `${machine.name} votes in epoch ${shelf.epoch} without a birth record`
+    this.#verdict.check(shelf.isActivated, 'I4 what votes rest on', () => {
+      return `${machine.name} votes in epoch ${shelf.epoch} without an activation record`
     })
     const proposal = shelf.blocks.get(value)
     if (proposal === undefined) return

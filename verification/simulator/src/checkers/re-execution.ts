@@ -1,5 +1,5 @@
 import { checkBatchForm, messageLeafOf, Replay } from '@shardnet/audit'
-import { POTS_MAX } from '@shardnet/protocol/ledger'
+import { ESCROWS_MAX } from '@shardnet/protocol/ledger'
 import { bytesOfHash, hexOf, type Hash } from '@shardnet/protocol/primitives'
 import {
   decisionNameOf,
@@ -64,8 +64,8 @@ export class ReExecution {
     return Number(account?.balance ?? 0n)
   }
 
-  openPotsOf(shard: number): number {
-    return this.#shards[shard]?.replay.deals.pots.count ?? 0
+  openEscrowsOf(shard: number): number {
+    return this.#shards[shard]?.replay.deals.escrows.count ?? 0
   }
 
   /**
@@ -118,7 +118,7 @@ export class ReExecution {
       this.#verdict.report('I21 deals', `${name}: ${fault}`)
     const total = this.#total()
     this.#verdict.check(total === this.#supply, 'I7 conservation', () => {
-      return `${name}: balances, pots and money in flight are ${total}, the genesis made ${this.#supply}`
+      return `${name}: balances, escrows and money in flight are ${total}, the genesis made ${this.#supply}`
     })
   }
 
@@ -157,7 +157,7 @@ export class ReExecution {
   #total(): bigint {
     let total = 0n
     for (const { replay } of this.#shards) {
-      total += replay.accounts.balances() + replay.deals.pots.total()
+      total += replay.accounts.balances() + replay.deals.escrows.total()
       for (const channel of replay.channels) total += channel.totalSent - channel.totalTaken
     }
     return total
@@ -183,7 +183,7 @@ class ShardReplay {
       shards,
       outboxWindow,
       accountsMax,
-      potsMax = POTS_MAX,
+      escrowsMax = ESCROWS_MAX,
     } = genesis.ledgerParametersOf(shard)
     const slots = slotRangeOf(shard, shards)
     this.replay = new Replay({
@@ -192,7 +192,7 @@ class ShardReplay {
       slotFirst: slots.first,
       outboxWindow,
       accountsMax,
-      potsMax,
+      escrowsMax,
       networkIdBytes: bytesOfHash(genesis.networkId),
       balance: BigInt(genesis.balance),
       accounts: genesis.accountRowsOf(shard),
@@ -235,14 +235,15 @@ class ShardReplay {
   }
 
   /**
-   * After a block, whose roots show that the ledger has the replay's pots. No world has more pots
-   * than the 256 that one block times out, so only a mark excuses a late one.
+   * After a block, whose roots show that the ledger has the replay's escrows. No world has more
+   * escrows than the 256 that one block times out, so only a mark excuses a late one.
    */
   dealFaults({ block, effect }: MachineExecution): string[] {
     const { deals } = this.replay
-    const overdue = deals.pots.all().filter(({ deadline }) => deadline < block.height).length
+    const overdue = deals.escrows.all().filter(({ deadline }) => deadline < block.height).length
     const mayWait = effect.proposal.body.mark !== undefined
-    const late = overdue > 0 && !mayWait ? [`${overdue} pots hold money beyond their deadline`] : []
+    const late =
+      overdue > 0 && !mayWait ? [`${overdue} escrows hold money beyond their deadline`] : []
     return [...late, ...deals.problems()]
   }
 

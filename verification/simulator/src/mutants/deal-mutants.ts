@@ -22,7 +22,10 @@ export const NAIVE_RULES = {
   deposit: {
     name: 'deals, replayed accept or abort: a deposit or refusal taken again',
     edits: {
-      'replayed-deposit': takenAgain('isForPot(old.kind)', 'executor.deals.onMessage(old, height)'),
+      'replayed-deposit': takenAgain(
+        'isForEscrow(old.kind)',
+        'executor.deals.onMessage(old, height)',
+      ),
     },
   },
   credit: {
@@ -33,18 +36,18 @@ export const NAIVE_RULES = {
     name: 'deals, replayed abort: a return taken again',
     edits: { 'replayed-return': takenAgain('old.kind === outboxMessageKind.return', CREDIT) },
   },
-  pot: {
-    name: 'deals, revived inputs: a pot kept after it settled',
-    edits: { 'settled-pot-stays': '' },
+  escrow: {
+    name: 'deals, revived inputs: an escrow kept after it settled',
+    edits: { 'settled-escrow-stays': '' },
   },
   nonce: {
     name: 'deals, submitted twice: a nonce not used up',
     edits: {
-      'unused-nonce': 'if (view.getUint8(offset + offsetOf.kind) !== transactionKind.pledge) $&',
+      'unused-nonce': 'if (view.getUint8(offset + offsetOf.kind) !== transactionKind.lock) $&',
     },
   },
   firstNonce: {
-    name: 'deals, signed twice: pledge 0 under any nonce',
+    name: 'deals, signed twice: lock 0 under any nonce',
     edits: { 'settled-twice': '' },
   },
 } satisfies Record<string, Mutant>
@@ -53,22 +56,22 @@ const OTHERS: readonly Mutant[] = [
   { name: 'deals: a deadline one height early', edits: { 'early-deadline': ['<', '<='] } },
   { name: 'deals: a deposit taken after the deadline', edits: { 'late-deposit': '' } },
   { name: 'deals: a deadline at any distance', edits: { 'far-deadline': '' } },
-  { name: 'deals: more pots than places', edits: { 'crowded-pots': '' } },
-  { name: 'deals: a pot takes one pledge twice', edits: { 'pledged-twice': '' } },
+  { name: 'deals: more escrows than places', edits: { 'crowded-escrows': '' } },
+  { name: 'deals: an escrow takes one lock twice', edits: { 'locked-twice': '' } },
   {
     name: 'deals: settled with one deposit missing',
     edits: { 'settled-early': ['payers.length', 'payers.length - 1'] },
   },
-  { name: 'deals: a pot kept after it returned all', edits: { 'returned-pot-stays': '' } },
+  { name: 'deals: an escrow kept after it returned all', edits: { 'returned-escrow-stays': '' } },
   {
     name: 'deals: the first deposit is not returned',
     edits: { 'unreturned-deposit': ['of deposits', 'of deposits.slice(1)'] },
   },
   {
-    name: 'deals: a pledge without its price',
-    edits: { 'cheap-pledge': ['PLEDGE_FEE', 'PLEDGE_FEE - 1'] },
+    name: 'deals: a lock without its price',
+    edits: { 'cheap-lock': ['LOCK_FEE', 'LOCK_FEE - 1'] },
   },
-  { name: 'deals: a pledge above the balance', edits: { 'pledge-on-credit': '' } },
+  { name: 'deals: a lock above the balance', edits: { 'lock-on-credit': '' } },
   { name: 'deals: no capacity asked for the credits', edits: { 'no-room-for-payees': '' } },
   {
     name: 'deals: a deadline passes in a closing block',
@@ -76,18 +79,18 @@ const OTHERS: readonly Mutant[] = [
   },
   { name: 'deals: a return reported as a credit', edits: { 'return-as-credit': '' } },
   {
-    name: 'deals: a snapshot without pots',
+    name: 'deals: a snapshot without escrows',
     focus: { ...DEALS, faults: ['lost state'] },
-    edits: { 'no-pots': 'pots: [],' },
+    edits: { 'no-escrows': 'escrows: [],' },
   },
   {
-    name: 'deals: a checkpoint keeps a pot that is gone',
+    name: 'deals: a checkpoint keeps an escrow that is gone',
     focus: { ...DEALS, faults: ['crash of one'] },
-    edits: { 'stored-pot-stays': 'if (bytes !== null) $&' },
+    edits: { 'stored-escrow-stays': 'if (bytes !== null) $&' },
   },
 ]
 
-/** Bugs of pledges, pots and their messages, hunted in worlds that are full of deals. */
+/** Bugs of locks, escrows and their messages, hunted in worlds that are full of deals. */
 export const DEAL_MUTANTS: readonly Mutant[] = [...Object.values(NAIVE_RULES), ...OTHERS].map(
   (mutant) => ({ focus: DEALS, ...mutant }),
 )

@@ -35,7 +35,7 @@ const WITHOUT: Readonly<Record<string, Mutant['edits']>> = {
   R6_above_committed: editsOf('vote in a view at or below the committed one'),
   durable_before_it_counts: editsOf('own vote counted before it is durable'),
   certificate_checked: { 'unchecked-certificate': '' },
-  birth_record: { 'no-birth-record': ['false', 'true'] },
+  activation_record: { 'no-activation-record': ['false', 'true'] },
 }
 
 /** Bugs that count as caught only when a checker names the very rule that they break. */

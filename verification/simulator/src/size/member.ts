@@ -102,7 +102,7 @@ export class Member {
       isLean: true,
     }
     const recovery = new Recovery(options, [])
-    recovery.take({ kind: 'birth', networkId, shard, validator: self, epoch: 0 })
+    recovery.take({ kind: 'activation', networkId, shard, validator: self, epoch: 0 })
     this.replica = recovery.finish()
     this.#relay = new RelayPusher(
       chain.ledger,

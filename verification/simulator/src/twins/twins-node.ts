@@ -53,7 +53,7 @@ export class TwinsNode extends MemoryReplica implements WatchedNode {
 
   #step(input: Input): void {
     // Whoever meets its own signature on what it never signed stops voting; a twin goes on.
-    if (this.isTwin) this.replica.own.onBirth(true)
+    if (this.isTwin) this.replica.own.onActivation(true)
     try {
       super.feed(input)
     } catch (error) {

@@ -3,8 +3,8 @@ import {
   arenaOf,
   checkForm,
   DEADLINE_HEIGHTS_MAX,
-  encodePledge,
-  PLEDGE_FEE,
+  encodeLock,
+  LOCK_FEE,
   type DealTerms,
   type Payee,
 } from '@shardnet/protocol/wire'
@@ -31,8 +31,8 @@ const DELAY_MS_MAX = 400
 export interface DealWorld {
   heightOf(shard: number): number
   balanceOf(account: SimulatedAccount): number
-  /** Hands the pledge to some validator of its shard after a while. */
-  submitLater(delayMs: number, pledge: ClientTransfer): void
+  /** Hands the lock to some validator of its shard after a while. */
+  submitLater(delayMs: number, lock: ClientTransfer): void
 }
 
 /** What deals share with the other transactions of the same clients. */
@@ -49,9 +49,9 @@ export class DealLoad {
   readonly #world: DealWorld
   readonly #wallets: Wallets
   readonly #random: Random
-  /** By shard: pledges that go with its next clients. */
+  /** By shard: locks that go with its next clients. */
   readonly #waiting: ClientTransfer[][]
-  /** Pledges that were handed in apart from other transactions. */
+  /** Locks that were handed in apart from other transactions. */
   submittedApart = 0
 
   constructor(plan: WorldPlan, genesis: SimulatedGenesis, world: DealWorld, wallets: Wallets) {
@@ -63,24 +63,24 @@ export class DealLoad {
     this.#waiting = genesis.accounts.map(() => [])
   }
 
-  /** Of so many clients of a shard some begin deals. Returns how many, and the pledges of now. */
-  arrive(shard: number, clients: number): { deals: number; pledges: ClientTransfer[] } {
+  /** Of so many clients of a shard some begin deals. Returns how many, and the locks of now. */
+  arrive(shard: number, clients: number): { deals: number; locks: ClientTransfer[] } {
     const random = this.#random
-    const pledges = this.#waiting[shard]?.splice(0) ?? []
+    const locks = this.#waiting[shard]?.splice(0) ?? []
     let deals = 0
     for (let client = 0; client < clients; client++) {
       const drawn = random.chance(this.#plan.deals.share) ? this.#draw() : []
       if (drawn.length > 0) deals++
-      for (const pledge of drawn) {
-        if (random.chance(0.2)) this.#waiting[pledge.shard]?.push(pledge)
-        else if (pledge.shard === shard && random.chance(0.8)) pledges.push(pledge)
+      for (const lock of drawn) {
+        if (random.chance(0.2)) this.#waiting[lock.shard]?.push(lock)
+        else if (lock.shard === shard && random.chance(0.8)) locks.push(lock)
         else {
           this.submittedApart++
-          this.#world.submitLater(random.between(0, DELAY_MS_MAX), pledge)
+          this.#world.submitLater(random.between(0, DELAY_MS_MAX), lock)
         }
       }
     }
-    return { deals, pledges }
+    return { deals, locks }
   }
 
   #draw(): ClientTransfer[] {
@@ -93,19 +93,19 @@ export class DealLoad {
     const signAll = () =>
       payers.flatMap((payer, index) => {
         if (odd === 'absent payer' && index === oddIndex) return []
-        const fee = odd === 'low fee' && index === oddIndex ? PLEDGE_FEE - 1 : PLEDGE_FEE
-        return this.#pledge(payer, { terms, index, fee })
+        const fee = odd === 'low fee' && index === oddIndex ? LOCK_FEE - 1 : LOCK_FEE
+        return this.#lock(payer, { terms, index, fee })
       })
-    const pledges = signAll()
-    if (odd === 'signed again') return [...pledges, ...signAll()]
-    return odd === 'sent again' ? [...pledges, ...pledges] : pledges
+    const locks = signAll()
+    if (odd === 'signed again') return [...locks, ...signAll()]
+    return odd === 'sent again' ? [...locks, ...locks] : locks
   }
 
   /** Mostly those who can pay: else nearly every deal of a poor world would be refused at once. */
   #drawPayers(): SimulatedAccount[] {
     const random = this.#random
     const all = this.#genesis.accounts.flat()
-    const solvent = all.filter((one) => this.#world.balanceOf(one) >= PLEDGE_FEE + AMOUNT_MAX)
+    const solvent = all.filter((one) => this.#world.balanceOf(one) >= LOCK_FEE + AMOUNT_MAX)
     const candidates = random.chance(0.1) ? all : solvent
     return random.sample(candidates, Math.min(candidates.length, random.pick([2, 2, 3, 4])))
   }
@@ -142,24 +142,24 @@ export class DealLoad {
   #drawDeadline(height: number, odd: Oddity): number {
     const random = this.#random
     if (odd === 'short deadline') return Math.max(0, height - 2 + random.below(6))
-    // No world gets high enough for a pot to take this one.
+    // No world gets high enough for an escrow to take this one.
     if (odd === 'far deadline') return height + 10 * DEADLINE_HEIGHTS_MAX
-    // A world ends with its last pot, which should not make it longer.
+    // A world ends with its last escrow, which should not make it longer.
     const latest = Math.max(this.#plan.heightsAim - 2, height + 6)
     return Math.min(height + 6 + random.below(14), latest)
   }
 
-  /** Empty when the pledge fails the form, as pledge 0 does under a second nonce. */
-  #pledge(
+  /** Empty when the lock fails the form, as lock 0 does under a second nonce. */
+  #lock(
     payer: SimulatedAccount,
-    { fee, ...pledge }: { terms: DealTerms; index: number; fee: number },
+    { fee, ...lock }: { terms: DealTerms; index: number; fee: number },
   ): ClientTransfer[] {
     const { networkId, forms } = this.#genesis
     const { shard, slot, key } = payer
     const nonce = this.#nextNonceOf(payer)
     const validUntil = this.#world.heightOf(shard) + VALID_HEIGHTS
     const header = { networkId, payerSlot: slot, payerKey: key, nonce, validUntil, fee }
-    const bytes = encodePledge(header, pledge)
+    const bytes = encodeLock(header, lock)
     if (checkForm(arenaOf(bytes), 0, must(forms[shard], 'a shard')) !== bytes.length) return []
     must(this.#wallets.nonces[shard], 'a shard')[this.#indexOf(payer)] = nonce + 1
     return [this.#wallets.sign(payer, bytes, validUntil)]

@@ -1,20 +1,25 @@
-import { POTS_MAX } from '@shardnet/protocol/ledger'
+import { ESCROWS_MAX } from '@shardnet/protocol/ledger'
 import type { Random } from '@shardnet/protocol/primitives'
 
 /** What the clients of a world do about deals, and how little room deals have. */
 export interface DealPlan {
-  /** Chance that a client begins a deal, of 2 to 4 pledges, in place of a transaction. */
+  /** Chance that a client begins a deal, of 2 to 4 locks, in place of a transaction. */
   readonly share: number
   /** Chance that a deal is odd: see `DealLoad`. */
   readonly oddShare: number
-  readonly potsMax: number
+  readonly escrowsMax: number
   /** Every relay sends old messages again, in front of the new ones. */
   readonly isReplayed?: boolean
   /** In place of the world's outbox window; null leaves that. */
   readonly outboxWindow: number | null
 }
 
-export const NO_DEALS: DealPlan = { share: 0, oddShare: 0, potsMax: POTS_MAX, outboxWindow: null }
+export const NO_DEALS: DealPlan = {
+  share: 0,
+  oddShare: 0,
+  escrowsMax: ESCROWS_MAX,
+  outboxWindow: null,
+}
 
 /** Four worlds in five have deals. Their share is counted as in a load with `atomic: 20%`. */
 export function drawDealPlan(random: Random): DealPlan {
@@ -22,7 +27,7 @@ export function drawDealPlan(random: Random): DealPlan {
   return {
     share: 0.2,
     oddShare: random.pick([0.1, 0.4, 0.7]),
-    potsMax: random.pick([1, 2, 3, POTS_MAX, POTS_MAX, POTS_MAX]),
+    escrowsMax: random.pick([1, 2, 3, ESCROWS_MAX, ESCROWS_MAX, ESCROWS_MAX]),
     outboxWindow: random.pick([2, 4, null, null, null, null, null, null]),
   }
 }

@@ -45,7 +45,7 @@ function withDeals(plan: WorldPlan): WorldPlan {
       share: 0.7,
       oddShare: 0.6,
       isReplayed: true,
-      potsMax: isNarrow ? 3 : NO_DEALS.potsMax,
+      escrowsMax: isNarrow ? 3 : NO_DEALS.escrowsMax,
     },
     epochs: { ...plan.epochs, epochBlocks: 6 },
     load: { ...plan.load, pauseMs: 400, transfersMax: 4 },

@@ -70,7 +70,14 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
   )
   const accountsMax = plan.accountsPerShard + plan.accountsSpare
   const ledgerParametersOf = (shard: number) => {
-    return { networkId, shard, shards, outboxWindow, accountsMax, potsMax: plan.deals.potsMax }
+    return {
+      networkId,
+      shard,
+      shards,
+      outboxWindow,
+      accountsMax,
+      escrowsMax: plan.deals.escrowsMax,
+    }
   }
   const accountRowsOf = (shard: number) => rows[shard] ?? new Uint8Array(0)
   const secrets = new Random(plan.seed, 'tables')

@@ -55,9 +55,9 @@ export class Load {
   arrive(shard: number, machines: readonly Machine[], height: number): void {
     const random = this.#random
     const clients = 1 + random.below(this.#plan.load.transfersMax)
-    const { deals, pledges } = this.#deals.arrive(shard, clients)
+    const { deals, locks } = this.#deals.arrive(shard, clients)
     const others = Array.from({ length: clients - deals }, () => this.#draw(shard, height))
-    const transfers = [...pledges, ...others]
+    const transfers = [...locks, ...others]
     this.#submitted += transfers.length
     random.pick(machines).submit(transfers)
     // Clients that heard nothing send the same bytes to another validator.

@@ -21,7 +21,7 @@ type Steps = ReturnType<Retention['steps']>
 
 /**
  * Carries out what `Retention` decides on a simulated disk, and reads snapshots for peers, as
- * `SnapshotKeeper` does.
+ * `SnapshotManager` does.
  */
 export class MachineSnapshots {
   readonly retention: Retention

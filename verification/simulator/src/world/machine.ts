@@ -90,16 +90,16 @@ export class Machine implements Actor, MachineHost {
   }
 
   /**
-   * Writes the birth record, as the founder of the testnet does, once; without it the validator
-   * only observes.
+   * Writes the activation record, as the founder of the testnet does, once; without it the
+   * validator only observes.
    */
   initialise(): void {
     const { networkId } = this.world.genesis
     const { shard, validator } = this.seat
-    const birth = { kind: 'birth', networkId, shard, validator, epoch: 0 } as const
+    const activation = { kind: 'activation', networkId, shard, validator, epoch: 0 } as const
     const ports = { later: (_: number, run: () => void) => run(), edge: () => false, fail: fail }
     const log = MachineLog.open(this.logOptions(), ports, () => {})
-    log?.append([encodeLogRecord(birth)], false, () => {})
+    log?.append([encodeLogRecord(activation)], false, () => {})
   }
 
   logOptions() {

@@ -1,7 +1,7 @@
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { checkBounds } from '../checkers/bounds.ts'
 import { Checkers } from '../checkers/checkers.ts'
-import { debtsOfNow, firstDebt, type Owed } from '../checkers/debts.ts'
+import { debtsOfNow, firstDebt, type Owed } from '../checkers/peer-budgets.ts'
 import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
 import { FullTables, fullTablesOf } from '../checkers/full-tables.ts'
 import { Verdict, type Violation } from '../checkers/verdict.ts'
@@ -186,13 +186,13 @@ export class World {
 
   #dealWorld(): DealWorld {
     const { agreement, reExecution } = this.checkers
-    const random = new Random(this.plan.seed, 'pledges')
+    const random = new Random(this.plan.seed, 'locks')
     return {
       heightOf: (shard) => agreement.heightOf(shard),
       balanceOf: ({ shard, address }) => reExecution.balanceOf(shard, address),
-      submitLater: (delayMs, pledge) =>
+      submitLater: (delayMs, lock) =>
         this.queue.at(delayMs, () => {
-          if (!this.#isSilent()) random.pick(this.machines[pledge.shard] ?? []).submit([pledge])
+          if (!this.#isSilent()) random.pick(this.machines[lock.shard] ?? []).submit([lock])
         }),
     }
   }
@@ -253,7 +253,7 @@ export class World {
       heights: machines.map(() => plan.heightsAim),
       sentOf: (shard, other) => reExecution.transit(shard, other).sent,
       transfers: () => clients.openOf((machine) => machine.isUp),
-      potsOf: (shard) => reExecution.openPotsOf(shard),
+      escrowsOf: (shard) => reExecution.openEscrowsOf(shard),
       isExcused: () => false,
     }
     this.#demand(owed, 'after the faults', () => (this.#isLoadOver = true))

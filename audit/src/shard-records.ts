@@ -1,17 +1,17 @@
 import type { EpochLink } from '@shardnet/protocol/wire'
-import { EpochBook } from './epoch-book.ts'
+import { EpochRecords } from './epoch-records.ts'
 import { linkProblem } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import { rulesInEpoch, type ShardRules } from './network.ts'
 import { SnapshotCheck } from './snapshot-check.ts'
 
 /** What is known of one shard, by epoch: nothing that is signed in one counts in another. */
-export class ShardBook {
+export class ShardRecords {
   /** Of epoch 0. */
   readonly rules: ShardRules
   readonly snapshots: SnapshotCheck
   readonly #findings: FindingLog
-  readonly #epochs = new Map<number, EpochBook>()
+  readonly #epochs = new Map<number, EpochRecords>()
 
   constructor(rules: ShardRules, findings: FindingLog) {
     this.rules = rules
@@ -21,14 +21,14 @@ export class ShardBook {
   }
 
   /** Ascending. Of a pruned epoch there may be only a link, or the certificate of a bundle. */
-  get epochs(): readonly EpochBook[] {
+  get epochs(): readonly EpochRecords[] {
     return [...this.#epochs.values()].toSorted((a, b) => a.rules.epoch - b.rules.epoch)
   }
 
   /** The book of an epoch, made empty when there is none. */
-  at(epoch: number): EpochBook {
+  at(epoch: number): EpochRecords {
     const book =
-      this.#epochs.get(epoch) ?? new EpochBook(rulesInEpoch(this.rules, epoch), this.#findings)
+      this.#epochs.get(epoch) ?? new EpochRecords(rulesInEpoch(this.rules, epoch), this.#findings)
     this.#epochs.set(epoch, book)
     return book
   }

@@ -12,8 +12,8 @@ export interface Owed {
   sentOf(shard: number, other: number): number
   /** Tags of acknowledged transfers that have to be in a block. */
   transfers(): readonly string[]
-  /** Pots of a shard that have to go. */
-  potsOf(shard: number): number
+  /** Escrows of a shard that have to go. */
+  escrowsOf(shard: number): number
   /** Machines that owe nothing. */
   isExcused(machine: Machine): boolean
 }
@@ -31,7 +31,7 @@ export function firstDebt(
     const height = agreement.heightOf(shard)
     const aim = owed.heights[shard] ?? 0
     if (height < aim) return `shard ${shard} is at height ${height} of ${aim}`
-    if (owed.potsOf(shard) > 0) return `shard ${shard} has ${owed.potsOf(shard)} pots left`
+    if (owed.escrowsOf(shard) > 0) return `shard ${shard} has ${owed.escrowsOf(shard)} escrows left`
     for (const machine of ofShard) {
       if (machine.state === 'lost' || owed.isExcused(machine)) continue
       const own = machine.process?.ledger.height ?? 0
@@ -75,7 +75,7 @@ export function debtsOfNow(
       const still = new Set(clients.openOf(isOwing))
       return open.filter((tag) => still.has(tag))
     },
-    potsOf: () => 0,
+    escrowsOf: () => 0,
     isExcused: more.isExcused,
   }
 }

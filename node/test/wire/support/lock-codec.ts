@@ -4,8 +4,8 @@ import {
   addressOf,
   arenaOf,
   checkForm,
-  decodePledge,
-  encodePledge,
+  decodeLock,
+  encodeLock,
   type DealTerms,
   type HeaderFields,
   type Payee,
@@ -13,18 +13,18 @@ import {
 import { networkId } from './fixed-testnet.ts'
 import { formRules } from './transfer-codec.ts'
 
-/** A pledge with its signature, as its bytes stand for it. */
-export interface SignedPledge extends Omit<HeaderFields, 'networkId'> {
+/** A lock with its signature, as its bytes stand for it. */
+export interface SignedLock extends Omit<HeaderFields, 'networkId'> {
   readonly terms: DealTerms
   readonly index: number
   readonly signature: Uint8Array
 }
 
-export function decodeSignedPledge(bytes: Uint8Array): Decoded<SignedPledge> {
+export function decodeSignedLock(bytes: Uint8Array): Decoded<SignedLock> {
   const verdict = checkForm(arenaOf(bytes), 0, formRules)
   if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
   if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
-  if (bytes[1] !== 5) return { kind: 'malformed', reason: 'no pledge' }
+  if (bytes[1] !== 5) return { kind: 'malformed', reason: 'no lock' }
   const { view } = arenaOf(bytes)
   const header = {
     payerSlot: view.getUint16(2),
@@ -35,12 +35,12 @@ export function decodeSignedPledge(bytes: Uint8Array): Decoded<SignedPledge> {
   }
   return {
     kind: 'value',
-    value: { ...header, ...decodePledge(bytes), signature: bytes.slice(-64) },
+    value: { ...header, ...decodeLock(bytes), signature: bytes.slice(-64) },
   }
 }
 
-export function encodeSignedPledge({ signature, ...fields }: SignedPledge): Uint8Array {
-  const bytes = encodePledge({ networkId, ...fields }, fields)
+export function encodeSignedLock({ signature, ...fields }: SignedLock): Uint8Array {
+  const bytes = encodeLock({ networkId, ...fields }, fields)
   bytes.set(signature, bytes.length - signature.length)
   return bytes
 }
@@ -49,8 +49,8 @@ const u32 = fc.nat(0xffff_ffff)
 const bytesOf = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
 const party = fc.record({ address: bytesOf(32), amount: fc.integer({ min: 1, max: 2 ** 40 }) })
 
-/** Any pledge of shard 0. Its payees get what its payers pay, in the reverse order. */
-export const pledge: fc.Arbitrary<SignedPledge> = fc
+/** Any lock of shard 0. Its payees get what its payers pay, in the reverse order. */
+export const lock: fc.Arbitrary<SignedLock> = fc
   .record({
     payerSlot: fc.nat(32_767),
     payerKey: bytesOf(32),

@@ -15,7 +15,7 @@ import {
   type EpochLink,
   type Proposal,
 } from '@shardnet/protocol/wire'
-import { BallotBook } from './ballot-book.ts'
+import { VoteIndex } from './vote-index.ts'
 import { checkBundle } from './bundle-check.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { RecordPlace } from './log-reader.ts'
@@ -90,9 +90,9 @@ interface AddedBatch {
 }
 
 /** Everything that the folders of one shard say of one epoch, each distinct thing once. */
-export class EpochBook {
+export class EpochRecords {
   readonly rules: ShardRules
-  readonly ballots: BallotBook
+  readonly ballots: VoteIndex
   readonly blocks = new Map<Hash, BookedBlock>()
   readonly batches = new Map<Hash, BookedBatch>()
   readonly imports = new Map<Hash, BookedImport>()
@@ -105,7 +105,7 @@ export class EpochBook {
   constructor(rules: ShardRules, findings: FindingLog) {
     this.rules = rules
     this.#findings = findings
-    this.ballots = new BallotBook(rules, findings)
+    this.ballots = new VoteIndex(rules, findings)
   }
 
   /** Takes a proposal from a validator's log; returns the block's hash. */
@@ -200,7 +200,7 @@ export class EpochBook {
    * Takes a bundle from a validator's log; returns its digest. Its certificate belongs to the
    * ballots of `source`, the book of its header's shard and epoch.
    */
-  addImport(bundle: ImportBundle, at: RecordSource, source: EpochBook | undefined): Hash {
+  addImport(bundle: ImportBundle, at: RecordSource, source: EpochRecords | undefined): Hash {
     const digest = importDigestOf(bundle)
     source?.ballots.addCertificate(bundle.certificate, undefined)
     if (this.imports.has(digest)) return digest

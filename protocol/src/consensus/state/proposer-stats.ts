@@ -22,7 +22,7 @@ interface Turns {
  * and nothing else does, so replicas may disagree. What holds for everybody is taken over the
  * members without the f slowest: no f of them can move it.
  */
-export class TurnBook {
+export class ProposerStats {
   /** By seat, from a member's first turn on. */
   readonly #members = new Map<number, Turns>()
   readonly #size: number

@@ -17,7 +17,7 @@ export interface Snapshots {
 }
 
 /** Carries out what `Retention` decides, beside consensus, and reads snapshots for peers. */
-export class SnapshotKeeper {
+export class SnapshotManager {
   readonly #snapshots: Snapshots
   readonly #server: StateServer
   readonly #warn: (sentence: string) => void

@@ -1,7 +1,7 @@
 import type { VoteEvidence } from '../../wire/log-record.ts'
 
 /** Evidence that was logged: one pair of signatures for each member and pair of kinds. */
-export class EvidenceBook {
+export class EvidencePool {
   readonly #seen = new Set<string>()
 
   get size(): number {

@@ -50,7 +50,7 @@ export class Assembly {
  * One assembly for each place within an author's quota. Only the author's signature opens one, so
  * nobody else can take its places.
  */
-export class ChunkBook {
+export class ChunkAssembler {
   readonly #byPlace = new Map<string, Assembly>()
 
   at(header: BatchHeader): Assembly | undefined {

@@ -12,7 +12,7 @@ import {
 import type { Execution } from '../../src/host/chain/block-executor.ts'
 import { ChainIndex } from '../../src/host/chain/chain-index.ts'
 import { ChainReader } from '../../src/host/chain/chain-reader.ts'
-import { ReceiptBook } from '../../src/host/chain/receipt-book.ts'
+import { ReceiptCache } from '../../src/host/chain/receipt-cache.ts'
 
 const NETWORK_ID = domainHash('test/receipts', Uint8Array.of(1))
 const SOME_HASH = domainHash('test/receipts', Uint8Array.of(2))
@@ -50,7 +50,7 @@ function openBook(heights: number, results = 1) {
       return records[position] ?? new Uint8Array(0)
     },
   }
-  const book = new ReceiptBook(new ChainReader(source, index), NETWORK_ID, SOME_HASH)
+  const book = new ReceiptCache(new ChainReader(source, index), NETWORK_ID, SOME_HASH)
   for (let height = 1; height <= heights; height++) {
     const body = transactionOf(height)
     const header = {

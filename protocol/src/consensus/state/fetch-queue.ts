@@ -30,7 +30,7 @@ const ATTEMPTS_MAX = 64
  * Missing items, bounded. Each item is requested from one holder at a time, and from the next one
  * after a pause or a wrong answer, until it arrives.
  */
-export class FetchBook {
+export class FetchQueue {
   readonly #wants = new Map<Hash, Want>()
   /** By member: how many items are wanted on its claim alone. */
   readonly #brought = new Map<number, number>()

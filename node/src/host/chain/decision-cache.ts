@@ -11,7 +11,7 @@ const GENERATION_DECISIONS = 32_768
 /** An entry is one number, height x CODES + code: no object for each deal. */
 const CODES = 4
 
-/** How a deal ended, and at which height of the deciding shard. */
+/** How a deal ended, and at which height of the coordinator shard. */
 export interface KnownDecision {
   readonly decision: DecisionName
   readonly height: number
@@ -41,7 +41,7 @@ class Generations {
  * The latest decisions of this shard, by the whole id of their deal: a payer who writes the terms
  * could find two deals that share a part of it.
  */
-export class DecisionBook {
+export class DecisionCache {
   readonly #paid: Generations
   /** An account without money makes these for nothing, so they displace no others. */
   readonly #refused: Generations

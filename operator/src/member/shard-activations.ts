@@ -1,16 +1,16 @@
 import type { Shard } from '../api/shard.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
-import { type Births, birthsAfter, birthsOfShard } from '../objects/shard-secret.ts'
+import { type Activations, activationsAfter, activationsOfShard } from '../objects/shard-secret.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import type { Writer } from '../client/writer.ts'
 
 /**
- * Says in the Secret of a Shard which of its validators may be born: fewer and fewer, and in the
- * end none for ever.
+ * Says in the Secret of a Shard which of its validators may be activated: fewer and fewer, and in
+ * the end none for ever.
  */
-export class ShardBirths {
+export class ShardActivations {
   readonly #client: ApiClient
   readonly #writer: Writer
 
@@ -23,15 +23,18 @@ export class ShardBirths {
    * Rests on the Secret that was read: one who comes too late must not open what another one
    * closed.
    */
-  async set({ metadata }: ShardKeysFound, shard: Shard, births: Births): Promise<void> {
+  async set({ metadata }: ShardKeysFound, shard: Shard, activations: Activations): Promise<void> {
     const { namespace = '' } = metadata
-    await this.#writer.apply(birthsOfShard(shardPlanOf(shard), births, namespace), metadata)
+    await this.#writer.apply(
+      activationsOfShard(shardPlanOf(shard), activations, namespace),
+      metadata,
+    )
   }
 
   /** Read once more: what is closed here has to be what is there now. */
   async close(object: KubernetesObject, shard: Shard): Promise<void> {
     const keys = await readShardKeys(this.#client, object)
-    if (keys !== null && keys.births !== 'closed') await this.set(keys, shard, 'closed')
+    if (keys !== null && keys.activations !== 'closed') await this.set(keys, shard, 'closed')
   }
 
   /**
@@ -44,8 +47,8 @@ export class ShardBirths {
     shard: Shard,
   ): Promise<void> {
     const keys = await readShardKeys(this.#client, object)
-    if (keys === null || keys.births === null) return
-    const births = birthsAfter(keys.births, shardPlanOf(shard), ready)
-    if (births !== keys.births) await this.set(keys, shard, births)
+    if (keys === null || keys.activations === null) return
+    const activations = activationsAfter(keys.activations, shardPlanOf(shard), ready)
+    if (activations !== keys.activations) await this.set(keys, shard, activations)
   }
 }

@@ -3,21 +3,23 @@ import { must } from '../primitives/errors.ts'
 import { HASH_BYTES, ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import type { OutboxMessage } from '../wire/outbox-message.ts'
 import {
-  decodePot,
-  encodePot,
+  decodeEscrow,
+  encodeEscrow,
   GROUP_PLACES,
   groupHashOf,
-  potLeafOf,
-  POTS_MAX,
-  potsRootOf,
-  type Pot,
-  type PotPlaces,
-} from './pot.ts'
+  escrowLeafOf,
+  ESCROWS_MAX,
+  escrowsRootOf,
+  type Escrow,
+  type EscrowPlaces,
+} from './escrow.ts'
 
-/** A shard's open pots, for metrics. */
-export interface PotSummary {
+/** A shard's open escrows, for metrics. */
+export interface EscrowSummary {
   readonly count: number
-  /** Block time since the oldest pot was opened, or since this ledger was loaded; 0 without one. */
+  /**
+   * Block time since the oldest escrow was opened, or since this ledger was loaded; 0 without one.
+   */
   readonly oldestAgeMs: number
 }
 
@@ -26,26 +28,26 @@ interface Entry {
   readonly deadline: number
   /** Not part of the state. */
   readonly openedAtMs: number
-  /** Of all deposits, so that the supply needs no pot decoded. */
+  /** Of all deposits, so that the supply needs no escrow decoded. */
   amount: number
 }
 
 /**
- * A pot belongs to a deal's id and a deadline. The id covers the deadline, so only a captured shard
- * can name another one, and then it holds no money but its own.
+ * An escrow belongs to a deal's id and a deadline. The id covers the deadline, so only a captured
+ * shard can name another one, and then it holds no money but its own.
  */
 function keyOf({ to, deadline }: OutboxMessage): string {
   return hexOf(to) + String(deadline)
 }
 
-function amountOf({ deposits }: Pot): number {
+function amountOf({ deposits }: Escrow): number {
   return deposits.reduce((sum, { amount }) => sum + amount, 0)
 }
 
-/** The pots of a shard, each at a place, and the root over them. */
-export class PotTable {
+/** The escrows of a shard, each at a place, and the root over them. */
+export class EscrowTable {
   readonly #placesMax: number
-  /** Encoded, so that a pot keeps no batch or bundle in memory. A change replaces the bytes. */
+  /** Encoded, so that an escrow keeps no batch or bundle in memory. A change replaces the bytes. */
   readonly #places: (Uint8Array | null)[] = []
   /** Oldest first. */
   readonly #entries = new Map<string, Entry>()
@@ -55,26 +57,27 @@ export class PotTable {
   #root = ZERO_HASH
   /** No place below it is free. */
   #freeFrom = 0
-  /** No pot has an earlier deadline. */
+  /** No escrow has an earlier deadline. */
   #deadlineMin = Infinity
   #firstBlockAtMs: number | null = null
   #nowMs = 0
   /** Places that changed since a checkpoint took them. */
   readonly unstored = new Set<number>()
 
-  /** @throws FormatError for stored bytes that are no pot. */
-  constructor(placesMax = POTS_MAX, stored: PotPlaces = []) {
+  /** @throws FormatError for stored bytes that are no escrow. */
+  constructor(placesMax = ESCROWS_MAX, stored: EscrowPlaces = []) {
     this.#placesMax = placesMax
     for (const [place, bytes] of stored.entries()) {
       this.#places.push(null)
       if (!bytes) continue
-      const pot = decodePot(bytes)
-      this.#open(must(pot.deposits[0], 'a pot has a deposit'), place).amount = amountOf(pot)
+      const escrow = decodeEscrow(bytes)
+      this.#open(must(escrow.deposits[0], 'an escrow has a deposit'), place).amount =
+        amountOf(escrow)
       this.#write(place, bytes)
     }
   }
 
-  get places(): PotPlaces {
+  get places(): EscrowPlaces {
     return this.#places
   }
 
@@ -87,21 +90,23 @@ export class PotTable {
     this.#nowMs = timeMs
   }
 
-  /** The pot that a deposit or a refusal is meant for. */
-  find(message: OutboxMessage): Pot | null {
+  /** The escrow that a deposit or a refusal is meant for. */
+  find(message: OutboxMessage): Escrow | null {
     const entry = this.#entries.get(keyOf(message))
-    return entry === undefined ? null : this.#potAt(entry.place)
+    return entry === undefined ? null : this.#escrowAt(entry.place)
   }
 
-  /** Replaces the pot of that deal. A new one takes the lowest free place; there has to be one. */
-  put(pot: Pot): void {
-    const first = must(pot.deposits[0], 'a pot has a deposit')
+  /**
+   * Replaces the escrow of that deal. A new one takes the lowest free place; there has to be one.
+   */
+  put(escrow: Escrow): void {
+    const first = must(escrow.deposits[0], 'an escrow has a deposit')
     const entry = this.#entries.get(keyOf(first)) ?? this.#open(first, this.#takePlace())
-    entry.amount = amountOf(pot)
-    this.#write(entry.place, encodePot(pot))
+    entry.amount = amountOf(escrow)
+    this.#write(entry.place, encodeEscrow(escrow))
   }
 
-  /** Frees the place of the pot that the message is meant for, if there is one. */
+  /** Frees the place of the escrow that the message is meant for, if there is one. */
   remove(message: OutboxMessage): void {
     const key = keyOf(message)
     const entry = this.#entries.get(key)
@@ -111,8 +116,8 @@ export class PotTable {
     this.#write(entry.place, null)
   }
 
-  /** The first pots whose deadline is below a height, by deadline and then by place. */
-  overdueAt(height: number, countMax: number): Pot[] {
+  /** The first escrows whose deadline is below a height, by deadline and then by place. */
+  overdueAt(height: number, countMax: number): Escrow[] {
     if (height <= this.#deadlineMin) return []
     const overdue: Entry[] = []
     this.#deadlineMin = Infinity
@@ -122,7 +127,7 @@ export class PotTable {
       if (entry.deadline < height) overdue.push(entry)
     }
     overdue.sort((a, b) => a.deadline - b.deadline || a.place - b.place)
-    return overdue.slice(0, countMax).map(({ place }) => this.#potAt(place))
+    return overdue.slice(0, countMax).map(({ place }) => this.#escrowAt(place))
   }
 
   /** Hashes what changed; returns the root. */
@@ -132,33 +137,33 @@ export class PotTable {
     for (const place of this.#unsealed) {
       const group = Math.floor(place / GROUP_PLACES)
       const leaves = (this.#leaves[group] ??= new Uint8Array(GROUP_PLACES * HASH_BYTES))
-      // Memory of its own: an encoded value shares 8 KiB with others, and a pot may stay long.
-      const pot = (this.#places[place] = this.#places[place]?.slice() ?? null)
-      leaves.set(potLeafOf(pot), (place % GROUP_PLACES) * HASH_BYTES)
+      // Memory of its own: an encoded value shares 8 KiB with others, and an escrow may stay long.
+      const escrow = (this.#places[place] = this.#places[place]?.slice() ?? null)
+      leaves.set(escrowLeafOf(escrow), (place % GROUP_PLACES) * HASH_BYTES)
       changed.set(group, leaves)
     }
     this.#unsealed.clear()
     while (this.#groups.length < this.#leaves.length) this.#groups.push(ZERO_HASH)
     for (const [group, leaves] of changed) this.#groups[group] = groupHashOf(leaves)
-    this.#root = potsRootOf(this.#groups)
+    this.#root = escrowsRootOf(this.#groups)
     return this.#root
   }
 
-  /** The money in all pots. */
+  /** The money in all escrows. */
   total(): bigint {
     let total = 0n
     for (const { amount } of this.#entries.values()) total += BigInt(amount)
     return total
   }
 
-  summary(): PotSummary {
+  summary(): EscrowSummary {
     const [oldest] = this.#entries.values()
     const sinceMs = Math.max(oldest?.openedAtMs ?? this.#nowMs, this.#firstBlockAtMs ?? 0)
     return { count: this.#entries.size, oldestAgeMs: this.#nowMs - sinceMs }
   }
 
-  #potAt(place: number): Pot {
-    return decodePot(must(this.#places[place], 'the place has a pot'))
+  #escrowAt(place: number): Escrow {
+    return decodeEscrow(must(this.#places[place], 'the place has an escrow'))
   }
 
   #takePlace(): number {
@@ -178,7 +183,7 @@ export class PotTable {
   #write(place: number, bytes: Uint8Array | null): void {
     this.#places[place] = bytes
     this.#unsealed.add(place)
-    // mutant: stored-pot-stays
+    // mutant: stored-escrow-stays
     this.unstored.add(place)
   }
 }

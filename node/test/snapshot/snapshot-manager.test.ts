@@ -8,7 +8,7 @@ import { openLog } from '../../src/host/chain/opened-chain.ts'
 import { WriteAheadLog } from '../../src/host/log/write-ahead-log.ts'
 import { Retention } from '../../src/host/snapshot/retention.ts'
 import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
-import { SnapshotKeeper } from '../../src/host/snapshot/snapshot-keeper.ts'
+import { SnapshotManager } from '../../src/host/snapshot/snapshot-manager.ts'
 import { diskError, FaultyFiles, KEEPS_ALL } from '../log/faulty-files.ts'
 import { context, ledger, snapshotOf, startOf } from './epoch-ends.ts'
 import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
@@ -29,7 +29,7 @@ async function keeperOf({
   )
   const warnings: string[] = []
   const pace = new SnapshotPace(() => true)
-  const keeper = new SnapshotKeeper({ context, folder, retention, log }, pace, (one) =>
+  const keeper = new SnapshotManager({ context, folder, retention, log }, pace, (one) =>
     warnings.push(one),
   )
   const endEpochs = async (count: number): Promise<void> => {

@@ -35,7 +35,7 @@ const MESSAGES_PER_CHECK = 64
  * Every certificate and own vote of one shard's committee that any folder shows. Nothing counts
  * before `settle`.
  */
-export class BallotBook {
+export class VoteIndex {
   readonly #rules: ShardRules
   readonly #findings: FindingLog
   readonly #messages = new Map<string, Message>()

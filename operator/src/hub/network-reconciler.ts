@@ -24,7 +24,7 @@ import { saysTheSame } from './network-copies.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { testnetOwner } from './root-secret.ts'
 
-export interface NetworkKeeperOptions {
+export interface NetworkReconcilerOptions {
   readonly own: MemberCluster
   readonly founded: FoundedNetworks
   /** Of the member clusters. */
@@ -39,12 +39,12 @@ const REMOVED_MAX = 1_000
  * Keeps what a network has in each cluster beside its Shards: genesis, network policy, address
  * book.
  */
-export class NetworkKeeper {
-  readonly #options: NetworkKeeperOptions
+export class NetworkReconciler {
+  readonly #options: NetworkReconcilerOptions
   /** Uids of testnets that were removed while we looked. */
   readonly #removed = new Set<string>()
 
-  constructor(options: NetworkKeeperOptions) {
+  constructor(options: NetworkReconcilerOptions) {
     this.#options = options
   }
 

@@ -8,7 +8,7 @@ import {
   type LogRecord,
   isWithoutTrace,
   dealIdOf,
-  decodePledge,
+  decodeLock,
   offsetOf,
   transactionKind,
   type ResultCode,
@@ -51,7 +51,7 @@ export interface TransactionFate {
    * transaction.
    */
   readonly read: Uint8Array | null
-  /** The id of the deal of a pledge; null for every other transaction. */
+  /** The id of the deal of a lock; null for every other transaction. */
   readonly deal: Uint8Array | null
   /**
    * For anybody who knows the committee; null when not asked for, or when no header shows the
@@ -66,7 +66,7 @@ type BatchRecord = Extract<LogRecord, { kind: 'batch' }>
  * The results of the latest transactions, with proofs for anybody who knows the committee. Ids are
  * hashed only for a request: no validator pays for them under load.
  */
-export class ReceiptBook {
+export class ReceiptCache {
   readonly headers = new CertifiedHeaders(BLOCKS_MAX)
   readonly #reader: ChainReader
   readonly #networkId: Uint8Array
@@ -127,14 +127,14 @@ export class ReceiptBook {
     if (record === null || !this.#blocks.has(place.height)) return null
     const transaction = transactionAt(record.body, place.position)
     if (transaction === null || transactionIdOf(this.#networkId, transaction) !== id) return null
-    const isPledge = transaction[offsetOf.kind] === transactionKind.pledge
+    const isLock = transaction[offsetOf.kind] === transactionKind.lock
     // Codes come from our own ledger.
     return {
       height: place.height,
       blockHash: block.hash,
       result: place.result as ResultCode,
       read: readAt(batch.reads, place.position),
-      deal: isPledge ? dealIdOf(this.#networkId, decodePledge(transaction).terms) : null,
+      deal: isLock ? dealIdOf(this.#networkId, decodeLock(transaction).terms) : null,
       receipt: withReceipt ? this.#receiptOf(place, block, record) : null,
     }
   }

@@ -35,7 +35,7 @@ export function readingCostOf(message: PeerMessage): number {
  * The cost of messages that each member sent in vain. A member that owes too much is ignored until
  * enough time has passed.
  */
-export class Debts {
+export class PeerBudgets {
   readonly #debts = new Map<number, { cost: number; atMs: number }>()
   readonly #paidPerMs: number
 

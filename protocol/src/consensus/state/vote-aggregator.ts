@@ -14,7 +14,7 @@ export interface Climb {
 }
 
 /** The tree of votes at one replica: its own votes on their way, and what heads sent to it. */
-export class PartialBook {
+export class VoteAggregator {
   readonly #climbs = new Map<string, Climb>()
   readonly #partials = new Map<number, Map<VoteKind, Map<number, Certificate>>>()
 

@@ -15,7 +15,7 @@ export type LinkOutcome =
  * a link fault that a restart heals would not be one, and nobody could put it back before the first
  * frame. Each rule still ends by itself, on the wall clock, whether the process runs or not.
  */
-export class LinkBook {
+export class LinkRuleStore {
   readonly #file: string
   readonly #shaper: RuleLinkShaper
   readonly #logger: Logger
@@ -31,11 +31,11 @@ export class LinkBook {
    * Restores the rules that an earlier process was given. When the file cannot be read, its faults
    * end early.
    */
-  static async open(file: string, shaper: RuleLinkShaper, logger: Logger): Promise<LinkBook> {
+  static async open(file: string, shaper: RuleLinkShaper, logger: Logger): Promise<LinkRuleStore> {
     const kept = await loadRules(file, logger)
     shaper.set(kept)
     for (const rule of shaper.rules) logger.warn({ rule }, 'link rule still in force')
-    return new LinkBook(file, shaper, logger)
+    return new LinkRuleStore(file, shaper, logger)
   }
 
   get rules(): readonly LinkRule[] {

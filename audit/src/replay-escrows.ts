@@ -1,12 +1,12 @@
 import { FormatError } from '@shardnet/protocol/primitives'
 import { domainHashOf, ZERO_NODE } from './own-hash.ts'
-import { cut, PARTY_BYTES } from './pledge-form.ts'
+import { cut, PARTY_BYTES } from './lock-form.ts'
 import { encodeMessage, MESSAGE_BYTES, readMessage, type Message } from './replay-message.ts'
 
 export const GROUP_PLACES = 32
 
-/** What has been paid for one deal. Parties have 40 bytes each, and come with pledge 0. */
-export interface Pot {
+/** What has been paid for one deal. Parties have 40 bytes each, and come with lock 0. */
+export interface Escrow {
   readonly place: number
   readonly deal: string
   readonly deadline: number
@@ -17,25 +17,25 @@ export interface Pot {
 }
 
 /**
- * Reads a pot of a snapshot, and keeps no view of it.
+ * Reads an escrow of a snapshot, and keeps no view of it.
  * @throws FormatError when its length is not that of its parties and some deposits.
  */
-export function readPot(place: number, view: Buffer): Pot {
+export function readEscrow(place: number, view: Buffer): Escrow {
   const bytes = Buffer.from(view)
   const [payees = 0, payers = 0] = bytes
   const parties = cut(bytes.subarray(2), payees + payers, PARTY_BYTES)
   const rest = bytes.subarray(2 + parties.length * PARTY_BYTES)
   if (rest.length === 0 || rest.length % MESSAGE_BYTES !== 0)
-    throw new FormatError(`the pot at place ${place} has ${bytes.length} bytes`)
+    throw new FormatError(`the escrow at place ${place} has ${bytes.length} bytes`)
   const { to: deal, deadline } = readMessage(rest)
   const deposits = cut(rest, rest.length / MESSAGE_BYTES, MESSAGE_BYTES).map(readMessage)
   const terms = { payees: parties.slice(0, payees), payers: parties.slice(payees) }
   return { place, deal, deadline, deposits, ...terms }
 }
 
-/** A shard's pots by place, and their root as docs/wire-format.md, "Pots", describes it. */
-export class ReplayPots {
-  readonly #byName = new Map<string, Pot>()
+/** A shard's escrows by place, and their root as docs/wire-format.md, "Escrows", describes it. */
+export class ReplayEscrows {
+  readonly #byName = new Map<string, Escrow>()
   /** By place; `ZERO_NODE` itself where it is free. */
   readonly #leaves: Uint8Array[] = []
   /** Hashes of the groups that did not change since the last root. */
@@ -45,17 +45,17 @@ export class ReplayPots {
     return this.#byName.size
   }
 
-  all(): Pot[] {
+  all(): Escrow[] {
     return [...this.#byName.values()]
   }
 
-  /** The money in all pots. */
+  /** The money in all escrows. */
   total(): bigint {
-    const deposits = this.all().flatMap((pot) => pot.deposits)
+    const deposits = this.all().flatMap((escrow) => escrow.deposits)
     return deposits.reduce((sum, { amount }) => sum + amount, 0n)
   }
 
-  find(deal: string, deadline: number): Pot | undefined {
+  find(deal: string, deadline: number): Escrow | undefined {
     return this.#byName.get(deal + deadline)
   }
 
@@ -64,18 +64,18 @@ export class ReplayPots {
     return place < 0 ? this.#leaves.length : place
   }
 
-  /** Adds the pot, or replaces the one at its place. */
-  put(pot: Pot): void {
-    const { payees, payers, deposits } = pot
+  /** Adds the escrow, or replaces the one at its place. */
+  put(escrow: Escrow): void {
+    const { payees, payers, deposits } = escrow
     const counts = Uint8Array.of(payees.length, payers.length)
     const parts = [counts, ...payees, ...payers, ...deposits.map(encodeMessage)]
-    this.#byName.set(pot.deal + pot.deadline, pot)
-    this.#setLeaf(pot.place, domainHashOf('shardnet/pot/v1', parts))
+    this.#byName.set(escrow.deal + escrow.deadline, escrow)
+    this.#setLeaf(escrow.place, domainHashOf('shardnet/escrow/v1', parts))
   }
 
-  remove(pot: Pot): void {
-    this.#byName.delete(pot.deal + pot.deadline)
-    this.#setLeaf(pot.place, ZERO_NODE)
+  remove(escrow: Escrow): void {
+    this.#byName.delete(escrow.deal + escrow.deadline)
+    this.#setLeaf(escrow.place, ZERO_NODE)
   }
 
   root(): Uint8Array {
@@ -83,7 +83,7 @@ export class ReplayPots {
     const last = this.#leaves.findLastIndex((leaf) => leaf !== ZERO_NODE)
     const length = Math.floor(last / GROUP_PLACES) + 1
     const groups = Array.from({ length }, (_, group) => this.#hashOfGroup(group))
-    return domainHashOf('shardnet/pots/v1', groups)
+    return domainHashOf('shardnet/escrows/v1', groups)
   }
 
   #setLeaf(place: number, leaf: Uint8Array): void {
@@ -100,7 +100,7 @@ export class ReplayPots {
       (_, at) => this.#leaves[group * GROUP_PLACES + at] ?? ZERO_NODE,
     )
     const isFree = leaves.every((leaf) => leaf === ZERO_NODE)
-    const hash = isFree ? ZERO_NODE : domainHashOf('shardnet/pot-group/v1', leaves)
+    const hash = isFree ? ZERO_NODE : domainHashOf('shardnet/escrow-group/v1', leaves)
     this.#groups.set(group, hash)
     return hash
   }

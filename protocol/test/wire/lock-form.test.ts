@@ -24,10 +24,10 @@ const paying = (...amounts: number[]) =>
 
 function bytesOf(changes: Partial<DealTerms> = {}, index = 0, from = alice): Uint8Array {
   const terms = termsOf([alice, bob], [bob], changes)
-  return transactionBytes({ from, pledge: { terms, index } })
+  return transactionBytes({ from, lock: { terms, index } })
 }
 
-test('the largest pledge is the largest transaction', () => {
+test('the largest lock is the largest transaction', () => {
   const payload = new Uint8Array(PAYLOAD_BYTES_MAX)
   const bytes = bytesOf(termsOf(crowd(16), crowd(16), { payload }))
   assert.equal(checkForm(arenaOf(bytes), 0, rules), TRANSACTION_BYTES_MAX)
@@ -66,6 +66,6 @@ const refused: readonly [string, FormRejection, Uint8Array][] = [
 ]
 
 for (const [name, code, bytes] of refused)
-  test(`a pledge with ${name} is refused as ${code}`, () => {
+  test(`a lock with ${name} is refused as ${code}`, () => {
     assert.equal(checkForm(arenaOf(bytes), 0, rules), code)
   })
