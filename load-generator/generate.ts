@@ -7,11 +7,11 @@ export async function generate(): Promise<
 > {
   return [
     {
-      path: 'docs/matrix.schema.json',
+      path: 'docs/reference/matrix.schema.json',
       content: `${JSON.stringify(matrixJsonSchema(), null, 2)}\n`,
     },
     {
-      path: 'docs/result.schema.json',
+      path: 'docs/reference/result.schema.json',
       content: `${JSON.stringify(resultJsonSchema(), null, 2)}\n`,
     },
   ]

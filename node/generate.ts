@@ -11,10 +11,10 @@ interface GeneratedFile {
 /** The files of this room that are made from its code, for `npm run generate`. */
 export async function generate(): Promise<readonly GeneratedFile[]> {
   const vectors = Object.entries(allVectors()).map(([name, file]) => ({
-    path: `docs/vectors/${name}`,
+    path: `docs/reference/vectors/${name}`,
     content: vectorText(file),
   }))
-  const page = 'docs/rpc.md'
+  const page = 'docs/reference/rpc.md'
   const content = rpcPage(await readFile(join(import.meta.dirname, '..', page), 'utf8'))
   return [...vectors, { path: page, content }]
 }

@@ -18,10 +18,13 @@ const BEGIN = '<!-- methods: made from node/src/client/rpc-methods.ts by `npm ru
 const END = '<!-- /methods -->'
 const LINE_CHARACTERS_MAX = 100
 
-/** `docs/rpc.md` with its part on methods as the table of methods has it; the rest stays. */
+/**
+ * `docs/reference/rpc.md` with its part on methods as the table of methods has it; the rest stays.
+ */
 export function rpcPage(page: string): string {
   const [begin, end] = [page.indexOf(BEGIN), page.indexOf(END)]
-  if (begin < 0 || end < begin) throw new Error('docs/rpc.md has no place for the methods')
+  if (begin < 0 || end < begin)
+    throw new Error('docs/reference/rpc.md has no place for the methods')
   const sections = Object.entries({ ...rpcMethods, ...subscriptionMethods }).map(sectionOf)
   return `${page.slice(0, begin)}${BEGIN}\n\n${sections.join('\n\n')}\n\n${page.slice(end)}`
 }

@@ -10,7 +10,7 @@ interface GeneratedFile {
 /** The files of this room that are made from its code, for `npm run generate`. */
 export async function generate(): Promise<readonly GeneratedFile[]> {
   const schemas = (['Testnet', 'LoadTest'] as const).map((kind) => ({
-    path: `docs/${kind.toLowerCase()}.schema.json`,
+    path: `docs/reference/${kind.toLowerCase()}.schema.json`,
     content: `${JSON.stringify(jsonSchemaOf(kind), null, 2)}\n`,
   }))
   return [...schemas, ...chartFiles(), goldenFile()]

@@ -11,7 +11,10 @@ import type { BookedBlock } from './epoch-records.ts'
 import type { EpochBase } from './lawful-log.ts'
 import type { ShardRules } from './network.ts'
 
-/** What a block's references count towards `epochBytes`: once more, from docs/protocol.md. */
+/**
+ * What a block's references count towards `epochBytes`: once more, from
+ * docs/explanation/consensus.md.
+ */
 const BYTES_PER = { batch: 256, import: 2_048, message: 96 }
 
 /** How far a branch has come in its epoch. */

@@ -38,7 +38,10 @@ export function dealOf(lock: Buffer, networkId: Uint8Array): Buffer {
   return Buffer.concat([lock.subarray(firstPayer, firstPayer + 2), digest.subarray(0, 30)])
 }
 
-/** Which rule of docs/wire-format.md, "Lock", a whole transaction of kind 5 breaks; else null. */
+/**
+ * Which rule of docs/reference/wire-format.md, "Lock", a whole transaction of kind 5 breaks; else
+ * null.
+ */
 export function lockProblem(lock: Buffer, payloadBytesMax: number): string | null {
   const [payees = 0, payers = 0, index = 0, reserved] = lock.subarray(60, 64)
   if (payees < 1 || payees > PARTIES_MAX) return `${payees} payees`

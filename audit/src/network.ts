@@ -11,7 +11,9 @@ import {
   networkTagOf,
 } from '@shardnet/protocol/wire'
 
-/** Accounts and escrows that a shard has room for: once more, from docs/protocol.md. */
+/**
+ * Accounts and escrows that a shard has room for: once more, from docs/explanation/consensus.md.
+ */
 const ACCOUNTS_MAX = 2_097_152
 const ESCROWS_MAX = 16_384
 

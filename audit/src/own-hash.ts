@@ -10,7 +10,9 @@ export function sha256Of(bytes: Uint8Array): Uint8Array {
   return hash('sha256', bytes, 'buffer')
 }
 
-/** D(domain, parts) of docs/wire-format.md: the domain stands first, behind its length. */
+/**
+ * D(domain, parts) of docs/reference/wire-format.md: the domain stands first, behind its length.
+ */
 export function domainHashOf(domain: string, parts: readonly Uint8Array[]): Uint8Array {
   return sha256Of(Buffer.concat([Uint8Array.of(domain.length), Buffer.from(domain), ...parts]))
 }

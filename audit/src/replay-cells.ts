@@ -4,7 +4,7 @@ import { kinds, transactionLayout } from './transaction-form.ts'
 
 /**
  * What bringing a cell into being costs at least, and how many a shard may have: once more, from
- * docs/protocol.md.
+ * docs/explanation/consensus.md.
  */
 const CREATION_FEE = 100n
 const CELLS_MAX = 65_536

@@ -33,7 +33,10 @@ export function readEscrow(place: number, view: Buffer): Escrow {
   return { place, deal, deadline, deposits, ...terms }
 }
 
-/** A shard's escrows by place, and their root as docs/wire-format.md, "Escrows", describes it. */
+/**
+ * A shard's escrows by place, and their root as docs/reference/wire-format.md, "Escrows", describes
+ * it.
+ */
 export class ReplayEscrows {
   readonly #byName = new Map<string, Escrow>()
   /** By place; `ZERO_NODE` itself where it is free. */

@@ -2,7 +2,10 @@ export const MESSAGE_BYTES = 96
 
 export const messageKinds = { credit: 1, deposit: 2, refusal: 3, return: 4 } as const
 
-/** An outbox message, as docs/wire-format.md describes it. Addresses and ids are latin1 text. */
+/**
+ * An outbox message, as docs/reference/wire-format.md describes it. Addresses and ids are latin1
+ * text.
+ */
 export interface Message {
   readonly kind: number
   readonly index: number

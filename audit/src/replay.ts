@@ -85,7 +85,7 @@ export interface ReplayBlock {
   }[]
 }
 
-/** The state after an epoch end, in the rows of docs/snapshot-format.md. */
+/** The state after an epoch end, in the rows of docs/reference/snapshot-format.md. */
 export interface ReplayState {
   readonly height: number
   readonly result: Hash

@@ -21,9 +21,9 @@ export interface Snapshot extends ReplayState {
 }
 
 /**
- * Reads a file as docs/snapshot-format.md describes it; shares no code with the writer. Of the
- * manifest it reads only the pairs and the lengths of the escrows' groups: the rows are hashed
- * anew.
+ * Reads a file as docs/reference/snapshot-format.md describes it; shares no code with the writer.
+ * Of the manifest it reads only the pairs and the lengths of the escrows' groups: the rows are
+ * hashed anew.
  * @throws FormatError when it is no snapshot of this shard, and errors of the file system.
  */
 export function loadSnapshot(file: string, rules: ShardRules): Snapshot {

@@ -8,7 +8,7 @@ import { LABEL } from '@shardnet/operator/labels'
 import { z } from 'zod'
 import { Workplace } from './shardnet.ts'
 
-const FOLDER = join(import.meta.dirname, '../../docs/runbooks')
+const FOLDER = join(import.meta.dirname, '../../docs/how-to/runbooks')
 const kinds = ['Testnet', 'Shard', 'LoadTest', 'Fault', 'Cluster'] as const
 /** Fields of Kubernetes' own kinds that runbooks name. */
 const FOREIGN = new Set(['allowVolumeExpansion'])

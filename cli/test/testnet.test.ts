@@ -233,7 +233,7 @@ async function mustMoveSnapshot(place: Workplace, generation: string, up: string
   await expect(['import', 'state', join(home, 'data')], /^0 .*Imported into/s)
 }
 
-/** What docs/runbooks/safety-check-failed.md copies: disks by the names of their claims. */
+/** What docs/how-to/runbooks/safety-check-failed.md copies: disks by the names of their claims. */
 function copyAsFromCluster(place: Workplace, generation: string): readonly string[] {
   const evidence = join(place.home, 'evidence')
   const genesisFile = join(generation, 'genesis.json')

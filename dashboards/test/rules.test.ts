@@ -117,8 +117,8 @@ describe('runbooks', () => {
   ]
   for (const { name, page, severity } of alerts()) {
     test(`${page} tells a stranger what to do about ${name}`, () => {
-      const path = join(root, 'docs/runbooks', `${page}.md`)
-      assert.ok(existsSync(path), `docs/runbooks/${page}.md is missing`)
+      const path = join(root, 'docs/how-to/runbooks', `${page}.md`)
+      assert.ok(existsSync(path), `docs/how-to/runbooks/${page}.md is missing`)
       const text = readFileSync(path, 'utf8')
       assert.match(text, new RegExp(`^# ${name}$`, 'm'))
       assert.ok(text.includes(`Severity: ${severity}`), 'its severity')

@@ -59,7 +59,7 @@ export function matrixOf(matrix: Omit<LoadMatrix, 'format'>): LoadMatrix {
   return { format: MATRIX_FORMAT, ...matrix }
 }
 
-/** The JSON Schema of `matrix.json`, for `docs/matrix.schema.json`. */
+/** The JSON Schema of `matrix.json`, for `docs/reference/matrix.schema.json`. */
 export function matrixJsonSchema(): object {
   return {
     ...z.toJSONSchema(LoadMatrix, { io: 'input', target: 'draft-2020-12' }),

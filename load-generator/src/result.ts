@@ -129,7 +129,7 @@ export type LoadResult = z.infer<typeof LoadResult>
 /** Result of the check that reads the validators' files after they stopped. */
 export type SafetyCheck = LoadResult['safety']
 
-/** The JSON Schema of `result.json`, for `docs/result.schema.json`. */
+/** The JSON Schema of `result.json`, for `docs/reference/result.schema.json`. */
 export function resultJsonSchema(): object {
   return {
     ...z.toJSONSchema(LoadResult, { io: 'input', target: 'draft-2020-12' }),

@@ -5,6 +5,9 @@ export async function generate(): Promise<
   readonly { readonly path: string; readonly content: string }[]
 > {
   return [
-    { path: 'docs/bench.schema.json', content: `${JSON.stringify(benchJsonSchema(), null, 2)}\n` },
+    {
+      path: 'docs/reference/bench.schema.json',
+      content: `${JSON.stringify(benchJsonSchema(), null, 2)}\n`,
+    },
   ]
 }

@@ -51,7 +51,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     .option('--expect <VALUE>', 'compareAndSet: what the cell must hold; "" for no cell')
     .option('--payer <ACCOUNT=AMOUNT>', 'deal: a payer, such as 0/1=10; 2 to 16 times', collect)
     .option('--payee <ACCOUNT=AMOUNT>', 'deal: a payee, also by address; 1 to 16 times', collect)
-    .option('--file <FILE>', 'deal: payers and payees as YAML or JSON (docs/deals.md)')
+    .option('--file <FILE>', 'deal: payers and payees as YAML or JSON (docs/how-to/deals.md)')
     .option(
       '--deadline <HEIGHT>',
       "deal: last height of the first payer's shard at which it may settle (default: 200 from now)",

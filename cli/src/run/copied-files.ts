@@ -8,8 +8,8 @@ import { InputError } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 
 /**
- * The files of a testnet that docs/runbooks/safety-check-failed.md copies from a cluster. Disks of
- * other networks may lie beside them.
+ * The files of a testnet that docs/how-to/runbooks/safety-check-failed.md copies from a cluster.
+ * Disks of other networks may lie beside them.
  * @throws {InputError} when no disk is of the network of the genesis.
  */
 export async function copiedFiles(folder: string): Promise<AuditInput> {

@@ -74,7 +74,7 @@ const Grafana = z.strictObject({
 export const ChartValues = z.strictObject({
   global: z.record(z.string(), z.unknown()).optional(),
   cluster: z.string().describe('Name of this cluster: a label of every series.'),
-  runbookBase: z.string().describe('Address that docs/runbooks/… is appended to in alerts.'),
+  runbookBase: z.string().describe('Address that docs/how-to/runbooks/… is appended to in alerts.'),
   scrape: z.strictObject({
     interval: duration.describe('At most 30s: the rules use a window of two minutes.'),
     timeout: duration,

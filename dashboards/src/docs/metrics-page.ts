@@ -7,8 +7,8 @@ import { markdownTable } from './markdown-table.ts'
 import { sizingSection } from './sizing.ts'
 
 /**
- * `docs/metrics.md`: what is exported, what Prometheus makes of it, what wakes somebody, and what
- * it costs to store.
+ * `docs/reference/metrics.md`: what is exported, what Prometheus makes of it, what wakes somebody,
+ * and what it costs to store.
  */
 export function metricsPage(groups: readonly RecordingGroup[], alerts: readonly Alert[]): string {
   return `# Metrics
@@ -76,7 +76,7 @@ function recordedRows(groups: readonly RecordingGroup[]): readonly (readonly str
 }
 
 function alertRow({ name, severity, for: wait, page }: Alert): readonly string[] {
-  return [`\`${name}\``, severity, wait, `[${page}](runbooks/${page}.md)`]
+  return [`\`${name}\``, severity, wait, `[${page}](../how-to/runbooks/${page}.md)`]
 }
 
 /** Series of one validator under both profiles, counted from the catalogue. */

@@ -1,7 +1,7 @@
 /** Who is woken: `page` at once, `warning` in working hours, `info` nobody. */
 export type Severity = 'page' | 'warning' | 'info'
 
-/** One alert. Its runbook is `docs/runbooks/<page>.md`. */
+/** One alert. Its runbook is `docs/how-to/runbooks/<page>.md`. */
 export interface Alert {
   readonly name: string
   readonly severity: Severity

@@ -1,6 +1,6 @@
 import type { Bottleneck, ResourceKind, Resources } from '../result/resources-shape.ts'
 
-/** Load from which a resource counts as full; docs/measuring.md says why. */
+/** Load from which a resource counts as full; docs/explanation/measurement.md says why. */
 const LIMITS: Readonly<Record<ResourceKind, number>> = {
   generator: 1,
   cpu: 0.9,

@@ -66,5 +66,5 @@ export const Bottleneck = z
       )
       .describe('Each resource with its load, the fullest first.'),
   })
-  .describe('Bottleneck attribution, by rules (docs/measuring.md).')
+  .describe('Bottleneck attribution, by rules (docs/explanation/measurement.md).')
 export type Bottleneck = z.infer<typeof Bottleneck>

@@ -19,7 +19,7 @@ export interface CertifiedHeader {
   readonly certificate: Certificate
 }
 
-/** Why an answer proves nothing; docs/light-client.md explains the codes. */
+/** Why an answer proves nothing; docs/how-to/light-client.md explains the codes. */
 export interface ProofProblem {
   readonly kind: 'invalid'
   readonly code:

@@ -16,7 +16,7 @@ export const dealOfLock = () =>
 export const dealMethods = {
   shardnet_getDeal: {
     text:
-      'How a [deal](deals.md) ended. Ask the coordinator shard, that of the first payer: any ' +
+      'How a [deal](../how-to/deals.md) ended. Ask the coordinator shard, that of the first payer: any ' +
       'other one answers `-32008` with the right shard in `data.shard`. At least the latest ' +
       '32,768 decisions are remembered; after a restart those of the last 256 heights, after a ' +
       'join none. A decision has no proof: `awaitDecision` of `@shardnet/node/client` waits ' +

@@ -32,7 +32,7 @@ export const proofMethods = {
   },
   shardnet_getProof: {
     text:
-      'Proves an account or a cell, or its absence, to a [light client](light-client.md). It ' +
+      'Proves an account or a cell, or its absence, to a [light client](../how-to/light-client.md). It ' +
       'answers at once. While the state changes, no header shows `root` yet: keep the proof, and ' +
       'ask again with its root among `earlierRoots`.',
     example: '{"kind":"account","key":"…64 digits…"}',

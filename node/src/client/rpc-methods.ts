@@ -7,8 +7,8 @@ import { proofMethods } from './proof-methods.ts'
 import { amount, bits, bytes32, bytesUpTo, hash, hex, listOf, whole } from './rpc-shapes.ts'
 
 /**
- * A method, written down once: server, clients and docs/rpc.md (by `npm run generate`) have it from
- * here.
+ * A method, written down once: server, clients and docs/reference/rpc.md (by `npm run generate`)
+ * have it from here.
  */
 export interface MethodDefinition<Params = z.ZodType, Result = z.ZodType> {
   /** Markdown. */

@@ -21,7 +21,7 @@ const ACCOUNT_BYTES = 64
 const KEPT = 3
 
 /**
- * The least `diskBytesMax` with which a validator runs for ever (docs/epochs.md), in bytes; 0
+ * The least `diskBytesMax` with which a validator runs for ever (docs/how-to/disks.md), in bytes; 0
  * without epochs, where none is enough. Accounts, cells and escrows that clients add come on top.
  */
 export function diskBytesNeeded({

@@ -1,5 +1,5 @@
 /**
- * The one vocabulary of faults (docs/faults.md). Each tester has a part of it: these are the
+ * The one vocabulary of faults (docs/how-to/faults.md). Each tester has a part of it: these are the
  * actions of a `Fault`, for pods and for processes.
  */
 export const FAULT_ACTIONS = ['kill', 'pause', 'partition', 'delay', 'loss', 'bandwidth'] as const

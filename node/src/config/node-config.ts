@@ -29,7 +29,7 @@ export const NodeConfig = z
         tokenFile: path().describe('Who shows what is in it may break this validator.'),
       })
       .optional()
-      .describe('Admin API for faults (docs/faults.md); closed when left out.'),
+      .describe('Admin API for faults (docs/how-to/faults.md); closed when left out.'),
     diskBytesMax: z
       .int()
       .min(DISK_BYTES_MIN)

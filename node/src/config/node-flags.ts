@@ -2,14 +2,14 @@
  * Flags of Node itself that a validator's process is started with. Young objects get 2 MiB instead
  * of 32: most of a validator's memory would be room for garbage, and buffers that wait in it for a
  * late collection count as old ones and make V8 mark the whole heap
- * (docs/performance-internals.md#memory).
+ * (docs/explanation/performance.md#memory).
  */
 export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
 
 /**
  * Variables for glibc's allocator; other C libraries ignore them. By default it keeps a heap for
  * each thread, and after the first checkpoint puts arrays of megabytes into them, which it then
- * cannot give back (docs/performance-internals.md#memory).
+ * cannot give back (docs/explanation/performance.md#memory).
  */
 export const validatorEnvironment: Readonly<Record<string, string>> = {
   GLIBC_TUNABLES: [

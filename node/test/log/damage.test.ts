@@ -225,8 +225,11 @@ function forgedGroup(sequence: number): Buffer {
   return Buffer.concat([header, payload])
 }
 
-test('the example of docs/log-format.md, made by another program, reads as the page says', async () => {
-  const page = await readFile(new URL('../../../docs/log-format.md', import.meta.url), 'utf8')
+test('the example of docs/reference/log-format.md, made by another program, reads as the page says', async () => {
+  const page = await readFile(
+    new URL('../../../docs/reference/log-format.md', import.meta.url),
+    'utf8',
+  )
   const example = page.slice(page.indexOf('## Example'))
   const [segmentText = '', markText = ''] = example
     .slice(example.indexOf('`00000001.log`'))

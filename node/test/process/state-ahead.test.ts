@@ -25,8 +25,8 @@ async function untilExecuted(seat: Seat, height: number): Promise<number> {
 const LEFT_BYTES = 30
 
 /**
- * Cuts a log behind the first groups of its only segment (docs/log-format.md), and some bytes into
- * the next.
+ * Cuts a log behind the first groups of its only segment (docs/reference/log-format.md), and some
+ * bytes into the next.
  */
 function keepFirstGroups(file: string, share: number): void {
   const bytes = readFileSync(file)

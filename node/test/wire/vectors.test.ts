@@ -13,7 +13,7 @@ import { codecs, type Codec } from './support/codecs.ts'
 import { jsonOf } from './support/json-form.ts'
 import type { SignatureVector, VectorFile } from './support/vector-file.ts'
 
-const folder = new URL('../../../docs/vectors/', import.meta.url)
+const folder = new URL('../../../docs/reference/vectors/', import.meta.url)
 
 /** A committed file, read without the code that made it. */
 function committed(name: string): VectorFile {
@@ -30,7 +30,7 @@ test('the committed vectors are what the code makes today', () => {
     assert.equal(
       readFileSync(new URL(name, folder), 'utf8'),
       vectorText(must(made[name], name)),
-      `docs/vectors/${name}: run npm run generate; a change here breaks every testnet`,
+      `docs/reference/vectors/${name}: run npm run generate; a change here breaks every testnet`,
     )
 })
 

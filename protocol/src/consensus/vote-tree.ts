@@ -4,7 +4,8 @@ import { proposerOf } from '../wire/committee.ts'
 const STAR_SIZE_MAX = 64
 /**
  * What one more member costs a collector in a round: its vote's frame, the addition of its
- * signature, and the certificate's frame. By the calibrated prices of docs/size-runs.md.
+ * signature, and the certificate's frame. By the calibrated prices of
+ * docs/explanation/large-scale-simulation.md.
  */
 const VOTE_MS = 1.2
 /** What a head's sum and its check add to a round. */

@@ -33,8 +33,8 @@ interface DealPorts {
 }
 
 /**
- * The rules of the coordinator shard (docs/protocol.md, "Deals"). An escrow pays out what is in it
- * and goes in the same step, so nothing is remembered of a deal that has ended.
+ * The rules of the coordinator shard (docs/explanation/consensus.md, "Deals"). An escrow pays out
+ * what is in it and goes in the same step, so nothing is remembered of a deal that has ended.
  */
 export class DealExecutor {
   readonly #parameters: LedgerParameters

@@ -29,7 +29,7 @@ Measures this machine; without names the usual benches, in some two minutes.
 ${benchNames.map((name) => `  ${name.padEnd(15)}${benches[name].text}`).join('\n')}
 
   --repeat N    turns of every bench; min, median and max are shown (default 1)
-  --json FILE   writes the figures as docs/bench.schema.json says; - is standard output
+  --json FILE   writes the figures as docs/reference/bench.schema.json says; - is standard output
   --micro       the same as the name micro
   --warm-up SECONDS
                 of peers (default 10) and curves (8; 12 for more than eight processes)

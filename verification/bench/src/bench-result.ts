@@ -82,7 +82,7 @@ export function missedLimits(figures: BenchResult['figures']): string[] {
   })
 }
 
-/** The JSON Schema of the bench's JSON, for `docs/bench.schema.json`. */
+/** The JSON Schema of the bench's JSON, for `docs/reference/bench.schema.json`. */
 export function benchJsonSchema(): object {
   return {
     ...z.toJSONSchema(BenchResult, { io: 'input', target: 'draft-2020-12' }),

@@ -33,7 +33,7 @@ export interface SnapshotFacts {
   readonly cells: number
 }
 
-/** What stands in front of the snapshot in an exported file (docs/snapshot-format.md). */
+/** What stands in front of the snapshot in an exported file (docs/reference/snapshot-format.md). */
 export function encodeExportHead(genesis: Genesis): Uint8Array {
   const text = Buffer.from(JSON.stringify(genesis))
   const head = new ByteWriter().raw(MAGIC).u32(FORMAT).sized(text).finish()

@@ -154,7 +154,7 @@ export const prepareVote: Vote = {
   executedHeight: 0,
 }
 
-/** docs/vectors/batch.json */
+/** docs/reference/vectors/batch.json */
 export function batchVectors(): VectorFile & { readonly body: string } {
   const bytes = codecs.batchHeader.encode(batchHeader)
   return {
@@ -177,7 +177,7 @@ export function batchVectors(): VectorFile & { readonly body: string } {
   }
 }
 
-/** docs/vectors/block.json */
+/** docs/reference/vectors/block.json */
 export function blockVectors(): VectorFile {
   const bytes = codecs.proposal.encode(firstProposal)
   return {
@@ -215,7 +215,7 @@ export function blockVectors(): VectorFile {
   }
 }
 
-/** docs/vectors/certificate.json */
+/** docs/reference/vectors/certificate.json */
 export function certificateVectors(): VectorFile {
   const bytes = codecs.certificate.encode(certificates.prepare)
   return {

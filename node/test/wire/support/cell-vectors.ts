@@ -80,7 +80,7 @@ const transactions: readonly (readonly [name: string, transaction: SignedCellTra
   ['get', signed(3, { kind: 'get', cell })],
 ]
 
-/** docs/vectors/cell.json */
+/** docs/reference/vectors/cell.json */
 export function cellVectors(): VectorFile {
   const [put, compare, , get] = transactions.map(([, each]) => encodeSignedCellTransaction(each))
   const [change, shorten] = [must(put, 'a put'), must(compare, 'a compareAndSet')]

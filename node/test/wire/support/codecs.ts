@@ -85,7 +85,7 @@ export interface Codec<T> {
   readonly encode: (value: T) => Uint8Array
 }
 
-/** Every format that docs/wire-format.md describes, with the value that it stands for. */
+/** Every format that docs/reference/wire-format.md describes, with the value that it stands for. */
 export interface FormatValues {
   readonly transaction: SignedTransfer
   readonly cellTransaction: SignedCellTransaction

@@ -47,7 +47,7 @@ const filler = childOf(header, fillerBody)
 /** The end of the first epoch of shard 0, with its own certificate. */
 export const fixedLink: EpochLink = { header, mark, filler: null, certificate: commitOf(header) }
 
-/** docs/vectors/epoch.json */
+/** docs/reference/vectors/epoch.json */
 export function epochVectors(): VectorFile {
   const bodies = Object.entries({ 'an epoch end': endBody, 'a filler': fillerBody })
   const bytes = codecs.epochLink.encode(fixedLink)

@@ -67,7 +67,7 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   },
 ]
 
-/** docs/vectors/peer-message.json */
+/** docs/reference/vectors/peer-message.json */
 export function peerMessageVectors(): VectorFile {
   const vote = codecs.peerMessage.encode({ kind: 'vote', vote: prepareVote })
   return {
@@ -120,12 +120,12 @@ const fixedLogRecords: readonly LogRecord[] = [
   { kind: 'link', link: fixedLink },
 ]
 
-/** docs/vectors/log-record.json */
+/** docs/reference/vectors/log-record.json */
 export function logRecordVectors(): VectorFile {
   const activation = codecs.logRecord.encode(must(fixedLogRecords[0], 'an activation'))
   return {
     about:
-      'One record of each kind that a validator writes down; framing is in docs/log-format.md.',
+      'One record of each kind that a validator writes down; framing is in docs/reference/log-format.md.',
     vectors: fixedLogRecords.map((record) => vectorOf(record.kind, 'logRecord', record)),
     digests: [],
     signatures: [],
@@ -161,7 +161,7 @@ const fixedServerFrames: readonly ServerFrame[] = [
   { kind: 'eventMissing', height: 99 },
 ]
 
-/** docs/vectors/client-stream.json */
+/** docs/reference/vectors/client-stream.json */
 export function clientStreamVectors(): VectorFile {
   const subscribe = codecs.clientFrame.encode(must(fixedClientFrames[0], 'a frame'))
   const welcome = codecs.serverFrame.encode(must(fixedServerFrames[0], 'a frame'))

@@ -88,7 +88,7 @@ const transfers: readonly (readonly [name: string, transfer: SignedTransfer])[] 
   ],
 ]
 
-/** docs/vectors/transaction.json */
+/** docs/reference/vectors/transaction.json */
 export function transactionVectors(): VectorFile {
   const [, first] = must(transfers[0], 'a transfer')
   const bytes = encodeSignedTransfer(first)
@@ -149,7 +149,7 @@ function addressDigest(): DigestVector {
   }
 }
 
-/** docs/vectors/genesis.json */
+/** docs/reference/vectors/genesis.json */
 export function genesisVectors(): VectorFile & {
   readonly genesis: string
   readonly feeAddresses: readonly string[]

@@ -120,7 +120,7 @@ describe('the charts', () => {
     assert.match(text, /rolle/)
   })
 
-  describe('that Helm refuses are installed as docs/operator.md says', () => {
+  describe('that Helm refuses are installed as docs/how-to/kubernetes.md says', () => {
     const refused = async (words: readonly string[], why: RegExp, flag: string): Promise<void> => {
       const { code, text } = await cluster.run('helm', words)
       assert.notEqual(code, 0)

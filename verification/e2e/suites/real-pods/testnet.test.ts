@@ -10,7 +10,7 @@ import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
 import { generationOf, isReady, MAX_MS, PodStage, readyByShard } from './pod-stage.ts'
 
 const WAIT = '--timeout=120s'
-const PAGE = join(import.meta.dirname, '../../../../docs/operator.md')
+const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
 const HEADING = 'A testnet, from creation to deletion'
 /**
  * Up to twenty validators and a cluster share two cores here: blocks come rarely, and nobody is

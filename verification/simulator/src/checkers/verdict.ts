@@ -1,6 +1,6 @@
 /** A promise that was broken. */
 export interface Violation {
-  /** Id and name, as in docs/reliability.md. */
+  /** Id and name, as in docs/how-to/simulate.md. */
   readonly invariant: string
   readonly message: string
   readonly atMs: number

@@ -54,7 +54,7 @@ Runs whole testnets in one process under a clock, a network and disks that a see
   --first N       with --seeds or --twins: begins with this number (default 1)
   --trace         with --seed or --twin: prints everything that happens
   --without LIST  with --seed or --twin: leaves faults out, as a shrunk failure says;
-                  with --seed also all variants of one: kill, partition, … (docs/faults.md)
+                  with --seed also all variants of one: kill, partition, … (docs/how-to/faults.md)
   --mutants       breaks the code on purpose, line by line, and demands that each is caught
   --only TEXT     with --mutants: those whose name has the text
   --quick         with --mutants: leaves out those that take hundreds of seeds
@@ -63,7 +63,7 @@ Runs whole testnets in one process under a clock, a network and disks that a see
   --json FILE     writes the totals as JSON; - is standard output
   --help          this text
 
-A size run measures one large testnet without faults, on machines whose work takes time (docs/size-runs.md).
+A size run measures one large testnet without faults, on machines whose work takes time (docs/explanation/large-scale-simulation.md).
 
   --size SxN      S shards of N validators; refused with the estimate if it does not fit into memory
   --rate N        transfers a second of all shards (default 250 a shard)

@@ -1,7 +1,7 @@
 /**
  * What a validator's work takes, in milliseconds of one core of a Xeon at 2.0 GHz; 2026-12-26.
- * docs/size-runs.md derives each figure. Signatures of validators have the prices that every
- * simulated world charges (`ChargedCrypto`), which are of the same core.
+ * docs/explanation/large-scale-simulation.md derives each figure. Signatures of validators have the
+ * prices that every simulated world charges (`ChargedCrypto`), which are of the same core.
  */
 export const COSTS = {
   /** One input of the replica with its effects and metrics, without signatures. */
@@ -33,7 +33,7 @@ export const EVENT_FACTOR = 3
 
 /** How well that fits, for the result. */
 export const CALIBRATION =
-  'fitted to real runs of 1 x 4; NOT within 20 % of 2 x 4 and 1 x 16 on two cores (docs/size-runs.md)'
+  'fitted to real runs of 1 x 4; NOT within 20 % of 2 x 4 and 1 x 16 on two cores (docs/explanation/large-scale-simulation.md)'
 
 /** What one validator has. */
 export interface MachineType {

@@ -100,7 +100,10 @@ export function windowMsOf(plan: SizePlan): number {
   return Math.max(APART_MS_MIN, delayMinMsOf(plan))
 }
 
-/** Megabytes that a run needs at most, by the measurements in docs/size-runs.md. */
+/**
+ * Megabytes that a run needs at most, by the measurements in
+ * docs/explanation/large-scale-simulation.md.
+ */
 export function memoryMegabytesOf(plan: SizePlan, workers: number): number {
   const { shards, size, rate, loadMs } = plan
   const replicaKb = 110 + 0.2 * shards + 0.05 * size

@@ -50,7 +50,7 @@ interface Scenario {
 
 /**
  * The promises of consensus, held against the nodes whose validator is there once. I1, I3, I9,
- * I10 and I18 of docs/reliability.md.
+ * I10 and I18 of docs/how-to/simulate.md.
  */
 export class TwinsCheck {
   readonly #verdict: Verdict
