@@ -5,6 +5,7 @@ import {
   readPeerMessage,
   type ImportBundle,
   type PeerMessage,
+  type Seat,
 } from '@shardnet/protocol/wire'
 import { committeesOf } from '../config/genesis.ts'
 import type { NodeSetup } from '../config/node-setup.ts'
@@ -13,7 +14,6 @@ import type { LinkShaper } from './network/link-shaper.ts'
 import { parseHostPort } from './network/peer-address.ts'
 import { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
-import type { Seat } from './network/seat.ts'
 import { routingOptionsOf } from './routing-options.ts'
 
 /** Where the frames of peers go; `from` is a seat in the sender's committee. */

@@ -1,7 +1,7 @@
 import { contactsOf } from '@shardnet/protocol/routing'
+import { seatName } from '@shardnet/protocol/wire'
 import { formatAddressBook } from '../config/node-config.ts'
 import { loadNodeSetup } from '../config/node-setup.ts'
-import { seatName } from './network/seat.ts'
 
 /**
  * The text of a validator's address book, cut down to its own shard and its contacts.

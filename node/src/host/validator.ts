@@ -9,6 +9,7 @@ import {
   type LogRecord,
   type FormRules,
   encodePeerMessage,
+  type Seat,
 } from '@shardnet/protocol/wire'
 import { FaultApi } from './admin/fault-api.ts'
 import { BatchChecker } from './batches/batch-checker.ts'
@@ -33,7 +34,6 @@ import type { FinderHost } from './network/finder-host.ts'
 import { parseHostPort } from './network/peer-address.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
-import type { Seat } from './network/seat.ts'
 import { watchUplink } from './network/watch-uplink.ts'
 import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
 import { RpcServer } from './rpc/rpc-server.ts'

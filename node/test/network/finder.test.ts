@@ -10,12 +10,11 @@ import {
   readFinderMessage,
   recordPreimage,
 } from '@shardnet/protocol/routing'
-import { encodePeerMessage } from '@shardnet/protocol/wire'
+import { encodePeerMessage, type Seat, seatName } from '@shardnet/protocol/wire'
 import { committeesOf, createGenesis, networkIdOf } from '../../src/config/genesis.ts'
 import { NodeConfig, type PeerAddress } from '../../src/config/node-config.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { nullLinkShaper } from '../../src/host/network/link-shaper.ts'
-import { seatName, type Seat } from '../../src/host/network/seat.ts'
 import { createNetwork } from '../../src/host/peer-frames.ts'
 import { routingOptionsOf } from '../../src/host/routing-options.ts'
 import { fixedBundle } from '../wire/support/shard-vectors.ts'

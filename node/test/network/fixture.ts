@@ -1,11 +1,10 @@
 import { createPrivateKey, createPublicKey } from 'node:crypto'
 import { afterEach } from 'node:test'
 import { hexOf, domainHash, sha256, type Hash } from '@shardnet/protocol/primitives'
-import type { Committee } from '@shardnet/protocol/wire'
+import { type Committee, type Seat, seatName } from '@shardnet/protocol/wire'
 import { PeerNetwork, type PeerNetworkOptions } from '../../src/host/network/peer-network.ts'
 import type { PeerAddress } from '../../src/host/network/peer-address.ts'
 import type { Purpose } from '../../src/host/network/purpose.ts'
-import { seatName, type Seat } from '../../src/host/network/seat.ts'
 
 export const NETWORK_ID: Hash = domainHash('test/network', Uint8Array.of(1))
 

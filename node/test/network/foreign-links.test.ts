@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { ForeignPlaces } from '../../src/host/network/foreign-places.ts'
 import { protocolOf } from '../../src/host/network/purpose.ts'
-import { seatName, type Seat } from '../../src/host/network/seat.ts'
 import { committeesOf, peerSeedOf, shareAddresses, TestPeer } from './fixture.ts'
 import { closed, dial, startRawPeer } from './raw-peer.ts'
 

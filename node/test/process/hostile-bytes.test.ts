@@ -15,7 +15,7 @@ import { dial, startRawPeer } from '../network/raw-peer.ts'
 import { arbitraries } from '../wire/support/arbitraries.ts'
 import { codecs } from '../wire/support/codecs.ts'
 import { damage, damaged } from '../wire/support/damage.ts'
-import { ask, ProcessTestnet, type Seat } from './testnet.ts'
+import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
 
 /**
  * The decoders' fuzz against a real process: whatever comes to its ports, it must neither end nor
@@ -25,7 +25,7 @@ const SEED = Number(process.env['SHARDNET_SEED'] ?? Date.now() % 1_000_000)
 
 let testnet: ProcessTestnet
 let parent = ''
-let seat: Seat
+let seat: TestValidator
 let hasEnded = false
 
 before(async () => {

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
-import { ask, ProcessTestnet, type Seat } from './testnet.ts'
+import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
 
 /** Idle blocks come one a second, and a checkpoint every five. */
 const HEIGHT = 12
 
-async function untilExecuted(seat: Seat, height: number): Promise<number> {
+async function untilExecuted(seat: TestValidator, height: number): Promise<number> {
   for (const signal = AbortSignal.timeout(600_000); ;) {
     signal.throwIfAborted()
     assert(seat.child, 'it runs')

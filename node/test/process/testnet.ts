@@ -5,6 +5,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs'
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
+import type { Seat } from '@shardnet/protocol/wire'
 import { createGenesis, formatGenesis } from '../../src/config/genesis.ts'
 import type { Genesis } from '../../src/config/genesis-document.ts'
 import { ensureAccountTable } from '../../src/config/accounts.ts'
@@ -23,9 +24,7 @@ export interface TestnetOptions {
   readonly protocol?: Partial<ProtocolParameters>
 }
 
-export interface Seat {
-  readonly shard: number
-  readonly validator: number
+export interface TestValidator extends Seat {
   readonly http: string
   readonly configFile: string
   readonly dataDirectory: string
@@ -39,13 +38,13 @@ export class ProcessTestnet {
   readonly genesisFile: string
   readonly accountsFile: string
   readonly accountTable: Uint8Array
-  readonly seats: readonly Seat[]
+  readonly seats: readonly TestValidator[]
 
   private constructor(parts: {
     folder: string
     genesis: Genesis
     table: { file: string; bytes: Uint8Array }
-    seats: Seat[]
+    seats: TestValidator[]
   }) {
     this.folder = parts.folder
     this.genesis = parts.genesis
@@ -132,14 +131,14 @@ export class ProcessTestnet {
     assert.equal(code, 0, 'init succeeds')
   }
 
-  seat(shard: number, validator: number): Seat {
+  seat(shard: number, validator: number): TestValidator {
     const seat = this.seats.find((one) => one.shard === shard && one.validator === validator)
     assert(seat, `validator ${validator} of shard ${shard}`)
     return seat
   }
 
   /** Starts a validator; resolves when it says that it is ready. */
-  async start(seat: Seat): Promise<void> {
+  async start(seat: TestValidator): Promise<void> {
     const log = openSync(`${seat.configFile}.log`, 'a')
     const child = spawn(process.execPath, [MAIN, 'run', seat.configFile], {
       stdio: ['ignore', log, log, 'ipc'],
@@ -169,7 +168,7 @@ export class ProcessTestnet {
   }
 
   /** kill -9, and the process is gone when this resolves. */
-  async kill(seat: Seat): Promise<void> {
+  async kill(seat: TestValidator): Promise<void> {
     const { child } = seat
     if (child === null) return
     const gone = once(child, 'exit')
@@ -178,7 +177,7 @@ export class ProcessTestnet {
     seat.child = null
   }
 
-  async stop(seat: Seat): Promise<number | null> {
+  async stop(seat: TestValidator): Promise<number | null> {
     const { child } = seat
     if (child === null) return null
     const gone = once(child, 'exit')
@@ -188,7 +187,7 @@ export class ProcessTestnet {
     return typeof code === 'number' ? code : null
   }
 
-  logOf(seat: Seat): string {
+  logOf(seat: TestValidator): string {
     return readFileSync(`${seat.configFile}.log`, 'utf8')
   }
 
@@ -201,7 +200,7 @@ export class ProcessTestnet {
 
 /** Asks a validator over JSON-RPC; the result as parsed JSON. */
 export async function ask(
-  seat: Seat,
+  seat: TestValidator,
   method: string,
   params: object = {},
 ): Promise<Record<string, unknown>> {

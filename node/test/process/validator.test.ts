@@ -12,7 +12,7 @@ import { refusalNameOf } from '../../src/client/refusal-code.ts'
 import { StreamClient } from '../../src/client/stream-client.ts'
 import { joinBytes, bytesOfHash } from '@shardnet/protocol/primitives'
 import { encodeTransfer, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
-import { ask, ProcessTestnet, type Seat } from './testnet.ts'
+import { ask, ProcessTestnet, type TestValidator } from './testnet.ts'
 
 const SEED_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 const ACCOUNTS = 400
@@ -58,7 +58,7 @@ function transferBy(index: number, nonce: number): Uint8Array {
 }
 
 /** Sends transactions to a validator and waits until each was acknowledged or refused. */
-async function submit(seat: Seat, transactions: readonly Uint8Array[]) {
+async function submit(seat: TestValidator, transactions: readonly Uint8Array[]) {
   const acknowledged = new Set<number>()
   const refused = new Map<number, string>()
   const { promise, resolve, reject } = Promise.withResolvers<void>()
@@ -190,7 +190,7 @@ describe('a validator that cannot start says why in one sentence', () => {
   })
 })
 
-async function firstSegmentOf(seat: Seat): Promise<string | undefined> {
+async function firstSegmentOf(seat: TestValidator): Promise<string | undefined> {
   const { readdir } = await import('node:fs/promises')
   return (await readdir(join(seat.dataDirectory, 'log')))
     .sort()

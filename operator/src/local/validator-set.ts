@@ -19,7 +19,7 @@ export interface SetContext {
   readonly onChange: () => void
 }
 
-interface Seat {
+interface SupervisedValidator {
   readonly state: ValidatorState
   process: ValidatorProcess | null
   backOff: BackOff
@@ -39,7 +39,7 @@ const END_GRACE_MS = 10_000
 export class ValidatorSet {
   readonly state: SetState
   readonly #context: SetContext
-  readonly #seats: readonly Seat[]
+  readonly #seats: readonly SupervisedValidator[]
   #isStopping = false
 
   constructor(context: SetContext, state: SetState) {
@@ -111,7 +111,7 @@ export class ValidatorSet {
     seat.state.process = process.identity
   }
 
-  #onEnd(seat: Seat, end: ValidatorEnd): void {
+  #onEnd(seat: SupervisedValidator, end: ValidatorEnd): void {
     const isByFault = seat.killedBy === seat.process?.identity.pid
     seat.process = null
     seat.pausedBy.clear()
@@ -210,7 +210,7 @@ export class ValidatorSet {
     })
   }
 
-  #seatOf(validator: number): Seat {
+  #seatOf(validator: number): SupervisedValidator {
     const seat = this.#seats.find((each) => each.state.validator === validator)
     if (seat === undefined)
       throw new RangeError(`set ${this.plan.name} has no validator ${validator}`)
@@ -219,11 +219,11 @@ export class ValidatorSet {
 }
 
 /** Not before its back-off is over and no fault keeps it down. */
-function startableAt({ notBeforeMs, heldBy }: Seat): number {
+function startableAt({ notBeforeMs, heldBy }: SupervisedValidator): number {
   return Math.max(notBeforeMs, ...heldBy.values())
 }
 
-function stateOf(seat: Seat): ValidatorStatus['state'] {
+function stateOf(seat: SupervisedValidator): ValidatorStatus['state'] {
   if (seat.pausedBy.size > 0) return 'paused'
   if (seat.process !== null) return seat.process.isReady ? 'ready' : 'starting'
   if (startableAt(seat) > Math.max(seat.notBeforeMs, performance.now())) return 'down'

@@ -1,6 +1,7 @@
+import type { Seat } from '../wire/committee.ts'
 import type { RoutingOptions } from './forwarder.ts'
 import { type AddressRecord, recordPreimage } from './messages.ts'
-import { isSameSeat, peerKeyOf, type Seat, seatKeyOf } from './table.ts'
+import { isSameSeat, peerKeyOf, seatKeyOf } from './table.ts'
 
 /** A line of an address book. */
 export interface BookLine extends Seat {

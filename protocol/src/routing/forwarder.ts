@@ -3,16 +3,10 @@ import { decodeWith } from '../primitives/byte-reader.ts'
 import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { must } from '../primitives/errors.ts'
 import { Random } from '../primitives/random.ts'
+import type { Seat } from '../wire/committee.ts'
 import { Budget } from './budget.ts'
 import { encodeEnvelope, type Envelope, forwardPreimage, readEnvelope } from './messages.ts'
-import {
-  contactsToward,
-  isSameSeat,
-  type Membership,
-  peerKeyOf,
-  type Seat,
-  seatKeyOf,
-} from './table.ts'
+import { contactsToward, isSameSeat, type Membership, peerKeyOf, seatKeyOf } from './table.ts'
 
 /** Who routes, and in which network. */
 export interface RoutingOptions extends Membership {

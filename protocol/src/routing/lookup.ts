@@ -1,4 +1,5 @@
-import { type Seat, seatKeyOf } from './table.ts'
+import type { Seat } from '../wire/committee.ts'
+import { seatKeyOf } from './table.ts'
 
 /** Enough for the longest route with two silent seats at every step. */
 const QUESTIONS_MAX = 32

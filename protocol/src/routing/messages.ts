@@ -3,8 +3,9 @@ import { ByteWriter } from '../primitives/byte-writer.ts'
 import { asciiBytes } from '../primitives/bytes.ts'
 import { bytesOfHash, domainHash, type Hash } from '../primitives/hash.ts'
 import { PEER_SIGNATURE_BYTES } from '../wire/batch.ts'
+import type { Seat } from '../wire/committee.ts'
 import { PEER_FORMAT_VERSION } from '../wire/peer-message.ts'
-import { CONTACTS_PER_BUCKET_MAX, type Seat } from './table.ts'
+import { CONTACTS_PER_BUCKET_MAX } from './table.ts'
 
 /** Where a seat takes connections, in its own words. */
 export interface AddressRecord extends Seat {

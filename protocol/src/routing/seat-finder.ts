@@ -1,5 +1,6 @@
 import { decodeWith } from '../primitives/byte-reader.ts'
 import { Random } from '../primitives/random.ts'
+import type { Seat } from '../wire/committee.ts'
 import { Budget } from './budget.ts'
 import { type BookLine, Directory } from './directory.ts'
 import type { RoutingOptions, Send } from './forwarder.ts'
@@ -17,7 +18,6 @@ import {
   drawDistinct,
   isSameSeat,
   peerKeyOf,
-  type Seat,
   seatKeyOf,
   seatsOf,
 } from './table.ts'

@@ -1,13 +1,7 @@
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
 import { Random } from '../primitives/random.ts'
-import type { CommitteeMember } from '../wire/committee.ts'
-
-/** Where a validator sits. */
-export interface Seat {
-  readonly shard: number
-  readonly validator: number
-}
+import type { CommitteeMember, Seat } from '../wire/committee.ts'
 
 /** All that tables depend on. The genesis fixes it, so anybody can compute anybody's table. */
 export interface Membership {

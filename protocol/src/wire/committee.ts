@@ -3,7 +3,19 @@ import { bytesOfHex } from '../primitives/bytes.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 
-/** One seat: the keys that a validator votes and speaks with, as lower-case hexadecimal text. */
+/** A position in a network: a shard, and an index in that shard's committee. */
+export interface Seat {
+  readonly shard: number
+  /** Index into {@link Committee.members}. */
+  readonly validator: number
+}
+
+/** A seat as text, `shard/validator`, for map keys and logs. */
+export function seatName({ shard, validator }: Seat): string {
+  return `${shard}/${validator}`
+}
+
+/** The public keys of the validator in a seat, as lower-case hexadecimal text. */
 export interface CommitteeMember {
   /** BLS12-381 public key, 48 bytes compressed. */
   readonly blsKey: string

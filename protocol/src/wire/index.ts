@@ -63,6 +63,8 @@ export {
   shardOfKey,
   proposerOf,
   quorumOf,
+  type Seat,
+  seatName,
   slotRangeOf,
 } from './committee.ts'
 export type { FormRejection, FormRules } from './form-rules.ts'

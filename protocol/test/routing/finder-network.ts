@@ -2,8 +2,9 @@ import { decodeWith } from '../../src/primitives/byte-reader.ts'
 import { must } from '../../src/primitives/errors.ts'
 import { type FindSeat, readFinderMessage, type Seats } from '../../src/routing/messages.ts'
 import { type FinderEffect, SeatFinder } from '../../src/routing/seat-finder.ts'
-import { contactsOf, type Membership, type Seat, seatsOf } from '../../src/routing/table.ts'
-import { allSeatsOf, nameOf, optionsOf } from './support.ts'
+import { contactsOf, type Membership, seatsOf } from '../../src/routing/table.ts'
+import { type Seat, seatName } from '../../src/wire/committee.ts'
+import { allSeatsOf, optionsOf } from './support.ts'
 
 export const TIMEOUT_MS = 1_000
 const TICK_MS = 250
@@ -47,26 +48,29 @@ export class FinderNetwork {
       ...contactsOf(membership, self),
     ]
     const book = seats.map((seat) => {
-      return { ...seat, address: nameOf(seat) === nameOf(self) ? address : firstAddressOf(seat) }
+      return {
+        ...seat,
+        address: seatName(seat) === seatName(self) ? address : firstAddressOf(seat),
+      }
     })
     const finder = new SeatFinder({ ...optionsOf(membership, self), timeoutMs: TIMEOUT_MS })
     finder.setBook(book, wallMs)
-    const dials = new Map(book.map((line) => [nameOf(line), line.address]))
-    this.#nodes.set(nameOf(self), { self, finder, address, dials })
+    const dials = new Map(book.map((line) => [seatName(line), line.address]))
+    this.#nodes.set(seatName(self), { self, finder, address, dials })
   }
 
   kill(seat: Seat): void {
-    this.#nodes.delete(nameOf(seat))
+    this.#nodes.delete(seatName(seat))
   }
 
   /** The address that one seat has for another. */
   addressAt(seat: Seat, other: Seat): string | undefined {
-    return this.#nodes.get(nameOf(seat))?.dials.get(nameOf(other))
+    return this.#nodes.get(seatName(seat))?.dials.get(seatName(other))
   }
 
   /** As a host whose frame for `wanted` cannot be delivered; returns who was asked at once. */
   search(asker: Seat, wanted: Seat): Seat[] {
-    const node = must(this.#nodes.get(nameOf(asker)), 'the asker runs')
+    const node = must(this.#nodes.get(seatName(asker)), 'the asker runs')
     const before = this.sent.length
     node.finder.onNeeded(wanted, this.nowMs)
     this.#run(node, node.finder.onUnreachable(wanted, this.nowMs))
@@ -93,7 +97,7 @@ export class FinderNetwork {
 
   #run(node: Node, effects: readonly FinderEffect[]): void {
     for (const effect of effects) {
-      if (effect.kind === 'address') node.dials.set(nameOf(effect.seat), effect.address)
+      if (effect.kind === 'address') node.dials.set(seatName(effect.seat), effect.address)
       if (effect.kind === 'send')
         this.#work.push(() => this.#deliver(node, effect.to, effect.frame))
     }
@@ -104,9 +108,9 @@ export class FinderNetwork {
     const message = must(decoded.kind === 'value' ? decoded.value : null, 'finders write messages')
     const sent = { from: node.self, to, message }
     this.sent.push(sent)
-    const receiver = this.#nodes.get(nameOf(to))
+    const receiver = this.#nodes.get(seatName(to))
     // An answer takes the connection of its question.
-    const isReached = message.kind === 'seats' || receiver?.address === node.dials.get(nameOf(to))
+    const isReached = message.kind === 'seats' || receiver?.address === node.dials.get(seatName(to))
     if (receiver === undefined || !isReached)
       return this.#run(node, node.finder.onUnreachable(to, this.nowMs))
     const frame = this.lie(sent, honest)

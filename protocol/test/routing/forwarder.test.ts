@@ -5,8 +5,9 @@ import { must } from '../../src/primitives/errors.ts'
 import { Random } from '../../src/primitives/random.ts'
 import { type Forwarded, Forwarder, routeOf } from '../../src/routing/forwarder.ts'
 import { encodeEnvelope, readEnvelope } from '../../src/routing/messages.ts'
-import { contactsOf, isSameSeat, type Seat } from '../../src/routing/table.ts'
-import { allSeatsOf, membershipOf, nameOf, optionsOf } from './support.ts'
+import { contactsOf, isSameSeat } from '../../src/routing/table.ts'
+import { type Seat, seatName } from '../../src/wire/committee.ts'
+import { allSeatsOf, membershipOf, optionsOf } from './support.ts'
 
 const membership = membershipOf(21, 4)
 const ORIGIN = { shard: 20, validator: 1 }
@@ -69,7 +70,7 @@ test('resends take other routes, and get past a silent seat in every shard', () 
   const routes = Array.from({ length: 8 }, () => origin.wrap(5, [0, 1], BUNDLE))
     .flat()
     .map((send) => follow(send).route.slice(1))
-  assert.ok(new Set(routes.map((route) => route.map(nameOf).join())).size > 8)
+  assert.ok(new Set(routes.map((route) => route.map(seatName).join())).size > 8)
   for (let silent = 0; silent < 4; silent++)
     assert.ok(routes.some((route) => route.every(({ validator }) => validator !== silent)))
 })
@@ -136,8 +137,8 @@ test('a flood spends the budget of its sender, and leaves the next hop open for 
     .flatMap((origin) => Array.from({ length: 100 }, (_, path) => ({ ...envelope, origin, path })))
   const honest = others.find(
     (other) =>
-      routeOf(membership, other).map(nameOf).slice(1, 3).join() ===
-      [first, second].map(nameOf).join(),
+      routeOf(membership, other).map(seatName).slice(1, 3).join() ===
+      [first, second].map(seatName).join(),
   )
   assert.ok(honest && pass(honest.origin, encodeEnvelope(honest), 0))
   assert.ok(pass(ORIGIN, send.frame, 1_000))

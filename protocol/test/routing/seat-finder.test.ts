@@ -7,9 +7,10 @@ import {
   recordPreimage,
 } from '../../src/routing/messages.ts'
 import { SeatFinder } from '../../src/routing/seat-finder.ts'
-import { contactsToward, isSameSeat, type Seat, seatsOf } from '../../src/routing/table.ts'
+import { contactsToward, isSameSeat, seatsOf } from '../../src/routing/table.ts'
+import { type Seat, seatName } from '../../src/wire/committee.ts'
 import { FinderNetwork, firstAddressOf, TIMEOUT_MS } from './finder-network.ts'
-import { allSeatsOf, membershipOf, nameOf, optionsOf } from './support.ts'
+import { allSeatsOf, membershipOf, optionsOf } from './support.ts'
 
 const membership = membershipOf(21, 4)
 const seats = allSeatsOf(membership)
@@ -207,7 +208,7 @@ test('the search for a dead seat is bounded, pauses, and does not spread to othe
   assert.ok(ofFar.length > 3 && ofFar.length <= 32, `${ofFar.length} questions`)
   assert.deepEqual(network.search(ASKER, FAR), [])
   const contacts = contactsToward(membership, ASKER, FAR.shard)
-  const allowed = new Set([FAR, ...contacts].map(nameOf))
-  assert.ok(ofFar.some(({ to }) => isDead(to) && !allowed.has(nameOf(to))))
-  assert.ok(questions().every(({ message }) => allowed.has(nameOf(message.wanted))))
+  const allowed = new Set([FAR, ...contacts].map(seatName))
+  assert.ok(ofFar.some(({ to }) => isDead(to) && !allowed.has(seatName(to))))
+  assert.ok(questions().every(({ message }) => allowed.has(seatName(message.wanted))))
 })

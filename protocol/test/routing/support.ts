@@ -3,7 +3,8 @@ import { must } from '../../src/primitives/errors.ts'
 import { domainHash } from '../../src/primitives/hash.ts'
 import { Random } from '../../src/primitives/random.ts'
 import type { RoutingOptions } from '../../src/routing/forwarder.ts'
-import { type Membership, type Seat, seatsOf } from '../../src/routing/table.ts'
+import { type Membership, seatsOf } from '../../src/routing/table.ts'
+import type { Seat } from '../../src/wire/committee.ts'
 
 /** The same keys for the same shape. */
 export function membershipOf(shards: number, size: number): Membership {
@@ -21,8 +22,4 @@ export function allSeatsOf(membership: Membership): Seat[] {
 export function optionsOf(membership: Membership, self: Seat): RoutingOptions {
   const keys = must(membership.committees[self.shard]?.members[self.validator], 'a seat')
   return { ...membership, self, crypto: createStandInCrypto(keys) }
-}
-
-export function nameOf({ shard, validator }: Seat): string {
-  return `${shard}/${validator}`
 }

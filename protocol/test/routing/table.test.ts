@@ -4,20 +4,21 @@ import { domainHash } from '../../src/primitives/hash.ts'
 import { Random } from '../../src/primitives/random.ts'
 import { routeOf } from '../../src/routing/forwarder.ts'
 import { contactsOf, contactsToward, peerKeyOf } from '../../src/routing/table.ts'
-import { membershipOf, nameOf } from './support.ts'
+import { seatName } from '../../src/wire/committee.ts'
+import { membershipOf } from './support.ts'
 
 test('with any number of shards, every shard has contacts that are closer to every other', () => {
   for (const shards of [1, 2, 3, 5, 6, 7, 9, 17, 33]) {
     const membership = membershipOf(shards, 4)
     for (let shard = 0; shard < shards; shard++) {
       const owner = { shard, validator: shard % 4 }
-      const table = contactsOf(membership, owner).map(nameOf)
+      const table = contactsOf(membership, owner).map(seatName)
       assert.equal(new Set(table).size, table.length)
       for (let target = 0; target < shards; target++) {
         const contacts = contactsToward(membership, owner, target)
         assert.equal(contacts.length === 0, target === shard)
         for (const contact of contacts) {
-          assert.ok(peerKeyOf(membership, contact) !== null && table.includes(nameOf(contact)))
+          assert.ok(peerKeyOf(membership, contact) !== null && table.includes(seatName(contact)))
           assert.ok(Math.clz32(contact.shard ^ target) > Math.clz32(shard ^ target))
         }
       }
@@ -29,7 +30,7 @@ test('a table follows from the key and the network id', () => {
   const membership = membershipOf(6, 4)
   const tableOf = (validator: number, networkId = membership.networkId) =>
     contactsOf({ ...membership, networkId }, { shard: 4, validator })
-      .map(nameOf)
+      .map(seatName)
       .join(' ')
   // Validators check each other's routes, so this is part of the protocol.
   assert.equal(tableOf(0), '5/3 5/0 5/2 0/0 0/1 0/2 1/2 1/0 1/1 3/1 3/0 3/2')

@@ -1,8 +1,9 @@
 import type { ValidatorStatus } from '@shardnet/operator/local'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { selectorOf, type StepOutcome, type StepTools, victimOf } from './play.ts'
 import { stateOfProcess } from './process-state.ts'
 import type { Step } from './schedule.ts'
-import { nameOf, type Seat, StuckError, type TestnetUnderChaos } from './testnet-under-chaos.ts'
+import { StuckError, type TestnetUnderChaos } from './testnet-under-chaos.ts'
 import { type Death, gapOverTurn, type PodPolling, type TurnGap } from './turn-gap.ts'
 
 /** A process ends within milliseconds of its signal, and recovery counts from there. */
@@ -75,7 +76,7 @@ async function untilGone(
 ): Promise<number> {
   const isGone = () => killed.every(({ pid }) => pid === null || stateOfProcess(pid) === 'gone')
   await testnet.until(
-    `${killed.map(nameOf).join(', ')} gone`,
+    `${killed.map(seatName).join(', ')} gone`,
     () => Promise.resolve(isGone()),
     () => '',
     POLL_END_EVERY_MS,
@@ -91,7 +92,7 @@ function gapAfter(testnet: TestnetUnderChaos, shard: number, death: Death): Prom
     if (block !== null) polled.push({ atMs: performance.now(), view: block.shardView, block })
     return gapOverTurn(death, polled)
   }
-  const name = nameOf({ shard, validator: death.validator })
+  const name = seatName({ shard, validator: death.validator })
   const height = (): string => `(height ${polled.at(-1)?.block.height})`
   return testnet.poll(`a block past the turn of ${name}`, observe, height)
 }
@@ -111,7 +112,7 @@ function untilAnother(
   testnet: TestnetUnderChaos,
   before: Seat & Pick<ValidatorStatus, 'pid'>,
 ): Promise<void> {
-  return testnet.until(`${nameOf(before)} is another process`, async () => {
+  return testnet.until(`${seatName(before)} is another process`, async () => {
     const { pid } = await testnet.validator(before)
     return pid !== null && pid !== before.pid
   })

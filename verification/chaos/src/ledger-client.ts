@@ -6,11 +6,12 @@ import {
   readAt,
   readCommitEvent,
   resultNameOf,
+  type Seat,
+  seatName,
   TAG_BYTES,
 } from '@shardnet/protocol/wire'
 import { type LedgerEntry, isTraceless } from './client-ledger.ts'
 import type { SignedTransaction } from './signer.ts'
-import { nameOf, type Seat } from './testnet-under-chaos.ts'
 
 /** What a commit event said about a transaction. */
 export interface Outcome {
@@ -80,7 +81,7 @@ export class LedgerClient {
 
   constructor(options: LedgerClientOptions) {
     this.#options = options
-    this.#forgetful = new Set(options.forgetful.map(nameOf))
+    this.#forgetful = new Set(options.forgetful.map(seatName))
     this.#heights = Array.from({ length: options.shards }, () => 0)
     this.#seenHeights = this.#heights.map(() => new Set())
     const listener = {
@@ -153,7 +154,7 @@ export class LedgerClient {
         link.accept()
         return link.subscribe('full', this.heightOf(link.target.shard) + 1)
       case 'acknowledged': {
-        const isPromise = !this.#forgetful.has(nameOf(link.target))
+        const isPromise = !this.#forgetful.has(seatName(link.target))
         for (const range of frame.ranges)
           for (const row of this.#rowsOf(link, range)) this.#onTaken(row, isPromise)
         return
@@ -205,7 +206,7 @@ export class LedgerClient {
   #drawLink(shard: number): ValidatorLink | undefined {
     const { random } = this.#options
     const ready = this.#links.filter((link) => link.isReady && link.target.shard === shard)
-    const trusted = ready.filter(({ target }) => !this.#forgetful.has(nameOf(target)))
+    const trusted = ready.filter(({ target }) => !this.#forgetful.has(seatName(target)))
     const links = trusted.length === 0 || random.chance(FORGETFUL_SHARE) ? ready : trusted
     return links[random.below(links.length)]
   }

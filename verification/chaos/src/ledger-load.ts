@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { hashOfBytes, must, Random } from '@shardnet/protocol/primitives'
 import type { TestnetStatus } from '@shardnet/operator/local'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { CellLoad } from './cell-load.ts'
 import { DealLoad } from './deal-load.ts'
 import { judgeCells } from './judge-cells.ts'
 import { LedgerClient } from './ledger-client.ts'
 import type { SigningNetwork } from './signer.ts'
-import { nameOf, type Seat, StuckError, type TestnetUnderChaos } from './testnet-under-chaos.ts'
+import { StuckError, type TestnetUnderChaos } from './testnet-under-chaos.ts'
 import { TransferLoad } from './transfer-load.ts'
 import { verifyFiles } from './verify.ts'
 import type { CheckedFigures } from './chaos-result.ts'
@@ -99,10 +100,10 @@ export class LedgerLoad {
     for (const metric of [IN_FLIGHT_METRIC, ESCROWS_METRIC, IN_FLIGHT_METRIC])
       await untilZero(testnet, seats, metric)
     for (const seat of seats) await testnet.untilInSync(seat)
-    const faulty = new Set(this.#faulty.map(nameOf))
+    const faulty = new Set(this.#faulty.map(seatName))
     const honest = await validatorsAt(
       testnet,
-      seats.filter((seat) => !faulty.has(nameOf(seat))),
+      seats.filter((seat) => !faulty.has(seatName(seat))),
     )
     const balanceOf = (shard: number, address: string) =>
       testnet.balanceOf(
@@ -159,8 +160,8 @@ export function signingNetworkOf({
 }
 
 async function validatorsAt(testnet: TestnetUnderChaos, seats: readonly Seat[]) {
-  const names = new Set(seats.map(nameOf))
-  return (await testnet.status()).validators.filter((each) => names.has(nameOf(each)))
+  const names = new Set(seats.map(seatName))
+  return (await testnet.status()).validators.filter((each) => names.has(seatName(each)))
 }
 
 function untilZero(

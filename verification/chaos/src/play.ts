@@ -1,7 +1,8 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import type { EndWatch } from './end-watch.ts'
 import type { Step } from './schedule.ts'
 import type { SmallDisks } from './small-disk.ts'
-import type { Seat, TestnetUnderChaos } from './testnet-under-chaos.ts'
+import type { TestnetUnderChaos } from './testnet-under-chaos.ts'
 
 /** What steps work with. */
 export interface StepTools {

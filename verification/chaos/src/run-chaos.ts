@@ -9,6 +9,7 @@ import {
   type LocalPlace,
   type TestnetStatus,
 } from '@shardnet/operator/local'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import type { ChaosArguments } from './arguments.ts'
 import { type ChaosResult, type CheckedFigures, judge, type PlayedStep } from './chaos-result.ts'
 import { commitOfClone } from './commit.ts'
@@ -27,7 +28,7 @@ import {
 import { canMount, SmallDisks } from './small-disk.ts'
 import type { StepTools } from './play.ts'
 import { BrokenPromise, playStep } from './steps.ts'
-import { nameOf, type Seat, StuckError, TestnetUnderChaos } from './testnet-under-chaos.ts'
+import { StuckError, TestnetUnderChaos } from './testnet-under-chaos.ts'
 
 const SHARDS = 2
 const VALIDATORS = 4
@@ -194,7 +195,7 @@ export class ChaosRun {
         atMs,
         shard: step.shard,
         fault: step.fault,
-        victims: victims.map(nameOf),
+        victims: victims.map(seatName),
         ...outcome,
       }
       this.#steps.push(played)

@@ -1,18 +1,13 @@
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { endOrderOf, SENTENCE_OF } from './end-orders.ts'
 import { killAll, killOne, killProposer } from './kill-plays.ts'
 import { flipInTheMiddle, keepLog, restoreLog, tearTail, truncateTail } from './log-surgery.ts'
 import { type Play, selectorOf, type StepOutcome, type StepTools, victimOf } from './play.ts'
 import { stateOfProcess } from './process-state.ts'
 import type { FaultClass, Step } from './schedule.ts'
-import {
-  type FaultOrder,
-  LogSince,
-  nameOf,
-  type Seat,
-  type TestnetUnderChaos,
-} from './testnet-under-chaos.ts'
+import { type FaultOrder, LogSince, type TestnetUnderChaos } from './testnet-under-chaos.ts'
 
 /** A validator did something else than it promises about its own log. */
 export class BrokenPromise extends Error {
@@ -134,7 +129,7 @@ async function onLog(
   const reported = /"bytes":(\d+),"msg":"dropped a cut-off write/.exec(log.text())
   if (Number(reported?.[1]) !== bytes) {
     const said = reported === null ? 'dropped nothing' : `dropped ${reported[1]} bytes`
-    throw new BrokenPromise(`${nameOf(seat)}: ${bytes} bytes were cut off, it ${said}`)
+    throw new BrokenPromise(`${seatName(seat)}: ${bytes} bytes were cut off, it ${said}`)
   }
   return { victims: [seat], hasFired: true, seen: `${bytes} bytes dropped`, inSyncMs }
 }
@@ -213,11 +208,11 @@ async function endsSaying(
   const { restarts } = await testnet.validator(seat)
   await cause()
   let last: string | null = null
-  await testnet.until(`${nameOf(seat)} ends by itself`, async () => {
+  await testnet.until(`${seatName(seat)} ends by itself`, async () => {
     const now = await testnet.validator(seat)
     last = now.lastEnd
     return now.restarts > restarts
   })
   if (!sentence.test(last ?? ''))
-    throw new BrokenPromise(`${nameOf(seat)} ended with ${JSON.stringify(last)}, not ${sentence}`)
+    throw new BrokenPromise(`${seatName(seat)} ended with ${JSON.stringify(last)}, not ${sentence}`)
 }

@@ -13,15 +13,10 @@ import {
   type TestnetStatus,
   type ValidatorStatus,
 } from '@shardnet/operator/local'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 
 /** A fault in the words of the `Fault` kind. */
 export type FaultOrder = Pick<FaultPlan, 'action'> & Partial<FaultPlan>
-
-/** Where a validator sits. */
-export interface Seat {
-  readonly shard: number
-  readonly validator: number
-}
 
 /** A committed block, and where its shard is meanwhile. */
 export interface NewestBlock {
@@ -111,7 +106,7 @@ export class TestnetUnderChaos {
   async hold(seat: Seat): Promise<() => Promise<void>> {
     const selector = { shards: [seat.shard], validators: [seat.validator] }
     const { id } = await this.put({ action: 'kill', for: '2h', selector })
-    await this.until(`${nameOf(seat)} is down`, async () => {
+    await this.until(`${seatName(seat)} is down`, async () => {
       const { state, pid } = await this.validator(seat)
       return state === 'down' && pid === null
     })
@@ -212,7 +207,7 @@ export class TestnetUnderChaos {
       const isFollowing = reply !== null && (reply.notReady?.startsWith('observing') ?? true)
       return isFollowing && reply.executedHeight >= target
     }
-    await this.until(`${nameOf(seat)} is in sync with height ${target}`, isInSync, () => seen)
+    await this.until(`${seatName(seat)} is in sync with height ${target}`, isInSync, () => seen)
   }
 
   /**
@@ -220,7 +215,7 @@ export class TestnetUnderChaos {
    * answers: silence is no number.
    */
   shapedFrames(seat: Seat): Promise<number> {
-    return this.poll(`frames that ${nameOf(seat)} shaped`, async () => {
+    return this.poll(`frames that ${seatName(seat)} shaped`, async () => {
       const { httpAddress } = await this.validator(seat)
       return this.metric(httpAddress, 'shardnet_network_shaped_frames_total')
     })
@@ -261,10 +256,6 @@ async function orNull<T>(asked: Promise<T>): Promise<T | null> {
     if (error instanceof RpcCallError) return null
     throw error
   }
-}
-
-export function nameOf({ shard, validator }: Seat): string {
-  return `${shard}/${validator}`
 }
 
 /** What a log file gained since this was made. */

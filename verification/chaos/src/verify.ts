@@ -6,6 +6,7 @@ import {
 } from '@shardnet/audit'
 import { hexOf } from '@shardnet/protocol/primitives'
 import type { TestnetStatus } from '@shardnet/operator/local'
+import type { Seat } from '@shardnet/protocol/wire'
 import type { CheckedFigures } from './chaos-result.ts'
 import {
   checkableEntries,
@@ -14,7 +15,6 @@ import {
   type LedgerEntry,
 } from './client-ledger.ts'
 import { idOf } from './signer.ts'
-import type { Seat } from './testnet-under-chaos.ts'
 
 /** What the files of a stopped testnet say about a client's ledger. */
 export interface FileVerdict extends Pick<CheckedFigures, 'pruned'> {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { FaultCounts } from '../src/faults/fault-counts.ts'
 import { drawShardPartition } from '../src/faults/partition.ts'
 import { EventQueue } from '@shardnet/protocol/memory'
@@ -8,7 +9,6 @@ import { CUT, LinkFault, linksBetween } from '../src/world/link-fault.ts'
 import { HEALTHY_NETWORK } from '../src/world/network-plan.ts'
 import { Network } from '../src/world/network.ts'
 import { Random } from '@shardnet/protocol/primitives'
-import { nameOfSeat, type Seat } from '../src/world/seat.ts'
 
 const [a, b, c]: Seat[] = [0, 1, 2].map((validator) => ({ shard: 0, validator }))
 assert.ok(a && b && c)
@@ -24,7 +24,7 @@ function createNetwork() {
     counts,
     shards: 2,
     size: 4,
-    deliver: (from, to) => arrived.push(`${nameOfSeat(from)} -> ${nameOfSeat(to)}`),
+    deliver: (from, to) => arrived.push(`${seatName(from)} -> ${seatName(to)}`),
   })
   const send = (from: Seat, to: Seat) => {
     network.send(from, to, new Frame(Uint8Array.of(1), true))
@@ -65,7 +65,7 @@ test('of several faults of a link the worst acts, and only that one counts', () 
 test('links heal but for those of who stays as it is', () => {
   const { network, send } = createNetwork()
   network.impose(new LinkFault('all', [...linksBetween(a, [b, c]), ...linksBetween(b, [c])]))
-  network.heal(HEALTHY_NETWORK, (seat) => nameOfSeat(seat) === nameOfSeat(a))
+  network.heal(HEALTHY_NETWORK, (seat) => seatName(seat) === seatName(a))
   assert.equal(send(a, b) + send(b, a) + send(a, c) + send(c, a), 0)
   assert.equal(send(b, c) + send(c, b), 2)
   network.heal(HEALTHY_NETWORK, () => false)
@@ -78,7 +78,7 @@ test('shards lose each other both ways, one way, or but for one relay of the fir
     drawShardPartition(shape, seatsOf(0), seatsOf(1), new Random(2, 'shape'))
   assert.equal(linksOf('apart').length, 32)
   assert.ok(linksOf('oneWay').every(([from]) => from.shard === 0))
-  const named = linksOf('oneRelay').flatMap(([from, to]) => [nameOfSeat(from), nameOfSeat(to)])
+  const named = linksOf('oneRelay').flatMap(([from, to]) => [seatName(from), seatName(to)])
   const cut = new Set(named.filter((name) => name.startsWith('0/')))
   assert.equal(cut.size, 3)
   assert.equal(named.length, 2 * 24)

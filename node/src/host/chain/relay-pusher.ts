@@ -1,8 +1,7 @@
 import { Relay, type RelayOrder } from '@shardnet/protocol/crossshard'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { type Forwarded, Forwarder, type RoutingOptions } from '@shardnet/protocol/routing'
-import { type ImportBundle, encodePeerMessage } from '@shardnet/protocol/wire'
-import type { Seat } from '../network/seat.ts'
+import { type ImportBundle, encodePeerMessage, type Seat } from '@shardnet/protocol/wire'
 import type { Execution } from './block-executor.ts'
 
 /** An acknowledgement takes a block there, its own timer, and a block here. */

@@ -2,8 +2,7 @@ import { publicKeyFromRaw } from '@libp2p/crypto/keys'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
 import type { PeerId } from '@libp2p/interface'
 import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
-import type { Committee } from '@shardnet/protocol/wire'
-import type { Seat } from './seat.ts'
+import type { Committee, Seat } from '@shardnet/protocol/wire'
 
 /** One committee member as the network knows it. */
 export interface Member {

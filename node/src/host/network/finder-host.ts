@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks'
 import { type FinderEffect, type RoutingOptions, SeatFinder } from '@shardnet/protocol/routing'
+import type { Seat } from '@shardnet/protocol/wire'
 import type { PeerAddress } from './peer-address.ts'
 import type { PeerNetwork } from './peer-network.ts'
-import type { Seat } from './seat.ts'
 
 const TICK_MS = 250
 /** A new connection, its handshake, a stream and the question take five round trips. */

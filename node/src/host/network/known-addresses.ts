@@ -1,5 +1,5 @@
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { addressIn, addressTableOf, type AddressTable, type PeerAddress } from './peer-address.ts'
-import { seatName, type Seat } from './seat.ts'
 
 /**
  * Where to dial each seat: at its line of the address book, or at the address that it signed. The

@@ -1,7 +1,7 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import type { LinkRule } from '../../client/link-rule.ts'
 import type { Purpose } from './purpose.ts'
 import type { LinkDirection, LinkVerdict } from './link-shaper.ts'
-import type { Seat } from './seat.ts'
 
 /**
  * How far a link may be ahead of its rate after a pause: the depth of the token bucket, in time.

@@ -1,5 +1,5 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import type { Purpose } from './purpose.ts'
-import type { Seat } from './seat.ts'
 
 export type LinkDirection = 'outbound' | 'inbound'
 

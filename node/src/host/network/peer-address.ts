@@ -1,7 +1,7 @@
 import { multiaddr, type Multiaddr } from '@multiformats/multiaddr'
 import { isIP } from 'node:net'
+import type { Seat } from '@shardnet/protocol/wire'
 import { NetworkError } from './network-error.ts'
-import type { Seat } from './seat.ts'
 
 /**
  * One line of the address book: where a validator's p2p port is, as `host:port` (`[::1]:9000` for

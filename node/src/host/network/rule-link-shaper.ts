@@ -1,5 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { clearTimeout, setTimeout as planTimeout } from 'node:timers'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import type { LinkRule } from '../../client/link-rule.ts'
 import { DelayLine } from './delay-line.ts'
 import {
@@ -11,7 +12,6 @@ import {
 } from './link-decision.ts'
 import type { LinkDirection, LinkShaper, LinkVerdict, ShapedFrame } from './link-shaper.ts'
 import { purposeRules, type Purpose } from './purpose.ts'
-import { type Seat, seatName } from './seat.ts'
 
 /** All links together hold back no more than this. */
 const WAITING_BYTES_MAX = 134_217_728

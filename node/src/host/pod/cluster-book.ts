@@ -1,5 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { seatName } from '@shardnet/protocol/wire'
 import { z } from 'zod'
 import { readText } from '../../config/files.ts'
 import type { Genesis } from '../../config/genesis-document.ts'
@@ -56,11 +57,7 @@ export function addressesIn(
       return { shard, validator, address }
     }),
   )
-  const known = new Set(local.map(seatOf))
-  const abroad = (book?.gateways ?? []).filter((gateway) => !known.has(seatOf(gateway)))
+  const known = new Set(local.map(seatName))
+  const abroad = (book?.gateways ?? []).filter((gateway) => !known.has(seatName(gateway)))
   return [...local, ...abroad]
-}
-
-function seatOf({ shard, validator }: Pick<PeerAddress, 'shard' | 'validator'>): string {
-  return `${shard}/${validator}`
 }

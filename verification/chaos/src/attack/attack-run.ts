@@ -11,12 +11,13 @@ import {
   type LocalPlace,
   type TestnetStatus,
 } from '@shardnet/operator/local'
+import type { Seat } from '@shardnet/protocol/wire'
 import type { ChaosArguments } from '../arguments.ts'
 import type { CheckedFigures } from '../chaos-result.ts'
 import { commitOfClone } from '../commit.ts'
 import { EndWatch } from '../end-watch.ts'
 import { LedgerLoad } from '../ledger-load.ts'
-import { type Seat, StuckError, TestnetUnderChaos } from '../testnet-under-chaos.ts'
+import { StuckError, TestnetUnderChaos } from '../testnet-under-chaos.ts'
 import { type Attack, type AttackFacts, type AttackResult, judgeAttack } from './attack-result.ts'
 import { type AttackReport, orderFileOf, reportOf } from './orders.ts'
 

@@ -19,10 +19,11 @@ import {
   type PeerMessage,
   type Proposal,
   readPeerMessage,
+  type Seat,
   stamped,
 } from '@shardnet/protocol/wire'
 import { createCrypto } from '@shardnet/node/parts'
-import type { FrameHandler, PeerNetwork, Purpose, Seat } from '@shardnet/node/peers'
+import type { FrameHandler, PeerNetwork, Purpose } from '@shardnet/node/peers'
 import type { Abuse } from './orders.ts'
 
 /** As many as one message may carry. */

@@ -1,13 +1,8 @@
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import type { EndWatch } from '../end-watch.ts'
-import {
-  LogSince,
-  nameOf,
-  StuckError,
-  type Seat,
-  type TestnetUnderChaos,
-} from '../testnet-under-chaos.ts'
+import { LogSince, StuckError, type TestnetUnderChaos } from '../testnet-under-chaos.ts'
 import { CRASH_STEPS, crashFileOf, type CrashOrder, type CrashStep } from './crash-order.ts'
 
 /** Keeps its folder from start to end. */
@@ -46,7 +41,7 @@ export class EpochStory {
       return ((await this.#testnet.metric(httpAddress, metric)) ?? 0) > value
     }
     await this.#testnet.until(
-      `${metric} of ${nameOf(seat)} is above ${value}`,
+      `${metric} of ${seatName(seat)} is above ${value}`,
       isAbove,
       () => seen,
       500,
@@ -97,10 +92,10 @@ export class EpochStory {
     await harm(await this.#hold([seat]))
     await this.#testnet.untilInSync(seat)
     if (!log.text().includes('joining from a snapshot'))
-      throw new StuckError(`${nameOf(seat)} ${what}, and did not join`)
+      throw new StuckError(`${seatName(seat)} ${what}, and did not join`)
     // Its counters began with the join.
     await this.untilAbove(seat, 'shardnet_consensus_votes_total', 3)
-    this.#say(`${nameOf(seat)} ${what}, joined, and votes again`)
+    this.#say(`${seatName(seat)} ${what}, joined, and votes again`)
   }
 
   async #crashAt(step: CrashStep, seat: Seat): Promise<void> {
@@ -130,7 +125,9 @@ export class EpochStory {
     writeFileSync(`${file}.new`, JSON.stringify({ step, pids } satisfies CrashOrder))
     renameSync(`${file}.new`, file)
     await start?.()
-    await this.#testnet.until(`${nameOf(seat)}: ${step}`, () => Promise.resolve(!existsSync(file)))
+    await this.#testnet.until(`${seatName(seat)}: ${step}`, () =>
+      Promise.resolve(!existsSync(file)),
+    )
   }
 
   /** Kills validators; the returned function starts them again. */

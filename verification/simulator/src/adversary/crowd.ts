@@ -13,13 +13,14 @@ import {
   bodyRootOf,
   encodePeerMessage,
   proposerOf,
+  type Seat,
+  seatName,
   stamped,
   votePreimage,
   type PeerMessage,
   type Proposal,
 } from '@shardnet/protocol/wire'
 import { Frame } from '../world/frame.ts'
-import { nameOfSeat, type Seat } from '../world/seat.ts'
 import type { ValidatorProcess } from '../world/validator-process.ts'
 import type { World } from '../world/world.ts'
 
@@ -65,7 +66,7 @@ export class Crowd {
   constructor(seat: Seat, world: World) {
     this.#seat = seat
     this.#world = world
-    this.#random = new Random(world.plan.seed, `crowd ${nameOfSeat(seat)}`)
+    this.#random = new Random(world.plan.seed, `crowd ${seatName(seat)}`)
     const options = world.genesis.replicaOptionsOf(seat)
     this.#crypto = options.crypto
   }
@@ -241,7 +242,7 @@ export class Crowd {
     return Array.from({ length: this.#world.plan.size }, (_, validator) => ({
       shard,
       validator,
-    })).filter((seat) => nameOfSeat(seat) !== nameOfSeat(this.#seat))
+    })).filter((seat) => seatName(seat) !== seatName(this.#seat))
   }
 
   #sayAll(message: PeerMessage): void {

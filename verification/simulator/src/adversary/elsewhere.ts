@@ -6,6 +6,7 @@ import {
   committeeHashOf,
   contextHashOf,
   pairLeafOf,
+  type Seat,
   votePreimage,
   type Certificate,
   type Committee,
@@ -13,7 +14,6 @@ import {
   type VoteKind,
 } from '@shardnet/protocol/wire'
 import type { SimulatedGenesis } from '../world/genesis.ts'
-import type { Seat } from '../world/seat.ts'
 
 /**
  * No world gets so far. In an epoch that comes, a certificate on anything would be a true one: more

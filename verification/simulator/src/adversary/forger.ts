@@ -13,6 +13,8 @@ import {
   batchDigestOf,
   blockHashOf,
   encodePeerMessage,
+  type Seat,
+  seatName,
   stamped,
   votePreimage,
   type Certificate,
@@ -24,7 +26,6 @@ import { CommitteeFacts } from '../checkers/committee-facts.ts'
 import type { Actor } from '../world/actor.ts'
 import { Frame } from '../world/frame.ts'
 import { Machine } from '../world/machine.ts'
-import { nameOfSeat, type Seat } from '../world/seat.ts'
 import type { World } from '../world/world.ts'
 import { Elsewhere, type Place } from './elsewhere.ts'
 import { Crowd } from './crowd.ts'
@@ -112,7 +113,7 @@ export class Forger implements Actor {
   constructor(seat: Seat, world: World) {
     this.seat = seat
     this.#world = world
-    this.#random = new Random(world.plan.seed, `forger ${nameOfSeat(seat)}`)
+    this.#random = new Random(world.plan.seed, `forger ${seatName(seat)}`)
     const rate = (): number => this.#random.pick([0, 0.05, 0.2, 0.5])
     this.#habits = {
       forgeRate: rate(),

@@ -1,7 +1,7 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import { HEALTHY_NETWORK } from '../world/network-plan.ts'
 import { LinkFault, type Link } from '../world/link-fault.ts'
 import { Random } from '@shardnet/protocol/primitives'
-import type { Seat } from '../world/seat.ts'
 import { drawWorldPlan, type WorldPlan } from '../world/world-plan.ts'
 import { World, type Adversary } from '../world/world.ts'
 import { TwinGroup, type Side } from './twins.ts'

@@ -1,6 +1,6 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import type { Actor } from '../world/actor.ts'
 import { Random } from '@shardnet/protocol/primitives'
-import type { Seat } from '../world/seat.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
 import { World, type Adversary } from '../world/world.ts'
 import { Forger } from './forger.ts'

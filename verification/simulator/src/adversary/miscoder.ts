@@ -7,8 +7,13 @@ import {
   type Replica,
 } from '@shardnet/protocol/consensus'
 import { type CoderPort, hashOfBytes, must, Random, sha256 } from '@shardnet/protocol/primitives'
-import { batchDigestOf, type Chunk, type PeerMessage } from '@shardnet/protocol/wire'
-import { nameOfSeat, type Seat } from '../world/seat.ts'
+import {
+  batchDigestOf,
+  type Chunk,
+  type PeerMessage,
+  type Seat,
+  seatName,
+} from '@shardnet/protocol/wire'
 import type { ValidatorProcess } from '../world/validator-process.ts'
 import type { World } from '../world/world.ts'
 
@@ -33,7 +38,7 @@ export class Miscoder {
 
   constructor(seat: Seat, world: World) {
     this.#world = world
-    this.#random = new Random(world.plan.seed, `miscoder ${nameOfSeat(seat)}`)
+    this.#random = new Random(world.plan.seed, `miscoder ${seatName(seat)}`)
   }
 
   hear(message: PeerMessage, process: ValidatorProcess | null): void {

@@ -1,6 +1,5 @@
 import { must, type Random } from '@shardnet/protocol/primitives'
-import { batchDigestOf, type PeerMessage } from '@shardnet/protocol/wire'
-import { nameOfSeat, type Seat } from '../world/seat.ts'
+import { batchDigestOf, type PeerMessage, type Seat, seatName } from '@shardnet/protocol/wire'
 import type { World } from '../world/world.ts'
 import { withOneField } from './one-field.ts'
 
@@ -32,7 +31,7 @@ export class Spoiler {
     const { counts, checkers } = this.#world
     counts.add('liar: wrong answer')
     const digest = batchDigestOf(message.signed.header)
-    const search = `${nameOfSeat(to)} asks ${nameOfSeat(this.#seat)} for ${digest}`
+    const search = `${seatName(to)} asks ${seatName(this.#seat)} for ${digest}`
     const answers = (this.#answers.get(search) ?? 0) + 1
     this.#answers.set(search, answers)
     checkers.verdict.check(answers <= WRONG_ANSWERS_MAX, 'I17 lies end', () => {

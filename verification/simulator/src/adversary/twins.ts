@@ -1,7 +1,7 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import type { Actor } from '../world/actor.ts'
 import type { Frame } from '../world/frame.ts'
 import { Machine } from '../world/machine.ts'
-import type { Seat } from '../world/seat.ts'
 import type { World } from '../world/world.ts'
 import { UNWATCHED } from './unwatched.ts'
 

@@ -1,8 +1,7 @@
 import type { Hash } from '@shardnet/protocol/primitives'
-import type { Roots } from '@shardnet/protocol/wire'
+import type { Roots, Seat } from '@shardnet/protocol/wire'
 import type { CommitEffect } from '@shardnet/node/parts'
 import type { MachineExecution } from '../world/machine-watch.ts'
-import type { Seat } from '../world/seat.ts'
 import type { Verdict } from './verdict.ts'
 
 /** Who commits: a machine, or a node of a Twins scenario. */

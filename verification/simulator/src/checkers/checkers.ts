@@ -1,6 +1,11 @@
 import type { Input, ServeRequest } from '@shardnet/protocol/consensus'
 import type { LogError } from '@shardnet/protocol/log'
-import { encodePeerMessage, type LogRecord, type PeerMessage } from '@shardnet/protocol/wire'
+import {
+  encodePeerMessage,
+  type LogRecord,
+  type PeerMessage,
+  type Seat,
+} from '@shardnet/protocol/wire'
 import { type CommitEffect } from '@shardnet/node/parts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
 import type { Frame } from '../world/frame.ts'
@@ -13,7 +18,6 @@ import type {
   Restored,
   StopReason,
 } from '../world/machine-watch.ts'
-import type { Seat } from '../world/seat.ts'
 import { Agreement } from './agreement.ts'
 import { answerFault } from './answer-fault.ts'
 import { Blame } from './blame.ts'

@@ -5,10 +5,11 @@ import {
   epochOf,
   type Certificate,
   type PeerMessage,
+  type Seat,
+  seatName,
   type VoteKind,
 } from '@shardnet/protocol/wire'
 import type { Machine } from '../world/machine.ts'
-import { nameOfSeat, type Seat } from '../world/seat.ts'
 import { membersOf, type CommitteeFacts } from './committee-facts.ts'
 import type { PartRecords } from './log-parts.ts'
 import type { Verdict } from './verdict.ts'
@@ -145,7 +146,7 @@ export class SignatureTap {
       durable.get(placeOf(statement, view)) === value,
       'I9 durable before shown',
       () => {
-        return `${nameOfSeat(seat)} shows its ${statement} of ${view}, which is not on its disk`
+        return `${seatName(seat)} shows its ${statement} of ${view}, which is not on its disk`
       },
     )
     this.#hear(seat, statement, view, value)
@@ -157,13 +158,13 @@ export class SignatureTap {
     const known = shown.get(place)
     if (known === value) return
     this.#verdict.check(known === undefined, 'I9 one key, one value', () => {
-      return `${nameOfSeat(seat)} signs two values: ${statement} of ${view} is ${known} and ${value}`
+      return `${seatName(seat)} signs two values: ${statement} of ${view} is ${known} and ${value}`
     })
     shown.set(place, value)
     const excluded = statement === 'commit' ? 'skip' : statement === 'skip' ? 'commit' : null
     if (excluded === null) return
     this.#verdict.check(!shown.has(placeOf(excluded, view)), 'I9 COMMIT or SKIP', () => {
-      return `${nameOfSeat(seat)} signs COMMIT and SKIP in view ${view}`
+      return `${seatName(seat)} signs COMMIT and SKIP in view ${view}`
     })
   }
 

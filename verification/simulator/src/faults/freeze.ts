@@ -1,7 +1,7 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import { LinkFault, type Link } from '../world/link-fault.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
-import type { Seat } from '../world/seat.ts'
 import { spareOf, type FaultTargets } from './fault-targets.ts'
 
 /** What stays wrong with a machine for good while the others have to get on without it. */

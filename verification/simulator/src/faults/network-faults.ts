@@ -1,7 +1,7 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import { LinkFault, linksBetween, type Link } from '../world/link-fault.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
-import type { Seat } from '../world/seat.ts'
 import type { FaultKind } from './fault-plan.ts'
 import type { StormTargets } from './fault-targets.ts'
 import {

@@ -1,6 +1,6 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import type { Link } from '../world/link-fault.ts'
 import type { Random } from '@shardnet/protocol/primitives'
-import type { Seat } from '../world/seat.ts'
 
 /** How a committee falls apart. */
 export type PartitionShape = 'minority' | 'majority' | 'noQuorum' | 'bridge' | 'ring' | 'oneWay'

@@ -17,10 +17,10 @@ import {
   type ImportBundle,
   type LogRecord,
   type PeerMessage,
+  type Seat,
 } from '@shardnet/protocol/wire'
 import { createChargedCoder } from '../world/charged-coder.ts'
 import type { ChargedCrypto } from '../world/charged-crypto.ts'
-import type { Seat } from '../world/seat.ts'
 import { COSTS, EVENT_FACTOR } from './costs.ts'
 import { Entry } from './entry.ts'
 import { createMemberCrypto } from './member-crypto.ts'

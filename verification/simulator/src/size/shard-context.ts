@@ -1,5 +1,4 @@
-import type { PeerMessage } from '@shardnet/protocol/wire'
-import type { Seat } from '../world/seat.ts'
+import type { PeerMessage, Seat } from '@shardnet/protocol/wire'
 import type { Trace } from '../world/trace.ts'
 import type { ShardChain } from './shard-chain.ts'
 import type { SizeGenesis } from './size-genesis.ts'

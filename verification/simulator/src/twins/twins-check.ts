@@ -5,6 +5,7 @@ import {
   epochOf,
   type LogRecord,
   type PeerMessage,
+  type Seat,
   type VoteKind,
 } from '@shardnet/protocol/wire'
 import { type CommitEffect } from '@shardnet/node/parts'
@@ -15,7 +16,6 @@ import { LawfulVotes } from '../checkers/lawful-votes.ts'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { Verdict } from '../checkers/verdict.ts'
 import type { SimulatedGenesis } from '../world/genesis.ts'
-import type { Seat } from '../world/seat.ts'
 
 type Statement = VoteKind | 'proposal'
 

@@ -1,5 +1,5 @@
+import type { Seat } from '@shardnet/protocol/wire'
 import type { Frame } from './frame.ts'
-import type { Seat } from './seat.ts'
 
 /**
  * Whatever sits on a seat: a validator as it should be, or an adversary with the seat's key. It

@@ -6,17 +6,17 @@ import {
   batchDigestOf,
   blockHashOf,
   epochOf,
+  seatName,
   signersOf,
 } from '@shardnet/protocol/wire'
 import { Frame } from './frame.ts'
-import { nameOfSeat } from './seat.ts'
 
 /** One line about a message, for people. */
 export function describeMessage(frame: Frame): string {
   const envelope = decodeWith(frame.bytes, readEnvelope)
   if (envelope.kind === 'value') {
     const { origin, path, frame: inner } = envelope.value
-    return `from ${nameOfSeat(origin)} on path ${path}: ${describeMessage(new Frame(inner, true))}`
+    return `from ${seatName(origin)} on path ${path}: ${describeMessage(new Frame(inner, true))}`
   }
   const decoded = frame.decode()
   return decoded.kind === 'value'

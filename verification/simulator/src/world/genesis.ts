@@ -11,6 +11,7 @@ import {
 import {
   addressOf,
   networkTagOf,
+  type Seat,
   slotRangeOf,
   type Committee,
   type FormRules,
@@ -18,7 +19,6 @@ import {
 } from '@shardnet/protocol/wire'
 import { createCrypto } from '@shardnet/node/parts'
 import { Secret, shardSecretOf, validatorKeysOf } from '@shardnet/node/config'
-import type { Seat } from './seat.ts'
 import { createStandInCrypto, standInKeysOf } from '@shardnet/protocol/memory'
 import type { WorldPlan } from './world-plan.ts'
 

@@ -1,4 +1,4 @@
-import type { Seat } from './seat.ts'
+import type { Seat } from '@shardnet/protocol/wire'
 
 /** One direction between two seats. */
 export type Link = readonly [from: Seat, to: Seat]

@@ -1,5 +1,5 @@
 import { LogError } from '@shardnet/protocol/log'
-import { encodeLogRecord } from '@shardnet/protocol/wire'
+import { encodeLogRecord, type Seat, seatName } from '@shardnet/protocol/wire'
 import type { Actor } from './actor.ts'
 import type { ClientTransfer } from './client-transfer.ts'
 import { Disk } from './disk.ts'
@@ -11,7 +11,6 @@ import { openFolder } from './open-folder.ts'
 import { StateFolder } from './state-folder.ts'
 import { ValidatorProcess } from './validator-process.ts'
 import { Random } from '@shardnet/protocol/primitives'
-import { nameOfSeat, type Seat } from './seat.ts'
 
 /**
  * How a process ends from outside: killed, with the page cache staying, or by a power cut, which
@@ -77,7 +76,7 @@ export class Machine implements Actor, MachineHost {
 
   constructor(seat: Seat, world: MachineWorld, ports: MachinePorts, variant = '') {
     this.seat = seat
-    this.name = nameOfSeat(seat) + variant
+    this.name = seatName(seat) + variant
     this.world = world
     this.ports = ports
     this.random = new Random(world.plan.seed, `machine ${this.name}`)

@@ -1,10 +1,10 @@
 import type { EventQueue } from '@shardnet/protocol/memory'
+import type { Seat } from '@shardnet/protocol/wire'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { Frame } from './frame.ts'
 import { CUT, type LinkFault } from './link-fault.ts'
 import type { NetworkPlan } from './network-plan.ts'
 import type { Random } from '@shardnet/protocol/primitives'
-import type { Seat } from './seat.ts'
 
 /** Who gets what arrives at a seat. */
 export type Deliver = (from: Seat, to: Seat, frame: Frame) => void

@@ -19,6 +19,7 @@ import {
   type ImportBundle,
   type LogRecord,
   type PeerMessage,
+  type Seat,
 } from '@shardnet/protocol/wire'
 import {
   BodyCache,
@@ -36,7 +37,6 @@ import { MachineJoin } from './machine-join.ts'
 import { MachineSnapshots } from './machine-snapshots.ts'
 import type { MachineHost } from './machine-watch.ts'
 import type { OpenedFolder } from './open-folder.ts'
-import type { Seat } from './seat.ts'
 
 type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
 

@@ -1,3 +1,4 @@
+import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { checkBounds } from '../checkers/bounds.ts'
 import { Checkers } from '../checkers/checkers.ts'
@@ -17,7 +18,6 @@ import { Load } from './load.ts'
 import { Machine } from './machine.ts'
 import { Network } from './network.ts'
 import { HEALTHY_NETWORK } from './network-plan.ts'
-import { nameOfSeat, type Seat } from './seat.ts'
 import { Random } from '@shardnet/protocol/primitives'
 import { describeMessage } from './describe-message.ts'
 import type { Frame } from './frame.ts'
@@ -91,11 +91,11 @@ export class World {
     this.faultyMax = Math.trunc((plan.size - 1) / 3)
     this.#verdict = new Verdict(() => this.queue.nowMs)
     this.#actors = Array.from({ length: plan.shards * plan.size }, () => null)
-    this.#adversarySeats = new Set(adversaries.map(({ seat }) => nameOfSeat(seat)))
+    this.#adversarySeats = new Set(adversaries.map(({ seat }) => seatName(seat)))
     this.checkers = new Checkers(
       this.#verdict,
       this,
-      (seat) => this.#adversarySeats.size === 0 || !this.#adversarySeats.has(nameOfSeat(seat)),
+      (seat) => this.#adversarySeats.size === 0 || !this.#adversarySeats.has(seatName(seat)),
     )
     this.network = new Network({
       plan: plan.network,
@@ -154,7 +154,7 @@ export class World {
     const { shards, size } = this.plan
     return Array.from({ length: shards }, (_, shard) =>
       Array.from({ length: size }, (_, validator) => ({ shard, validator }))
-        .filter((seat) => !this.#adversarySeats.has(nameOfSeat(seat)))
+        .filter((seat) => !this.#adversarySeats.has(seatName(seat)))
         .map((seat) => {
           const send = (to: Seat, frame: Frame) => this.send(seat, to, frame)
           const machine = new Machine(seat, this, { send, watch: this.checkers })
@@ -172,7 +172,7 @@ export class World {
     trace.mix(frame.bytes.length * 4_096 + from.validator * 64 + to.validator)
     trace.mix(frame.digest)
     if (trace.isPrinting)
-      trace.line(() => `${nameOfSeat(from)} -> ${nameOfSeat(to)} ${describeMessage(frame)}`)
+      trace.line(() => `${seatName(from)} -> ${seatName(to)} ${describeMessage(frame)}`)
     actor?.onFrame(from, frame)
   }
 
@@ -292,7 +292,7 @@ export class World {
   #heal(stays: (machine: Machine) => boolean): void {
     const machines = this.machines.flat()
     const left = new Set(machines.filter(stays).map(({ name }) => name))
-    this.network.heal(HEALTHY_NETWORK, (seat) => left.has(nameOfSeat(seat)))
+    this.network.heal(HEALTHY_NETWORK, (seat) => left.has(seatName(seat)))
     for (const machine of machines) if (!stays(machine)) machine.makeHealthy()
   }
 
