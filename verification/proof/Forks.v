@@ -1,5 +1,5 @@
 (** Each rule taken away once: a run of the same model that ends with two final blocks at one
-    height. Four members, f = 1, and the liar, member 0, signs whatever the others sign. The runs
+    height. Four members, f = 1, and the faulty member 0 signs whatever the others sign. The runs
     were found by random search and shortened; here they are checked. *)
 From Coq Require Import List Arith Bool Lia.
 From Shardnet Require Import Rules Network Safety.
@@ -19,7 +19,7 @@ Definition actionsOf (table : list header) (honest : list member) (events : list
   action :=
   flat_map (fun m => map (fun b => Write m (Block b)) (seq 1 (length table))) honest
   ++ flat_map (fun e => match e with
-       | votes m x => [Lie 0 x; Write m (Voted x); Sync m 99; Send m x]
+       | votes m x => [Byzantine 0 x; Write m (Voted x); Sync m 99; Send m x]
        | learns m c => [Write m (Certified c)]
        | does a => [a] end) events.
 
@@ -139,7 +139,8 @@ Theorem without_durable_before_it_counts : Fork (blocksOf beside) (without
 Proof.
   fork beside [1; 2; 3] [ votes 1 (PREPARE 1 1); votes 2 (PREPARE 1 1); learns 1 (PREPARE 1 1);
     learns 2 (PREPARE 1 1);
-    does (Lie 0 (COMMIT 1 1)); does (Write 1 (Voted (COMMIT 1 1))); does (Send 1 (COMMIT 1 1));
+    does (Byzantine 0 (COMMIT 1 1)); does (Write 1 (Voted (COMMIT 1 1)));
+    does (Send 1 (COMMIT 1 1));
       does (Crash 1 0);
     does (Write 2 (Voted (COMMIT 1 1))); does (Send 2 (COMMIT 1 1)); does (Crash 2 0);
     votes 1 (SKIP 1); votes 2 (SKIP 1); learns 1 (SKIP 1); learns 2 (SKIP 1);
@@ -147,7 +148,7 @@ Proof.
     votes 1 (COMMIT 2 2); votes 2 (COMMIT 2 2) ] 1 1 0 2 2 0.
 Qed.
 
-(** One member loses its disk, keeps its key and votes on: with one liar beside it that is enough.
+(** One member loses its disk, keeps its key and votes on: beside a faulty one that is enough.
     *)
 Theorem without_activation_record : Fork (blocksOf beside) (without [activation_record]) 4 3 [0].
 Proof.
@@ -160,7 +161,7 @@ Proof.
     votes 1 (COMMIT 2 2); votes 3 (COMMIT 2 2) ] 1 1 0 2 2 0.
 Qed.
 
-(** Two members believe a forged skip certificate. *)
+(** Two members accept a forged skip certificate. *)
 Theorem without_certificate_checked : Fork (blocksOf beside) (without [certificate_checked]) 4 3
   [0].
 Proof.
@@ -218,7 +219,7 @@ Proof.
     votes 3 (COMMIT 1 2); votes 4 (COMMIT 1 2) ] 1 1 0 1 2 0.
 Qed.
 
-(** One liar among three. *)
+(** One faulty member among three. *)
 Theorem with_n_3f : Fork (blocksOf late) (without []) 3 2 [0].
 Proof.
   fork late [1; 2] [ votes 1 (PREPARE 1 1); learns 1 (PREPARE 1 1); votes 1 (COMMIT 1 1);

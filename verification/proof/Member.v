@@ -1,4 +1,4 @@
-(** What the rules promise about a whole log, although a replica forgets: [memoryOf] drops votes and
+(** What the rules imply for a whole log, although a replica forgets: [memoryOf] drops votes and
     certificates, the log keeps them. Every lemma names the rules that it needs; all others may be
     off. *)
 From Coq Require Import List Arith Bool Lia.
@@ -137,21 +137,21 @@ Section Member.
     destruct (what x) eqn:E; [|reflexivity]. rewrite <- H. symmetry. apply existsb_exists. eauto.
   Qed.
 
-  (** [y] was judged when [x] was in the log, and remembered. *)
-  Definition judgedAfter (x y : vote) : Prop := exists before,
+  (** [y] was checked when [x] was in the log, and remembered. *)
+  Definition checkedAfter (x y : vote) : Prop := exists before,
     lawful before = true /\ In (Voted x) before /\ In x (own (memoryOf before))
     /\ committedView (memoryOf before) < viewOf y /\ allows (memoryOf before) y = true.
 
   (** Of two votes of a log one was written first, and R6 is why it was not forgotten when the other
-      one was judged. *)
+      one was checked. *)
   Lemma remembered : forall l x y, on R6_above_committed = true ->
     lawful l = true -> In (Voted x) l -> In (Voted y) l -> viewOf x = viewOf y -> x <> y ->
-    judgedAfter x y \/ judgedAfter y x.
+    checkedAfter x y \/ checkedAfter y x.
   Proof.
     intros l x y R6on L Hx Hy V D.
     assert (later : forall x y before after, viewOf x = viewOf y ->
       lawful (before ++ Voted y :: after) = true ->
-      In (Voted x) before -> judgedAfter x y).
+      In (Voted x) before -> checkedAfter x y).
     { clear - R6on. intros x y before after V L Hx. exists before.
       change (Voted y :: after) with ([Voted y] ++ after) in L. rewrite app_assoc in L.
       apply lawful_prefix in L. rewrite lawful_app in L. apply andb_true_iff in L as [L A].
@@ -173,7 +173,7 @@ Section Member.
     lawful l = true -> In (Voted (PREPARE v b)) l -> In (Voted (PREPARE v c)) l -> b = c.
   Proof.
     intros l v b c A O L Hb Hc. destruct (Nat.eq_dec b c) as [|D]; [assumption|exfalso].
-    assert (refused : forall b c, judgedAfter (PREPARE v b) (PREPARE v c) -> False).
+    assert (refused : forall b c, checkedAfter (PREPARE v b) (PREPARE v c) -> False).
     { clear - O. intros b c [before [_ [_ [I [_ H]]]]]. unfold Rules.allows, R2, obey in H.
       rewrite O in H. conditions.
       match goal with [ N : negb (voted _ (prepareIn v)) = true |- _ ] => apply (voted_not _ _ _ N)

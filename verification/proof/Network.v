@@ -8,7 +8,7 @@ Import ListNotations.
 Definition member := nat.
 
 Inductive action :=
-| Lie (m : member) (x : vote)       (* a faulty member signs anything, to anybody *)
+| Byzantine (m : member) (x : vote) (* a faulty member signs anything, to anybody *)
 | Write (m : member) (r : record)   (* an honest one takes a block or a certificate,
   or votes: into its log, not yet synced *)
 | Sync (m : member) (k : nat)       (* the first k waiting records are on disk *)
@@ -51,7 +51,7 @@ Section Network.
   (** None: the rules forbid it. *)
   Definition step (s : state) (a : action) : option state :=
     match a with
-    | Lie m x => if isFaulty m then Some (State (synced s) (waiting s) (mute s) ((m,
+    | Byzantine m x => if isFaulty m then Some (State (synced s) (waiting s) (mute s) ((m,
       x) :: signed s)) else None
     | Write m r =>
         let may := match r with

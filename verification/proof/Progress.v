@@ -135,7 +135,7 @@ Section Progress.
   Notation sound := (sound proposal on n (n - f) faulty).
   Notation run := (run proposal on n (n - f) faulty).
 
-  (** No lie, no crash, no lost disk. *)
+  (** No faulty vote, no crash, no lost disk. *)
   Definition isWork (a : action) : bool :=
     match a with Write _ _ | Sync _ _ | Send _ _ => true | _ => false end.
 

@@ -59,7 +59,7 @@ Record memory := Memory {
 
 Definition newborn : memory := Memory 1 0 genesis [] [] [] false.
 
-(** Two certificates that cannot both be there while at most f members lie. *)
+(** Two certificates that cannot both be there while at most f members are faulty. *)
 Definition exclude (c d : vote) : bool :=
   match c, d with
   | PREPARE v b, PREPARE w e | COMMIT v b, COMMIT w e => (v =? w) && negb (b =? e)

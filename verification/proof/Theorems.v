@@ -10,7 +10,7 @@ Section Shard.
   Hypothesis fewer_than_a_third : 3 * f + 1 <= n.
   Hypothesis at_most_f : length faulty <= f.
 
-  (** Some sequence of lies, votes, syncs, crashes and lost disks leads from [s] to [t]. *)
+  (** Some sequence of votes, syncs, crashes and lost disks leads from [s] to [t]. *)
   Definition leadsTo (s t : state) : Prop :=
     exists actions, run proposal everyRule n (n - f) faulty s actions = Some t.
 
@@ -35,7 +35,7 @@ Section Shard.
     extends proposal b c \/ extends proposal c b.
   Proof. intros s v b w c [one R]. eapply (agreement proposal everyRule n f faulty); eauto. Qed.
 
-  (** A client may believe f + 1 members, if honest ones report only what their logs prove. *)
+  (** A client may trust f + 1 members, if honest ones report only what their logs prove. *)
   Theorem f_plus_one_answers_suffice : forall s b members,
     leadsTo start s -> NoDup members -> f < length members ->
     (forall m, In m members -> ~ In m faulty ->

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { createWorld } from '../src/adversary/lying-world.ts'
-import { ShardRun } from '../src/size/shard-run.ts'
-import { createSizeGenesis } from '../src/size/size-genesis.ts'
-import { planSizeRun } from '../src/size/size-plan.ts'
-import { createTally } from '../src/size/tally.ts'
+import { createWorld } from '../src/adversary/byzantine-world.ts'
+import { ShardRun } from '../src/large-scale/shard-run.ts'
+import { createLargeScaleGenesis } from '../src/large-scale/genesis.ts'
+import { planLargeScale } from '../src/large-scale/plan.ts'
+import { createTally } from '../src/large-scale/tally.ts'
 import { drawWorldPlan, SLOW_UPLINK } from '../src/world/world-plan.ts'
 
 /**
@@ -14,8 +14,8 @@ import { drawWorldPlan, SLOW_UPLINK } from '../src/world/world-plan.ts'
 function spreadOf(size: number, uplinkMbit: number, isWhole: boolean) {
   // A little more than a batch at once; the rest is never old enough to leave.
   const load = { entries: 1, rate: 3_500_000, loadMs: 1, batchAgeMs: 1e6 }
-  const plan = planSizeRun({ shards: 1, size, uplinkMbit, delayMs: 50, ...load })
-  const run = new ShardRun(plan, createSizeGenesis(plan), 0, createTally(plan))
+  const plan = planLargeScale({ shards: 1, size, uplinkMbit, delayMs: 50, ...load })
+  const run = new ShardRun(plan, createLargeScaleGenesis(plan), 0, createTally(plan))
   const [author] = run.members
   assert.ok(author)
   if (isWhole) author.readUplink = () => null
@@ -61,13 +61,18 @@ test('in a committee with more members than chunks all get the body from 256 car
   assert.deepEqual([frames.chunk, frames.batch], [256 * 259, undefined])
 })
 
-test('loss, false chunks and lying authors break nothing in worlds with chunks', () => {
-  const changes = { kind: 'liveness', liars: 'forgers', isCrowded: false, isFrozen: false } as const
-  const shape = { shards: 1, size: 8, heightsAim: 12, uplink: SLOW_UPLINK }
-  const lies = ['chunks of another body', 'chunks of no codeword', 'two roots']
+test('loss, false chunks and Byzantine authors break nothing in worlds with chunks', () => {
+  const changes = {
+    kind: 'liveness',
+    byzantine: 'forgers',
+    hasTableFilling: false,
+    isFrozen: false,
+  } as const
+  const shape = { shards: 1, size: 8, targetHeight: 12, uplink: SLOW_UPLINK }
+  const attacks = ['chunks of another body', 'chunks of no codeword', 'two roots']
   const missed = new Set([
     ...['sent', 'decoded', 'abandoned'].map((outcome) => `chunks: ${outcome}`),
-    ...lies.map((lie) => `liar: ${lie}`),
+    ...attacks.map((attack) => `byzantine: ${attack}`),
     ...['bytes', 'path[]', 'rootSignature'].map((field) => `forged: chunk.chunk.${field}`),
   ])
   for (let seed = 1; seed <= 4 || missed.size > 0; seed++) {
@@ -75,7 +80,7 @@ test('loss, false chunks and lying authors break nothing in worlds with chunks',
     const plan = drawWorldPlan(seed, { ...changes, ...shape })
     const { violation, faults } = createWorld({
       ...plan,
-      stormMs: 8_000,
+      faultPhaseMs: 8_000,
       network: { ...plan.network, dropRate: 0.1 },
       load: { ...plan.load, pauseMs: 700, silentFromMs: null },
     }).run()

@@ -24,7 +24,7 @@ const bystanderOf = (shard: number) => testAccount(shard, 2, 2)
  * first payer (shard 0) pays 10, the second (shard 1) its share, and the payee (shard 1) gets both.
  * Everybody begins with 1,000, and a lock costs 100.
  */
-class Stage {
+class Fixture {
   readonly #shards = SHARDS.map((shard) => {
     const accounts = [0, 1, 2].map((index) => testAccount(shard, 2, index))
     const rows = joinBytes(accounts.flatMap(({ key, address }) => [key, address]))
@@ -115,17 +115,17 @@ class Stage {
   }
 }
 
-const settled = () => new Stage().lock(0).lock(1).relay(1)
+const settled = () => new Fixture().lock(0).lock(1).relay(1)
 
 /** Each script ends with the balances of the first payer, the second payer and the payee. */
 export const ATTACKS = {
-  deposit: () => new Stage().lock(1).relay(1).replay(1).lock(0).balances(),
+  deposit: () => new Fixture().lock(1).relay(1).replay(1).lock(0).balances(),
   refusal: () => {
-    const refused = new Stage(950).lock(1).relay(1).lock(0).replay(1)
+    const refused = new Fixture(950).lock(1).relay(1).lock(0).replay(1)
     return refused.pay(0, SECOND.address, 500).relay(0).lock(1, { nonce: 1 }).balances()
   },
   credit: () => settled().relay(0).replay(0).balances(),
-  return: () => new Stage().lock(1).relay(1).passDeadline().relay(0).replay(0).balances(),
+  return: () => new Fixture().lock(1).relay(1).passDeadline().relay(0).replay(0).balances(),
   lateAbort: () => settled().balances(),
   submittedTwice: () =>
     settled().lock(0).lock(1).lock(0, { shard: 1 }).lock(1, { shard: 0 }).balances(),

@@ -6,7 +6,7 @@ import { drawFocusedPlan } from '../src/world/focused-plan.ts'
 import type { Machine } from '../src/world/machine.ts'
 import { World } from '../src/world/world.ts'
 
-const QUIET = { ...drawFocusedPlan(2, { faults: [] }), stormMs: 6_000, checkpointMs: null }
+const QUIET = { ...drawFocusedPlan(2, { faults: [] }), faultPhaseMs: 6_000, checkpointMs: null }
 
 const firstOf = (world: World) => must(world.machines[0]?.[0], 'a machine')
 
@@ -46,7 +46,7 @@ test('a wiped validator votes again after a power cut behind each step of its jo
 
 test('a start from an old checkpoint prunes no block that it has yet to execute', () => {
   const epochs = { ...QUIET.epochs, partsMax: 100 }
-  const world = new World({ ...QUIET, epochs, checkpointMs: 10_000, stormMs: 20_000 })
+  const world = new World({ ...QUIET, epochs, checkpointMs: 10_000, faultPhaseMs: 20_000 })
   world.queue.at(19_000, () => {
     // As with a smaller budget, or a crash in front of the pruning of several parts.
     epochs.partsMax = 1

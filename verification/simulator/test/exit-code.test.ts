@@ -44,7 +44,7 @@ function emptyFolder(context: TestContext): string {
   return folder
 }
 
-test('1: a seed that breaks a promise is shrunk, and the printed command shows the same failure', () => {
+test('1: a seed that violates an invariant is shrunk, and the printed command shows the same failure', () => {
   const edits = editsOf('quorum f + 1')
   const many = sim(['--seeds', '3'], edits)
   assert.equal(many.status, 1, many.stderr)
@@ -64,7 +64,7 @@ test('1: a seed that breaks a promise is shrunk, and the printed command shows t
   assert.ok(repeatOf(from.stdout)[4]?.startsWith(first), from.stdout)
 })
 
-test('1: a Twins scenario that breaks a promise is shrunk, and the printed command shows it', () => {
+test('1: a Twins scenario that violates an invariant is shrunk, and the printed command shows it', () => {
   const edits = editsOf('quorum f + 1')
   const many = sim(['--twins', '10'], edits)
   assert.equal(many.status, 1, many.stderr)

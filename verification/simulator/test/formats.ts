@@ -25,7 +25,7 @@ import {
   type LogRecord,
   type PeerMessage,
 } from '@shardnet/protocol/wire'
-import { createWorld } from '../src/adversary/lying-world.ts'
+import { createWorld } from '../src/adversary/byzantine-world.ts'
 import { drawWorldPlan, SLOW_UPLINK } from '../src/world/world-plan.ts'
 import { drawTransactions, rewritten } from './transactions.ts'
 
@@ -97,7 +97,7 @@ function again<Value>(
 }
 
 /**
- * What validators send and tell in worlds with restarts, lies and traffic between shards: every
+ * What validators send and tell in worlds with restarts, twins and traffic between shards: every
  * kind of message, and events with all parts.
  */
 function heard(): { messages: PeerMessage[]; events: Uint8Array[] } {
@@ -109,10 +109,10 @@ function heard(): { messages: PeerMessage[]; events: Uint8Array[] } {
     EVENT_PARTS.every((part) => [...events.keys()].some((parts) => parts.includes(part)))
   for (let seed = 1; !hasAll(); seed++) {
     assert.ok(seed <= SEEDS_MAX, [...messages.keys(), ...events.keys()].join())
-    const plan = drawWorldPlan(seed, { kind: 'liveness', shards: 2, size: 4, heightsAim: 30 })
-    const liars = seed % 2 === 0 ? 'twins' : 'none'
+    const plan = drawWorldPlan(seed, { kind: 'liveness', shards: 2, size: 4, targetHeight: 30 })
+    const byzantine = seed % 2 === 0 ? 'twins' : 'none'
     const coded = seed === 3 && { shards: 1, size: 8, uplink: SLOW_UPLINK }
-    const world = createWorld({ ...plan, liars, hasTree: seed === 1, ...coded })
+    const world = createWorld({ ...plan, byzantine, hasTree: seed === 1, ...coded })
     const send = world.send.bind(world)
     world.send = (from, to, frame) => {
       const decoded = frame.decode()
@@ -150,7 +150,10 @@ function partsOf(bytes: Uint8Array): string {
     .join(' and ')
 }
 
-/** The records of a log that are no messages: an activation, and evidence of each kind of lie. */
+/**
+ * The records of a log that are no messages: an activation, and evidence of each kind of
+ * equivocation.
+ */
 function ownRecords(random: Random): LogRecord[] {
   const hash = () => hashOfBytes(random.bytes(32))
   const evidence = (['prepare', 'commit', 'skip', 'proposal', 'batch'] as const).map((kind) => {

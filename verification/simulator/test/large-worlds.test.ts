@@ -14,11 +14,16 @@ const SHAPES = [
 for (const { dropRate, ...shape } of SHAPES) {
   const validators = `${shape.shards} x ${shape.size} validators${shape.hasTree ? ' in a tree' : ''}`
   test(`${validators} order all that they acknowledged under loss`, () => {
-    const changes = { kind: 'liveness', liars: 'none', heightsAim: 10, isFrozen: false } as const
+    const changes = {
+      kind: 'liveness',
+      byzantine: 'none',
+      targetHeight: 10,
+      isFrozen: false,
+    } as const
     const plan = drawWorldPlan(7, { ...changes, ...shape })
     const { violation, faults, acknowledged } = new World({
       ...plan,
-      stormMs: 8_000,
+      faultPhaseMs: 8_000,
       network: { ...plan.network, dropRate },
       load: { ...plan.load, pauseMs: 700 * shape.shards, crossShare: 0.9, silentFromMs: null },
     }).run()

@@ -13,7 +13,7 @@ const marked = globSync('{protocol,node}/src/**/*.ts', { cwd: root })
   .flatMap((source) => marksOf(source).map((mark) => ({ mark, source })))
 
 test('every mark in the sources belongs to one seeded bug, and every seeded bug has its marks', () => {
-  // The bug of a proved rule may be one that testnets hunt too.
+  // The bug of a proved rule may be one that testnets find too.
   const known = [...new Set(MUTANTS.map(({ edits }) => edits))].flatMap((one) => Object.keys(one))
   assert.deepEqual(marked.map(({ mark }) => mark).toSorted(), known.toSorted())
   assert.equal(new Set(known).size, known.length)

@@ -7,7 +7,7 @@ import { committeesOf, contextOf, fakeKey, makeBundle } from '@shardnet/protocol
 
 // Replicas of one process share what they compute from one object, but only in the same context.
 
-test('a bundle that was valid once is judged anew in another context, and by every port', () => {
+test('a bundle that was valid once is checked anew in another context, and by every port', () => {
   const bundle = makeBundle()
   const context = contextOf()
   const changes: Partial<BundleContext>[] = [
@@ -22,7 +22,7 @@ test('a bundle that was valid once is judged anew in another context, and by eve
   }
 })
 
-test('a body that followed one parent is judged anew on another', () => {
+test('a body that followed one parent is checked anew on another', () => {
   const parent = genesisOrdering(4, 2)
   const body = {
     batches: [{ author: 0, sequence: 1, length: 200, digest: ZERO_HASH }],

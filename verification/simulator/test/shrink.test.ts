@@ -7,7 +7,7 @@ import { twinsPlanWithout, twinsFaultsOf } from '../src/run/twins-faults.ts'
 
 const broken = (invariant: string) => ({ invariant, message: '', atMs: 0 })
 
-test('what is left out keeps the promise broken, and makes the failure no longer', () => {
+test('what is left out keeps the invariant violated, and makes the failure no longer', () => {
   const run = (without: readonly string[]) => {
     const isOut = (name: string) => without.includes(name)
     const events = 100 + (isOut('drop') ? 50 : 0) - (isOut('pause') ? 30 : 0)
@@ -25,13 +25,13 @@ test('a failure that does not come again is not shrunk', () => {
   assert.equal(shrink({ invariant: 'I9', without: [] }, ['drop'], run), null)
 })
 
-test('a world can be without each of its faults, its other shards and most of its storm', () => {
+test('a world can be without each of its faults, its other shards and most of its fault phase', () => {
   let seed = 1
-  while (drawWorldPlan(seed).shards === 1 || drawWorldPlan(seed).liars === 'none') seed++
+  while (drawWorldPlan(seed).shards === 1 || drawWorldPlan(seed).byzantine === 'none') seed++
   const plan = drawWorldPlan(seed)
   const rest = planWithout(seed, [...faultsOf(plan), ...partsOf(plan)])
   assert.deepEqual(faultsOf(rest), [])
-  assert.deepEqual([rest.shards, rest.stormMs], [1, plan.stormMs / 4])
+  assert.deepEqual([rest.shards, rest.faultPhaseMs], [1, plan.faultPhaseMs / 4])
 })
 
 test('a scenario can be without each of its rounds and faults', () => {

@@ -7,17 +7,22 @@ import { HEALTHY_NETWORK } from '../src/world/network-plan.ts'
 import { drawWorldPlan, type PlanChanges } from '../src/world/world-plan.ts'
 import { World } from '../src/world/world.ts'
 
-/** A world without faults and liars, to have one of them brought in. */
+/** A world without faults and Byzantine validators, to have one of them brought in. */
 function quietPlan(seed: number, changes: PlanChanges = {}) {
   const plan = drawWorldPlan(seed, {
     kind: 'liveness',
     shards: 1,
     size: 4,
-    heightsAim: 8,
+    targetHeight: 8,
     ...changes,
   })
   const network = HEALTHY_NETWORK
-  const quiet = { faults: new Map(), liars: 'none', stormMs: 3_000, isFrozen: false } as const
+  const quiet = {
+    faults: new Map(),
+    byzantine: 'none',
+    faultPhaseMs: 3_000,
+    isFrozen: false,
+  } as const
   return { ...plan, network, ...quiet }
 }
 
@@ -56,7 +61,7 @@ test('a committee goes on beside f members that never get well, and takes them b
   assert.ok(frozen.size >= 4, [...frozen].join())
 })
 
-test('what a block has already, and a frozen member acknowledges again, is not owed by the others', () => {
+test('what a block has already, and a frozen member acknowledges again, is not required of the others', () => {
   assert.equal(new World(drawWorldPlan(1_040, { deals: NO_DEALS })).run().violation, null)
 })
 
@@ -102,7 +107,7 @@ test('a machine that is paused, whose clock is off or whose disk is slow counts 
   for (const name of ['pause', 'wall clock jump', 'slow disk']) assert.equal(faults[name], 1, name)
 })
 
-test('a crash at a named edge waits for a life that gets there', () => {
+test('a crash at a named edge waits for an incarnation that gets there', () => {
   const world = new World({ ...quietPlan(4), checkpointMs: 1_000 })
   const edges: string[] = []
   world.queue.at(100, () => {
@@ -116,7 +121,7 @@ test('a crash at a named edge waits for a life that gets there', () => {
 })
 
 test('a healthy world makes blocks, orders what it acknowledged, and delivers across shards', () => {
-  const plan = drawWorldPlan(11, { kind: 'liveness', shards: 2, size: 4, heightsAim: 20 })
+  const plan = drawWorldPlan(11, { kind: 'liveness', shards: 2, size: 4, targetHeight: 20 })
   const load = {
     pauseMs: 500,
     transfersMax: 4,
@@ -125,7 +130,7 @@ test('a healthy world makes blocks, orders what it acknowledged, and delivers ac
     oddShare: 0,
     silentFromMs: null,
   }
-  const result = new World({ ...plan, faults: new Map(), stormMs: 5_000, load }).run()
+  const result = new World({ ...plan, faults: new Map(), faultPhaseMs: 5_000, load }).run()
   assert.equal(result.violation, null)
   assert.ok(result.heightMin >= 20)
   assert.ok(result.committed > 0)
@@ -136,22 +141,22 @@ test('votes with real signatures lead to blocks as well', () => {
     kind: 'liveness',
     shards: 1,
     size: 4,
-    heightsAim: 8,
+    targetHeight: 8,
     isCryptoReal: true,
   } as const
   const plan = drawWorldPlan(12, changes)
-  const result = new World({ ...plan, faults: new Map(), stormMs: 2_000 }).run()
+  const result = new World({ ...plan, faults: new Map(), faultPhaseMs: 2_000 }).run()
   assert.equal(result.violation, null)
   assert.ok(result.heightMin >= 8)
 })
 
-test('more than f liars fork the chain; it is seen, the honest stop, and only liars are proven guilty', () => {
+test('more than f Byzantine validators fork the chain; it is seen, the honest stop, and only Byzantine validators are proven guilty', () => {
   for (const seed of [500, 1_000]) {
     const fork = runForkWorld(seed)
-    const { isForkSeen, halted, guilty, liars, isHonestAccused, unexpected } = fork
+    const { isForkSeen, halted, guilty, byzantineCount, isHonestAccused, unexpected } = fork
     assert.ok(isForkSeen, `seed ${seed}`)
     assert.ok(halted > 0, `seed ${seed}`)
-    assert.ok(guilty.length >= liars, `seed ${seed}: ${guilty.join(' ')}`)
+    assert.ok(guilty.length >= byzantineCount, `seed ${seed}: ${guilty.join(' ')}`)
     assert.ok(!isHonestAccused, `seed ${seed}`)
     assert.deepEqual(unexpected, [], `seed ${seed}`)
   }

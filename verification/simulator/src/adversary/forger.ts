@@ -27,14 +27,14 @@ import type { Actor } from '../world/actor.ts'
 import { Frame } from '../world/frame.ts'
 import { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
-import { Elsewhere, type Place } from './elsewhere.ts'
-import { Crowd } from './crowd.ts'
-import { falseAnswerTo, withWrongMark, withWrongPiece } from './epoch-lies.ts'
+import { CrossContextSigner, type ForeignContext } from './cross-context-signer.ts'
+import { TableFiller } from './table-filler.ts'
+import { falseAnswerTo, withWrongMark, withWrongPiece } from './epoch-attacks.ts'
 import { drawFlood, drawOfEpochs } from './flood.ts'
-import { passedOn } from './lying-forwarder.ts'
-import { Miscoder } from './miscoder.ts'
+import { passedOn } from './byzantine-forwarder.ts'
+import { ChunkForger } from './chunk-forger.ts'
 import { fieldName, fieldsOf, withOneField, type FieldKeys } from './one-field.ts'
-import { Spoiler, type BatchMessage } from './spoiler.ts'
+import { WrongResponder, type BatchMessage } from './wrong-responder.ts'
 import { onUncertifiedParent } from './uncertified-parent.ts'
 import { UNWATCHED } from './unwatched.ts'
 
@@ -45,8 +45,8 @@ const HEARD_MAX = 16
  * once.
  */
 const FORGERIES_OF_SELDOM = 12
-/** Whoever crowds looks so often whether there is room again. */
-const CROWD_PAUSE_MS = 50
+/** A forger that fills tables checks this often whether they have space again. */
+const REFILL_PAUSE_MS = 50
 /** Messages of a burst. */
 const FLOOD = 40
 const OFTEN: ReadonlySet<PeerMessage['kind']> = new Set([
@@ -59,7 +59,7 @@ const OFTEN: ReadonlySet<PeerMessage['kind']> = new Set([
 ])
 
 /** How often a forger does what, with each message that it sends. */
-interface Habits {
+interface Behaviour {
   /** One field is another one … */
   readonly forgeRate: number
   /** … and what the forger's own keys can sign is signed anew. */
@@ -74,15 +74,15 @@ interface Habits {
    * Of what it signs anew, so much as if it were in another epoch or shard; and a certificate from
    * there goes along.
    */
-  readonly elsewhereRate: number
+  readonly crossContextRate: number
   /** Whoever asks it for a batch of others, a state or an epoch gets a wrong answer. */
-  readonly isSpoiler: boolean
-  /** Other shards get false money from it, and no cheaper lie that would warn them. */
+  readonly answersWrongly: boolean
+  /** Other shards get false money from it, and no cheaper forgery that would warn them. */
   readonly isCounterfeiter: boolean
 }
 
-const PLACES: readonly Place[] = ['epoch', 'shard']
-/** Views around the own one that certificates from elsewhere are on. */
+const CONTEXTS: readonly ForeignContext[] = ['epoch', 'shard']
+/** Views around the own one that cross-context certificates are on. */
 const VIEWS_AROUND = 3
 
 /**
@@ -96,14 +96,14 @@ export class Forger implements Actor {
   readonly #world: World
   readonly #machine: Machine
   readonly #random: Random
-  readonly #habits: Habits
+  readonly #behaviour: Behaviour
   readonly #facts: CommitteeFacts
   readonly #crypto: CryptoPort
-  readonly #elsewhere: Elsewhere
-  readonly #spoiler: Spoiler
-  readonly #crowd: Crowd
-  readonly #miscoder: Miscoder
-  #isCrowding = false
+  readonly #crossContext: CrossContextSigner
+  readonly #wrongResponder: WrongResponder
+  readonly #tableFiller: TableFiller
+  readonly #chunkForger: ChunkForger
+  #isFillingTables = false
   readonly #heard = new Map<PeerMessage['kind'], PeerMessage[]>()
   /** Which field of a kind is next, so that all have their turn. */
   readonly #turns = new Map<PeerMessage['kind'], number>()
@@ -115,23 +115,23 @@ export class Forger implements Actor {
     this.#world = world
     this.#random = new Random(world.plan.seed, `forger ${seatName(seat)}`)
     const rate = (): number => this.#random.pick([0, 0.05, 0.2, 0.5])
-    this.#habits = {
+    this.#behaviour = {
       forgeRate: rate(),
       signRate: this.#random.pick([0, 0.5, 1]),
       withholdRate: rate(),
       replayRate: rate() / 4,
       floodRate: this.#random.pick([0, 0, 0.02]),
-      elsewhereRate: this.#random.pick([0, 0.01, 0.1]),
-      isSpoiler: this.#random.chance(0.5),
+      crossContextRate: this.#random.pick([0, 0.01, 0.1]),
+      answersWrongly: this.#random.chance(0.5),
       isCounterfeiter: world.plan.shards > 1 && this.#random.chance(0.3),
     }
     const options = world.genesis.replicaOptionsOf(seat)
     this.#facts = new CommitteeFacts(world.genesis, seat.shard)
     this.#crypto = options.crypto
-    this.#elsewhere = new Elsewhere(world.genesis, seat)
-    this.#spoiler = new Spoiler(seat, world)
-    this.#crowd = new Crowd(seat, world)
-    this.#miscoder = new Miscoder(seat, world)
+    this.#crossContext = new CrossContextSigner(world.genesis, seat)
+    this.#wrongResponder = new WrongResponder(seat, world)
+    this.#tableFiller = new TableFiller(seat, world)
+    this.#chunkForger = new ChunkForger(seat, world)
     const send = (to: Seat, frame: Frame): void => this.#send(to, frame)
     this.#machine = new Machine(seat, world, { send, watch: UNWATCHED })
     this.#machine.initialise()
@@ -144,24 +144,25 @@ export class Forger implements Actor {
   onFrame(from: Seat, frame: Frame): void {
     const decoded = frame.decode()
     if (decoded.kind === 'value') this.#hear(from, decoded.value)
-    // Whoever meets its own signature on what it never signed stops voting; a liar goes on.
+    // An honest validator stops voting when it meets a signature that it never made; a forger goes
+    // on.
     const replica = this.#machine.process?.replica
     if (replica !== undefined) replica.own.onActivation(true)
     this.#machine.onFrame(from, frame)
   }
 
-  crowd(): void {
-    this.#isCrowding = true
+  fillTables(): void {
+    this.#isFillingTables = true
     const { process } = this.#machine
     const batches = this.#heard.get('batch') ?? []
-    if (process !== null) this.#crowd.fill(process, batches)
-    this.#world.queue.at(CROWD_PAUSE_MS, () => this.crowd())
+    if (process !== null) this.#tableFiller.fill(process, batches)
+    this.#world.queue.at(REFILL_PAUSE_MS, () => this.fillTables())
   }
 
   #hear(from: Seat, message: PeerMessage): void {
-    const answer = this.#habits.isSpoiler ? falseAnswerTo(message) : null
-    if (answer !== null) this.#lie(from, `false ${answer.kind}`, answer)
-    this.#miscoder.hear(message, this.#machine.process)
+    const answer = this.#behaviour.answersWrongly ? falseAnswerTo(message) : null
+    if (answer !== null) this.#attack(from, `false ${answer.kind}`, answer)
+    this.#chunkForger.hear(message, this.#machine.process)
     const heard = this.#heard.get(message.kind) ?? []
     this.#heard.set(message.kind, heard)
     if (heard.length < HEARD_MAX) heard.push(message)
@@ -169,9 +170,9 @@ export class Forger implements Actor {
   }
 
   #send(to: Seat, frame: Frame): void {
-    if (this.#habits.isCounterfeiter && to.shard !== this.seat.shard)
+    if (this.#behaviour.isCounterfeiter && to.shard !== this.seat.shard)
       return this.#counterfeit(to, frame)
-    const { withholdRate, replayRate } = this.#habits
+    const { withholdRate, replayRate } = this.#behaviour
     const random = this.#random
     const { counts } = this.#world
     if (random.chance(replayRate) && this.#heard.size > 0) {
@@ -179,27 +180,33 @@ export class Forger implements Actor {
       const kinds = [...this.#heard.values(), [this.#question()], [drawOfEpochs(random)]]
       const heard = random.pick(random.pick(kinds))
       const message = random.chance(0.5) ? heard : this.#stamped(heard)
-      counts.add('liar: replayed')
-      this.#say(to, message, this.#frameOf(encodePeerMessage(message)))
+      counts.add('byzantine: replayed')
+      this.#sendOrForge(to, message, this.#frameOf(encodePeerMessage(message)))
       if (message.kind === 'import') this.#certify(to, 'blocks of another shard', message.bundle)
     }
-    if (random.chance(this.#habits.floodRate)) this.#flood(to)
-    if (random.chance(this.#habits.elsewhereRate)) this.#sayElsewhere(to)
-    if (random.chance(withholdRate)) return counts.add('liar: withheld')
+    if (random.chance(this.#behaviour.floodRate)) this.#flood(to)
+    if (random.chance(this.#behaviour.crossContextRate)) this.#sendCrossContext(to)
+    if (random.chance(withholdRate)) return counts.add('byzantine: withheld')
     if (isForwardFrame(frame.bytes))
-      return this.#world.send(this.seat, to, passedOn(frame, this.#habits.forgeRate, random))
+      return this.#world.send(this.seat, to, passedOn(frame, this.#behaviour.forgeRate, random))
     const decoded = frame.decode()
     if (decoded.kind === 'malformed') return
     const asked = decoded.value
-    if (this.#habits.isSpoiler && asked.kind === 'batch' && !this.#isOwn(asked)) {
-      const spoiled = this.#spoiler.spoil(to, asked, this.#random)
-      return this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(spoiled)))
+    if (this.#behaviour.answersWrongly && asked.kind === 'batch' && !this.#isOwn(asked)) {
+      const wrong = this.#wrongResponder.answer(to, asked, this.#random)
+      return this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(wrong)))
     }
-    const piece = this.#habits.isSpoiler ? withWrongPiece(asked, random) : null
-    if (piece !== null) return this.#lie(to, 'wrong piece', piece)
-    const said = this.#miscoder.lieTo(to, asked, this.#machine.process?.replica) ?? asked
-    const message = this.#isCrowding ? this.#crowd.overfull(said) : this.#misbuilt(said)
-    this.#say(to, message, message === asked ? frame : this.#frameOf(encodePeerMessage(message)))
+    const piece = this.#behaviour.answersWrongly ? withWrongPiece(asked, random) : null
+    if (piece !== null) return this.#attack(to, 'wrong piece', piece)
+    const outgoing = this.#chunkForger.forgeFor(to, asked, this.#machine.process?.replica) ?? asked
+    const message = this.#isFillingTables
+      ? this.#tableFiller.overfull(outgoing)
+      : this.#misbuilt(outgoing)
+    this.#sendOrForge(
+      to,
+      message,
+      message === asked ? frame : this.#frameOf(encodePeerMessage(message)),
+    )
   }
 
   /** In two turns of three it builds on a block without a certificate, or ends an epoch wrongly. */
@@ -212,8 +219,8 @@ export class Forger implements Actor {
     const moved = onUncertifiedParent(replica, message.proposal)
     const proposal = moved ?? withWrongMark(message.proposal)
     if (proposal === null) return message
-    const lie = message.proposal.body.mark?.kind === 'end' ? 'epoch end' : 'closing mark'
-    this.#world.counts.add(moved ? 'liar: uncertified parent' : `liar: wrong ${lie}`)
+    const mark = message.proposal.body.mark?.kind === 'end' ? 'epoch end' : 'closing mark'
+    this.#world.counts.add(moved ? 'byzantine: uncertified parent' : `byzantine: wrong ${mark}`)
     return this.#signed({ kind: 'proposal', proposal })
   }
 
@@ -226,25 +233,28 @@ export class Forger implements Actor {
    * another epoch.
    */
   #certify(to: Seat, whose: string, { certificate }: { certificate: Certificate }): void {
-    this.#lie(to, `certificate of ${whose}`, this.#stamped({ kind: 'certificate', certificate }))
+    this.#attack(to, `certificate of ${whose}`, this.#stamped({ kind: 'certificate', certificate }))
   }
 
-  /** What a quorum of these very keys said elsewhere, of a block of this shard or of none. */
-  #sayElsewhere(to: Seat): void {
+  /**
+   * What a quorum of these very keys signed in another context, of a block of this shard or of
+   * none.
+   */
+  #sendCrossContext(to: Seat): void {
     const random = this.#random
     const replica = this.#machine.process?.replica
     if (replica === undefined) return
     const kind = random.pick(['prepare', 'commit', 'skip'] as const)
     const view = Math.max(1, replica.view + random.below(2 * VIEWS_AROUND) - VIEWS_AROUND)
     const known = replica.tree.ofView.get(view) ?? hashOfBytes(random.bytes(32))
-    const place = random.pick(PLACES)
+    const place = random.pick(CONTEXTS)
     const value = kind === 'skip' ? ZERO_HASH : known
     const { epoch } = replica.parameters
-    const certificate = this.#elsewhere.certificate(place, { epoch, kind, view, value }, random)
+    const certificate = this.#crossContext.certificate(place, { epoch, kind, view, value }, random)
     this.#certify(to, `another ${place}`, { certificate })
     const proposals = kind === 'commit' ? blocksToTip(replica, known) : []
     if (proposals.length > 0)
-      this.#lie(to, 'blocks that are not final', { kind: 'blocks', proposals, certificate })
+      this.#attack(to, 'blocks that are not final', { kind: 'blocks', proposals, certificate })
   }
 
   /** As if it were of the current epoch. */
@@ -252,15 +262,15 @@ export class Forger implements Actor {
     return stamped(message, this.#machine.process?.replica.parameters.epoch ?? 0)
   }
 
-  #lie(to: Seat, name: string, message: PeerMessage): void {
-    this.#world.counts.add(`liar: ${name}`)
+  #attack(to: Seat, name: string, message: PeerMessage): void {
+    this.#world.counts.add(`byzantine: ${name}`)
     this.#world.send(this.seat, to, this.#frameOf(encodePeerMessage(message)))
   }
 
   #flood(to: Seat): void {
     const replica = this.#machine.process?.replica
     if (replica === undefined) return
-    this.#world.counts.add('liar: flood')
+    this.#world.counts.add('byzantine: flood')
     const { size, shards } = this.#world.plan
     const flooded = { view: replica.view, height: replica.tip.height, size, shards }
     for (let i = 0; i < FLOOD; i++) {
@@ -276,10 +286,11 @@ export class Forger implements Actor {
   }
 
   /** The message as it is, or what the forger makes of it. */
-  #say(to: Seat, message: PeerMessage, frame: Frame): void {
-    if (!this.#random.chance(this.#habits.forgeRate)) return this.#world.send(this.seat, to, frame)
+  #sendOrForge(to: Seat, message: PeerMessage, frame: Frame): void {
+    if (!this.#random.chance(this.#behaviour.forgeRate))
+      return this.#world.send(this.seat, to, frame)
     if (message.kind === 'import' && this.#random.chance(0.5))
-      return this.#sayOtherMoney(to, message)
+      return this.#sendForgedBundle(to, message)
     const forgeries = OFTEN.has(message.kind) ? 1 : FORGERIES_OF_SELDOM
     for (let i = 0; i < forgeries; i++)
       this.#world.send(this.seat, to, this.#forged(message) ?? frame)
@@ -287,23 +298,25 @@ export class Forger implements Actor {
 
   /**
    * A bundle that is true in all but its messages, or whose header proves them and was committed
-   * elsewhere. It comes alone: a member of another shard is not listened to for a while after a
-   * lie, and a cheaper check would find most others.
+   * in another epoch. It comes alone: a member of another shard is not listened to for a while
+   * after a forgery, and a cheaper check would find most others.
    */
-  #sayOtherMoney(to: Seat, message: PeerMessage): void {
+  #sendForgedBundle(to: Seat, message: PeerMessage): void {
     const changed = withOneField(message, ['bundle', 'messages'], this.#random)
     if (changed?.kind !== 'import') return
     const isProved = this.#random.chance(0.5)
-    const bundle = isProved ? this.#elsewhere.bundle(changed.bundle, this.#random) : changed.bundle
+    const bundle = isProved
+      ? this.#crossContext.bundle(changed.bundle, this.#random)
+      : changed.bundle
     if (bundle === null) return
     const name = `money that nobody ${isProved ? 'committed' : 'sent'}`
-    this.#lie(to, name, { kind: 'import', bundle })
+    this.#attack(to, name, { kind: 'import', bundle })
   }
 
   #counterfeit(to: Seat, frame: Frame): void {
     const decoded = frame.decode()
     if (decoded.kind === 'value' && decoded.value.kind === 'import')
-      this.#sayOtherMoney(to, decoded.value)
+      this.#sendForgedBundle(to, decoded.value)
   }
 
   #frameOf(bytes: Uint8Array): Frame {
@@ -323,11 +336,11 @@ export class Forger implements Actor {
     const [name, all] = must(places[turn % places.length], 'a turn within the fields')
     const changed = withOneField(message, random.pick(all), random)
     if (changed === null) return null
-    const isSigned = this.#random.chance(this.#habits.signRate)
+    const isSigned = this.#random.chance(this.#behaviour.signRate)
     const bytes = encoded(() => (isSigned ? this.#signed(changed) : changed))
     if (bytes === null) return null
     this.#world.counts.add(`forged: ${name}`)
-    if (isSigned) this.#world.counts.add('liar: signed anew')
+    if (isSigned) this.#world.counts.add('byzantine: signed anew')
     return this.#frameOf(bytes)
   }
 
@@ -357,11 +370,11 @@ export class Forger implements Actor {
   }
 
   #signatureOf({ kind, view, value }: Vote, epoch: number): Uint8Array {
-    if (!this.#random.chance(this.#habits.elsewhereRate))
+    if (!this.#random.chance(this.#behaviour.crossContextRate))
       return this.#crypto.signVote(votePreimage(this.#facts.at(epoch).context, kind, view, value))
-    const place = this.#random.pick(PLACES)
-    this.#world.counts.add(`liar: vote of another ${place}`)
-    return this.#elsewhere.sign(place, { epoch, kind, view, value })
+    const place = this.#random.pick(CONTEXTS)
+    this.#world.counts.add(`byzantine: vote of another ${place}`)
+    return this.#crossContext.sign(place, { epoch, kind, view, value })
   }
 }
 

@@ -6,11 +6,11 @@ import { drawWorldPlan, type WorldPlan } from '../world/world-plan.ts'
 import { World, type Adversary } from '../world/world.ts'
 import { TwinGroup, type Side } from './twins.ts'
 
-/** What a world with too many liars came to: it has to fork, and to be caught. */
+/** What a world with too many Byzantine validators came to: it has to fork, and to be caught. */
 export interface ForkResult {
   readonly seed: number
   readonly size: number
-  readonly liars: number
+  readonly byzantineCount: number
   /** The checkers saw two blocks at one height. */
   readonly isForkSeen: boolean
   /** Honest validators that found the fork and stopped themselves, of how many. */
@@ -49,15 +49,15 @@ export function runForkWorld(
     ...drawWorldPlan(seed, { kind: 'fork', shards: 1, size }),
     network: HEALTHY_NETWORK,
     faults: new Map(),
-    liars: 'none',
-    stormMs: 2 * FORK_MS,
+    byzantine: 'none',
+    faultPhaseMs: 2 * FORK_MS,
     isCryptoReal: false,
   }
-  const liars = Math.trunc((size - 1) / 3) + 1
+  const byzantineCount = Math.trunc((size - 1) / 3) + 1
   const sideOf = ({ validator }: Seat): Side => (validator % 2 === 0 ? 0 : 1)
-  const seats = Array.from({ length: liars }, (_, index) => ({
+  const seats = Array.from({ length: byzantineCount }, (_, index) => ({
     shard: 0,
-    validator: size - liars + index,
+    validator: size - byzantineCount + index,
   }))
   let group: TwinGroup | null = null
   const adversaries = seats.map((seat): Adversary => ({
@@ -69,7 +69,7 @@ export function runForkWorld(
   world.network.impose(halves)
   world.queue.at(FORK_MS, () => world.network.lift(halves))
   const { traceHash } = world.run()
-  return judge(world, { seed, size, liars, traceHash })
+  return resultOf(world, { seed, size, byzantineCount, traceHash })
 }
 
 function linksAcross({ machines }: World, sideOf: (seat: Seat) => Side): Link[] {
@@ -79,9 +79,9 @@ function linksAcross({ machines }: World, sideOf: (seat: Seat) => Side): Link[] 
   )
 }
 
-function judge(
+function resultOf(
   { checkers, machines }: World,
-  facts: { seed: number; size: number; liars: number; traceHash: string },
+  facts: { seed: number; size: number; byzantineCount: number; traceHash: string },
 ): ForkResult {
   const honest = machines.flat().map(({ seat }) => seat.validator)
   const guilty = checkers.blame.guilty[0] ?? new Set<number>()

@@ -29,7 +29,7 @@ type Parent = Pick<BlockHeader, 'view' | 'height'> & { readonly hash: Hash }
  * One honest replica against an adversary that has all other keys, its timers and its power switch.
  * Nothing keeps such a shard from forking, but the rules of the safety proof are about one member:
  * they have to hold whatever the others sign. Some of them, such as the alarm, are never needed in
- * a world with f liars. Each violation names its rule of verification/proof/Rules.v.
+ * a world with f Byzantine validators. Each violation names its rule of verification/proof/Rules.v.
  */
 export class LoneVoter {
   readonly verdict = new Verdict(() => this.#nowMs)

@@ -14,7 +14,7 @@ export type SideOf = (seat: Seat) => Side
 /**
  * Twins (Bano et al., "Twins: BFT Systems Made Robust", 2021): two unmodified validators with one
  * key, each of which talks to one audience. Together they equivocate, vote twice and forget,
- * without a line of code that lies. Twins of one group know each other's halves apart.
+ * without a line of malicious code. Twins of one group know each other's halves apart.
  */
 export class TwinGroup {
   readonly #world: World

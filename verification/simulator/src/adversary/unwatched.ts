@@ -1,6 +1,6 @@
 import type { MachineWatch } from '../world/machine-watch.ts'
 
-/** What a liar's machines do is nobody's promise. */
+/** What a Byzantine validator's machines do is not checked. */
 export const UNWATCHED: MachineWatch = {
   onBoot: () => {},
   onServed: () => {},

@@ -26,7 +26,7 @@ interface AgreedBlock {
 export class Agreement {
   readonly #verdict: Verdict
   readonly #chains: AgreedBlock[][]
-  /** Next height that a life of a machine has to commit. */
+  /** Next height that an incarnation of a machine has to commit. */
   readonly #nextHeight = new Map<string, number>()
 
   constructor(verdict: Verdict, shards: number) {

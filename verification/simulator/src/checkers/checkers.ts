@@ -21,7 +21,7 @@ import type {
 import { Agreement } from './agreement.ts'
 import { answerFault } from './answer-fault.ts'
 import { Blame } from './blame.ts'
-import { ClientLedger } from './client-ledger.ts'
+import { ClientHistory } from './client-history.ts'
 import { CommitteeFacts } from './committee-facts.ts'
 import { DealOutcomes } from './deal-outcomes.ts'
 import { EpochOrder } from './epoch-order.ts'
@@ -43,7 +43,7 @@ export class Checkers implements MachineWatch {
   readonly verdict: Verdict
   readonly agreement: Agreement
   readonly reExecution: ReExecution
-  readonly clients: ClientLedger
+  readonly clients: ClientHistory
   readonly deals: DealOutcomes
   readonly #facts: readonly CommitteeFacts[]
   readonly #tap: SignatureTap
@@ -54,7 +54,7 @@ export class Checkers implements MachineWatch {
   /** Honest machines whose disk was made to rot: they may find out and stop. */
   readonly rotten = new Set<Machine>()
   readonly blame: Blame
-  /** Liars that some honest machine has evidence against, by shard and validator. */
+  /** Byzantine validators that some honest machine has evidence against, by shard and validator. */
   readonly accused = new Set<string>()
 
   constructor(verdict: Verdict, world: MachineWorld, isHonest: (seat: Seat) => boolean) {
@@ -68,7 +68,7 @@ export class Checkers implements MachineWatch {
     this.agreement = new Agreement(verdict, shards)
     this.reExecution = new ReExecution(verdict, this.#facts, genesis)
     this.blame = new Blame(verdict, shards)
-    this.clients = new ClientLedger(verdict, shards)
+    this.clients = new ClientHistory(verdict, shards)
     this.deals = new DealOutcomes(verdict, world)
     this.#tap = new SignatureTap(verdict, this.#facts, isHonest)
     this.logs = new LogOrder(verdict, this.#facts, (machine, validator) =>

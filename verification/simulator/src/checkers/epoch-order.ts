@@ -70,7 +70,7 @@ export class EpochOrder {
       },
     )
     const end = this.#ends[header.epoch]
-    // A liar's snapshot may be ahead of every honest member.
+    // A Byzantine validator's snapshot may be ahead of every honest member.
     if (end === undefined) return
     const carried = [...inNext, ...acknowledged].join()
     const isSame = end.hash === blockHashOf(header) && (end.carried ??= carried) === carried

@@ -14,14 +14,14 @@ const VIEWS_MAX = 40
 const ENTRY_MS_MAX = 30_000
 
 /**
- * I16, room for the honest: liars have filled each table of the honest to the brim with valid
+ * I16: Byzantine validators have filled each table of the honest ones with valid
  * entries; one of an honest member gets through.
  */
 export class FullTables {
   readonly #checkers: Checkers
   /** By shard. */
   readonly #machines: readonly (readonly Machine[])[]
-  #aim = 0
+  #target = 0
   #beganAtMs = 0
   #views: readonly number[] = []
 
@@ -32,7 +32,7 @@ export class FullTables {
 
   /** So many transfers are handed in now. */
   begin(transfers: number, nowMs: number): void {
-    this.#aim = this.#checkers.clients.acknowledged + transfers
+    this.#target = this.#checkers.clients.acknowledged + transfers
     this.#beganAtMs = nowMs
     this.#views = this.#machines.map(viewOf)
   }
@@ -40,8 +40,8 @@ export class FullTables {
   /** The first honest entry that is not through yet; null when all are. */
   firstOpen(): string | null {
     const { clients, reExecution } = this.#checkers
-    if (clients.acknowledged < this.#aim)
-      return `${this.#aim - clients.acknowledged} transfers got no place in a batch`
+    if (clients.acknowledged < this.#target)
+      return `${this.#target - clients.acknowledged} transfers got no place in a batch`
     const [tag] = clients.openOf((machine) => machine.isUp)
     if (tag !== undefined) return `the transfer ${tag} is in no block`
     for (const source of this.#machines.keys())
@@ -62,18 +62,19 @@ export class FullTables {
 }
 
 /**
- * The tables of an honest validator in which a liar of its shard has all that one member may have.
+ * The tables of an honest validator in which a Byzantine validator of its shard has all that one
+ * member may have.
  */
-export function fullTablesOf(replica: Replica, liar: number): string[] {
+export function fullTablesOf(replica: Replica, member: number): string[] {
   const { view, parameters, batches, hints, batchAcks } = replica
-  const next = view + ((liar - (view % parameters.size) + parameters.size) % parameters.size)
-  const last = replica.blocks.get(replica.tip.hash)?.ordering?.lastSequence[liar] ?? 0
+  const next = view + ((member - (view % parameters.size) + parameters.size) % parameters.size)
+  const last = replica.blocks.get(replica.tip.hash)?.ordering?.lastSequence[member] ?? 0
   const full: Readonly<Record<string, boolean>> = {
     announcements: batchAcks.mostOfMember >= BATCHES_MAX * DIGESTS_PER_PLACE,
-    batches: batches.digestsAt(liar, last + BATCHES_MAX).length > 0,
+    batches: batches.digestsAt(member, last + BATCHES_MAX).length > 0,
     hints: hints.size >= Math.floor(WANTS_MAX / parameters.size / 2),
     proposals: replica.tree.ofView.has(next + parameters.size),
-    votes: replica.votes.of(view + parameters.size, 'skip').has(liar),
+    votes: replica.votes.of(view + parameters.size, 'skip').has(member),
   }
   return Object.keys(full).filter((name) => full[name])
 }

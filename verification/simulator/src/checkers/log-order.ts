@@ -18,7 +18,7 @@ import { splitByEpoch, type PartRecords } from './log-parts.ts'
 import type { Verdict } from './verdict.ts'
 
 /** What one part of a log holds so far. */
-class Shelf {
+class LoggedPart {
   readonly epoch: number
   count = 0
   base = { view: 0, height: 0 }
@@ -38,7 +38,7 @@ class Shelf {
 }
 
 /**
- * I4 and I3 at the disk: whatever a validator's vote or proposal rests on lies before it in its
+ * I4 and I3 at the disk: whatever a validator's vote or proposal rests on comes before it in its
  * log, so that after `kill -9` of all everything that somebody once relied on can be shown again;
  * and every certificate there proves what it says. All of it holds in each part by itself.
  */
@@ -49,7 +49,7 @@ export class LogOrder {
   readonly #facts: readonly CommitteeFacts[]
   readonly #accused: (machine: Machine, validator: number) => void
   /** By machine, ascending. */
-  readonly #shelves = new Map<string, Shelf[]>()
+  readonly #loggedParts = new Map<string, LoggedPart[]>()
 
   constructor(
     verdict: Verdict,
@@ -64,27 +64,27 @@ export class LogOrder {
 
   /** The epoch that a machine's log has reached. */
   epochOf(machine: Machine): number {
-    return this.#shelfOf(machine).epoch
+    return this.#currentPartOf(machine).epoch
   }
 
   onWiped({ name, seat }: Machine): void {
-    this.#shelves.delete(name)
+    this.#loggedParts.delete(name)
     this.votes[seat.shard]?.onWiped(name)
   }
 
   /** Takes all that a restarted machine read, and returns the records that were not known. */
   onRecovered(machine: Machine, records: readonly LogRecord[]): PartRecords[] {
     const parts = splitByEpoch(records, 0)
-    const shelves = this.#shelvesOf(machine)
+    const loggedParts = this.#partsOf(machine)
     const first = Math.min(parts[0]?.epoch ?? 0, this.epochOf(machine))
-    for (const { epoch, count } of shelves) {
+    for (const { epoch, count } of loggedParts) {
       const found = parts.find((part) => part.epoch === epoch)?.records.length ?? 0
       this.#verdict.check(epoch < first || found >= count, 'I4 log', () => {
         return `${machine.name} finds ${found} records of epoch ${epoch}, ${count} were durable`
       })
     }
     return parts.flatMap(({ epoch, records: all }) => {
-      const count = shelves.find((shelf) => shelf.epoch === epoch)?.count ?? 0
+      const count = loggedParts.find((logged) => logged.epoch === epoch)?.count ?? 0
       return all.length > count ? [{ epoch, records: all.slice(count) }] : []
     })
   }
@@ -94,7 +94,7 @@ export class LogOrder {
    * the own batches that this chain left out.
    */
   onHandover(machine: Machine, end: BlockHeader, group: readonly LogRecord[]): void {
-    const { blocks, names, base, ownBatches, epoch } = this.#shelfOf(machine)
+    const { blocks, names, base, ownBatches, epoch } = this.#currentPartOf(machine)
     const report = (fault: string) =>
       this.#verdict.report('I4 parts', `${machine.name} leaves epoch ${epoch} without ${fault}`)
     const ordered = new Set<Hash>()
@@ -116,126 +116,131 @@ export class LogOrder {
       this.#verdict.check(epoch > this.epochOf(machine), 'I4 parts', () => {
         return `${machine.name} begins epoch ${epoch} again`
       })
-      this.#shelvesOf(machine).push(new Shelf(epoch))
+      this.#partsOf(machine).push(new LoggedPart(epoch))
     }
-    const shelf = this.#shelfOf(machine)
-    shelf.count += records.length
+    const logged = this.#currentPartOf(machine)
+    logged.count += records.length
     this.votes[machine.seat.shard]?.onDurable(machine.name, records)
-    for (const record of records) this.#take(machine, shelf, record)
+    for (const record of records) this.#take(machine, logged, record)
     for (const record of records) {
       if (record.kind !== 'import') continue
       const digest = importDigestOf(record.bundle)
-      this.#verdict.check(shelf.imports.has(digest), 'I12 bounded', () => {
+      this.#verdict.check(logged.imports.has(digest), 'I12 bounded', () => {
         return `${machine.name} writes down the bundle ${digest}, which no block there names`
       })
     }
   }
 
-  #take(machine: Machine, shelf: Shelf, record: LogRecord): void {
+  #take(machine: Machine, logged: LoggedPart, record: LogRecord): void {
     switch (record.kind) {
       case 'batch':
-        return this.#takeBatch(machine, shelf, record.signed.header, record.body)
+        return this.#takeBatch(machine, logged, record.signed.header, record.body)
       case 'import':
-        return this.#takeImport(machine, shelf, importDigestOf(record.bundle))
+        return this.#takeImport(machine, logged, importDigestOf(record.bundle))
       case 'proposal':
-        return this.#takeProposal(machine, shelf, record.proposal)
+        return this.#takeProposal(machine, logged, record.proposal)
       case 'certificate':
-        return this.#takeCertificate(machine, shelf, record.certificate)
+        return this.#takeCertificate(machine, logged, record.certificate)
       case 'vote':
-        return this.#mustHoldBody(machine, shelf, record.vote)
+        return this.#mustHoldBody(machine, logged, record.vote)
       case 'evidence':
         return this.#accused(machine, record.validator)
       case 'epochStart':
-        shelf.base = record.link.header
+        logged.base = record.link.header
         return
       case 'link':
-        return this.#mustBeOfEpoch(machine, shelf, record.link.header)
+        return this.#mustBeOfEpoch(machine, logged, record.link.header)
       case 'activation':
-        shelf.isActivated = true
-        return this.#mustBeOfEpoch(machine, shelf, record)
+        logged.isActivated = true
+        return this.#mustBeOfEpoch(machine, logged, record)
     }
   }
 
-  #mustBeOfEpoch(machine: Machine, shelf: Shelf, { epoch }: { readonly epoch: number }): void {
-    this.#verdict.check(epoch === shelf.epoch, 'I4 parts', () => {
-      return `${machine.name} writes a record of epoch ${epoch} into the part of ${shelf.epoch}`
+  #mustBeOfEpoch(
+    machine: Machine,
+    logged: LoggedPart,
+    { epoch }: { readonly epoch: number },
+  ): void {
+    this.#verdict.check(epoch === logged.epoch, 'I4 parts', () => {
+      return `${machine.name} writes a record of epoch ${epoch} into the part of ${logged.epoch}`
     })
   }
 
-  #takeBatch(machine: Machine, shelf: Shelf, header: BatchHeader, body: Uint8Array): void {
+  #takeBatch(machine: Machine, logged: LoggedPart, header: BatchHeader, body: Uint8Array): void {
     this.#verdict.check(hashOf('sha256', body, 'hex') === header.bodyHash, 'I4 log', () => {
       return `${machine.name} writes down a wrong body of batch ${header.author}/${header.sequence}`
     })
-    this.#mustBeOfEpoch(machine, shelf, header)
-    shelf.names.add(batchDigestOf(header))
-    if (shelf.isActivated && header.author === machine.seat.validator) shelf.ownBatches.push(header)
+    this.#mustBeOfEpoch(machine, logged, header)
+    logged.names.add(batchDigestOf(header))
+    if (logged.isActivated && header.author === machine.seat.validator)
+      logged.ownBatches.push(header)
   }
 
-  #takeImport(machine: Machine, shelf: Shelf, digest: Hash): void {
-    this.#verdict.check(!shelf.names.has(digest), 'I12 bounded', () => {
+  #takeImport(machine: Machine, logged: LoggedPart, digest: Hash): void {
+    this.#verdict.check(!logged.names.has(digest), 'I12 bounded', () => {
       return `${machine.name} writes down the bundle ${digest} twice`
     })
-    shelf.names.add(digest)
+    logged.names.add(digest)
   }
 
-  #takeProposal(machine: Machine, shelf: Shelf, proposal: Proposal): void {
-    for (const { digest } of proposal.body.imports) shelf.imports.add(digest)
-    shelf.blocks.set(blockHashOf(proposal.header), proposal)
-    this.#mustBeOfEpoch(machine, shelf, proposal.header)
+  #takeProposal(machine: Machine, logged: LoggedPart, proposal: Proposal): void {
+    for (const { digest } of proposal.body.imports) logged.imports.add(digest)
+    logged.blocks.set(blockHashOf(proposal.header), proposal)
+    this.#mustBeOfEpoch(machine, logged, proposal.header)
     // A wiped validator fetches its old blocks like those of others.
-    if (shelf.isActivated && proposal.header.proposer === machine.seat.validator)
-      this.#mustBeJustified(machine, shelf, proposal)
+    if (logged.isActivated && proposal.header.proposer === machine.seat.validator)
+      this.#mustBeJustified(machine, logged, proposal)
   }
 
-  #takeCertificate(machine: Machine, shelf: Shelf, certificate: Certificate): void {
-    const fault = this.#facts[machine.seat.shard]?.faultOf(certificate, shelf.epoch) ?? null
+  #takeCertificate(machine: Machine, logged: LoggedPart, certificate: Certificate): void {
+    const fault = this.#facts[machine.seat.shard]?.faultOf(certificate, logged.epoch) ?? null
     const { kind, view, value } = certificate
     this.#verdict.check(fault === null, 'I3 certified', () => {
       return `${machine.name} takes a ${kind} certificate of view ${view} with ${fault}`
     })
-    if (kind === 'prepare') shelf.prepared.set(view, value)
-    if (kind === 'commit') shelf.committed.set(view, value)
-    if (kind === 'skip') shelf.skipped.add(view)
+    if (kind === 'prepare') logged.prepared.set(view, value)
+    if (kind === 'commit') logged.committed.set(view, value)
+    if (kind === 'skip') logged.skipped.add(view)
   }
 
-  #mustHoldBody(machine: Machine, shelf: Shelf, { kind, value }: Vote): void {
-    this.#verdict.check(shelf.isActivated, 'I4 what votes rest on', () => {
-      return `${machine.name} votes in epoch ${shelf.epoch} without an activation record`
+  #mustHoldBody(machine: Machine, logged: LoggedPart, { kind, value }: Vote): void {
+    this.#verdict.check(logged.isActivated, 'I4 what votes rest on', () => {
+      return `${machine.name} votes in epoch ${logged.epoch} without an activation record`
     })
-    const proposal = shelf.blocks.get(value)
+    const proposal = logged.blocks.get(value)
     if (proposal === undefined) return
     const { header, body } = proposal
     for (const { digest } of [...body.batches, ...body.imports]) {
-      this.#verdict.check(shelf.names.has(digest), 'I4 what votes rest on', () => {
-        return `${machine.name}: ${kind} of view ${header.view} lies before ${digest}, which its block names`
+      this.#verdict.check(logged.names.has(digest), 'I4 what votes rest on', () => {
+        return `${machine.name}: ${kind} of view ${header.view} comes before ${digest}, which its block names`
       })
     }
   }
 
   /** The parent is certified, and every view between is skipped. */
-  #mustBeJustified(machine: Machine, shelf: Shelf, { header }: Proposal): void {
+  #mustBeJustified(machine: Machine, logged: LoggedPart, { header }: Proposal): void {
     const { parentView, parentHash, view } = header
     const isCertified =
-      parentView === shelf.base.view ||
-      shelf.prepared.get(parentView) === parentHash ||
-      shelf.committed.get(parentView) === parentHash
+      parentView === logged.base.view ||
+      logged.prepared.get(parentView) === parentHash ||
+      logged.committed.get(parentView) === parentHash
     this.#verdict.check(isCertified, 'I4 what votes rest on', () => {
-      return `${machine.name}: proposal of view ${view} lies before the certificate of its parent (view ${parentView})`
+      return `${machine.name}: proposal of view ${view} comes before the certificate of its parent (view ${parentView})`
     })
     for (let at = parentView + 1; at < view; at++) {
-      this.#verdict.check(shelf.skipped.has(at), 'I4 what votes rest on', () => {
-        return `${machine.name}: proposal of view ${view} on view ${parentView} lies before a skip certificate of view ${at}`
+      this.#verdict.check(logged.skipped.has(at), 'I4 what votes rest on', () => {
+        return `${machine.name}: proposal of view ${view} on view ${parentView} comes before a skip certificate of view ${at}`
       })
     }
   }
 
-  #shelfOf(machine: Machine): Shelf {
-    return must(this.#shelvesOf(machine).at(-1), 'a log has a part')
+  #currentPartOf(machine: Machine): LoggedPart {
+    return must(this.#partsOf(machine).at(-1), 'a log has a part')
   }
 
-  #shelvesOf({ name }: Machine): Shelf[] {
-    let shelves = this.#shelves.get(name)
-    if (shelves === undefined) this.#shelves.set(name, (shelves = [new Shelf(0)]))
-    return shelves
+  #partsOf({ name }: Machine): LoggedPart[] {
+    let loggedParts = this.#loggedParts.get(name)
+    if (loggedParts === undefined) this.#loggedParts.set(name, (loggedParts = [new LoggedPart(0)]))
+    return loggedParts
   }
 }

@@ -69,7 +69,7 @@ export class ReExecution {
   }
 
   /**
-   * A voter that starts from a checkpoint knows the roots that led up to it, or it could not judge
+   * A voter that starts from a checkpoint knows the roots that led up to it, or it could not check
    * the next headers. Behind an epoch end they name no older ones.
    */
   onRestored({ name, seat }: Machine, { ledger, roots }: Restored): void {

@@ -23,7 +23,7 @@ interface Signer extends Seat {
   readonly epoch: number
 }
 
-/** What a signer said, in all lives and on all disks: one value for each kind and view. */
+/** What a signer said, in all incarnations and on all disks: one value for each kind and view. */
 class Sayings {
   readonly shown = new Map<number, Hash>()
   readonly durable = new Map<number, Hash>()

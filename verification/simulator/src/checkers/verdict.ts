@@ -1,4 +1,4 @@
-/** A promise that was broken. */
+/** A violated invariant. */
 export interface Violation {
   /** Id and name, as in docs/how-to/simulate.md. */
   readonly invariant: string

@@ -28,7 +28,7 @@ export const JOIN_EDGES = ['join piece', 'join renamed', 'join logged']
 /**
  * Half of the crashes come after so many edges, whatever they are: mostly the frequent ones. Half
  * come at one edge by its name, with the rare ones drawn as often as all others together, and at
- * their first turn, because a storm has few of them.
+ * their first turn, because a fault phase has few of them.
  */
 export function drawEdgeCrash(
   { checkpointMs, shards, epochs }: WorldPlan,

@@ -5,7 +5,7 @@ import type { EpochPlan } from '../world/epoch-plan.ts'
 /**
  * What a run is for. In `safety` anything may fail for the whole run and nothing may break; in
  * `liveness` the faults outside a healthy quorum freeze at some time, and progress is demanded; a
- * `fork` has more than f liars and must be caught.
+ * `fork` has more than f Byzantine validators and must be caught.
  */
 export type RunKind = 'safety' | 'liveness' | 'fork'
 
@@ -66,7 +66,7 @@ export type FaultPlan = ReadonlyMap<FaultKind, number>
 
 /**
  * Kinds that a run draws with more weight: what happens between the disk and the network is where
- * the promises are kept.
+ * invariants are most at risk.
  */
 const LIKELY: ReadonlySet<FaultKind> = new Set([
   'crash at an edge',

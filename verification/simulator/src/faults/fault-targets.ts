@@ -17,13 +17,16 @@ export interface FaultTargets {
   readonly adversariesOf: (shard: number) => number
 }
 
-/** The same while a storm lasts. */
-export interface StormTargets extends FaultTargets {
-  /** Runs if the storm is not over by then. */
+/** The same while a fault phase lasts. */
+export interface InjectionTargets extends FaultTargets {
+  /** Runs if the fault phase is not over by then. */
   readonly later: (delayMs: number, run: () => void) => void
 }
 
-/** How many more machines of a shard may fail for long, beside its liars and damaged disks. */
+/**
+ * How many more machines of a shard may fail for long, beside its Byzantine validators and damaged
+ * disks.
+ */
 export function spareOf(targets: FaultTargets, shard: number): number {
   const { machines, checkers, faultyMax, adversariesOf } = targets
   const impaired = (machines[shard] ?? []).filter((one) => checkers.isImpaired(one))

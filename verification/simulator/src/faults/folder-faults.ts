@@ -1,22 +1,25 @@
 import type { Random } from '@shardnet/protocol/primitives'
 import type { Machine } from '../world/machine.ts'
 import { JOIN_EDGES } from './edge-crash.ts'
-import { mayImpair, type StormTargets } from './fault-targets.ts'
+import { mayImpair, type InjectionTargets } from './fault-targets.ts'
 import { crashKind, type MachineFaults } from './machine-faults.ts'
 
 const POLL_MS = 250
 
 /** Faults after which a machine needs a snapshot, its own or that of its peers. */
 export class FolderFaults {
-  readonly #targets: StormTargets
+  readonly #targets: InjectionTargets
   readonly #machines: MachineFaults
 
-  constructor(targets: StormTargets, machines: MachineFaults) {
+  constructor(targets: InjectionTargets, machines: MachineFaults) {
     this.#targets = targets
     this.#machines = machines
   }
 
-  /** An empty disk, often once more soon after: answers to the life before are still under way. */
+  /**
+   * An empty disk, often once more soon after: answers to the previous incarnation are still under
+   * way.
+   */
   wipe(machine: Machine, random: Random): void {
     const { checkers, later } = this.#targets
     if (!this.#stop(machine, 'wipe', random)) return

@@ -10,8 +10,8 @@ type FrozenKind = (typeof FROZEN_KINDS)[number]
 
 /**
  * The machines that stay as they are when the faults freeze, after one more fault that has no end
- * where the storm left one well: in each shard as many as f allows beside its liars and rotten
- * disks. Everybody else is a quorum.
+ * where the fault phase left one well: in each shard as many as f allows beside its Byzantine
+ * validators and rotten disks. Everybody else is a quorum.
  */
 export function freezeMachines(targets: FaultTargets, random: Random): ReadonlySet<Machine> {
   const { machines, checkers } = targets
@@ -24,7 +24,7 @@ export function freezeMachines(targets: FaultTargets, random: Random): ReadonlyS
 }
 
 function freeze(machine: Machine, { counts, network, plan }: FaultTargets, random: Random): void {
-  if (!machine.isUp || machine.isPaused) return counts.add('frozen: as the storm left it')
+  if (!machine.isUp || machine.isPaused) return counts.add('frozen: already down or paused')
   const kind = random.pick(FROZEN_KINDS)
   if (kind === 'paused') return machine.pause('frozen: paused')
   if (kind === 'dead') {

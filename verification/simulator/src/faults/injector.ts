@@ -2,7 +2,7 @@ import type { Machine } from '../world/machine.ts'
 import type { EventQueue } from '@shardnet/protocol/memory'
 import { Random } from '@shardnet/protocol/primitives'
 import { isEpochFault, type EpochFaultKind, type FaultKind } from './fault-plan.ts'
-import type { FaultTargets, StormTargets } from './fault-targets.ts'
+import type { FaultTargets, InjectionTargets } from './fault-targets.ts'
 import { FolderFaults } from './folder-faults.ts'
 import { MachineFaults } from './machine-faults.ts'
 import { NetworkFaults } from './network-faults.ts'
@@ -38,10 +38,11 @@ const SHARD_SHAPES = {
 } as const satisfies Partial<Record<FaultKind, ShardPartitionShape>>
 
 /**
- * Makes the faults of a world's plan happen, each with an end of its own, until the storm is over.
+ * Makes the faults of a world's plan happen, each with an end of its own, until the fault phase is
+ * over.
  */
 export class Injector {
-  readonly #targets: StormTargets
+  readonly #targets: InjectionTargets
   readonly #queue: EventQueue
   readonly #network: NetworkFaults
   readonly #machine: MachineFaults
@@ -70,7 +71,9 @@ export class Injector {
       this.#schedule(kind, pauseMs, new Random(plan.seed, `fault ${kind}`))
   }
 
-  /** No fault begins any more, and those that would outlast the storm are undone by the world. */
+  /**
+   * No fault begins any more, and those that would outlast the fault phase are undone by the world.
+   */
   stop(): void {
     this.#isOver = true
   }

@@ -2,16 +2,16 @@ import type { CrashKind, Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
 import { drawEdgeCrash, EPOCH_EDGES } from './edge-crash.ts'
 import type { FaultKind } from './fault-plan.ts'
-import { mayImpair, type StormTargets } from './fault-targets.ts'
+import { mayImpair, type InjectionTargets } from './fault-targets.ts'
 
 /**
  * Faults of single machines: their processes, clocks and disks. What a machine notices of them
  * counts there, when it does.
  */
 export class MachineFaults {
-  readonly #targets: StormTargets
+  readonly #targets: InjectionTargets
 
-  constructor(targets: StormTargets) {
+  constructor(targets: InjectionTargets) {
     this.#targets = targets
   }
 
@@ -52,7 +52,7 @@ export class MachineFaults {
         this.#countCrash('crash of all at an edge', edge)
         this.#startLater(machine, random)
         if (!isAtOnce) return
-        // A frozen machine stays armed behind the storm, and must take nobody with it then.
+        // A frozen machine stays armed after the fault phase, and must take nobody with it then.
         this.#targets.later(0, () => {
           for (const other of machines) other.disarmCrash()
           this.crash({ kind: 'crash of all', shard, count: machines.length }, random)
@@ -86,7 +86,7 @@ export class MachineFaults {
     this.#targets.later(random.exponential(5_000), () => machine.jumpWallClock(0))
   }
 
-  /** Whom a shard's clocks follow is wrong for a while: they agree, and all of them lie. */
+  /** Whom a shard's clocks follow is wrong for a while: they agree, and all of them are wrong. */
   jumpWallClocks(machines: readonly Machine[], random: Random): void {
     const offsetMs = random.between(-3_600_000, 3_600_000)
     for (const machine of machines) machine.jumpWallClock(offsetMs)

@@ -3,7 +3,7 @@ import { LinkFault, linksBetween, type Link } from '../world/link-fault.ts'
 import type { Machine } from '../world/machine.ts'
 import type { Random } from '@shardnet/protocol/primitives'
 import type { FaultKind } from './fault-plan.ts'
-import type { StormTargets } from './fault-targets.ts'
+import type { InjectionTargets } from './fault-targets.ts'
 import {
   drawPartition,
   drawShardPartition,
@@ -15,12 +15,12 @@ const PARTITION_MEAN_MS = 8_000
 const SLOW_MEAN_MS = 10_000
 
 /**
- * Faults of links. Seats of liars are in them as all others are: a network does not know who lies.
+ * Faults of links. They affect Byzantine validators as they do honest ones.
  */
 export class NetworkFaults {
-  readonly #targets: StormTargets
+  readonly #targets: InjectionTargets
 
-  constructor(targets: StormTargets) {
+  constructor(targets: InjectionTargets) {
     this.#targets = targets
   }
 

@@ -69,10 +69,11 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'overlapping partials summed',
-    changes: { kind: 'safety', liars: 'none', shards: 1, size: 7, hasTree: true },
+    changes: { kind: 'safety', byzantine: 'none', shards: 1, size: 7, hasTree: true },
     edits: {
       'overlapping-partials-1': ['!summed.has(signer)', 'signer >= 0'],
-      // The check of the sum is the second guard; without liars it refuses nothing else.
+      // The check of the sum is the second guard; without Byzantine validators it refuses nothing
+      // else.
       'overlapping-partials-2': ['isCertificateValid(replica, certificate)', 'true'],
     },
   },
@@ -87,7 +88,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'PREPARE on a parent that nobody certified',
-    changes: { ...ONE_EPOCH, liars: 'forgers' },
+    changes: { ...ONE_EPOCH, byzantine: 'forgers' },
     edits: { 'uncertified-parent-1': '', 'uncertified-parent-2': '' },
   },
   {
@@ -99,7 +100,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    name: 'inbox position judged from executed state',
+    name: 'inbox position checked from executed state',
     edits: {
       'executed-inbox-1': [
         'ordering)',

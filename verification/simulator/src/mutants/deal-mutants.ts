@@ -68,7 +68,7 @@ const OTHERS: readonly Mutant[] = [
     edits: { 'unreturned-deposit': ['of deposits', 'of deposits.slice(1)'] },
   },
   {
-    name: 'deals: a lock without its price',
+    name: 'deals: a lock without its fee',
     edits: { 'cheap-lock': ['LOCK_FEE', 'LOCK_FEE - 1'] },
   },
   { name: 'deals: a lock above the balance', edits: { 'lock-on-credit': '' } },
@@ -90,7 +90,7 @@ const OTHERS: readonly Mutant[] = [
   },
 ]
 
-/** Bugs of locks, escrows and their messages, hunted in worlds that are full of deals. */
+/** Bugs of locks, escrows and their messages, searched for in worlds that are full of deals. */
 export const DEAL_MUTANTS: readonly Mutant[] = [...Object.values(NAIVE_RULES), ...OTHERS].map(
   (mutant) => ({ focus: DEALS, ...mutant }),
 )

@@ -40,7 +40,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'epochs: the next committee taken from the proposer',
-    focus: { faults: [], liars: 'forgers' },
+    focus: { faults: [], byzantine: 'forgers' },
     edits: {
       'any-committee':
         '$&; if (closing?.mark && body.mark?.committee) closing.mark.committee = body.mark.committee',
@@ -48,7 +48,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'epochs: a link is not checked',
-    focus: { faults: [], liars: 'forgers' },
+    focus: { faults: [], byzantine: 'forgers' },
     edits: { 'unchecked-link': '' },
   },
   {
@@ -115,12 +115,12 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'epochs: a fetched state is compared only at the end',
-    focus: { faults: ['long absence'], liars: 'forgers' },
+    focus: { faults: ['long absence'], byzantine: 'forgers' },
     edits: { 'unchecked-piece': '' },
   },
   {
     name: 'epochs: the rows of another piece are taken',
-    focus: { faults: ['long absence'], liars: 'forgers' },
+    focus: { faults: ['long absence'], byzantine: 'forgers' },
     edits: {
       'misplaced-piece': ['isPiece(piece, rows)', 'peer.download.wanted.some(({ piece }) => $&)'],
     },

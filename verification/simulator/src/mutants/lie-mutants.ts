@@ -2,10 +2,10 @@ import { SLOW_UPLINK } from '../world/world-plan.ts'
 import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
 /** Only one drawn world in nine has forgers. */
-const FORGERS = { kind: 'safety', liars: 'forgers', shards: 1, size: 4 } as const
+const FORGERS = { kind: 'safety', byzantine: 'forgers', shards: 1, size: 4 } as const
 const FORGERS_IN_TWO_SHARDS = { ...FORGERS, shards: 2 }
 
-/** Checks of what others say that are left out: bugs that only liars show. */
+/** Checks of what others say that are left out: bugs that only Byzantine validators show. */
 export const LIE_MUTANTS: readonly Mutant[] = [
   {
     name: 'votes that do not say of which committee they are',
@@ -21,7 +21,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'check cache keyed without the signature',
-    changes: { ...ONE_EPOCH, liars: 'forgers' },
+    changes: { ...ONE_EPOCH, byzantine: 'forgers' },
     edits: { 'unsigned-cache': ['signature', 'signed.message'] },
   },
   {
@@ -30,7 +30,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'votes of any view are kept',
-    changes: { ...ONE_EPOCH, liars: 'forgers' },
+    changes: { ...ONE_EPOCH, byzantine: 'forgers' },
     edits: { 'votes-of-any-view': ['4 *', '400 *'] },
   },
   {
@@ -77,7 +77,7 @@ export const LIE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'one bound for the batches of all authors',
-    changes: { ...ONE_EPOCH, liars: 'forgers', isCrowded: true },
+    changes: { ...ONE_EPOCH, byzantine: 'forgers', hasTableFilling: true },
     edits: {
       'shared-bound': [
         '!isCertified',

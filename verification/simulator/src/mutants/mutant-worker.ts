@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { mutateOnLoad } from './mutate-source.ts'
 import type { Violation } from '../checkers/verdict.ts'
-import type { HuntMessage, Mutant, MutantResult } from './mutant.ts'
+import type { SearchMessage, Mutant, MutantResult } from './mutant.ts'
 
 /**
  * A thread whose node has one bug: runs seeds, each with a few Twins scenarios beside it, until a
@@ -11,7 +11,7 @@ const { mutant, seedsMax } = workerData as { readonly mutant: Mutant; readonly s
 const missed = mutateOnLoad(mutant.edits)
 const { drawWorldPlan } = await import('../world/world-plan.ts')
 const { drawFocusedPlan } = await import('../world/focused-plan.ts')
-const { createWorld } = await import('../adversary/lying-world.ts')
+const { createWorld } = await import('../adversary/byzantine-world.ts')
 const { drawTwinsPlan } = await import('../twins/twins-plan.ts')
 const { TwinsWorld } = await import('../twins/twins-world.ts')
 const { LoneVoter } = await import('../adversary/lone-voter.ts')
@@ -19,8 +19,8 @@ const { LoneVoter } = await import('../adversary/lone-voter.ts')
 /** Scenarios beside a seed: together they cost less than it does. */
 const TWINS_PER_SEED = 4
 /**
- * A name changed in the source and not in the bank: such a process ends by itself, which proves no
- * checker.
+ * A name changed in the source and not in the mutant: such a process ends by itself, which proves
+ * no checker.
  */
 const STALE_NAME = / is not (?:defined|a function)\b/
 
@@ -42,7 +42,7 @@ function inLoneVoter(seed: number, rule: string): Violation | null {
   return violations.find(({ message }) => message.includes(rule)) ?? null
 }
 
-function hunt(): Omit<MutantResult, 'seconds'> {
+function search(): Omit<MutantResult, 'seconds'> {
   const [first] = missed()
   if (first !== undefined) throw new RangeError(`no module that was loaded has the mark ${first}`)
   const { name, rule } = mutant
@@ -50,15 +50,15 @@ function hunt(): Omit<MutantResult, 'seconds'> {
     const found = rule === undefined ? inTestnets(seed) : inLoneVoter(seed, rule)
     report({ kind: 'seed', seed })
     if (found === null) continue
-    const { invariant: catcher, message } = found
+    const { invariant: caughtBy, message } = found
     if (STALE_NAME.test(message)) throw new ReferenceError(`an edit has an old name: ${message}`)
-    return { name, catcher, message, seeds: seed, hasEnded: true }
+    return { name, caughtBy, message, seeds: seed, hasEnded: true }
   }
-  return { name, catcher: null, message: '', seeds: seedsMax, hasEnded: true }
+  return { name, caughtBy: null, message: '', seeds: seedsMax, hasEnded: true }
 }
 
-function report(message: HuntMessage): void {
+function report(message: SearchMessage): void {
   parentPort?.postMessage(message, [])
 }
 
-report({ kind: 'end', result: hunt() })
+report({ kind: 'end', result: search() })

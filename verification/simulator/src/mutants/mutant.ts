@@ -16,9 +16,12 @@ export interface Mutant {
   readonly name: string
   /** By mark: `// mutant: small-quorum` in the sources. */
   readonly edits: Readonly<Record<string, Edit>>
-  /** The rule of the safety proof that it breaks: a lone voter hunts it, and has to name that. */
+  /**
+   * The rule of the safety proof that it breaks: a lone voter searches for it, and has to name
+   * that.
+   */
   readonly rule?: string
-  /** Hunted in worlds with short epochs and these faults alone, which find it sooner. */
+  /** Searched for in worlds with short epochs and these faults alone, which find it sooner. */
   readonly focus?: Focus
   /** Or in drawn worlds with these changes. */
   readonly changes?: PlanChanges
@@ -26,19 +29,19 @@ export interface Mutant {
   readonly isRare?: boolean
 }
 
-/** What a hunt reports while it goes on: that a seed is done, or how it ended. */
-export type HuntMessage =
+/** What a search reports while it goes on: that a seed is done, or how it ended. */
+export type SearchMessage =
   | { readonly kind: 'seed'; readonly seed: number }
   | { readonly kind: 'end'; readonly result: Omit<MutantResult, 'seconds'> }
 
 /** What became of a mutant. */
 export interface MutantResult {
   readonly name: string
-  /** The promise that a checker found broken; null when none was. */
-  readonly catcher: string | null
+  /** The invariant that a checker found broken; null when none was. */
+  readonly caughtBy: string | null
   /**
-   * A loop in the simulated process is nothing that a checker sees: the hunt was given up, and the
-   * mutant is not caught.
+   * A loop in the simulated process is nothing that a checker sees: the search was given up, and
+   * the mutant is not caught.
    */
   readonly hasEnded: boolean
   readonly message: string

@@ -1,15 +1,16 @@
 import { ONE_EPOCH, type Mutant } from './mutant.ts'
 
 /**
- * Bugs with which a stranger, one member or f of them stop a shard or fill its disks, one for each
- * kind. Those of shared bounds and of cost before proof need a liar, and are in lie-mutants.ts.
+ * Bugs with which an unauthenticated peer, one member or f of them stop a shard or fill its disks,
+ * one for each kind. Those of shared bounds and of cost before proof need a Byzantine validator,
+ * and are in lie-mutants.ts.
  */
 export const STANDSTILL_MUTANTS: readonly Mutant[] = [
   {
-    name: 'no room for a check ends the process',
+    name: 'no capacity for a check ends the process',
     edits: {
       'unchecked-is-defect':
-        "must(verdict === 'unchecked' ? null : verdict, 'there is room for a check')",
+        "must(verdict === 'unchecked' ? null : verdict, 'there is capacity for a check')",
     },
   },
   {
@@ -25,7 +26,7 @@ export const STANDSTILL_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a retry that forgets who answered wrongly',
-    changes: { ...ONE_EPOCH, liars: 'forgers' },
+    changes: { ...ONE_EPOCH, byzantine: 'forgers' },
     edits: { 'forgiving-retry-1': 'want.attempts = 0', 'forgiving-retry-2': '' },
   },
   {

@@ -1,4 +1,4 @@
-import { parseSizeArguments, type SizeArguments } from '../size/size-arguments.ts'
+import { parseSizeArguments, type LargeScaleArguments } from '../large-scale/options.ts'
 import { InputError } from './input-error.ts'
 
 /** What the program is asked to do. */
@@ -28,7 +28,7 @@ export type SimulatorTask =
       readonly isQuick: boolean
     }
   | { readonly kind: 'bench' }
-  | ({ readonly kind: 'size' } & Omit<SizeArguments, 'json'>)
+  | ({ readonly kind: 'size' } & Omit<LargeScaleArguments, 'json'>)
 
 export interface SimulatorArguments {
   readonly task: SimulatorTask
@@ -63,7 +63,7 @@ Runs whole testnets in one process under a clock, a network and disks that a see
   --json FILE     writes the totals as JSON; - is standard output
   --help          this text
 
-A size run measures one large testnet without faults, on machines whose work takes time (docs/explanation/large-scale-simulation.md).
+A large-scale simulation measures one large testnet without faults, on machines whose work takes time (docs/explanation/large-scale-simulation.md).
 
   --size SxN      S shards of N validators; refused with the estimate if it does not fit into memory
   --rate N        transfers a second of all shards (default 250 a shard)

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads'
-import { createWorld } from '../adversary/lying-world.ts'
+import { createWorld } from '../adversary/byzantine-world.ts'
 import { drawWorldPlan } from '../world/world-plan.ts'
 import type { Job } from './job.ts'
 import type { SeedJobResult } from './seed-job.ts'
@@ -9,7 +9,7 @@ import { addRun, emptyTotals } from './totals.ts'
  * A thread that runs the worlds of the aim: one shard of four that has to get somewhere, with the
  * faults of its seed.
  */
-const AIM = { kind: 'liveness', shards: 1, size: 4, heightsAim: 50 } as const
+const AIM = { kind: 'liveness', shards: 1, size: 4, targetHeight: 50 } as const
 
 function runJob(job: Job): SeedJobResult {
   const totals = emptyTotals()

@@ -20,7 +20,7 @@ export interface BenchResult {
   readonly format: 'shardnet-simulator-bench/3'
   readonly threads: number
   readonly secondsEach: number
-  /** Worlds of one shard of four to 50 heights, with faults and liars. */
+  /** Worlds of one shard of four to 50 heights, with faults and Byzantine validators. */
   readonly ofFour: WorldsSpeed
   /** Worlds as seeds draw them. */
   readonly asDrawn: WorldsSpeed
@@ -34,26 +34,26 @@ const MEASURED_MS = 40_000
 const NUMBERS_MAX = 1_000_000_000
 
 /** Runs each kind for a while, on all cores. */
-export async function runBench(say: (line: string) => void): Promise<BenchResult> {
+export async function runBench(log: (line: string) => void): Promise<BenchResult> {
   const broken: string[] = []
   const onBroken = (what: string, { invariant, message }: Violation): void => {
     broken.push(`${what} breaks ${invariant}: ${message}`)
-    say(`${broken.at(-1)}; the figures are of a part only`)
+    log(`${broken.at(-1)}; the figures are of a part only`)
   }
   const ofFour = await worldsSpeed(OF_FOUR_JOBS, (seed, violation) =>
     onBroken(`seed ${seed} of one shard of four`, violation),
   )
-  say(`one shard of four to 50 heights: ${textOf(ofFour)}`)
+  log(`one shard of four to 50 heights: ${textOf(ofFour)}`)
   const asDrawn = await worldsSpeed(SEED_JOBS, (seed, violation) =>
     onBroken(`seed ${seed}`, violation),
   )
-  say(`as seeds draw them: ${textOf(asDrawn)}`)
+  log(`as seeds draw them: ${textOf(asDrawn)}`)
   const twinsPerMinute = Math.round(
     await twinsSpeed((index, violation) => onBroken(`Twins scenario ${index}`, violation)),
   )
-  say(`${twinsPerMinute.toLocaleString('en')} Twins scenarios a minute`)
+  log(`${twinsPerMinute.toLocaleString('en')} Twins scenarios a minute`)
   const threads = availableParallelism()
-  say(`on ${threads} cores, ${MEASURED_MS / 1_000} s each`)
+  log(`on ${threads} cores, ${MEASURED_MS / 1_000} s each`)
   const secondsEach = MEASURED_MS / 1_000
   return {
     format: 'shardnet-simulator-bench/3',

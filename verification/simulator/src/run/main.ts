@@ -3,7 +3,7 @@ import { inspect } from 'node:util'
 import { parseArguments, usage, type SimulatorTask } from './arguments.ts'
 import { runBench } from './bench.ts'
 import { runMutants } from '../mutants/run-mutants.ts'
-import { performSize } from '../size/size-task.ts'
+import { performLargeScale } from '../large-scale/task.ts'
 import { InputError } from './input-error.ts'
 import { runMany } from './run-many.ts'
 import { describeFailure, runOne } from './run-one.ts'
@@ -14,7 +14,7 @@ import { resolveTyped, writeProblemOf } from './typed-file.ts'
 const CLEAN = 0
 const BROKEN = 1
 const BAD_INPUT = 2
-/** The program itself failed, or what it stands on: nothing is said of the promises. */
+/** The program itself failed, or what it stands on: nothing is said of the invariants. */
 const FAILED = 3
 /** Ended by a signal: what was run was clean, and it is not what was asked for. */
 const INTERRUPTED = 130
@@ -25,50 +25,50 @@ interface Outcome {
   readonly result: unknown
 }
 
-type Say = (line: string) => void
+type Log = (line: string) => void
 
-async function perform(task: SimulatorTask, say: Say): Promise<Outcome> {
+async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
   switch (task.kind) {
     case 'help':
-      say(usage)
+      log(usage)
       return { code: CLEAN, result: null }
     case 'seed': {
       const { seed, isTraced, without } = task
-      const result = runOne(seed, task, say)
+      const result = runOne(seed, task, log)
       const { violation } = result
-      say(JSON.stringify(result, null, 2))
+      log(JSON.stringify(result, null, 2))
       if (violation === null) return { code: CLEAN, result }
       // A fork is told whole as it is run.
-      if (!isTraced && result.kind !== 'fork') describeFailure({ seed, violation }, without, say)
+      if (!isTraced && result.kind !== 'fork') describeFailure({ seed, violation }, without, log)
       return { code: BROKEN, result }
     }
     case 'seeds': {
-      const result = await runMany(task, say)
+      const result = await runMany(task, log)
       return { code: codeOf(result), result }
     }
     case 'twin': {
       const { index, isTraced, without } = task
-      const result = runTwin(index, task, say)
+      const result = runTwin(index, task, log)
       const { violation } = result
-      say(JSON.stringify(result, null, 2))
+      log(JSON.stringify(result, null, 2))
       if (violation === null) return { code: CLEAN, result }
-      if (!isTraced) describeTwinsFailure({ index, violation }, without, say)
+      if (!isTraced) describeTwinsFailure({ index, violation }, without, log)
       return { code: BROKEN, result }
     }
     case 'twins': {
-      const result = await runManyTwins(task, say)
+      const result = await runManyTwins(task, log)
       return { code: codeOf(result), result }
     }
     case 'mutants': {
-      const result = await runMutants(task, say)
-      return { code: result.every(({ catcher }) => catcher !== null) ? CLEAN : BROKEN, result }
+      const result = await runMutants(task, log)
+      return { code: result.every(({ caughtBy }) => caughtBy !== null) ? CLEAN : BROKEN, result }
     }
     case 'size': {
-      const result = await performSize(task, say)
+      const result = await performLargeScale(task, log)
       return { code: result.safety.kind === 'passed' ? CLEAN : BROKEN, result }
     }
     case 'bench': {
-      const result = await runBench(say)
+      const result = await runBench(log)
       return { code: result.broken.length === 0 ? CLEAN : BROKEN, result }
     }
   }
@@ -113,7 +113,7 @@ try {
   process.exitCode = await main()
 } catch (error) {
   onError(error)
-  // Threads that hunt or count beside the one that failed would keep the process until they are
+  // Threads that run beside the one that failed would keep the process until they are
   // done.
   process.exit()
 }

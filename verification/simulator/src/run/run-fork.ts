@@ -2,7 +2,7 @@ import { runForkWorld, type ForkResult } from '../adversary/fork-world.ts'
 import type { Violation } from '../checkers/verdict.ts'
 import { runSeedJob } from './seed-job.ts'
 
-/** What the world with too many liars came to, and what a count says of it. */
+/** What the world with too many Byzantine validators came to, and what a count says of it. */
 export interface ForkRun extends ForkResult {
   readonly kind: 'fork'
   /** Null when it broke as it has to. */
@@ -11,17 +11,17 @@ export interface ForkRun extends ForkResult {
 
 /**
  * Runs the world of a seed that has to fork, and says what became of it; with a trace, every line
- * goes to `say` as it happens.
+ * goes to `log` as it happens.
  */
-export function runFork(seed: number, isTraced: boolean, say: (line: string) => void): ForkRun {
+export function runFork(seed: number, isTraced: boolean, log: (line: string) => void): ForkRun {
   const stops: string[] = []
   const result = runForkWorld(seed, (line) => {
-    if (isTraced) say(line)
+    if (isTraced) log(line)
     if (line.includes(' stops: ')) stops.push(line)
   })
   const violation = runSeedJob({ first: seed, count: 1 }).failure?.violation ?? null
-  say(forkText(result, stops))
-  say(
+  log(forkText(result, stops))
+  log(
     violation === null
       ? `seed ${seed} is clean: the fork was caught`
       : `seed ${seed} breaks ${violation.invariant}: ${violation.message}`,
@@ -30,10 +30,10 @@ export function runFork(seed: number, isTraced: boolean, say: (line: string) => 
 }
 
 function forkText(result: ForkResult, stops: readonly string[]): string {
-  const { seed, size, liars, isForkSeen, halted, honest, guilty, isHonestAccused } = result
+  const { seed, size, byzantineCount, isForkSeen, halted, honest, guilty, isHonestAccused } = result
   const names = guilty.map((validator) => `0/${validator}`).join(', ')
   return [
-    `seed ${seed} stands for a world with too many liars: ${liars} of ${size} validators are twins, one more than the protocol bears, so it has to fork`,
+    `seed ${seed} stands for a world with too many Byzantine validators: ${byzantineCount} of ${size} validators are twins, one more than the protocol bears, so it has to fork`,
     isForkSeen
       ? '  it forked: two blocks were final at one height'
       : '  it did not fork: no two blocks were final at one height',

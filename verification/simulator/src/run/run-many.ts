@@ -21,11 +21,11 @@ export interface ManyResult extends RangeRun<Totals, Failure> {
 }
 
 /** Runs seeds on all cores, and prints their totals and the first failure. */
-export async function runMany(range: Range, say: (line: string) => void): Promise<ManyResult> {
-  const run = await runRange<Totals, SeedJobResult>(range, SEEDS, say)
+export async function runMany(range: Range, log: (line: string) => void): Promise<ManyResult> {
+  const run = await runRange<Totals, SeedJobResult>(range, SEEDS, log)
   if (run.failure !== null) {
-    say(failureText(run.failure))
-    describeFailure(run.failure, [], say)
+    log(failureText(run.failure))
+    describeFailure(run.failure, [], log)
   }
   return { format: 'shardnet-simulator-result/2', firstSeed: range.first, ...run }
 }

@@ -1,4 +1,4 @@
-import { createWorld } from '../adversary/lying-world.ts'
+import { createWorld } from '../adversary/byzantine-world.ts'
 import type { RunResult, World } from '../world/world.ts'
 import { InputError } from './input-error.ts'
 import { number } from './report.ts'
@@ -15,42 +15,42 @@ interface OneOptions {
   readonly without: readonly string[]
 }
 
-type Say = (line: string) => void
+type Log = (line: string) => void
 
 /**
- * Runs one seed as a count does, and says what came out; with a trace, every line goes to `say` as
+ * Runs one seed as a count does, and says what came out; with a trace, every line goes to `log` as
  * it happens.
  */
-export function runOne(seed: number, options: OneOptions, say: Say): RunResult | ForkRun {
+export function runOne(seed: number, options: OneOptions, log: Log): RunResult | ForkRun {
   const { isTraced, without } = options
   mustHave(seed, without)
-  if (isForkSeed(seed)) return runFork(seed, isTraced, say)
-  const result = runWorld(seed, without, isTraced ? say : null)
+  if (isForkSeed(seed)) return runFork(seed, isTraced, log)
+  const result = runWorld(seed, without, isTraced ? log : null)
   const isRepeated = isRepeatedSeed(seed) && without.length === 0
   const failure =
     isRepeated && result.violation === null ? runSeedJob({ first: seed, count: 1 }).failure : null
   const violation = result.violation ?? failure?.violation ?? null
   const clean = `seed ${seed} is clean${isRepeated ? ', and left the same trace when it was run again' : ''}`
-  say(violation === null ? clean : failureText({ seed, violation }))
+  log(violation === null ? clean : failureText({ seed, violation }))
   return { ...result, violation }
 }
 
-/** Which promise broke. */
+/** One line that names the violated invariant. */
 export function failureText({ seed, violation }: Failure): string {
   return `seed ${seed} breaks ${violation.invariant}: ${violation.message}`
 }
 
 /** Says how the failure looks with as little around it as possible, and how to see it again. */
-export function describeFailure(failure: Failure, without: readonly string[], say: Say): void {
+export function describeFailure(failure: Failure, without: readonly string[], log: Log): void {
   const { seed, violation } = failure
-  // A world of too many liars is what it is, and two traces are not of one run: nothing can be left
-  // out.
-  if (isForkSeed(seed)) void runFork(seed, false, say)
-  else if (violation.invariant !== 'I14 replayable') return describeShrunk(failure, without, say)
-  say(`repeat: npm run sim -- --seed ${seed}`)
+  // A world of too many Byzantine validators is what it is, and two traces are not of one run:
+  // nothing can be left out.
+  if (isForkSeed(seed)) void runFork(seed, false, log)
+  else if (violation.invariant !== 'I14 replayable') return describeShrunk(failure, without, log)
+  log(`repeat: npm run sim -- --seed ${seed}`)
 }
 
-function describeShrunk(failure: Failure, start: readonly string[], say: Say): void {
+function describeShrunk(failure: Failure, start: readonly string[], log: Log): void {
   const { seed, violation } = failure
   const plan = planWithout(seed, start)
   const shrunk = shrink(
@@ -59,16 +59,16 @@ function describeShrunk(failure: Failure, start: readonly string[], say: Say): v
     (without) => runWorld(seed, without, null),
   )
   if (shrunk === null)
-    return say(`seed ${seed} does not break it again: this run cannot be repeated`)
+    return log(`seed ${seed} does not break it again: this run cannot be repeated`)
   const { without, result, runs } = shrunk
   const end = new TraceEnd()
   runWorld(seed, without, end.add)
   const left = faultsOf(planWithout(seed, without)).join(', ')
-  say(
+  log(
     `after ${runs} runs: ${number(result.events)} events with ${left || 'no faults at all'} are enough: ${result.violation?.message ?? ''}`,
   )
-  say(end.text())
-  say(`repeat: npm run sim -- --seed ${seed} --trace${wordsOf(without)}`)
+  log(end.text())
+  log(`repeat: npm run sim -- --seed ${seed} --trace${wordsOf(without)}`)
 }
 
 function mustHave(seed: number, without: readonly string[]): void {
@@ -82,7 +82,7 @@ function mustHave(seed: number, without: readonly string[]): void {
   ])
 }
 
-function runWorld(seed: number, without: readonly string[], print: Say | null): RunResult {
+function runWorld(seed: number, without: readonly string[], print: Log | null): RunResult {
   const stamp = (line: string) =>
     print?.(`${(world.queue.nowMs / 1_000).toFixed(6).padStart(12)} ${line}`)
   const world: World = createWorld(planWithout(seed, without), print === null ? null : stamp)

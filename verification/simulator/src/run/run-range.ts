@@ -44,7 +44,7 @@ export interface RangeRun<Totals, Failure> {
 export async function runRange<Totals, Result extends JobResult & { readonly totals: Totals }>(
   { first, count }: Range,
   kind: RangeKind<Totals>,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<RangeRun<Totals, NonNullable<Result['failure']>>> {
   const checkout = readCheckout()
   const totals = kind.emptyTotals()
@@ -52,7 +52,7 @@ export async function runRange<Totals, Result extends JobResult & { readonly tot
   const startMs = Date.now()
   let [saidMs, done, isSignalled] = [startMs, 0, false]
   const onSignal = (): void => {
-    if (!isSignalled) say(`Ending after the ${kind.name} that have been dealt out…`)
+    if (!isSignalled) log(`Ending after the ${kind.name} that have been dealt out…`)
     isSignalled = true
   }
   const signals = ['SIGINT', 'SIGTERM'] as const
@@ -69,7 +69,7 @@ export async function runRange<Totals, Result extends JobResult & { readonly tot
         if (result.failure !== null) failed.push(result)
         if (Date.now() - saidMs < PROGRESS_MS) return
         saidMs = Date.now()
-        say(`${number(done)} of ${number(count)} ${kind.name}`)
+        log(`${number(done)} of ${number(count)} ${kind.name}`)
       },
     })
   } finally {
@@ -78,9 +78,9 @@ export async function runRange<Totals, Result extends JobResult & { readonly tot
   const failure = failed.toSorted((a, b) => a.job.first - b.job.first)[0]?.failure ?? null
   const isInterrupted = isSignalled && done < count
   const seconds = (Date.now() - startMs) / 1_000
-  say(kind.totalsText(totals, seconds))
+  log(kind.totalsText(totals, seconds))
   if (isInterrupted && failure === null)
-    say(`Interrupted; go on with ${kind.flag} ${count - done} --first ${first + done}`)
+    log(`Interrupted; go on with ${kind.flag} ${count - done} --first ${first + done}`)
   return { ...checkout, threads: availableParallelism(), seconds, isInterrupted, totals, failure }
 }
 

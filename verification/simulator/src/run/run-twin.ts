@@ -13,12 +13,12 @@ interface TwinOptions {
   readonly without: readonly string[]
 }
 
-type Say = (line: string) => void
+type Log = (line: string) => void
 
 /**
- * Runs one scenario, and says what came out; with a trace, every line goes to `say` as it happens.
+ * Runs one scenario, and says what came out; with a trace, every line goes to `log` as it happens.
  */
-export function runTwin(index: number, options: TwinOptions, say: Say): TwinsResult {
+export function runTwin(index: number, options: TwinOptions, log: Log): TwinsResult {
   const { isTraced, without } = options
   const known = twinsFaultsOf(twinsPlanWithout(index, []))
   const unknown = without.filter((name) => !known.includes(name))
@@ -28,9 +28,9 @@ export function runTwin(index: number, options: TwinOptions, say: Say): TwinsRes
     ])
   }
   const plan = twinsPlanWithout(index, without)
-  const result = new TwinsWorld(plan, isTraced ? say : null).run()
+  const result = new TwinsWorld(plan, isTraced ? log : null).run()
   const { violation } = result
-  say(
+  log(
     violation === null
       ? `Twins scenario ${index} is clean: ${summaryOf(plan, result)}`
       : twinsFailureText({ index, violation }),
@@ -38,7 +38,7 @@ export function runTwin(index: number, options: TwinOptions, say: Say): TwinsRes
   return result
 }
 
-/** Which promise broke. */
+/** One line that names the violated invariant. */
 export function twinsFailureText({ index, violation }: TwinsFailure): string {
   return `Twins scenario ${index} breaks ${violation.invariant}: ${violation.message}`
 }
@@ -47,7 +47,7 @@ export function twinsFailureText({ index, violation }: TwinsFailure): string {
 export function describeTwinsFailure(
   { index, violation }: TwinsFailure,
   start: readonly string[],
-  say: Say,
+  log: Log,
 ): void {
   const shrunk = shrink(
     { invariant: violation.invariant, without: start },
@@ -55,17 +55,17 @@ export function describeTwinsFailure(
     (without) => new TwinsWorld(twinsPlanWithout(index, without)).run(),
   )
   if (shrunk === null)
-    return say(`Twins scenario ${index} does not break it again: this run cannot be repeated`)
+    return log(`Twins scenario ${index} does not break it again: this run cannot be repeated`)
   const { without, result, runs } = shrunk
   const end = new TraceEnd()
   const plan = twinsPlanWithout(index, without)
   new TwinsWorld(plan, end.add).run()
   const left = twinsFaultsOf(twinsPlanWithout(index, [])).filter((name) => !without.includes(name))
-  say(
+  log(
     `after ${runs} runs: ${number(result.events)} events with ${left.join(', ') || 'no faults at all'} are enough: ${result.violation?.message ?? ''} (${summaryOf(plan, result)})`,
   )
-  say(end.text())
-  say(`repeat: npm run sim -- --twin ${index} --trace${wordsOf(without)}`)
+  log(end.text())
+  log(`repeat: npm run sim -- --twin ${index} --trace${wordsOf(without)}`)
 }
 
 function summaryOf({ size, seatOf, rounds }: TwinsPlan, result: TwinsResult): string {

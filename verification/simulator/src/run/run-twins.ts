@@ -22,12 +22,12 @@ export interface ManyTwinsResult extends RangeRun<TwinsTotals, TwinsFailure> {
 /** Runs scenarios on all cores, and prints their totals and the first failure. */
 export async function runManyTwins(
   range: Range,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<ManyTwinsResult> {
-  const run = await runRange<TwinsTotals, TwinsJobResult>(range, SCENARIOS, say)
+  const run = await runRange<TwinsTotals, TwinsJobResult>(range, SCENARIOS, log)
   if (run.failure !== null) {
-    say(twinsFailureText(run.failure))
-    describeTwinsFailure(run.failure, [], say)
+    log(twinsFailureText(run.failure))
+    describeTwinsFailure(run.failure, [], log)
   }
   return { format: 'shardnet-simulator-twins/2', firstScenario: range.first, ...run }
 }

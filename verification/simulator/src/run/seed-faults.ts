@@ -24,48 +24,48 @@ export function namesOf(variant: string): readonly string[] {
   return fault === undefined ? [variant] : [variant, fault]
 }
 
-/** Parts of the storm that a world can be without: both of them leave a quarter of it. */
-const STORM_PARTS = ['second half of the storm', 'second quarter of the storm']
+/** Parts of the fault phase that a world can be without: both of them leave a quarter of it. */
+const FAULT_PHASE_PARTS = ['second half of the fault phase', 'second quarter of the fault phase']
 const OTHER_SHARDS = 'other shards'
 
 /** Names of the faults that a world has, and that `--without` takes. */
 export function faultsOf(plan: WorldPlan): string[] {
-  const network = Object.entries(NETWORK_FAULTS).filter(([, calm]) =>
-    Object.keys(calm).some((rate) => plan.network[rate as keyof NetworkPlan] !== 0),
+  const network = Object.entries(NETWORK_FAULTS).filter(([, healthy]) =>
+    Object.keys(healthy).some((rate) => plan.network[rate as keyof NetworkPlan] !== 0),
   )
   const odd = plan.load.oddShare > 0 ? ['odd transfers'] : []
   const cross = plan.load.crossShare > 0 && plan.shards > 1 ? ['cross-shard transfers'] : []
   const deals = plan.deals.share > 0 ? ['deals'] : []
-  const liars = plan.liars === 'none' ? [] : [plan.liars]
+  const byzantine = plan.byzantine === 'none' ? [] : [plan.byzantine]
   return [
     ...plan.faults.keys(),
     ...network.map(([name]) => name),
     ...odd,
     ...cross,
     ...deals,
-    ...liars,
+    ...byzantine,
   ]
 }
 
 /** Names of what makes a seed's world large, which `--without` takes as well. */
 export function partsOf(plan: WorldPlan): string[] {
-  return plan.shards > 1 ? [...STORM_PARTS, OTHER_SHARDS] : STORM_PARTS
+  return plan.shards > 1 ? [...FAULT_PHASE_PARTS, OTHER_SHARDS] : FAULT_PHASE_PARTS
 }
 
 /** The plan of a seed, short of some faults and parts. */
 export function planWithout(seed: number, without: readonly string[]): WorldPlan {
   const plan = drawWorldPlan(seed, without.includes('deals') ? { deals: NO_DEALS } : {})
   const isOut = (name: string) => namesOf(name).some((one) => without.includes(one))
-  const calm = Object.entries(NETWORK_FAULTS).map(([name, rates]) => (isOut(name) ? rates : {}))
+  const healthy = Object.entries(NETWORK_FAULTS).map(([name, rates]) => (isOut(name) ? rates : {}))
   const oddShare = isOut('odd transfers') ? 0 : plan.load.oddShare
   const crossShare = isOut('cross-shard transfers') ? 0 : plan.load.crossShare
   return {
     ...plan,
     shards: isOut(OTHER_SHARDS) ? 1 : plan.shards,
-    stormMs: plan.stormMs / 2 ** STORM_PARTS.filter(isOut).length,
+    faultPhaseMs: plan.faultPhaseMs / 2 ** FAULT_PHASE_PARTS.filter(isOut).length,
     faults: new Map([...plan.faults].filter(([kind]) => !isOut(kind))),
-    network: Object.assign({ ...plan.network }, ...calm) as NetworkPlan,
+    network: Object.assign({ ...plan.network }, ...healthy) as NetworkPlan,
     load: { ...plan.load, oddShare, crossShare },
-    liars: isOut(plan.liars) ? 'none' : plan.liars,
+    byzantine: isOut(plan.byzantine) ? 'none' : plan.byzantine,
   }
 }

@@ -1,12 +1,12 @@
 import { runForkWorld } from '../adversary/fork-world.ts'
 import type { Violation } from '../checkers/verdict.ts'
 import { drawWorldPlan } from '../world/world-plan.ts'
-import { createWorld } from '../adversary/lying-world.ts'
+import { createWorld } from '../adversary/byzantine-world.ts'
 import type { Job, JobResult } from './job.ts'
 import { isForkSeed, isRepeatedSeed } from './seed-rule.ts'
 import { addRun, emptyTotals, type Totals } from './totals.ts'
 
-/** A seed that broke a promise. */
+/** A seed that violated an invariant. */
 export interface Failure {
   readonly seed: number
   readonly violation: Violation
@@ -37,7 +37,7 @@ function runSeed(seed: number, totals: Totals): Violation | null {
   try {
     return isForkSeed(seed) ? runFork(seed, totals) : runOne(seed, totals)
   } catch (error) {
-    // What breaks a promise is a value: an exception is a mistake of the simulator itself.
+    // A violation is a value: an exception is a mistake of the simulator itself.
     throw new Error(`seed ${seed} met a defect of the simulator: npm run sim -- --seed ${seed}`, {
       cause: error,
     })
@@ -58,17 +58,17 @@ function runOne(seed: number, totals: Totals): Violation | null {
 
 /**
  * The world that has to break: it counts as clean when it forked, was caught, named at least f + 1
- * liars and nobody else, and broke nothing else.
+ * Byzantine validators and nobody else, and broke nothing else.
  */
 function runFork(seed: number, totals: Totals): Violation | null {
   totals.seeds++
   const fork = runForkWorld(seed)
-  const { isForkSeen, halted, guilty, liars, isHonestAccused, unexpected } = fork
-  const isCaught = isForkSeen && halted > 0 && guilty.length >= liars && !isHonestAccused
+  const { isForkSeen, halted, guilty, byzantineCount, isHonestAccused, unexpected } = fork
+  const isCaught = isForkSeen && halted > 0 && guilty.length >= byzantineCount && !isHonestAccused
   if (isCaught && unexpected.length === 0) {
     totals.forksCaught++
     return null
   }
-  const message = `${liars} liars: fork ${isForkSeen ? 'seen' : 'not seen'}, ${halted} honest validators halted, guilty: ${guilty.join(', ')}; ${unexpected.join('; ')}`
+  const message = `${byzantineCount} Byzantine validators: fork ${isForkSeen ? 'seen' : 'not seen'}, ${halted} honest validators halted, guilty: ${guilty.join(', ')}; ${unexpected.join('; ')}`
   return { invariant: 'I10 a fork is caught', message, atMs: 0 }
 }

@@ -1,8 +1,8 @@
-/** One seed of so many is run twice, and one is the world with too many liars. */
+/** One seed of so many is run twice, and one is the world with too many Byzantine validators. */
 const REPEATED_ONE_IN = 64
 const FORK_ONE_IN = 500
 
-/** The seed stands for the world with too many liars. */
+/** The seed stands for the world with too many Byzantine validators. */
 export function isForkSeed(seed: number): boolean {
   return seed % FORK_ONE_IN === 0
 }

@@ -14,9 +14,9 @@ export interface Shrunk<Result> {
 }
 
 /**
- * Leaves out one thing after the other, as long as the same promise is still broken and the run
+ * Leaves out one thing after the other, as long as the same invariant is still violated and the run
  * gets no longer: a failure without a fault that takes more events to come about is harder to read,
- * not easier. Null when the promise is not broken to begin with.
+ * not easier. Null when the invariant is not violated to begin with.
  */
 export function shrink<Result extends Outcome>(
   start: { readonly invariant: string; readonly without: readonly string[] },

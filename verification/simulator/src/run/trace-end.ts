@@ -2,7 +2,7 @@ import { number } from './report.ts'
 
 const LINES_SHOWN = 40
 
-/** Keeps the last lines of a trace: where the promise breaks. */
+/** Keeps the last lines of a trace: where the invariant is violated. */
 export class TraceEnd {
   readonly #lines: string[] = []
   #count = 0

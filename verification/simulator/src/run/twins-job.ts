@@ -4,7 +4,7 @@ import { addScenario, emptyTwinsTotals, type TwinsTotals } from '../twins/twins-
 import { TwinsWorld } from '../twins/twins-world.ts'
 import type { Job, JobResult } from './job.ts'
 
-/** A scenario that broke a promise. */
+/** A scenario that violated an invariant. */
 export interface TwinsFailure {
   readonly index: number
   readonly violation: Violation

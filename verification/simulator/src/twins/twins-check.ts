@@ -49,7 +49,7 @@ interface Scenario {
 }
 
 /**
- * The promises of consensus, held against the nodes whose validator is there once. I1, I3, I9,
+ * The invariants of consensus, held against the nodes whose validator is there once. I1, I3, I9,
  * I10 and I18 of docs/how-to/simulate.md.
  */
 export class TwinsCheck {
@@ -144,8 +144,8 @@ export class TwinsCheck {
   }
 
   onDefect(node: WatchedNode, error: Error): void {
-    // A half may find that its own key said something else; what it then asserts is nobody's
-    // promise.
+    // A half may find that its own key said something else; what it then asserts is not
+    // checked.
     if (!node.isTwin) this.#verdict.report('own assertion', `${node.name}: ${error.message}`)
   }
 

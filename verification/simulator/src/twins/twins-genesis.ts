@@ -17,7 +17,7 @@ const known = new Map<number, SimulatedGenesis>()
 
 /**
  * One shard with this many validators. The same for all scenarios of a size: nothing in it may
- * matter, and making it is dear.
+ * matter, and making it is expensive.
  */
 export function twinsGenesisOf(size: number): SimulatedGenesis {
   const made = known.get(size) ?? createTwinsGenesis(size)

@@ -35,10 +35,10 @@ export interface TwinsResult {
 
 const DELAY_MIN_MS = 0.5
 const BODY_BYTES = 80
-/** Heights that everybody owes after the partitions are over. */
+/** Heights that every node must add after the partitions are over. */
 const HEIGHTS_OWED = 2
 /** As long as the longest views of a committee of seven in a row (`viewTimeoutOf`). */
-const CALM_MS_MAX = 240_000
+const RECOVERY_MS_MAX = 240_000
 
 /**
  * One scenario: the node's own replicas, two of them with one key, under a network that changes
@@ -132,15 +132,15 @@ export class TwinsWorld {
     }
     this.#groupOf = this.#nodes.map(() => 0)
     this.#dropRate = 0
-    if (this.#verdict.isClean) this.#calm()
+    if (this.#verdict.isClean) this.#recover()
     return this.#result()
   }
 
-  /** Everybody hears everybody: new heights are owed, and all in step. */
-  #calm(): void {
+  /** Everybody hears everybody: new heights are required, and all in step. */
+  #recover(): void {
     this.#print?.(`${this.#queue.nowMs.toFixed(1)} the partitions are over`)
     const wanted = this.#check.height + HEIGHTS_OWED
-    const endMs = this.#queue.nowMs + CALM_MS_MAX
+    const endMs = this.#queue.nowMs + RECOVERY_MS_MAX
     const honest = this.#nodes.filter(({ isTwin }) => !isTwin)
     const isDone = () => honest.every(({ committed }) => committed.length >= wanted)
     while (this.#verdict.isClean && !isDone() && this.#queue.runNext(endMs));
@@ -148,7 +148,7 @@ export class TwinsWorld {
     const heights = honest.map(({ committed }) => committed.length).join(', ')
     this.#verdict.report(
       'I11 liveness',
-      `heights ${heights} after ${CALM_MS_MAX} ms without partitions, where ${wanted} is owed`,
+      `heights ${heights} after ${RECOVERY_MS_MAX} ms without partitions, where ${wanted} is required`,
     )
   }
 

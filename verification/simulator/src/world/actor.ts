@@ -9,6 +9,6 @@ export interface Actor {
   readonly seat: Seat
   start(): void
   onFrame(from: Seat, frame: Frame): void
-  /** A liar that can fills what honest validators keep for it, from now on and to the brim. */
-  crowd?(): void
+  /** From now on, keeps full every table that honest validators hold for this member (I16). */
+  fillTables?(): void
 }

@@ -14,7 +14,7 @@ export interface AdmissionPorts {
 const WAITING_MAX = 256
 
 /**
- * Where clients hand in transfers: gathers them, packs them when the replica has room, and
+ * Where clients hand in transfers: gathers them, packs them when the replica has capacity, and
  * acknowledges what is durable.
  */
 export class ClientApi {
@@ -35,7 +35,7 @@ export class ClientApi {
     this.tryPack()
   }
 
-  /** Packs while the replica has room. */
+  /** Packs while the replica has capacity. */
   tryPack(): void {
     while (this.#waiting.length > 0 && this.#ports.capacity() > 0) {
       const packed = this.#take()

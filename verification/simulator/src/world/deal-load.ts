@@ -145,7 +145,7 @@ export class DealLoad {
     // No world gets high enough for an escrow to take this one.
     if (odd === 'far deadline') return height + 10 * DEADLINE_HEIGHTS_MAX
     // A world ends with its last escrow, which should not make it longer.
-    const latest = Math.max(this.#plan.heightsAim - 2, height + 6)
+    const latest = Math.max(this.#plan.targetHeight - 2, height + 6)
     return Math.min(height + 6 + random.below(14), latest)
   }
 

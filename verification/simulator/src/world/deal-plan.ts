@@ -1,7 +1,7 @@
 import { ESCROWS_MAX } from '@shardnet/protocol/ledger'
 import type { Random } from '@shardnet/protocol/primitives'
 
-/** What the clients of a world do about deals, and how little room deals have. */
+/** What the clients of a world do about deals, and how little capacity deals have. */
 export interface DealPlan {
   /** Chance that a client begins a deal, of 2 to 4 locks, in place of a transaction. */
   readonly share: number

@@ -7,7 +7,9 @@ export interface EpochPlan extends EpochLimits {
   readonly partsMax: number
   /** Of a piece of a snapshot. */
   readonly pieceBytes: number
-  /** A long storm with few other faults, so that logs are pruned and joins happen within it. */
+  /**
+   * A long fault phase with few other faults, so that logs are pruned and joins happen within it.
+   */
   readonly isFocused: boolean
 }
 
@@ -19,7 +21,7 @@ export const NO_EPOCHS: EpochPlan = {
   isFocused: false,
 }
 
-/** A storm has a few dozen blocks: only short epochs are pruned while it lasts. */
+/** A fault phase has a few dozen blocks: only short epochs are pruned while it lasts. */
 export function drawEpochPlan(random: Random): EpochPlan {
   const isFocused = random.chance(0.25)
   return {

@@ -2,20 +2,20 @@ import type { FaultKind } from '../faults/fault-plan.ts'
 import { NO_DEALS } from './deal-plan.ts'
 import { NO_EPOCHS } from './epoch-plan.ts'
 import { HEALTHY_NETWORK } from './network-plan.ts'
-import { drawWorldPlan, type LiarKind, type WorldPlan } from './world-plan.ts'
+import { drawWorldPlan, type ByzantineKind, type WorldPlan } from './world-plan.ts'
 
 /** The only things that go wrong in a world. */
 export interface Focus {
   readonly faults: readonly FaultKind[]
-  readonly liars?: LiarKind
-  /** Two shards whose clients mostly make deals, with little room for them. */
+  readonly byzantine?: ByzantineKind
+  /** Two shards whose clients mostly make deals, with little capacity for them. */
   readonly hasDeals?: boolean
 }
 
 /** One busy shard of four with short epochs: what takes drawn worlds many seeds happens in each. */
 export function drawFocusedPlan(seed: number, focus: Focus): WorldPlan {
-  const { faults, liars = 'none' } = focus
-  const shape = { shards: 1, size: 4, accountsPerShard: 12, heightsAim: 10 }
+  const { faults, byzantine = 'none' } = focus
+  const shape = { shards: 1, size: 4, accountsPerShard: 12, targetHeight: 10 }
   const plan = drawWorldPlan(seed, { kind: 'liveness', deals: NO_DEALS, ...shape })
   const focused: WorldPlan = {
     ...plan,
@@ -23,11 +23,11 @@ export function drawFocusedPlan(seed: number, focus: Focus): WorldPlan {
     load: { ...plan.load, pauseMs: 700, cellShare: 0.3, silentFromMs: null },
     network: HEALTHY_NETWORK,
     faults: new Map(faults.map((kind) => [kind, 3_000])),
-    liars,
-    stormMs: 20_000,
+    byzantine,
+    faultPhaseMs: 20_000,
     isFrozen: false,
-    isCrowded: false,
-    isFounded: false,
+    hasTableFilling: false,
+    hasRogueKey: false,
   }
   return focus.hasDeals === true ? withDeals(focused) : focused
 }
@@ -50,6 +50,6 @@ function withDeals(plan: WorldPlan): WorldPlan {
     epochs: { ...plan.epochs, epochBlocks: 6 },
     load: { ...plan.load, pauseMs: 400, transfersMax: 4 },
     checkpointMs: 500,
-    stormMs: plan.faults.size === 0 ? 4_000 : 10_000,
+    faultPhaseMs: plan.faults.size === 0 ? 4_000 : 10_000,
   }
 }

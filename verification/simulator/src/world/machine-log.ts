@@ -19,7 +19,7 @@ import { DiskError, NEW_SEGMENT, type Disk } from './disk.ts'
 
 /** What the log of a machine needs of the machine around it. */
 export interface LogPorts {
-  /** Later in this life of the process; never when it dies before. */
+  /** Later in this incarnation of the process; never when it dies before. */
   later(delayMs: number, run: () => void): void
   /** A point at which the process may be made to die; true when it just did. */
   edge(name: string): boolean

@@ -17,7 +17,7 @@ import type { WorldPlan } from './world-plan.ts'
 /** Why a process ended by itself. */
 export type StopReason =
   | { readonly kind: 'disk'; readonly code: string; readonly message: string }
-  /** The replica found its promises broken. */
+  /** The replica found an invariant violated. */
   | { readonly kind: 'halt'; readonly reason: string }
   /** An assertion of our own code failed. */
   | { readonly kind: 'defect'; readonly error: Error }
@@ -87,7 +87,9 @@ export interface MachineHost {
   monotonicMs(): number
   wallMs(): number
   logOptions(): MachineLogOptions
-  /** Later in this life of the machine's process; while it is paused or computes, after that. */
+  /**
+   * Later in this incarnation of the machine's process; while it is paused or computes, after that.
+   */
   later(delayMs: number, run: () => void): void
   /** The processor is at work: nothing else of the process runs meanwhile. */
   compute(durationMs: number): void
@@ -102,7 +104,7 @@ export interface MachineHost {
 
 /**
  * What can be seen of an honest machine from outside: what it sends, writes down durably, commits,
- * executes, promises, and how it ends.
+ * executes, acknowledges, and how it ends.
  */
 export interface MachineWatch {
   /** A process is up. */

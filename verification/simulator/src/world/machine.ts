@@ -68,9 +68,9 @@ export class Machine implements Actor, MachineHost {
   #crashAtEdge: CrashKind = 'kill'
   #wallOffsetMs = 0
   readonly #unnoticed = new Set<QuietFault>()
-  #life = 0
+  #incarnation = 0
   #startedAtMs = 0
-  /** Of this life. */
+  /** Of this incarnation. */
   #thread: MainThread
   #onEdgeCrash: ((edge: string) => void) | null = null
 
@@ -135,7 +135,7 @@ export class Machine implements Actor, MachineHost {
   start(): void {
     if (this.state !== 'off') return
     this.state = 'starting'
-    this.#life++
+    this.#incarnation++
     const delayMs = this.random.exponential(START_MEAN_MS) * this.slowness
     this.later(delayMs, () => this.guarded(() => this.#boot()))
   }
@@ -152,13 +152,15 @@ export class Machine implements Actor, MachineHost {
     else this.#hold(run)
   }
 
-  /** Later in this life of the machine's process; while it is paused or computes, after that. */
+  /**
+   * Later in this incarnation of the machine's process; while it is paused or computes, after that.
+   */
   later(delayMs: number, run: () => void): void {
-    const life = this.#life
+    const incarnation = this.#incarnation
     this.world.queue.at(delayMs, () => {
-      if (this.#life !== life) return
+      if (this.#incarnation !== incarnation) return
       if (this.#thread.isFree) run()
-      else this.#hold(() => this.#life === life && run())
+      else this.#hold(() => this.#incarnation === incarnation && run())
     })
   }
 
@@ -295,11 +297,11 @@ export class Machine implements Actor, MachineHost {
   #end(state: 'off' | 'lost'): void {
     this.state = state
     this.process = null
-    this.#life++
+    this.#incarnation++
     this.#thread.end()
     this.#thread = new MainThread(this.world.queue)
-    // A crash at a named edge waits for a life that gets there: rare edges are seldom reached by
-    // the first one.
+    // A crash at a named edge waits for an incarnation that gets there: rare edges are seldom
+    // reached by the first one.
     if (this.#edgeName === null) this.disarmCrash()
   }
 }

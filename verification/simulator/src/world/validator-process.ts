@@ -29,7 +29,7 @@ import {
   type RootsHistory,
   type Lookup,
 } from '@shardnet/node/parts'
-import { judgeBatch } from './batch-judge.ts'
+import { checkBatch } from './batch-check.ts'
 import { BlockQueue } from './block-queue.ts'
 import { ClientApi } from './client-api.ts'
 import { Frame } from './frame.ts'
@@ -51,8 +51,8 @@ const NOTHING = new Uint8Array(0)
 const STRETCH_MAX = 6
 
 /**
- * One life of a validator's process: the node's own replica, ledger, relay and log, driven as
- * `host` drives them.
+ * One incarnation of a validator's process: the node's own replica, ledger, relay and log, driven
+ * as `host` drives them.
  */
 export class ValidatorProcess {
   readonly machine: MachineHost
@@ -168,9 +168,11 @@ export class ValidatorProcess {
   }
 
   #onEnvelope(from: Seat, frame: Frame): void {
-    const fate = this.relay.onEnvelope(from, frame.bytes)
-    this.machine.world.counts.add(`envelope: ${fate.kind === 'refused' ? fate.code : fate.kind}`)
-    if (fate.kind === 'arrived') this.onFrame(fate.origin, this.#frameOf(fate.frame))
+    const outcome = this.relay.onEnvelope(from, frame.bytes)
+    this.machine.world.counts.add(
+      `envelope: ${outcome.kind === 'refused' ? outcome.code : outcome.kind}`,
+    )
+    if (outcome.kind === 'arrived') this.onFrame(outcome.origin, this.#frameOf(outcome.frame))
   }
 
   #onMessage(from: number, message: PeerMessage): void {
@@ -289,7 +291,7 @@ export class ValidatorProcess {
     const { machine } = this
     if (machine.edge('push')) return
     const frame = this.#frameOf(bytes)
-    // What an envelope holds may be a liar's.
+    // What an envelope holds may be a Byzantine validator's.
     if (!isForwardFrame(bytes)) machine.ports.watch.onSent(machine, frame)
     machine.ports.send(to, frame)
   }
@@ -298,12 +300,12 @@ export class ValidatorProcess {
     return new Frame(bytes, !this.machine.world.plan.isDecodingApart)
   }
 
-  /** Off the consensus thread, where there is room for so many. */
+  /** Off the consensus thread, where there is capacity for so many. */
   #checkBatch(effect: EffectOf<'checkBatch'>): void {
     const { machine } = this
     const { digest } = effect
     if (this.#checks === CHECKS_MAX) {
-      machine.world.counts.add('no room for a check')
+      machine.world.counts.add('no capacity for a check')
       return machine.later(0, () =>
         this.feed({ kind: 'batchChecked', digest, verdict: 'unchecked' }),
       )
@@ -312,7 +314,7 @@ export class ValidatorProcess {
     const delayMs = machine.random.exponential(CHECK_MEAN_MS) * machine.slowness
     machine.later(delayMs, () => {
       this.#checks--
-      const verdict = judgeBatch(effect, machine.world.genesis, machine.seat.shard)
+      const verdict = checkBatch(effect, machine.world.genesis, machine.seat.shard)
       this.feed({ kind: 'batchChecked', digest, verdict })
     })
   }

@@ -9,7 +9,7 @@ import { Random } from '@shardnet/protocol/primitives'
  * `twins`: each is there twice and tells two audiences different things. `forgers`: each changes
  * fields of what it sends.
  */
-export type LiarKind = 'none' | 'twins' | 'forgers'
+export type ByzantineKind = 'none' | 'twins' | 'forgers'
 
 /** Everything about a world that its seed decides before it starts. */
 export interface WorldPlan {
@@ -27,7 +27,7 @@ export interface WorldPlan {
   readonly timing: Timing
   readonly epochs: EpochPlan
   readonly accountsPerShard: number
-  /** Accounts that a shard has room for beside those of the genesis. */
+  /** Accounts that a shard can hold beside those of the genesis. */
   readonly accountsSpare: number
   readonly balance: number
   readonly outboxWindow: number
@@ -45,20 +45,20 @@ export interface WorldPlan {
    */
   readonly isFrozen: boolean
   /**
-   * Forgers fill every table of the honest at the end of a liveness run; dear, so not in all of
-   * them.
+   * Forgers fill every table of the honest at the end of a liveness run; expensive, so not in all
+   * of them.
    */
-  readonly isCrowded: boolean
-  /** How f validators of each shard lie, if they do. */
-  readonly liars: LiarKind
+  readonly hasTableFilling: boolean
+  /** The behaviour of the f Byzantine validators of each shard, if there are any. */
+  readonly byzantine: ByzantineKind
   /** Faults act for this long. */
-  readonly stormMs: number
+  readonly faultPhaseMs: number
   /** Heights that each shard of a liveness run reaches. */
-  readonly heightsAim: number
+  readonly targetHeight: number
   /** Real BLS and ed25519 in place of the stand-ins. */
   readonly isCryptoReal: boolean
   /** A genesis with a rogue key is offered first, with real keys. */
-  readonly isFounded: boolean
+  readonly hasRogueKey: boolean
   /** Every receiver decodes for itself. */
   readonly isDecodingApart: boolean
   /** Means of a sync and of the execution of a block. */
@@ -92,15 +92,15 @@ export interface PlanChanges {
   readonly kind?: RunKind
   readonly epochs?: EpochPlan
   readonly deals?: DealPlan
-  readonly liars?: LiarKind
+  readonly byzantine?: ByzantineKind
   readonly isFrozen?: boolean
-  readonly isCrowded?: boolean
+  readonly hasTableFilling?: boolean
   readonly shards?: number
   readonly size?: number
   readonly hasTree?: boolean
   readonly isForwarding?: boolean
   readonly uplink?: Uplink
-  readonly heightsAim?: number
+  readonly targetHeight?: number
   readonly accountsPerShard?: number
   readonly isDecodingApart?: boolean
   readonly isCryptoReal?: boolean
@@ -112,15 +112,15 @@ export const SLOW_UPLINK: Uplink = { bytesPerMs: 1, backlogBytes: 0 }
 const CODED_SHARE = 0.5
 /** A batch in chunks is a message from each member to each. */
 const CODED_SIZE_MAX = 20
-const LIARS_ONE_IN = 6
+const BYZANTINE_ONE_IN = 6
 const SILENT_SHARE = 0.25
 const FROZEN_SHARE = 0.5
-const CROWDED_SHARE = 0.25
+const TABLE_FILLING_SHARE = 0.25
 /** Of the worlds whose seed gives them three shards or more. */
 const FORWARDING_SHARE = 0.4
 const REAL_CRYPTO_ONE_IN = 1_000
 const DECODING_APART_ONE_IN = 16
-const FOUNDED_ONE_IN = 128
+const ROGUE_KEY_ONE_IN = 128
 
 /** Numbers of shards, as often as they are drawn: a world of four costs as much as five of one. */
 const SHARDS: readonly number[] = [
@@ -131,8 +131,8 @@ const SHARDS: readonly number[] = [
 ]
 
 /**
- * Committee sizes by number of shards, as often as they are drawn: what is rare is dear, because
- * messages grow with the square.
+ * Committee sizes by number of shards, as often as they are drawn: what is rare is expensive,
+ * because messages grow with the square.
  */
 const SIZES: Readonly<Record<number, readonly number[]>> = {
   1: [4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 7, 7, 10],
@@ -144,20 +144,26 @@ const LARGE_SHAPES = [
   { shards: 1, size: 20 },
   { shards: 2, size: 17 },
   { shards: 9, size: 4 },
-  { shards: 1, size: 40, isCrowded: false },
-  { shards: 1, size: 20, hasTree: true, isCrowded: false },
-  { shards: 2, size: 17, hasTree: true, isCrowded: false },
+  { shards: 1, size: 40, hasTableFilling: false },
+  { shards: 1, size: 20, hasTree: true, hasTableFilling: false },
+  { shards: 2, size: 17, hasTree: true, hasTableFilling: false },
 ]
 const LARGE_ONE_IN = 100
 
-/** Draws the plan of a seed. */
+/**
+ * Derives the whole configuration of a simulated testnet from a seed: shards, committee size,
+ * timing, load, faults and Byzantine behaviour. Each seed enables its own subset of the faults
+ * (swarm testing: Groce et al., ISSTA 2012). The labels of the random streams are part of what a
+ * seed means, so renaming one changes every run.
+ * @param changes fields to fix instead of drawing them.
+ */
 export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPlan {
   const random = new Random(seed, 'plan')
   const kind = random.chance(0.25) ? 'safety' : 'liveness'
   const shards = random.pick(SHARDS)
   const size = random.pick(SIZES[shards] ?? [4])
   const epochs = changes.epochs ?? drawEpochPlan(new Random(seed, 'epochs'))
-  const stormMs = random.between(5_000, 25_000) + (epochs.isFocused ? 10_000 : 0)
+  const faultPhaseMs = random.between(5_000, 25_000) + (epochs.isFocused ? 10_000 : 0)
   const drawn: WorldPlan = {
     seed,
     kind,
@@ -180,18 +186,18 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
       crossShare: random.pick([0, 0.3, 0.9]),
       cellShare: random.pick([0, 0.3]),
       oddShare: random.pick([0, 0.1, 0.3]),
-      silentFromMs: random.chance(SILENT_SHARE) ? random.between(0.2, 1) * stormMs : null,
+      silentFromMs: random.chance(SILENT_SHARE) ? random.between(0.2, 1) * faultPhaseMs : null,
     },
     deals: changes.deals ?? drawDealPlan(new Random(seed, 'deal plan')),
     network: drawNetworkPlan(new Random(seed, 'network plan')),
     faults: drawFaultPlan(new Random(seed, 'fault plan'), kind, epochs),
     isFrozen: new Random(seed, 'frozen').chance(FROZEN_SHARE),
-    isCrowded: new Random(seed, 'crowded').chance(CROWDED_SHARE),
-    liars: drawLiars(new Random(seed, 'liars')),
-    stormMs,
-    heightsAim: epochs.isFocused ? 15 : shards === 1 ? 40 : random.pick([15, 25, 40]),
+    hasTableFilling: new Random(seed, 'crowded').chance(TABLE_FILLING_SHARE),
+    byzantine: drawByzantineKind(new Random(seed, 'liars')),
+    faultPhaseMs,
+    targetHeight: epochs.isFocused ? 15 : shards === 1 ? 40 : random.pick([15, 25, 40]),
     isCryptoReal: seed % REAL_CRYPTO_ONE_IN === REAL_CRYPTO_ONE_IN - 1,
-    isFounded: seed % FOUNDED_ONE_IN === 1,
+    hasRogueKey: seed % ROGUE_KEY_ONE_IN === 1,
     isDecodingApart: seed % DECODING_APART_ONE_IN === 0,
     syncMs: random.pick([0.2, 1, 5]),
     executeMs: random.pick([0.1, 1, 20]),
@@ -210,11 +216,11 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
 function largeShapeOf(seed: number, { shards, size }: PlanChanges): Partial<WorldPlan> {
   if (seed % LARGE_ONE_IN !== LARGE_ONE_IN / 2 || (shards ?? size) !== undefined) return {}
   const shape = LARGE_SHAPES[Math.floor(seed / LARGE_ONE_IN) % LARGE_SHAPES.length]
-  return { ...shape, heightsAim: 12 }
+  return { ...shape, targetHeight: 12 }
 }
 
-function drawLiars(random: Random): LiarKind {
-  if (random.below(LIARS_ONE_IN) > 0) return 'none'
+function drawByzantineKind(random: Random): ByzantineKind {
+  if (random.below(BYZANTINE_ONE_IN) > 0) return 'none'
   return random.pick(['twins', 'forgers', 'forgers'])
 }
 

@@ -2,7 +2,7 @@ import { type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { checkBounds } from '../checkers/bounds.ts'
 import { Checkers } from '../checkers/checkers.ts'
-import { debtsOfNow, firstDebt, type Owed } from '../checkers/peer-budgets.ts'
+import { currentObligations, firstUnmet, type Obligations } from '../checkers/liveness.ts'
 import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
 import { FullTables, fullTablesOf } from '../checkers/full-tables.ts'
 import { Verdict, type Violation } from '../checkers/verdict.ts'
@@ -52,11 +52,13 @@ export interface Adversary {
   readonly create: (world: World, seat: Seat) => Actor
 }
 
-/** Longest simulated time of the calm; reached only by a world that does not get anywhere. */
-const CALM_MAX_MS = 1_200_000
+/**
+ * Longest simulated time of the recovery phase; reached only by a world that does not get anywhere.
+ */
+const RECOVERY_MS_MAX = 1_200_000
 const CHECK_EVERY_MS = 250
-/** Liars have so long to fill all tables before an honest entry comes. */
-const CROWDING_MS = 2_000
+/** Byzantine validators have so long to fill all tables before an honest entry comes. */
+const TABLE_FILLING_MS = 2_000
 /** The longest view: eight slow rounds, doubled five times (`viewTimeoutOf`). */
 const TIMEOUT_FACTOR_MAX = 8 * 2 ** 5
 /** Reading a log and executing it again, at the end of which a validator takes part. */
@@ -111,20 +113,20 @@ export class World {
     this.#load = new Load(plan, this.genesis, this.#dealWorld())
   }
 
-  /** Runs the storm and, unless it is a mere safety run, the calm after it. */
+  /** Runs the fault phase and, unless it is a mere safety run, the recovery phase. */
   run(): RunResult {
     const { plan } = this
-    if (plan.isFounded) this.#found()
+    if (plan.hasRogueKey) this.#offerRogueKey()
     for (const actor of this.#actors) actor?.start()
     this.machines.forEach((_, shard) => this.#arriveLater(shard))
     const injector = new Injector(this.queue, this.#targets())
     injector.start()
-    this.#runUntil(plan.stormMs, () => false)
+    this.#runUntil(plan.faultPhaseMs, () => false)
     injector.stop()
     if (plan.kind === 'liveness') {
       if (plan.isFrozen && this.#verdict.isClean) this.#freeze()
-      if (this.#verdict.isClean) this.#calm()
-      if (plan.isCrowded && this.#verdict.isClean) this.#crowd()
+      if (this.#verdict.isClean) this.#recover()
+      if (plan.hasTableFilling && this.#verdict.isClean) this.#fillTables()
     }
     return this.#result()
   }
@@ -144,7 +146,7 @@ export class World {
   }
 
   /** What no running network can make good: keys that its genesis should not have. */
-  #found(): void {
+  #offerRogueKey(): void {
     const problem = rogueKeyAccepted(new Random(this.plan.seed, 'founding'))
     this.counts.add('rogue key offered')
     if (problem !== null) this.#verdict.report('I3 certified', problem)
@@ -215,7 +217,7 @@ export class World {
     while (this.#goesOn() && this.queue.runNext(endMs)) {
       if (this.queue.nowMs < checkAtMs) continue
       checkAtMs = this.queue.nowMs + CHECK_EVERY_MS
-      if (this.plan.liars !== 'none')
+      if (this.plan.byzantine !== 'none')
         for (const machine of this.machines.flat()) checkBounds(this.#verdict, machine)
       if (isReached()) return true
     }
@@ -229,8 +231,8 @@ export class World {
 
   /**
    * Faults outside of a healthy quorum freeze: up to f machines of each shard stay as they are, for
-   * good. Everybody else is well, and owes progress alone: a new block in time, a turn of every
-   * proposer, and all that was promised until now.
+   * good. Everybody else is well, and must make progress alone: a new block in time, a turn of
+   * every proposer, and all that was acknowledged until now.
    */
   #freeze(): void {
     const { checkers, machines, plan } = this
@@ -239,41 +241,41 @@ export class World {
     const isExcused = (machine: Machine) => frozen.has(machine)
     this.#heal(isExcused)
     this.trace.line(() => `frozen: ${[...frozen].map(({ name }) => name).join(', ')}`)
-    const owed = debtsOfNow(checkers, machines, { heights: plan.size, isExcused })
-    this.#demand(owed, 'with the faults frozen')
+    const obligations = currentObligations(checkers, machines, { heights: plan.size, isExcused })
+    this.#demand(obligations, 'with the faults frozen')
   }
 
-  /** All links heal, who can start starts. Then all of it is owed. */
-  #calm(): void {
+  /** All links heal, who can start starts. Then all of it is obligations. */
+  #recover(): void {
     const { machines, plan } = this
     const { clients, reExecution } = this.checkers
     this.#heal(() => false)
     this.trace.line(() => 'the faults are over')
-    const owed: Owed = {
-      heights: machines.map(() => plan.heightsAim),
+    const obligations: Obligations = {
+      heights: machines.map(() => plan.targetHeight),
       sentOf: (shard, other) => reExecution.transit(shard, other).sent,
       transfers: () => clients.openOf((machine) => machine.isUp),
       escrowsOf: (shard) => reExecution.openEscrowsOf(shard),
       isExcused: () => false,
     }
-    this.#demand(owed, 'after the faults', () => (this.#isLoadOver = true))
+    this.#demand(obligations, 'after the faults', () => (this.#isLoadOver = true))
     if (this.#verdict.isClean) this.checkers.deals.checkAtRest()
   }
 
   /**
-   * Liars fill what the honest keep for them, and go on with it. Then clients pay at each honest
-   * validator.
+   * Byzantine validators fill what the honest keep for them, and go on with it. Then clients pay at
+   * each honest validator.
    */
-  #crowd(): void {
+  #fillTables(): void {
     const { checkers, machines, queue } = this
-    const liars = this.#actors.filter((actor) => actor?.crowd !== undefined)
-    if (liars.length === 0) return
-    for (const liar of liars) liar?.crowd?.()
-    this.#runUntil(queue.nowMs + CROWDING_MS, () => false)
-    for (const { seat } of liars.flatMap((liar) => liar ?? []))
+    const fillers = this.#actors.filter((actor) => actor?.fillTables !== undefined)
+    if (fillers.length === 0) return
+    for (const filler of fillers) filler?.fillTables?.()
+    this.#runUntil(queue.nowMs + TABLE_FILLING_MS, () => false)
+    for (const { seat } of fillers.flatMap((filler) => filler ?? []))
       for (const { process } of machines[seat.shard] ?? [])
         for (const table of process ? fullTablesOf(process.replica, seat.validator) : [])
-          this.counts.add(`crowded: ${table}`)
+          this.counts.add(`table full: ${table}`)
     const tables = new FullTables(checkers, machines)
     const handed = machines.map((ofShard, shard) =>
       this.#load.payAtAll(shard, ofShard, checkers.agreement.heightOf(shard)),
@@ -282,11 +284,11 @@ export class World {
       handed.reduce((sum, count) => sum + count, 0),
       queue.nowMs,
     )
-    this.#runUntil(queue.nowMs + CALM_MAX_MS, () => {
+    this.#runUntil(queue.nowMs + RECOVERY_MS_MAX, () => {
       return tables.firstOpen() === null || tables.isLate(queue.nowMs)
     })
     const open = tables.firstOpen()
-    if (open !== null && this.#verdict.isClean) this.#verdict.report('I16 room', open)
+    if (open !== null && this.#verdict.isClean) this.#verdict.report('I16 capacity', open)
   }
 
   #heal(stays: (machine: Machine) => boolean): void {
@@ -297,7 +299,7 @@ export class World {
   }
 
   /** A block of every shard within the bound, its heights, and then everything else. */
-  #demand(owed: Owed, when: string, onHeights: () => void = () => {}): void {
+  #demand(obligations: Obligations, when: string, onHeights: () => void = () => {}): void {
     const { agreement } = this.checkers
     const { machines } = this
     const before = machines.map((_, shard) => agreement.heightOf(shard))
@@ -306,13 +308,13 @@ export class World {
       before.every((height, shard) => agreement.heightOf(shard) > height),
     )
     if (!isLive) return this.#fail(`no new block within ${boundMs} ms ${when}`)
-    const endMs = this.queue.nowMs + CALM_MAX_MS
+    const endMs = this.queue.nowMs + RECOVERY_MS_MAX
     this.#runUntil(endMs, () =>
-      owed.heights.every((height, shard) => agreement.heightOf(shard) >= height),
+      obligations.heights.every((height, shard) => agreement.heightOf(shard) >= height),
     )
     onHeights()
-    const firstOwed = () => firstDebt(owed, this.checkers, machines)
-    if (!this.#runUntil(endMs, () => firstOwed() === null)) this.#fail(`${firstOwed()} ${when}`)
+    const unmet = () => firstUnmet(obligations, this.checkers, machines)
+    if (!this.#runUntil(endMs, () => unmet() === null)) this.#fail(`${unmet()} ${when}`)
   }
 
   /** I11: f + 1 views at the longest timeout, and the time that starting takes. */

@@ -1,0 +1,82 @@
+import type { Machine } from '../world/machine.ts'
+import type { Checkers } from './checkers.ts'
+
+/** Heights that a validator may be behind the newest one while blocks go on. */
+const HEIGHTS_BEHIND_MAX = 3
+
+/** The progress that a world must make once its faults end, by shard and machine. */
+export interface Obligations {
+  /** By shard. */
+  readonly heights: readonly number[]
+  /** By source and target: messages that have to arrive. */
+  sentOf(shard: number, other: number): number
+  /** Tags of acknowledged transfers that have to be in a block. */
+  transfers(): readonly string[]
+  /** Escrows of a shard that have to go. */
+  escrowsOf(shard: number): number
+  /** Machines of which no progress is required. */
+  isExcused(machine: Machine): boolean
+}
+
+/**
+ * I5, I8, I11: heights, all validators in step and voting, every promise to clients and between
+ * shards. Null when nothing is owed any more.
+ */
+export function firstUnmet(
+  obligations: Obligations,
+  { agreement, reExecution }: Checkers,
+  machines: readonly (readonly Machine[])[],
+): string | null {
+  for (const [shard, ofShard] of machines.entries()) {
+    const height = agreement.heightOf(shard)
+    const target = obligations.heights[shard] ?? 0
+    if (height < target) return `shard ${shard} is at height ${height} of ${target}`
+    if (obligations.escrowsOf(shard) > 0)
+      return `shard ${shard} has ${obligations.escrowsOf(shard)} escrows left`
+    for (const machine of ofShard) {
+      if (machine.state === 'lost' || obligations.isExcused(machine)) continue
+      const own = machine.process?.ledger.height ?? 0
+      if (own + HEIGHTS_BEHIND_MAX < height)
+        return `${machine.name} is at height ${own} of ${height}`
+      if (machine.process?.replica.canVote !== true) return `${machine.name} does not vote`
+    }
+    for (const other of machines.keys()) {
+      if (other === shard) continue
+      const { taken, acknowledged } = reExecution.transit(shard, other)
+      const sent = obligations.sentOf(shard, other)
+      if (taken < sent) return `shard ${other} took ${taken} of ${sent} messages of shard ${shard}`
+      if (acknowledged < sent)
+        return `shard ${shard} knows of ${acknowledged} of ${sent} messages that shard ${other} took`
+    }
+  }
+  const [open] = obligations.transfers()
+  return open === undefined ? null : `the acknowledged transfer ${open} is in no block`
+}
+
+/**
+ * What is owed now, by everybody but a few: what comes later is not part of it, because load goes
+ * on.
+ */
+export function currentObligations(
+  { agreement, reExecution, clients }: Checkers,
+  machines: readonly (readonly Machine[])[],
+  more: { readonly heights: number; readonly isExcused: (machine: Machine) => boolean },
+): Obligations {
+  const sent = machines.map((_, shard) =>
+    machines.map((__, other) => (other === shard ? 0 : reExecution.transit(shard, other).sent)),
+  )
+  // A member that is frozen may acknowledge once more what a block has already: that obliges it
+  // alone.
+  const isObliged = (machine: Machine) => machine.state !== 'lost' && !more.isExcused(machine)
+  const open = clients.openOf(isObliged)
+  return {
+    heights: machines.map((_, shard) => agreement.heightOf(shard) + more.heights),
+    sentOf: (shard, other) => sent[shard]?.[other] ?? 0,
+    transfers: () => {
+      const still = new Set(clients.openOf(isObliged))
+      return open.filter((tag) => still.has(tag))
+    },
+    escrowsOf: () => 0,
+    isExcused: more.isExcused,
+  }
+}

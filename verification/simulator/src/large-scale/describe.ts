@@ -1,0 +1,113 @@
+import type { LoadResult } from '@shardnet/load-generator/counting'
+import { CALIBRATION, MACHINE_TYPES } from './costs.ts'
+import type { LargeScalePlan } from './plan.ts'
+import type { LargeScaleResult } from './result.ts'
+
+type Fact = LoadResult['configuration']['facts'][number]
+
+const whole = (value: number) => Math.round(value).toLocaleString('en')
+const short = (value: number) => Number(value.toPrecision(3)).toLocaleString('en')
+const percent = (share: number) => `${Math.round(100 * share)} %`
+const seconds = (ms: number) => `${short(ms / 1_000)} s`
+const fact = (name: string, value: string): Fact => ({ name, value })
+const lineOf = ({ name, value }: Fact) => `  ${name.padEnd(12)}${value}`
+
+/** The settings of a run, for people. */
+export function describePlan(plan: LargeScalePlan): string[] {
+  const { shards, size, seed } = plan
+  const title = `SIMULATED: ${shards} x ${size} = ${whole(shards * size)} validators, seed ${seed}`
+  return [title, ...settingsOf(plan).map(lineOf)]
+}
+
+/** The figures of a run, for people; `layout` names the machines of its price. */
+export function describeResult(result: LargeScaleResult, layout: string | null): string[] {
+  const { committedPerSecond, latency, steadyState, counting, counts, safety, cost } = result.load
+  const { summary } = latency
+  const interval = steadyState.committedPerSecond
+  const within = interval === null ? '' : ` ± ${whole((interval.high - interval.low) / 2)}`
+  const steadiness = { steady: 'yes', notSteady: 'NO', unknown: 'cannot tell' }[steadyState.kind]
+  return [
+    fact('committed', `${whole(committedPerSecond)}/s${within}, as clients count (simulated)`),
+    fact(
+      'latency',
+      summary === null ? 'none' : `p50 ${whole(summary.p50Ms)} ms, p99 ${whole(summary.p99Ms)} ms`,
+    ),
+    fact('steady', [steadiness, ...steadyState.reasons].join('; ')),
+    fact('limit', result.load.bottleneck.text),
+    fact('2018-style', `${whole(counting.style2018?.perSecond ?? 0)}/s: not a throughput`),
+    fact('price', priceText(cost, layout)),
+    fact(
+      'transfers',
+      `${whole(counts.sent)} sent, ${whole(counts.committed)} committed, ${whole(counts.failed)} failed, ${whole(counts.lost)} without a final status`,
+    ),
+    fact(
+      'checks',
+      safety.kind === 'passed'
+        ? 'one chain a shard, nobody halted, the supply is whole'
+        : `BROKEN: ${safety.findings.join('; ')}`,
+    ),
+    ...detailsOf(result),
+  ].map(lineOf)
+}
+
+/** What the result of a real load has no field for: the model's settings … */
+export function settingsOf(plan: LargeScalePlan): Fact[] {
+  const { timing, sharedCores } = plan
+  const cores =
+    sharedCores === null ? `${short(plan.cores)} cores each` : `${sharedCores} cores for all`
+  return [
+    fact(
+      'load',
+      `${whole(plan.rate)} transfers/s, ${percent(plan.crossShare)} cross-shard, for ${seconds(plan.loadMs)} (warm-up ${seconds(plan.warmUpMs)}), at ${plan.entries} validators a shard`,
+    ),
+    fact('machines', `${cores}, uplink ${whole(plan.uplinkMbit)} Mbit/s, delay ${plan.delayMs} ms`),
+    fact(
+      'protocol',
+      `block interval ${timing.blockIntervalMs} ms, batch age ${plan.batchAgeMs} ms, assumed delay ${timing.networkDelayMs} ms, view timeout ${timing.viewTimeoutMs} ms, ${plan.routing} routing, no epochs`,
+    ),
+  ]
+}
+
+/** … and what it saw inside the validators. */
+export function detailsOf(result: LargeScaleResult): Fact[] {
+  const { busy, effort, frames, refusals } = result
+  const listOf = (counts: Record<string, number>) =>
+    Object.entries(counts)
+      .map(([name, count]) => `${whole(count)} ${name}`)
+      .join(', ')
+  return [
+    fact(
+      'busiest',
+      `processor ${percent(busy.processor)}, main thread ${percent(busy.thread)}, signatures ${percent(busy.signatures)}, uplink ${percent(busy.uplink)}, disk ${percent(busy.disk)}`,
+    ),
+    fact(
+      'blocks',
+      `${short(result.blocksPerSecondAndShard)}/s a shard, up to ${percent(busy.blockCapacity)} of them full; ${whole(result.skippedViews)} views skipped`,
+    ),
+    fact('a validator', useOf(result)),
+    fact('frames', listOf(frames)),
+    fact('refused', listOf(refusals) || 'none'),
+    fact('calibration', CALIBRATION),
+    fact(
+      'this run',
+      `${whole(result.steps)} steps, ${short(effort.processorSeconds)} s of processor time in ${short(effort.wallSeconds)} s, ${whole(effort.megabytes)} MB, trace ${result.trace}`,
+    ),
+  ]
+}
+
+function priceText(cost: LoadResult['cost'], layout: string | null): string {
+  if (cost === null || cost.estimate === null) return 'unknown: --layout names the machines'
+  const { perHour, perMillionCommitted } = cost.estimate
+  const each =
+    perMillionCommitted === null ? '' : `, $${short(perMillionCommitted)} a million committed`
+  return `$${perHour.toFixed(2)} an hour${each}: ${layout}, prices of ${cost.pricesAsOf}, bursts not charged`
+}
+
+function useOf({ validator, plan }: LargeScaleResult): string {
+  const { coresMean, coresMax, uplinkMbitMean, uplinkMbitMax } = validator
+  const { cores, uplinkMbit } = MACHINE_TYPES['t3.micro-baseline']
+  const isAbove = plan.sharedCores === null && (coresMax > cores || uplinkMbitMax > uplinkMbit)
+  const use = `${short(coresMean)} cores and ${short(uplinkMbitMean)} Mbit/s, at most ${short(coresMax)} and ${short(uplinkMbitMax)}`
+  const note = `; a t3.micro needs burst credit above ${cores} cores or ${uplinkMbit} Mbit/s`
+  return use + (isAbove ? note : '')
+}

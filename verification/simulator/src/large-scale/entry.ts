@@ -1,0 +1,199 @@
+import { hash } from 'node:crypto'
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import {
+  type Input,
+  ownBatchCapacity,
+  type Replica,
+  type Uplink,
+} from '@shardnet/protocol/consensus'
+import type { EventQueue } from '@shardnet/protocol/memory'
+import { type Hash, must, Random } from '@shardnet/protocol/primitives'
+import {
+  ADDRESS_BYTES,
+  arenaOf,
+  encodeTransfer,
+  offsetOf,
+  PAYEE_BYTES,
+  SIGNATURE_BYTES,
+  TRANSACTION_HEADER_BYTES,
+  VALIDITY_HEIGHTS_MAX,
+} from '@shardnet/protocol/wire'
+import { COSTS } from './costs.ts'
+import type { ShardContext } from './shard-context.ts'
+import { ACCOUNTS_PER_SHARD, ROW_BYTES } from './genesis.ts'
+import { writeTag } from './tally.ts'
+
+const TRANSFER_BYTES = TRANSACTION_HEADER_BYTES + PAYEE_BYTES + SIGNATURE_BYTES
+const TRANSFERS_PER_BATCH_MAX = Math.floor(DEFAULT_PROTOCOL.batchBytesMax / TRANSFER_BYTES)
+/** As in the host's admission queue. */
+const AGE_GROWTH = 1.5
+const LEAD_MS = 100
+
+/** The validator that clients send to. */
+interface EntryHost {
+  readonly replica: Replica
+  readonly queue: EventQueue
+  /** Checks so many signatures of clients; returns when that is done. */
+  check(count: number): number
+  feed(input: Input, costMs: number): void
+  readUplink(): Uplink | null
+}
+
+/**
+ * The clients of one validator, an open loop with Poisson arrivals, and its admission queue, which
+ * packs by the host's rule. It turns nobody away: in overload transfers wait here.
+ */
+export class Entry {
+  readonly #context: ShardContext
+  readonly #host: EntryHost
+  readonly #index: number
+  readonly #arrivals: Random
+  readonly #payees: Random
+  readonly #pauseMs: number
+  /** Times at which the transfers were sent that are in no batch yet, from `#taken` on. */
+  #waiting: number[] = []
+  #taken = 0
+  #nextMs: number
+  #made = 0
+  #checking = 0
+  /** Batches of ours that no executed block has ordered. */
+  #underWay = 0
+  #packedForMs = -1
+  #wakesAtMs = Infinity
+
+  /** `index`: its place among the shard's entries, which decides whose payers it has. */
+  constructor(context: ShardContext, host: EntryHost, index: number) {
+    const { seed, shards, entries, rate } = context.plan
+    this.#context = context
+    this.#host = host
+    this.#index = index
+    this.#arrivals = new Random(seed, `arrivals ${context.shard} ${index}`)
+    this.#payees = new Random(seed, `payees ${context.shard} ${index}`)
+    this.#pauseMs = (1_000 * shards * entries) / rate
+    // A tag of zero would have no sign.
+    this.#nextMs = Number.MIN_VALUE + this.#arrivals.exponential(this.#pauseMs)
+  }
+
+  /** Takes all that clients have sent until now, whatever the validator is able to do. */
+  receive(): void {
+    const { plan, tally } = this.#context
+    const { queue } = this.#host
+    while (this.#nextMs <= queue.nowMs && this.#nextMs < plan.loadMs) {
+      this.#waiting.push(this.#nextMs)
+      tally.onSent(this.#nextMs)
+      this.#nextMs += this.#arrivals.exponential(this.#pauseMs)
+    }
+  }
+
+  onBatchesExecuted(count: number): void {
+    this.#underWay -= count
+    this.tryPack()
+  }
+
+  /** Packs what is full or old enough while the replica has capacity. */
+  tryPack(): void {
+    const { plan } = this.#context
+    const { queue } = this.#host
+    this.receive()
+    while (ownBatchCapacity(this.#host.replica) > this.#checking) {
+      const firstMs = this.#waiting[this.#taken]
+      if (firstMs === undefined) {
+        if (this.#nextMs < plan.loadMs) this.#wakeAt(this.#nextMs)
+        return
+      }
+      const missing = TRANSFERS_PER_BATCH_MAX - (this.#waiting.length - this.#taken)
+      const dueMs = blockDueAtMs(this.#host.replica)
+      const leavesMs = Math.max(
+        firstMs + plan.batchAgeMs * AGE_GROWTH ** this.#underWay,
+        dueMs + (this.#packedForMs === dueMs ? LEAD_MS : -LEAD_MS),
+      )
+      if (missing > 0 && leavesMs > queue.nowMs)
+        return this.#wakeAt(Math.min(leavesMs, queue.nowMs + missing * this.#pauseMs))
+      if (missing > 0) this.#packedForMs = dueMs
+      this.#pack()
+    }
+  }
+
+  #wakeAt(atMs: number): void {
+    const { queue } = this.#host
+    if (this.#wakesAtMs <= atMs) return
+    this.#wakesAtMs = atMs
+    // Timers of Node are no finer.
+    queue.at(Math.max(1, atMs - queue.nowMs), () => {
+      if (this.#wakesAtMs !== atMs) return
+      this.#wakesAtMs = Infinity
+      this.tryPack()
+    })
+  }
+
+  #pack(): void {
+    const { queue } = this.#host
+    const times = this.#waiting.slice(this.#taken, this.#taken + TRANSFERS_PER_BATCH_MAX)
+    const count = times.length
+    this.#taken += count
+    if (2 * this.#taken >= this.#waiting.length) {
+      this.#waiting = this.#waiting.slice(this.#taken)
+      this.#taken = 0
+    }
+    const body = this.#bodyOf(times)
+    const bodyHash = hash('sha256', body, 'hex') as Hash
+    this.#checking++
+    this.#underWay++
+    queue.at(this.#host.check(count) - queue.nowMs, () => {
+      this.#checking--
+      const packed = { body, bodyHash, count, uplink: this.#host.readUplink() }
+      this.#host.feed({ kind: 'packed', ...packed }, count * COSTS.admitTransactionMs)
+    })
+  }
+
+  /** Each entry has payers of its own, who pay in turns: no nonce comes before its time. */
+  #bodyOf(times: readonly number[]): Uint8Array {
+    const { plan, genesis, shard } = this.#context
+    const payers = Math.floor(ACCOUNTS_PER_SHARD / plan.entries)
+    const own = must(genesis.accounts[shard], 'a shard has accounts')
+    const template = this.#template()
+    const { bytes, view } = arenaOf(new Uint8Array(times.length * TRANSFER_BYTES))
+    for (const [i, sentMs] of times.entries()) {
+      const at = i * TRANSFER_BYTES
+      const payer = (this.#index * payers + (this.#made % payers)) * ROW_BYTES
+      const isCross = this.#payees.chance(plan.crossShare)
+      const to = isCross ? (shard + 1 + this.#payees.below(plan.shards - 1)) % plan.shards : shard
+      const payee = this.#payees.below(ACCOUNTS_PER_SHARD) * ROW_BYTES + 32
+      const theirs = must(genesis.accounts[to], 'a shard has accounts')
+      bytes.set(template, at)
+      for (let j = 0; j < ADDRESS_BYTES; j++) {
+        bytes[at + offsetOf.payerKey + j] = own[payer + j] ?? 0
+        bytes[at + offsetOf.items + j] = theirs[payee + j] ?? 0
+      }
+      view.setUint8(at + offsetOf.payerSlot, own[payer + 32] ?? 0)
+      view.setUint8(at + offsetOf.payerSlot + 1, own[payer + 33] ?? 0)
+      view.setUint32(at + offsetOf.nonce + 4, Math.floor(this.#made++ / payers))
+      writeTag(view, at + TRANSFER_BYTES - SIGNATURE_BYTES, sentMs, isCross)
+    }
+    return bytes
+  }
+
+  /** A transfer without payer, nonce and payee. */
+  #template(): Uint8Array {
+    const { genesis, chain } = this.#context
+    const nobody = new Uint8Array(ADDRESS_BYTES)
+    return encodeTransfer({
+      networkId: genesis.networkId,
+      payerSlot: 0,
+      payerKey: nobody,
+      nonce: 0,
+      validUntil: chain.ledger.height + VALIDITY_HEIGHTS_MAX,
+      fee: 1,
+      payees: [{ address: nobody, amount: 1 }],
+      payload: new Uint8Array(0),
+    })
+  }
+}
+
+/** As the host's function of that name. */
+function blockDueAtMs({ blocks, tree, tip, parameters, pacemaker }: Replica): number {
+  let newestMs = 0
+  for (const hash of [tip.hash, ...tree.ofView.values()])
+    newestMs = Math.max(newestMs, blocks.get(hash)?.receivedAtMs ?? 0)
+  return newestMs + parameters.timing.blockIntervalMs * pacemaker.stretch
+}

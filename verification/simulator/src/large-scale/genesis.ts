@@ -1,0 +1,61 @@
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
+import { standInKeysOf } from '@shardnet/protocol/memory'
+import {
+  domainHash,
+  type Hash,
+  joinBytes,
+  KeyedHash,
+  must,
+  Random,
+} from '@shardnet/protocol/primitives'
+import { addressOf, type Committee, slotRangeOf } from '@shardnet/protocol/wire'
+import type { LargeScalePlan } from './plan.ts'
+
+/** A transfer takes the same CPU time however many accounts there are, so a few are enough. */
+export const ACCOUNTS_PER_SHARD = 512
+/** A row has an account's key, then its address. */
+export const ROW_BYTES = 64
+export const BALANCE = 1_000_000_000
+
+/**
+ * What all validators and clients of a large-scale simulation know; every thread makes the same.
+ */
+export interface LargeScaleGenesis {
+  readonly networkId: Hash
+  readonly committees: readonly Committee[]
+  readonly committeeSizes: readonly number[]
+  /** Rows of the accounts, by shard. */
+  readonly accounts: readonly Uint8Array[]
+}
+
+export function createLargeScaleGenesis({ seed, shards, size }: LargeScalePlan): LargeScaleGenesis {
+  const random = new Random(seed, 'genesis')
+  const networkId = domainHash('shardnet/simulated-network/v1', random.bytes(32))
+  const committees = Array.from({ length: shards }, (_, shard) => ({
+    shard,
+    epoch: 0,
+    members: Array.from({ length: size }, () => standInKeysOf(() => random.uint32())),
+  }))
+  const accounts = committees.map(({ shard }) => {
+    const { first, end } = slotRangeOf(shard, shards)
+    const rows = Array.from({ length: ACCOUNTS_PER_SHARD }, () => {
+      const key = random.bytes(32)
+      return [key, addressOf(first + random.below(end - first), key)]
+    })
+    return joinBytes(rows.flat())
+  })
+  return { networkId, committees, committeeSizes: committees.map(() => size), accounts }
+}
+
+/** A shard's ledger at height 0; `secret` decides only where its tables keep what. */
+export function createLedger(genesis: LargeScaleGenesis, shard: number, secret: number): Ledger {
+  const { networkId, accounts } = genesis
+  const { outboxWindow } = DEFAULT_PROTOCOL
+  return Ledger.genesis(
+    { networkId, shard, shards: accounts.length, outboxWindow, accountsMax: ACCOUNTS_MAX },
+    must(accounts[shard], 'a shard has accounts'),
+    BALANCE,
+    new KeyedHash(secret, shard),
+  )
+}

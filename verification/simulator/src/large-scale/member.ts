@@ -1,0 +1,373 @@
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import { type CommitEffect, RelayPusher } from '@shardnet/node/parts'
+import {
+  bundleBytesOf,
+  type Effect,
+  type Input,
+  type Note,
+  Recovery,
+  type Replica,
+  step,
+  type Uplink,
+} from '@shardnet/protocol/consensus'
+import type { EventQueue } from '@shardnet/protocol/memory'
+import { must } from '@shardnet/protocol/primitives'
+import {
+  encodePeerMessage,
+  type ImportBundle,
+  type LogRecord,
+  type PeerMessage,
+  type Seat,
+} from '@shardnet/protocol/wire'
+import { createChargedCoder } from '../world/charged-coder.ts'
+import type { ChargedCrypto } from '../world/charged-crypto.ts'
+import { COSTS, EVENT_FACTOR } from './costs.ts'
+import { Entry } from './entry.ts'
+import { createMemberCrypto } from './member-crypto.ts'
+import { Disk, type Processor, Server } from './resources.ts'
+import { InvariantViolation, WALL_MS } from './shard-chain.ts'
+import type { CrossFrame, Parcel, ShardContext } from './shard-context.ts'
+
+type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>
+
+const RELAY_TICK_MS = 250
+/** As in the host's `pace.ts`. */
+const REST_PER_COST = 16
+const PAUSE_MS_MAX = 300
+const NEWEST = 0.05
+/** Headers of TCP, IP and Ethernet, of noise and of yamux. */
+const FRAME_OVERHEAD_BYTES = 100
+/** A record that has no body, about. */
+const RECORD_BYTES = 256
+
+/** A seat, with the clock and the cores that it has, alone or with others. */
+interface Placement {
+  readonly self: number
+  /** Its place among the validators that clients send to, if it is one. */
+  readonly entry: number | null
+  readonly queue: EventQueue
+  readonly processor: Processor
+}
+
+/**
+ * One validator: the real replica and relay on a machine whose parts take time. Its thread takes
+ * inputs in the order in which they come, so an input is stepped when it comes, with the clock of
+ * the moment at which the thread gets to it; its effects begin when the thread is done.
+ */
+export class Member {
+  readonly replica: Replica
+  readonly queue: EventQueue
+  readonly processor: Processor
+  readonly thread: Server
+  readonly checker: Server
+  readonly uplink = new Server()
+  readonly disk = new Disk()
+  readonly entry: Entry | null
+  /** Processor time and bytes sent, since the meter last cleared them. */
+  spentMs = 0
+  sentBytes = 0
+  readonly #context: ShardContext
+  readonly #self: number
+  readonly #crypto: ChargedCrypto
+  readonly #relay: RelayPusher
+  /** While the thread is busy: when it will read the socket of each peer that has sent. */
+  #readAtMs: Map<number, number> | null = null
+  /** The member that the current step sent to last. */
+  #lastReceiver = -1
+  #sinceBlockMs = 0
+  #perBlockMs = 0
+
+  constructor(context: ShardContext, { self, entry, processor, queue }: Placement) {
+    const { plan, genesis, shard, chain } = context
+    const { networkId, committees, committeeSizes } = genesis
+    this.#context = context
+    this.#self = self
+    this.queue = queue
+    this.processor = processor
+    this.thread = processor.createThread()
+    this.checker = processor.createThread()
+    this.#crypto = createMemberCrypto(must(committees[shard]?.members[self], 'a seat has keys'))
+    const options = {
+      networkId,
+      epoch: 0,
+      shard,
+      committees,
+      self,
+      genesisRoots: chain.ledger.roots,
+      batchBytesMax: DEFAULT_PROTOCOL.batchBytesMax,
+      timing: plan.timing,
+      epochLimits: { epochBlocks: 0, epochBytes: DEFAULT_PROTOCOL.epochBytes },
+      crypto: this.#crypto,
+      coder: createChargedCoder(this.#crypto),
+      isLean: true,
+    }
+    const recovery = new Recovery(options, [])
+    recovery.take({ kind: 'activation', networkId, shard, validator: self, epoch: 0 })
+    this.replica = recovery.finish()
+    this.#relay = new RelayPusher(
+      chain.ledger,
+      { validator: self, committeeSizes },
+      {
+        nowMs: () => Math.floor(this.#threadNowMs),
+        push: (to, validator, frame) => this.#push({ shard: to, validator }, frame),
+      },
+      plan.routing === 'xor'
+        ? { networkId, committees, self: { shard, validator: self }, crypto: this.#crypto }
+        : null,
+    )
+    this.entry = entry === null ? null : new Entry(context, this, entry)
+  }
+
+  start(): void {
+    const { shards, size } = this.#context.plan
+    this.feed({ kind: 'start', nonce: 1 }, 0)
+    if (shards > 1) this.#tickRelayIn((RELAY_TICK_MS * (this.#self + 1)) / size)
+    this.entry?.tryPack()
+  }
+
+  receive({ input, bytes }: Parcel): void {
+    const startMs = this.#threadNowMs
+    this.feed(input, frameCostMsOf(bytes, this.#isReadWithEarlier(input.from, startMs)))
+    const { kind } = input.message
+    if (kind === 'proposal' || kind === 'vote' || kind === 'partial' || kind === 'certificate')
+      this.#sinceBlockMs += this.thread.freeAtMs - startMs
+  }
+
+  receiveAcross({ from, bytes }: CrossFrame, bundle: ImportBundle): void {
+    this.#relay.onBundle(bundle)
+    const costMs = frameCostMsOf(bytes.length, false)
+    this.feed({ kind: 'foreignImport', from: from.validator, bundle }, costMs)
+  }
+
+  /** Returns the frame in the envelope where its route ends here; that frame pays for the read. */
+  receiveEnvelope(frame: CrossFrame): CrossFrame | null {
+    const outcome = this.#relay.onEnvelope(frame.from, frame.bytes)
+    if (outcome.kind === 'arrived') return { ...frame, from: outcome.origin, bytes: outcome.frame }
+    this.#compute(frameCostMsOf(frame.bytes.length, false))
+    if (outcome.kind === 'refused') this.#countRefusal(`envelope ${outcome.code}`)
+    return null
+  }
+
+  /** `costMs`: what the input has cost before the replica gets it. */
+  feed(input: Input, costMs: number): void {
+    const { trace, activity } = this.#context
+    const nowMs = this.#threadNowMs
+    const monotonicMs = Math.floor(nowMs)
+    const effects = step(this.replica, input, { monotonicMs, wallMs: WALL_MS + monotonicMs })
+    this.#lastReceiver = -1
+    activity.steps++
+    trace.mix(Math.floor(nowMs * 1_000) + this.#self + effects.length)
+    this.#compute(costMs + EVENT_FACTOR * (COSTS.stepMs + this.#crypto.takeChargedMs()))
+    for (const effect of effects) this.#run(effect)
+  }
+
+  /** What a real host has to measure first. */
+  readUplink(): Uplink | null {
+    const bytesPerMs = this.#context.plan.uplinkMbit * 125
+    const backlogMs = Math.max(0, this.uplink.freeAtMs - this.#threadNowMs)
+    return { bytesPerMs, backlogBytes: backlogMs * bytesPerMs }
+  }
+
+  /** Checks so many signatures of clients; returns when that is done. */
+  check(count: number): number {
+    const costMs = count * COSTS.checkTransactionMs
+    this.spentMs += costMs
+    return this.processor.runLong(this.checker, this.queue.nowMs, costMs)
+  }
+
+  at(atMs: number, run: () => void): void {
+    this.queue.at(atMs - this.queue.nowMs, run)
+  }
+
+  /** A busy thread finds all that a peer has sent meanwhile with one read. */
+  #isReadWithEarlier(from: number, startMs: number): boolean {
+    const { nowMs } = this.queue
+    if (startMs === nowMs) {
+      this.#readAtMs = null
+      return false
+    }
+    this.#readAtMs ??= new Map()
+    if ((this.#readAtMs.get(from) ?? 0) > nowMs) return true
+    this.#readAtMs.set(from, startMs)
+    return false
+  }
+
+  get #threadNowMs(): number {
+    return Math.max(this.queue.nowMs, this.thread.freeAtMs)
+  }
+
+  #compute(costMs: number): number {
+    this.spentMs += costMs
+    return this.processor.runShort(this.thread, this.queue.nowMs, costMs)
+  }
+
+  #run(effect: Effect): void {
+    switch (effect.kind) {
+      case 'persist':
+        return this.#persist(effect)
+      case 'send':
+        return this.#send(effect.to, effect.message)
+      case 'checkBatch':
+        return this.#checkBatch(effect)
+      case 'setTimer':
+        return this.#setTimer(effect)
+      case 'commit':
+        return this.#commit(effect)
+      case 'serve': {
+        const message = this.#context.chain.log.answer(effect.request)
+        if (message !== null) this.#send([effect.to], message)
+        return
+      }
+      case 'note':
+        return this.#note(effect.note)
+      case 'halt':
+        throw this.#violation(`halts: ${effect.reason}`)
+      case 'needState':
+        throw this.#violation('asks for a snapshot, though no epoch has ended')
+      case 'prepared':
+      case 'batchLogged':
+        return
+    }
+  }
+
+  #persist({ id, records }: EffectOf<'persist'>): void {
+    let bytes = 0
+    for (const record of records) {
+      this.#context.chain.log.add(record)
+      bytes += bytesOfRecord(record)
+    }
+    const durableMs = this.disk.write(this.#compute(EVENT_FACTOR * COSTS.persistMs), bytes)
+    this.at(durableMs, () => this.feed({ kind: 'persisted', id }, 0))
+  }
+
+  #send(to: 'all' | readonly number[], message: PeerMessage): void {
+    const context = this.#context
+    const from = this.#self
+    const parcel: Parcel = { input: { kind: 'message', from, message }, bytes: bytesOf(message) }
+    const count = to === 'all' ? context.plan.size : to.length
+    let sent = 0
+    for (let i = 0; i < count; i++) {
+      const other = to === 'all' ? i : (to[i] ?? from)
+      if (other === from) continue
+      context.deliver(other, parcel, this.#transmit(parcel.bytes, other === this.#lastReceiver))
+      this.#lastReceiver = other
+      sent++
+    }
+    const { frames } = context.activity
+    frames[message.kind] = (frames[message.kind] ?? 0) + sent
+  }
+
+  #push(to: Seat, frame: Uint8Array): void {
+    const { frames } = this.#context.activity
+    frames.import = (frames.import ?? 0) + 1
+    this.#context.deliverAcross(this.#self, to, frame, this.#transmit(frame.length, false))
+  }
+
+  /** A frame waits for the thread, then for the uplink; returns when it has left. */
+  #transmit(length: number, isFollowing: boolean): number {
+    const readyMs = this.#compute(frameCostMsOf(length, isFollowing))
+    const bytes = length + FRAME_OVERHEAD_BYTES
+    this.sentBytes += bytes
+    return this.uplink.take(readyMs, (bytes * 8) / (this.#context.plan.uplinkMbit * 1_000))
+  }
+
+  #checkBatch(effect: EffectOf<'checkBatch'>): void {
+    const verdict = this.#context.chain.checkBatch(effect)
+    const { digest, signed } = effect
+    this.at(this.thread.freeAtMs, () =>
+      this.at(this.check(signed.header.count), () =>
+        this.feed({ kind: 'batchChecked', digest, verdict }, 0),
+      ),
+    )
+  }
+
+  #setTimer({ name, sequence, delayMs }: EffectOf<'setTimer'>): void {
+    this.at(this.thread.freeAtMs + delayMs, () => {
+      if (this.replica.output.isCurrent(name, sequence))
+        this.feed({ kind: 'timer', name, sequence }, 0)
+    })
+  }
+
+  #commit(effect: CommitEffect): void {
+    const execution = this.#context.chain.commit(effect)
+    this.at(this.#compute(execution.costMs), () => {
+      const { imports, batches } = execution.block
+      execution.doneAtMs.push(this.queue.nowMs)
+      this.#pace()
+      this.feed(execution.input, 0)
+      this.#relay.onExecuted({ ...effect, imports })
+      this.entry?.onBatchesExecuted(batches.filter(({ author }) => author === this.#self).length)
+    })
+  }
+
+  /**
+   * The pause between blocks follows what they cost, as in the host; all members are honest here.
+   */
+  #pace(): void {
+    const { blockIntervalMs } = this.#context.plan.timing
+    if (blockIntervalMs >= PAUSE_MS_MAX) return
+    this.#perBlockMs += (this.#sinceBlockMs - this.#perBlockMs) * NEWEST
+    this.#sinceBlockMs = 0
+    const pauseMs = Math.min(this.#perBlockMs * REST_PER_COST, PAUSE_MS_MAX)
+    this.feed({ kind: 'paced', stretch: Math.max(1, pauseMs / Math.max(1, blockIntervalMs)) }, 0)
+  }
+
+  #note(note: Note): void {
+    const { activity } = this.#context
+    if (note.kind === 'skipped' && this.#self === 0) activity.skippedViews++
+    if (note.kind === 'evidence' || note.kind === 'signedElsewhere')
+      throw this.#violation(`reports ${note.kind}, though all members are honest`)
+    if (note.kind === 'refused') this.#countRefusal(`${note.message} ${note.code}`)
+  }
+
+  #countRefusal(name: string): void {
+    const { refusals } = this.#context.activity
+    refusals[name] = (refusals[name] ?? 0) + 1
+  }
+
+  #violation(what: string): InvariantViolation {
+    return new InvariantViolation(`validator ${this.#self} of shard ${this.#context.shard} ${what}`)
+  }
+
+  #tickRelayIn(delayMs: number): void {
+    this.queue.at(delayMs, () => {
+      this.#relay.tick()
+      this.#tickRelayIn(RELAY_TICK_MS)
+    })
+  }
+}
+
+function frameCostMsOf(bytes: number, isFollowing: boolean): number {
+  const frameMs = isFollowing ? COSTS.followingFrameMs : COSTS.frameMs
+  return EVENT_FACTOR * frameMs + (bytes / 1024) * COSTS.frameKibMs
+}
+
+/** Lengths of the messages that are most frequent, and have one length each. */
+const fixedBytes: Partial<Record<PeerMessage['kind'], number>> = {}
+const bytesOfShape = new Map<number, number>()
+/** Hundreds of members may fetch the same bundle, one by one. */
+const bytesOfImport = new WeakMap<ImportBundle, number>()
+
+function bytesOf(message: PeerMessage): number {
+  const { kind } = message
+  if (kind === 'vote' || kind === 'batchAck' || kind === 'importAck')
+    return (fixedBytes[kind] ??= encodePeerMessage(message).length)
+  if (kind === 'acks') return bytesOfAcks(message)
+  if (kind !== 'import') return encodePeerMessage(message).length
+  const bytes = bytesOfImport.get(message.bundle) ?? encodePeerMessage(message).length
+  bytesOfImport.set(message.bundle, bytes)
+  return bytes
+}
+
+/** Encodes each shape once. */
+function bytesOfAcks(message: Extract<PeerMessage, { kind: 'acks' }>): number {
+  const shape = message.batches.length * 2 ** 8 + message.imports.length
+  const bytes = bytesOfShape.get(shape) ?? encodePeerMessage(message).length
+  bytesOfShape.set(shape, bytes)
+  return bytes
+}
+
+function bytesOfRecord(record: LogRecord): number {
+  if (record.kind === 'import') return bundleBytesOf(record.bundle)
+  return RECORD_BYTES + (record.kind === 'batch' ? record.body.length : 0)
+}

@@ -1,0 +1,113 @@
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import type { Timing } from '@shardnet/protocol/consensus'
+import { MACHINE_TYPES } from './costs.ts'
+
+/** What a user may choose of a large-scale simulation. Times are simulated milliseconds. */
+export interface LargeScaleChoices {
+  readonly shards: number
+  /** Validators of each shard. */
+  readonly size: number
+  readonly seed?: number
+  /** Transfers a second, of all shards together. */
+  readonly rate?: number
+  /** From 0 to 1. */
+  readonly crossShare?: number
+  readonly loadMs?: number
+  readonly warmUpMs?: number
+  /** Longest wait after the load for the transfers that are under way. */
+  readonly drainMs?: number
+  /** Validators of each shard that clients send to. */
+  readonly entries?: number
+  readonly blockIntervalMs?: number
+  readonly batchAgeMs?: number
+  /** Mean of one way. */
+  readonly delayMs?: number
+  /** How bundles reach another shard, as in a genesis. */
+  readonly routing?: 'direct' | 'xor'
+  readonly machine?: keyof typeof MACHINE_TYPES
+  readonly cores?: number
+  readonly uplinkMbit?: number
+  /** All validators run on one machine with so many cores. */
+  readonly sharedCores?: number
+}
+
+/** Everything that decides a large-scale simulation: the same plan leaves the same trace. */
+export interface LargeScalePlan extends Required<
+  Omit<LargeScaleChoices, 'machine' | 'sharedCores' | 'blockIntervalMs'>
+> {
+  readonly sharedCores: number | null
+  readonly timing: Timing
+}
+
+/** Up to this size a committee runs with the defaults of a genesis, as `npm start` does. */
+const SMALL_SIZE_MAX = 16
+const ENTRIES_OF_LARGE = 4
+const BLOCK_INTERVAL_PER_MEMBER_MS = 2.5
+const DELAY_MS = 50
+/** Links differ from the mean delay by up to this share. */
+export const DELAY_SPREAD = 0.2
+/** Running apart pays from this delay on; frames between shards take at least so long. */
+export const APART_MS_MIN = 5
+
+/** Fills in what was not chosen. */
+export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
+  const { shards, size, sharedCores = null, loadMs = 60_000 } = choices
+  const isSmall = size <= SMALL_SIZE_MAX
+  const machine = MACHINE_TYPES[choices.machine ?? 't3.micro']
+  const delayMs = choices.delayMs ?? (sharedCores === null ? DELAY_MS : 0)
+  const ofSize = isSmall ? 0 : Math.round(size * BLOCK_INTERVAL_PER_MEMBER_MS)
+  const intervalMs = choices.blockIntervalMs ?? Math.max(DEFAULT_PROTOCOL.blockIntervalMs, ofSize)
+  return {
+    shards,
+    size,
+    seed: choices.seed ?? 1,
+    rate: choices.rate ?? 250 * shards,
+    crossShare: choices.crossShare ?? (shards === 1 ? 0 : 0.5),
+    loadMs,
+    warmUpMs: choices.warmUpMs ?? 1_000 * Math.floor(loadMs / 3_000),
+    drainMs: choices.drainMs ?? 60_000,
+    entries: choices.entries ?? (isSmall ? size : ENTRIES_OF_LARGE),
+    batchAgeMs:
+      choices.batchAgeMs ?? Math.max(DEFAULT_PROTOCOL.batchAgeMs, Math.round(intervalMs / 2)),
+    delayMs,
+    routing: choices.routing ?? 'direct',
+    cores: sharedCores === null ? (choices.cores ?? machine.cores) : sharedCores / (shards * size),
+    uplinkMbit: choices.uplinkMbit ?? machine.uplinkMbit,
+    sharedCores,
+    timing: timingOf(intervalMs, delayMs),
+  }
+}
+
+/** Deadlines keep their proportions: with the interval of a genesis they are its defaults. */
+function timingOf(blockIntervalMs: number, delayMs: number): Timing {
+  const networkDelayMs = Math.max(
+    DEFAULT_PROTOCOL.networkDelayMs,
+    Math.ceil(2 * delayMs),
+    Math.ceil(blockIntervalMs / 4),
+  )
+  const idleBlockIntervalMs = Math.max(DEFAULT_PROTOCOL.idleBlockIntervalMs, blockIntervalMs)
+  const viewTimeoutMs = Math.max(idleBlockIntervalMs + 10 * networkDelayMs, 10 * blockIntervalMs)
+  return { blockIntervalMs, idleBlockIntervalMs, networkDelayMs, viewTimeoutMs }
+}
+
+/** No link is faster. */
+export function delayMinMsOf({ delayMs }: LargeScalePlan): number {
+  return Math.floor(delayMs * (1 - DELAY_SPREAD))
+}
+
+/** The least time that a frame takes to another shard: shards run apart for so long. */
+export function windowMsOf(plan: LargeScalePlan): number {
+  return Math.max(APART_MS_MIN, delayMinMsOf(plan))
+}
+
+/**
+ * Megabytes that a run needs at most, by the measurements in
+ * docs/explanation/large-scale-simulation.md.
+ */
+export function memoryMegabytesOf(plan: LargeScalePlan, workers: number): number {
+  const { shards, size, rate, loadMs } = plan
+  const replicaKb = 110 + 0.2 * shards + 0.05 * size
+  // A run in overload keeps the time of every transfer that waits.
+  const waitingKb = (rate * loadMs * 16) / 1e6
+  return Math.ceil(150 + 400 * workers + shards * 5 + (shards * size * replicaKb + waitingKb) / 1e3)
+}

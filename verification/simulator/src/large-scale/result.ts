@@ -1,0 +1,181 @@
+import { hash } from 'node:crypto'
+import {
+  assembleResult,
+  judgedAgain,
+  type LoadResult,
+  type RunRequest,
+  type TallyRecord,
+} from '@shardnet/load-generator/counting'
+import type { Hash } from '@shardnet/protocol/primitives'
+import { VALIDITY_HEIGHTS_MAX } from '@shardnet/protocol/wire'
+import type { GroupOutcome } from './shard-group.ts'
+import type { ShardOutcome } from './shard-run.ts'
+import { ACCOUNTS_PER_SHARD, BALANCE } from './genesis.ts'
+import { bottleneckOf, type Busy, busyOf } from './bottleneck.ts'
+import type { LargeScalePlan } from './plan.ts'
+import { createTally, openOf } from './tally.ts'
+
+/** What the run took of this machine: the one part of a result that the plan does not decide. */
+interface Effort {
+  readonly workers: number
+  readonly wallSeconds: number
+  readonly processorSeconds: number
+  readonly megabytes: number
+}
+
+/** How a run ended. */
+export interface RunEnd {
+  readonly startedAt: Date
+  /** Simulated, the drain included. */
+  readonly elapsedMs: number
+  /** Invariants that were violated. */
+  readonly broken: readonly string[]
+  readonly effort: Effort
+}
+
+/** The ordinary result of a load, and what only a simulation knows. */
+export interface LargeScaleResult {
+  readonly plan: LargeScalePlan
+  readonly load: LoadResult
+  readonly busy: Busy
+  /** In the window: the load without its warm-up. */
+  readonly validator: Record<'coresMean' | 'coresMax' | 'uplinkMbitMean' | 'uplinkMbitMax', number>
+  readonly blocksPerSecondAndShard: number
+  /** These four are of the whole run. */
+  readonly steps: number
+  readonly skippedViews: number
+  readonly frames: Record<string, number>
+  readonly refusals: Record<string, number>
+  readonly trace: string
+  readonly effort: Effort
+}
+
+/** Adds up what the threads counted, and evaluates it as any load is evaluated. */
+export function resultOf(
+  plan: LargeScalePlan,
+  groups: readonly GroupOutcome[],
+  end: RunEnd,
+): LargeScaleResult {
+  const shards = groups.flatMap((group) => group.shards).sort((a, b) => a.shard - b.shard)
+  const sum = (of: (shard: ShardOutcome) => number) => shards.reduce((all, at) => all + of(at), 0)
+  const max = (of: (shard: ShardOutcome) => number) => Math.max(...shards.map(of))
+  const tally = tallyOf(
+    plan,
+    groups.map((group) => group.tally),
+    shards,
+  )
+  const findings = [...end.broken, ...moneyProblemsOf(shards, tally.lost)]
+  tally.lost = Math.max(0, tally.lost)
+  const counted = assembleResult(
+    requestOf(plan, groups[0]?.networkId ?? ('' as Hash)),
+    tally,
+    {
+      ...end,
+      stoppedMs: plan.loadMs,
+      interrupted: false,
+      heightsFirst: shards.map(() => 0),
+      heightsLast: shards.map(({ blocks }) => blocks.length),
+      connectionsLost: 0,
+      contradictions: 0,
+      clockJumps: [],
+    },
+    { readings: [], cores: null, substitutions: 0 },
+  )
+  const busy = busyOf(shards.map(({ usage }) => usage))
+  const checked = { name: 'checked', value: 'one chain a shard, nobody halted, the supply' }
+  const windowSeconds = (plan.loadMs - plan.warmUpMs) / 1_000
+  return {
+    plan,
+    load: judgedAgain({
+      ...counted,
+      simulated: true,
+      safety: { kind: findings.length > 0 ? 'failed' : 'passed', findings, facts: [checked] },
+      bottleneck: bottleneckOf(busy, counted),
+    }),
+    busy,
+    validator: {
+      coresMean: sum(({ usage }) => usage.coresMean) / plan.shards,
+      coresMax: max(({ usage }) => usage.coresMax),
+      uplinkMbitMean: sum(({ usage }) => usage.uplinkMbitMean) / plan.shards,
+      uplinkMbitMax: max(({ usage }) => usage.uplinkMbitMax),
+    },
+    blocksPerSecondAndShard: sum(({ usage }) => usage.blocks) / plan.shards / windowSeconds,
+    steps: sum(({ activity }) => activity.steps),
+    skippedViews: sum(({ activity }) => activity.skippedViews),
+    frames: merged(shards.map(({ activity }) => activity.frames)),
+    refusals: merged(shards.map(({ activity }) => activity.refusals)),
+    trace: hash('sha256', shards.map(({ trace }) => trace).join(), 'hex').slice(0, 16),
+    effort: end.effort,
+  }
+}
+
+/** Transfers without a final status are `lost`; fewer than none if some ended twice. */
+function tallyOf(
+  plan: LargeScalePlan,
+  records: readonly TallyRecord[],
+  shards: readonly ShardOutcome[],
+) {
+  const tally = createTally(plan)
+  for (const record of records) tally.add(record)
+  for (const { shard, blocks } of shards)
+    for (const { atMs, entries, busyMs } of blocks) tally.slices.block(atMs, shard, entries, busyMs)
+  const { intervalMs, timeMs, backlog } = tally.series.columns()
+  for (const [row, fromMs] of timeMs.entries()) {
+    const heights = shards.map(
+      ({ blocks }) => blocks.filter(({ atMs }) => atMs < fromMs + intervalMs).length,
+    )
+    tally.series.gauge(fromMs, backlog[row] ?? 0, heights)
+  }
+  tally.lost = openOf(tally)
+  return tally
+}
+
+function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
+  const { shards, size, seed, rate, loadMs, warmUpMs, crossShare } = plan
+  return {
+    network: {
+      name: `simulated ${shards} x ${size}`,
+      networkId,
+      shards,
+      validatorsPerShard: size,
+      accountsPerShard: ACCOUNTS_PER_SHARD,
+    },
+    workload: {
+      profile: 'payments',
+      crossShard: crossShare,
+      fee: 1,
+      validityHeights: VALIDITY_HEIGHTS_MAX,
+      seed,
+    },
+    arrivals: { process: 'poisson', schedule: [{ rate, forMs: loadMs }] },
+    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: true },
+    mode: 'open',
+    warmUpMs,
+    facts: [],
+    command: null,
+  }
+}
+
+/** Balances and money in flight are the supply, and nothing arrives that was not sent. */
+function moneyProblemsOf(shards: readonly ShardOutcome[], open: number): string[] {
+  const problems = open < 0 ? ['more transfers ended than were sent'] : []
+  let money = 0n
+  for (const { shard, balances, totalOut } of shards) {
+    money += balances
+    for (const [to, out] of totalOut.entries()) {
+      const inFlight = out - (shards[to]?.totalIn[shard] ?? 0n)
+      money += inFlight
+      if (inFlight < 0n || (inFlight > 0n && open === 0))
+        problems.push(`${inFlight} are in flight from shard ${shard} to shard ${to}`)
+    }
+  }
+  const supply = BigInt(shards.length * ACCOUNTS_PER_SHARD * BALANCE)
+  return money === supply ? problems : [...problems, `the supply is ${money}, not ${supply}`]
+}
+
+function merged(all: readonly Partial<Record<string, number>>[]): Record<string, number> {
+  const sums: Record<string, number> = {}
+  for (const name of new Set(all.flatMap((counts) => Object.keys(counts)).sort()))
+    sums[name] = all.reduce((sum, counts) => sum + (counts[name] ?? 0), 0)
+  return sums
+}

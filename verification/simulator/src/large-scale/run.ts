@@ -1,0 +1,100 @@
+import { once } from 'node:events'
+import { availableParallelism } from 'node:os'
+import { setFlagsFromString } from 'node:v8'
+import { Worker } from 'node:worker_threads'
+import { InputError } from '../run/input-error.ts'
+import type { CrossFrame } from './shard-context.ts'
+import type { GroupOutcome, GroupSetup, WindowOrder, WindowReport } from './shard-group.ts'
+import { memoryMegabytesOf, type LargeScalePlan, windowMsOf } from './plan.ts'
+import { resultOf, type LargeScaleResult } from './result.ts'
+
+const WORKER = new URL('worker.ts', import.meta.url)
+/** A single shard waits for nobody; its windows only report progress. */
+const ALONE_WINDOW_MS = 250
+/** As for the threads that run seeds: a large young space is collected seldom. */
+const HALF_SPACE_MB = 64
+/** The heap may grow to so many times the estimate: garbage is collected less often. */
+const HEAP_SLACK = 1.2
+
+export interface RunOptions {
+  /** Threads; by default one for each core. Nothing of the result depends on it but `effort`. */
+  readonly workers?: number
+  /** What the run may take; by default what the machine has free. */
+  readonly megabytesMax?: number
+  /** Hears of every window: the simulated time, and transfers without a final status. */
+  onProgress?(nowMs: number, open: number): void
+}
+
+/** Runs a plan. @throws InputError before it begins, when it would not fit into memory. */
+export async function runLargeScale(
+  plan: LargeScalePlan,
+  options: RunOptions = {},
+): Promise<LargeScaleResult> {
+  const count = Math.min(options.workers ?? availableParallelism(), plan.shards)
+  const { megabytesMax = Math.floor(process.availableMemory() / 1e6) } = options
+  const megabytes = memoryMegabytesOf(plan, count)
+  if (megabytes > megabytesMax)
+    throw new InputError([
+      `--size: ${plan.shards}x${plan.size} at this rate needs about ${megabytes} MB of memory, and ${megabytesMax} MB are free`,
+    ])
+  const resourceLimits = {
+    maxYoungGenerationSizeMb: 3 * HALF_SPACE_MB,
+    maxOldGenerationSizeMb: Math.min(HEAP_SLACK * megabytes, megabytesMax) / count,
+  }
+  setFlagsFromString(`--min-semi-space-size=${HALF_SPACE_MB}`)
+  const [startedAt, beganMs, began] = [new Date(), performance.now(), process.cpuUsage()]
+  const shards = Array.from({ length: plan.shards }, (_, shard) => shard)
+  const workers = Array.from({ length: count }, (_, index) => {
+    const workerData: GroupSetup = { plan, shards: shards.filter((at) => at % count === index) }
+    return new Worker(WORKER, { workerData, resourceLimits })
+  })
+  try {
+    const end = await runWindows(plan, workers, options)
+    const outcomes = await Promise.all(workers.map((worker) => ask<GroupOutcome>(worker, null)))
+    const { user, system } = process.cpuUsage(began)
+    const effort = {
+      workers: count,
+      wallSeconds: (performance.now() - beganMs) / 1_000,
+      processorSeconds: (user + system) / 1e6,
+      megabytes: Math.round((process.resourceUsage().maxRSS * 1_024) / 1e6),
+    }
+    return resultOf(plan, outcomes, { startedAt, elapsedMs: end.nowMs, broken: end.broken, effort })
+  } finally {
+    await Promise.all(workers.map((worker) => worker.terminate()))
+  }
+}
+
+/**
+ * No frame reaches another shard within the window in which it was sent. Frames are handed on in
+ * the order of their shards, which does not depend on how the shards are divided.
+ */
+async function runWindows(
+  plan: LargeScalePlan,
+  workers: readonly Worker[],
+  options: RunOptions,
+): Promise<{ readonly nowMs: number; readonly broken: readonly string[] }> {
+  const windowMs = plan.shards === 1 ? ALONE_WINDOW_MS : windowMsOf(plan)
+  const lastMs = plan.loadMs + plan.drainMs
+  let frames: readonly CrossFrame[] = []
+  for (let window = 1; ; window++) {
+    const endMs = Math.min(window * windowMs, lastMs)
+    const orders = workers.map((worker, index) => {
+      const own = frames.filter(({ to }) => to.shard % workers.length === index)
+      return ask<WindowReport>(worker, { endMs, frames: own })
+    })
+    const reports = await Promise.all(orders)
+    frames = reports.flatMap((report) => report.frames).sort((a, b) => a.from.shard - b.from.shard)
+    const broken = reports.flatMap((report) => report.broken ?? [])
+    const open = reports.reduce((sum, report) => sum + report.open, 0)
+    options.onProgress?.(endMs, open)
+    if (broken.length > 0 || endMs === lastMs || (endMs >= plan.loadMs && open === 0))
+      return { nowMs: endMs, broken }
+  }
+}
+
+/** @throws what ends the thread, such as the end of its memory. */
+async function ask<Answer>(worker: Worker, order: WindowOrder | null): Promise<Answer> {
+  worker.postMessage(order, [])
+  const [answer] = await once(worker, 'message')
+  return answer as Answer
+}

@@ -1,0 +1,145 @@
+import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
+import { type CommitEffect, executedInputOf, judgeForm } from '@shardnet/node/parts'
+import {
+  type BatchVerdict,
+  type Effect,
+  type Input,
+  isBodyFull,
+} from '@shardnet/protocol/consensus'
+import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
+import { MemoryLog } from '@shardnet/protocol/memory'
+import { type Hash, must, mustHold } from '@shardnet/protocol/primitives'
+import { faultyMaxOf, type FormRules, networkTagOf, slotRangeOf } from '@shardnet/protocol/wire'
+import { COSTS } from './costs.ts'
+import { createLedger, type LargeScaleGenesis } from './genesis.ts'
+import type { ShardTally } from './tally.ts'
+
+/** The wall clock of all validators at the start. */
+export const WALL_MS = 1_800_000_000_000
+/** One shard in so many executes every block a second time, in a ledger of its own. */
+const SHARDS_PER_SECOND_LEDGER = 16
+
+/** An invariant of the protocol does not hold: the run ends with exit code 1. */
+export class InvariantViolation extends Error {
+  override readonly name = 'InvariantViolation'
+}
+
+/** A final block that not all members have executed yet. */
+interface Execution {
+  readonly block: CommittedBlock
+  readonly executed: ExecutedBlock
+  readonly input: Input
+  /** What it costs each member. */
+  readonly costMs: number
+  /** When each member was done with it, so far. */
+  readonly doneAtMs: number[]
+}
+
+/**
+ * What the members of a shard would each compute from the same bytes, computed once: verdicts on
+ * batches, the log's contents and the ledger. Each member pays for it by itself.
+ */
+export class ShardChain {
+  readonly ledger: Ledger
+  readonly log = new MemoryLog()
+  fullBlocks = 0
+  #reportedHeight = 0
+  readonly #second: Ledger | null
+  readonly #size: number
+  readonly #rules: FormRules
+  readonly #tally: ShardTally
+  readonly #verdicts = new WeakMap<Uint8Array, { digest: Hash; verdict: BatchVerdict }>()
+  readonly #executions = new Map<number, Execution>()
+
+  constructor(genesis: LargeScaleGenesis, shard: number, tally: ShardTally) {
+    const { first, end } = slotRangeOf(shard, genesis.committees.length)
+    this.ledger = createLedger(genesis, shard, 1)
+    this.#second = shard % SHARDS_PER_SECOND_LEDGER === 0 ? createLedger(genesis, shard, 2) : null
+    this.#size = must(genesis.committeeSizes[shard], 'a shard has a size')
+    this.#tally = tally
+    this.#rules = {
+      networkTag: networkTagOf(genesis.networkId),
+      slotFirst: first,
+      slotEnd: end,
+      payloadBytesMax: DEFAULT_PROTOCOL.payloadBytesMax,
+    }
+  }
+
+  /** The node's own check of hash and form. Clients are honest, so their signatures hold. */
+  checkBatch(effect: Extract<Effect, { kind: 'checkBatch' }>): BatchVerdict {
+    const { body, digest } = effect
+    const known = this.#verdicts.get(body)
+    if (known?.digest === digest) return known.verdict
+    const rows = judgeForm(effect, this.#rules)
+    const verdict = typeof rows === 'string' ? rows : 'valid'
+    this.#verdicts.set(body, { digest, verdict })
+    return verdict
+  }
+
+  /**
+   * A member commits a block; the first to do so has it executed.
+   * @throws InvariantViolation when another member committed another block at that height.
+   */
+  commit(effect: CommitEffect): Execution {
+    const { height, shard } = effect.proposal.header
+    const known = this.log.final[height - 1]
+    if (known === undefined) return this.#execute(effect)
+    if (known !== effect.hash)
+      throw new InvariantViolation(`shard ${shard} has two blocks at height ${height}`)
+    return must(this.#executions.get(height), 'a member commits a height once')
+  }
+
+  /**
+   * All members are at the same time: reports the blocks that f + 1 have executed, and forgets
+   * those that all have. @throws InvariantViolation when the second ledger differs.
+   */
+  settle(): void {
+    const faultyMax = faultyMaxOf(this.#size)
+    for (const execution of this.#executions.values()) {
+      const { block, executed, doneAtMs } = execution
+      if (doneAtMs.length > faultyMax && block.height > this.#reportedHeight) {
+        const atMs = must(doneAtMs.toSorted((a, b) => a - b)[faultyMax], 'f + 1 have executed')
+        this.#reportedHeight = block.height
+        this.#tally.onReported(executed.event, atMs, WALL_MS + atMs - block.timeMs)
+      }
+      if (doneAtMs.length === this.#size) this.#forget(execution)
+    }
+  }
+
+  #forget({ block, executed }: Execution): void {
+    this.#executions.delete(block.height)
+    this.log.forgetBodiesOf(block.hash)
+    const again = this.#second?.executeBlock(block).roots ?? executed.roots
+    const { state, outbox, result } = executed.roots
+    if (again.state !== state || again.outbox !== outbox || again.result !== result)
+      throw new InvariantViolation(`two ledgers differ at height ${block.height}`)
+  }
+
+  #execute(effect: CommitEffect): Execution {
+    const block = this.#gather(effect)
+    const executed = this.ledger.executeBlock(block)
+    const { batches, credits } = executed.event
+    const entries = [...batches, ...credits].reduce((sum, { count }) => sum + count, 0)
+    const input = executedInputOf(executed)
+    const execution = { block, executed, input, costMs: entries * COSTS.executeMs, doneAtMs: [] }
+    if (isBodyFull(effect.proposal.body)) this.fullBlocks++
+    this.log.final.push(effect.hash)
+    this.#executions.set(block.height, execution)
+    return execution
+  }
+
+  #gather({ hash, proposal: { header, body } }: CommitEffect): CommittedBlock {
+    const imports = body.imports.map(({ digest }) => {
+      const logged = this.log.answer({ kind: 'import', digest })
+      mustHold(logged?.kind === 'import', 'a final import is in the log')
+      return logged.bundle
+    })
+    const batches = body.batches.map(({ author, sequence, digest }) => {
+      const logged = this.log.answer({ kind: 'batch', digest })
+      mustHold(logged?.kind === 'batch', 'a final batch is in the log')
+      return { author, sequence, digest, body: logged.body }
+    })
+    const { height, view, timeMs } = header
+    return { height, view, hash, timeMs, isClosing: false, imports, batches }
+  }
+}

@@ -1,0 +1,45 @@
+import type { PeerMessage, Seat } from '@shardnet/protocol/wire'
+import type { Trace } from '../world/trace.ts'
+import type { ShardChain } from './shard-chain.ts'
+import type { LargeScaleGenesis } from './genesis.ts'
+import type { LargeScalePlan } from './plan.ts'
+import type { ShardTally } from './tally.ts'
+
+/** A message inside a shard: all receivers get the same object, which nobody changes. */
+export interface Parcel {
+  readonly input: { readonly kind: 'message'; readonly from: number; readonly message: PeerMessage }
+  /** Its length on the wire. */
+  readonly bytes: number
+}
+
+/** A frame on its way to another shard, which may run in another thread. */
+export interface CrossFrame {
+  readonly from: Seat
+  readonly to: Seat
+  readonly arrivesAtMs: number
+  readonly bytes: Uint8Array
+}
+
+/** What the validators of a shard have done, from the start. */
+export interface Activity {
+  steps: number
+  /** Frames sent, by kind of message. */
+  readonly frames: Partial<Record<PeerMessage['kind'], number>>
+  /** Refusals of messages, by kind and code; honest validators should cause few. */
+  readonly refusals: Record<string, number>
+  skippedViews: number
+}
+
+/** A shard, as its members and their clients need it. */
+export interface ShardContext {
+  readonly plan: LargeScalePlan
+  readonly genesis: LargeScaleGenesis
+  readonly shard: number
+  readonly chain: ShardChain
+  readonly tally: ShardTally
+  readonly trace: Trace
+  readonly activity: Activity
+  /** The last byte has left the sender's uplink at `sentMs`. */
+  deliver(to: number, parcel: Parcel, sentMs: number): void
+  deliverAcross(from: number, to: Seat, bytes: Uint8Array, sentMs: number): void
+}

@@ -1,0 +1,155 @@
+import type { Tally } from '@shardnet/load-generator/counting'
+import { EventQueue } from '@shardnet/protocol/memory'
+import { decodeWith, must, mustHold } from '@shardnet/protocol/primitives'
+import { type ImportBundle, readPeerMessage, type Seat } from '@shardnet/protocol/wire'
+import { Trace } from '../world/trace.ts'
+import { Links } from './links.ts'
+import { Member } from './member.ts'
+import { Meter, type Usage } from './meter.ts'
+import { Processor } from './resources.ts'
+import { ShardChain } from './shard-chain.ts'
+import type { Activity, CrossFrame, Parcel, ShardContext } from './shard-context.ts'
+import type { LargeScaleGenesis } from './genesis.ts'
+import { APART_MS_MIN, delayMinMsOf, type LargeScalePlan, windowMsOf } from './plan.ts'
+import { type ReportedBlock, ShardTally } from './tally.ts'
+
+/** What a shard came to. */
+export interface ShardOutcome {
+  readonly shard: number
+  readonly blocks: readonly ReportedBlock[]
+  readonly usage: Usage
+  readonly activity: Activity
+  /** Over every step and the last block. */
+  readonly trace: string
+  /** Balances, and what was ever sent to and taken from each shard. */
+  readonly balances: bigint
+  readonly totalOut: readonly bigint[]
+  readonly totalIn: readonly bigint[]
+}
+
+/**
+ * One shard with a clock of its own. Other shards reach it only through `accept`.
+ *
+ * Members that meet only through slow links have a clock each, too: each runs alone for the least
+ * delay of a link, while its memory is in the processor's cache.
+ */
+export class ShardRun implements ShardContext {
+  readonly plan: LargeScalePlan
+  readonly genesis: LargeScaleGenesis
+  readonly shard: number
+  readonly trace = new Trace()
+  readonly activity: Activity = { steps: 0, frames: {}, refusals: {}, skippedViews: 0 }
+  readonly tally: ShardTally
+  readonly chain: ShardChain
+  /** The one clock of all members; null when they run apart. */
+  readonly #queue: EventQueue | null
+  readonly #members: readonly Member[]
+  readonly #meter: Meter
+  readonly #links: Links
+  readonly #lastOfSource = new Map<number, { bytes: Uint8Array; bundle: ImportBundle }>()
+  #outgoing: CrossFrame[] = []
+  #nowMs = 0
+
+  constructor(plan: LargeScalePlan, genesis: LargeScaleGenesis, shard: number, tally: Tally) {
+    const { size, entries, cores, sharedCores } = plan
+    this.plan = plan
+    this.genesis = genesis
+    this.shard = shard
+    this.tally = new ShardTally(tally, shard)
+    this.chain = new ShardChain(genesis, shard, this.tally)
+    this.#links = new Links(plan, shard)
+    const shared = sharedCores === null ? null : new Processor(cores * size)
+    const isApart = shared === null && delayMinMsOf(plan) >= APART_MS_MIN
+    this.#queue = isApart ? null : new EventQueue()
+    const seats = Array.from({ length: entries }, (_, i) => Math.floor((i * size) / entries))
+    this.#members = Array.from({ length: size }, (_, self) => {
+      const entry = seats.includes(self) ? seats.indexOf(self) : null
+      const processor = shared ?? new Processor(cores)
+      return new Member(this, { self, entry, processor, queue: this.#queue ?? new EventQueue() })
+    })
+    this.#meter = new Meter(this, this.#members)
+    for (const member of this.#members) member.start()
+  }
+
+  get members(): readonly Member[] {
+    return this.#members
+  }
+
+  deliver(to: number, parcel: Parcel, sentMs: number): void {
+    const arrivesAtMs = sentMs + this.#links.delayMsOf(parcel.input.from, to)
+    if (this.#queue === null) return this.#links.add(to, parcel, arrivesAtMs)
+    const member = must(this.#members[to], 'a receiver is a member')
+    member.at(arrivesAtMs, () => member.receive(parcel))
+  }
+
+  deliverAcross(from: number, to: Seat, bytes: Uint8Array, sentMs: number): void {
+    const delayMs = Math.max(windowMsOf(this.plan), this.#links.delayMsOf(from, to.validator))
+    const seat = { shard: this.shard, validator: from }
+    this.#outgoing.push({ from: seat, to, arrivesAtMs: sentMs + delayMs, bytes })
+  }
+
+  accept(frame: CrossFrame): void {
+    const member = must(this.#members[frame.to.validator], 'a receiver is a member')
+    mustHold(frame.arrivesAtMs >= this.#nowMs, 'no frame arrives in the past')
+    if (this.plan.routing === 'xor')
+      return member.at(frame.arrivesAtMs, () => {
+        const arrived = member.receiveEnvelope(frame)
+        if (arrived !== null) member.receiveAcross(arrived, this.#bundleOf(arrived))
+      })
+    const bundle = this.#bundleOf(frame)
+    member.at(frame.arrivesAtMs, () => member.receiveAcross(frame, bundle))
+  }
+
+  /** Runs to that time; returns what was sent to other shards meanwhile, in order. */
+  runUntil(endMs: number): CrossFrame[] {
+    while (this.#nowMs < endMs) {
+      const untilMs = Math.min(endMs, this.#meter.nextMs)
+      if (this.#queue === null)
+        this.#runApart(Math.min(untilMs, this.#nowMs + windowMsOf(this.plan)))
+      else runQueue(this.#queue, (this.#nowMs = untilMs))
+      this.chain.settle()
+      if (this.#nowMs === this.#meter.nextMs) this.#meter.read()
+    }
+    if (endMs >= this.plan.loadMs) for (const { entry } of this.#members) entry?.receive()
+    const outgoing = this.#outgoing
+    this.#outgoing = []
+    return outgoing
+  }
+
+  outcome(): ShardOutcome {
+    const { shard, activity, chain } = this
+    const { balances, totalOut, totalIn } = chain.ledger.supplyParts()
+    const trace = `${this.trace.hash} ${chain.log.final.at(-1) ?? ''}`
+    const { blocks } = this.tally
+    return { shard, blocks, usage: this.#meter.usage, activity, trace, balances, totalOut, totalIn }
+  }
+
+  /** Several senders push the same bytes to several receivers, who share one decoding. */
+  #bundleOf({ from, bytes }: CrossFrame): ImportBundle {
+    const last = this.#lastOfSource.get(from.shard)
+    if (last !== undefined && Buffer.compare(last.bytes, bytes) === 0) return last.bundle
+    const decoded = decodeWith(bytes, readPeerMessage)
+    mustHold(decoded.kind === 'value' && decoded.value.kind === 'import', 'relays push bundles')
+    this.#lastOfSource.set(from.shard, { bytes, bundle: decoded.value.bundle })
+    return decoded.value.bundle
+  }
+
+  #runApart(endMs: number): void {
+    const { times, parcels, rows } = this.#links.takeUntil(endMs)
+    for (const [self, member] of this.#members.entries()) {
+      for (const row of rows[self] ?? []) {
+        const atMs = times[row] ?? 0
+        mustHold(atMs >= this.#nowMs, 'no parcel arrives in the past')
+        runQueue(member.queue, atMs)
+        member.receive(must(parcels[row], 'a row has a parcel'))
+      }
+      runQueue(member.queue, endMs)
+    }
+    this.#nowMs = endMs
+  }
+}
+
+function runQueue(queue: EventQueue, endMs: number): void {
+  while (queue.runNext(endMs));
+  queue.nowMs = endMs
+}

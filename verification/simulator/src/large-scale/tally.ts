@@ -1,0 +1,92 @@
+import { Tally, totalOf } from '@shardnet/load-generator/counting'
+import {
+  arenaOf,
+  type CommitEvent,
+  resultCode,
+  resultNameOf,
+  TAG_BYTES,
+} from '@shardnet/protocol/wire'
+import type { LargeScalePlan } from './plan.ts'
+
+const COMMITTED = { kind: 'committed' } as const
+
+/**
+ * Commit events name a transfer by the first bytes of its signature. A stand-in has there the
+ * time at which it was to be sent, and whether it leaves its shard: so the shard that credits it
+ * can count it, in whichever thread that shard runs.
+ */
+export function writeTag(view: DataView, at: number, sentMs: number, isCross: boolean): void {
+  view.setFloat64(at, isCross ? -sentMs : sentMs)
+}
+
+/** An empty tally with the plan's window. */
+export function createTally({ shards, warmUpMs, loadMs }: LargeScalePlan): Tally {
+  return new Tally(shards, { fromMs: warmUpMs, toMs: loadMs })
+}
+
+/** Transfers that were sent, less those that ended. */
+export function openOf({ sent, committed, failedByCode }: Tally): number {
+  return sent - committed - totalOf(failedByCode)
+}
+
+/** A block that f + 1 members have executed. */
+export interface ReportedBlock {
+  readonly atMs: number
+  /** Transactions and credits. */
+  readonly entries: number
+  /** Since it was proposed. */
+  readonly busyMs: number
+}
+
+/**
+ * Tells the load generator's tally what the clients of one shard see: a transfer counts once, when
+ * the last shard that it touches has reported it.
+ */
+export class ShardTally {
+  /** By height, from 1. */
+  readonly blocks: ReportedBlock[] = []
+  readonly #tally: Tally
+  readonly #shard: number
+
+  constructor(tally: Tally, shard: number) {
+    this.#tally = tally
+    this.#shard = shard
+  }
+
+  onSent(sentMs: number): void {
+    this.#tally.onScheduled(sentMs)
+    this.#tally.onSent(this.#shard, sentMs, sentMs)
+  }
+
+  /**
+   * f + 1 members have executed a block. A credit is always the last report of its transfer: its
+   * bundle needs a header whose voters, a quorum of the payer's shard, had executed the debit.
+   */
+  onReported(event: Pick<CommitEvent, 'batches' | 'credits'>, nowMs: number, busyMs: number): void {
+    let entries = 0
+    for (const { count, tags, results } of event.batches) {
+      const { view } = arenaOf(tags)
+      for (let i = 0; i < count; i++) {
+        const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
+        if (code === resultCode.ok && tag < 0) continue
+        this.#tally.onFate({
+          fate: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
+          payerShard: this.#shard,
+          crossShard: tag < 0,
+          scheduledMs: Math.abs(tag),
+          nowMs,
+        })
+      }
+      entries += count
+    }
+    for (const { source: payerShard, count, tags } of event.credits) {
+      const { view } = arenaOf(tags)
+      for (let i = 0; i < count; i++) {
+        const scheduledMs = -view.getFloat64(i * TAG_BYTES)
+        this.#tally.onFate({ fate: COMMITTED, payerShard, crossShard: true, scheduledMs, nowMs })
+      }
+      entries += count
+    }
+    this.blocks.push({ atMs: nowMs, entries, busyMs: Math.max(1, busyMs) })
+  }
+}

@@ -1,0 +1,188 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { LoadResult, renderReport } from '@shardnet/load-generator'
+import { parseArguments } from '../src/run/arguments.ts'
+import { InputError } from '../src/run/input-error.ts'
+import { runLargeScale } from '../src/large-scale/run.ts'
+import { ShardChain } from '../src/large-scale/shard-chain.ts'
+import type { CrossFrame } from '../src/large-scale/shard-context.ts'
+import { ShardGroup } from '../src/large-scale/shard-group.ts'
+import { ShardRun } from '../src/large-scale/shard-run.ts'
+import { createLargeScaleGenesis } from '../src/large-scale/genesis.ts'
+import { planLargeScale, type LargeScaleChoices, windowMsOf } from '../src/large-scale/plan.ts'
+import { resultOf, type LargeScaleResult } from '../src/large-scale/result.ts'
+import { performLargeScale } from '../src/large-scale/task.ts'
+import { createTally, ShardTally } from '../src/large-scale/tally.ts'
+
+const END = {
+  startedAt: new Date(0),
+  elapsedMs: 0,
+  broken: [],
+  effort: { workers: 1, wallSeconds: 0, processorSeconds: 0, megabytes: 0 },
+}
+
+/** Runs the load on this thread, without a drain; `pass` decides which frames reach their shard. */
+function runHere(choices: LargeScaleChoices, pass = (_frame: CrossFrame) => true) {
+  const plan = planLargeScale(choices)
+  const group = new ShardGroup({ plan, shards: [...Array(plan.shards).keys()] })
+  let frames: readonly CrossFrame[] = []
+  for (let endMs = 0; endMs < plan.loadMs;) {
+    endMs = Math.min(endMs + windowMsOf(plan), plan.loadMs)
+    const report = group.run({ endMs, frames })
+    assert.equal(report.broken, null)
+    frames = report.frames.filter(pass)
+  }
+  const outcome = group.outcome()
+  return { outcome, ...resultOf(plan, [outcome], END) }
+}
+
+function figuresOf({ effort: _effort, load, ...figures }: LargeScaleResult) {
+  return { ...figures, load: { ...load, startedAt: null, latency: load.latency.bins } }
+}
+
+function linesOf(words: string): readonly string[] {
+  try {
+    parseArguments(words.split(' '))
+  } catch (error) {
+    assert.ok(error instanceof InputError)
+    return error.lines
+  }
+  return []
+}
+
+test('forwarded bundles take more frames, and none is refused', () => {
+  const [direct, xor] = (['direct', 'xor'] as const).map((routing) =>
+    runHere({ shards: 5, size: 4, rate: 50, crossShare: 1, loadMs: 2_000, routing }),
+  )
+  assert.ok(direct && xor)
+  assert.ok((xor.frames['import'] ?? 0) > 1.1 * (direct.frames['import'] ?? Infinity))
+  assert.ok(xor.load.counts.committed > 0.7 * direct.load.counts.committed)
+  assert.ok(Object.keys(xor.refusals).every((name) => !name.startsWith('envelope')))
+  assert.deepEqual(linesOf('--size 2x4 --routing ring'), [
+    '--routing: expected direct or xor, got ring',
+  ])
+})
+
+test('one and two threads give the same result, in which every transfer counts once', async () => {
+  const plan = planLargeScale({ shards: 3, size: 17, rate: 300, loadMs: 1_000 })
+  const [one, two] = await Promise.all([1, 2].map((workers) => runLargeScale(plan, { workers })))
+  assert.ok(one !== undefined && two !== undefined)
+  assert.deepEqual([one.effort.workers, two.effort.workers], [1, 2])
+  assert.deepEqual(figuresOf(two), figuresOf(one))
+  const { sent, committed, failed, lost } = one.load.counts
+  assert.ok(sent > 250 && sent < 350, `${sent} sent`)
+  assert.deepEqual([committed, failed, lost], [sent, 0, 0])
+  assert.deepEqual(one.load.safety.findings, [])
+})
+
+test('the result is that of any load, marked as simulated, with its command', async () => {
+  const words = '--size 2x4 --rate 100 --for 3s --workers 1'
+  const { task } = parseArguments(words.split(' '))
+  assert.ok(task.kind === 'size')
+  const result = LoadResult.parse(
+    JSON.parse(JSON.stringify(await performLargeScale(task, () => {}))),
+  )
+  assert.equal(result.simulated, true)
+  assert.equal(result.configuration.command, `npm run sim -- ${words}`)
+  assert.deepEqual(
+    result.series.heights.at(-1)?.map((height) => height > 0),
+    [true, true],
+  )
+  assert.match(renderReport(result), /simulated, not measured/)
+})
+
+test('a cross-shard transfer counts only with its credit; 2018 counted both halves', () => {
+  const choices = { shards: 2, size: 4, rate: 200, crossShare: 1, loadMs: 3_000 }
+  const cut = runHere(choices, () => false)
+  assert.equal(cut.load.counts.committed, 0)
+  assert.equal(cut.load.latency.summary, null)
+  assert.ok((cut.load.counting.style2018?.perSecond ?? 0) > 0, 'the debits were executed')
+  const { load, outcome, trace } = runHere(choices)
+  const credited = outcome.shards.flatMap(({ totalIn }) => totalIn).reduce((sum, one) => sum + one)
+  assert.ok(load.counts.committed > 150 && load.counts.committed <= credited)
+  assert.notEqual(trace, cut.trace)
+})
+
+test('a block is reported when the member after the f fastest has executed it', () => {
+  const plan = planLargeScale({ shards: 1, size: 7 })
+  const genesis = createLargeScaleGenesis(plan)
+  const run = new ShardRun(plan, genesis, 0, createTally(plan))
+  run.runUntil(2_000)
+  const [hash] = run.chain.log.final
+  const logged = hash && run.chain.log.answer({ kind: 'proposal', hash })
+  assert.ok(hash && logged?.kind === 'proposal')
+  const tally = new ShardTally(createTally(plan), 0)
+  const chain = new ShardChain(genesis, 0, tally)
+  const proposal = { ...logged.proposal, body: { batches: [], imports: [] } }
+  const effect = { kind: 'commit', hash, proposal, certificate: null } as const
+  for (const times of [[12, 11], [19, 13], [25]]) {
+    chain.commit(effect).doneAtMs.push(...times)
+    chain.settle()
+  }
+  assert.deepEqual(
+    tally.blocks.map(({ atMs }) => atMs),
+    [13],
+  )
+  assert.throws(
+    () => chain.commit({ ...effect, hash: genesis.networkId }),
+    /two blocks at height 1/,
+  )
+})
+
+test('money that appears violates an invariant', () => {
+  const { plan, outcome } = runHere({ shards: 1, size: 4, loadMs: 1_000 })
+  const shards = outcome.shards.map((shard) => ({ ...shard, balances: shard.balances + 1n }))
+  const { safety } = resultOf(plan, [{ ...outcome, shards }], END).load
+  assert.equal(safety.kind, 'failed')
+  assert.match(safety.findings.join(), /the supply is \d+1, not \d+0/)
+})
+
+test('overload is not steady, and the resource that is full is named', () => {
+  const base = { shards: 1, size: 4, rate: 1_000, loadMs: 15_000 }
+  const easy = runHere({ ...base, loadMs: 45_000 }).load
+  assert.deepEqual([easy.steadyState.kind, easy.bottleneck.kind], ['steady', 'none'])
+  assert.ok(Math.abs(easy.committedPerSecond - 1_000) < 60)
+  // Each bound follows from a cost: 0.094 ms a transfer, and 3 x 168 bytes from one entry.
+  const cases = [
+    { change: { cores: 0.07 }, limit: 'cpu', rateMax: 745 },
+    { change: { sharedCores: 0.28 }, limit: 'cpu', rateMax: 745 },
+    { change: { uplinkMbit: 2, entries: 1 }, limit: 'network', rateMax: 500 },
+  ]
+  for (const { change, limit, rateMax } of cases) {
+    const { load } = runHere({ ...base, ...change })
+    assert.deepEqual([load.steadyState.kind, load.bottleneck.kind], ['notSteady', limit])
+    const rate = load.counts.committed / 15
+    assert.ok(rate > 0 && rate < rateMax, `${rate}/s at ${limit}`)
+  }
+})
+
+test('a size beyond memory is refused with the estimate', async () => {
+  const run = runLargeScale(planLargeScale({ shards: 112, size: 370 }), { megabytesMax: 1_000 })
+  await assert.rejects(run, (error) => {
+    assert.ok(error instanceof InputError)
+    assert.match(error.message, /--size: 112x370 .* about \d{4} MB of memory, and 1000 MB are free/)
+    return true
+  })
+})
+
+test('flags of a large-scale simulation become its plan, and every wrong one is named', () => {
+  const { task } = parseArguments('--size=112x370 --rate 120000 --cross 50% --for 1m'.split(' '))
+  assert.ok(task.kind === 'size')
+  const choices = { shards: 112, size: 370, rate: 120_000, crossShare: 0.5, loadMs: 60_000 }
+  assert.deepEqual(task.plan, planLargeScale(choices))
+  const flagsOf = (words: string) => linesOf(words).map((line) => line.split(':')[0])
+  assert.deepEqual(flagsOf('--size 2x3 --cross 0.5 --for 60 --rate --machine toString --trace'), [
+    '--size',
+    '--cross',
+    '--for',
+    '--rate',
+    '--machine',
+    '--trace',
+  ])
+  assert.deepEqual(flagsOf('--size 1x4 --cross 5% --entries 5 --warmup 1m --shared 2 --cores 1'), [
+    '--cross',
+    '--entries',
+    '--warmup',
+    '--shared',
+  ])
+})
