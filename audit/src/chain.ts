@@ -1,6 +1,6 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, type EpochLink } from '@shardnet/protocol/wire'
-import type { EpochBase } from './lawful-log.ts'
+import type { EpochBase } from './vote-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { BookedBlock, EpochRecords } from './epoch-records.ts'
 

@@ -8,7 +8,7 @@ import {
   type EpochLink,
 } from '@shardnet/protocol/wire'
 import type { BookedBlock } from './epoch-records.ts'
-import type { EpochBase } from './lawful-log.ts'
+import type { EpochBase } from './vote-rules.ts'
 import type { ShardRules } from './network.ts'
 
 /**

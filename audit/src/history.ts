@@ -5,7 +5,7 @@ import { committedChain, provedLinks, type Chain, type ChainStart } from './chai
 import type { EpochRecords } from './epoch-records.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FolderFacts } from './folder.ts'
-import { checkLawful, type PartFacts } from './log-part.ts'
+import { checkVoteRules, type PartFacts } from './log-part.ts'
 import { orderChain, type OrderedBlock } from './ordering.ts'
 import { ownHeightOf } from './own-height.ts'
 import { checkWritten } from './own-signatures.ts'
@@ -38,7 +38,7 @@ export function checkHistory(
     const parts = partsByEpoch.get(epoch) ?? []
     const [first] = parts
     if (first === undefined) return []
-    for (const part of parts) checkLawful(part, book, baseOf(part, genesisHash), findings)
+    for (const part of parts) checkVoteRules(part, book, baseOf(part, genesisHash), findings)
     checkWritten(book, parts, findings)
     const isPruned = folders.some((folder) => hasDropped(folder, epoch))
     const chain = committedChain(book, { base: baseOf(first, genesisHash), isPruned }, findings)

@@ -22,12 +22,12 @@ export {
 } from './report.ts'
 export {
   describeBroken,
-  LawfulLog,
+  VoteRuleChecker,
   VOTE_RULES,
   type EpochBase,
   type Lineage,
   type RuleRecord,
-} from './lawful-log.ts'
+} from './vote-rules.ts'
 export { messageLeafOf } from './message-tree.ts'
 export { checkBatchForm, type FormFacts } from './transaction-form.ts'
 export { Replay, type ReplayBlock } from './replay.ts'

@@ -3,7 +3,7 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import type { Certificate, EpochStart, LogRecord, Vote } from '@shardnet/protocol/wire'
 import { evidenceProblem } from './evidence.ts'
 import type { FindingLog } from './finding-log.ts'
-import { describeBroken, type EpochBase, LawfulLog, type RuleRecord } from './lawful-log.ts'
+import { describeBroken, type EpochBase, VoteRuleChecker, type RuleRecord } from './vote-rules.ts'
 import type { RecordPlace } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
 import type { EpochRecords, SignatureWork } from './epoch-records.ts'
@@ -45,14 +45,14 @@ export interface FolderSinks {
  * Holds a part's votes against the rules of the safety proof. It needs the headers of all folders
  * of the shard, so it comes after they are read.
  */
-export function checkLawful(
+export function checkVoteRules(
   { validator, history }: PartFacts,
   book: EpochRecords,
   base: EpochBase,
   findings: FindingLog,
 ): void {
   const headerOf = (hash: Hash) => book.blocks.get(hash)?.header
-  const log = new LawfulLog(base, headerOf)
+  const log = new VoteRuleChecker(base, headerOf)
   for (const next of history) {
     const rules = log.take(next)
     if (next.record !== 'vote' || rules.length === 0) continue
@@ -63,7 +63,7 @@ export function checkLawful(
     if (broken.length === 0) continue
     const { file, offset } = next.place
     const message = `log/${basename(file)}, byte ${offset}: ${describeBroken(next, broken)}`
-    findings.add({ code: 'voteUnlawful', shard: book.rules.shard, validator, message })
+    findings.add({ code: 'voteRuleBroken', shard: book.rules.shard, validator, message })
   }
 }
 
@@ -184,7 +184,7 @@ export class PartReading {
   }
 
   /**
-   * I9 over the whole part, which `checkLawful` forgets as a replica does: one value per kind and
+   * I9 over the whole part, which `checkVoteRules` forgets as a replica does: one value per kind and
    * view, COMMIT and SKIP never both. The bodies of blocks are outside of the proof as well.
    */
   #takeVote(vote: Vote, place: RecordPlace): void {

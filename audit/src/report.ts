@@ -43,7 +43,7 @@ type VoteCode =
   /** A batch or an import of the block was not durable before the vote. */
   | 'voteUnsupported'
   /** The vote breaks a rule of the safety proof; the message names it. */
-  | 'voteUnlawful'
+  | 'voteRuleBroken'
   /**
    * Others hold a signature of this validator on what its own log, which is whole, does not have.
    */

@@ -71,7 +71,7 @@ testCorruptions({
   },
   'a skipped view without any skip certificate': {
     code: 'skipMissing',
-    only: ['voteUnlawful', 'skipMissing'],
+    only: ['voteRuleBroken', 'skipMissing'],
     story: proposal('s0h3', (one) => ({ ...one, skipCertificates: [] })),
     bend: (network) =>
       rewrite(network, 0, (record) =>

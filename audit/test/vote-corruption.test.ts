@@ -109,7 +109,7 @@ testCorruptions({
   },
   'a log that has SKIP where its owner signed a COMMIT certificate': {
     code: 'signatureUnwritten',
-    only: ['signatureUnwritten', 'voteUnlawful'],
+    only: ['signatureUnwritten', 'voteRuleBroken'],
     where: { shard: 0, validator: 1 },
     bend: (network) => changeVote(network, { validator: 1, kind: 'commit', view: 2 }, 'skip'),
   },
@@ -137,18 +137,18 @@ testCorruptions({
       }),
   },
   'a vote at the committed view': {
-    code: 'voteUnlawful',
+    code: 'voteRuleBroken',
     message: /R6_above_committed/,
-    only: ['voteUnlawful'],
+    only: ['voteRuleBroken'],
     bend: (network) => {
       const shard = network.shard(0)
       shard.log(1, { kind: 'vote', vote: shard.vote(1, 'commit', shard.view, shard.tip.hash) })
     },
   },
   'a vote below the committed view': {
-    code: 'voteUnlawful',
+    code: 'voteRuleBroken',
     message: /R6_above_committed/,
-    only: ['voteUnlawful'],
+    only: ['voteRuleBroken'],
     bend: (network) => {
       const shard = network.shard(0)
       shard.log(1, { kind: 'vote', vote: shard.vote(1, 'skip', 3, ZERO_HASH) })
@@ -180,9 +180,9 @@ testCorruptions({
       }),
   },
   'a vote before the block was durable': {
-    code: 'voteUnlawful',
+    code: 'voteRuleBroken',
     message: /R2_block_held/,
-    only: ['voteUnsupported', 'voteUnlawful'],
+    only: ['voteUnsupported', 'voteRuleBroken'],
     bend: (network) => {
       const { logs } = network.shard(0)
       logs[2] = must(logs[2], 'a log').map((group) =>
@@ -191,8 +191,8 @@ testCorruptions({
     },
   },
   'a COMMIT without a prepare certificate': {
-    code: 'voteUnlawful',
-    only: ['voteUnlawful'],
+    code: 'voteRuleBroken',
+    only: ['voteRuleBroken'],
     where: { shard: 0, validator: 1 },
     message: /^log\/00000001\.log, byte \d+: commit in view \d+ breaks R3_prepared /,
     bend: (network) =>

@@ -1,6 +1,6 @@
 import {
   type EpochBase,
-  LawfulLog,
+  VoteRuleChecker,
   type Lineage,
   type RuleRecord,
   VOTE_RULES,
@@ -41,7 +41,7 @@ export function compareReaders(
   for (const [index, { vote, rules }] of ours.entries()) {
     const expected = proved[index]?.replace(/\d+/g, (position) => names[Number(position)] ?? '?')
     if (rules.join(' ') === expected) continue
-    const verdicts = `the proof names [${expected}], lawful-log.ts [${rules.join(' ')}]`
+    const verdicts = `the proof names [${expected}], vote-rules.ts [${rules.join(' ')}]`
     throw new ProofError(`seed ${seed}, vote ${index} (${vote}): ${verdicts}`)
   }
   const seen = new Set<string>(ours.flatMap(({ rules }) => rules))
@@ -94,7 +94,7 @@ function damaged({ base, headers, records }: Log, chance: number, random: Random
 }
 
 function verdictsOf({ base, headers, records }: Log) {
-  const reader = new LawfulLog(base, (hash) => headers.get(hash))
+  const reader = new VoteRuleChecker(base, (hash) => headers.get(hash))
   return records.flatMap((next) => {
     const rules = reader.take(next)
     return next.record === 'vote' ? [{ vote: `${next.kind} in view ${next.view}`, rules }] : []

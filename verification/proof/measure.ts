@@ -36,7 +36,7 @@ const samplesIn = (name: string): number =>
     .reduce((sum, { id }) => sum + samplesBelow(id), 0)
 
 for (const finding of findings) console.log(describeFinding(finding))
-const [rules, busy] = [samplesIn('checkLawful'), samplesIn('(root)') - samplesIn('(idle)')]
+const [rules, busy] = [samplesIn('checkVoteRules'), samplesIn('(root)') - samplesIn('(idle)')]
 console.log(`${checked.votes} votes in ${checked.folders} folders, ${findings.length} findings`)
 console.log(`rules: ${rules} of ${busy} samples, ${((100 * rules) / busy).toFixed(1)} %`)
 process.exitCode = ok ? 0 : 1

@@ -10,7 +10,7 @@ import {
   createGenesis,
   deriveAccountTable,
   formatGenesis,
-  type FoundedTestnet,
+  type GenesisWithKeys,
   type GenesisOptions,
   networkIdOf,
   peerKeyOfSeed,
@@ -80,10 +80,10 @@ export interface FixtureOptions {
   readonly epochLimits?: { readonly epochBlocks?: number; readonly epochBytes?: number }
 }
 
-const FOUNDED = new Map<string, FoundedTestnet>()
+const FOUNDED = new Map<string, GenesisWithKeys>()
 
 /** Founding proves the possession of every key; the same options give the same testnet. */
-function foundOnce(options: GenesisOptions): FoundedTestnet {
+function foundOnce(options: GenesisOptions): GenesisWithKeys {
   const name = JSON.stringify(options)
   const founded = FOUNDED.get(name) ?? createGenesis(options)
   FOUNDED.set(name, founded)
@@ -95,7 +95,7 @@ function foundOnce(options: GenesisOptions): FoundedTestnet {
  * bent before they are written.
  */
 export class FixtureNetwork {
-  readonly founded: FoundedTestnet
+  readonly founded: GenesisWithKeys
   readonly networkId: Hash
   readonly table: Uint8Array
   readonly shards: readonly FixtureShard[]

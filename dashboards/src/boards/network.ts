@@ -24,11 +24,11 @@ export const network: Board = {
         plot(
           {
             title: 'Unauthenticated peers and broken streams',
-            description: `${validator.strangersRefused.help} And streams: ${validator.streamsRefused.help}`,
+            description: `${validator.connectionsRefused.help} And streams: ${validator.streamsRefused.help}`,
             unit: 'cps',
           },
           {
-            expression: `sum by (shard) (${rate(raw(validator.strangersRefused))})`,
+            expression: `sum by (shard) (${rate(raw(validator.connectionsRefused))})`,
             legend: 'shard {{shard}} connections',
           },
           {

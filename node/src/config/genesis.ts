@@ -155,7 +155,7 @@ export interface GenesisOptions {
 }
 
 /** A new testnet: its genesis and the keys of all validators, by shard and seat. */
-export interface FoundedTestnet {
+export interface GenesisWithKeys {
   readonly genesis: Genesis
   readonly keys: readonly (readonly ValidatorKeys[])[]
 }
@@ -164,7 +164,7 @@ export interface FoundedTestnet {
  * Founds a testnet. Same options and secret, same result.
  * @throws ConfigError with all problems at once.
  */
-export function createGenesis(options: GenesisOptions): FoundedTestnet {
+export function createGenesis(options: GenesisOptions): GenesisWithKeys {
   const draft = draftGenesis(options)
   const keys = Array.from({ length: draft.shards }, (_, shard) =>
     committeeKeysOf(options.rootSecret, shard, draft.validatorsPerShard),

@@ -30,7 +30,7 @@ export {
   provenCommittee,
   unprovenCommittee,
   supplyOf,
-  type FoundedTestnet,
+  type GenesisWithKeys,
   type GenesisOptions,
 } from './genesis.ts'
 export {

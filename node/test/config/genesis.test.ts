@@ -14,9 +14,9 @@ import { ConfigError, type Problem } from '../../src/config/problems.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { bytesOfHex, joinBytes, domainHash, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { contextHashOf, committeeHashOf } from '@shardnet/protocol/wire'
-import { foundTestnet } from './found-testnet.ts'
+import { createTestGenesis } from './test-genesis.ts'
 
-const { genesis, keys } = foundTestnet()
+const { genesis, keys } = createTestGenesis()
 
 /** The problems of a document, each as one line. */
 function problemsOf(document: unknown): string[] {
@@ -37,7 +37,7 @@ function rawProblemsOf(document: unknown): readonly Problem[] {
 
 test('a founded testnet reads back as it was written, and the same secret founds the same one', () => {
   assert.deepEqual(parseGenesis(formatGenesis(genesis)), genesis)
-  assert.deepEqual(foundTestnet().genesis, genesis)
+  assert.deepEqual(createTestGenesis().genesis, genesis)
   assert.equal(supplyOf(genesis), 20_000_000)
   assert.deepEqual(
     committeeOf(genesis, 1).members,
@@ -214,7 +214,8 @@ test('a supply of 2^53 - 1 is the most', () => {
 test('a seat whose proof of possession does not hold refuses the file', () => {
   const other = memberOf(0, 1)
   const own = memberOf(0, 0)
-  const elsewhere = foundTestnet({ instance: 'c'.repeat(32) }).genesis.committees[0]?.members[0]
+  const elsewhere = createTestGenesis({ instance: 'c'.repeat(32) }).genesis.committees[0]
+    ?.members[0]
   const cases: [string, Partial<Member>][] = [
     ['absent', { proofOfPossession: 'c0'.padEnd(192, '0') }],
     ["another seat's", { proofOfPossession: other.proofOfPossession }],
@@ -248,7 +249,7 @@ test('an honest key with its proof cannot be registered a second time, in any sh
 test('what the founder decides is checked before any key is made', () => {
   assert.throws(
     () =>
-      foundTestnet({
+      createTestGenesis({
         shards: 1_025,
         validatorsPerShard: 3,
         seed: '',

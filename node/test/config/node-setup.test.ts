@@ -16,11 +16,11 @@ import { loadNodeSetup } from '../../src/config/node-setup.ts'
 import { ConfigError } from '../../src/config/problems.ts'
 import { splitAddress } from '../../src/config/shapes.ts'
 import { saveValidatorKeys } from '../../src/config/validator-keys.ts'
-import { foundTestnet } from './found-testnet.ts'
+import { createTestGenesis } from './test-genesis.ts'
 
 const table = Uint8Array.from({ length: 2 * 10 * 64 }, (_, index) => index % 251)
 const accounts = { perShard: 10, balance: '5', tableHash: accountTableHashOf(table) }
-const { genesis, keys } = foundTestnet({ accounts })
+const { genesis, keys } = createTestGenesis({ accounts })
 
 const config: NodeConfigInput = {
   format: 1,

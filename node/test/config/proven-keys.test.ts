@@ -5,9 +5,9 @@ import type { Genesis } from '../../src/config/genesis-document.ts'
 import { networkIdOf } from '../../src/config/genesis.ts'
 import { ProvenKeys } from '../../src/config/proven-keys.ts'
 import { createCrypto, withProvenKeys } from '../../src/host/crypto/crypto.ts'
-import { foundTestnet } from './found-testnet.ts'
+import { createTestGenesis } from './test-genesis.ts'
 
-const { genesis, keys } = foundTestnet({ shards: 3 })
+const { genesis, keys } = createTestGenesis({ shards: 3 })
 const networkId = networkIdOf(genesis)
 const MESSAGE = Uint8Array.of(1)
 const WRONG_PROOF = /committees\[2\]\.members\[3\]\.proofOfPossession/

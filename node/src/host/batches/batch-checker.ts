@@ -23,7 +23,7 @@ type CheckedBytes = Pick<Extract<Effect, { kind: 'checkBatch' }>, 'signed' | 'bo
  * What the bytes alone decide: the rows of all signatures that are left to check, or why they need
  * not be.
  */
-export function judgeForm(
+export function checkBatchFormat(
   { signed, body }: CheckedBytes,
   rules: FormRules,
 ): Uint32Array | 'badBody' | 'badForm' {
@@ -56,7 +56,7 @@ export class BatchChecker {
     const { bodyHash } = batch.signed.header
     const earlier = this.#checks.get(bodyHash)
     if (earlier !== undefined && (await earlier).verdict === 'valid') {
-      const form = judgeForm(batch, this.#rules)
+      const form = checkBatchFormat(batch, this.#rules)
       return { verdict: typeof form === 'string' ? form : 'valid', signatures: 0 }
     }
     const check = this.#checkAnew(batch)
@@ -67,7 +67,7 @@ export class BatchChecker {
   }
 
   async #checkAnew({ signed, body }: CheckedBytes): Promise<BatchCheck> {
-    const rows = judgeForm({ signed, body }, this.#rules)
+    const rows = checkBatchFormat({ signed, body }, this.#rules)
     if (typeof rows === 'string') return { verdict: rows, signatures: 0 }
     const verdicts = await this.#pool.verify({
       prefix: this.#prefix,

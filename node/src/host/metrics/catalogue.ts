@@ -117,7 +117,7 @@ const network = {
     help: 'Streams of peers cut because of a frame length that no honest peer sends.',
     labels: { purpose: purposes },
   },
-  strangersRefused: {
+  connectionsRefused: {
     kind: 'counter',
     name: 'shardnet_network_refused_connections_total',
     help: 'Connections to the p2p port by keys that have no seat.',

@@ -24,7 +24,7 @@ export function watchNetwork(
     const peers = network.peers()
     handles.peersConnected.set(peers.filter(({ isConnected }) => isConnected).length)
     handles.queuedBytes.set(peers.reduce((sum, { queuedBytes }) => sum + queuedBytes, 0))
-    handles.strangersRefused.total(network.refusedConnections)
+    handles.connectionsRefused.total(network.refusedConnections)
     handles.linkRules.set(shaper.rules.length)
     const { dropped, delayed } = shaper.totals
     for (const direction of ['outbound', 'inbound'] as const) {

@@ -3,7 +3,7 @@
  * is not this machine, which is the simulator. The decisions are the same code that `host` drives.
  */
 
-export { judgeForm } from '../batches/batch-checker.ts'
+export { checkBatchFormat } from '../batches/batch-checker.ts'
 export { BodyCache } from '../chain/body-cache.ts'
 export { ChainIndex } from '../chain/chain-index.ts'
 export {

@@ -1,6 +1,6 @@
 import {
   describeBroken,
-  LawfulLog,
+  VoteRuleChecker,
   type EpochBase,
   type Lineage,
   type RuleRecord,
@@ -14,7 +14,7 @@ interface EpochLog {
   readonly base: EpochBase
   /** Of all logs of that epoch. */
   readonly headers: Map<Hash, Lineage>
-  readonly reader: LawfulLog
+  readonly reader: VoteRuleChecker
   readonly records: RuleRecord[]
   length: number
 }
@@ -68,7 +68,7 @@ export class LawfulVotes {
 
   #begin(name: string, epoch: number, base: EpochBase): EpochLog {
     const headers = this.headersOf(epoch)
-    const reader = new LawfulLog(base, (hash) => headers.get(hash))
+    const reader = new VoteRuleChecker(base, (hash) => headers.get(hash))
     const log = { base, headers, reader, records: [], length: 0 }
     this.logs.push(log)
     this.#current.set(name, log)

@@ -1,5 +1,5 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import { type CommitEffect, executedInputOf, judgeForm } from '@shardnet/node/parts'
+import { type CommitEffect, executedInputOf, checkBatchFormat } from '@shardnet/node/parts'
 import {
   type BatchVerdict,
   type Effect,
@@ -70,7 +70,7 @@ export class ShardChain {
     const { body, digest } = effect
     const known = this.#verdicts.get(body)
     if (known?.digest === digest) return known.verdict
-    const rows = judgeForm(effect, this.#rules)
+    const rows = checkBatchFormat(effect, this.#rules)
     const verdict = typeof rows === 'string' ? rows : 'valid'
     this.#verdicts.set(body, { digest, verdict })
     return verdict

@@ -1,6 +1,6 @@
 import type { BatchVerdict, Effect } from '@shardnet/protocol/consensus'
 import { bytesOfHash, joinBytes } from '@shardnet/protocol/primitives'
-import { judgeForm } from '@shardnet/node/parts'
+import { checkBatchFormat } from '@shardnet/node/parts'
 import type { SimulatedGenesis } from './genesis.ts'
 import { isSignedBy } from './transfer-signature.ts'
 
@@ -15,7 +15,7 @@ export function checkBatch(
 ): BatchVerdict {
   const rules = genesis.forms[shard]
   if (rules === undefined) throw new RangeError(`no shard ${shard}`)
-  const rows = judgeForm(effect, rules)
+  const rows = checkBatchFormat(effect, rules)
   if (typeof rows === 'string') return rows
   const { body } = effect
   const prefix = bytesOfHash(genesis.networkId)

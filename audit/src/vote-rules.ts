@@ -52,7 +52,7 @@ type Verdicts = Partial<Record<VoteRule, boolean>>
  * 0 are those of the base; `npm run prove` compares the two. It shares no code with the replica,
  * and checks no signature.
  */
-export class LawfulLog {
+export class VoteRuleChecker {
   readonly #base: EpochBase
   readonly #headerOf: (hash: Hash) => Lineage
   #currentView: number

@@ -1,13 +1,13 @@
 import {
   createGenesis,
-  type FoundedTestnet,
+  type GenesisWithKeys,
   type GenesisOptions,
 } from '../../src/config/genesis.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { ZERO_HASH } from '@shardnet/protocol/primitives'
 
 /** A small testnet that is the same every time. */
-export function foundTestnet(changes: Partial<GenesisOptions> = {}): FoundedTestnet {
+export function createTestGenesis(changes: Partial<GenesisOptions> = {}): GenesisWithKeys {
   return createGenesis({
     instance: '00112233445566778899aabbccddeeff',
     seed: 'demo',
