@@ -24,7 +24,7 @@ export { LoadMatrix, matrixCellOf, matrixOf, type MatrixCell, type MatrixPlace }
 export { PaymentSource } from './profiles/payments.ts'
 export { renderMatrix } from './report/render-matrix.ts'
 export { renderReport } from './report/render-report.ts'
-export { bucketsBetween, quantileOf, scrape, scrapeOf, type Scrape } from './resources/scrape.ts'
+export { bucketsBetween, quantileOf, scrape } from './resources/scrape.ts'
 export { LoadResult, resultJsonSchema, type SafetyCheck } from './result.ts'
 export type { ResultMark } from './result/series-shape.ts'
 export type { ResultFact } from './result/shapes.ts'

@@ -1,5 +1,5 @@
 import { catalogue } from '@shardnet/node/metrics'
-import type { Scrape } from './scrape.ts'
+import type { Scrape } from '@shardnet/node/metrics'
 
 /** Purposes of the frames between validators: labels of the metric. */
 export const networkPurposes = catalogue.bytesSent.labels.purpose

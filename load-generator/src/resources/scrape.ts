@@ -1,58 +1,10 @@
-/**
- * One scrape of a validator's metrics: sums over series of a name, and quantiles of its histograms.
- */
-export interface Scrape {
-  /** Sum over all series with the labels. */
-  total(name: string, labels?: Readonly<Record<string, string>>): number
-  /** Cumulative counts of a histogram by upper bound. */
-  buckets(name: string): ReadonlyMap<number, number>
-}
-
-interface Sample {
-  readonly name: string
-  readonly labels: ReadonlyMap<string, string>
-  readonly value: number
-}
+import { parseMetrics, type Scrape } from '@shardnet/node/metrics'
 
 /** Scrapes a validator at `host:port`. */
 export async function scrape(httpAddress: string, signal: AbortSignal): Promise<Scrape> {
   const response = await fetch(`http://${httpAddress}/metrics`, { signal })
   if (!response.ok) throw new Error(`${httpAddress} answers ${response.status}`)
-  return scrapeOf(await response.text())
-}
-
-/** Reads the text exposition format. */
-export function scrapeOf(text: string): Scrape {
-  const samples = text.split('\n').flatMap(sampleOf)
-  return {
-    total: (name, labels = {}) =>
-      samples
-        .filter((sample) => sample.name === name && hasLabels(sample, labels))
-        .reduce((sum, { value }) => sum + value, 0),
-    buckets: (name) =>
-      new Map(
-        samples
-          .filter((sample) => sample.name === `${name}_bucket`)
-          .map(({ labels, value }) => [boundOf(labels.get('le')), value]),
-      ),
-  }
-}
-
-function sampleOf(line: string): readonly Sample[] {
-  const match = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? (\S+)$/.exec(line)
-  if (match === null) return []
-  const [, name = '', labelText = '', value = ''] = match
-  const pairs = [...labelText.matchAll(/(\w+)="([^"]*)"/g)]
-  const labels = new Map(pairs.map(([, key = '', text = '']) => [key, text]))
-  return [{ name, labels, value: Number(value) }]
-}
-
-function hasLabels({ labels }: Sample, wanted: Readonly<Record<string, string>>): boolean {
-  return Object.entries(wanted).every(([key, value]) => labels.get(key) === value)
-}
-
-function boundOf(text: string | undefined): number {
-  return text === '+Inf' ? Number.POSITIVE_INFINITY : Number(text)
+  return parseMetrics(await response.text())
 }
 
 /** The observations of several histograms between two scrapes: counts by upper bound, summed. */

@@ -7,7 +7,7 @@ import { busyMsOf, style2018Of } from '../../src/analysis/block-count.ts'
 import { resourcesOf } from '../../src/analysis/resource-use.ts'
 import { Slices } from '../../src/analysis/slices.ts'
 import { readingOf } from '../../src/resources/reading.ts'
-import { scrapeOf } from '../../src/resources/scrape.ts'
+import { parseMetrics } from '@shardnet/node/metrics'
 import { Bottleneck, type Resources } from '../../src/result/resources-shape.ts'
 import { resourcesSection } from '../example-sections.ts'
 
@@ -121,7 +121,7 @@ shardnet_log_fsync_seconds_bucket{le="+Inf"} ${100 * factor}
 
 test('resources are the difference of two readings; a validator that was started anew does not count', () => {
   const reading = (validator: number, factor: number, start: number) =>
-    readingOf({ shard: 0, validator }, scrapeOf(METRICS(factor, start)))
+    readingOf({ shard: 0, validator }, parseMetrics(METRICS(factor, start)))
   const at = (atMs: number, factor: number, starts: readonly number[]) => ({
     atMs,
     validators: [...starts.map((start, i) => reading(i, factor, start)), null],

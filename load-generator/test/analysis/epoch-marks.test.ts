@@ -2,13 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { epochMarksOf } from '../../src/analysis/epoch-marks.ts'
 import { type Reading, readingOf } from '../../src/resources/reading.ts'
-import { scrapeOf } from '../../src/resources/scrape.ts'
+import { parseMetrics } from '@shardnet/node/metrics'
 
 /** Validators in these epochs, which have ten blocks each. */
 function reading(epochs: readonly number[]): Reading {
   const validators = epochs.map((epoch, validator) => {
     const text = `shardnet_epoch ${epoch}\nshardnet_epoch_start_height ${10 * epoch}`
-    return readingOf({ shard: 0, validator }, scrapeOf(text))
+    return readingOf({ shard: 0, validator }, parseMetrics(text))
   })
   return { atMs: 0, validators, generatorCpuSeconds: 0, machineCpuSeconds: null }
 }

@@ -1,3 +1,4 @@
+import { catalogue, parseMetrics } from '@shardnet/node/metrics'
 import { durationMs } from '../api/field.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { ValidatorStatus } from './testnet-status.ts'
@@ -5,8 +6,6 @@ import type { ValidatorStatus } from './testnet-status.ts'
 const ANSWER_MS = 2_000
 const POLLS_PER_TIME = 5
 const POLL_EVERY_MS_MAX = 30_000
-/** Counts results of executed transactions; a block of an idle shard adds none. */
-const RESULTS_METRIC = /^shardnet_ledger_results_total\{[^}]*\} ([0-9.e+]+)$/gm
 
 /**
  * Knows for how long a testnet committed no transaction. Looks only where somebody asked to be
@@ -42,8 +41,8 @@ async function resultsOf(httpAddress: string): Promise<number> {
     const response = await fetch(`http://${httpAddress}/metrics`, {
       signal: AbortSignal.timeout(ANSWER_MS),
     })
-    const text = await response.text()
-    return [...text.matchAll(RESULTS_METRIC)].reduce((sum, [, count]) => sum + Number(count), 0)
+    // A block of an idle shard adds no result.
+    return parseMetrics(await response.text()).total(catalogue.results.name)
   } catch {
     return 0 // It may be restarting: the next look tells.
   }

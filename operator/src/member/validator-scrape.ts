@@ -1,4 +1,5 @@
 import { request } from 'node:http'
+import { catalogue, parseMetrics } from '@shardnet/node/metrics'
 
 /** What one validator's metrics tell. */
 export interface Scrape {
@@ -15,7 +16,7 @@ const ANSWER_BYTES_MAX = 4 * 2 ** 20
 /** Asks a validator for its metrics; null when it does not answer in time or in this language. */
 export async function scrapeValidator(host: string, port: number): Promise<Scrape | null> {
   try {
-    return parseScrape(await bodyOf(host, port))
+    return validatorFiguresOf(await bodyOf(host, port))
   } catch {
     // It may be starting, or out of reach from here: its figures are unknown, which is no fault.
     return null
@@ -23,23 +24,12 @@ export async function scrapeValidator(host: string, port: number): Promise<Scrap
 }
 
 /** The figures in a text exposition; null when it is not that of a validator. */
-export function parseScrape(text: string): Scrape | null {
-  let height: number | null = null
-  let results = 0
-  const bounds = new Map<number, number>()
-  for (const line of text.split('\n')) {
-    const match = /^(shardnet_[a-z0-9_]+)(?:\{([^}]*)\})? ([-+0-9.e]+)$/.exec(line)
-    if (match === null) continue
-    const [, name, labels = '', value] = match
-    if (name === 'shardnet_consensus_committed_height') height = Number(value)
-    else if (name === 'shardnet_ledger_results_total') results += Number(value)
-    else if (name === 'shardnet_batches_order_seconds_bucket') {
-      const le = /(?:^|,)le="([^"]+)"/.exec(labels)?.[1] ?? '+Inf'
-      bounds.set(le === '+Inf' ? Number.POSITIVE_INFINITY : Number(le), Number(value))
-    }
-  }
-  if (height === null) return null
-  const orderSeconds = [...bounds]
+export function validatorFiguresOf(text: string): Scrape | null {
+  const metrics = parseMetrics(text)
+  const height = metrics.samples(catalogue.height.name)[0]?.value
+  const results = metrics.total(catalogue.results.name)
+  if (height === undefined || !Number.isFinite(height + results)) return null
+  const orderSeconds = [...metrics.buckets(catalogue.batchOrderSeconds.name)]
     .map(([bound, count]) => ({ bound, count }))
     .sort((one, other) => one.bound - other.bound)
   return { height, results, orderSeconds }

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net'
 import { test } from 'node:test'
 import { createMetrics } from '@shardnet/node/metric-registry'
 import { catalogue } from '@shardnet/node/metrics'
-import { parseScrape, scrapeValidator } from '../../src/member/validator-scrape.ts'
+import { validatorFiguresOf, scrapeValidator } from '../../src/member/validator-scrape.ts'
 
 test('the figures of a validator are read from what it really exposes', async () => {
   const { handles, render } = createMetrics(catalogue, { constantLabels: { shard: '0' } })
@@ -12,7 +12,7 @@ test('the figures of a validator are read from what it really exposes', async ()
   handles.results.add(7, { result: 'OK' })
   handles.results.add(2, { result: 'INSUFFICIENT' })
   handles.batchOrderSeconds.observe(0.2)
-  const scrape = parseScrape(await render())
+  const scrape = validatorFiguresOf(await render())
   assert.equal(scrape?.height, 42)
   assert.equal(scrape?.results, 9)
   const within = (bound: number) => scrape?.orderSeconds.find((each) => each.bound === bound)?.count

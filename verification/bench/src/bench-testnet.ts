@@ -1,4 +1,5 @@
-import { type LoadNetwork, type Scrape, scrape, type Target } from '@shardnet/load-generator'
+import { type LoadNetwork, scrape, type Target } from '@shardnet/load-generator'
+import type { Scrape } from '@shardnet/node/metrics'
 import { refuseMemoryFileSystem } from '@shardnet/node/bench'
 import { defaultTestnet, type Testnet } from '@shardnet/operator/api'
 import {

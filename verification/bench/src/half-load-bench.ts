@@ -1,4 +1,5 @@
-import { type LoadProgress, runLoad, type Scrape } from '@shardnet/load-generator'
+import { type LoadProgress, runLoad } from '@shardnet/load-generator'
+import type { Scrape } from '@shardnet/node/metrics'
 import { withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'

@@ -1,9 +1,5 @@
-import {
-  type LoadResult,
-  runSaturation,
-  type SaturationOptions,
-  type Scrape,
-} from '@shardnet/load-generator'
+import { type LoadResult, runSaturation, type SaturationOptions } from '@shardnet/load-generator'
+import type { Scrape } from '@shardnet/node/metrics'
 import { BenchError } from './bench-error.ts'
 import { benchDocument, type BenchTestnet, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext, Shape } from './context.ts'

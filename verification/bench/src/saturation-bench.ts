@@ -1,4 +1,5 @@
-import { bucketsBetween, quantileOf, type Scrape } from '@shardnet/load-generator'
+import { bucketsBetween, quantileOf } from '@shardnet/load-generator'
+import type { Scrape } from '@shardnet/node/metrics'
 import { availableParallelism } from 'node:os'
 import { VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'

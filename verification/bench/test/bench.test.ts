@@ -8,7 +8,8 @@ import { parseBenchArguments } from '../src/bench-arguments.ts'
 import { BENCH_FORMAT, BenchResult, missedLimits, summarise } from '../src/bench-result.ts'
 import { withNeeds } from '../src/benches.ts'
 import { cpuMicrosecondsOf, memoryOf } from '../src/process-readings.ts'
-import { bucketsBetween, quantileOf, scrapeOf } from '@shardnet/load-generator'
+import { bucketsBetween, quantileOf } from '@shardnet/load-generator'
+import { parseMetrics } from '@shardnet/node/metrics'
 import { InputError, localPlace } from '@shardnet/cli'
 
 const TMPFS = 0x01021994
@@ -81,8 +82,8 @@ b_total{verdict="invalid",shard="0"} 2
 `
 
 test('a scrape sums series, and quantiles lie inside of their bucket', () => {
-  const before = scrapeOf(TEXT.replace(' 50', ' 0').replace(' 90', ' 0').replace(' 100', ' 0'))
-  const after = scrapeOf(TEXT)
+  const before = parseMetrics(TEXT.replace(' 50', ' 0').replace(' 90', ' 0').replace(' 100', ' 0'))
+  const after = parseMetrics(TEXT)
   assert.equal(after.total('b_total'), 9)
   assert.equal(after.total('b_total', { verdict: 'invalid' }), 2)
   assert.equal(after.total('b'), 0)

@@ -1,6 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { RpcCallError, RpcClient, type RpcReply } from '@shardnet/node/client'
+import { parseMetrics } from '@shardnet/node/metrics'
 import { FaultPlan } from '@shardnet/operator/api'
 import {
   clearFaults,
@@ -242,9 +243,8 @@ export class TestnetUnderChaos {
   async metric(httpAddress: string, name: string): Promise<number | null> {
     const client = new RpcClient(httpAddress)
     const page = await orNull(client.get('/metrics', { timeoutMs: ANSWER_MS }))
-    const lines = page?.text.matchAll(new RegExp(`^${name}(?:\\{[^}]*\\})? ([0-9.e+]+)$`, 'gm'))
-    const counts = [...(lines ?? [])].map(([, count]) => Number(count))
-    return counts.length === 0 ? null : counts.reduce((sum, count) => sum + count, 0)
+    const metrics = parseMetrics(page?.text ?? '')
+    return metrics.samples(name).length === 0 ? null : metrics.total(name)
   }
 }
 

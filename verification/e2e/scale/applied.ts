@@ -1,3 +1,4 @@
+import { parseMetrics } from '@shardnet/node/metrics'
 import type { ApiClient } from '../cluster/api/api-client.ts'
 
 /**
@@ -6,22 +7,17 @@ import type { ApiClient } from '../cluster/api/api-client.ts'
  */
 export type Applied = ReadonlyMap<string, number>
 
-const SAMPLE = /^apiserver_request_total\{(.*)\} (\S+)$/
-
 /** Counts of several API servers together, by their own metrics. */
 export async function appliedIn(apis: readonly ApiClient[]): Promise<Applied> {
   const texts = await Promise.all(
     apis.map(async (api) => String(await api.must({ path: '/metrics' }))),
   )
   const counts = new Map<string, number>()
-  for (const line of texts.flatMap((text) => text.split('\n'))) {
-    const [, labelText = '', value = ''] = SAMPLE.exec(line) ?? []
-    const labels = new Map(
-      [...labelText.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', text = '']) => [key, text]),
-    )
+  const requests = texts.flatMap((text) => parseMetrics(text).samples('apiserver_request_total'))
+  for (const { labels, value } of requests) {
     if (labels.get('verb') !== 'APPLY') continue
     const name = [labels.get('resource'), labels.get('subresource')].filter(Boolean).join('/')
-    counts.set(name, (counts.get(name) ?? 0) + Number(value))
+    counts.set(name, (counts.get(name) ?? 0) + value)
   }
   return counts
 }

@@ -1,4 +1,4 @@
-import { scrapeOf, type Scrape } from '@shardnet/load-generator'
+import { parseMetrics, type Scrape } from '@shardnet/node/metrics'
 import { findFreePorts } from '@shardnet/operator/ports'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -276,7 +276,7 @@ const CALLS = 'shardnet_operator_api_calls_total'
 
 async function counted(operators: readonly Watched[]): Promise<Counted> {
   const scrapes: readonly Scrape[] = await Promise.all(
-    operators.map(async ({ metrics }) => scrapeOf(await (await fetch(metrics)).text())),
+    operators.map(async ({ metrics }) => parseMetrics(await (await fetch(metrics)).text())),
   )
   const total = (labels?: Readonly<Record<string, string>>) =>
     scrapes.reduce((sum, scrape) => sum + scrape.total(CALLS, labels), 0)

@@ -1,4 +1,4 @@
-/** Every metric of a validator, as data: dashboards and rules compile against it. */
+/** The validator's metrics as data, for dashboards and rules, and a parser of scraped metrics. */
 export { catalogue, type NodeCatalogue } from './catalogue.ts'
 export type {
   LabelSets,
@@ -6,3 +6,4 @@ export type {
   MetricDefinition,
   MetricsProfile,
 } from './metric-definition.ts'
+export { parseMetrics, type Sample, type Scrape } from './parse-metrics.ts'

@@ -1,4 +1,4 @@
-import type { Scrape } from '@shardnet/load-generator'
+import type { Scrape } from '@shardnet/node/metrics'
 import { must } from '@shardnet/protocol/primitives'
 import { readFileSync } from 'node:fs'
 import { benchHome, mustBeLinux, usualShape } from '../bench-testnet.ts'

@@ -1,4 +1,5 @@
-import type { LoadProgress, Scrape } from '@shardnet/load-generator'
+import type { LoadProgress } from '@shardnet/load-generator'
+import type { Scrape } from '@shardnet/node/metrics'
 import { must } from '@shardnet/protocol/primitives'
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
