@@ -48,10 +48,10 @@ async function main(): Promise<void> {
   const image =
     values.program === undefined
       ? await projectImage(values.sbom)
-      : programImage(values.program, positionals)
+      : await programImage(values.program, positionals)
   const name = values.name ?? `localhost/shardnet:${projectVersion()}`
   mkdirSync(dirname(resolve(values.out)), { recursive: true })
-  writeFileSync(values.out, archiveOf(image, name))
+  writeFileSync(values.out, await archiveOf(image, name))
   const sizes = image.layers.map(({ bytes }) => `${(bytes.length / 1e6).toFixed(1)} MB`)
   const { platform, manifest } = image
   console.log(
@@ -62,7 +62,7 @@ async function main(): Promise<void> {
 async function projectImage(sbom: string | undefined): Promise<OciImage> {
   const { runtime, application, bill } = await imageContents()
   if (sbom !== undefined) writeTree([{ ...bill, path: basename(sbom) }], dirname(resolve(sbom)))
-  return imageOf([layerOf(runtime, compressedOnce), layerOf(application)], {
+  return imageOf([await layerOf(runtime, compressedOnce), await layerOf(application)], {
     platform: platformOfMachine(),
     version: projectVersion(),
     revision: revision(),
@@ -74,11 +74,11 @@ async function projectImage(sbom: string | undefined): Promise<OciImage> {
 /**
  * For the clusters of our tests, which need a program or two that no registry has to be asked for.
  */
-function programImage(program: string, words: readonly string[]): OciImage {
+async function programImage(program: string, words: readonly string[]): Promise<OciImage> {
   const path = basename(program)
   const file: ImageFile = { kind: 'file', path, mode: 0o755, content: { from: resolve(program) } }
   const identity = { platform: platformOfMachine(), version: projectVersion(), revision: '' }
-  return imageOf([layerOf([file])], { ...identity, command: [`/${path}`], words })
+  return imageOf([await layerOf([file])], { ...identity, command: [`/${path}`], words })
 }
 
 function writeTree(files: readonly ImageFile[], folder: string): void {

@@ -33,7 +33,7 @@ interface Batch {
   readonly files: readonly string[]
 }
 
-/** The test files of a path, or of every room of the root install and of the tools. */
+/** The test files of a path, or of every workspace and of the tools. */
 function testFiles(): readonly string[] {
   const text = readFileSync(join(projectRoot, 'package.json'), 'utf8')
   const { workspaces }: { workspaces: readonly string[] } = JSON.parse(text)

@@ -44,8 +44,11 @@ const MEDIA_TYPE = {
 } as const
 
 /** One layer of files. The same files give the same digest, on every machine and every day. */
-export function layerOf(files: readonly ImageFile[], compress: Compression = compressed): Layer {
-  const archive = Buffer.concat([...tarOf(inOrder(files))])
+export async function layerOf(
+  files: readonly ImageFile[],
+  compress: Compression = compressed,
+): Promise<Layer> {
+  const archive = await tarOf(inOrder(files))
   const diffId = digestOf(archive)
   const bytes = compress(archive, diffId)
   return { mediaType: MEDIA_TYPE.layer, digest: digestOf(bytes), bytes, diffId }
@@ -95,7 +98,7 @@ export function imageOf(
  * An image as one archive (OCI image layout), under a name by which a container runtime knows it
  * after the import.
  */
-export function archiveOf(image: OciImage, name: string): Uint8Array {
+export function archiveOf(image: OciImage, name: string): Promise<Uint8Array> {
   const { layers, config, manifest, platform } = image
   const annotations = {
     'io.containerd.image.name': name,
@@ -120,7 +123,7 @@ export function archiveOf(image: OciImage, name: string): Uint8Array {
     file('index.json', Buffer.from(JSON.stringify(index))),
     ...blobs,
   ]
-  return Buffer.concat([...tarOf(inOrder(files))])
+  return tarOf(inOrder(files))
 }
 
 function jsonBlob(mediaType: string, value: unknown): Blob {

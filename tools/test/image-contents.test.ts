@@ -91,7 +91,7 @@ describe('the image', () => {
   before(async () => {
     contents = await imageContents()
     all = [...contents.runtime, ...contents.application]
-    folder = unpacked(Buffer.concat([...tarOf(inOrder(all))]))
+    folder = unpacked(await tarOf(inOrder(all)))
   })
   after(() => rmSync(folder, { recursive: true }))
 

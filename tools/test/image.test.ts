@@ -19,10 +19,10 @@ const files: readonly ImageFile[] = [
 ]
 
 describe('layers of an image', () => {
-  test('are what tar reads, long paths and links included', () => {
+  test('are what tar reads, long paths and links included', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'shardnet-image-'))
     try {
-      writeFileSync(join(folder, 'layer.tar'), Buffer.concat([...tarOf(files)]))
+      writeFileSync(join(folder, 'layer.tar'), await tarOf(files))
       execFileSync('tar', ['xf', 'layer.tar'], { cwd: folder })
       assert.equal(readFileSync(join(folder, 'app/b'), 'utf8'), 'b'.repeat(513))
       assert.equal(readFileSync(join(folder, long), 'utf8'), 'far down')
@@ -33,19 +33,19 @@ describe('layers of an image', () => {
     }
   })
 
-  test('are the same for the same files, in whatever order these come', () => {
-    assert.equal(layerOf(files).digest, layerOf([...files].toReversed()).digest)
+  test('are the same for the same files, in whatever order these come', async () => {
+    assert.equal((await layerOf(files)).digest, (await layerOf(files.toReversed())).digest)
   })
 
-  test('are compressed once, and the same when they are taken from the cache', () => {
+  test('are compressed once, and the same when they are taken from the cache', async () => {
     const before = process.env['XDG_CACHE_HOME']
     const cache = mkdtempSync(join(tmpdir(), 'shardnet-cache-'))
     process.env['XDG_CACHE_HOME'] = cache
     try {
       const layers = [
-        layerOf(files),
-        layerOf(files, compressedOnce),
-        layerOf(files, compressedOnce),
+        await layerOf(files),
+        await layerOf(files, compressedOnce),
+        await layerOf(files, compressedOnce),
       ]
       assert.equal(new Set(layers.map(({ digest }) => digest)).size, 1)
       assert.equal(readdirSync(join(cache, 'shardnet/image/layers')).length, 1)
@@ -56,11 +56,11 @@ describe('layers of an image', () => {
     }
   })
 
-  test('are in the archive, whose only name is that of the image', () => {
+  test('are in the archive, whose only name is that of the image', async () => {
     const platform = parsePlatform('linux/arm64')
     const identity = { platform, version: '1', revision: '', command: [], words: [] }
-    const image = imageOf([layerOf(files)], identity)
-    const folder = unpacked(archiveOf(image, 'localhost/shardnet:1'))
+    const image = imageOf([await layerOf(files)], identity)
+    const folder = unpacked(await archiveOf(image, 'localhost/shardnet:1'))
     try {
       const [named, ...others] = json(folder, 'index.json').manifests ?? []
       assert.equal(others.length, 0)
