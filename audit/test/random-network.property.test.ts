@@ -85,7 +85,7 @@ function play(turns: readonly Turn[]): FixtureNetwork {
       const pair = source.ledger.pairAt(source.tip.header.executed.height, shard)
       if (pair === null || pair.outSequence < first) return []
       const bundle = source.bundle(shard, first, importMax)
-      if (order.faultOf(importRangeOf(bundle)) !== null) return []
+      if (order.check(importRangeOf(bundle)) !== null) return []
       order.take(importRangeOf(bundle))
       return [bundle]
     })

@@ -97,7 +97,7 @@ async function admittingCostOf(pool: SignaturePool, body: Uint8Array): Promise<C
       capacity: () => 1,
       blockDueAtMs: () => 0,
       executedHeight: () => 0,
-      judgeNonce: () => 'fresh',
+      checkNonce: () => 'fresh',
       observe: { checked: () => undefined },
       fatal: (error) => round.reject(error),
     },

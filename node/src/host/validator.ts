@@ -355,7 +355,7 @@ export class Validator {
         capacity: () => this.#driver.capacity,
         blockDueAtMs: () => blockDueAtMs(this.#chain.replica),
         executedHeight: () => this.#chain.ledger.height,
-        judgeNonce: (view, at, nonce) => this.#chain.ledger.judgeNonce(view, at, nonce),
+        checkNonce: (view, at, nonce) => this.#chain.ledger.checkNonce(view, at, nonce),
         observe: this.#metrics.admissionObserver(),
         fatal: this.#fatal,
       },

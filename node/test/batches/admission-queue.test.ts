@@ -79,7 +79,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
       capacity: () => 8,
       blockDueAtMs: () => 0,
       executedHeight: () => 0,
-      judgeNonce: () => 'fresh',
+      checkNonce: () => 'fresh',
       observe: { checked: () => undefined },
       fatal: (error) => assert.fail(String(error)),
       ...ports,
@@ -152,7 +152,7 @@ test('batches hold exactly the good transactions of a mixed frame, in their orde
   const bodies: Uint8Array[] = []
   const queue: AdmissionQueue = openQueue(
     {
-      judgeNonce: ({ buffer }, offset) =>
+      checkNonce: ({ buffer }, offset) =>
         known.equals(new Uint8Array(buffer, offset, 32)) ? 'fresh' : null,
       pack: ({ body }) => {
         const digest = digestOf(bodies.push(body))

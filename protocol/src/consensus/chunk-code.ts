@@ -6,6 +6,7 @@ import { must } from '../primitives/errors.ts'
 import type { SignedBatchHeader } from '../wire/batch.ts'
 import { type Chunk, chunkRootPreimage, CHUNKS_MAX } from '../wire/chunk.ts'
 import { faultyMaxOf } from '../wire/committee.ts'
+import type { ReplicaParameters } from './parameters.ts'
 
 /** In a smaller committee chunks save an author too little. */
 export const CODED_SIZE_MIN = 8
@@ -25,13 +26,13 @@ export interface ChunkCode {
 
 /** The one code of a body of this length; null where it has to travel whole. */
 export function chunkCodeOf(
-  { size, hasTinyChunks }: { readonly size: number; readonly hasTinyChunks?: boolean },
+  { size, testing }: Pick<ReplicaParameters, 'size' | 'testing'>,
   length: number,
 ): ChunkCode | null {
   if (size < CODED_SIZE_MIN) return null
   const count = Math.min(size - 1, CHUNKS_MAX)
   const needed = count - Math.min(faultyMaxOf(size), CHUNKS_MAX / 2)
-  if (length < needed * CHUNK_BYTES_MIN && hasTinyChunks !== true) return null
+  if (length < needed * CHUNK_BYTES_MIN && testing?.hasTinyChunks !== true) return null
   return { size, count, needed, chunkBytes: Math.ceil(length / needed) }
 }
 

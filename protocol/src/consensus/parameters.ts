@@ -63,13 +63,19 @@ export interface ReplicaOptions {
   readonly crypto: CryptoPort
   /** Without it the replica neither sends nor takes chunks. */
   readonly coder?: CoderPort
-  /** For tests: bodies of any length may be coded. All members must agree. */
+  /** Never set by a validator. */
+  readonly testing?: TestingOptions
+}
+
+/** Switches for tests and the simulator. All members of a committee need the same. */
+export interface TestingOptions {
+  /** Bodies of any length may be erasure-coded, so that short ones exercise chunks. */
   readonly hasTinyChunks?: boolean
-  /** For tests: votes take the tree, or do not, whatever size and delay. All members must agree. */
+  /** Forces the tree of votes on or off, whatever the committee's size and the network delay. */
   readonly hasTree?: boolean
   /**
-   * For thousands of honest replicas in one process, never for a validator: the replica remembers
-   * few verdicts on signatures and few delivered blocks, and does not charge bundles to senders.
+   * For thousands of honest replicas in one process: the replica remembers few verdicts on
+   * signatures and few delivered blocks, and does not charge bundles to their senders.
    */
   readonly isLean?: boolean
 }
@@ -113,7 +119,7 @@ function deriveAnew(options: ReplicaOptions): ReplicaParameters {
   )
   const genesisHash = genesisBlockHashOf(context, options.genesisRoots)
   const { networkDelayMs, viewTimeoutMs } = options.timing
-  const hasTree = options.hasTree ?? isTreeFaster(size, networkDelayMs)
+  const hasTree = options.testing?.hasTree ?? isTreeFaster(size, networkDelayMs)
   return {
     ...options,
     committee,
@@ -168,7 +174,7 @@ export const RECENT_BLOCKS_OF_LEAN = 4
 /** A gap above this is closed by ranges of blocks instead of parent by parent. */
 export const RANGE_SYNC_GAP = 4
 /** Bytes of batches and imports that an honest proposer names in one block. */
-export const BLOCK_BYTES_AIM = 4 * 1_048_576
+export const BLOCK_BYTES_TARGET = 4 * 1_048_576
 /**
  * Aggregate signatures that one step checks, about: each takes up to 3 ms, and votes wait
  * meanwhile. A proposal carries as many.

@@ -55,19 +55,19 @@ export class Replica {
   readonly standing = new AuthorStanding()
   readonly load = new UplinkLoad()
   readonly pacemaker = new Pacemaker()
-  readonly turns: ProposerStats
+  readonly proposerStats: ProposerStats
   /** All signatures are checked here: `parameters.crypto`. */
   readonly checks: SignatureChecks
-  readonly debts: PeerBudgets
+  readonly budgets: PeerBudgets
   readonly output = new StepOutput()
 
   constructor(options: ReplicaOptions) {
-    this.checks = new SignatureChecks(options.crypto, options.isLean === true)
+    this.checks = new SignatureChecks(options.crypto, options.testing?.isLean === true)
     const parameters = { ...deriveParameters(options), crypto: this.checks }
     this.#epoch = createEpochParts(parameters, {})
-    this.debts = new PeerBudgets(parameters.size)
+    this.budgets = new PeerBudgets(parameters.size)
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
-    this.turns = new ProposerStats(parameters.size, parameters.faultyMax)
+    this.proposerStats = new ProposerStats(parameters.size, parameters.faultyMax)
     this.imports = new ImportPool()
   }
 

@@ -55,7 +55,7 @@ function handle(replica: Replica, input: Input): void {
     case 'message':
       return receive(replica, input.from, input.message)
     case 'undecodable':
-      return replica.debts.add(input.from, 1 + input.bytes / BYTES_PER_COST, replica.nowMs)
+      return replica.budgets.add(input.from, 1 + input.bytes / BYTES_PER_COST, replica.nowMs)
     case 'foreignImport':
       return refuse(
         replica,
@@ -105,12 +105,12 @@ function start(replica: Replica): void {
 
 /** What a message in vain made us read and check is its sender's debt. */
 function receive(replica: Replica, from: number, message: PeerMessage): void {
-  const { checks, debts, nowMs } = replica
-  if (debts.isOver(from, nowMs)) return refuse(replica, from, message.kind, 'overBudget')
+  const { checks, budgets, nowMs } = replica
+  if (budgets.isOver(from, nowMs)) return refuse(replica, from, message.kind, 'overBudget')
   const before = checks.cost
   const code = onMessage(replica, from, message)
-  if (code === NOTHING_NEW) return debts.add(from, readingCostOf(message), nowMs)
-  if (code !== null) debts.add(from, checks.cost - before + readingCostOf(message), nowMs)
+  if (code === NOTHING_NEW) return budgets.add(from, readingCostOf(message), nowMs)
+  if (code !== null) budgets.add(from, checks.cost - before + readingCostOf(message), nowMs)
   refuse(replica, from, message.kind, code)
 }
 
@@ -276,7 +276,7 @@ function progress(replica: Replica): void {
   tryHandOver(replica)
   if (replica.handover.link === null) {
     tryCommitVotes(replica)
-    if (replica.turns.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
+    if (replica.proposerStats.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
     tryPropose(replica)
     tryPrepare(replica)
     announceToNextProposer(replica)

@@ -26,7 +26,7 @@ export { Ledger } from './ledger.ts'
 export { merklePathOf, merkleRootOf, packHashes, rootOfPath } from './merkle.ts'
 export { ESCROWS_MAX } from './escrow.ts'
 export { type HashRows } from './row-hasher.ts'
-export { consumeNonce, judgeNonce } from './nonce-window.ts'
+export { checkNonce, consumeNonce } from './nonce-window.ts'
 export { PayerAddresses } from './payer-addresses.ts'
 export {
   type BatchEffects,

@@ -22,7 +22,7 @@ import type { LedgerParameters } from './ledger-parameters.ts'
 import { stateRootOf } from './key-walk.ts'
 import { merklePathOf } from './merkle.ts'
 import { NO_ROW } from './key-table.ts'
-import { judgeNonce, type NonceJudgement } from './nonce-window.ts'
+import { checkNonce, type NonceVerdict } from './nonce-window.ts'
 import { PairTable } from './pair-table.ts'
 import { EscrowTable, type EscrowSummary } from './escrow-table.ts'
 import { batchesRootOf, resultLeafOf, resultRootOf } from './receipt.ts'
@@ -202,9 +202,9 @@ export class Ledger {
    * What executing a transaction with this nonce next would say, for the payer whose address is at
    * `offset`; null when there is no such account.
    */
-  judgeNonce(addresses: DataView, offset: number, nonce: number): NonceJudgement | null {
+  checkNonce(addresses: DataView, offset: number, nonce: number): NonceVerdict | null {
     const row = this.#accounts.find(addresses, offset)
-    return row === NO_ACCOUNT ? null : judgeNonce(this.#accounts, row, nonce)
+    return row === NO_ACCOUNT ? null : checkNonce(this.#accounts, row, nonce)
   }
 
   /** Messages to the shard that it has not acknowledged. */

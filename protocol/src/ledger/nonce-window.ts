@@ -4,10 +4,10 @@ import type { AccountRow, AccountTable } from './account-table.ts'
 /**
  * What an account says about a nonce: usable once, below the base or used, or beyond the window.
  */
-export type NonceJudgement = 'fresh' | 'used' | 'ahead'
+export type NonceVerdict = 'fresh' | 'used' | 'ahead'
 
 /** Judges a nonce against the account's window [base, base + 64). */
-export function judgeNonce(accounts: AccountTable, row: AccountRow, nonce: number): NonceJudgement {
+export function checkNonce(accounts: AccountTable, row: AccountRow, nonce: number): NonceVerdict {
   const distance = nonce - (accounts.nonceBases[row] ?? 0)
   if (distance < 0) return 'used'
   // mutant: wide-nonce-window

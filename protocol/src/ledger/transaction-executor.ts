@@ -25,7 +25,7 @@ import { CellExecutor } from './cell-executor.ts'
 import type { CellTable } from './cell-table.ts'
 import { DealExecutor } from './deal-executor.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
-import { consumeNonce, judgeNonce } from './nonce-window.ts'
+import { consumeNonce, checkNonce } from './nonce-window.ts'
 import { totalAfter, type PairTable } from './pair-table.ts'
 import { PayerAddresses } from './payer-addresses.ts'
 import type { EscrowTable } from './escrow-table.ts'
@@ -140,9 +140,9 @@ export class TransactionExecutor {
     const payer = this.#accounts.find(this.#payers.view, i * ADDRESS_BYTES)
     if (payer === NO_ACCOUNT) return resultCode.unknown
     const nonce = amountAt(arena, offset + offsetOf.nonce)
-    const judgement = judgeNonce(this.#accounts, payer, nonce)
+    const verdict = checkNonce(this.#accounts, payer, nonce)
     // mutant: stale-is-ok
-    if (judgement !== 'fresh') return judgement === 'used' ? resultCode.stale : resultCode.ahead
+    if (verdict !== 'fresh') return verdict === 'used' ? resultCode.stale : resultCode.ahead
     // mutant: unused-nonce
     consumeNonce(this.#accounts, payer, nonce)
     this.#accounts.touch(payer)

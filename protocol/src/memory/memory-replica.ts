@@ -27,13 +27,13 @@ export abstract class MemoryReplica {
   isAlive = false
   /** What is on its disk, in order; a restart begins with that. */
   readonly disk: LogRecord[]
-  /** Roots after each block of this life, from height 1. */
+  /** Roots after each block since the last start, from height 1. */
   executed: ExecutedRoots[] = []
   protected readonly queue: EventQueue
   readonly #options: ReplicaOptions
   #log = new MemoryLog()
-  /** Grows when it ends: what was meant for an earlier life is dropped. */
-  #life = 0
+  /** Grows with each crash: events that were scheduled before it are dropped. */
+  #incarnation = 0
   #writtenMs = 0
 
   constructor(options: ReplicaOptions, queue: EventQueue) {
@@ -71,13 +71,13 @@ export abstract class MemoryReplica {
     this.kill()
     this.recover()
     this.isAlive = true
-    this.feed({ kind: 'start', nonce: this.#life })
+    this.feed({ kind: 'start', nonce: this.#incarnation })
   }
 
   /** Whatever is not on the disk is gone. */
   kill(): void {
     this.isAlive = false
-    this.#life++
+    this.#incarnation++
     this.#writtenMs = 0
   }
 
@@ -138,7 +138,7 @@ export abstract class MemoryReplica {
   #persist({ id, records }: EffectOf<'persist'>): void {
     // A log is written in order: what comes later is on disk later.
     this.#writtenMs = this.writtenAtMs(this.#writtenMs)
-    this.#inThisLife(this.#writtenMs - this.queue.nowMs, () => {
+    this.#inThisIncarnation(this.#writtenMs - this.queue.nowMs, () => {
       const written = this.onDurable(records)
       for (const record of written) this.#log.add(record)
       this.disk.push(...written)
@@ -157,13 +157,13 @@ export abstract class MemoryReplica {
   }
 
   #later(delayMs: number, input: Input): void {
-    this.#inThisLife(delayMs, () => this.feed(input))
+    this.#inThisIncarnation(delayMs, () => this.feed(input))
   }
 
-  #inThisLife(delayMs: number, run: () => void): void {
-    const life = this.#life
+  #inThisIncarnation(delayMs: number, run: () => void): void {
+    const incarnation = this.#incarnation
     this.queue.at(delayMs, () => {
-      if (this.#life === life) run()
+      if (this.#incarnation === incarnation) run()
     })
   }
 }

@@ -12,9 +12,9 @@ export class Budget<Payer> {
 
   /** True when the payer can afford the cost; then it is spent. */
   take(payer: Payer, cost: number, nowMs: number): boolean {
-    const owed = Math.max(0, (this.#fullAtMs.get(payer) ?? nowMs) - nowMs) * this.#perMs + cost
-    if (owed > this.#burst) return false
-    this.#fullAtMs.set(payer, nowMs + owed / this.#perMs)
+    const spent = Math.max(0, (this.#fullAtMs.get(payer) ?? nowMs) - nowMs) * this.#perMs + cost
+    if (spent > this.#burst) return false
+    this.#fullAtMs.set(payer, nowMs + spent / this.#perMs)
     return true
   }
 }

@@ -162,7 +162,7 @@ test('what a member repeats is its debt, however right it is', () => {
   for (const message of repeated) {
     const { replica, feed } = voter(cluster, 0)
     let heard = 0
-    while (heard < 1_000 && !replica.debts.isOver(LIAR, CLOCK.monotonicMs)) {
+    while (heard < 1_000 && !replica.budgets.isOver(LIAR, CLOCK.monotonicMs)) {
       feed(message, LIAR)
       heard++
     }

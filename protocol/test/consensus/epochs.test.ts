@@ -206,12 +206,12 @@ test('a link proves only a committed end, and a second end stops the replica', (
     forge.certificate(signers, 'commit', header.view, blockHashOf(header))
   const plain = must(chainOf(cluster.machine(0))[0], 'a block').header
   const other = { ...link.header, timeMs: link.header.timeMs + 1 }
-  const faultOf = (change: Partial<EpochLink>) =>
+  const check = (change: Partial<EpochLink>) =>
     checkEpochLink({ ...link, ...change }, 0, trustOf(cluster.optionsOf(0)))
-  assert.equal(faultOf({ header: plain, certificate: signed(plain) }), 'noEpochEnd')
-  assert.equal(faultOf({ header: other, filler: plain, certificate: signed(plain) }), 'wrongFiller')
-  assert.equal(faultOf({ header: other }), 'wrongCertificate')
-  assert.equal(faultOf({ header: other, certificate: signed(other, [1, 2]) }), 'noQuorum')
+  assert.equal(check({ header: plain, certificate: signed(plain) }), 'noEpochEnd')
+  assert.equal(check({ header: other, filler: plain, certificate: signed(plain) }), 'wrongFiller')
+  assert.equal(check({ header: other }), 'wrongCertificate')
+  assert.equal(check({ header: other, certificate: signed(other, [1, 2]) }), 'noQuorum')
   const second = { ...link, header: other, certificate: signed(other) }
   cluster.feed(0, { kind: 'message', from: 1, message: { kind: 'link', link: second } })
   assert.equal(cluster.machine(0).halt, 'epoch 0 has a second end')

@@ -195,7 +195,7 @@ test('a member that passes on the bundles of a liar is still heard', () => {
     for (const again of [input, input, input]) cluster.feed(0, again)
   }
   assert(replica.imports.size <= 256)
-  assert(!replica.debts.isOver(1, replica.nowMs))
+  assert(!replica.budgets.isOver(1, replica.nowMs))
 })
 
 test('a large committee takes no long bundle unasked, and no small one that proves nothing', () => {

@@ -33,7 +33,7 @@ export function createCluster(
           return port.verifyAggregate(...signed)
         },
       }
-      return { ...options, ...forced, crypto, timing: { ...timing, networkDelayMs } }
+      return { ...options, testing: forced, crypto, timing: { ...timing, networkDelayMs } }
     }
   }
   return { cluster: new Counting(size, 1), workOf }

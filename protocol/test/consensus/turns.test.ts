@@ -101,13 +101,13 @@ test('a member that comes back has its turn within sixteen rounds, and every tur
 })
 
 test('members with other counts of strikes still wait in the same turns', () => {
-  const strikesMax = 40
-  const books = Array.from({ length: strikesMax }, (_, strikes) => {
+  const timeoutsMax = 40
+  const books = Array.from({ length: timeoutsMax }, (_, strikes) => {
     const book = new ProposerStats(4, 1)
     for (let turn = 1; turn <= strikes; turn++) book.end(4 * turn + 2, true)
     return book
   })
-  for (let turn = strikesMax; turn < strikesMax + 64; turn += 16) {
+  for (let turn = timeoutsMax; turn < timeoutsMax + 64; turn += 16) {
     const shared = Array.from({ length: 16 }, (_, more) => 4 * (turn + more) + 2).filter((view) =>
       books.every((book) => !book.isGivenUp(view)),
     )

@@ -65,7 +65,7 @@ class Shard {
     this.arrived.sort((a, b) => a.header.shard - b.header.shard || a.first - b.first)
     for (const bundle of this.arrived) {
       const range = importRangeOf(bundle)
-      if (order.faultOf(range) !== null) continue
+      if (order.check(range) !== null) continue
       order.take(range)
       imports.push(bundle)
     }

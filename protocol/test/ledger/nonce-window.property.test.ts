@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { AccountTable } from '../../src/ledger/account-table.ts'
-import { consumeNonce, judgeNonce } from '../../src/ledger/nonce-window.ts'
+import { consumeNonce, checkNonce } from '../../src/ledger/nonce-window.ts'
 import {
   executeTransfers,
   genesisLedger,
@@ -71,7 +71,7 @@ test('any order of nonces ends like a set of used ones with a base at the first 
       let base = 0
       for (const nonce of nonces) {
         const expected = used.has(nonce) ? 'used' : nonce >= base + 64 ? 'ahead' : 'fresh'
-        assert.equal(judgeNonce(table, row, nonce), expected)
+        assert.equal(checkNonce(table, row, nonce), expected)
         if (expected !== 'fresh') continue
         consumeNonce(table, row, nonce)
         used.add(nonce)
@@ -97,9 +97,9 @@ test('dense use in small steps keeps up over many windows', () => {
         for (const distance of distances) {
           const base = table.nonceBases[row] ?? 0
           const nonce = base + (distance % 3 === 0 ? 0 : distance)
-          const judgement = judgeNonce(table, row, nonce)
-          assert.equal(judgement, used.has(nonce) ? 'used' : 'fresh')
-          if (judgement === 'used') continue
+          const verdict = checkNonce(table, row, nonce)
+          assert.equal(verdict, used.has(nonce) ? 'used' : 'fresh')
+          if (verdict === 'used') continue
           consumeNonce(table, row, nonce)
           used.add(nonce)
         }

@@ -50,7 +50,7 @@ export interface AdmissionPorts {
    * The state of a nonce in the executed ledger, for the payer whose address is at `offset`; null
    * for an unknown account.
    */
-  judgeNonce(addresses: DataView, offset: number, nonce: number): 'fresh' | 'used' | 'ahead' | null
+  checkNonce(addresses: DataView, offset: number, nonce: number): 'fresh' | 'used' | 'ahead' | null
   readonly observe: AdmissionObserver
   /** The signatures cannot be checked any more. */
   fatal(error: unknown): void
@@ -257,7 +257,7 @@ export class AdmissionQueue {
     if (validUntil <= height) return refusalCode.EXPIRED
     if (validUntil > height + VALIDITY_HEIGHTS_MAX) return refusalCode.VALIDITY_TOO_FAR
     const nonce = amountAt(arena, offset + offsetOf.nonce)
-    const state = this.#ports.judgeNonce(this.#payers.view, index * ADDRESS_BYTES, nonce)
+    const state = this.#ports.checkNonce(this.#payers.view, index * ADDRESS_BYTES, nonce)
     if (state === null) return refusalCode.UNKNOWN_PAYER
     if (state === 'used') return refusalCode.NONCE_USED
     if (state === 'ahead') return refusalCode.NONCE_AHEAD

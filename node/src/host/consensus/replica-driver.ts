@@ -61,7 +61,7 @@ export class ReplicaDriver {
    * read.
    */
   isHeard(member: number): boolean {
-    return !this.replica.debts.isOver(member, Math.floor(performance.now()))
+    return !this.replica.budgets.isOver(member, Math.floor(performance.now()))
   }
 
   /** Takes an input; inputs that arise while one is stepped wait their turn. */

@@ -17,7 +17,7 @@ import { AGGREGATE_COST } from '../state/signature-checks.ts'
 import { announceBatch } from './announce.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
-import { strike } from './fetch.ts'
+import { excludeHolder } from './fetch.ts'
 import { sendOwnBatch } from './send-batch.ts'
 import { stopSigning } from './sign.ts'
 
@@ -61,17 +61,17 @@ export function onBatch(
 ): string | null {
   const { author, sequence, length } = signed.header
   const digest = batchDigestOf(signed.header)
-  const lie =
-    faultOfHeader(replica, signed.header) ?? (body.length === length ? null : 'wrongLength')
-  if (lie !== null) return strike(replica, digest, from, lie)
+  const violation =
+    checkBatchHeader(replica, signed.header) ?? (body.length === length ? null : 'wrongLength')
+  if (violation !== null) return excludeHolder(replica, digest, from, violation)
   const isKnown = replica.batches.get(digest) !== undefined
   if (!isKnown) {
     const isCertified = replica.fetches.isCertified(digest)
     // mutant: shared-bound
     if (!isCertified && !isInWindow(replica, author, sequence))
-      return strike(replica, digest, from, 'outOfWindow')
+      return excludeHolder(replica, digest, from, 'outOfWindow')
     if (!isPeerSignatureValid(replica, author, bytesOfHash(digest), signed.signature))
-      return strike(replica, digest, from, 'badSignature')
+      return excludeHolder(replica, digest, from, 'badSignature')
     // All of ours that are not ordered yet are here: this one was made by a life that the log does
     // not know, or by another process.
     if (author === replica.parameters.self) stopSigning(replica)
@@ -85,7 +85,7 @@ export function onBatch(
 }
 
 /** Rules that bytes and genesis alone decide. */
-export function faultOfHeader(replica: Replica, header: BatchHeader): string | null {
+export function checkBatchHeader(replica: Replica, header: BatchHeader): string | null {
   const { networkId, shard, epoch, size, batchBytesMax } = replica.parameters
   if (header.networkId !== networkId || header.shard !== shard || header.epoch !== epoch)
     return 'wrongContext'
@@ -132,10 +132,14 @@ export function onBatchChecked(
   if (verdict === 'unchecked') return replica.batches.remove(digest)
   if (verdict === 'badBody') {
     replica.batches.remove(digest)
-    replica.debts.add(entry.bodyFrom, AGGREGATE_COST, replica.nowMs)
-    return noteBadBatch(replica, entry.bodyFrom, strike(replica, digest, entry.bodyFrom, verdict))
+    replica.budgets.add(entry.bodyFrom, AGGREGATE_COST, replica.nowMs)
+    return noteBadBatch(
+      replica,
+      entry.bodyFrom,
+      excludeHolder(replica, digest, entry.bodyFrom, verdict),
+    )
   }
-  for (const book of [replica.fetches, replica.hints]) book.settle(digest)
+  for (const queue of [replica.fetches, replica.hints]) queue.settle(digest)
   if (verdict === 'valid') return writeBatch(replica, entry)
   entry.refuse()
   noteBadBatch(replica, entry.author, verdict)

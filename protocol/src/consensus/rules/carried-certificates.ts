@@ -5,7 +5,7 @@ import { isCertificateValid } from './check-signature.ts'
 import { noticeOwnSignature } from './sign.ts'
 
 /** Why the certificates of a proposal are not those that its header needs. Checks no signature. */
-export function carriedFault(replica: Replica, proposal: Proposal): string | null {
+export function checkCarriedCertificates(replica: Replica, proposal: Proposal): string | null {
   const { base } = replica.parameters
   const { parentCertificate, commitCertificate, skipCertificates, header } = proposal
   const { lastCommitted, parentHash, parentView } = header

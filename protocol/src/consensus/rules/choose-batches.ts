@@ -59,7 +59,7 @@ export function chooseBatches(
     const line = nextLine(lines)
     const choice = line?.next
     if (line === null || choice === undefined) break
-    if (order.faultOf(choice) !== null) {
+    if (order.check(choice) !== null) {
       line.close()
       continue
     }

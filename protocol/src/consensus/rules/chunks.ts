@@ -8,7 +8,7 @@ import { chunkCodeOf, chunkIndexOf, decodeChunks } from '../chunk-code.ts'
 import type { Replica } from '../replica.ts'
 import type { Assembly } from '../state/chunk-assembler.ts'
 import { NOTHING_NEW } from '../state/peer-budgets.ts'
-import { faultOfHeader, isInWindow, onBatch } from './batches.ts'
+import { checkBatchHeader, isInWindow, onBatch } from './batches.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 
 /** A chunk whose sender and lengths are right. */
@@ -28,8 +28,8 @@ interface Arrival {
 export function onChunk(replica: Replica, from: number, chunk: Chunk): string | null {
   const { header } = chunk.signed
   const { coder, self } = replica.parameters
-  const fault = faultOfHeader(replica, header)
-  if (fault !== null) return fault
+  const violation = checkBatchHeader(replica, header)
+  if (violation !== null) return violation
   const code = chunkCodeOf(replica.parameters, header.length)
   if (!coder || !code) return 'notCoded'
   const isOurs = from === header.author

@@ -26,7 +26,7 @@ export function enterView(
   if (view < replica.view || (view === replica.view && reason !== 'start')) return
   replica.pacemaker.enter(view, replica.nowMs)
   if (reason === 'skip') replica.pacemaker.forgetAnnounced()
-  replica.turns.begin()
+  replica.proposerStats.begin()
   replica.fetches.forgetNamed()
   replica.emit({ kind: 'note', note: { kind: 'enteredView', view, reason } })
   replica.setTimer('view', viewTimeoutOf(replica) * (reason === 'start' ? START_TIMEOUTS : 1))
@@ -42,10 +42,10 @@ export function enterView(
  * doubted proposer gets less time, so the deadline may come sooner.
  */
 export function noticeWork(replica: Replica): void {
-  const { turns, pacemaker, nowMs } = replica
+  const { proposerStats, pacemaker, nowMs } = replica
   const beforeMs = viewTimeoutOf(replica)
   if (beforeMs === 0) return
-  turns.noticeWork(nowMs)
+  proposerStats.noticeWork(nowMs)
   const timeoutMs = viewTimeoutOf(replica)
   if (timeoutMs < beforeMs)
     replica.setTimer('view', Math.max(0, pacemaker.enteredAtMs + timeoutMs - nowMs))
@@ -56,14 +56,14 @@ export function noticeWork(replica: Replica): void {
  * of it or not. A skip that nobody waited for is no sign of a slow network.
  */
 export function endTurn(replica: Replica, view: number, isSkipped: boolean): void {
-  const { turns, nowMs, parameters } = replica
+  const { proposerStats, nowMs, parameters } = replica
   const isWaited = view > replica.view || (view === replica.view && viewTimeoutOf(replica) > 0)
   if (isSkipped && isWaited) replica.pacemaker.countSkip()
-  if (view === replica.view && turns.workSinceMs !== null) {
+  if (view === replica.view && proposerStats.workSinceMs !== null) {
     const longestMs = MEASURED_TIMEOUTS_MAX * parameters.timing.viewTimeoutMs
-    turns.measure(view, Math.min(nowMs - turns.workSinceMs, longestMs))
+    proposerStats.measure(view, Math.min(nowMs - proposerStats.workSinceMs, longestMs))
   }
-  turns.end(view, isSkipped)
+  proposerStats.end(view, isSkipped)
 }
 
 /**
@@ -72,23 +72,28 @@ export function endTurn(replica: Replica, view: number, isSkipped: boolean): voi
  * others need for a turn, and the idle interval until there is work.
  */
 function viewTimeoutOf(replica: Replica): number {
-  const { turns, view, pacemaker, parameters } = replica
+  const { proposerStats, view, pacemaker, parameters } = replica
   const fullMs = fullTimeoutOf(replica)
   const isShardLive = view - replica.committedView <= parameters.size
   if (!isShardLive) return fullMs
-  if (turns.isGivenUp(view)) return 0
-  if (turns.usualMs === null) return fullMs
-  const turnMs = USUAL_TURNS * turns.usualMs
-  if (!turns.isDoubted(view, turnMs)) return fullMs
+  if (proposerStats.isGivenUp(view)) return 0
+  if (proposerStats.usualMs === null) return fullMs
+  const turnMs = USUAL_TURNS * proposerStats.usualMs
+  if (!proposerStats.isDoubted(view, turnMs)) return fullMs
   const { idleBlockIntervalMs } = parameters.timing
   const idleMs =
-    turns.workSinceMs === null ? idleBlockIntervalMs : turns.workSinceMs - pacemaker.enteredAtMs
+    proposerStats.workSinceMs === null
+      ? idleBlockIntervalMs
+      : proposerStats.workSinceMs - pacemaker.enteredAtMs
   return Math.min(fullMs, turnMs + Math.min(idleMs, idleBlockIntervalMs) + parameters.fallbackMs)
 }
 
 /** Four usual turns, at least the genesis timeout, doubled for each skip in a row. */
-function fullTimeoutOf({ parameters, turns, pacemaker }: Replica): number {
-  const baseMs = Math.max(parameters.timing.viewTimeoutMs, USUAL_TURNS * (turns.usualMs ?? 0))
+function fullTimeoutOf({ parameters, proposerStats, pacemaker }: Replica): number {
+  const baseMs = Math.max(
+    parameters.timing.viewTimeoutMs,
+    USUAL_TURNS * (proposerStats.usualMs ?? 0),
+  )
   return baseMs * 2 ** Math.min(pacemaker.skipsInRow, SKIP_DOUBLINGS_MAX) + parameters.fallbackMs
 }
 

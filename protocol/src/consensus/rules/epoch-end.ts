@@ -20,9 +20,9 @@ export function onEpochLink(replica: Replica, link: EpochLink): string | null {
   const held = replica.handover.link
   const known = ended === epoch ? held && blockHashOf(held.header) : replica.ends.get(ended)
   if (known === undefined || known === blockHashOf(link.header)) return NOTHING_NEW
-  const fault = checkEpochLink(link, shard, trustOf(replica.parameters))
+  const violation = checkEpochLink(link, shard, trustOf(replica.parameters))
   // mutant: unchecked-link
-  if (fault !== null) return fault
+  if (violation !== null) return violation
   if (known !== null || link.mark.previous !== base.hash) {
     replica.halt(`epoch ${known === null ? ended - 1 : ended} has a second end`, [link.certificate])
     return null

@@ -11,8 +11,8 @@ import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
  */
 export function askForMissing(replica: Replica): void {
   const pauseMs = 4 * replica.parameters.timing.networkDelayMs
-  for (const book of [replica.fetches, replica.hints]) {
-    for (const { want, ask } of book.due(replica.nowMs, pauseMs)) {
+  for (const queue of [replica.fetches, replica.hints]) {
+    for (const { want, ask } of queue.due(replica.nowMs, pauseMs)) {
       // Its bytes came and are under check.
       if (replica.batches.get(want.hash) !== undefined) continue
       replica.send([ask], 'sync', requestOf(want.kind, want.hash))
@@ -26,10 +26,15 @@ export function askForMissing(replica: Replica): void {
 /**
  * A member that sent a wrong answer is not asked for the same item again. Returns what was wrong.
  */
-export function strike(replica: Replica, hash: Hash, member: number, lie: string): string {
-  for (const book of [replica.fetches, replica.hints]) book.strike(hash, member)
-  replica.batchAcks.strike(hash, member)
-  return lie
+export function excludeHolder(
+  replica: Replica,
+  hash: Hash,
+  member: number,
+  violation: string,
+): string {
+  for (const queue of [replica.fetches, replica.hints]) queue.excludeHolder(hash, member)
+  replica.batchAcks.excludeHolder(hash, member)
+  return violation
 }
 
 function requestOf(kind: 'batch' | 'import' | 'proposal', hash: Hash): PeerMessage {

@@ -170,7 +170,7 @@ function deliver(replica: Replica, entry: BlockEntry): void {
 
 /** Keeps the last delivered blocks and every block that may still become final. */
 function forgetBlocks(replica: Replica): void {
-  const recent = replica.parameters.isLean ? RECENT_BLOCKS_OF_LEAN : RECENT_BLOCKS
+  const recent = replica.parameters.testing?.isLean ? RECENT_BLOCKS_OF_LEAN : RECENT_BLOCKS
   const heightMin = replica.final.deliveredHeight - recent
   if (replica.blocks.size <= 2 * recent) return
   for (const [hash, entry] of [...replica.blocks]) {

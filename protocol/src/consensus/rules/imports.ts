@@ -9,7 +9,7 @@ import { ImportEntry } from '../state/import-pool.ts'
 import type { Payer } from '../state/import-shares.ts'
 import { hasTaken, type Ordering } from '../state/ordering.ts'
 import { announceImport, PUSHED_MESSAGES_MAX } from './announce.ts'
-import { strike } from './fetch.ts'
+import { excludeHolder } from './fetch.ts'
 import { trustOf } from '../parameters.ts'
 
 /**
@@ -39,8 +39,8 @@ export function onForeignImport(
 ): string | null {
   const payer: Payer = `source ${from}`
   const range = importRangeOf(bundle)
-  const fault = admissionFault(replica, range, payer)
-  if (fault !== null) return fault === 'old' ? null : fault
+  const violation = checkAdmission(replica, range, payer)
+  if (violation !== null) return violation === 'old' ? null : violation
   if (replica.imports.isSilenced(range.source, from, replica.nowMs)) return 'silenced'
   const alike = replica.imports.alikeOf(range, bundle.header)
   if (alike !== null) {
@@ -67,31 +67,32 @@ export function onImport(replica: Replica, from: number, bundle: ImportBundle): 
   // bundle that comes twice or finds no capacity.
   if (replica.imports.get(digest) !== undefined) return isPushed ? null : NOTHING_NEW
   if (replica.fetches.isWanted(digest))
-    return struckFor(replica, bundle, from, takeChecked(replica, bundle, null))
+    return excludingSender(replica, bundle, from, takeChecked(replica, bundle, null))
   if (!isPushed && !replica.hints.isWanted(digest)) return 'notAsked'
   const payer: Payer = `member ${from}`
-  const fault = admissionFault(replica, importRangeOf(bundle), payer)
-  if (fault === null) return struckFor(replica, bundle, from, takeChecked(replica, bundle, payer))
+  const violation = checkAdmission(replica, importRangeOf(bundle), payer)
+  if (violation === null)
+    return excludingSender(replica, bundle, from, takeChecked(replica, bundle, payer))
   replica.hints.settle(digest)
   replica.imports.forgetAnnounced(digest)
-  return fault === 'old' || isPushed ? null : fault
+  return violation === 'old' || isPushed ? null : violation
 }
 
 /**
  * The digest does not cover the certificate, so another member may have a bundle that proves what
  * this one does not.
  */
-function struckFor(
+function excludingSender(
   replica: Replica,
   bundle: ImportBundle,
   from: number,
   code: string | null,
 ): string | null {
-  return code === null ? null : strike(replica, importDigestOf(bundle), from, code)
+  return code === null ? null : excludeHolder(replica, importDigestOf(bundle), from, code)
 }
 
 /** Why a bundle that no block names is not taken; by its place alone, whatever it proves. */
-function admissionFault(replica: Replica, range: ImportRange, payer: Payer): string | null {
+function checkAdmission(replica: Replica, range: ImportRange, payer: Payer): string | null {
   const { source, first, count } = range
   const ordering = finalOrdering(replica)
   const next = ordering.inNext[source]
@@ -107,7 +108,7 @@ function admissionFault(replica: Replica, range: ImportRange, payer: Payer): str
  * that names it, and we announce it to our shard.
  */
 function takeChecked(replica: Replica, bundle: ImportBundle, payer: Payer | null): string | null {
-  const { shard, self, isLean } = replica.parameters
+  const { shard, self, testing } = replica.parameters
   const { networkId, committees, verifyAggregate } = trustOf(replica.parameters)
   const context = { ourShard: shard, networkId, committees, verifyAggregate }
   const verdict = checkImportBundle(bundle, context)
@@ -115,7 +116,8 @@ function takeChecked(replica: Replica, bundle: ImportBundle, payer: Payer | null
   const { digest } = verdict
   const others = replica.hints.holdersOf(digest)
   const holders = others.length === 0 ? [self] : [...new Set([self, ...others])]
-  if (payer !== null && !isLean) replica.imports.charge(importRangeOf(bundle), payer, replica.nowMs)
+  if (payer !== null && !testing?.isLean)
+    replica.imports.charge(importRangeOf(bundle), payer, replica.nowMs)
   const entry = new ImportEntry(bundle, { payer, view: replica.view, holders })
   replica.imports.add(entry, finalOrdering(replica).inNext[entry.range.source] ?? 0)
   replica.fetches.settle(digest)
@@ -154,12 +156,12 @@ export function onImportAck(
     known.addHolder(from)
     return null
   }
-  const fault = admissionFault(replica, reference, `member ${from}`)
-  if (fault === null || replica.hints.isWanted(digest)) {
+  const violation = checkAdmission(replica, reference, `member ${from}`)
+  if (violation === null || replica.hints.isWanted(digest)) {
     replica.hints.want('import', digest, [from])
     if (replica.hints.isWanted(digest)) replica.imports.noteAnnounced(reference)
   }
-  return fault === 'unknownSource' ? fault : null
+  return violation === 'unknownSource' ? violation : null
 }
 
 /**

@@ -57,7 +57,7 @@ function refuseBad(replica: Replica, statement: Statement, summands: readonly Su
   const before = replica.checks.cost
   const bad = badSignersOf(replica, summands)
   for (const sender of bad) {
-    replica.debts.add(sender, (replica.checks.cost - before) / bad.length, replica.nowMs)
+    replica.budgets.add(sender, (replica.checks.cost - before) / bad.length, replica.nowMs)
     // A head is in its own partial, so no sender has two summands.
     const message = replica.partials.refuse(sender, statement) ? 'partial' : 'vote'
     refuseVote(replica, sender, statement, message)

@@ -24,7 +24,7 @@ export function tryPrepare(replica: Replica): void {
   if (!entry?.proposal) return
   const own = replica.own.open(view)
   if (own.prepare !== null || own.skip) return
-  const verdict = judgeBlock(replica, entry, entry.proposal)
+  const verdict = checkBlock(replica, entry, entry.proposal)
   if (verdict === 'wait') return
   if (verdict !== 'valid') return refuseOnce(replica, entry, verdict)
   // mutant: unlogged-block
@@ -53,9 +53,9 @@ function isTimeAllowed(replica: Replica, entry: BlockEntry, parent: BlockEntry):
 /**
  * Valid, a rule it breaks, or 'wait' while something that the verdict needs is still missing here.
  */
-function judgeBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): string {
+function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): string {
   const parent = replica.blocks.get(entry.parentHash)
-  const isJustified = judgeParent(replica, entry, proposal)
+  const isJustified = checkParent(replica, entry, proposal)
   if (isJustified !== 'valid') return isJustified
   if (parent === undefined) {
     replica.fetches.want('proposal', entry.parentHash, holdersOfParent(replica, proposal))
@@ -70,15 +70,15 @@ function judgeBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): st
   )
     return 'wait'
   if (orderingOf(replica, entry) === null) return 'badOrder'
-  const roots = judgeRoots(replica, entry, parent)
-  return roots === 'valid' ? judgeBody(replica, proposal) : roots
+  const roots = checkRoots(replica, entry, parent)
+  return roots === 'valid' ? checkBody(replica, proposal) : roots
 }
 
 /**
  * The parent is certified, at or above the committed view, and every view in between is certified
  * as skipped.
  */
-function judgeParent(replica: Replica, entry: BlockEntry, proposal: Proposal): string {
+function checkParent(replica: Replica, entry: BlockEntry, proposal: Proposal): string {
   const { parentView, parentHash, proposer } = proposal.header
   // mutant: parent-below-committed
   if (parentView < replica.committedView) return 'parentBelowCommitted'
@@ -100,7 +100,7 @@ function judgeParent(replica: Replica, entry: BlockEntry, proposal: Proposal): s
  * The executed ancestor never moves back, is final and not too far behind, and its roots equal
  * those that we computed.
  */
-function judgeRoots(replica: Replica, entry: BlockEntry, parent: BlockEntry): string {
+function checkRoots(replica: Replica, entry: BlockEntry, parent: BlockEntry): string {
   const { height, roots } = entry.executed
   if (height < parent.executed.height) return 'executedMovedBack'
   const isEmpty = entry.body.batches.length === 0 && entry.body.imports.length === 0
@@ -133,7 +133,7 @@ function finalAncestorHeight(replica: Replica, entry: BlockEntry): number | null
  * came is asked of the proposer, whose word alone it stands on: it is wanted as long as the view
  * lasts, and only within the limits that hold for what is pushed.
  */
-function judgeBody(replica: Replica, { header, body }: Proposal): string {
+function checkBody(replica: Replica, { header, body }: Proposal): string {
   for (const batch of body.batches) {
     if (!isInWindow(replica, batch.author, batch.sequence)) return 'overQuota'
     if (!replica.batches.mayBeNamed(batch, header.proposer)) return 'secondBatch'

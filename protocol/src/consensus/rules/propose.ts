@@ -15,7 +15,7 @@ import {
 import type { Certificate } from '../../wire/certificate.ts'
 import { proposerOf } from '../../wire/committee.ts'
 import { type Proposal, SKIPS_PER_PROPOSAL_MAX } from '../../wire/proposal.ts'
-import { BLOCK_BYTES_AIM } from '../parameters.ts'
+import { BLOCK_BYTES_TARGET } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import { type BlockEntry, entryOf } from '../state/block-tree.ts'
 import { bundleBytesOf } from '../state/import-shares.ts'
@@ -119,7 +119,7 @@ function workDueAtMs(replica: Replica, parent: BlockEntry, { epoch }: Ordering):
   if (epoch.kind !== 'open' || base.height === 0) return 0
   const share = Math.max(
     (parent.height + 1 - base.height) / epochLimits.epochBlocks,
-    (epoch.bytes + BLOCK_BYTES_AIM) / epochLimits.epochBytes,
+    (epoch.bytes + BLOCK_BYTES_TARGET) / epochLimits.epochBytes,
   )
   return replica.epochBeganAtMs + Math.min(1, share) * timing.idleBlockIntervalMs
 }
@@ -198,15 +198,15 @@ function chooseBody(
   if (parent.height + 1 - executedHeight > EXECUTION_LAG_MAX) return EMPTY_BODY
   // mutant: executed-inbox-1
   const { imports, bytes } = chooseImports(replica, ordering)
-  return { imports, batches: chooseBatches(replica, ordering, BLOCK_BYTES_AIM - bytes) }
+  return { imports, batches: chooseBatches(replica, ordering, BLOCK_BYTES_TARGET - bytes) }
 }
 
 /** True when an honest proposer could add no batch to this body, or no import. */
 export function isBodyFull({ batches, imports }: BlockBody): boolean {
   const importBytes = imports.reduce((sum, range) => sum + bundleBytesOf(range), 0)
   const bytes = batches.reduce((sum, { length }) => sum + length, importBytes)
-  if (imports.length >= IMPORTS_PER_BLOCK_MAX || importBytes >= BLOCK_BYTES_AIM / 2) return true
-  return batches.length >= BATCHES_PER_BLOCK_MAX || bytes >= BLOCK_BYTES_AIM
+  if (imports.length >= IMPORTS_PER_BLOCK_MAX || importBytes >= BLOCK_BYTES_TARGET / 2) return true
+  return batches.length >= BATCHES_PER_BLOCK_MAX || bytes >= BLOCK_BYTES_TARGET
 }
 
 function chooseImports(
@@ -221,7 +221,7 @@ function chooseImports(
     const source = (replica.view + turn) % shards
     if (!replica.imports.hasAnyOf(source)) continue
     const order = new ImportOrder(ordering)
-    while (imports.length < IMPORTS_PER_BLOCK_MAX && bytes < BLOCK_BYTES_AIM / 2) {
+    while (imports.length < IMPORTS_PER_BLOCK_MAX && bytes < BLOCK_BYTES_TARGET / 2) {
       // mutant: imports-of-all
       const entry = replica.imports.bestNext(source, order, replica.parameters.quorum)
       if (entry === null) break

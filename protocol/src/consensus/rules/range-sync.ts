@@ -6,7 +6,7 @@ import type { Proposal } from '../../wire/proposal.ts'
 import { CHECKS_PER_STEP_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import { type BlockEntry, entryOf } from '../state/block-tree.ts'
-import { carriedFault, withSettledCertificates } from './carried-certificates.ts'
+import { checkCarriedCertificates, withSettledCertificates } from './carried-certificates.ts'
 import { adoptCertificate } from './certificate.ts'
 import { isCertificateValid, isPeerSignatureValid } from './check-signature.ts'
 import { connectCommitted } from './finalize.ts'
@@ -56,7 +56,7 @@ function isLinked(proposals: readonly Proposal[], last: Hash): boolean {
 
 /** Checks the next blocks of the range, and draws its consequences after the last one. */
 export function checkRange(replica: Replica): void {
-  const { catchUp, nowMs, checks, debts } = replica
+  const { catchUp, nowMs, checks, budgets } = replica
   const { range } = catchUp
   if (range === null) return
   const before = checks.cost
@@ -68,11 +68,16 @@ export function checkRange(replica: Replica): void {
       catchUp.checked(index)
       return replica.setTimer('range', 0)
     }
-    const fault = takeFinal(replica, next)
-    if (fault !== null) {
+    const violation = takeFinal(replica, next)
+    if (violation !== null) {
       catchUp.endRange()
-      debts.add(range.from, checks.cost - before, nowMs)
-      const note = { kind: 'refused', from: range.from, message: 'blocks', code: fault } as const
+      budgets.add(range.from, checks.cost - before, nowMs)
+      const note = {
+        kind: 'refused',
+        from: range.from,
+        message: 'blocks',
+        code: violation,
+      } as const
       return replica.emit({ kind: 'note', note })
     }
   }
@@ -109,8 +114,8 @@ function takeFinal(replica: Replica, proposal: Proposal): string | null {
 
 function entryOfRange(replica: Replica, hash: Hash, proposal: Proposal): BlockEntry | string {
   const { proposer } = proposal.header
-  const fault = carriedFault(replica, proposal)
-  if (fault !== null) return fault
+  const violation = checkCarriedCertificates(replica, proposal)
+  if (violation !== null) return violation
   if (!isPeerSignatureValid(replica, proposer, bytesOfHash(hash), proposal.signature))
     return 'badSignature'
   const settled = withSettledCertificates(replica, proposal)

@@ -6,11 +6,11 @@ import type { Replica } from '../replica.ts'
 import { entryOf } from '../state/block-tree.ts'
 import { NOTHING_NEW } from '../state/peer-budgets.ts'
 import { answerBehind } from './anti-entropy.ts'
-import { carriedFault, withSettledCertificates } from './carried-certificates.ts'
+import { checkCarriedCertificates, withSettledCertificates } from './carried-certificates.ts'
 import { acceptCertificate } from './certificate.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
-import { strike } from './fetch.ts'
+import { excludeHolder } from './fetch.ts'
 import { noticeOwnProposal } from './sign.ts'
 
 /** A body does not change, and replicas of one process may all get the same one. */
@@ -47,13 +47,13 @@ export function onProposal(replica: Replica, from: number, proposal: Proposal): 
     !isKnown &&
     !isPeerSignatureValid(replica, header.proposer, bytesOfHash(hash), proposal.signature)
   )
-    return strike(replica, hash, from, 'badSignature')
-  const lie = acceptCarried(replica, proposal)
-  if (lie !== null) return strike(replica, hash, from, lie)
+    return excludeHolder(replica, hash, from, 'badSignature')
+  const violation = acceptCarried(replica, proposal)
+  if (violation !== null) return excludeHolder(replica, hash, from, violation)
   if (isKnown) return NOTHING_NEW
   if (!admitView(replica, hash, proposal) && !isWanted) return 'secondProposal'
   const settled = withSettledCertificates(replica, proposal)
-  if (settled === null) return strike(replica, hash, from, 'badCertificate')
+  if (settled === null) return excludeHolder(replica, hash, from, 'badCertificate')
   noticeOwnProposal(replica, hash, header)
   replica.tree.add(entryOf(hash, settled, replica.nowMs))
   replica.fetches.settle(hash)
@@ -93,8 +93,8 @@ function admitView(replica: Replica, hash: Hash, proposal: Proposal): boolean {
 /** Certificates within a proposal count as much as those that arrive alone. */
 function acceptCarried(replica: Replica, proposal: Proposal): string | null {
   const { parentCertificate, commitCertificate, skipCertificates } = proposal
-  const fault = carriedFault(replica, proposal)
-  if (fault !== null) return fault
+  const violation = checkCarriedCertificates(replica, proposal)
+  if (violation !== null) return violation
   for (const certificate of [commitCertificate, parentCertificate, ...skipCertificates])
     if (certificate !== null && !acceptCertificate(replica, certificate)) return 'badCertificate'
   return null

@@ -48,7 +48,7 @@ export class Announcements {
   }
 
   /** A member does not have a digest that it announced. */
-  strike(digest: Hash, member: number): void {
+  excludeHolder(digest: Hash, member: number): void {
     for (const members of this.#lanes.values())
       for (const one of members.get(member) ?? []) if (one.digest === digest) one.isFalse = true
   }

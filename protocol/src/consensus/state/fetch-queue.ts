@@ -11,7 +11,7 @@ interface Want extends Missing {
   /** Validators likely to have it, best first. */
   readonly holders: number[]
   /** Members that sent something else: they are not asked again. */
-  readonly struck: Set<number>
+  readonly excluded: Set<number>
   /** The member whose claim alone made us want it; undefined when nobody may have it. */
   readonly broughtBy: number | undefined
   /** Only the proposal of this view names it, so it is forgotten with the view. */
@@ -73,7 +73,7 @@ export class FetchQueue {
     known.isNamed = false
     if (known.holders.length === 0) this.#quietUntilMs = Number.NEGATIVE_INFINITY
     for (const holder of holders)
-      if (!known.holders.includes(holder) && !known.struck.has(holder)) known.holders.push(holder)
+      if (!known.holders.includes(holder) && !known.excluded.has(holder)) known.holders.push(holder)
   }
 
   /** Wants what nothing but the proposal of this view names. */
@@ -103,12 +103,12 @@ export class FetchQueue {
    * asked at once. Without another holder the item is dropped. An item that only a proposal names
    * stays: it would be wanted anew, and its proposer asked again, as long as the view lasts.
    */
-  strike(hash: Hash, member: number): void {
+  excludeHolder(hash: Hash, member: number): void {
     const want = this.#wants.get(hash)
     const at = want?.holders.indexOf(member) ?? -1
     if (want === undefined || at < 0) return
     // mutant: forgiving-retry-1
-    want.struck.add(member)
+    want.excluded.add(member)
     // mutant: forgiving-retry-2
     want.holders.splice(at, 1)
     if (want.holders.length === 0 && !want.isNamed) return this.settle(hash)
@@ -124,7 +124,7 @@ export class FetchQueue {
     const broughtBy = holders.find((holder) => this.#broughtBy(holder) < this.#perMemberMax)
     if (broughtBy === undefined && holders.length > 0) return
     if (broughtBy !== undefined) this.#brought.set(broughtBy, this.#broughtBy(broughtBy) + 1)
-    const search = { holders: [...holders], struck: new Set<number>(), broughtBy }
+    const search = { holders: [...holders], excluded: new Set<number>(), broughtBy }
     this.#wants.set(hash, { kind, hash, isNamed, ...search, attempts: 0, askAgainAtMs: 0 })
     this.#quietUntilMs = Number.NEGATIVE_INFINITY
   }

@@ -28,18 +28,18 @@ export class ImportCosts {
   readonly #accounts = new Map<Payer, Account>()
 
   isOver(payer: Payer, nowMs: number): boolean {
-    return this.#owed(payer, nowMs) > COST_MAX
+    return this.#spentAt(payer, nowMs) > COST_MAX
   }
 
   add({ first, count }: ImportRange, payer: Payer, nowMs: number): void {
     const reached = this.#accounts.get(payer)?.reached ?? 0
     const repeated = Math.min(count, Math.max(0, reached - first))
-    const cost = this.#owed(payer, nowMs) + AGGREGATE_COST + repeated / MESSAGES_PER_COST
+    const cost = this.#spentAt(payer, nowMs) + AGGREGATE_COST + repeated / MESSAGES_PER_COST
     const end = count === 0 ? reached : Math.max(reached, first + count)
     this.#accounts.set(payer, { cost, atMs: nowMs, reached: end })
   }
 
-  #owed(payer: Payer, nowMs: number): number {
+  #spentAt(payer: Payer, nowMs: number): number {
     const { cost, atMs } = this.#accounts.get(payer) ?? { cost: 0, atMs: nowMs }
     return Math.max(0, cost - ((nowMs - atMs) * COST_PER_SECOND) / 1000)
   }

@@ -248,7 +248,7 @@ export class ImportPool {
   bestNext(source: number, order: ImportOrder, holdersMin: number): ImportEntry | null {
     let best: ImportEntry | null = null
     for (const entry of this.#entriesOf(source)) {
-      if (entry.holderCount < holdersMin || order.faultOf(entry.range) !== null) continue
+      if (entry.holderCount < holdersMin || order.check(entry.range) !== null) continue
       if (best === null || isBetter(entry.range, best.range)) best = entry
     }
     return best

@@ -25,7 +25,7 @@ export function bundleBytesOf({ count }: Pick<ImportRange, 'count'>): number {
   return 1024 + count * OUTBOX_MESSAGE_BYTES
 }
 
-function priceOf({ range }: Claim): number {
+function chargedBytesOf({ range }: Claim): number {
   return Math.max(bundleBytesOf(range), CAPACITY_BYTES / CLAIMS_MAX)
 }
 
@@ -45,12 +45,12 @@ export class ImportShares<Held extends Claim> {
     if (claim.range.count === 0) this.#acknowledgements.set(claim.payer, claim)
     else {
       this.#messages.add(claim)
-      addTo(this.#shares, claim.payer, priceOf(claim))
+      addTo(this.#shares, claim.payer, chargedBytesOf(claim))
     }
   }
 
   delete(claim: Held): void {
-    if (this.#messages.delete(claim)) addTo(this.#shares, claim.payer, -priceOf(claim))
+    if (this.#messages.delete(claim)) addTo(this.#shares, claim.payer, -chargedBytesOf(claim))
     if (this.#acknowledgements.get(claim.payer) === claim)
       this.#acknowledgements.delete(claim.payer)
   }
@@ -68,14 +68,14 @@ export class ImportShares<Held extends Claim> {
     }
     const displaced: Held[] = []
     const shares = new Map(this.#shares)
-    addTo(shares, payer, priceOf(newcomer))
+    addTo(shares, payer, chargedBytesOf(newcomer))
     while (sumOf(shares) > CAPACITY_BYTES) {
       const largest = largestOf(shares, payer)
       const worst = this.#worstOf(largest, displaced, next)
       if (worst === null) return null
       if (largest === payer && compareUse(range, worst.range, next) >= 0) return null
       displaced.push(worst)
-      addTo(shares, largest, -priceOf(worst))
+      addTo(shares, largest, -chargedBytesOf(worst))
     }
     return displaced
   }

@@ -93,7 +93,7 @@ export class ImportOrder {
   }
 
   /** The rule that a bundle breaks here; null when it may be next. */
-  faultOf(range: ImportRange): OrderingViolation | null {
+  check(range: ImportRange): OrderingViolation | null {
     const { source, first, count, acknowledged } = range
     const next = this.#inNext.values[source]
     if (next === undefined) return 'unknownSource'
@@ -141,7 +141,7 @@ export class BatchOrder {
   }
 
   /** The rule that a batch breaks here; null when it may be next. */
-  faultOf({ author, sequence }: BatchReference): OrderingViolation | null {
+  check({ author, sequence }: BatchReference): OrderingViolation | null {
     const last = this.#lastSequence.values[author]
     if (last === undefined) return 'unknownAuthor'
     // mutant: repeated-batch-1
@@ -187,14 +187,14 @@ function stateAfter(parent: Ordering, body: BlockBody): Sequences | OrderingViol
   if (isSame && to !== undefined) return to
   const imports = new ImportOrder(parent)
   for (const item of body.imports) {
-    const fault = imports.faultOf(item)
-    if (fault !== null) return fault
+    const violation = imports.check(item)
+    if (violation !== null) return violation
     imports.take(item)
   }
   const batches = new BatchOrder(parent)
   for (const batch of body.batches) {
-    const fault = batches.faultOf(batch)
-    if (fault !== null) return fault
+    const violation = batches.check(batch)
+    if (violation !== null) return violation
     batches.take(batch)
   }
   const next = { ...batches.state, ...imports.state }

@@ -16,7 +16,7 @@ export const BYTES_PER_COST = 8_192
 /** Batches and imports of a block that are read and hashed in the time of one such check. */
 const REFERENCES_PER_COST = 128
 /** More than the cost of the most expensive message that an honest member may send too late. */
-const DEBT_MAX = 200
+const BUDGET = 200
 
 /**
  * What it takes to read and hash a message before it can be refused, where that is much more than
@@ -36,23 +36,26 @@ export function readingCostOf(message: PeerMessage): number {
  * enough time has passed.
  */
 export class PeerBudgets {
-  readonly #debts = new Map<number, { cost: number; atMs: number }>()
-  readonly #paidPerMs: number
+  readonly #spent = new Map<number, { cost: number; atMs: number }>()
+  readonly #refillPerMs: number
 
   constructor(members: number) {
-    this.#paidPerMs = COST_PER_SECOND / members / 1000
+    this.#refillPerMs = COST_PER_SECOND / members / 1000
   }
 
   isOver(member: number, nowMs: number): boolean {
-    return this.#owed(member, nowMs) > DEBT_MAX
+    return this.#spentAt(member, nowMs) > BUDGET
   }
 
   add(member: number, cost: number, nowMs: number): void {
-    if (cost > 0) this.#debts.set(member, { cost: this.#owed(member, nowMs) + cost, atMs: nowMs })
+    if (cost > 0)
+      this.#spent.set(member, { cost: this.#spentAt(member, nowMs) + cost, atMs: nowMs })
   }
 
-  #owed(member: number, nowMs: number): number {
-    const debt = this.#debts.get(member)
-    return debt === undefined ? 0 : Math.max(0, debt.cost - (nowMs - debt.atMs) * this.#paidPerMs)
+  #spentAt(member: number, nowMs: number): number {
+    const spent = this.#spent.get(member)
+    return spent === undefined
+      ? 0
+      : Math.max(0, spent.cost - (nowMs - spent.atMs) * this.#refillPerMs)
   }
 }

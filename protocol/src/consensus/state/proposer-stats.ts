@@ -8,7 +8,7 @@ const NEWEST_SHARE = 1 / 8
 /** What one member did with its turns. */
 interface Turns {
   /** Skipped in a row. */
-  strikes: number
+  consecutiveTimeouts: number
   /** The newest view of its own that a certificate ended. */
   endedView: number
   /**
@@ -60,7 +60,7 @@ export class ProposerStats {
     const turns = this.#of(view)
     if (view < turns.endedView || (isSkipped && view === turns.endedView)) return
     turns.endedView = view
-    turns.strikes = isSkipped ? turns.strikes + 1 : 0
+    turns.consecutiveTimeouts = isSkipped ? turns.consecutiveTimeouts + 1 : 0
   }
 
   /** Adds a turn to what its proposer's turns take. */
@@ -86,8 +86,8 @@ export class ProposerStats {
    * `limitMs`.
    */
   isDoubted(view: number, limitMs: number): boolean {
-    const { strikes, tookMs } = this.#of(view)
-    return strikes > 0 || (tookMs ?? 0) > limitMs
+    const { consecutiveTimeouts, tookMs } = this.#of(view)
+    return consecutiveTimeouts > 0 || (tookMs ?? 0) > limitMs
   }
 
   /**
@@ -97,21 +97,24 @@ export class ProposerStats {
    * needs a turn in which all others wait, also those that counted other strikes.
    */
   isGivenUp(view: number): boolean {
-    const { strikes } = this.#of(view)
-    if (strikes < 2) return false
+    const { consecutiveTimeouts } = this.#of(view)
+    if (consecutiveTimeouts < 2) return false
     const seat = proposerOf(view, this.#size)
     // Seats that failed together have their probation one after the other.
     const turn = Math.trunc(view / this.#size) + seat
-    if (turn % Math.min(PROBATION_TURNS_MAX, 2 ** (31 - Math.clz32(strikes))) === 0) return false
+    if (turn % Math.min(PROBATION_TURNS_MAX, 2 ** (31 - Math.clz32(consecutiveTimeouts))) === 0)
+      return false
     const worse = [...this.#members].filter(
-      ([at, other]) => other.strikes > strikes || (other.strikes === strikes && at < seat),
+      ([at, other]) =>
+        other.consecutiveTimeouts > consecutiveTimeouts ||
+        (other.consecutiveTimeouts === consecutiveTimeouts && at < seat),
     )
     return worse.length < this.#faultyMax
   }
 
   #of(view: number): Turns {
     const seat = proposerOf(view, this.#size)
-    const turns = this.#members.get(seat) ?? { strikes: 0, endedView: 0, tookMs: null }
+    const turns = this.#members.get(seat) ?? { consecutiveTimeouts: 0, endedView: 0, tookMs: null }
     this.#members.set(seat, turns)
     return turns
   }

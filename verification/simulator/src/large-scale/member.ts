@@ -99,7 +99,7 @@ export class Member {
       epochLimits: { epochBlocks: 0, epochBytes: DEFAULT_PROTOCOL.epochBytes },
       crypto: this.#crypto,
       coder: createChargedCoder(this.#crypto),
-      isLean: true,
+      testing: { isLean: true },
     }
     const recovery = new Recovery(options, [])
     recovery.take({ kind: 'activation', networkId, shard, validator: self, epoch: 0 })

@@ -96,8 +96,10 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
     batchBytesMax,
     timing,
     epochLimits: plan.epochs,
-    ...(plan.hasTree === undefined ? {} : { hasTree: plan.hasTree }),
-    hasTinyChunks: plan.uplink !== undefined,
+    testing: {
+      ...(plan.hasTree === undefined ? {} : { hasTree: plan.hasTree }),
+      hasTinyChunks: plan.uplink !== undefined,
+    },
     crypto: mustFind(crypto[shard]?.[validator]),
   })
   const forms = committees.map((_, shard) => formRulesOf(networkId, shard, shards))
