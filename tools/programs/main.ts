@@ -22,7 +22,7 @@ const PROGRAMS = [
   'cli/src/main.ts',
   'cli/src/prepare.ts',
   'operator/src/local/main.ts',
-  'operator/src/hub/founding-worker.ts',
+  'operator/src/hub/genesis-worker.ts',
   'operator/src/hub/committee-worker.ts',
   'node/src/host/main.ts',
   'node/src/host/signatures/signature-worker.ts',

@@ -22,6 +22,6 @@ metadata:
 type: kubernetes.io/service-account-token
 {{- range splitList "," (include "shardnet.namespaces" .) }}
 ---
-{{- include "shardnet.grant" (dict "root" $ "namespace" . "name" "shardnet-hub" "rules" "hub-abroad" "account" "shardnet-hub") }}
+{{- include "shardnet.grant" (dict "root" $ "namespace" . "name" "shardnet-hub" "rules" "hub-remote" "account" "shardnet-hub") }}
 {{- end }}
 {{- end }}

@@ -44,10 +44,10 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   // Whoever asks for it and has none should not have to take a testnet down again.
   const prometheus =
     flags.monitor === true ? (await import('../run/monitor.ts')).findPrometheus() : null
-  const { isKept, launchTestnet } = await import('@shardnet/operator/local')
+  const { isSupervised, launchTestnet } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const place = localPlace()
-  if (isKept(place, testnet.metadata.name)) return change(testnet, flags)
+  if (isSupervised(place, testnet.metadata.name)) return change(testnet, flags)
   const launched = launchTestnet(place, {
     document: testnet,
     isEphemeral: false,

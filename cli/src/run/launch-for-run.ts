@@ -1,6 +1,6 @@
 import type { RunDocuments } from '@shardnet/operator/api'
 import {
-  isKept,
+  isSupervised,
   type LaunchedTestnet,
   launchTestnet,
   LocalError,
@@ -31,7 +31,7 @@ export function launchForRun(
     const name = turn === 1 ? base : `${base}-${turn}`
     const document = { ...testnet, metadata: { ...testnet.metadata, name } }
     const isLast = isNamed || turn === RUNS_MAX
-    if (!isLast && isKept(place, name)) continue
+    if (!isLast && isSupervised(place, name)) continue
     try {
       return launchTestnet(place, { document, isEphemeral: true, portsFrom })
     } catch (error) {

@@ -262,7 +262,7 @@ interface Rule {
 function hubRules(): Rule[] {
   return parse(
     readFileSync(
-      new URL(`../../${CHARTS}/${OPERATOR}/files/hub-abroad-rules.yaml`, import.meta.url),
+      new URL(`../../${CHARTS}/${OPERATOR}/files/hub-remote-rules.yaml`, import.meta.url),
       'utf8',
     ),
   )

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml'
 import { isKind } from '../api/document.ts'
 import { customResourceOf, namesOfKind } from '../crd/custom-resource.ts'
-import { policyRules, type Right, rights } from './rights.ts'
+import { policyRules, type Right, rights } from './rbac.ts'
 import { userRoles } from './user-roles.ts'
 import { valuesSchema } from './values.ts'
 
@@ -41,7 +41,7 @@ function rightsFiles(): readonly ChartFile[] {
   const chosen: Readonly<Record<string, readonly Right[]>> = {
     'hub-rules': of('hub', 'namespace'),
     'member-rules': of('member', 'namespace'),
-    'hub-abroad-rules': of('hubAbroad', 'namespace'),
+    'hub-remote-rules': of('hubRemote', 'namespace'),
     'both-rules': unique([...of('hub', 'namespace'), ...of('member', 'namespace')]),
     'own-rules': of('hub', 'own'),
     'gateway-rules': of('member', 'cluster'),

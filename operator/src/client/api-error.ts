@@ -64,12 +64,12 @@ export function errorOfResponse(
   body: string,
   retryAfter: string | undefined,
 ): ApiError {
-  const said = statusOf(body)
+  const parsed = statusOf(body)
   const seconds = Number(retryAfter)
   return new ApiError({
     status,
-    reason: said.reason ?? `Http${status}`,
-    message: said.message ?? `the API server answered ${status}: ${body.slice(0, 200)}`,
+    reason: parsed.reason ?? `Http${status}`,
+    message: parsed.message ?? `the API server answered ${status}: ${body.slice(0, 200)}`,
     retryAfterMs: Number.isFinite(seconds) && retryAfter !== undefined ? seconds * 1_000 : null,
   })
 }

@@ -41,11 +41,11 @@ let accesses = 0
 export function accessOfKubeconfig(text: string): ClusterAccess {
   const config = new KubeConfig()
   try {
-    const said: unknown = parse(text)
-    const refusal = refusalOfKubeconfig(said)
+    const parsed: unknown = parse(text)
+    const refusal = refusalOfKubeconfig(parsed)
     if (refusal !== null) throw new AccessError(refusal)
     // What was looked at, and not the text: another reader of YAML may find other fields in it.
-    config.loadFromString(JSON.stringify(said))
+    config.loadFromString(JSON.stringify(parsed))
   } catch (error) {
     if (error instanceof AccessError) throw error
     throw new AccessError(`The kubeconfig cannot be read: ${errorMessage(error)}`, { cause: error })
@@ -137,20 +137,20 @@ function accessOf(config: KubeConfig): ClusterAccess {
       ? { ...context, user: `${user.name}#${accesses}` }
       : context,
   )
-  const keeper = new AgentKeeper(cluster.server.startsWith('http:'), cluster.proxyUrl !== undefined)
+  const agents = new AgentCache(cluster.server.startsWith('http:'), cluster.proxyUrl !== undefined)
   return {
     server: cluster.server.replace(/\/+$/, ''),
     async requestOptions() {
       const headers: OutgoingHttpHeaders = {}
       const options: RequestOptions = { headers }
       await config.applyToHTTPSOptions(options)
-      return { ...options, headers, agent: keeper.agentFor(options) }
+      return { ...options, headers, agent: agents.agentFor(options) }
     },
   }
 }
 
 /** Keeps connections open from request to request; certificates that change open new ones. */
-class AgentKeeper {
+class AgentCache {
   readonly #isPlain: boolean
   readonly #isProxied: boolean
   #agent: Agent | HttpAgent | null = null

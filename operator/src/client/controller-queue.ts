@@ -4,7 +4,7 @@ import { ApiError } from './api-error.ts'
 import type { OperatorCatalogue } from './catalogue.ts'
 import type { OperatorMetrics } from './operator-metrics.ts'
 import { exponential, WorkQueue } from './work-queue.ts'
-import { DeposedError } from './writer.ts'
+import { LeaseLostError } from './writer.ts'
 
 export type ControllerName = OperatorCatalogue['queueDepth']['labels']['controller'][number]
 
@@ -35,7 +35,7 @@ export function controllerQueue(options: ControllerQueueOptions): WorkQueue {
       handles.queueDepth.set(queue.depth, { controller })
     },
     onError: (key, error, retryMs) => {
-      if (error instanceof DeposedError) return
+      if (error instanceof LeaseLostError) return
       const isTransient = !isTerminal(error)
       handles.reconcileErrors.inc({ controller, error: isTransient ? 'transient' : 'terminal' })
       const facts = { controller, key, retryMs, reason: wordOf(error) }

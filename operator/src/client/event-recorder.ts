@@ -13,7 +13,7 @@ export interface EventRecorderOptions {
 }
 
 /** Something worth telling the person who runs `kubectl describe`. */
-export interface Note {
+export interface EventInput {
   readonly type: 'Normal' | 'Warning'
   /** CamelCase. */
   readonly reason: string
@@ -37,7 +37,7 @@ export class EventRecorder {
     this.#options = options
   }
 
-  async report(about: KubernetesObject, note: Note): Promise<void> {
+  async report(about: KubernetesObject, note: EventInput): Promise<void> {
     const { client, reporter, instance, mayWrite, onError } = this.#options
     if (!mayWrite() || this.#isRepeated(about, note)) return
     const { name, namespace = 'default', uid = '' } = about.metadata
@@ -63,7 +63,7 @@ export class EventRecorder {
     }
   }
 
-  #isRepeated(about: KubernetesObject, note: Note): boolean {
+  #isRepeated(about: KubernetesObject, note: EventInput): boolean {
     const words = JSON.stringify([about.metadata.uid, note.reason, note.note])
     const key = createHash('sha256').update(words).digest('base64')
     const reported = this.#reportedAt.get(key)

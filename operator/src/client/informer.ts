@@ -275,9 +275,9 @@ export class Informer {
     const kept = project(object)
     const isDeleted = event.type === 'DELETED'
     if (isDeleted) this.#list.remove(keyOf(kept))
-    const isNews = isDeleted || this.#list.put(kept)
+    const isChanged = isDeleted || this.#list.put(kept)
     this.#failures = 0
-    if (isNews) this.#options.onChange(keyOf(kept), kept)
+    if (isChanged) this.#options.onChange(keyOf(kept), kept)
     return version
   }
 

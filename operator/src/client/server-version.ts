@@ -32,10 +32,10 @@ export function problemOfVersion(server: string, text: string): string | null {
 /** Vendors write `31+` where they changed something. */
 function versionIn(text: string): readonly [major: number, minor: number] | null {
   try {
-    const said: unknown = JSON.parse(text)
-    if (typeof said !== 'object' || said === null) return null
+    const parsed: unknown = JSON.parse(text)
+    if (typeof parsed !== 'object' || parsed === null) return null
     const [major, minor] = ['major', 'minor'].map((name) =>
-      Number.parseInt(String(Reflect.get(said, name)), 10),
+      Number.parseInt(String(Reflect.get(parsed, name)), 10),
     )
     const isVersion = Number.isInteger(major) && Number.isInteger(minor)
     return isVersion ? [major ?? 0, minor ?? 0] : null

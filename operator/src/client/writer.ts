@@ -4,8 +4,8 @@ import { isApiError } from './api-error.ts'
 import { objectPath, type Resource, resourceOf, RESOURCES } from './resource.ts'
 
 /** A write that was not made because another operator may have taken over. */
-export class DeposedError extends Error {
-  override readonly name = 'DeposedError'
+export class LeaseLostError extends Error {
+  override readonly name = 'LeaseLostError'
 
   constructor() {
     super('this operator does not hold the lease any more')
@@ -242,14 +242,14 @@ export class Writer {
     return { fieldManager: this.#options.manager, force: 'true', fieldValidation: 'Strict' }
   }
 
-  /** @throws {DeposedError} */
+  /** @throws {LeaseLostError} */
   #isInstead(write: Omit<PlannedWrite, 'client'>): boolean {
     const { client, instead } = this.#options
     if (instead !== undefined) {
       instead({ ...write, client })
       return true
     }
-    if (!this.#options.mayWrite()) throw new DeposedError()
+    if (!this.#options.mayWrite()) throw new LeaseLostError()
     return false
   }
 }

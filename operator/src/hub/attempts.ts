@@ -1,7 +1,7 @@
-import { holdOfFailure } from '../plan/failed-step.ts'
-import type { Hold } from '../plan/hub-plan.ts'
+import { failureBlocker } from '../plan/failed-step.ts'
+import type { Blocker } from '../plan/hub-plan.ts'
 import { ApiError } from '../client/api-error.ts'
-import { DeposedError } from '../client/writer.ts'
+import { LeaseLostError } from '../client/writer.ts'
 
 interface Failure {
   readonly cluster: string | null
@@ -15,13 +15,13 @@ interface Failure {
 export class Attempts {
   readonly #failures: Failure[] = []
 
-  /** Takes a step in a cluster. Returns whether it succeeded. @throws {DeposedError} */
+  /** Takes a step in a cluster. Returns whether it succeeded. @throws {LeaseLostError} */
   async make(cluster: string | null, step: () => Promise<void>): Promise<boolean> {
     try {
       await step()
       return true
     } catch (error) {
-      if (error instanceof DeposedError) throw error
+      if (error instanceof LeaseLostError) throw error
       const reported = error instanceof Error ? error : new Error(String(error))
       this.#failures.push({ cluster, error: reported })
       return false
@@ -29,10 +29,10 @@ export class Attempts {
   }
 
   /** What somebody has to mend, once each. What passes by itself is not told. */
-  get holds(): readonly Hold[] {
-    const holds = this.#failures.filter(({ error }) => !isPassing(error)).map(holdOf)
-    return holds.filter(
-      ({ message }, index) => holds.findIndex((each) => each.message === message) === index,
+  get blockers(): readonly Blocker[] {
+    const blockers = this.#failures.filter(({ error }) => !isTransient(error)).map(blockerOf)
+    return blockers.filter(
+      ({ message }, index) => blockers.findIndex((each) => each.message === message) === index,
     )
   }
 
@@ -42,16 +42,16 @@ export class Attempts {
    */
   throwFirst(): void {
     const errors = this.#failures.map(({ error }) => error)
-    const [first] = [...errors.filter(isPassing), ...errors]
+    const [first] = [...errors.filter(isTransient), ...errors]
     if (first !== undefined) throw first
   }
 }
 
-function isPassing(error: Error): boolean {
+function isTransient(error: Error): boolean {
   return error instanceof ApiError && error.isTransient
 }
 
-function holdOf({ cluster, error }: Failure): Hold {
+function blockerOf({ cluster, error }: Failure): Blocker {
   const status = error instanceof ApiError ? error.status : null
-  return holdOfFailure({ cluster, status, message: error.message })
+  return failureBlocker({ cluster, status, message: error.message })
 }

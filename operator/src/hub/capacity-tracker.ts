@@ -36,9 +36,11 @@ export class CapacityTracker {
    * Notes what a plan that is carried out takes; of one that is held for want of room, only what is
    * there counts.
    */
-  take(key: string, { plan, holds }: HubPlan, observed: ObservedTestnet): void {
-    const isHeld = holds.some(({ reason }) => reason === 'NoRoom' || reason === 'DisksTooSmall')
-    if (isHeld || plan.ending !== null) this.#taken.delete(key)
+  take(key: string, { plan, blockers }: HubPlan, observed: ObservedTestnet): void {
+    const isBlocked = blockers.some(
+      ({ reason }) => reason === 'InsufficientCapacity' || reason === 'DisksTooSmall',
+    )
+    if (isBlocked || plan.ending !== null) this.#taken.delete(key)
     else this.#taken.set(key, capacityTaken(plan, observed))
   }
 

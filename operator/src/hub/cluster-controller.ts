@@ -2,9 +2,14 @@ import { once } from 'node:events'
 import { statusOf } from '../api/cluster-object.ts'
 import { ClusterStatus } from '../api/testnet-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
-import { mergeConditions, momentText, newsAmong, type Statement } from '../plan/conditions.ts'
+import {
+  mergeConditions,
+  momentText,
+  changedConditions,
+  type ConditionUpdate,
+} from '../plan/conditions.ts'
 import { errorMessage } from '../error-message.ts'
-import { ABANDON_CLUSTER, CLUSTER_FINALIZER, hasLeft, holdersOf } from './cluster-holders.ts'
+import { ABANDON_CLUSTER, CLUSTER_FINALIZER, hasLeft, testnetsUsing } from './cluster-finalizer.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
@@ -44,39 +49,39 @@ export class ClusterController {
     }
     const { member, problem } = await this.#joined(key, object)
     const wasReachable = member?.isReachable ?? false
-    const statement = await this.#ask(member, problem)
+    const update = await this.#ask(member, problem)
     const isFirst = !members.wasAsked(key)
     members.noteAsked(key)
     if (isFirst || wasReachable !== (member?.isReachable ?? false)) {
       onHealth(object.metadata.namespace ?? '')
     }
     if (object.metadata.deletionTimestamp !== undefined) {
-      return this.#release(object, member, statement)
+      return this.#finalize(object, member, update)
     }
     const { finalizers = [] } = object.metadata
     if (!finalizers.includes(CLUSTER_FINALIZER)) {
       await this.#options.writer.setFinalizers(object, [...finalizers, CLUSTER_FINALIZER])
       return SOON_MS
     }
-    await this.#report(object, member, statement)
+    await this.#report(object, member, update)
     return ASK_EVERY_MS
   }
 
   /** Lets a Cluster go that is being deleted, or says for whom it stays. */
-  async #release(
+  async #finalize(
     object: KubernetesObject,
     member: MemberCluster | null,
-    statement: Statement,
+    update: ConditionUpdate,
   ): Promise<number | null> {
     const { testnets, writer } = this.#options
-    const [first, ...more] = holdersOf(object, testnets.all(), member?.shards ?? null)
+    const [first, ...more] = testnetsUsing(object, testnets.all(), member?.shards ?? null)
     if (first === undefined) {
       const { finalizers = [] } = object.metadata
       const others = finalizers.filter((each) => each !== CLUSTER_FINALIZER)
       await writer.setFinalizers(object, others)
       return null
     }
-    await this.#report(object, member, inUse(object, [first, ...more], statement))
+    await this.#report(object, member, inUse(object, [first, ...more], update))
     return SOON_MS
   }
 
@@ -97,7 +102,7 @@ export class ClusterController {
     }
   }
 
-  async #ask(member: MemberCluster | null, problem: string | null): Promise<Statement> {
+  async #ask(member: MemberCluster | null, problem: string | null): Promise<ConditionUpdate> {
     if (member === null || problem !== null) {
       if (member !== null) member.isReachable = false
       return unreachable(`It cannot be reached: ${problem ?? 'it was not joined'}.`)
@@ -112,11 +117,11 @@ export class ClusterController {
       member.version = version.gitVersion ?? null
       member.seenAtMs = Date.now()
       // The first list follows the first answer closely.
-      const copies = [member.shards, member.networks.configMaps, member.networks.networkPolicies]
-      const synced = Promise.all(copies.map((copy) => copy.synced()))
+      const informers = [member.shards, member.networks.configMaps, member.networks.networkPolicies]
+      const synced = Promise.all(informers.map((informer) => informer.synced()))
       await Promise.race([synced, once(signal, 'abort')])
       // What is there has to be known before anything is decided about it.
-      const unknown = copies.filter(({ isSynced }) => !isSynced).map(({ kind }) => kind)
+      const unknown = informers.filter(({ isSynced }) => !isSynced).map(({ kind }) => kind)
       member.isReachable = unknown.length === 0
       if (member.isReachable) {
         return { type: 'Ready', status: 'True', reason: 'Reachable', message: 'It answers.' }
@@ -134,7 +139,7 @@ export class ClusterController {
   async #report(
     object: KubernetesObject,
     member: MemberCluster | null,
-    statement: Statement,
+    update: ConditionUpdate,
   ): Promise<void> {
     const { writer, events } = this.#options
     const before = statusOf(ClusterStatus, object)
@@ -142,24 +147,24 @@ export class ClusterController {
     const old = before.conditions ?? []
     const nowMs = Date.now()
     const seen = Date.parse(before.lastSeenTime ?? '')
-    const isOldNews = !(nowMs - seen < SEEN_EVERY_MS)
-    const news = newsAmong(old, [statement])
+    const isSeenTimeOld = !(nowMs - seen < SEEN_EVERY_MS)
+    const changed = changedConditions(old, [update])
     const wasSeen = (member?.seenAtMs ?? 0) > 0
     // Of a cluster that was not listed yet, what was known of it before is all that anybody knows.
     const validators =
       member?.shards.isSynced === true
         ? member.shards.all().reduce((sum, shard) => sum + countOf(shard), 0)
         : before.validators
-    const isDue = isOldNews && statement.status === 'True'
-    if (news.length === 0 && validators === before.validators && !isDue) return
+    const isDue = isSeenTimeOld && update.status === 'True'
+    if (changed.length === 0 && validators === before.validators && !isDue) return
     await writer.applyStatus(object, {
       observedGeneration: generation,
       ...(member?.version === null || member === null ? {} : { version: member.version }),
       ...(validators === undefined ? {} : { validators }),
       ...(wasSeen ? { lastSeenTime: momentText(member?.seenAtMs ?? 0) } : {}),
-      conditions: mergeConditions(old, [statement], generation, nowMs),
+      conditions: mergeConditions(old, [update], generation, nowMs),
     })
-    for (const { status, reason, message } of news) {
+    for (const { status, reason, message } of changed) {
       const type = status === 'True' ? 'Normal' : 'Warning'
       await events.report(object, { type, reason, action: 'Reach', note: message })
     }
@@ -169,8 +174,8 @@ export class ClusterController {
 function inUse(
   { metadata }: KubernetesObject,
   [first = '', ...more]: readonly string[],
-  { status, message }: Statement,
-): Statement {
+  { status, message }: ConditionUpdate,
+): ConditionUpdate {
   const others = more.length === 0 ? '' : ` and ${more.length} more`
   const away = status === 'True' ? '' : ` ${message}`
   return {
@@ -184,7 +189,7 @@ function inUse(
   }
 }
 
-function unreachable(message: string): Statement {
+function unreachable(message: string): ConditionUpdate {
   return { type: 'Ready', status: 'False', reason: 'Unreachable', message }
 }
 

@@ -1,8 +1,8 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import type { Hash } from '@shardnet/protocol/primitives'
-import { type CommitteeJob, committeesHere } from './founding-crew.ts'
+import { type CommitteeJob, deriveCommittees } from './committee-pool.ts'
 
-const [committees, prove] = await committeesHere(workerData as CommitteeJob)
+const [committees, prove] = await deriveCommittees(workerData as CommitteeJob)
 const networkId = new Promise<Hash>((resolve) => parentPort?.once('message', resolve))
 parentPort?.postMessage(committees, [])
 for await (const committee of prove(await networkId)) parentPort?.postMessage(committee, [])

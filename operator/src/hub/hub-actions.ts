@@ -9,8 +9,8 @@ import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { isApiError } from '../client/api-error.ts'
 import type { Attempts } from './attempts.ts'
-import type { FoundedNetworks } from './founded-networks.ts'
-import { adminTokenOf } from './founding.ts'
+import type { GenesisCache } from './genesis-cache.ts'
+import { adminTokenOf } from './genesis.ts'
 import { type FoundShard, networkIdOf, type TestnetSnapshot } from './hub-snapshot.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import type { NetworkReconciler } from './network-reconciler.ts'
@@ -18,7 +18,7 @@ import { ensureRoot, readRoot, retiredRoot, testnetOwner } from './root-secret.t
 
 export interface HubActionsOptions {
   readonly own: MemberCluster
-  readonly founded: FoundedNetworks
+  readonly genesisCache: GenesisCache
   readonly networks: NetworkReconciler
 }
 
@@ -85,7 +85,7 @@ export class HubActions {
     )
     for (const member of new Set(shards.map((shard) => shard.member))) {
       if (!member.isReachable) continue
-      await attempts.make(member.name, () => this.#networks.keep(member, network, snapshot))
+      await attempts.make(member.name, () => this.#networks.reconcile(member, network, snapshot))
     }
   }
 
@@ -97,13 +97,13 @@ export class HubActions {
     const member = memberOf(snapshot, shard.cluster)
     if (member === null) return
     const found = foundShard(snapshot, shard)
-    if (found === undefined) await this.#networks.keep(member, shard.network, snapshot)
+    if (found === undefined) await this.#networks.reconcile(member, shard.network, snapshot)
     const { metadata } = snapshot.object
     const { configMaps } = this.#options.own.networks
     // Recorded before any Shard is applied: founding takes minutes where there are many validators.
     const recorded = networkIdOf(shard.network, metadata.namespace ?? '', configMaps)
     const networkId =
-      recorded ?? (await this.#options.founded.of(shard.network, snapshot)).networkId
+      recorded ?? (await this.#options.genesisCache.of(shard.network, snapshot)).networkId
     const wanted = hubShard(shard, { testnet: snapshot.desired, networkId, parts, maxUnavailable })
     const object: KubernetesObject = {
       ...wanted,

@@ -4,11 +4,11 @@ import { ClusterController } from './cluster-controller.ts'
 import { OURS, type SessionOptions } from '../client/cluster-session.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
 import { LoadTestController } from './load-test-controller.ts'
-import type { HubCopies } from './hub-snapshot.ts'
+import type { HubInformers } from './hub-snapshot.ts'
 import { keyOf } from '../client/informer.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { MemberClusters } from './member-clusters.ts'
-import { followNetworks } from './network-copies.ts'
+import { followNetworks } from './network-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { followRpcServices } from './rpc-services.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
@@ -32,7 +32,7 @@ export class HubRole implements Role {
 
   constructor(options: HubRoleOptions, shards: KindInformers) {
     const { session } = options
-    const copies: HubCopies = {
+    const informers: HubInformers = {
       testnets: session.follow(RESOURCES.testnets),
       clusters: session.follow(RESOURCES.clusters),
       rpcServices: followRpcServices(session),
@@ -44,37 +44,37 @@ export class HubRole implements Role {
       onChange: (object) => this.#testnets.add(TestnetController.keyOf(object)),
       manager: MANAGER,
     })
-    this.#testnets = this.#controlTestnets(options, copies)
-    this.#clusters = this.#controlClusters(options, copies)
-    this.#loadTests = controlLoadTests(options, copies, this.#members)
+    this.#testnets = this.#controlTestnets(options, informers)
+    this.#clusters = this.#controlClusters(options, informers)
+    this.#loadTests = controlLoadTests(options, informers, this.#members)
     const { configMaps, networkPolicies } = networks
-    for (const copy of [shards, configMaps, networkPolicies, copies.rpcServices]) {
-      copy.onChange((_key, object) => this.#testnets.add(TestnetController.keyOf(object)))
+    for (const informer of [shards, configMaps, networkPolicies, informers.rpcServices]) {
+      informer.onChange((_key, object) => this.#testnets.add(TestnetController.keyOf(object)))
     }
-    copies.testnets.onChange((key) => this.#testnets.add(key))
-    copies.clusters.onChange((key) => {
+    informers.testnets.onChange((key) => this.#testnets.add(key))
+    informers.clusters.onChange((key) => {
       this.#clusters.add(key)
       this.#testnets.addAll()
     })
   }
 
-  #controlTestnets(options: HubRoleOptions, copies: HubCopies): Controlled {
+  #controlTestnets(options: HubRoleOptions, informers: HubInformers): Controlled {
     const writer = options.session.writer(MANAGER)
     const controller = new TestnetController({
       ...options,
-      copies,
+      informers,
       members: this.#members,
       writer,
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'testnet', reconcile })
-    return new Controlled(queue, reconcile, () => copies.testnets.all().map(keyOf))
+    return new Controlled(queue, reconcile, () => informers.testnets.all().map(keyOf))
   }
 
-  #controlClusters(options: HubRoleOptions, copies: HubCopies): Controlled {
+  #controlClusters(options: HubRoleOptions, informers: HubInformers): Controlled {
     const controller = new ClusterController({
-      clusters: copies.clusters,
-      testnets: copies.testnets,
+      clusters: informers.clusters,
+      testnets: informers.testnets,
       members: this.#members,
       writer: options.session.writer(MANAGER),
       events: options.events,
@@ -82,7 +82,7 @@ export class HubRole implements Role {
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'cluster', reconcile })
-    return new Controlled(queue, reconcile, () => copies.clusters.all().map(keyOf))
+    return new Controlled(queue, reconcile, () => informers.clusters.all().map(keyOf))
   }
 
   begin(): void {
@@ -106,13 +106,13 @@ export class HubRole implements Role {
 
 function controlLoadTests(
   options: HubRoleOptions,
-  copies: HubCopies,
+  informers: HubInformers,
   members: MemberClusters,
 ): Controlled {
   const { session } = options
   const loadTests = session.follow(RESOURCES.loadTests)
   const jobs = session.follow(RESOURCES.jobs, { labelSelector: OURS })
-  const controller = new LoadTestController({ ...options, loadTests, jobs, copies, members })
+  const controller = new LoadTestController({ ...options, loadTests, jobs, informers, members })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'loadtest', reconcile })
   const role = new Controlled(queue, reconcile, () => loadTests.all().map(keyOf))

@@ -25,7 +25,7 @@ import type { MemberCluster, MemberClusters } from './member-clusters.ts'
 /** Clusters that a testnet may leave behind as they are when it is deleted, separated by commas. */
 const ABANDON = 'shardnet.dev/abandon-clusters'
 
-export interface HubCopies {
+export interface HubInformers {
   readonly testnets: KindInformers
   readonly clusters: KindInformers
   /** By which clients find testnets. */
@@ -59,7 +59,7 @@ export interface TestnetSnapshot {
 }
 
 export interface HubSources {
-  readonly copies: HubCopies
+  readonly informers: HubInformers
   readonly members: MemberClusters
   readonly idle: IdleWatch
 }
@@ -138,7 +138,7 @@ export function uidOf({ metadata }: KubernetesObject): string {
 
 function clustersOf(
   { metadata }: KubernetesObject,
-  { copies, members }: { readonly copies: HubCopies; readonly members: MemberClusters },
+  { informers, members }: { readonly informers: HubInformers; readonly members: MemberClusters },
 ): readonly KnownCluster[] {
   const own: KnownCluster = {
     name: null,
@@ -147,7 +147,7 @@ function clustersOf(
     pricePerHour: null,
     member: members.own,
   }
-  const others = copies.clusters
+  const others = informers.clusters
     .all()
     .filter((cluster) => cluster.metadata.namespace === metadata.namespace)
     .map((cluster): KnownCluster => {

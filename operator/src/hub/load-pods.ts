@@ -5,7 +5,7 @@ import { COMPLETION_INDEX } from '../plan/generator-end.ts'
 import type { ObservedJob } from '../plan/load-test-plan.ts'
 import { podProblemOf } from '../plan/pod-problem.ts'
 import type { ApiClient } from '../client/api-client.ts'
-import type { Refusals } from '../client/refusals.ts'
+import type { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { collectionPath, objectPath, RESOURCES } from '../client/resource.ts'
 
 /**
@@ -56,7 +56,7 @@ const PODS_MADE_WITHIN_MS = 5_000
  */
 export async function problemOfLoad(
   client: ApiClient,
-  refusals: Refusals,
+  failedCreates: FailedCreateEvents,
   loadTest: string,
   job: KubernetesObject,
 ): Promise<Cause | null> {
@@ -64,7 +64,7 @@ export async function problemOfLoad(
   const podProblem = podProblemOf(pods, Date.now())
   const isYoung = ageMsOf(job) < PODS_MADE_WITHIN_MS
   if (podProblem !== null || isYoung || pods.length >= completionsOf(job)) return podProblem
-  const refusal = await refusals.of(job.metadata.namespace ?? '', job.metadata.name)
+  const refusal = await failedCreates.of(job.metadata.namespace ?? '', job.metadata.name)
   return refusal === null ? null : { reason: 'PodsRefused', message: refusal }
 }
 
@@ -90,14 +90,14 @@ export function jobOf(object: KubernetesObject, loadTest: KubernetesObject): Obs
       readonly message?: string
     }[]
   }
-  const holds = (type: string) =>
+  const trueCondition = (type: string) =>
     status.conditions?.find((each) => each.type === type && each.status === 'True')
-  const failed = holds('Failed')
+  const failed = trueCondition('Failed')
   return {
     isOurs: isOwnedBy(object, loadTest.metadata),
     generation: Number(object.metadata.labels?.[LABEL.generation] ?? 0),
     isUnderWay: (status.ready ?? 0) >= completionsOf(object),
-    isComplete: holds('Complete') !== undefined,
+    isComplete: trueCondition('Complete') !== undefined,
     failure:
       failed === undefined ? null : `${failed.message ?? failed.reason ?? 'the Job failed'}.`,
     podProblem: null,

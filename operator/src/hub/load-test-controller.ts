@@ -19,11 +19,11 @@ import { endOfLoad, failedGenerators } from '../plan/generator-end.ts'
 import { markOfFault } from '../plan/fault-mark.ts'
 import {
   type Cause,
-  kstatusStatements,
+  kstatusConditions,
   mergeConditions,
   momentText,
-  newsAmong,
-  type Statement,
+  changedConditions,
+  type ConditionUpdate,
 } from '../plan/conditions.ts'
 import {
   figuresOfResult,
@@ -42,16 +42,16 @@ import type { ClusterSession } from '../client/cluster-session.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { hasEnded, isOwnedBy, jobOf, logOfLoad, podsOfLoad, problemOfLoad } from './load-pods.ts'
-import { type HubCopies, partsFrom, shardsEverywhere } from './hub-snapshot.ts'
+import { type HubInformers, partsFrom, shardsEverywhere } from './hub-snapshot.ts'
 import type { MemberClusters } from './member-clusters.ts'
-import { Refusals } from '../client/refusals.ts'
+import { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 
 export interface LoadTestControllerOptions {
   readonly session: ClusterSession
   readonly loadTests: KindInformers
-  readonly copies: HubCopies
+  readonly informers: HubInformers
   readonly members: MemberClusters
   readonly jobs: KindInformers
   readonly events: EventRecorder
@@ -67,23 +67,23 @@ const POLL_FAST_MS = 2_000
 export class LoadTestController {
   readonly #options: LoadTestControllerOptions
   readonly #writer: Writer
-  readonly #refusals: Refusals
+  readonly #failedCreates: FailedCreateEvents
 
   constructor(options: LoadTestControllerOptions) {
     this.#options = options
-    this.#refusals = new Refusals(options.session.client, 'Job')
+    this.#failedCreates = new FailedCreateEvents(options.session.client, 'Job')
     this.#writer = options.session.writer(MANAGER)
   }
 
   async reconcile(key: string): Promise<number | null> {
-    const { loadTests, copies, jobs } = this.#options
+    const { loadTests, informers, jobs } = this.#options
     const object = loadTests.get(key)
     const loadTest = object === undefined ? null : documentOf(object)
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) return null
     const status: LoadTestStatus = statusOf(LoadTestStatus, object)
     if (loadTest?.kind !== 'LoadTest') return this.#refuse(object, status)
     const { namespace = '', name } = object.metadata
-    const testnet = copies.testnets.get(`${namespace}/${loadTest.spec.testnet}`)
+    const testnet = informers.testnets.get(`${namespace}/${loadTest.spec.testnet}`)
     const job = jobs.get(`${namespace}/${loadJobName(name)}`)
     const step = planLoadTest({
       status,
@@ -105,7 +105,7 @@ export class LoadTestController {
     if (!isStarting || startTime !== undefined || verdict !== undefined) return found
     const { client } = this.#options.session
     const { name } = loadTest.metadata
-    return { ...found, podProblem: await problemOfLoad(client, this.#refusals, name, job) }
+    return { ...found, podProblem: await problemOfLoad(client, this.#failedCreates, name, job) }
   }
 
   /** Another load test of the same testnet, when it is not this one's turn. */
@@ -148,9 +148,14 @@ export class LoadTestController {
   async #refuse(object: KubernetesObject, status: LoadTestStatus): Promise<null> {
     if (status.verdict !== undefined) return null
     const message = problemsOfObject(object).join('; ')
-    const said: Statement = { type: 'Succeeded', status: 'False', reason: 'Invalid', message }
+    const condition: ConditionUpdate = {
+      type: 'Succeeded',
+      status: 'False',
+      reason: 'Invalid',
+      message,
+    }
     const ended: LoadTestStatus = { ...status, verdict: 'Error', message: message.slice(0, 1_000) }
-    await this.#report({ object, loadTest: null, status }, ended, said)
+    await this.#report({ object, loadTest: null, status }, ended, condition)
     return null
   }
 
@@ -161,27 +166,27 @@ export class LoadTestController {
       case 'wait':
         await this.#report(test, test.status, unknown({ reason: step.reason, message: step.why }))
         return POLL_MS
-      case 'start':
-        return this.#start(test)
-      case 'begin':
-        return this.#begin(test)
-      case 'await':
+      case 'createJob':
+        return this.#createJob(test)
+      case 'recordStart':
+        return this.#recordStart(test)
+      case 'awaitPods':
         await this.#report(test, test.status, unknown(step.cause))
         return POLL_FAST_MS
-      case 'watch':
+      case 'running':
         await this.#report(test, test.status, unknown(RUNNING))
         return POLL_MS
-      case 'ask':
-        return this.#ask(test, step.failure)
-      case 'poll':
-      case 'collect':
-        return this.#collect(test, step.kind)
+      case 'diagnoseFailure':
+        return this.#diagnoseFailure(test, step.failure)
+      case 'pollResult':
+      case 'collectResult':
+        return this.#collectResult(test, step.kind)
       case 'end':
         return this.#end(test, step)
     }
   }
 
-  async #start(test: RunningTest): Promise<number | null> {
+  async #createJob(test: RunningTest): Promise<number | null> {
     const { object, loadTest, testnet } = test
     const desired = testnet === undefined ? null : documentOf(testnet)
     if (testnet === undefined || desired?.kind !== 'Testnet') return POLL_MS
@@ -204,7 +209,7 @@ export class LoadTestController {
   }
 
   /** All generators have started the load together: the times of its faults count from here. */
-  async #begin(test: RunningTest): Promise<number | null> {
+  async #recordStart(test: RunningTest): Promise<number | null> {
     await this.#applyFaults(test)
     const begun = { ...test.status, startTime: momentText(Date.now()) }
     await this.#report(test, begun, unknown(RUNNING))
@@ -229,20 +234,23 @@ export class LoadTestController {
     }
   }
 
-  async #collect(test: RunningTest, step: 'poll' | 'collect'): Promise<number | null> {
+  async #collectResult(
+    test: RunningTest,
+    step: 'pollResult' | 'collectResult',
+  ): Promise<number | null> {
     const { object, status, job } = test
     const { client } = this.#options.session
     const log =
       job === undefined ? null : await logOfLoad(client, object.metadata.name, job.metadata)
     const text = log === null ? null : resultOfLog(log)
     const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
-    if (text === null && step === 'poll') return POLL_FAST_MS
+    if (text === null && step === 'pollResult') return POLL_FAST_MS
     if (text === null || parsed?.success !== true) {
       const why = 'The load generator ended without a whole result in its log.'
       return this.#end(test, { kind: 'end', verdict: 'Error', why })
     }
     const result = withMarks(parsed.data, await this.#marks(test, parsed.data))
-    const isKept = await this.#keep(test, result)
+    const isKept = await this.#storeResult(test, result)
     const ended: LoadTestStatus = {
       ...status,
       ...figuresOfResult(result),
@@ -267,7 +275,7 @@ export class LoadTestController {
    * Puts the result where it outlives the pods. One that is too large leaves its figures in the
    * status.
    */
-  async #keep({ object, loadTest }: RunningTest, result: LoadResult): Promise<boolean> {
+  async #storeResult({ object, loadTest }: RunningTest, result: LoadResult): Promise<boolean> {
     // The page's style and script are files of the clone: whoever fetches the result makes the
     // page.
     const stored = { result: JSON.stringify(result), report: null }
@@ -306,7 +314,7 @@ export class LoadTestController {
     return (await Promise.all(marks)).filter((mark) => mark !== null)
   }
 
-  async #ask(test: RunningTest, failure: string): Promise<null> {
+  async #diagnoseFailure(test: RunningTest, failure: string): Promise<null> {
     const { generators } = test.loadTest.spec
     const { object, job } = test
     const { client } = this.#options.session
@@ -335,23 +343,27 @@ export class LoadTestController {
     return null
   }
 
-  async #report(test: ReportedTest, status: LoadTestStatus, said: Statement): Promise<void> {
+  async #report(
+    test: ReportedTest,
+    status: LoadTestStatus,
+    condition: ConditionUpdate,
+  ): Promise<void> {
     const { object, loadTest } = test
     const { generation = 0 } = object.metadata
     const old = test.status.conditions ?? []
-    const news = newsAmong(old, [said])
+    const changed = changedConditions(old, [condition])
     const nowMs = Date.now()
     const runsForMs = nowMs - Date.parse(status.startTime ?? momentText(nowMs))
-    const state = loadTest === null ? 'Ended' : loadTestState(said, loadTest, runsForMs)
-    if (news.length === 0 && status === test.status && state === status.state) return
-    const tools = kstatusStatements({
-      moving: said.status === 'Unknown' ? said : null,
-      stuck: said.status === 'False' ? said : null,
+    const state = loadTest === null ? 'Ended' : loadTestState(condition, loadTest, runsForMs)
+    if (changed.length === 0 && status === test.status && state === status.state) return
+    const tools = kstatusConditions({
+      moving: condition.status === 'Unknown' ? condition : null,
+      stuck: condition.status === 'False' ? condition : null,
     })
-    const conditions = [...mergeConditions(old, [said, ...tools], generation, nowMs)]
+    const conditions = [...mergeConditions(old, [condition, ...tools], generation, nowMs)]
     const after: LoadTestStatus = { ...status, observedGeneration: generation, state, conditions }
     this.#options.loadTests.note(await this.#writer.applyStatus(object, after))
-    for (const { status: is, reason, message } of news) {
+    for (const { status: is, reason, message } of changed) {
       const type = is === 'False' || reason === 'OutOfReach' ? 'Warning' : 'Normal'
       await this.#options.events.report(object, { type, reason, action: 'Load', note: message })
     }
@@ -374,7 +386,7 @@ interface RunningTest extends ReportedTest {
   readonly job: KubernetesObject | undefined
 }
 
-function unknown(cause: Cause): Statement {
+function unknown(cause: Cause): ConditionUpdate {
   return { type: 'Succeeded', status: 'Unknown', ...cause }
 }
 

@@ -2,7 +2,7 @@ import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { accessOfKubeconfig } from '../client/cluster-access.ts'
 import { ClusterSession, OURS, type SessionOptions } from '../client/cluster-session.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
-import { followNetworks, type NetworkCopies } from './network-copies.ts'
+import { followNetworks, type NetworkInformers } from './network-informers.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 
@@ -12,7 +12,7 @@ export interface MemberCluster {
   readonly name: string | null
   readonly session: ClusterSession
   readonly shards: KindInformers
-  readonly networks: NetworkCopies
+  readonly networks: NetworkInformers
   readonly writer: Writer
   isReachable: boolean
   version: string | null
@@ -115,8 +115,8 @@ export class MemberClusters {
     })
     const shards = session.follow(RESOURCES.shards, { labelSelector: OURS })
     const networks = followNetworks(session)
-    for (const copy of [shards, networks.configMaps, networks.networkPolicies])
-      copy.onChange((_key, object) => this.#options.onChange(object))
+    for (const informer of [shards, networks.configMaps, networks.networkPolicies])
+      informer.onChange((_key, object) => this.#options.onChange(object))
     session.start()
     const writer = session.writer(this.#options.manager)
     const known = { isReachable: false, version: null, seenAtMs: 0 }

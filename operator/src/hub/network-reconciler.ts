@@ -15,18 +15,18 @@ import { addressBookOf } from '../plan/address-book.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { usedClusters } from '../plan/used-clusters.ts'
 import type { Attempts } from './attempts.ts'
-import type { FoundedNetworks } from './founded-networks.ts'
+import type { GenesisCache } from './genesis-cache.ts'
 import { isEnding, networkIdOf, partsFrom, type TestnetSnapshot } from './hub-snapshot.ts'
 import { keyOf } from '../client/informer.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { MemberCluster } from './member-clusters.ts'
-import { saysTheSame } from './network-copies.ts'
+import { hasSameData } from './network-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { testnetOwner } from './root-secret.ts'
 
 export interface NetworkReconcilerOptions {
   readonly own: MemberCluster
-  readonly founded: FoundedNetworks
+  readonly genesisCache: GenesisCache
   /** Of the member clusters. */
   readonly nodePorts: NodePorts
 }
@@ -53,9 +53,9 @@ export class NetworkReconciler {
    * applied anywhere.
    */
   async record(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<void> {
-    const { own, founded } = this.#options
+    const { own, genesisCache } = this.#options
     const [first] = genesisConfigMaps(
-      await founded.of(network, snapshot),
+      await genesisCache.of(network, snapshot),
       this.#contextIn(own, snapshot),
     )
     if (first !== undefined) await apply(own.networks.configMaps, own, first)
@@ -79,17 +79,17 @@ export class NetworkReconciler {
    * Puts right what lacks or differs of a network in a cluster. Where nothing does, nothing is
    * written.
    */
-  async keep(
+  async reconcile(
     member: MemberCluster,
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
   ): Promise<void> {
-    await this.#keepPolicy(member, network, snapshot)
-    await this.#keepGenesis(member, network, snapshot)
-    await this.#keepAddresses(member, network, snapshot)
+    await this.#reconcilePolicy(member, network, snapshot)
+    await this.#reconcileGenesis(member, network, snapshot)
+    await this.#reconcileAddresses(member, network, snapshot)
   }
 
-  async #keepPolicy(
+  async #reconcilePolicy(
     member: MemberCluster,
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
@@ -107,12 +107,12 @@ export class NetworkReconciler {
       await apply(networkPolicies, member, policy)
   }
 
-  async #keepGenesis(
+  async #reconcileGenesis(
     member: MemberCluster,
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
   ): Promise<void> {
-    const { own, founded } = this.#options
+    const { own, genesisCache } = this.#options
     const { namespace = '' } = snapshot.object.metadata
     const { configMaps } = member.networks
     const networkId = networkIdOf(network, namespace, own.networks.configMaps)
@@ -127,7 +127,7 @@ export class NetworkReconciler {
     const missing = new Set(names.filter((name) => !isThere(name)))
     if (missing.size === 0) return
     const maps = genesisConfigMaps(
-      await founded.of(network, snapshot),
+      await genesisCache.of(network, snapshot),
       this.#contextIn(member, snapshot),
     )
     for (const map of maps.filter(({ metadata }) => missing.has(metadata.name))) {
@@ -138,7 +138,7 @@ export class NetworkReconciler {
     }
   }
 
-  async #keepAddresses(
+  async #reconcileAddresses(
     member: MemberCluster,
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
@@ -150,13 +150,13 @@ export class NetworkReconciler {
     for (const each of addressBookConfigMaps(network, book, this.#contextIn(member, snapshot))) {
       const map = this.#marked(member, each, snapshot)
       const found = configMaps.get(keyOf(map))
-      if (found === undefined || !saysTheSame(map, found)) await apply(configMaps, member, map)
+      if (found === undefined || !hasSameData(map, found)) await apply(configMaps, member, map)
     }
   }
 
   /** Takes what is a network's out of all clusters, our own last: there it is recorded. */
   async remove(network: NetworkPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
-    const { own, founded } = this.#options
+    const { own, genesisCache } = this.#options
     const used = usedClusters(snapshot.desired, snapshot.hub.placed)
     const members = new Map(
       snapshot.clusters
@@ -171,7 +171,7 @@ export class NetworkReconciler {
     }
     if (!isGone) return
     await this.#removeIn(own, network, snapshot)
-    founded.forget(network, snapshot)
+    genesisCache.forget(network, snapshot)
   }
 
   async #removeIn(
@@ -266,10 +266,10 @@ export class NetworkReconciler {
 
 /** Rests on the copy: what came there meanwhile is looked at again. */
 async function apply(
-  copies: KindInformers,
+  informers: KindInformers,
   { writer }: MemberCluster,
   object: KubernetesObject,
 ): Promise<void> {
-  const found = copies.get(keyOf(object))
-  copies.note(await writer.apply(object, found?.metadata ?? null))
+  const found = informers.get(keyOf(object))
+  informers.note(await writer.apply(object, found?.metadata ?? null))
 }

@@ -19,7 +19,7 @@ export function followRpcServices(session: ClusterSession): KindInformers {
 }
 
 /** Keeps the Service by which clients find a testnet, whichever of its networks serves. */
-export async function keepRpcService(
+export async function reconcileRpcService(
   testnet: KubernetesObject,
   { serving, ending }: Plan,
   services: KindInformers,
@@ -55,13 +55,13 @@ export async function keepRpcService(
 export function endpointsIn(
   { object: { metadata }, shards }: TestnetSnapshot,
   { serving, ending }: Plan,
-  { copies, members }: Pick<HubSources, 'copies' | 'members'>,
+  { informers, members }: Pick<HubSources, 'informers' | 'members'>,
 ): Pick<TestnetStatus, 'endpoints'> {
   const { namespace = '', name } = metadata
   const isHere = shards.some(
     ({ plan, member }) =>
       member.session === members.own.session && plan.network.generation === serving.generation,
   )
-  const isThere = copies.rpcServices.get(`${namespace}/${name}`) !== undefined
+  const isThere = informers.rpcServices.get(`${namespace}/${name}`) !== undefined
   return ending === null && isHere && isThere ? { endpoints: endpointsOf(serving, namespace) } : {}
 }

@@ -3,33 +3,38 @@ import { documentOf } from '../api/cluster-object.ts'
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
-import { mergeConditions, newsAmong, type Statement } from '../plan/conditions.ts'
+import { mergeConditions, changedConditions, type ConditionUpdate } from '../plan/conditions.ts'
 import { type HubPlan, planHub } from '../plan/hub-plan.ts'
 import type { ObservedTestnet } from '../plan/observed.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
-import { testnetStatements } from '../plan/testnet-conditions.ts'
-import { noticesOf } from '../plan/testnet-notices.ts'
-import { imageOf, nextPollMs, testnetNews, testnetStatus } from '../plan/testnet-status.ts'
+import { testnetConditions } from '../plan/testnet-conditions.ts'
+import { testnetEvents } from '../plan/testnet-events.ts'
+import {
+  imageOf,
+  nextPollMs,
+  significantTestnetFields,
+  testnetStatus,
+} from '../plan/testnet-status.ts'
 import { usedClusters } from '../plan/used-clusters.ts'
-import { hasLeft } from './cluster-holders.ts'
+import { hasLeft } from './cluster-finalizer.ts'
 import { Attempts } from './attempts.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
-import { FoundedNetworks } from './founded-networks.ts'
+import { GenesisCache } from './genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
 import { hasOlderValidators } from './older-validators.ts'
-import { type HubCopies, networkIdOf, type TestnetSnapshot, snapshotOf } from './hub-snapshot.ts'
+import { type HubInformers, networkIdOf, type TestnetSnapshot, snapshotOf } from './hub-snapshot.ts'
 import { IdleWatch } from './idle-watch.ts'
 import { keyOf } from '../client/informer.ts'
 import type { MemberCluster, MemberClusters } from './member-clusters.ts'
 import { NetworkReconciler } from './network-reconciler.ts'
 import { readRoot } from './root-secret.ts'
-import { endpointsIn, keepRpcService } from './rpc-services.ts'
+import { endpointsIn, reconcileRpcService } from './rpc-services.ts'
 import { CapacityTracker } from './capacity-tracker.ts'
-import { StatusPace } from '../client/status-pace.ts'
+import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
 
 export interface TestnetControllerOptions {
-  readonly copies: HubCopies
+  readonly informers: HubInformers
   readonly members: MemberClusters
   readonly writer: Writer
   readonly events: EventRecorder
@@ -47,7 +52,7 @@ export class TestnetController {
   readonly #options: TestnetControllerOptions
   readonly #actions: HubActions
   readonly #networks: NetworkReconciler
-  readonly #pace = new StatusPace()
+  readonly #throttle = new StatusThrottle()
   readonly #idle = new IdleWatch()
   readonly #capacity = new CapacityTracker()
 
@@ -55,16 +60,16 @@ export class TestnetController {
     this.#options = options
     const { cacheFolder, nodePorts } = options
     const { own } = options.members
-    const founded = new FoundedNetworks(own, cacheFolder)
-    this.#networks = new NetworkReconciler({ own, founded, nodePorts })
-    this.#actions = new HubActions({ own, founded, networks: this.#networks })
+    const genesisCache = new GenesisCache(own, cacheFolder)
+    this.#networks = new NetworkReconciler({ own, genesisCache, nodePorts })
+    this.#actions = new HubActions({ own, genesisCache, networks: this.#networks })
   }
 
   async reconcile(key: string): Promise<number | null> {
-    const { copies, members, writer } = this.#options
-    const object = copies.testnets.get(key)
+    const { informers, members, writer } = this.#options
+    const object = informers.testnets.get(key)
     if (object === undefined) {
-      this.#pace.forget(key)
+      this.#throttle.forget(key)
       this.#capacity.forget(key)
       await this.#networks.removeOrphansOfRemoved(this.#membersOf(key), nameOf(key))
       return null
@@ -75,22 +80,32 @@ export class TestnetController {
     const desired = documentOf(object)
     if (desired?.kind !== 'Testnet') return null
     if (!this.#areClustersKnown(object)) return SOON_MS
-    const snapshot = snapshotOf(object, desired, { copies, members, idle: this.#idle }, Date.now())
+    const snapshot = snapshotOf(
+      object,
+      desired,
+      { informers, members, idle: this.#idle },
+      Date.now(),
+    )
     if (!isDeleted && (await this.#setFinalizer(snapshot)) && !writer.isDry) return SOON_MS
     if (snapshot.orphans.length > 0) return this.#removeOrphans(snapshot)
     if (await hasOlderValidators(members.own.session.client, snapshot)) return SOON_MS
     const attempts = new Attempts()
     await this.#networks.removeOrphans(snapshot, attempts)
     const hub = await this.#plan(snapshot)
-    if (!isDeleted && hub.actions.length > 0 && isUnsaid(snapshot, hub.plan)) {
+    if (!isDeleted && hub.actions.length > 0 && isStatusOutdated(snapshot, hub.plan)) {
       await this.#report(object, snapshot, hub)
     }
     // Clients go over to another network before the one that they use is removed.
-    await attempts.make(null, () => keepRpcService(object, hub.plan, copies.rpcServices, writer))
+    await attempts.make(null, () =>
+      reconcileRpcService(object, hub.plan, informers.rpcServices, writer),
+    )
     await this.#carryOut(hub, snapshot, attempts)
-    if (hub.plan.ending === null) await this.#keep(hub, snapshot, attempts)
-    if (attempts.holds.length > 0) {
-      await this.#report(object, snapshot, { ...hub, holds: [...attempts.holds, ...hub.holds] })
+    if (hub.plan.ending === null) await this.#restore(hub, snapshot, attempts)
+    if (attempts.blockers.length > 0) {
+      await this.#report(object, snapshot, {
+        ...hub,
+        blockers: [...attempts.blockers, ...hub.blockers],
+      })
     }
     attempts.throwFirst()
     if (isDeleted && snapshot.hub.observed.generations.length === 0) {
@@ -114,11 +129,11 @@ export class TestnetController {
   async #setFinalizer({ object, desired, hub }: TestnetSnapshot): Promise<boolean> {
     const { finalizers = [] } = object.metadata
     const isSet = finalizers.includes(FINALIZER)
-    const isAbroad = [...usedClusters(desired, hub.placed)].some((name) => name !== null)
+    const isRemote = [...usedClusters(desired, hub.placed)].some((name) => name !== null)
     // What an older generation has in other clusters goes last.
-    if (isSet === isAbroad || (isSet && hub.observed.generations.length > 1)) return false
+    if (isSet === isRemote || (isSet && hub.observed.generations.length > 1)) return false
     const others = finalizers.filter((each) => each !== FINALIZER)
-    await this.#options.writer.setFinalizers(object, isAbroad ? [...others, FINALIZER] : others)
+    await this.#options.writer.setFinalizers(object, isRemote ? [...others, FINALIZER] : others)
     return true
   }
 
@@ -138,8 +153,8 @@ export class TestnetController {
 
   /** What runs in a cluster that was not asked yet would look lost, and the testnet degraded. */
   #areClustersKnown({ metadata }: KubernetesObject): boolean {
-    const { copies, members } = this.#options
-    return copies.clusters
+    const { informers, members } = this.#options
+    return informers.clusters
       .all()
       .filter((each) => each.metadata.namespace === metadata.namespace)
       .filter((each) => !hasLeft(each))
@@ -148,9 +163,9 @@ export class TestnetController {
 
   /** The clusters that a testnet of that key may have been in. */
   #membersOf(key: string): readonly MemberCluster[] {
-    const { copies, members } = this.#options
+    const { informers, members } = this.#options
     const { namespace } = nameOf(key)
-    return copies.clusters
+    return informers.clusters
       .all()
       .filter(({ metadata }) => metadata.namespace === namespace)
       .flatMap((cluster) => members.get(keyOf(cluster)) ?? [])
@@ -175,7 +190,7 @@ export class TestnetController {
   }
 
   /** What was applied once and may have been lost since: keys, genesis, addresses. */
-  async #keep(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
+  async #restore(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
     const { network } = hub.plan
     await this.#actions.refresh(network, snapshot, attempts)
     for (const shard of snapshot.shards) {
@@ -254,9 +269,9 @@ export class TestnetController {
       image: imageOf(seen, this.#options.defaultImage),
       nowMs,
     }
-    const statements = testnetStatements(statusSnapshot)
+    const updates = testnetConditions(statusSnapshot)
     const old = snapshot.before.conditions ?? []
-    const conditions = mergeConditions(old, statements, generation, nowMs)
+    const conditions = mergeConditions(old, updates, generation, nowMs)
     const status: TestnetStatus = {
       observedGeneration: generation,
       ...testnetStatus(statusSnapshot),
@@ -264,10 +279,11 @@ export class TestnetController {
       conditions: [...conditions],
     }
     const waitMs = await this.#write(object, snapshot.before, status)
-    for (const news of newsAmong(old, statements)) await this.#reportNews(object, news)
+    for (const condition of changedConditions(old, updates))
+      await this.#recordEvent(object, condition)
     const change = { before: snapshot.before, after: status }
-    for (const notice of noticesOf(snapshot.desired, snapshot.hub.observed, change))
-      await this.#options.events.report(object, notice)
+    for (const event of testnetEvents(snapshot.desired, snapshot.hub.observed, change))
+      await this.#options.events.report(object, event)
     return Math.min(nextPollMs(snapshot.desired, conditions), waitMs)
   }
 
@@ -278,15 +294,19 @@ export class TestnetController {
     after: TestnetStatus,
   ): Promise<number> {
     const key = keyOf(object)
-    const dueMs = this.#pace.dueInMs(key, { before, after, newsOf: testnetNews })
+    const dueMs = this.#throttle.dueInMs(key, {
+      before,
+      after,
+      significantFields: significantTestnetFields,
+    })
     if (dueMs !== 0) return dueMs ?? Number.POSITIVE_INFINITY
-    const { copies, writer } = this.#options
-    copies.testnets.note(await writer.applyStatus(object, after))
-    this.#pace.wrote(key)
+    const { informers, writer } = this.#options
+    informers.testnets.note(await writer.applyStatus(object, after))
+    this.#throttle.wrote(key)
     return Number.POSITIVE_INFINITY
   }
 
-  async #reportNews(object: KubernetesObject, { type, status, reason, message }: Statement) {
+  async #recordEvent(object: KubernetesObject, { type, status, reason, message }: ConditionUpdate) {
     const isBad = type === 'Degraded' && status === 'True'
     if (type !== 'Ready' && !isBad) return
     await this.#options.events.report(object, {
@@ -309,7 +329,7 @@ export class TestnetController {
  * anything is done: keys of a large network take minutes, and what is left of one that goes could
  * not say why.
  */
-function isUnsaid(
+function isStatusOutdated(
   { object, before }: TestnetSnapshot,
   { serving, ending }: HubPlan['plan'],
 ): boolean {

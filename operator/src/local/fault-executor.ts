@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import type { FaultStep, ObservedCommittee } from '../plan/fault-plan.ts'
 import { adminTokenOf } from './admin-token.ts'
-import type { FaultPorts } from './fault-board.ts'
+import type { FaultPorts } from './fault-scheduler.ts'
 import { LocalError } from './local-error.ts'
 import type { TestnetFolder } from './testnet-folder.ts'
 import type { ValidatorStatus } from './testnet-status.ts'
@@ -78,7 +78,7 @@ export class FaultExecutor implements FaultPorts {
   }
 
   #setOf({ target }: FaultStep): ValidatorSet {
-    const set = this.#sets().find((each) => each.holds(target))
+    const set = this.#sets().find((each) => each.has(target))
     if (set !== undefined) return set
     throw new LocalError('unsupported', `There is no validator ${this.nameOf(target)}.`)
   }

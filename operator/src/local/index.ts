@@ -4,6 +4,13 @@ export { type LaunchedTestnet, type LaunchOptions, launchTestnet } from './launc
 export { LocalError } from './local-error.ts'
 export type { LocalPlace } from './local-place.ts'
 export { findFreePorts, LOCAL_HOST } from './ports.ts'
-export { applyTo, isKept, listTestnets, statusOf, takeDown, type TakenDown } from './take-down.ts'
+export {
+  applyTo,
+  isSupervised,
+  listTestnets,
+  statusOf,
+  takeDown,
+  type TakenDown,
+} from './take-down.ts'
 export { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
 export type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'

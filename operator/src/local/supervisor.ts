@@ -3,7 +3,7 @@ import { durationMs } from '../api/field.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { planTestnet } from '../plan/plan-testnet.ts'
 import type { FaultRequest } from './control.ts'
-import { FaultBoard } from './fault-board.ts'
+import { FaultScheduler } from './fault-scheduler.ts'
 import { FaultExecutor } from './fault-executor.ts'
 import type { FaultStatus } from './fault-status.ts'
 import { IdleWatch } from './idle-watch.ts'
@@ -45,13 +45,13 @@ export class Supervisor {
   readonly #idle = new IdleWatch()
   #timer: NodeJS.Timeout | undefined
   #problem: string | null = null
-  readonly #faults: FaultBoard
+  readonly #faults: FaultScheduler
 
   constructor(options: SupervisorOptions, state: TestnetState) {
     this.#options = options
     this.#state = state
     this.#backend = new LocalBackend({ ...options, onChange: () => this.reconcile() }, state)
-    this.#faults = new FaultBoard(
+    this.#faults = new FaultScheduler(
       new FaultExecutor(options.folder, () => this.#backend.newestSets()),
     )
   }
@@ -158,11 +158,11 @@ export class Supervisor {
         this.#state.document,
         this.#backend.status().validators,
       )
-      this.#wakeAfter(Math.min(wakeAtMs - performance.now(), this.#lifeLeftMs(), pollAgainMs))
+      this.#wakeAfter(Math.min(wakeAtMs - performance.now(), this.#ttlLeftMs(), pollAgainMs))
     }
   }
 
-  #lifeLeftMs(): number {
+  #ttlLeftMs(): number {
     const { ttl } = this.#state.document.spec
     if (ttl === undefined) return Number.POSITIVE_INFINITY
     return this.#state.createdAtMs + durationMs(ttl) - Date.now()

@@ -81,7 +81,7 @@ export async function statusOf(place: LocalPlace, name: string): Promise<Testnet
 }
 
 /** Whether a supervisor keeps that testnet at this moment. */
-export function isKept(place: LocalPlace, name: string): boolean {
+export function isSupervised(place: LocalPlace, name: string): boolean {
   return holderOf(testnetFolder(place.home, name).root) !== null
 }
 

@@ -34,7 +34,7 @@ export interface ValidatorEvents {
 export class ValidatorProcess {
   readonly identity: ProcessIdentity
   isReady = false
-  #lastWords = ''
+  #lastMessage = ''
 
   constructor(child: ChildProcess, identity: ProcessIdentity, events: ValidatorEvents) {
     this.identity = identity
@@ -42,7 +42,7 @@ export class ValidatorProcess {
     child.on('message', (message) => {
       const parsed = ValidatorMessage.safeParse(message)
       if (!parsed.success) return
-      if (parsed.data.kind === 'failed') this.#lastWords = parsed.data.message
+      if (parsed.data.kind === 'failed') this.#lastMessage = parsed.data.message
       else {
         this.isReady = true
         events.onReady()
@@ -51,7 +51,7 @@ export class ValidatorProcess {
     child.once('exit', (code, signalName) => {
       this.isReady = false
       const how = signalName === null ? `exit code ${code}` : `signal ${signalName}`
-      const reason = this.#lastWords === '' ? how : `${this.#lastWords} (${how})`
+      const reason = this.#lastMessage === '' ? how : `${this.#lastMessage} (${how})`
       events.onEnd({ reason, ranForMs: performance.now() - startedAt })
     })
   }

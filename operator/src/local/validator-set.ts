@@ -125,7 +125,7 @@ export class ValidatorSet {
   }
 
   /** Whether this set has that validator. */
-  holds({ shard, validator }: { readonly shard: number; readonly validator: number }): boolean {
+  has({ shard, validator }: { readonly shard: number; readonly validator: number }): boolean {
     return (
       this.plan.shard === shard && this.#seats.some(({ state }) => state.validator === validator)
     )

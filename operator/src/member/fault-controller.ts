@@ -12,7 +12,7 @@ import {
   type FaultAction,
   type FaultReport,
   type ObservedFault,
-  planAfterHits,
+  planAfterInjection,
   planFaultAction,
 } from '../plan/fault-actions.ts'
 import { PodFaults } from './pod-faults.ts'
@@ -57,7 +57,7 @@ export class FaultController {
       createdMs: Date.parse(metadata.creationTimestamp ?? ''),
       nowMs: Date.now(),
       isDeleted: metadata.deletionTimestamp !== undefined,
-      isHeld: metadata.finalizers?.includes(FINALIZER) === true,
+      hasFinalizer: metadata.finalizers?.includes(FINALIZER) === true,
       parts,
       testnet: testnetHere(shards, metadata, parts[0]),
       proposers: null,
@@ -75,7 +75,7 @@ export class FaultController {
     switch (action.kind) {
       case 'wait':
         return action.ms
-      case 'hold':
+      case 'addFinalizer':
         await this.#writer.setFinalizers(object, [...finalizers, FINALIZER])
         return action.ms
       case 'askProposers': {
@@ -83,10 +83,10 @@ export class FaultController {
         const known = { ...observed, proposers, nowMs: Date.now() }
         return this.#carryOut(planFaultAction(known), object, known)
       }
-      case 'hit': {
-        const outcome = await this.#pods.hit(action.steps, place, action.window)
+      case 'inject': {
+        const outcome = await this.#pods.inject(action.steps, place, action.window)
         const later = { ...observed, nowMs: Date.now() }
-        return this.#carryOut(planAfterHits(later, action.window, outcome), object, later)
+        return this.#carryOut(planAfterInjection(later, action.window, outcome), object, later)
       }
       case 'undo': {
         await this.#pods.undo(action.steps, place)
@@ -94,16 +94,16 @@ export class FaultController {
         if (!action.isDeleted) {
           return this.#report(object, endOf({ status, nowMs: Date.now() }, 'It is over.'))
         }
-        return this.#release(object)
+        return this.#removeFinalizer(object)
       }
-      case 'release':
-        return this.#release(object)
+      case 'removeFinalizer':
+        return this.#removeFinalizer(object)
       case 'report':
         return this.#report(object, action)
     }
   }
 
-  async #release(object: KubernetesObject): Promise<null> {
+  async #removeFinalizer(object: KubernetesObject): Promise<null> {
     const { finalizers = [] } = object.metadata
     const others = finalizers.filter((each) => each !== FINALIZER)
     await this.#writer.setFinalizers(object, others)
@@ -112,19 +112,19 @@ export class FaultController {
 
   async #report(
     object: KubernetesObject,
-    { status, said, warnings, againMs }: FaultReport,
+    { status, condition, warnings, againMs }: FaultReport,
   ): Promise<number | null> {
     const { generation = 0 } = object.metadata
     const written = await this.#writer.applyStatus(object, {
       ...status,
       observedGeneration: generation,
-      conditions: mergeConditions(status.conditions ?? [], [said], generation, Date.now()),
+      conditions: mergeConditions(status.conditions ?? [], [condition], generation, Date.now()),
     })
     this.#options.faults.note(written)
     const report = (type: 'Warning' | 'Normal', reason: string, note: string): Promise<void> =>
       this.#options.events.report(object, { type, reason, action: 'Break', note })
-    const isGood = ['Waiting', 'Active', 'Undone'].includes(said.reason)
-    await report(isGood ? 'Normal' : 'Warning', said.reason, said.message)
+    const isGood = ['Waiting', 'Active', 'Undone'].includes(condition.reason)
+    await report(isGood ? 'Normal' : 'Warning', condition.reason, condition.message)
     for (const note of warnings) await report('Warning', 'NoQuorum', note)
     return againMs
   }

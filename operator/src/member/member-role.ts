@@ -28,7 +28,7 @@ function faultRole(options: RoleOptions, shards: KindInformers): Role {
 
 function shardRole(options: RoleOptions, shards: KindInformers): Role {
   const { session } = options
-  const copies = {
+  const informers = {
     shards,
     statefulSets: session.follow(RESOURCES.statefulSets, { labelSelector: OURS }),
     services: session.follow(RESOURCES.services, { labelSelector: OURS }),
@@ -38,15 +38,15 @@ function shardRole(options: RoleOptions, shards: KindInformers): Role {
       project: claimSummary,
     }),
   }
-  const controller = new ShardController({ ...options, copies })
+  const controller = new ShardController({ ...options, informers })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'shard', reconcile })
   const role = new Controlled(queue, reconcile, () => shards.all().map(keyOf))
   shards.onChange((key) => role.add(key))
-  for (const copy of [copies.statefulSets, copies.services, copies.budgets]) {
-    copy.onChange((_key, object) => role.add(ownerKey(object)))
+  for (const informer of [informers.statefulSets, informers.services, informers.budgets]) {
+    informer.onChange((_key, object) => role.add(ownerKey(object)))
   }
-  copies.claims.onChange((_key, claim) => role.add(shardOfDeleted(claim)))
+  informers.claims.onChange((_key, claim) => role.add(shardOfDeleted(claim)))
   return role
 }
 

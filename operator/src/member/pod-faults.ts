@@ -78,7 +78,7 @@ export class PodFaults {
    * Puts in what is not in yet, for the rest of its time. What fails is tried again with the next
    * call.
    */
-  async hit(
+  async inject(
     steps: readonly FaultStep[],
     place: FaultPlace,
     window: FaultWindow,
@@ -86,7 +86,7 @@ export class PodFaults {
     const progress = this.#progress.get(place.uid) ?? { doneUntilMs: new Map(), absent: new Set() }
     this.#progress.set(place.uid, progress)
     const outcomes = await Promise.allSettled(
-      targetsOf(steps, place).map((target) => this.#hit(target, window, progress)),
+      targetsOf(steps, place).map((target) => this.#inject(target, window, progress)),
     )
     const failures = outcomes.flatMap((outcome) =>
       outcome.status === 'rejected' ? [errorMessage(outcome.reason)] : [],
@@ -94,7 +94,7 @@ export class PodFaults {
     return { steps: steps.length, failures, absent: progress.absent.size }
   }
 
-  async #hit(target: Target, window: FaultWindow, progress: Progress): Promise<void> {
+  async #inject(target: Target, window: FaultWindow, progress: Progress): Promise<void> {
     const { step } = target
     const { doneUntilMs } = progress
     const name = podName(target)

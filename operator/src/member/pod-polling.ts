@@ -1,5 +1,5 @@
 import type { ShardStatus } from '../api/testnet-status.ts'
-import { type Attention, attend, pollAtMs } from '../plan/attention.ts'
+import { type ReadinessHistory, recordReadiness, pollAtMs } from '../plan/readiness-history.ts'
 import type { PodProblem } from '../plan/pod-problem.ts'
 
 /** Where gateways were found. */
@@ -27,7 +27,7 @@ export class PodPolling {
   hasKeys = true
   gateways: GatewaysFound | null = null
   #podProblem: PodProblem | null = null
-  #attention: Attention | undefined
+  #history: ReadinessHistory | undefined
   #gatewaysOf = ''
   #podsBefore = 0
   readonly #validators: number
@@ -43,18 +43,18 @@ export class PodPolling {
 
   /** Since more validators became ready. */
   get calmMs(): number {
-    return performance.now() - (this.#attention?.grewMs ?? Number.NEGATIVE_INFINITY)
+    return performance.now() - (this.#history?.grewMs ?? Number.NEGATIVE_INFINITY)
   }
 
   /** After how long to look at the pods, and at the keys that they mount. */
   get dueInMs(): number {
-    if (this.#attention === undefined) return 0
+    if (this.#history === undefined) return 0
     const hasProblem = this.#podProblem !== null || !this.hasKeys
-    return pollAtMs(this.#attention, this.#validators, hasProblem) - performance.now()
+    return pollAtMs(this.#history, this.#validators, hasProblem) - performance.now()
   }
 
-  attend(ready: number): void {
-    this.#attention = attend(this.#attention, ready, performance.now())
+  recordReadiness(ready: number): void {
+    this.#history = recordReadiness(this.#history, ready, performance.now())
   }
 
   /**
@@ -68,8 +68,8 @@ export class PodPolling {
   looked(podProblem: PodProblem | null, pods: number): void {
     this.#podProblem = podProblem
     this.#podsBefore = pods
-    if (this.#attention === undefined) return
-    this.#attention = { ...this.#attention, lookedMs: performance.now() }
+    if (this.#history === undefined) return
+    this.#history = { ...this.#history, lookedMs: performance.now() }
   }
 
   /** All validators are ready: whatever the pods told before is over. */

@@ -15,7 +15,7 @@ import { reportOf } from './set-report.ts'
 import { growDisks, growNewDisks } from './shard-disks.ts'
 
 /** Copies of what a Shard becomes. */
-export interface ChildCopies {
+export interface ChildInformers {
   readonly statefulSets: KindInformers
   readonly services: KindInformers
   readonly budgets: KindInformers
@@ -24,7 +24,7 @@ export interface ChildCopies {
 }
 
 export interface ShardChildrenOptions {
-  readonly copies: ChildCopies
+  readonly informers: ChildInformers
   readonly client: ApiClient
   readonly writer: Writer
   readonly metrics: OperatorMetrics
@@ -42,7 +42,7 @@ export class ShardChildren {
   }
 
   set(shard: KubernetesObject): KubernetesObject | undefined {
-    return this.#options.copies.statefulSets.get(keyOf(shard))
+    return this.#options.informers.statefulSets.get(keyOf(shard))
   }
 
   setReport(shard: KubernetesObject): SetReport | null {
@@ -57,7 +57,7 @@ export class ShardChildren {
   }
 
   budget(shard: KubernetesObject): KubernetesObject | undefined {
-    return this.#options.copies.budgets.get(keyOf(shard))
+    return this.#options.informers.budgets.get(keyOf(shard))
   }
 
   /**
@@ -78,15 +78,15 @@ export class ShardChildren {
       const isBudget = child.kind === 'PodDisruptionBudget'
       const set = this.setReport(object)
       if (isBudget && !needsBudget({ shard, set, before }, budgetIn(shard))) continue
-      const copy = this.#copyOf(child)
-      const found = copy.get(keyOf(child))
+      const informer = this.#informerOf(child)
+      const found = informer.get(keyOf(child))
       const isChanged = child.kind === 'StatefulSet' && this.#isChanged(object, before)
       const drift =
         found === undefined ? 'missing' : (driftOf(child, found) ?? (isChanged ? 'spec' : null))
       const isHopeless = refused?.reason === 'NodePortsExhausted' && child.kind === 'Service'
       if (drift === null || isHopeless) continue
       try {
-        copy.note(await this.#options.writer.apply(child, found?.metadata ?? null))
+        informer.note(await this.#options.writer.apply(child, found?.metadata ?? null))
         if (child.kind === 'StatefulSet')
           this.#applied.set(keyOf(object), object.metadata.generation)
       } catch (error) {
@@ -107,8 +107,10 @@ export class ShardChildren {
     set: KubernetesObject | undefined,
     { activated = false }: ShardStatus,
   ): Promise<PodProblem | null> {
-    const { copies, writer } = this.#options
-    return activated && set !== undefined ? growNewDisks({ ...copies, writer }, shard, set) : null
+    const { informers, writer } = this.#options
+    return activated && set !== undefined
+      ? growNewDisks({ ...informers, writer }, shard, set)
+      : null
   }
 
   forget(key: string): void {
@@ -131,14 +133,14 @@ export class ShardChildren {
     wanted: readonly KubernetesObject[],
   ): Promise<void> {
     const keys = new Set(wanted.map(keyOf))
-    const others = this.#options.copies.services
+    const others = this.#options.informers.services
       .all()
       .filter((service) => isOwnedBy(service, object) && !keys.has(keyOf(service)))
     for (const service of others) await this.#options.writer.remove(service)
   }
 
-  #copyOf({ kind }: KubernetesObject): KindInformers {
-    const { statefulSets, services, budgets } = this.#options.copies
+  #informerOf({ kind }: KubernetesObject): KindInformers {
+    const { statefulSets, services, budgets } = this.#options.informers
     if (kind === 'StatefulSet') return statefulSets
     return kind === 'Service' ? services : budgets
   }

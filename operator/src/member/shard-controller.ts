@@ -6,20 +6,20 @@ import type { EventRecorder } from '../client/event-recorder.ts'
 import { keyOf } from '../client/informer.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { OperatorMetrics } from '../client/operator-metrics.ts'
-import { StatusPace } from '../client/status-pace.ts'
+import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { budgetIn } from '../objects/shard-children.ts'
-import { newsAmong, type Statement } from '../plan/conditions.ts'
+import { changedConditions, type ConditionUpdate } from '../plan/conditions.ts'
 import { type PodProblem, podProblemOf } from '../plan/pod-problem.ts'
 import { planRollout } from '../plan/rollout.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import {
   isActivated,
   NO_FIGURES,
-  shardNews,
+  significantShardFields,
   shardReport,
-  shardStatements,
+  shardConditions,
   type ShardSnapshot,
 } from '../plan/shard-status.ts'
 import {
@@ -31,10 +31,10 @@ import {
 import { isDraining } from './machine-drains.ts'
 import { PodPolling } from './pod-polling.ts'
 import { type PodSurvey, type Survey, surveyPods } from './pod-survey.ts'
-import { Refusals } from '../client/refusals.ts'
+import { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { budgetReportOf, evictionsIn, hasOutdatedPods, setStatus } from './set-report.ts'
 import { ShardActivations } from './shard-activations.ts'
-import { type ChildCopies, ShardChildren } from './shard-children.ts'
+import { type ChildInformers, ShardChildren } from './shard-children.ts'
 import { gatewaysOfShard } from './shard-gateways.ts'
 import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import { observedPod, podsOfShard } from './shard-pods.ts'
@@ -43,7 +43,7 @@ import { ShardScraper } from './shard-scraper.ts'
 
 export interface ShardControllerOptions {
   readonly session: ClusterSession
-  readonly copies: ChildCopies & { readonly shards: KindInformers }
+  readonly informers: ChildInformers & { readonly shards: KindInformers }
   readonly events: EventRecorder
   readonly metrics: OperatorMetrics
   readonly defaultImage: string
@@ -58,10 +58,10 @@ export class ShardController {
   readonly #activations: ShardActivations
   readonly #children: ShardChildren
   readonly #scraper = new ShardScraper()
-  readonly #pace = new StatusPace()
+  readonly #throttle = new StatusThrottle()
   readonly #polling = new Map<string, PodPolling>()
   readonly #recoveries = new Map<string, ShardRecovery>()
-  readonly #refusals: Refusals
+  readonly #failedCreates: FailedCreateEvents
 
   constructor(options: ShardControllerOptions) {
     this.#options = options
@@ -69,15 +69,15 @@ export class ShardController {
     this.#writer = options.session.writer(MANAGER)
     this.#activations = new ShardActivations(client, this.#writer)
     this.#children = new ShardChildren({ ...options, client, writer: this.#writer })
-    this.#refusals = new Refusals(client, 'StatefulSet')
+    this.#failedCreates = new FailedCreateEvents(client, 'StatefulSet')
   }
 
   /** Observes a Shard and carries out what `planShard` decides, step by step. */
   async reconcile(key: string): Promise<number | null> {
-    const object = this.#options.copies.shards.get(key)
+    const object = this.#options.informers.shards.get(key)
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) {
       this.#scraper.forget(key)
-      this.#pace.forget(key)
+      this.#throttle.forget(key)
       this.#polling.delete(key)
       this.#recoveries.delete(key)
       this.#children.forget(key)
@@ -128,7 +128,7 @@ export class ShardController {
   #observe({ object, shard, before, polling, keys, hadSet, done }: Run): ShardObservation {
     const found = this.#children.set(object)
     const set = this.#children.setReport(object)
-    if (set !== null) polling.attend(set.ready)
+    if (set !== null) polling.recordReadiness(set.ready)
     return {
       shard,
       before,
@@ -206,8 +206,8 @@ export class ShardController {
   async #recover({ object, shard, survey, done }: Run): Promise<void> {
     const set = this.#children.set(object)
     if (set === undefined || set.metadata.deletionTimestamp !== undefined) return
-    const { session, copies, events } = this.#options
-    const parts = { client: session.client, writer: this.#writer, claims: copies.claims, events }
+    const { session, informers, events } = this.#options
+    const parts = { client: session.client, writer: this.#writer, claims: informers.claims, events }
     const recovery = this.#recoveries.get(keyOf(object)) ?? new ShardRecovery(parts)
     this.#recoveries.set(keyOf(object), recovery)
     const pods = done.has('inspectPods') ? await survey() : null
@@ -221,7 +221,7 @@ export class ShardController {
     const { replicas = 0 } = (this.#children.set(object)?.['spec'] ?? {}) as { replicas?: number }
     if (problem !== null || count >= replicas || !polling.isStuckAt(count)) return problem
     const { namespace = '', name } = object.metadata
-    const refusal = await this.#refusals.of(namespace, name)
+    const refusal = await this.#failedCreates.of(namespace, name)
     return refusal === null ? null : { reason: 'PodsRefused', message: refusal }
   }
 
@@ -234,9 +234,9 @@ export class ShardController {
     if (set === null || isActivated({ shard, set })) polling.done()
     // Nobody would answer before the first one is ready.
     const isUp = before.activated === true || (set?.ready ?? 0) > 0
-    const { session, copies } = this.#options
+    const { session, informers } = this.#options
     const { client } = session
-    const sources = { client, services: copies.services, polling, survey }
+    const sources = { client, services: informers.services, polling, survey }
     const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
     const { namespace = '' } = object.metadata
     // A part without a budget borrows one for a lost disk as it does for a drain.
@@ -266,26 +266,31 @@ export class ShardController {
     const status = shardReport(snapshot, budgetReport, { generation, nowMs: Date.now() })
     const due = { podsInMs: polling.dueInMs, gatewaysInMs: polling.gatewaysAgainMs }
     const againMs = nextReconcileMs(snapshot, due)
-    const dueMs = this.#pace.dueInMs(key, { before, after: status, newsOf: shardNews })
+    const dueMs = this.#throttle.dueInMs(key, {
+      before,
+      after: status,
+      significantFields: significantShardFields,
+    })
     if (dueMs === null) return againMs
     if (dueMs > 0) return Math.min(againMs, dueMs)
-    this.#options.copies.shards.note(await this.#writer.applyStatus(object, status))
-    this.#pace.wrote(key)
-    for (const news of newsAmong(before.conditions ?? [], shardStatements(snapshot))) {
+    this.#options.informers.shards.note(await this.#writer.applyStatus(object, status))
+    this.#throttle.wrote(key)
+    for (const condition of changedConditions(before.conditions ?? [], shardConditions(snapshot))) {
       // That it comes up for the first time, its Testnet reports.
-      if (news.type !== 'Ready' || before.activated === true) await this.#recordNews(object, news)
+      if (condition.type !== 'Ready' || before.activated === true)
+        await this.#recordEvent(object, condition)
     }
     return againMs
   }
 
-  async #recordNews(object: KubernetesObject, news: Statement): Promise<void> {
-    const isBad = news.type === 'Degraded' && news.status === 'True'
-    if (!isBad && news.type !== 'Ready') return
+  async #recordEvent(object: KubernetesObject, condition: ConditionUpdate): Promise<void> {
+    const isBad = condition.type === 'Degraded' && condition.status === 'True'
+    if (!isBad && condition.type !== 'Ready') return
     await this.#options.events.report(object, {
       type: isBad ? 'Warning' : 'Normal',
-      reason: news.reason,
+      reason: condition.reason,
       action: 'Reconcile',
-      note: news.message,
+      note: condition.message,
     })
   }
 }

@@ -71,7 +71,7 @@ export function readPart({ metadata, status }: Pod): Pod {
 }
 
 /** What others say of a pod. */
-export interface PodNews {
+export interface PodContext {
   readonly updateRevision: string
   readonly height: number | null
   /**
@@ -82,7 +82,10 @@ export interface PodNews {
 }
 
 /** A pod as a rollout sees it. */
-export function observedPod(pod: Pod, { updateRevision, height, evictedAt }: PodNews): ObservedPod {
+export function observedPod(
+  pod: Pod,
+  { updateRevision, height, evictedAt }: PodContext,
+): ObservedPod {
   const ready = pod.status?.conditions?.find(({ type }) => type === 'Ready')
   return {
     name: pod.metadata.name,

@@ -9,12 +9,12 @@ import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { PORTS } from '../objects/names.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import {
-  joiningStage,
-  lostStage,
+  joiningPhase,
+  lostPhase,
   planRecovery,
   type PodOnDisk,
-  type RecoveryStage,
-  reportedStage,
+  type RecoveryPhase,
+  reportedPhase,
   type VotingReport,
 } from '../plan/recovery.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
@@ -49,7 +49,7 @@ const ASKED_MAX = 8
 export class ShardRecovery {
   readonly #options: RecoveryOptions
   /** What was reported last of each validator that does not vote again yet. */
-  readonly #stages = new Map<string, RecoveryStage>()
+  readonly #phases = new Map<string, RecoveryPhase>()
 
   constructor(options: RecoveryOptions) {
     this.#options = options
@@ -57,7 +57,7 @@ export class ShardRecovery {
 
   /** Some validator has yet to give up its disk. */
   get needsBudget(): boolean {
-    return this.#stages.values().some(({ reason }) => reason === 'VolumeLost')
+    return this.#phases.values().some(({ reason }) => reason === 'VolumeLost')
   }
 
   /**
@@ -74,10 +74,10 @@ export class ShardRecovery {
         const claim = this.#claimOf(activated, name)
         return claim === 'deleted' || (claim === 'gone' && !areAllReady(activated))
       })
-    for (const name of lost) await this.#enter(activated, name, lostStage(name, protocol))
+    for (const name of lost) await this.#enter(activated, name, lostPhase(name, protocol))
     if (lost.length > 0) await this.#evict(activated)
-    const unknown = unready.filter((name) => !this.#stages.has(name)).slice(0, ASKED_MAX)
-    const followed = [...this.#stages.keys(), ...unknown].filter((name) => !lost.includes(name))
+    const unknown = unready.filter((name) => !this.#phases.has(name)).slice(0, ASKED_MAX)
+    const followed = [...this.#phases.keys(), ...unknown].filter((name) => !lost.includes(name))
     await Promise.all(followed.map((name) => this.#follow(activated, name)))
   }
 
@@ -111,22 +111,22 @@ export class ShardRecovery {
   }
 
   async #follow(activated: ActivatedShard, name: string): Promise<void> {
-    if (this.#stages.get(name)?.reason === 'VolumeLost')
-      await this.#enter(activated, name, joiningStage(name))
+    if (this.#phases.get(name)?.reason === 'VolumeLost')
+      await this.#enter(activated, name, joiningPhase(name))
     const report = await this.#ask(activated, name)
-    const stage = report && reportedStage(name, report, activated.shard.spec.network.protocol)
-    const isVoting = stage?.reason === 'ValidatorVoting'
+    const phase = report && reportedPhase(name, report, activated.shard.spec.network.protocol)
+    const isVoting = phase?.reason === 'ValidatorVoting'
     // One that only restarted is no news.
-    if (stage !== null && (!isVoting || this.#stages.has(name)))
-      await this.#enter(activated, name, stage)
-    if (isVoting || (report === null && areAllReady(activated))) this.#stages.delete(name)
+    if (phase !== null && (!isVoting || this.#phases.has(name)))
+      await this.#enter(activated, name, phase)
+    if (isVoting || (report === null && areAllReady(activated))) this.#phases.delete(name)
   }
 
-  async #enter({ object }: ActivatedShard, name: string, stage: RecoveryStage): Promise<void> {
-    if (this.#stages.get(name)?.note === stage.note) return
-    this.#stages.set(name, stage)
-    const type = stage.reason === 'VolumeLost' ? 'Warning' : 'Normal'
-    await this.#options.events.report(object, { type, action: 'Recover', ...stage })
+  async #enter({ object }: ActivatedShard, name: string, phase: RecoveryPhase): Promise<void> {
+    if (this.#phases.get(name)?.note === phase.note) return
+    this.#phases.set(name, phase)
+    const type = phase.reason === 'VolumeLost' ? 'Warning' : 'Normal'
+    await this.#options.events.report(object, { type, action: 'Recover', ...phase })
   }
 
   #claimOf(activated: ActivatedShard, validator: string): PodOnDisk['claim'] {

@@ -78,8 +78,8 @@ export function diskSizeOf(set: KubernetesObject): string | null {
 
 /** A set whose disks are larger than its claims say has a note of it. */
 export function withDiskSize(set: KubernetesObject, size: Quantity): KubernetesObject {
-  const activated = diskSizeOf(set)
-  if (activated === null || quantityOf(activated) === quantityOf(size)) return set
+  const current = diskSizeOf(set)
+  if (current === null || quantityOf(current) === quantityOf(size)) return set
   return { ...set, metadata: { ...set.metadata, annotations: { [SIZE_ANNOTATION]: String(size) } } }
 }
 

@@ -33,7 +33,7 @@ export function genesisParts(network: Pick<NetworkPlan, 'shards' | 'validatorsPe
 }
 
 /** What the operator made of a network's plan. */
-export interface FoundedNetwork {
+export interface NetworkGenesis {
   readonly network: NetworkPlan
   readonly networkId: string
   /** The file that validators read, compressed: at 41,440 validators the text is 19 MB. */
@@ -57,10 +57,10 @@ export function endingMark(network: NetworkPlan, context: BuildContext): Kuberne
  * never changes.
  */
 export function genesisConfigMaps(
-  founded: FoundedNetwork,
+  built: NetworkGenesis,
   context: BuildContext,
 ): readonly KubernetesObject[] {
-  const { network, networkId, genesis } = founded
+  const { network, networkId, genesis } = built
   const bytes = Buffer.from(genesis.buffer, genesis.byteOffset, genesis.byteLength)
   const count = genesisParts(network)
   const size = Math.ceil(bytes.length / count)

@@ -25,7 +25,7 @@ import type { KubernetesObject } from './kubernetes-object.ts'
 import { COMPONENT, LABEL, METRICS_PODS, networkLabels } from './labels.ts'
 import { networkName, PORTS } from './names.ts'
 import { ADMITTED } from './network-policy.ts'
-import { podMetadata, podPlace, podResources } from './pod-fields.ts'
+import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
 
 /** Waiting for each other and signing before, draining after, and a machine that is slow. */
@@ -47,14 +47,14 @@ export function loadObjects(
 ): readonly KubernetesObject[] {
   const { network, book } = loaded
   const job = loadJob(loadTest, loaded, image, context)
-  const books = isAbroad(loaded)
+  const books = isRemote(loaded)
     ? addressBookConfigMaps(network, book, context, bookNames(loadTest))
     : []
   if (loadTest.spec.generators === 1) return [...books, job]
   return [
     ...books,
-    meetingService(loadTest, network, context),
-    meetingPolicy(loadTest, network, context),
+    generatorService(loadTest, network, context),
+    generatorPolicy(loadTest, network, context),
     job,
   ]
 }
@@ -66,7 +66,7 @@ export interface LoadedNetwork {
 }
 
 /** In the generators' own cluster validators are found by name, and need no book. */
-function isAbroad({ book }: LoadedNetwork): boolean {
+function isRemote({ book }: LoadedNetwork): boolean {
   return book.gateways.length > 0
 }
 
@@ -106,7 +106,7 @@ function loadJob(
         metadata: podMetadata(loadTest.spec, labels),
         spec: {
           restartPolicy: 'Never',
-          ...podPlace(loadTest.spec),
+          ...podScheduling(loadTest.spec),
           ...(generators === 1 ? {} : { subdomain: name }),
           automountServiceAccountToken: false,
           enableServiceLinks: false,
@@ -115,7 +115,7 @@ function loadJob(
           volumes: [
             genesisVolume(network),
             { name: 'tmp', emptyDir: { sizeLimit: '512Mi' } },
-            ...(isAbroad(loaded) ? [addressBookVolume(network, bookNames(loadTest))] : []),
+            ...(isRemote(loaded) ? [addressBookVolume(network, bookNames(loadTest))] : []),
             // Where it is not there the pod starts and says so.
             ...(traceConfigMap === undefined
               ? []
@@ -135,7 +135,7 @@ function longestSeconds({ spec: { arrivals, search } }: LoadTest): number {
 }
 
 /** Gives each pod a name, ready or not: being ready says that the load has started. */
-function meetingService(
+function generatorService(
   loadTest: LoadTest,
   network: NetworkPlan,
   context: BuildContext,
@@ -154,7 +154,7 @@ function meetingService(
 }
 
 /** Nobody else has anything to say to these pods, but who reads metrics. */
-function meetingPolicy(
+function generatorPolicy(
   loadTest: LoadTest,
   network: NetworkPlan,
   context: BuildContext,
@@ -212,7 +212,7 @@ function container(
     volumeMounts: [
       { name: 'genesis', mountPath: GENESIS_FOLDER, readOnly: true },
       { name: 'tmp', mountPath: '/tmp' },
-      ...(isAbroad(loaded) ? [{ name: 'peers', mountPath: BOOK_FOLDER, readOnly: true }] : []),
+      ...(isRemote(loaded) ? [{ name: 'peers', mountPath: BOOK_FOLDER, readOnly: true }] : []),
       ...(loadTest.spec.traceConfigMap === undefined
         ? []
         : [{ name: 'trace', mountPath: TRACE_FOLDER, readOnly: true }]),

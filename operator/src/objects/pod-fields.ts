@@ -12,7 +12,7 @@ export function podMetadata({ podMetadata: wanted }: PodFields, own: object): ob
  * What people say of where pods run. What they leave out is not named: somebody else may have set
  * it on purpose.
  */
-export function podPlace(pod: PodFields): object {
+export function podScheduling(pod: PodFields): object {
   const { priorityClassName, imagePullSecrets, nodeSelector, tolerations, affinity } = pod
   const fields = { priorityClassName, imagePullSecrets, nodeSelector, tolerations, affinity }
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))

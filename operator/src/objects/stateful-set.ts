@@ -12,7 +12,7 @@ import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { KubernetesObject } from './kubernetes-object.ts'
 import { METRICS_PODS, shardLabels, shardSelector } from './labels.ts'
 import { PORTS, shardSecretName } from './names.ts'
-import { podMetadata, podPlace, podResources } from './pod-fields.ts'
+import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
 
 /** Where things lie in a validator's pod. */
@@ -80,7 +80,7 @@ function podSpec(shard: ShardPlan, parts: SetParts): object {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     terminationGracePeriodSeconds: STOP_SECONDS,
-    ...podPlace(shard),
+    ...podScheduling(shard),
     securityContext: podSecurity(),
     topologySpreadConstraints: ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'].map(
       (topologyKey) => ({

@@ -28,12 +28,12 @@ export interface PartFound {
 
 /** @param port the one of a gateway for other validators, or the one for clients. */
 export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'http'): AddressBook {
-  const abroad = parts.filter(({ isHere }) => !isHere)
+  const remote = parts.filter(({ isHere }) => !isHere)
   return {
     local: parts
       .filter(({ isHere }) => isHere)
       .map(({ plan }) => ({ shard: plan.shard, ...plan.ordinals })),
-    gateways: abroad.flatMap(({ plan: { shard }, gateways = [] }) =>
+    gateways: remote.flatMap(({ plan: { shard }, gateways = [] }) =>
       gateways.flatMap(({ validator, [port]: address }) =>
         address === undefined ? [] : [{ shard, validator, address }],
       ),

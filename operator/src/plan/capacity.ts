@@ -13,8 +13,8 @@ export interface ClusterCapacity {
 }
 
 /** Why a plan waits for room. */
-interface CapacityHold {
-  readonly reason: 'NoRoom'
+interface CapacityBlocker {
+  readonly reason: 'InsufficientCapacity'
   readonly message: string
 }
 
@@ -35,12 +35,12 @@ export function capacityTaken(
  * Clusters in which the wanted sets that are not there yet do not fit beside what is, or is on its
  * way.
  */
-export function capacityHolds(
+export function capacityBlockers(
   plan: Plan,
   { clusters, observed }: { clusters: readonly ClusterCapacity[]; observed: ObservedTestnet },
-): readonly CapacityHold[] {
+): readonly CapacityBlocker[] {
   const older = olderShards(plan, observed)
-  return clusters.flatMap(({ name, capacity, others = 0 }): readonly CapacityHold[] => {
+  return clusters.flatMap(({ name, capacity, others = 0 }): readonly CapacityBlocker[] => {
     if (capacity === null || !isAnyNew(name, plan, observed)) return []
     const wanted = countIn(name, plan.shards)
     const replaced = countIn(name, older)
@@ -53,7 +53,7 @@ export function capacityHolds(
     const message =
       `Cluster "${name ?? ''}" has room for ${capacity} validators, and ${wanted} are wanted${text}: ` +
       `raise its capacity, or delete ${others === 0 ? 'the testnet first' : 'a testnet there'}.`
-    return [{ reason: 'NoRoom', message }]
+    return [{ reason: 'InsufficientCapacity', message }]
   })
 }
 

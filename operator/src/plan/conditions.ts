@@ -1,7 +1,7 @@
 import type { Condition } from '../api/condition.ts'
 
 /** What is to be said, before it is known whether it is news. */
-export interface Statement {
+export interface ConditionUpdate {
   readonly type: string
   readonly status: 'True' | 'False' | 'Unknown'
   readonly reason: string
@@ -9,7 +9,7 @@ export interface Statement {
 }
 
 /** Why something is as it is. */
-export type Cause = Pick<Statement, 'reason' | 'message'>
+export type Cause = Pick<ConditionUpdate, 'reason' | 'message'>
 
 const MESSAGE_CHARACTERS_MAX = 1_024
 
@@ -17,15 +17,15 @@ const MESSAGE_CHARACTERS_MAX = 1_024
  * The two conditions by which kstatus, and with it Flux, reads a kind that it does not know:
  * `Reconciling` while waiting helps, `Stalled` when somebody has to do something. Never both.
  */
-export function kstatusStatements({
+export function kstatusConditions({
   moving,
   stuck,
 }: {
   readonly moving: Cause | null
   readonly stuck: Cause | null
-}): readonly Statement[] {
-  const said = stuck ?? moving ?? { reason: 'AsWanted', message: 'Everything is as it is wanted.' }
-  const { reason, message } = said
+}): readonly ConditionUpdate[] {
+  const cause = stuck ?? moving ?? { reason: 'UpToDate', message: 'Everything is as it is wanted.' }
+  const { reason, message } = cause
   const isMoving = stuck === null && moving !== null
   return [
     { type: 'Reconciling', status: isMoving ? 'True' : 'False', reason, message },
@@ -39,14 +39,14 @@ export function kstatusStatements({
  */
 export function mergeConditions(
   before: readonly Condition[],
-  statements: readonly Statement[],
+  updates: readonly ConditionUpdate[],
   generation: number,
   nowMs: number,
 ): readonly Condition[] {
   const now = momentText(nowMs)
-  const spoken = new Set(statements.map(({ type }) => type))
-  const kept = before.filter(({ type }) => !spoken.has(type))
-  const made = statements.map(({ type, status, reason, message }): Condition => {
+  const updated = new Set(updates.map(({ type }) => type))
+  const kept = before.filter(({ type }) => !updated.has(type))
+  const made = updates.map(({ type, status, reason, message }): Condition => {
     const old = before.find((each) => each.type === type)
     return {
       type,
@@ -61,11 +61,11 @@ export function mergeConditions(
 }
 
 /** Statements whose status or reason differs from the condition before: each is worth one event. */
-export function newsAmong(
+export function changedConditions(
   before: readonly Condition[],
-  statements: readonly Statement[],
-): readonly Statement[] {
-  return statements.filter(({ type, status, reason }) => {
+  updates: readonly ConditionUpdate[],
+): readonly ConditionUpdate[] {
+  return updates.filter(({ type, status, reason }) => {
     const old = before.find((each) => each.type === type)
     return old?.status !== status || old.reason !== reason
   })

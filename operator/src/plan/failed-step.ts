@@ -1,4 +1,4 @@
-import type { Hold } from './hub-plan.ts'
+import type { Blocker } from './hub-plan.ts'
 
 /** A step of the hub that did not succeed. */
 export interface FailedStep {
@@ -10,7 +10,7 @@ export interface FailedStep {
 }
 
 /** Why a step is not taken that failed, with what somebody has to do about it. */
-export function holdOfFailure({ cluster, status, message }: FailedStep): Hold {
+export function failureBlocker({ cluster, status, message }: FailedStep): Blocker {
   const where = cluster === null ? 'The hub’s own cluster' : `Cluster "${cluster}"`
   const reported =
     status === null ? `A step in ${lowered(where)} failed` : `${where} refused a step`

@@ -1,7 +1,7 @@
 import type { Fault } from '../api/fault.ts'
 import type { FaultStatus } from '../api/testnet-status.ts'
-import { momentText, newsAmong, type Statement } from './conditions.ts'
-import { nobodyToHit, stepsHere } from './fault-place.ts'
+import { momentText, changedConditions, type ConditionUpdate } from './conditions.ts'
+import { noValidatorsHere, stepsHere } from './fault-place.ts'
 import {
   type FaultStep,
   type ObservedCommittee,
@@ -26,7 +26,7 @@ export interface ObservedFault {
   readonly nowMs: number
   readonly isDeleted: boolean
   /** Its finalizer is set, so that it stays until it is undone. */
-  readonly isHeld: boolean
+  readonly hasFinalizer: boolean
   /** What of its testnet runs in this cluster. */
   readonly parts: readonly ShardPlan[]
   /** Null where there are no parts. */
@@ -45,7 +45,7 @@ export interface FaultWindow {
 export interface FaultReport {
   readonly kind: 'report'
   readonly status: FaultStatus
-  readonly said: Statement
+  readonly condition: ConditionUpdate
   /** What a person should know beside it. */
   readonly warnings: readonly string[]
   readonly againMs: number | null
@@ -55,18 +55,18 @@ export type FaultAction =
   /** Null waits until something changes. */
   | { readonly kind: 'wait'; readonly ms: number | null }
   /** Set the finalizer. */
-  | { readonly kind: 'hold'; readonly ms: number }
+  | { readonly kind: 'addFinalizer'; readonly ms: number }
   | { readonly kind: 'askProposers' }
   | FaultReport
-  | { readonly kind: 'hit'; readonly steps: readonly FaultStep[]; readonly window: FaultWindow }
+  | { readonly kind: 'inject'; readonly steps: readonly FaultStep[]; readonly window: FaultWindow }
   /** Undo the steps; then report that it is over, or take the finalizer of a deleted Fault away. */
   | { readonly kind: 'undo'; readonly steps: readonly FaultStep[]; readonly isDeleted: boolean }
   /** Take the finalizer away: there is nothing left to undo. */
-  | { readonly kind: 'release' }
+  | { readonly kind: 'removeFinalizer' }
 
 /** Between two attempts, and while validators are killed again and again. */
 const SOON_MS = 1_000
-const NOBODY_HERE_MS = 5_000
+const NO_VALIDATORS_RETRY_MS = 5_000
 /** A Fault may be created a little before its testnet; one that waits longer was forgotten. */
 const TESTNET_WITHIN_MS = 600_000
 /** A pause is asked for in pieces: a validator takes a minute at most. */
@@ -80,7 +80,7 @@ export function planFaultAction(found: ObservedFault): FaultAction {
   const observed = isOfAnother(found) ? { ...found, parts: [], testnet: null } : found
   const { fault, status, createdMs, nowMs } = observed
   if (observed.isDeleted) {
-    if (!observed.isHeld) return { kind: 'wait', ms: null }
+    if (!observed.hasFinalizer) return { kind: 'wait', ms: null }
     return { kind: 'undo', steps: stepsBegun(observed), isDeleted: true }
   }
   const moment = faultMoment(fault, status, createdMs, nowMs)
@@ -90,11 +90,11 @@ export function planFaultAction(found: ObservedFault): FaultAction {
     case 'begin':
       return begin(observed)
     case 'active':
-      return { kind: 'hit', steps: stepsBegun(observed), window: moment }
+      return { kind: 'inject', steps: stepsBegun(observed), window: moment }
     case 'over':
       return { kind: 'undo', steps: stepsBegun(observed), isDeleted: false }
     case 'ended':
-      return observed.isHeld ? { kind: 'release' } : { kind: 'wait', ms: null }
+      return observed.hasFinalizer ? { kind: 'removeFinalizer' } : { kind: 'wait', ms: null }
   }
 }
 
@@ -112,11 +112,16 @@ function awaitTime(observed: ObservedFault, restMs: number): FaultAction {
   if (status.testnetUid !== undefined) return { kind: 'wait', ms: restMs }
   const lost = lostFault(observed)
   if (lost !== null) return lost
-  if (testnet === null) return { kind: 'wait', ms: Math.min(restMs, NOBODY_HERE_MS) }
+  if (testnet === null) return { kind: 'wait', ms: Math.min(restMs, NO_VALIDATORS_RETRY_MS) }
   const message = `It begins ${fault.spec.at ?? 'soon'} after it was created.`
-  const said: Statement = { type: 'Succeeded', status: 'Unknown', reason: 'Waiting', message }
+  const condition: ConditionUpdate = {
+    type: 'Succeeded',
+    status: 'Unknown',
+    reason: 'Waiting',
+    message,
+  }
   const bound = { ...status, state: 'Waiting', testnetUid: testnet.uid }
-  return { kind: 'report', status: bound, said, warnings: [], againMs: restMs }
+  return { kind: 'report', status: bound, condition, warnings: [], againMs: restMs }
 }
 
 /** The end of a Fault whose testnet never came or is gone. */
@@ -135,9 +140,14 @@ function begin(observed: ObservedFault): FaultAction {
   const lost = lostFault(observed)
   if (lost !== null) return lost
   if (parts.length === 0) {
-    return newsOf(status, { ...status, state: 'Waiting' }, nobodyToHit(testnet), NOBODY_HERE_MS)
+    return reportIfChanged(
+      status,
+      { ...status, state: 'Waiting' },
+      noValidatorsHere(testnet),
+      NO_VALIDATORS_RETRY_MS,
+    )
   }
-  if (!observed.isHeld) return { kind: 'hold', ms: SOON_MS }
+  if (!observed.hasFinalizer) return { kind: 'addFinalizer', ms: SOON_MS }
   if (selector.role === 'Proposer' && proposers === null) return { kind: 'askProposers' }
   const committees = committeesOf(parts, proposers ?? new Map())
   const [problem] = problemsOfSelector(fault.spec, committees, parts[0]?.network.shards)
@@ -154,8 +164,8 @@ function begin(observed: ObservedFault): FaultAction {
   const targets = targetsOf(steps, selector.role)
   const testnetUid = observed.testnet?.uid ?? ''
   const begun = { ...status, state: 'Active', testnetUid, startTime, ...targets }
-  const said = progressOf([], steps.length)
-  return { kind: 'report', status: begun, said, warnings, againMs: 0 }
+  const condition = progressOf([], steps.length)
+  return { kind: 'report', status: begun, condition, warnings, againMs: 0 }
 }
 
 /** The same steps as at the start: proposers are those that the status remembers. */
@@ -186,7 +196,7 @@ export interface FaultOutcome {
 }
 
 /** What follows from it. Pure. */
-export function planAfterHits(
+export function planAfterInjection(
   observed: ObservedFault,
   { startMs, endMs }: FaultWindow,
   { steps, failures, absent }: FaultOutcome,
@@ -198,28 +208,33 @@ export function planAfterHits(
   const isRepeated = hasFailed || observed.fault.spec.action === 'kill'
   const againMs = isOnce ? SOON_MS : Math.min(restMs, isRepeated ? SOON_MS : PAUSE_MS_MAX)
   const { status } = observed
-  return newsOf(status, status, progressOf(failures, steps), Math.max(0, againMs))
+  return reportIfChanged(status, status, progressOf(failures, steps), Math.max(0, againMs))
 }
 
 /**
  * A report only where it says something new: a Fault that waits or is tried again is written once.
  */
-function newsOf(
+function reportIfChanged(
   before: FaultStatus,
   status: FaultStatus,
-  said: Statement,
+  condition: ConditionUpdate,
   againMs: number,
 ): FaultAction {
-  const isNews = newsAmong(before.conditions ?? [], [said]).length > 0
-  return isNews
-    ? { kind: 'report', status, said, warnings: [], againMs }
+  const isChanged = changedConditions(before.conditions ?? [], [condition]).length > 0
+  return isChanged
+    ? { kind: 'report', status, condition, warnings: [], againMs }
     : { kind: 'wait', ms: againMs }
 }
 
 function failure(status: FaultStatus, message: string): FaultReport {
-  const said: Statement = { type: 'Succeeded', status: 'False', reason: 'CannotBegin', message }
+  const condition: ConditionUpdate = {
+    type: 'Succeeded',
+    status: 'False',
+    reason: 'CannotBegin',
+    message,
+  }
   const failed = { ...status, state: 'Failed' }
-  return { kind: 'report', status: failed, said, warnings: [], againMs: null }
+  return { kind: 'report', status: failed, condition, warnings: [], againMs: null }
 }
 
 /** The last report of a Fault. */
@@ -227,9 +242,14 @@ export function endOf(
   { status, nowMs }: Pick<ObservedFault, 'status' | 'nowMs'>,
   message: string,
 ): FaultReport {
-  const said: Statement = { type: 'Succeeded', status: 'True', reason: 'Undone', message }
+  const condition: ConditionUpdate = {
+    type: 'Succeeded',
+    status: 'True',
+    reason: 'Undone',
+    message,
+  }
   const ended = { ...status, state: 'Undone', endTime: momentText(nowMs) }
-  return { kind: 'report', status: ended, said, warnings: [], againMs: null }
+  return { kind: 'report', status: ended, condition, warnings: [], againMs: null }
 }
 
 /**

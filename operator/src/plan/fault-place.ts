@@ -1,4 +1,4 @@
-import type { Statement } from './conditions.ts'
+import type { ConditionUpdate } from './conditions.ts'
 import type { FaultStep } from './fault-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
@@ -19,7 +19,7 @@ export function stepsHere(
 }
 
 /** A Fault whose testnet has no validator in its cluster waits for one. */
-export function nobodyToHit(testnet: string): Statement {
+export function noValidatorsHere(testnet: string): ConditionUpdate {
   return {
     type: 'Succeeded',
     status: 'Unknown',
@@ -31,7 +31,7 @@ export function nobodyToHit(testnet: string): Statement {
 }
 
 /** A Fault that nobody took: a hub alone puts no faults in. */
-export const NOBODY_TO_ACT: Statement = {
+export const NO_MEMBER: ConditionUpdate = {
   type: 'Succeeded',
   status: 'Unknown',
   reason: 'NoMember',

@@ -1,7 +1,7 @@
 import { SHARDS_MAX } from '@shardnet/node/config'
 import type { Fault } from '../api/fault.ts'
 import type { FaultStatus } from '../api/testnet-status.ts'
-import type { Statement } from './conditions.ts'
+import type { ConditionUpdate } from './conditions.ts'
 import { type FaultStep, type FaultTarget, windowOf } from './fault-plan.ts'
 
 /** Where a fault stands, and what follows from it. */
@@ -38,13 +38,13 @@ export function faultMoment(
  * How a Fault goes whose time it is. `failures` are the reasons why steps are not in yet, of all
  * that it has.
  */
-export function progressOf(failures: readonly string[], steps: number): Statement {
+export function progressOf(failures: readonly string[], steps: number): ConditionUpdate {
   const [first] = failures
   const of = { type: 'Succeeded', status: 'Unknown' } as const
   if (first === undefined) return { ...of, reason: 'Active', message: 'The fault is in.' }
   return {
     ...of,
-    reason: 'NotInYet',
+    reason: 'Injecting',
     message: `${failures.length} of ${steps} validators are not hit yet, which is tried again every second: ${first}`,
   }
 }

@@ -44,7 +44,7 @@ export function failedGenerators(pods: readonly KubernetesObject[]): readonly Ge
         index,
         exitCode: terminated?.exitCode ?? null,
         reason: status.reason ?? terminated?.reason ?? 'Failed',
-        message: lastWords(terminated?.message ?? status.message ?? ''),
+        message: lastMessage(terminated?.message ?? status.message ?? ''),
         finishedAt: terminated?.finishedAt ?? '',
       },
     ]
@@ -79,7 +79,7 @@ export function endOfLoad(
 const WORDS_CHARACTERS_MAX = 600
 
 /** The end of a log says why; that the load went on before that does not matter. */
-function lastWords(log: string): string {
+function lastMessage(log: string): string {
   const lines = log.split('\n').filter((line) => line !== '' && !/^\d+ s of load$/.test(line))
   return lines.join('\n').slice(0, WORDS_CHARACTERS_MAX)
 }

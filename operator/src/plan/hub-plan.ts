@@ -10,7 +10,7 @@ import {
 import { diskProblem } from './disk-budget.ts'
 import type { ObservedTestnet } from './observed.ts'
 import { type Plan, planTestnet } from './plan-testnet.ts'
-import { type ClusterCapacity, capacityHolds } from './capacity.ts'
+import { type ClusterCapacity, capacityBlockers } from './capacity.ts'
 import { placeOf, type ShardPlan } from './shard-plan.ts'
 import { usedClusters } from './used-clusters.ts'
 
@@ -31,12 +31,12 @@ export interface HubSnapshot {
 /**
  * Why a step that the plan asks for is not taken now. It is taken as soon as the reason is gone.
  */
-export interface Hold {
+export interface Blocker {
   readonly reason:
     | 'ClusterUnknown'
     | 'ClusterUnreachable'
     | 'DisksTooSmall'
-    | 'NoRoom'
+    | 'InsufficientCapacity'
     | 'RollingOut'
     | 'StepFailed'
   readonly message: string
@@ -46,7 +46,7 @@ export interface Hold {
 export interface HubPlan {
   readonly plan: Plan
   readonly actions: readonly Action[]
-  readonly holds: readonly Hold[]
+  readonly blockers: readonly Blocker[]
 }
 
 /**
@@ -54,23 +54,24 @@ export interface HubPlan {
  */
 export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const plan = planTestnet(desired, snapshot.observed)
-  const noCapacity = plan.ending === null ? capacityHolds(plan, snapshot) : []
-  const holds: Hold[] = [...noCapacity]
-  const holdOfNew = noCapacity.length > 0 ? NO_CAPACITY : holdOfDisks(desired, plan)
+  const noCapacity = plan.ending === null ? capacityBlockers(plan, snapshot) : []
+  const blockers: Blocker[] = [...noCapacity]
+  const creationBlocker = noCapacity.length > 0 ? NO_CAPACITY : diskBlocker(desired, plan)
   const started = new Set<string>()
   const isChanged = plan.ending === null && !desired.spec.paused
   const wanted = isChanged ? withLending(plan, snapshot.observed, snapshot.progress) : plan.actions
   const actions = wanted.filter((action) => {
-    const turn = { holdOfNew, started, parts: plan.shards }
-    const hold = holdOf(action, desired, snapshot, turn)
-    if (hold !== null && !holds.some(({ message }) => message === hold.message)) holds.push(hold)
-    return hold === null
+    const turn = { creationBlocker, started, parts: plan.shards }
+    const blocker = blockerOf(action, desired, snapshot, turn)
+    if (blocker !== null && !blockers.some(({ message }) => message === blocker.message))
+      blockers.push(blocker)
+    return blocker === null
   })
-  return { plan, actions, holds }
+  return { plan, actions, blockers }
 }
 
 /** Only a network that is yet to be made is refused: one from before epochs needs no such disks. */
-function holdOfDisks({ spec }: Testnet, { actions, network }: Plan): Hold | null {
+function diskBlocker({ spec }: Testnet, { actions, network }: Plan): Blocker | null {
   if (!actions.some(({ kind }) => kind === 'createNetwork')) return null
   const message = diskProblem(network, spec.storage.size, 'pods')
   return message === null ? null : { reason: 'DisksTooSmall', message }
@@ -78,26 +79,31 @@ function holdOfDisks({ spec }: Testnet, { actions, network }: Plan): Hold | null
 
 interface Turn {
   /** What keeps a network or a set from being made. */
-  readonly holdOfNew: Hold | null
+  readonly creationBlocker: Blocker | null
   /** Shards of which a part was let through in this plan. */
   readonly started: Set<string>
   /** All sets of the network. */
   readonly parts: readonly ShardPlan[]
 }
 
-function holdOf(action: Action, desired: Testnet, snapshot: HubSnapshot, turn: Turn): Hold | null {
+function blockerOf(
+  action: Action,
+  desired: Testnet,
+  snapshot: HubSnapshot,
+  turn: Turn,
+): Blocker | null {
   switch (action.kind) {
     case 'createNetwork':
-      return turn.holdOfNew
+      return turn.creationBlocker
     case 'applyShard':
-      return holdOfApply(action, snapshot, turn)
+      return applyBlocker(action, snapshot, turn)
     case 'removeShard':
-      return holdOfRemoval(action.shard.cluster, desired, snapshot)
+      return removalBlocker(action.shard.cluster, desired, snapshot)
     case 'removeNetwork': {
       const used = [...usedClusters(desired, snapshot.placed)]
-      const hold = used.map((name) => holdOfRemoval(name, desired, snapshot)).find(Boolean)
+      const blocker = used.map((name) => removalBlocker(name, desired, snapshot)).find(Boolean)
       // What it holds of the network could not be removed, and nobody would come back for it.
-      return hold ?? null
+      return blocker ?? null
     }
   }
 }
@@ -106,11 +112,15 @@ function holdOf(action: Action, desired: Testnet, snapshot: HubSnapshot, turn: T
  * A cluster that was named and never there holds nothing; where something was seen, it has to be
  * looked for.
  */
-function holdOfRemoval(name: string | null, desired: Testnet, snapshot: HubSnapshot): Hold | null {
+function removalBlocker(
+  name: string | null,
+  desired: Testnet,
+  snapshot: HubSnapshot,
+): Blocker | null {
   const found = snapshot.clusters.find((cluster) => cluster.name === name)
   if (found?.isReachable === true || (found === undefined && !snapshot.placed.has(name)))
     return null
-  if (snapshot.observed.isDeleted !== true) return holdOfCluster(name, snapshot)
+  if (snapshot.observed.isDeleted !== true) return clusterBlocker(name, snapshot)
   const reason = found === undefined ? 'ClusterUnknown' : 'ClusterUnreachable'
   const why = found === undefined ? 'There is no' : 'The end waits for what is there:'
   const away = found === undefined ? ' any more, and validators were there' : ' cannot be reached'
@@ -120,20 +130,20 @@ function holdOfRemoval(name: string | null, desired: Testnet, snapshot: HubSnaps
   return { reason, message }
 }
 
-const NO_CAPACITY: Hold = {
-  reason: 'NoRoom',
+const NO_CAPACITY: Blocker = {
+  reason: 'InsufficientCapacity',
   message: 'The clusters have no room for the network.',
 }
 
-function holdOfApply(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Hold | null {
+function applyBlocker(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Blocker | null {
   const { shard } = action
-  const hold = holdOfCluster(shard.cluster, snapshot)
-  if (hold !== null) return hold
+  const blocker = clusterBlocker(shard.cluster, snapshot)
+  if (blocker !== null) return blocker
   const { generation } = shard.network
   const isNew = !snapshot.progress.some(
     (each) => each.generation === generation && each.place === placeOf(shard),
   )
-  if (isNew) return turn.holdOfNew
+  if (isNew) return turn.creationBlocker
   if (isLowering(action, snapshot.observed)) return null
   // A set that exists changes what it runs: one part of a shard at a time, because clusters cannot
   // ask each other.
@@ -151,7 +161,7 @@ function holdOfApply(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Hol
   return null
 }
 
-function holdOfCluster(name: string | null, { clusters }: HubSnapshot): Hold | null {
+function clusterBlocker(name: string | null, { clusters }: HubSnapshot): Blocker | null {
   const found = clusters.find((cluster) => cluster.name === name)
   if (found === undefined) {
     const message = `There is no Cluster "${name ?? ''}": make one, or change placement.clusters.`

@@ -2,7 +2,7 @@ import { arrivalsOf, scheduleMs } from '@shardnet/load-generator'
 import { z } from 'zod'
 import type { LoadTest } from '../api/load-test.ts'
 import type { LoadTestStatus } from '../api/testnet-status.ts'
-import type { Cause, Statement } from './conditions.ts'
+import type { Cause, ConditionUpdate } from './conditions.ts'
 
 /** What a load test is judged from. */
 export interface LoadTestSnapshot {
@@ -57,20 +57,20 @@ export interface ObservedJob {
 /** The next step of a load test. */
 export type LoadTestStep =
   | { readonly kind: 'wait'; readonly reason: 'Waiting' | 'OutOfReach'; readonly why: string }
-  | { readonly kind: 'start' }
+  | { readonly kind: 'createJob' }
   /** Its generators are on their way, or kept from it. */
-  | { readonly kind: 'await'; readonly cause: Cause }
-  | { readonly kind: 'watch' }
+  | { readonly kind: 'awaitPods'; readonly cause: Cause }
+  | { readonly kind: 'running' }
   /** The load has begun: what is timed by it begins too. */
-  | { readonly kind: 'begin' }
-  | { readonly kind: 'collect' }
+  | { readonly kind: 'recordStart' }
+  | { readonly kind: 'collectResult' }
   /**
    * Its generators end: the result may be there before the cluster has noted the end of its Job,
    * which takes seconds.
    */
-  | { readonly kind: 'poll' }
+  | { readonly kind: 'pollResult' }
   /** It ended without a result: the pods say why. */
-  | { readonly kind: 'ask'; readonly failure: string }
+  | { readonly kind: 'diagnoseFailure'; readonly failure: string }
   | { readonly kind: 'end'; readonly verdict: 'Aborted' | 'Error'; readonly why: string }
   | { readonly kind: 'done' }
 
@@ -88,19 +88,19 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
     if (first !== undefined) return { kind: 'wait', reason: 'OutOfReach', why: beyond(first) }
     if (job !== null) return waiting(LEFT_BEHIND)
     if (ahead !== null) return waiting(afterAnother(ahead))
-    return { kind: 'start' }
+    return { kind: 'createJob' }
   }
   // What came out before the network changed is a result of the network that it was about.
-  if (job.isComplete) return { kind: 'collect' }
+  if (job.isComplete) return { kind: 'collectResult' }
   if (testnet === null) return { kind: 'end', verdict: 'Aborted', why: 'The testnet is gone.' }
   if (testnet.generation !== job.generation) {
     const why = `Generation ${testnet.generation} of the testnet replaced generation ${job.generation}, which it loaded.`
     return { kind: 'end', verdict: 'Aborted', why }
   }
-  if (job.failure !== null) return { kind: 'ask', failure: job.failure }
+  if (job.failure !== null) return { kind: 'diagnoseFailure', failure: job.failure }
   const hasBegun = status.startTime !== undefined
-  if (job.isUnderWay) return { kind: hasBegun ? 'watch' : 'begin' }
-  return hasBegun ? { kind: 'poll' } : awaited(job)
+  if (job.isUnderWay) return { kind: hasBegun ? 'running' : 'recordStart' }
+  return hasBegun ? { kind: 'pollResult' } : awaited(job)
 }
 
 /** Machines may be on the way. Load tests behind this one wait as long. */
@@ -109,7 +109,7 @@ export const STARTING: Cause = { reason: 'Starting', message: 'The load generato
 
 function awaited({ podProblem, ageMs }: ObservedJob): LoadTestStep {
   if (podProblem === null || ageMs < KEPT_FROM_START_MS_MAX) {
-    return { kind: 'await', cause: podProblem ?? STARTING }
+    return { kind: 'awaitPods', cause: podProblem ?? STARTING }
   }
   const minutes = Math.round(KEPT_FROM_START_MS_MAX / 60_000)
   const why = `Its load generators could not start within ${minutes} minutes. ${podProblem.message}`
@@ -118,7 +118,7 @@ function awaited({ podProblem, ageMs }: ObservedJob): LoadTestStep {
 
 /** How a load test is, in the few words that `kubectl get` has room for. */
 export function loadTestState(
-  { status, reason }: Statement,
+  { status, reason }: ConditionUpdate,
   { spec }: Pick<LoadTest, 'spec'>,
   runsForMs: number,
 ): string {

@@ -200,7 +200,7 @@ function endingOf(desired: Testnet, observed: ObservedTestnet): string | null {
   return isIdle ? idle : null
 }
 
-const END_SAID_MS = 30 * 60_000
+const END_ANNOUNCED_MS = 30 * 60_000
 
 /** In the last quarter of its time a testnet says that it ends, but not hours before. */
 function endOf({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): number | null {
@@ -211,7 +211,7 @@ function endOf({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): number | 
   const ends = clocks.flatMap(({ limit, passedMs }) => {
     if (limit === undefined) return []
     const leftMs = durationMs(limit) - passedMs
-    return leftMs <= Math.min(durationMs(limit) / 4, END_SAID_MS) ? [leftMs] : []
+    return leftMs <= Math.min(durationMs(limit) / 4, END_ANNOUNCED_MS) ? [leftMs] : []
   })
   return ends.length === 0 ? null : Math.max(0, Math.min(...ends))
 }
@@ -257,7 +257,7 @@ function conditionsOf(
       ? {
           type: 'Degraded',
           status: 'False',
-          reason: 'AsPlanned',
+          reason: 'AsExpected',
           message: 'The placement is as it was asked for.',
         }
       : {

@@ -40,12 +40,12 @@ export function planRecovery(
 }
 
 /** How far a validator is on its way back to voting, as an event. */
-export interface RecoveryStage {
+export interface RecoveryPhase {
   readonly reason: 'VolumeLost' | 'ValidatorJoining' | 'ValidatorObserving' | 'ValidatorVoting'
   readonly note: string
 }
 
-export function lostStage(name: string, { epochBlocks }: ProtocolParameters): RecoveryStage {
+export function lostPhase(name: string, { epochBlocks }: ProtocolParameters): RecoveryPhase {
   const next =
     epochBlocks === 0
       ? 'Its pod is left running: without epochs it could not vote on an empty disk.'
@@ -53,21 +53,21 @@ export function lostStage(name: string, { epochBlocks }: ProtocolParameters): Re
   return { reason: 'VolumeLost', note: `The volume claim of ${name} was deleted. ${next}` }
 }
 
-export function joiningStage(name: string): RecoveryStage {
+export function joiningPhase(name: string): RecoveryPhase {
   const note = `${name} joins its shard: it fetches what it misses from the other validators.`
   return { reason: 'ValidatorJoining', note }
 }
 
 /** The stage that a validator reports; null where it is in between. */
-export function reportedStage(
+export function reportedPhase(
   name: string,
   { epoch, votesFromEpoch, notReady }: VotingReport,
   { epochBlocks, idleBlockIntervalMs }: ProtocolParameters,
-): RecoveryStage | null {
+): RecoveryPhase | null {
   if (notReady === null)
     return { reason: 'ValidatorVoting', note: `${name} votes again, in epoch ${epoch}.` }
   if (epochBlocks === 0) return null
-  if (votesFromEpoch === null || notReady.startsWith('joining')) return joiningStage(name)
+  if (votesFromEpoch === null || notReady.startsWith('joining')) return joiningPhase(name)
   if (votesFromEpoch === epoch) return null
   const minutes = Math.ceil((epochBlocks * idleBlockIntervalMs) / 60_000)
   const note =

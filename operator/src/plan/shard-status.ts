@@ -1,6 +1,6 @@
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
-import { mergeConditions, momentText, type Statement } from './conditions.ts'
+import { mergeConditions, momentText, type ConditionUpdate } from './conditions.ts'
 import type { PodProblem } from './pod-problem.ts'
 
 /** What the StatefulSet of a Shard says of its pods. */
@@ -139,11 +139,11 @@ export function shardReport(
 ): ShardStatus {
   const { before } = snapshot
   const observedGeneration = isInForce(snapshot, budget) ? generation : before.observedGeneration
-  const statements = shardStatements(snapshot)
+  const updates = shardConditions(snapshot)
   return {
     ...shardStatus(snapshot),
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
-    conditions: [...mergeConditions(before.conditions ?? [], statements, generation, nowMs)],
+    conditions: [...mergeConditions(before.conditions ?? [], updates, generation, nowMs)],
   }
 }
 
@@ -158,12 +158,12 @@ function twoDigits(value: number): number {
 }
 
 /** What a Shard's conditions say. */
-export function shardStatements({
+export function shardConditions({
   shard,
   set,
   podProblem,
   before,
-}: ShardSnapshot): readonly Statement[] {
+}: ShardSnapshot): readonly ConditionUpdate[] {
   const wanted = shard.spec.ordinals.count
   const ready = set?.ready ?? 0
   const isReady = set !== null && set.isCurrent && ready >= wanted
@@ -181,13 +181,13 @@ export function shardStatements({
     {
       type: 'Progressing',
       status: isReady && isUpdated ? 'False' : 'True',
-      reason: isUpdated && isReady ? 'AsWanted' : isRollOut ? 'RollingOut' : 'StartingValidators',
+      reason: isUpdated && isReady ? 'UpToDate' : isRollOut ? 'RollingOut' : 'StartingValidators',
       message: isUpdated
         ? `${count}.`
         : `${set?.updated ?? 0} of ${wanted} validators run what is wanted.`,
     },
     podProblem === null
-      ? { type: 'Degraded', status: 'False', reason: 'AsPlanned', message: 'Nothing is missing.' }
+      ? { type: 'Degraded', status: 'False', reason: 'AsExpected', message: 'Nothing is missing.' }
       : {
           type: 'Degraded',
           status: 'True',
@@ -201,7 +201,7 @@ export function shardStatements({
  * What is not a figure: gateways, and what the conditions claim. How many are ready on the way to
  * all is one.
  */
-export function shardNews(status: ShardStatus): unknown {
+export function significantShardFields(status: ShardStatus): unknown {
   const { activated, defaultImage, draining, gateways = [], conditions = [] } = status
   const claims = conditions
     .map(({ type, status: value, reason }) => `${type} ${value} ${reason}`)

@@ -7,7 +7,7 @@ const FIGURES_EVERY_MS = 30_000
 export interface StatusChange<Status extends object> {
   readonly before: Status
   readonly after: Status
-  readonly newsOf: (status: Status) => unknown
+  readonly significantFields: (status: Status) => unknown
 }
 
 /**
@@ -15,12 +15,12 @@ export interface StatusChange<Status extends object> {
  * not too often after the last time; null when nothing differs.
  */
 export function writeAtMs<Status extends object>(
-  { before, after, newsOf }: StatusChange<Status>,
+  { before, after, significantFields }: StatusChange<Status>,
   writtenMs: number,
 ): number | null {
   if (canonical(before) === canonical(after)) return null
-  const isNews = canonical(newsOf(before)) !== canonical(newsOf(after))
-  return isNews ? 0 : writtenMs + FIGURES_EVERY_MS
+  const isChanged = canonical(significantFields(before)) !== canonical(significantFields(after))
+  return isChanged ? 0 : writtenMs + FIGURES_EVERY_MS
 }
 
 /** One text for equal values, in whatever order their fields came. */

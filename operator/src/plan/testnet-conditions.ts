@@ -1,8 +1,8 @@
 import { quorumOf } from '@shardnet/protocol/wire'
 import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
-import { type Cause, kstatusStatements, type Statement } from './conditions.ts'
-import type { Hold, HubPlan, ObservedCluster } from './hub-plan.ts'
+import { type Cause, kstatusConditions, type ConditionUpdate } from './conditions.ts'
+import type { Blocker, HubPlan, ObservedCluster } from './hub-plan.ts'
 import type { PodProblem } from './pod-problem.ts'
 import { placeOf, type ShardPlan } from './shard-plan.ts'
 
@@ -34,13 +34,13 @@ export interface StatusSnapshot {
 
 const STEADY_AFTER_MS = 60_000
 /** A member says something of a Shard long before. */
-const UNHEARD_MS = 60_000
+const UNCLAIMED_MS = 60_000
 
 /**
  * What no time mends: somebody has to do something. The rest may be over in a moment, or when
  * machines have come.
  */
-const NEEDS_SOMEBODY: ReadonlySet<string> = new Set([
+const STALLED_REASONS: ReadonlySet<string> = new Set([
   'ClusterUnknown',
   'DisksTooSmall',
   'ImageCannotStart',
@@ -48,7 +48,7 @@ const NEEDS_SOMEBODY: ReadonlySet<string> = new Set([
   'NoMember',
   'NodePortsExhausted',
   'ValidatorFails',
-] satisfies (Hold['reason'] | PodProblem['reason'] | 'NoMember')[])
+] satisfies (Blocker['reason'] | PodProblem['reason'] | 'NoMember')[])
 
 /** All Shards of the generation that serves. */
 export function servingShards({
@@ -64,21 +64,21 @@ export function servingShards({
  * What the conditions say: Ready, Available, Progressing, Degraded, Steady, and the two that
  * kstatus knows.
  */
-export function testnetStatements(snapshot: StatusSnapshot): readonly Statement[] {
+export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionUpdate[] {
   const { hub } = snapshot
-  if (hub.plan.ending !== null) return endedStatements(snapshot, hub.plan.ending)
+  if (hub.plan.ending !== null) return endedConditions(snapshot, hub.plan.ending)
   const ready = hub.plan.conditions.filter(({ type }) => type === 'Ready')
-  const progressing = progressStatement(snapshot)
+  const progressing = progressingCondition(snapshot)
   const obstacle = obstacleOf(snapshot)
-  const degraded = degradedStatement(snapshot, obstacle)
-  const isStuck = obstacle !== null && NEEDS_SOMEBODY.has(obstacle.reason)
+  const degraded = degradedCondition(snapshot, obstacle)
+  const isStuck = obstacle !== null && STALLED_REASONS.has(obstacle.reason)
   return [
     ...ready,
-    availableStatement(snapshot),
+    availableCondition(snapshot),
     progressing,
     degraded,
-    steadyStatement(snapshot, [...ready, progressing, degraded]),
-    ...kstatusStatements({
+    steadyCondition(snapshot, [...ready, progressing, degraded]),
+    ...kstatusConditions({
       moving: progressing.status === 'True' ? progressing : null,
       stuck: isStuck ? obstacle : null,
     }),
@@ -99,16 +99,16 @@ export function testnetState(snapshot: StatusSnapshot): string {
   if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
   const activated = shards.filter(({ status }) => status.activated === true)
   if (activated.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
-  const available = availableStatement(snapshot)
+  const available = availableCondition(snapshot)
   if (available.status === 'Unknown') return `Unknown: ${available.reason}`
   if (available.status === 'False') return 'Unavailable'
-  if (progressStatement(snapshot).reason === 'RollingOut')
+  if (progressingCondition(snapshot).reason === 'RollingOut')
     return `Updating ${countOf('updatedValidators')}`
   return endsInMs === null ? 'Available' : `Ends in ${Math.ceil(endsInMs / 60_000)}m`
 }
 
 /** Whether every shard of the network that serves can commit: what users of a testnet ask. */
-function availableStatement(snapshot: StatusSnapshot): Statement {
+function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
   const { shards, validatorsPerShard } = snapshot.hub.plan.serving
   const quorum = quorumOf(validatorsPerShard)
   const isAway = new Map(snapshot.clusters.map(({ name, isReachable }) => [name, !isReachable]))
@@ -136,10 +136,10 @@ function availableStatement(snapshot: StatusSnapshot): Statement {
   return { type: 'Available', status: 'Unknown', reason: 'ClusterUnreachable', message: why }
 }
 
-function steadyStatement(
+function steadyCondition(
   { before, nowMs }: StatusSnapshot,
-  [ready, progressing, degraded]: readonly Statement[],
-): Statement {
+  [ready, progressing, degraded]: readonly ConditionUpdate[],
+): ConditionUpdate {
   const forMs = (type: string, status: string): number => {
     const since = before.conditions?.find((each) => each.type === type)
     return since?.status === status ? nowMs - Date.parse(since.lastTransitionTime) : 0
@@ -150,7 +150,7 @@ function steadyStatement(
   return {
     type: 'Steady',
     status: isSteady ? 'True' : 'False',
-    reason: isSteady ? 'NothingChanges' : 'Changing',
+    reason: isSteady ? 'Stable' : 'Changing',
     message: isSteady
       ? 'All validators are ready and nothing has changed for a minute: figures can be trusted.'
       : 'Something changed within the last minute, or has yet to.',
@@ -158,13 +158,13 @@ function steadyStatement(
 }
 
 /** A rollout leaves all ready most of the time, and moves all the same. */
-function progressStatement({ hub, shards }: StatusSnapshot): Statement {
+function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate {
   const planned = hub.plan.conditions.find(({ type }) => type === 'Progressing')
-  const founded = hub.actions.find((action) => action.kind === 'createNetwork')
-  if (founded !== undefined) {
-    const { generation, shards: count, validatorsPerShard } = founded.network
+  const creation = hub.actions.find((action) => action.kind === 'createNetwork')
+  if (creation !== undefined) {
+    const { generation, shards: count, validatorsPerShard } = creation.network
     const message = `Keys and genesis of generation ${generation} are being made, for ${count * validatorsPerShard} validators.`
-    return { type: 'Progressing', status: 'True', reason: 'Founding', message }
+    return { type: 'Progressing', status: 'True', reason: 'CreatingGenesis', message }
   }
   if (planned?.status === 'True') return planned
   const changed = new Set(
@@ -179,7 +179,7 @@ function progressStatement({ hub, shards }: StatusSnapshot): Statement {
   )
   if (rolling.length === 0) {
     const message = planned?.message ?? 'Everything is as it is wanted.'
-    return { type: 'Progressing', status: 'False', reason: 'AsWanted', message }
+    return { type: 'Progressing', status: 'False', reason: 'UpToDate', message }
   }
   const [first] = rolling
   const more = rolling.length > 1 ? ` and ${rolling.length - 1} more` : ''
@@ -189,12 +189,12 @@ function progressStatement({ hub, shards }: StatusSnapshot): Statement {
 
 /** What keeps the testnet from being as it is wanted; null where nothing does but time. */
 function obstacleOf({ hub, shards }: StatusSnapshot): Cause | null {
-  const hold = hub.holds.find(({ reason }) => reason !== 'RollingOut')
-  if (hold !== undefined) return hold
+  const blocker = hub.blockers.find(({ reason }) => reason !== 'RollingOut')
+  if (blocker !== undefined) return blocker
   const broken = shards.flatMap((shard) => {
     const { plan, status, ageMs } = shard
-    const isUnheard = status.conditions === undefined && ageMs >= UNHEARD_MS
-    const bad = isUnheard
+    const isUnclaimed = status.conditions === undefined && ageMs >= UNCLAIMED_MS
+    const bad = isUnclaimed
       ? noMember(plan)
       : status.conditions?.find((each) => each.type === 'Degraded' && each.status === 'True')
     return bad === undefined ? [] : [{ plan, bad }]
@@ -209,13 +209,13 @@ function obstacleOf({ hub, shards }: StatusSnapshot): Cause | null {
 /**
  * A placement that one cluster's loss would stop is told here as well, though nothing is wrong yet.
  */
-function degradedStatement({ hub }: StatusSnapshot, obstacle: Cause | null): Statement {
+function degradedCondition({ hub }: StatusSnapshot, obstacle: Cause | null): ConditionUpdate {
   if (obstacle !== null) {
     const { reason, message } = obstacle
     return { type: 'Degraded', status: 'True', reason, message }
   }
   const planned = hub.plan.conditions.find(({ type }) => type === 'Degraded')
-  const fine = { type: 'Degraded', reason: 'AsPlanned', message: 'Nothing is missing.' }
+  const fine = { type: 'Degraded', reason: 'AsExpected', message: 'Nothing is missing.' }
   return planned ?? { ...fine, status: 'False' }
 }
 
@@ -231,20 +231,20 @@ export function isGone({ hub, shards, older = [] }: StatusSnapshot): boolean {
   return hub.plan.ending !== null && shards.length + older.length === 0
 }
 
-function endedStatements(snapshot: StatusSnapshot, ending: string): readonly Statement[] {
+function endedConditions(snapshot: StatusSnapshot, ending: string): readonly ConditionUpdate[] {
   const message = `The testnet is taken down because ${ending}.`
   const cause = { reason: isGone(snapshot) ? 'TakenDown' : 'TakingDown', message }
-  const [hold] = snapshot.hub.holds
-  const said = { reason: 'TakenDown', message }
+  const [blocker] = snapshot.hub.blockers
+  const takenDown = { reason: 'TakenDown', message }
   return [
-    { type: 'Ready', status: 'False', ...said },
-    { type: 'Available', status: 'False', ...said },
+    { type: 'Ready', status: 'False', ...takenDown },
+    { type: 'Available', status: 'False', ...takenDown },
     { type: 'Progressing', status: isGone(snapshot) ? 'False' : 'True', ...cause },
-    hold === undefined
-      ? { type: 'Degraded', status: 'False', ...said }
-      : { type: 'Degraded', status: 'True', reason: hold.reason, message: hold.message },
-    { type: 'Steady', status: 'False', ...said },
-    ...kstatusStatements(
+    blocker === undefined
+      ? { type: 'Degraded', status: 'False', ...takenDown }
+      : { type: 'Degraded', status: 'True', reason: blocker.reason, message: blocker.message },
+    { type: 'Steady', status: 'False', ...takenDown },
+    ...kstatusConditions(
       isGone(snapshot) ? { moving: null, stuck: cause } : { moving: cause, stuck: null },
     ),
   ]

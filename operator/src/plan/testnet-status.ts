@@ -22,7 +22,7 @@ export function imageOf(
 }
 
 /**
- * A status without its conditions, which `testnetStatements` has. Its figures are those of the
+ * A status without its conditions, which `testnetConditions` has. Its figures are those of the
  * network that serves, as far as anybody measured them.
  */
 export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'conditions'> {
@@ -107,13 +107,13 @@ function clusterParts(snapshot: StatusSnapshot): Pick<TestnetStatus, 'clusters'>
       },
     ]
   })
-  const said = new Set(parts.map(({ name }) => name))
+  const listed = new Set(parts.map(({ name }) => name))
   const reachable = new Set(
     clusters.filter((each) => each.isReachable).map(({ name }) => name ?? ''),
   )
   // What cannot be looked at is not known to be gone: a hub that begins meanwhile has it from here.
   const kept = (before.clusters ?? [])
-    .filter(({ name }) => !said.has(name) && !reachable.has(name))
+    .filter(({ name }) => !listed.has(name) && !reachable.has(name))
     .map((each) => ({ ...each, readyValidators: 0, reachable: false }))
   return { clusters: [...parts, ...kept] }
 }
@@ -138,7 +138,7 @@ function worstOf(shards: readonly ReportedShard[]): TestnetStatus['worstShards']
 }
 
 /** What of a status is no figure: figures are written seldom, the rest at once. */
-export function testnetNews(status: TestnetStatus): object {
+export function significantTestnetFields(status: TestnetStatus): object {
   const {
     height: _height,
     committedPerSecond: _rate,
@@ -150,10 +150,10 @@ export function testnetNews(status: TestnetStatus): object {
     state = '',
     clusters = [],
     conditions = [],
-    ...news
+    ...rest
   } = status
   return {
-    ...news,
+    ...rest,
     state: state.replaceAll(/\d+/g, ''),
     clusters: clusters.map((each) => ({ ...each, readyValidators: 0 })),
     conditions: conditions.map((each) => ({ ...each, message: '', lastTransitionTime: '' })),

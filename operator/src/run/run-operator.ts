@@ -14,7 +14,7 @@ import { OperatorMetrics } from '../client/operator-metrics.ts'
 import { collectionPath, RESOURCES } from '../client/resource.ts'
 import type { Role } from '../client/role.ts'
 import { versionProblem } from '../client/server-version.ts'
-import { unheardFaultsRole } from '../hub/unheard-faults.ts'
+import { unclaimedFaultsRole } from '../hub/unclaimed-faults.ts'
 
 export interface OperatorOptions {
   readonly config: OperatorConfig
@@ -144,7 +144,7 @@ export function createRoles(context: RolesContext): readonly Role[] {
   const sessions = context.sessionOptions
   const hub =
     role === 'member' ? [] : [new HubRole({ ...shared, cacheFolder, nodePorts, sessions }, shards)]
-  const member = role === 'hub' ? [unheardFaultsRole(shared)] : memberRole(shared, shards)
+  const member = role === 'hub' ? [unclaimedFaultsRole(shared)] : memberRole(shared, shards)
   return [...hub, ...member]
 }
 
@@ -171,8 +171,8 @@ async function hasKinds(
       return true
     } catch (error) {
       const cause = error instanceof OperatorError ? error.cause : error
-      const isPassing = isApiError(cause) && cause.isTransient && cause.status !== 401
-      if (!isPassing || performance.now() + pauseMs > endMs) throw error
+      const isTransient = isApiError(cause) && cause.isTransient && cause.status !== 401
+      if (!isTransient || performance.now() + pauseMs > endMs) throw error
       logger.warn({ retryMs: pauseMs }, `the API server is waited for: ${errorMessage(error)}`)
       const waited = new Promise<null>((resolve) => setTimeout(resolve, pauseMs, null))
       if ((await Promise.race([stopped, waited])) !== null) return false

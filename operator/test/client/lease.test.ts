@@ -3,7 +3,7 @@ import { test, type TestContext } from 'node:test'
 import { ApiClient } from '../../src/client/api-client.ts'
 import { Lease } from '../../src/client/lease.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
-import { DeposedError, Writer } from '../../src/client/writer.ts'
+import { LeaseLostError, Writer } from '../../src/client/writer.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { FakeApiServer } from './fake-api-server.ts'
 import { stillClock } from '../still-clock.ts'
@@ -20,7 +20,7 @@ async function serverFor(context: TestContext): Promise<FakeApiServer> {
 }
 
 /** A server, and a clock that only the test moves: no lease runs out and no request is given up. */
-async function stageFor(context: TestContext) {
+async function startFixture(context: TestContext) {
   const pass = stillClock(context)
   context.mock.method(AbortSignal, 'timeout', () => new AbortController().signal)
   return { server: await serverFor(context), pass }
@@ -54,7 +54,7 @@ function holderOf(server: FakeApiServer): unknown {
 }
 
 test('of two that want it at once, one holds it; released, the other has it soon', async (context) => {
-  const { server } = await stageFor(context)
+  const { server } = await startFixture(context)
   const [one, two] = [leaseOf(context, server, 'one'), leaseOf(context, server, 'two')]
   const first = await Promise.race([
     one.acquire(() => undefined).then(() => one),
@@ -70,7 +70,7 @@ test('of two that want it at once, one holds it; released, the other has it soon
 })
 
 test('the holder goes on holding it, longer than a lease lasts', async (context) => {
-  const { server, pass } = await stageFor(context)
+  const { server, pass } = await startFixture(context)
   const lease = leaseOf(context, server, 'one')
   let isLost = false
   await lease.acquire(() => (isLost = true))
@@ -85,7 +85,7 @@ test('the holder goes on holding it, longer than a lease lasts', async (context)
 })
 
 test('a renewal reads only after somebody else wrote the lease, and makes it anew when it is gone', async (context) => {
-  const { server } = await stageFor(context)
+  const { server } = await startFixture(context)
   const lease = leaseOf(context, server, 'one')
   await lease.acquire(() => undefined)
   const reads = () => server.requests.filter((request) => request.startsWith('GET')).length
@@ -104,7 +104,7 @@ test('a renewal reads only after somebody else wrote the lease, and makes it ane
 })
 
 test('a holder that is cut off stops before another begins', async (context) => {
-  const { server, pass } = await stageFor(context)
+  const { server, pass } = await startFixture(context)
   const [old, young] = [leaseOf(context, server, 'old'), leaseOf(context, server, 'young')]
   let isCut = false
   let isLost = false
@@ -158,6 +158,6 @@ test('a deposed leader writes nothing, and a decision on an old state changes no
     writer.setFinalizers(map, []),
     writer.evict({ name: 'p', namespace: 'default' }),
   ]
-  for (const write of writes) await assert.rejects(write, DeposedError)
+  for (const write of writes) await assert.rejects(write, LeaseLostError)
   assert.equal(server.requests.length, before, 'not even a request')
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { OWN, startHub, TESTNET } from './hub-stage.ts'
+import { OWN, startHub, TESTNET } from './hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const OTHER = `${OWN}/testnets/other`
@@ -19,11 +19,12 @@ test('of two testnets that are made at once, a cluster with room for one takes o
       server.put(OTHER, { ...object, metadata: { ...object.metadata, name: 'other', uid: 'two' } })
     },
   })
-  const isHeld = (path: string): boolean => JSON.stringify(hub.get(path) ?? {}).includes('NoRoom')
+  const isBlocked = (path: string): boolean =>
+    JSON.stringify(hub.get(path) ?? {}).includes('InsufficientCapacity')
   const shardsOf = (name: string): number =>
     [0, 1].filter((shard) => west.get(`${OWN}/shards/${name}-g1-shard-${shard}`)).length
-  await waitUntil(() => isHeld(TESTNET) || isHeld(OTHER), 'that one has no room')
+  await waitUntil(() => isBlocked(TESTNET) || isBlocked(OTHER), 'that one has no room')
   await waitUntil(() => shardsOf('demo') + shardsOf('other') === 2, 'all shards of one')
   assert.equal(shardsOf('demo') * shardsOf('other'), 0, 'none of the other one')
-  assert.notEqual(isHeld(TESTNET), isHeld(OTHER), 'one of them')
+  assert.notEqual(isBlocked(TESTNET), isBlocked(OTHER), 'one of them')
 })

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, startHub, TESTNET } from './hub-stage.ts'
+import { OWN, startHub, TESTNET } from './hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const EAST = `${OWN}/clusters/east`

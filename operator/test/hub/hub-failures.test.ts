@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { CLUSTERS, type HubServers, OWN, startHub, TESTNET } from './hub-stage.ts'
+import { CLUSTERS, type HubServers, OWN, startHub, TESTNET } from './hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const SHARDS = `${OWN}/shards/`

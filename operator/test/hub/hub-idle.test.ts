@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { OWN, startHub, setStatus, TESTNET } from './hub-stage.ts'
+import { OWN, startHub, setStatus, TESTNET } from './hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const SHARDS = { east: `${OWN}/shards/demo-g1-shard-0`, west: `${OWN}/shards/demo-g1-shard-1` }
@@ -43,9 +43,9 @@ test('a testnet of which all shards told that they were idle is taken down, says
     }
     return [east.get(SHARDS.east), west.get(SHARDS.west)].every((shard) => shard === undefined)
   }, 'the end of both shards')
-  const said = (): string => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
+  const condition = (): string => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
   // The last word comes from a look that found nothing any more.
-  await waitUntil(() => said().includes('"state":"Ended"'), 'its end')
-  assert.match(said(), /"ended":"it committed nothing for its idleAfter of 100ms"/)
+  await waitUntil(() => condition().includes('"state":"Ended"'), 'its end')
+  assert.match(condition(), /"ended":"it committed nothing for its idleAfter of 100ms"/)
   assert.equal(east.get(SHARDS.east), undefined)
 })

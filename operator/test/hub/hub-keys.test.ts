@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mergeConditions } from '../../src/plan/conditions.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { OWN, POLICY, setStatus, startHub } from './hub-stage.ts'
+import { OWN, POLICY, setStatus, startHub } from './hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const SHARD = `${OWN}/shards/demo-g1-shard-0`
@@ -10,8 +10,13 @@ const KEYS = '/api/v1/namespaces/default/secrets/demo-g1-shard-0-keys'
 
 /** What a member reports that found no keys when it looked last. */
 function reportMissingKeys(east: FakeApiServer): void {
-  const said = { type: 'Degraded', status: 'True', reason: 'KeysMissing', message: 'No.' } as const
-  setStatus(east, SHARD, { conditions: mergeConditions([], [said], 1, Date.now()) })
+  const condition = {
+    type: 'Degraded',
+    status: 'True',
+    reason: 'KeysMissing',
+    message: 'No.',
+  } as const
+  setStatus(east, SHARD, { conditions: mergeConditions([], [condition], 1, Date.now()) })
 }
 
 test('keys that came late are not written again because their member has not read them yet', async (context) => {

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { TestnetStatus } from '../../src/api/testnet-status.ts'
 import { NETWORK_ANNOTATION } from '../../src/objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { GENESIS, OWN, startHub, TESTNET } from './hub-stage.ts'
+import { GENESIS, OWN, startHub, TESTNET } from './hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const EAST = `${OWN}/shards/demo-g1-shard-0`
@@ -44,9 +44,9 @@ test('an edit is told of before anything is done about it, because keys of a lar
   const { metadata } = object
   const spec = { ...(object['spec'] as object), shards: 3 }
   hub.put(TESTNET, { ...object, metadata: { ...metadata, generation: 2 }, spec })
-  const said = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
-  await waitUntil(() => said().observedGeneration === 2, 'that it is known')
-  assert.partialDeepStrictEqual(said(), { state: 'Replacing 0/12', generation: 1, shards: 2 })
+  const condition = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
+  await waitUntil(() => condition().observedGeneration === 2, 'that it is known')
+  assert.partialDeepStrictEqual(condition(), { state: 'Replacing 0/12', generation: 1, shards: 2 })
 })
 
 test('a network that was recorded before epochs is not replaced for their parameters', async (context) => {

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { TESTNET_UID, testnetLabels } from '../../src/objects/labels.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { BOOK, GENESIS, MAPS, OWN, POLICY, startHub, TESTNET } from './hub-stage.ts'
+import { BOOK, GENESIS, MAPS, OWN, POLICY, startHub, TESTNET } from './hub-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 function bookIn(server: FakeApiServer): string {

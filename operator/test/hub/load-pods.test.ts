@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ApiClient } from '../../src/client/api-client.ts'
-import { Refusals } from '../../src/client/refusals.ts'
+import { FailedCreateEvents } from '../../src/client/failed-create-events.ts'
 import { logOfLoad, podsOfLoad, problemOfLoad } from '../../src/hub/load-pods.ts'
 import { LABEL } from '../../src/objects/labels.ts'
 import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
@@ -46,7 +46,8 @@ test('pods that cannot start say why, and where there are none, who refused them
     ...{ apiVersion: 'batch/v1', kind: 'Job', spec: { completions: 1 } },
     metadata: { namespace: 'default', name: 'light-load', uid: 'new', creationTimestamp },
   }
-  const podProblem = () => problemOfLoad(client, new Refusals(client, 'Job'), 'light', job)
+  const podProblem = () =>
+    problemOfLoad(client, new FailedCreateEvents(client, 'Job'), 'light', job)
   assert.equal(await podProblem(), null)
   server.put('/api/v1/namespaces/default/events/one', {
     ...{ apiVersion: 'v1', kind: 'Event', metadata: { name: 'one', namespace: 'default' } },

@@ -6,8 +6,8 @@ import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { testnetLabels } from '../../src/objects/labels.ts'
 import { momentText } from '../../src/plan/conditions.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
-import { MAPS, OWN, setStatus, startHub } from './hub-stage.ts'
-import { startRole } from '../run/role-stage.ts'
+import { MAPS, OWN, setStatus, startHub } from './hub-fixture.ts'
+import { startRole } from '../run/role-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const FAULT = `${OWN}/faults/cut`

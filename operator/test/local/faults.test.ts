@@ -11,14 +11,14 @@ import {
   putFaults,
   statusOf,
 } from '../../src/local/index.ts'
-import { FaultBoard } from '../../src/local/fault-board.ts'
-import { smallTestnet, workshop } from './workshop.ts'
+import { FaultScheduler } from '../../src/local/fault-scheduler.ts'
+import { smallTestnet, createPlace } from './local-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
 
 async function launched(context: TestContext, name: string) {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const options = { document: smallTestnet(name), isEphemeral: false, portsFrom: null }
   const testnet = launchTestnet(place, options)
   await testnet.waitUntilReady(soon())
@@ -129,7 +129,7 @@ test('a selector beyond the testnet takes no fault at all', async (context) => {
 test('a fault that begins late lasts as long as it was asked to', async (context) => {
   context.mock.timers.enable({ apis: ['Date'], now: 1_000_000 })
   const forMs: number[] = []
-  const board = new FaultBoard({
+  const board = new FaultScheduler({
     observe: (withProposers) => {
       if (withProposers) context.mock.timers.tick(150) // Longer than the fault.
       return Promise.resolve([{ shard: 0, size: 4, proposer: 2 }])

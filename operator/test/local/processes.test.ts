@@ -22,7 +22,7 @@ import {
   type ProcessIdentity,
   waitForEnd,
 } from '../../src/local/process-identity.ts'
-import { smallTestnet, workshop } from './workshop.ts'
+import { smallTestnet, createPlace } from './local-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const soon = () => AbortSignal.timeout(600_000)
@@ -39,7 +39,7 @@ function identitiesOf(status: TestnetStatus): ProcessIdentity[] {
 }
 
 test('a testnet comes up, is told by status, and goes down to the last process', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const launched = launch(place, 'one')
   const status = await launched.waitUntilReady(soon())
   assert.equal(status.validators.length, 4)
@@ -56,7 +56,7 @@ test('a testnet comes up, is told by status, and goes down to the last process',
 })
 
 test('a validator that is killed comes back, later each time, on the same ports and data', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const launched = launch(place, 'back')
   let status = await launched.waitUntilReady(soon())
   const before = status.validators[2]
@@ -93,7 +93,7 @@ test('a validator that is killed comes back, later each time, on the same ports 
 })
 
 test('ports and data are kept from one up to the next', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const first = launch(place, 'again')
   const before = await first.waitUntilReady(soon())
   await first.stop()
@@ -108,7 +108,7 @@ test('ports and data are kept from one up to the next', async (context) => {
 })
 
 test('when the launcher is killed, nothing of its testnet goes on', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const order = JSON.stringify({ place, document: smallTestnet('orphan') })
   const launcher = fork(fileURLToPath(new URL('launcher.ts', import.meta.url)), [order])
   await once(launcher, 'message')
@@ -120,7 +120,7 @@ test('when the launcher is killed, nothing of its testnet goes on', async (conte
 })
 
 test('when the supervisor is killed, its validators end, and down finds nothing left', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const launched = launch(place, 'headless')
   const status = await launched.waitUntilReady(soon())
   await launched.detach()
@@ -131,8 +131,8 @@ test('when the supervisor is killed, its validators end, and down finds nothing 
   assert.equal((await statusOf(place, 'headless')).state, 'stopped')
 })
 
-test('down ends a validator that could not notice the death of its supervisor, and no stranger with an old id', async (context) => {
-  const place = await workshop(context)
+test('down ends a validator that could not notice the death of its supervisor, and no unrelated process with an old id', async (context) => {
+  const place = await createPlace(context)
   const launched = launch(place, 'stuck')
   const status = await launched.waitUntilReady(soon())
   await launched.detach()
@@ -144,7 +144,7 @@ test('down ends a validator that could not notice the death of its supervisor, a
   for (const { pid } of validators) process.kill(pid, 'SIGSTOP')
   process.kill(launched.supervisor.pid, 'SIGKILL')
   await waitForEnd([launched.supervisor], 600_000)
-  // One of the ids in the state now belongs to a stranger: this very process.
+  // One of the ids in the state now belongs to an unrelated process: this very process.
   const file = join(status.folder, 'testnet.json')
   const [first] = validators
   assert.ok(first)
@@ -157,7 +157,7 @@ test('down ends a validator that could not notice the death of its supervisor, a
 })
 
 test('a detached testnet outlives its launcher and goes down by name, others stay', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const [left, right] = [launch(place, 'left'), launch(place, 'right')]
   const [leftStatus, rightStatus] = await Promise.all([
     left.waitUntilReady(soon()),
@@ -177,7 +177,7 @@ test('a detached testnet outlives its launcher and goes down by name, others sta
 })
 
 test('a name that is running is refused', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const launched = launch(place, 'taken')
   await launched.waitUntilReady(soon())
   assert.throws(() => launch(place, 'taken'), { name: 'LocalError', code: 'alreadyRunning' })
@@ -185,7 +185,7 @@ test('a name that is running is refused', async (context) => {
 })
 
 test('a port of the testnet that somebody else has by now is named', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const first = launch(place, 'port')
   const status = await first.waitUntilReady(soon())
   await first.stop()
@@ -198,7 +198,7 @@ test('a port of the testnet that somebody else has by now is named', async (cont
 })
 
 test('a validator that cannot start is told with its own words', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const first = launch(place, 'sick')
   const status = await first.waitUntilReady(soon())
   await first.stop()
@@ -217,7 +217,7 @@ test('a validator that cannot start is told with its own words', async (context)
 })
 
 test('what one run left behind keeps nobody from another testnet of its name', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const document = smallTestnet('again')
   const run = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
   await run.waitUntilReady(soon())
@@ -233,7 +233,7 @@ test('what one run left behind keeps nobody from another testnet of its name', a
 })
 
 test('more shards are refused, or a new generation where that is asked for: the old one goes when it is ready', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const launched = launch(place, 'grow')
   const before = await launched.waitUntilReady(soon())
   const old = identitiesOf(before)
@@ -259,7 +259,7 @@ test('more shards are refused, or a new generation where that is asked for: the 
 })
 
 test('a testnet ends itself when its time to live is over', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const document = smallTestnet('mayfly', { ttl: '12s', genesis: { accountsPerShard: 4 } })
   const launched = launchTestnet(place, { document, isEphemeral: false, portsFrom: null })
   await launched.waitUntilReady(soon())

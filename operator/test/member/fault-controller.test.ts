@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { FaultStatus } from '../../src/api/testnet-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { momentText } from '../../src/plan/conditions.ts'
-import { NAME, startMember } from './member-stage.ts'
+import { NAME, startMember } from './member-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const FAULT = '/apis/shardnet.dev/v1alpha1/namespaces/default/faults/strike'

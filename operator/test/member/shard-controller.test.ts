@@ -5,7 +5,7 @@ import { ShardChildren } from '../../src/member/shard-children.ts'
 import { ShardController } from '../../src/member/shard-controller.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
-import { base64, NAME, SECRET, SHARD, startMember } from './member-stage.ts'
+import { base64, NAME, SECRET, SHARD, startMember } from './member-fixture.ts'
 import { stillClock } from '../still-clock.ts'
 import { waitUntil } from '../wait-until.ts'
 

@@ -3,7 +3,7 @@ import { test, type TestContext } from 'node:test'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
 import { ClusterSession } from '../../src/client/cluster-session.ts'
-import type { Note } from '../../src/client/event-recorder.ts'
+import type { EventInput } from '../../src/client/event-recorder.ts'
 import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { ShardRecovery } from '../../src/member/shard-recovery.ts'
@@ -12,7 +12,7 @@ import { LABEL } from '../../src/objects/labels.ts'
 import type { VotingReport } from '../../src/plan/recovery.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { waitUntil } from '../wait-until.ts'
-import { NAME, SHARD, startMember } from './member-stage.ts'
+import { NAME, SHARD, startMember } from './member-fixture.ts'
 
 const CORE = '/api/v1/namespaces/default'
 const SET = `/apis/apps/v1/namespaces/default/statefulsets/${NAME}`
@@ -72,7 +72,7 @@ async function startRecovery(context: TestContext) {
   })
   const claims = session.follow(RESOURCES.persistentVolumeClaims)
   const reports: (VotingReport | null)[] = ALL.map(() => VOTING)
-  const notes: Note[] = []
+  const notes: EventInput[] = []
   const recovery = new ShardRecovery({
     client: session.client,
     writer: session.writer('test'),

@@ -8,7 +8,7 @@ import { newState } from '../../src/local/testnet-state.ts'
 import { diskProblem } from '../../src/plan/disk-budget.ts'
 import { planHub } from '../../src/plan/hub-plan.ts'
 import { networkPlanOf, NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
-import { smallTestnet, workshop } from '../local/workshop.ts'
+import { smallTestnet, createPlace } from '../local/local-fixture.ts'
 import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
 import { carriedOut } from './model.ts'
 
@@ -40,16 +40,16 @@ test('a hub makes nothing on disks that are too small, and both ways out that it
     const desired = sized(size, { protocol: { epochBytes } })
     return planHub(desired, hubSnapshot(NOTHING_OBSERVED, clustersOf(desired)))
   }
-  const { actions, holds } = planOf('1Gi', 512 * MEBIBYTE)
-  assert.deepEqual([actions, holds.map(({ reason }) => reason)], [[], ['DisksTooSmall']])
+  const { actions, blockers } = planOf('1Gi', 512 * MEBIBYTE)
+  assert.deepEqual([actions, blockers.map(({ reason }) => reason)], [[], ['DisksTooSmall']])
   const ways = /^spec.storage.size: expected at least (\d+Mi).*epochBytes to (\d+)/
-  const [, size = '', epochBytes] = ways.exec(holds[0]?.message ?? '') ?? []
-  assert.deepEqual(planOf(size, 512 * MEBIBYTE).holds, [])
-  assert.deepEqual(planOf('1Gi', Number(epochBytes)).holds, [])
+  const [, size = '', epochBytes] = ways.exec(blockers[0]?.message ?? '') ?? []
+  assert.deepEqual(planOf(size, 512 * MEBIBYTE).blockers, [])
+  assert.deepEqual(planOf('1Gi', Number(epochBytes)).blockers, [])
 })
 
 test('on this machine they are refused before a folder is made', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const document = sized('64Mi', { validatorsPerShard: 7 })
   const refusal = { code: 'unsupported', message: /^spec.storage.size.*batchBytesMax/ }
   assert.throws(() => launchTestnet(place, { document, ...KEPT }), refusal)
@@ -57,7 +57,7 @@ test('on this machine they are refused before a folder is made', async (context)
 })
 
 test('a testnet from before epochs is refused, and its state stays as it was', async (context) => {
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const document = sized('10Gi')
   const { testnet, ...network } = networkPlanOf(document, 1)
   const folder = testnetFolder(place.home, testnet)

@@ -7,7 +7,7 @@ import {
   type FaultAction,
   isToBeKilled,
   type ObservedFault,
-  planAfterHits,
+  planAfterInjection,
   planFaultAction,
 } from '../../src/plan/fault-actions.ts'
 import { networkPlanOf } from '../../src/plan/network-plan.ts'
@@ -29,7 +29,14 @@ function observed(spec: object, changes: Partial<ObservedFault> = {}): ObservedF
     spec: { testnet: 'demo', ...spec },
   })
   const nowMs = CREATED + 1_000
-  const known = { fault, status: {}, createdMs: CREATED, nowMs, isDeleted: false, isHeld: true }
+  const known = {
+    fault,
+    status: {},
+    createdMs: CREATED,
+    nowMs,
+    isDeleted: false,
+    hasFinalizer: true,
+  }
   return { ...known, parts, testnet: HERE, proposers: null, ...changes }
 }
 
@@ -42,13 +49,13 @@ function reportOf(action: FaultAction) {
 const PAUSE = { action: 'pause', for: '20s', selector: { shards: [0], validators: [1] } }
 
 test('a fault is held before it is written down, and written down before anybody is hit', () => {
-  assert.equal(planFaultAction(observed(PAUSE, { isHeld: false })).kind, 'hold')
+  assert.equal(planFaultAction(observed(PAUSE, { hasFinalizer: false })).kind, 'addFinalizer')
   const begun = reportOf(planFaultAction(observed(PAUSE)))
   assert.equal(begun.status.state, 'Active')
   assert.deepEqual(begun.status.targets, ['0/1'])
   assert.equal(begun.againMs, 0)
   const hit = planFaultAction(observed(PAUSE, { status: begun.status }))
-  assert.ok(hit.kind === 'hit')
+  assert.ok(hit.kind === 'inject')
   assert.deepEqual(hit.steps, [{ kind: 'pause', target: { shard: 0, validator: 1 } }])
   assert.equal(hit.window.endMs - hit.window.startMs, 20_000)
 })
@@ -75,7 +82,7 @@ test('a deleted Fault is undone and released, one that was never begun without t
   assert.equal(undo.steps.length, 1)
   const early = planFaultAction(observed(PAUSE, { isDeleted: true }))
   assert.deepEqual(early, { kind: 'undo', steps: [], isDeleted: true })
-  const released = planFaultAction(observed(PAUSE, { isDeleted: true, isHeld: false }))
+  const released = planFaultAction(observed(PAUSE, { isDeleted: true, hasFinalizer: false }))
   assert.deepEqual(released, { kind: 'wait', ms: null })
 })
 
@@ -83,7 +90,7 @@ test('a Fault whose testnet is elsewhere says so once, and begins when a part of
   const elsewhere = reportOf(planFaultAction(observed(PAUSE, NOWHERE)))
   assert.equal(elsewhere.status.state, 'Waiting')
   assert.ok(elsewhere.againMs !== null)
-  const conditions = [...mergeConditions([], [elsewhere.said], 1, CREATED)]
+  const conditions = [...mergeConditions([], [elsewhere.condition], 1, CREATED)]
   const status = { ...elsewhere.status, conditions }
   assert.equal(planFaultAction(observed(PAUSE, { ...NOWHERE, status })).kind, 'wait')
   assert.equal(reportOf(planFaultAction(observed(PAUSE, { status }))).status.state, 'Active')
@@ -91,10 +98,10 @@ test('a Fault whose testnet is elsewhere says so once, and begins when a part of
 
 test('a selector of what the testnet does not have fails with its path, and for good', () => {
   const failed = reportOf(planFaultAction(observed({ ...PAUSE, selector: { shards: [99] } })))
-  assert.match(failed.said.message, /^selector\.shards\[0\]: expected below/)
+  assert.match(failed.condition.message, /^selector\.shards\[0\]: expected below/)
   const { status } = failed
-  assert.deepEqual(planFaultAction(observed(PAUSE, { status })), { kind: 'release' })
-  const released = planFaultAction(observed(PAUSE, { status, isHeld: false }))
+  assert.deepEqual(planFaultAction(observed(PAUSE, { status })), { kind: 'removeFinalizer' })
+  const released = planFaultAction(observed(PAUSE, { status, hasFinalizer: false }))
   assert.deepEqual(released, { kind: 'wait', ms: null })
 })
 
@@ -105,7 +112,7 @@ test('a Fault that found no testnet for ten minutes fails, and one that comes la
     const nowMs = CREATED + 600_000
     const forgotten = reportOf(planFaultAction(observed(spec, { ...NOWHERE, nowMs })))
     assert.equal(forgotten.status.state, 'Failed')
-    assert.match(forgotten.said.message, /"demo" was here within ten minutes/)
+    assert.match(forgotten.condition.message, /"demo" was here within ten minutes/)
     const late = { testnet: { uid: 'two', sinceMs: nowMs }, nowMs: nowMs + 1_000 }
     assert.equal(reportOf(planFaultAction(observed(spec, late))).status.state, 'Failed')
     const unseen = observed(spec, { nowMs: CREATED + 3_600_000 })
@@ -127,15 +134,15 @@ test('a Fault is for one testnet: the next one of that name is not hit, neither 
   const long = { ...PAUSE, for: '10m' }
   const begun = reportOf(planFaultAction(observed(long)))
   const hit = planFaultAction(observed(long, { ...next, status: begun.status }))
-  assert.deepEqual(hit.kind === 'hit' && hit.steps, [])
+  assert.deepEqual(hit.kind === 'inject' && hit.steps, [])
 })
 
 test('a kill ends when every pod was found or missed, and is tried again until then', () => {
   const kill = observed({ action: 'kill' })
   const once = { startMs: CREATED, endMs: CREATED }
-  const done = reportOf(planAfterHits(kill, once, { steps: 3, failures: [], absent: 1 }))
-  assert.equal(done.said.message, '2 validators were killed; 1 had no pod to kill.')
-  const failed = planAfterHits(kill, once, { steps: 3, failures: ['no answer'], absent: 0 })
+  const done = reportOf(planAfterInjection(kill, once, { steps: 3, failures: [], absent: 1 }))
+  assert.equal(done.condition.message, '2 validators were killed; 1 had no pod to kill.')
+  const failed = planAfterInjection(kill, once, { steps: 3, failures: ['no answer'], absent: 0 })
   assert.equal(reportOf(failed).againMs, 1_000)
   assert.equal(reportOf(failed).status.state, undefined, 'it goes on')
 })
@@ -143,9 +150,9 @@ test('a kill ends when every pod was found or missed, and is tried again until t
 test('a long pause is asked for again before the validator ends it by itself', () => {
   const window = { startMs: CREATED, endMs: CREATED + 300_000 }
   const outcome = { steps: 1, failures: [], absent: 0 }
-  assert.equal(reportOf(planAfterHits(observed(PAUSE), window, outcome)).againMs, 50_000)
+  assert.equal(reportOf(planAfterInjection(observed(PAUSE), window, outcome)).againMs, 50_000)
   const late = observed(PAUSE, { nowMs: CREATED + 290_000 })
-  assert.equal(reportOf(planAfterHits(late, window, outcome)).againMs, 10_000)
+  assert.equal(reportOf(planAfterInjection(late, window, outcome)).againMs, 10_000)
 })
 
 test('a pod that took the place of a killed one is spared, unless its validator is to stay down', () => {

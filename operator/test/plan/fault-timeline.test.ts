@@ -68,7 +68,7 @@ test('the proposers of all shards are remembered, however many there are: none o
 test('a fault that cannot be put in says where, and why, until it is', () => {
   const { status, reason, message } = progressOf(['pods "demo-g1-shard-0-1" is forbidden'], 2)
   assert.equal(status, 'Unknown')
-  assert.equal(reason, 'NotInYet')
+  assert.equal(reason, 'Injecting')
   assert.match(message, /^1 of 2 validators .* "demo-g1-shard-0-1" is forbidden$/)
   assert.equal(progressOf([], 2).reason, 'Active')
 })

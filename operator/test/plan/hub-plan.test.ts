@@ -91,7 +91,7 @@ test('an edit in the midst of another converges too: to the last one', () => {
   )
 })
 
-test('deleted, nothing is left, whatever was under way; a cluster that is away holds the end back', () => {
+test('deleted, nothing is left, whatever was under way; a cluster that is away blocks the deletion', () => {
   fc.assert(
     fc.property(anyTestnet, fc.nat(8), (testnet, steps) => {
       const clusters = clustersOf(testnet)
@@ -110,33 +110,33 @@ test('deleted, nothing is left, whatever was under way; a cluster that is away h
       const away = clustersOf(testnet, [name])
       const left = settleKilled(testnet, deleted, away)
       assert.equal(left.generations.length, snapshot.generations.length)
-      const { holds } = planHub(testnet, hubSnapshot(left, away))
-      assert.ok(holds.some(({ reason }) => reason === 'ClusterUnreachable'))
+      const { blockers } = planHub(testnet, hubSnapshot(left, away))
+      assert.ok(blockers.some(({ reason }) => reason === 'ClusterUnreachable'))
       assert.deepEqual(settleKilled(testnet, left, clusters).generations, [], 'and goes on later')
     }),
   )
 })
 
-test('a cluster that the testnet does not use holds nothing of its end back', () => {
+test('a cluster that the testnet does not use does not block its deletion', () => {
   const testnet = testnetWith({ shards: 1, placement: { clusters: [{ name: 'a' }] } })
   const known = clustersOf(testnet)
   const deleted = { ...settleKilled(testnet, NOTHING_OBSERVED, known), isDeleted: true }
-  const stranger = { name: 'stranger', isReachable: false, capacity: null }
-  assert.deepEqual(settleKilled(testnet, deleted, [...known, stranger]).generations, [])
+  const unused = { name: 'unused', isReachable: false, capacity: null }
+  assert.deepEqual(settleKilled(testnet, deleted, [...known, unused]).generations, [])
   const moved = testnetWith({ shards: 1 })
   const bare = {
     ...deleted,
     generations: deleted.generations.map((each) => ({ ...each, shards: [] })),
   }
-  const snapshot = { ...hubSnapshot(bare, [...known, stranger]), placed: new Set(['stranger']) }
-  const { actions, holds } = planHub(moved, snapshot)
+  const snapshot = { ...hubSnapshot(bare, [...known, unused]), placed: new Set(['unused']) }
+  const { actions, blockers } = planHub(moved, snapshot)
   assert.deepEqual(actions, [], 'but one where some of it was')
   assert.match(
-    holds[0]?.message ?? '',
-    /"stranger" cannot be reached.*kubectl annotate testnet demo shardnet\.dev\/abandon-clusters=stranger/,
+    blockers[0]?.message ?? '',
+    /"unused" cannot be reached.*kubectl annotate testnet demo shardnet\.dev\/abandon-clusters=unused/,
   )
-  const unknown = { ...hubSnapshot(bare, known), placed: new Set(['stranger']) }
-  assert.equal(planHub(moved, unknown).holds[0]?.reason, 'ClusterUnknown', 'known or not')
+  const unknown = { ...hubSnapshot(bare, known), placed: new Set(['unused']) }
+  assert.equal(planHub(moved, unknown).blockers[0]?.reason, 'ClusterUnknown', 'known or not')
 })
 
 test('no generation gets the number of one that is gone: its validators have voted', () => {
@@ -156,10 +156,10 @@ test('a rollout over clusters takes one part of a shard at a time', () => {
   const known = clustersOf(before)
   let snapshot = settleKilled(before, NOTHING_OBSERVED, known)
   for (let turn = 0; turn < 4; turn++) {
-    const { plan, actions, holds } = planHub(after, hubSnapshot(snapshot, known))
+    const { plan, actions, blockers } = planHub(after, hubSnapshot(snapshot, known))
     assert.deepEqual(shardsOf(actions), [0, 1], `turn ${turn}: one part of each shard`)
     assert.equal(
-      holds.some(({ reason }) => reason === 'RollingOut'),
+      blockers.some(({ reason }) => reason === 'RollingOut'),
       turn < 3,
     )
     const half = carriedOut({ ...plan, actions }, snapshot, 0)
@@ -184,9 +184,12 @@ test('without room for both generations nothing is begun, and the reason says wh
     ...cluster,
     capacity: cluster.name === 'a' ? 19 : null,
   }))
-  const { actions, holds } = planHub(three, hubSnapshot(snapshot, full))
+  const { actions, blockers } = planHub(three, hubSnapshot(snapshot, full))
   assert.deepEqual(actions, [])
-  assert.match(holds[0]?.message ?? '', /room for 19.*12 are wanted beside 8.*raise its capacity/)
+  assert.match(
+    blockers[0]?.message ?? '',
+    /room for 19.*12 are wanted beside 8.*raise its capacity/,
+  )
   const grown = full.map((cluster) => ({ ...cluster, capacity: cluster.name === 'a' ? 20 : null }))
   const later = settleKilled(three, snapshot, grown)
   assert.equal(later.generations[0]?.network.shards, 3, 'it recovers by itself')
@@ -201,20 +204,20 @@ test('room that other testnets have is not given twice; what is there already st
   const held = planHub(testnet, hubSnapshot(NOTHING_OBSERVED, beside(12)))
   assert.deepEqual(held.actions, [])
   assert.match(
-    held.holds[0]?.message ?? '',
+    held.blockers[0]?.message ?? '',
     /room for 19.*8 are wanted beside 12 of other testnets/,
   )
   const snapshot = settleKilled(testnet, NOTHING_OBSERVED, beside(11))
-  assert.deepEqual(planHub(testnet, hubSnapshot(snapshot, beside(12))).holds, [])
+  assert.deepEqual(planHub(testnet, hubSnapshot(snapshot, beside(12))).blockers, [])
 })
 
-test('an unknown cluster holds its own part back and no other', () => {
+test('an unknown cluster blocks its own part and no other', () => {
   const placement = { clusters: [{ name: 'a' }, { name: 'b' }] }
   const testnet = testnetWith({ shards: 2, placement })
   const clusters = clustersOf(testnet).filter(({ name }) => name !== 'b')
-  const { actions, holds } = planHub(testnet, hubSnapshot(NOTHING_OBSERVED, clusters))
+  const { actions, blockers } = planHub(testnet, hubSnapshot(NOTHING_OBSERVED, clusters))
   assert.deepEqual(shardsOf(actions), [0])
-  assert.equal(holds[0]?.reason, 'ClusterUnknown')
+  assert.equal(blockers[0]?.reason, 'ClusterUnknown')
 })
 
 test('the budgets of all parts of a shard come to at most f, and gateways meet what they are for', () => {

@@ -29,21 +29,21 @@ test('a load test waits for its testnet, starts once, and collects what came out
   const kind = (snapshot: Parameters<typeof planLoadTest>[0]) => planLoadTest(snapshot).kind
   assert.equal(kind({ status: {}, testnet: null, job: null }), 'wait')
   assert.equal(kind({ status: {}, testnet: { ...ready, isReady: false }, job: null }), 'wait')
-  assert.equal(kind({ status: {}, testnet: ready, job: null }), 'start')
+  assert.equal(kind({ status: {}, testnet: ready, job: null }), 'createJob')
   const waiting = { ...running, isUnderWay: false }
-  assert.equal(kind({ status: starting, testnet: ready, job: waiting }), 'await')
-  assert.equal(kind({ status: starting, testnet: ready, job: running }), 'begin')
-  assert.equal(kind({ status: started, testnet: ready, job: running }), 'watch')
-  assert.equal(kind({ status: started, testnet: ready, job: waiting }), 'poll', 'they end')
+  assert.equal(kind({ status: starting, testnet: ready, job: waiting }), 'awaitPods')
+  assert.equal(kind({ status: starting, testnet: ready, job: running }), 'recordStart')
+  assert.equal(kind({ status: started, testnet: ready, job: running }), 'running')
+  assert.equal(kind({ status: started, testnet: ready, job: waiting }), 'pollResult', 'they end')
   const failed = { ...waiting, failure: 'BackoffLimitExceeded' }
-  assert.equal(kind({ status: starting, testnet: ready, job: failed }), 'ask')
+  assert.equal(kind({ status: starting, testnet: ready, job: failed }), 'diagnoseFailure')
   assert.equal(
     kind({ status: started, testnet: { ...ready, isReady: false }, job: running }),
-    'watch',
+    'running',
   )
   assert.equal(
     kind({ status: started, testnet: ready, job: { ...running, isComplete: true } }),
-    'collect',
+    'collectResult',
   )
   assert.equal(
     kind({ status: { ...started, verdict: 'Passed' }, testnet: null, job: null }),
@@ -64,7 +64,7 @@ test('a load test whose generators would not reach the validators says so, and s
   }
   assert.deepEqual(beyond(all), [])
   assert.deepEqual(beyond(all.slice(0, 1)), [1])
-  assert.deepEqual(beyond(part(1)), [0, 1], 'f of a shard may all be liars')
+  assert.deepEqual(beyond(part(1)), [0, 1], 'f of a shard may all be Byzantine')
   assert.deepEqual(beyond(part(2)), [])
   const gateways = [0, 1].map((validator) => ({ validator, address: 'a:1', http: 'a:2' }))
   assert.deepEqual(beyond(all.slice(0, 1), gateways), [])
@@ -77,7 +77,7 @@ test('a load test whose generators would not reach the validators says so, and s
   const held = planLoadTest({ status: {}, testnet: { ...ready, outOfReach: [1] }, job: null })
   assert.ok(held.kind === 'wait' && held.reason === 'OutOfReach')
   assert.match(held.why, /too few validators of shard 1: .*gateways=true/)
-  assert.equal(planLoadTest({ status: {}, testnet: ready, job: null }).kind, 'start')
+  assert.equal(planLoadTest({ status: {}, testnet: ready, job: null }).kind, 'createJob')
 })
 
 test('a load test whose pods cannot start says why at once, and lets those behind it go on after ten minutes', () => {
@@ -86,11 +86,11 @@ test('a load test whose pods cannot start says why at once, and lets those behin
     const job = { ...running, isUnderWay: false, podProblem: why, ageMs }
     return planLoadTest({ status: starting, testnet: ready, job })
   }
-  assert.deepEqual(stepAt(0), { kind: 'await', cause: podProblem })
+  assert.deepEqual(stepAt(0), { kind: 'awaitPods', cause: podProblem })
   const end = stepAt(600_000)
   assert.ok(end.kind === 'end' && end.verdict === 'Aborted')
   assert.match(end.why, /within 10 minutes\. No such image\./)
-  assert.equal(stepAt(600_000, null).kind, 'await', 'one that is slow is not kept from it')
+  assert.equal(stepAt(600_000, null).kind, 'awaitPods', 'one that is slow is not kept from it')
 })
 
 test('a load test says in words how far it is', () => {
@@ -99,8 +99,8 @@ test('a load test says in words how far it is', () => {
     const { apiVersion } = goldenTestnet()
     const metadata = { name: 'light' }
     const object = { apiVersion, kind: 'LoadTest', metadata, spec: { testnet: 'demo', ...spec } }
-    const said = { type: 'Succeeded', status: 'Unknown', reason, message: '' } as const
-    return loadTestState(said, LoadTest.parse(object), runsForMs)
+    const condition = { type: 'Succeeded', status: 'Unknown', reason, message: '' } as const
+    return loadTestState(condition, LoadTest.parse(object), runsForMs)
   }
   assert.equal(stateOf('Waiting'), 'Waiting')
   assert.equal(stateOf('Starting'), 'Starting')
@@ -121,7 +121,7 @@ test('load tests of one testnet take turns: who has begun goes on, then the olde
   assert.ok(held.kind === 'wait')
   assert.match(held.why, /when LoadTest first has ended/)
   const begun = planInLine({ status: started, testnet: ready, job: running, ahead: 'first' })
-  assert.equal(begun.kind, 'watch', 'nothing holds up what runs')
+  assert.equal(begun.kind, 'running', 'nothing holds up what runs')
   const [old, young] = [1, 2].map((createdMs) => ({ name: `t${createdMs}`, createdMs }))
   assert.ok(old !== undefined && young !== undefined)
   const waiting = { wasStarted: false }
@@ -159,7 +159,7 @@ test('a network that is replaced under a load test ends it with that reason; a f
     testnet: { ...ready, generation: 3 },
     job: complete,
   })
-  assert.equal(counted.kind, 'collect')
+  assert.equal(counted.kind, 'collectResult')
   const removed = planLoadTest({ status: starting, testnet: ready, job: null })
   assert.ok(removed.kind === 'end' && removed.verdict === 'Aborted', 'it is not begun anew')
 })
@@ -169,7 +169,7 @@ test('a load test that was made anew waits for the end of the Job that its prede
   const before = planLoadTest({ status: {}, testnet: ready, job: left })
   assert.ok(before.kind === 'wait')
   assert.match(before.why, /earlier load test of this name/)
-  assert.equal(planLoadTest({ status: {}, testnet: ready, job: null }).kind, 'start')
+  assert.equal(planLoadTest({ status: {}, testnet: ready, job: null }).kind, 'createJob')
   const replaced = planLoadTest({ status: started, testnet: ready, job: left })
   assert.ok(replaced.kind === 'end' && replaced.verdict === 'Aborted', 'its own is gone')
 })

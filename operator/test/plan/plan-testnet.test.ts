@@ -309,7 +309,7 @@ test('a plan of 4,096 validators takes no time worth counting', () => {
   assert.equal(plan.shards.flatMap(validatorsOf).length, 4_096)
 })
 
-test('validators: unborn ones are initialised before they start, dead ones wait, running ones are left alone', () => {
+test('validators: new ones are initialised before they start, dead ones wait, running ones are left alone', () => {
   const [shard] = planTestnet(testnetWith({ shards: 1 }), NOTHING_OBSERVED).shards
   assert.ok(shard)
   const at = (validator: number, isRunning: boolean, isActivated: boolean, notBeforeMs: number) => {

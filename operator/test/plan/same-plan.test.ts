@@ -14,7 +14,7 @@ import { launchTestnet, statusOf, testnetFolder } from '../../src/local/index.ts
 import { loadState } from '../../src/local/testnet-state.ts'
 import { NOTHING_OBSERVED, planTestnet, validatorsOf } from '../../src/plan/index.ts'
 import { shardObjects, shardPlanOf } from '../../src/plan/shard-object.ts'
-import { workshop } from '../local/workshop.ts'
+import { createPlace } from '../local/local-fixture.ts'
 
 const FILE = fileURLToPath(new URL('../../examples/testnet.yaml', import.meta.url))
 
@@ -33,7 +33,7 @@ test('npm start and the Kubernetes side make the same of one file', async (conte
   // The road of npm start: the file, the plan, and what the local backend keeps in its state after
   // carrying it out.
   const { testnet: typed } = parseRunDocuments(text, FILE)
-  const place = await workshop(context)
+  const place = await createPlace(context)
   const launched = launchTestnet(place, { document: typed, isEphemeral: true, portsFrom: null })
   await launched.waitUntilReady(AbortSignal.timeout(600_000))
   const status = await statusOf(place, typed.metadata.name)

@@ -3,7 +3,11 @@ import { test } from 'node:test'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
 import type { ShardStatus } from '../../src/api/testnet-status.ts'
-import { mergeConditions, newsAmong, type Statement } from '../../src/plan/conditions.ts'
+import {
+  mergeConditions,
+  changedConditions,
+  type ConditionUpdate,
+} from '../../src/plan/conditions.ts'
 import { type PodReport, podProblemOf } from '../../src/plan/pod-problem.ts'
 import { figuresOf, type ShardReading } from '../../src/plan/shard-figures.ts'
 import {
@@ -12,13 +16,13 @@ import {
   isInForce,
   needsBudget,
   NO_FIGURES,
-  shardNews,
-  shardStatements,
+  significantShardFields,
+  shardConditions,
   shardStatus,
   type ShardSnapshot,
 } from '../../src/plan/shard-status.ts'
 import { writeAtMs } from '../../src/plan/status-writing.ts'
-import { testnetNews } from '../../src/plan/testnet-status.ts'
+import { significantTestnetFields } from '../../src/plan/testnet-status.ts'
 
 const shard = Shard.parse({
   apiVersion: 'shardnet.dev/v1alpha1',
@@ -57,7 +61,7 @@ test('an operator of another version replaces no validator that was activated', 
 })
 
 test('a condition keeps its time until its status changes, and names the generation it is about', () => {
-  const say = (status: 'True' | 'False', reason: string): readonly Statement[] => {
+  const say = (status: 'True' | 'False', reason: string): readonly ConditionUpdate[] => {
     return [{ type: 'Ready', status, reason, message: 'words' }]
   }
   const first = mergeConditions([], say('False', 'Starting'), 1, 1_000)
@@ -66,8 +70,12 @@ test('a condition keeps its time until its status changes, and names the generat
   assert.equal(second[0]?.lastTransitionTime, first[0]?.lastTransitionTime)
   assert.equal(second[0]?.observedGeneration, 2)
   assert.equal(third[0]?.lastTransitionTime, '1970-01-01T00:02:00Z')
-  assert.equal(newsAmong(first, say('False', 'Starting')).length, 0)
-  assert.equal(newsAmong(first, say('False', 'Other')).length, 1, 'another reason is news')
+  assert.equal(changedConditions(first, say('False', 'Starting')).length, 0)
+  assert.equal(
+    changedConditions(first, say('False', 'Other')).length,
+    1,
+    'another reason is a change',
+  )
 })
 
 test('a shard is activated when all of its validators were ready at once, and stays activated', () => {
@@ -83,18 +91,18 @@ test('a shard is activated when all of its validators were ready at once, and st
 
 /** What a controller last wrote of an object, and whether it may write the next state of it. */
 class WrittenStatus<Status extends object> {
-  readonly #newsOf: (status: Status) => unknown
+  readonly #significantFields: (status: Status) => unknown
   #status: Status
   #atMs = 0
   writes = 0
 
-  constructor(status: Status, newsOf: (status: Status) => unknown) {
+  constructor(status: Status, significantFields: (status: Status) => unknown) {
     this.#status = status
-    this.#newsOf = newsOf
+    this.#significantFields = significantFields
   }
 
   offer(after: Status, nowMs: number): void {
-    const change = { before: this.#status, after, newsOf: this.#newsOf }
+    const change = { before: this.#status, after, significantFields: this.#significantFields }
     const atMs = writeAtMs(change, this.#atMs)
     if (atMs === null || atMs > nowMs) return
     this.#status = after
@@ -123,9 +131,10 @@ test('a shard gets its budget once the budget may allow something, and keeps it 
   assert.ok(!needsBudget(snapshotWith({ set: null }), 1))
 })
 
-test('figures alone are written every half a minute, news at once, and nothing when nothing changed', () => {
+test('figures alone are written every half a minute, significant changes at once, and nothing when nothing changed', () => {
   const before = { height: 10, readyValidators: 4 }
-  const at = (after: object) => writeAtMs({ before, after, newsOf: shardNews }, 5_000)
+  const at = (after: object) =>
+    writeAtMs({ before, after, significantFields: significantShardFields }, 5_000)
   assert.equal(at({ readyValidators: 4, height: 10 }), null)
   assert.equal(at({ ...before, height: 11 }), 35_000)
   assert.equal(at({ ...before, readyValidators: 3 }), 35_000)
@@ -152,8 +161,8 @@ test('on the way to ready a status is written every half a minute, however many 
     clusters: [{ name: '', validators: seconds, readyValidators: ready, reachable: true }],
     worstShards: [{ shard: 0, readyValidators: ready, message: count(ready) }],
   })
-  const shardWritten = new WrittenStatus(shardAt(0), shardNews)
-  const testnetWritten = new WrittenStatus(testnetAt(0), testnetNews)
+  const shardWritten = new WrittenStatus(shardAt(0), significantShardFields)
+  const testnetWritten = new WrittenStatus(testnetAt(0), significantTestnetFields)
   for (let second = 1; second <= seconds; second++) {
     shardWritten.offer(shardAt(second), second * 1_000)
     testnetWritten.offer(testnetAt(second), second * 1_000)
@@ -166,9 +175,9 @@ test('a condition that turns is written at once, whatever was written a moment b
   const conditions = [claim('Ready', 'False', 'StartingValidators', '3 of 4')]
   const turned = [claim('Ready', 'True', 'AllValidatorsReady', '4 of 4')]
   const recounted = [claim('Ready', 'False', 'StartingValidators', '2 of 4')]
-  for (const newsOf of [shardNews, testnetNews]) {
+  for (const significantFields of [significantShardFields, significantTestnetFields]) {
     const at = (after: typeof conditions) =>
-      writeAtMs({ before: { conditions }, after: { conditions: after }, newsOf }, 5_000)
+      writeAtMs({ before: { conditions }, after: { conditions: after }, significantFields }, 5_000)
     assert.equal(at(turned), 0)
     assert.equal(at(recounted), 35_000)
   }
@@ -226,7 +235,7 @@ test('what keeps validators from starting is told with the next step', () => {
   assert.equal(
     podProblemOf([unscheduled('Insufficient cpu', new Date(now - 1_000).toISOString())], now),
     null,
-    'one that waits for a moment is no news',
+    'one that waits for a moment is not reported',
   )
   assert.equal(
     podProblemOf([unscheduled('unbound immediate PersistentVolumeClaims', old)], now, 10_000),
@@ -243,11 +252,11 @@ test('what keeps validators from starting is told with the next step', () => {
     /code 3: the folder is of another network\. See: kubectl logs/,
   )
   assert.equal(podProblemOf([pod(undefined), waiting('ContainerCreating', '')], now), null)
-  const statements = shardStatements(
+  const updates = shardConditions(
     snapshotWith({ set: null, podProblem: { reason: 'KeysMissing', message: 'No keys.' } }),
   )
   assert.deepEqual(
-    statements.map(({ type, status, reason }) => `${type} ${status} ${reason}`),
+    updates.map(({ type, status, reason }) => `${type} ${status} ${reason}`),
     ['Ready False KeysMissing', 'Progressing True StartingValidators', 'Degraded True KeysMissing'],
   )
 })

@@ -7,7 +7,7 @@ import { NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { planHub } from '../../src/plan/hub-plan.ts'
 import { networkPlanOf } from '../../src/plan/network-plan.ts'
 import { shardPlansOf } from '../../src/plan/shard-plan.ts'
-import { type StatusSnapshot, testnetStatements } from '../../src/plan/testnet-conditions.ts'
+import { type StatusSnapshot, testnetConditions } from '../../src/plan/testnet-conditions.ts'
 import { testnetStatus } from '../../src/plan/testnet-status.ts'
 import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
 
@@ -58,8 +58,8 @@ class Reporter {
   #before: TestnetStatus = {}
 
   poll(nowMs: number, ...reports: readonly Report[]) {
-    const statements = testnetStatements(snapshotOf(reports, this.#before, nowMs))
-    const conditions = [...mergeConditions(this.#before.conditions ?? [], statements, 1, nowMs)]
+    const updates = testnetConditions(snapshotOf(reports, this.#before, nowMs))
+    const conditions = [...mergeConditions(this.#before.conditions ?? [], updates, 1, nowMs)]
     this.#before = { conditions }
     return Object.fromEntries(
       conditions.map(({ type, status, reason }) => [type, `${status} ${reason}`]),
@@ -72,14 +72,14 @@ test('a testnet is steady when it has been ready for a minute in which nothing m
   assert.equal(reporter.poll(0)['Steady'], 'False Changing')
   assert.equal(reporter.poll(MINUTE_MS - 1_000)['Steady'], 'False Changing')
   const calm = reporter.poll(MINUTE_MS)
-  assert.equal(calm['Steady'], 'True NothingChanges')
-  assert.equal(calm['Progressing'], 'False AsWanted')
+  assert.equal(calm['Steady'], 'True Stable')
+  assert.equal(calm['Progressing'], 'False UpToDate')
 })
 
 test('a rollout moves a testnet whose validators are all ready, and is followed by a minute of calm', () => {
   const reporter = new Reporter()
   reporter.poll(0)
-  assert.equal(reporter.poll(MINUTE_MS)['Steady'], 'True NothingChanges')
+  assert.equal(reporter.poll(MINUTE_MS)['Steady'], 'True Stable')
   const started = reporter.poll(2 * MINUTE_MS, { ...running, isReported: false })
   assert.equal(started['Ready'], 'True AllValidatorsReady')
   assert.equal(started['Progressing'], 'True RollingOut')
@@ -87,14 +87,14 @@ test('a rollout moves a testnet whose validators are all ready, and is followed 
   const halfWay = reporter.poll(4 * MINUTE_MS, running, { ...running, updatedValidators: 1 })
   assert.equal(halfWay['Progressing'], 'True RollingOut')
   assert.equal(halfWay['Steady'], 'False Changing')
-  assert.equal(reporter.poll(5 * MINUTE_MS)['Progressing'], 'False AsWanted')
+  assert.equal(reporter.poll(5 * MINUTE_MS)['Progressing'], 'False UpToDate')
   assert.equal(reporter.poll(5 * MINUTE_MS + 1_000)['Steady'], 'False Changing')
-  assert.equal(reporter.poll(6 * MINUTE_MS)['Steady'], 'True NothingChanges')
+  assert.equal(reporter.poll(6 * MINUTE_MS)['Steady'], 'True Stable')
 })
 
 test('validators that come up for the first time are no rollout', () => {
   const young: ShardStatus = { readyValidators: VALIDATORS, updatedValidators: 0 }
-  assert.equal(new Reporter().poll(0, young, young)['Progressing'], 'False AsWanted')
+  assert.equal(new Reporter().poll(0, young, young)['Progressing'], 'False UpToDate')
 })
 
 test('deleted, a testnet says which cluster is away and how to leave it behind, and remembers what is there', () => {
@@ -109,7 +109,7 @@ test('deleted, a testnet says which cluster is away and how to leave it behind, 
     ...{ desired: abroad, shards: [], hub: planHub(abroad, hubSnapshot(found, clusters)) },
     clusters: clusters.map((each) => ({ ...each, pricePerHour: null })),
   }
-  const degraded = testnetStatements(snapshot).find(({ type }) => type === 'Degraded')
+  const degraded = testnetConditions(snapshot).find(({ type }) => type === 'Degraded')
   assert.equal(`${degraded?.status} ${degraded?.reason}`, 'True ClusterUnreachable')
   assert.match(degraded?.message ?? '', /"west".*abandon-clusters=west/)
   const kept = [{ ...there, readyValidators: 0, reachable: false }]
@@ -118,7 +118,7 @@ test('deleted, a testnet says which cluster is away and how to leave it behind, 
 
 test('a Shard of which nobody says anything wants a member, and the testnet says where', () => {
   const degraded = (ageMs: number) =>
-    testnetStatements(snapshotOf([{ ageMs }], {}, 0)).find(({ type }) => type === 'Degraded')
+    testnetConditions(snapshotOf([{ ageMs }], {}, 0)).find(({ type }) => type === 'Degraded')
   assert.equal(degraded(MINUTE_MS - 1)?.status, 'False')
   assert.equal(degraded(MINUTE_MS)?.reason, 'NoMember')
   assert.match(
@@ -131,7 +131,7 @@ test('a Shard of which nobody says anything wants a member, and the testnet says
  * What is wanted now, and each network that there is, with what the member says of all of its
  * Shards.
  */
-function lifeOf(
+function lifecycleSnapshot(
   now: Testnet,
   networks: readonly (readonly [was: Testnet, report: ShardStatus])[],
   found: { readonly away?: string; readonly ageMs?: number } = {},
@@ -163,11 +163,11 @@ const withSpec = (spec: object): Testnet =>
   Testnet.parse({ ...desired, spec: { ...desired.spec, ...spec } })
 
 /**
- * As kstatus judges a kind that it does not know, and with it Flux (cli-utils, pkg/kstatus/status).
+ * As kstatus reads a kind that it does not know, and with it Flux (cli-utils, pkg/kstatus/status).
  */
 function kstatusOf(snapshot: StatusSnapshot): 'InProgress' | 'Failed' | 'Current' {
   const holds = (wanted: string): boolean =>
-    testnetStatements(snapshot).some(({ type, status }) => type === wanted && status === 'True')
+    testnetConditions(snapshot).some(({ type, status }) => type === wanted && status === 'True')
   assert.ok(!(holds('Reconciling') && holds('Stalled')), 'which comes first would decide')
   if (holds('Reconciling')) return 'InProgress'
   if (holds('Stalled')) return 'Failed'
@@ -190,29 +190,34 @@ test('a testnet says in words how it is, and tools that know no Testnet come to 
   const hour = withSpec({ ttl: '1h' })
   const table: readonly (readonly [StatusSnapshot, string, available: string, kstatus: string])[] =
     [
-      [lifeOf(desired, []), 'Starting 0/8', 'False', 'InProgress'],
-      [lifeOf(desired, [[desired, { readyValidators: 2 }]]), 'Starting 4/8', 'False', 'InProgress'],
-      [lifeOf(desired, [[desired, working]]), 'Available', 'True', 'Current'],
+      [lifecycleSnapshot(desired, []), 'Starting 0/8', 'False', 'InProgress'],
       [
-        lifeOf(desired, [[desired, { ...running, readyValidators: 3 }]]),
+        lifecycleSnapshot(desired, [[desired, { readyValidators: 2 }]]),
+        'Starting 4/8',
+        'False',
+        'InProgress',
+      ],
+      [lifecycleSnapshot(desired, [[desired, working]]), 'Available', 'True', 'Current'],
+      [
+        lifecycleSnapshot(desired, [[desired, { ...running, readyValidators: 3 }]]),
         'Available',
         'True',
         'InProgress',
       ],
       [
-        lifeOf(desired, [[desired, { ...running, readyValidators: 2 }]]),
+        lifecycleSnapshot(desired, [[desired, { ...running, readyValidators: 2 }]]),
         'Unavailable',
         'False',
         'InProgress',
       ],
       [
-        lifeOf(desired, [[desired, { ...running, updatedValidators: 1 }]]),
+        lifecycleSnapshot(desired, [[desired, { ...running, updatedValidators: 1 }]]),
         'Updating 2/8',
         'True',
         'InProgress',
       ],
       [
-        lifeOf(three, [
+        lifecycleSnapshot(three, [
           [desired, working],
           [three, { readyValidators: 1 }],
         ]),
@@ -221,37 +226,47 @@ test('a testnet says in words how it is, and tools that know no Testnet come to 
         'InProgress',
       ],
       [
-        lifeOf(withSpec({ shards: 3, paused: true }), [[desired, working]]),
+        lifecycleSnapshot(withSpec({ shards: 3, paused: true }), [[desired, working]]),
         'Paused',
         'True',
         'InProgress',
       ],
       [
-        lifeOf(desired, [[desired, broken('ImageCannotStart')]]),
+        lifecycleSnapshot(desired, [[desired, broken('ImageCannotStart')]]),
         'Degraded: ImageCannotStart',
         'True',
         'Failed',
       ],
       [
-        lifeOf(desired, [[desired, broken('Unschedulable')]]),
+        lifecycleSnapshot(desired, [[desired, broken('Unschedulable')]]),
         'Degraded: Unschedulable',
         'True',
         'InProgress',
       ],
       [
-        lifeOf(hour, [[hour, working]], { ageMs: 48 * MINUTE_MS }),
+        lifecycleSnapshot(hour, [[hour, working]], { ageMs: 48 * MINUTE_MS }),
         'Ends in 12m',
         'True',
         'Current',
       ],
-      [lifeOf(hour, [[hour, working]], { ageMs: 44 * MINUTE_MS }), 'Available', 'True', 'Current'],
-      [lifeOf(hour, [[hour, working]], { ageMs: 60 * MINUTE_MS }), 'Ending', 'False', 'InProgress'],
-      [lifeOf(hour, [], { ageMs: 60 * MINUTE_MS }), 'Ended', 'False', 'Failed'],
+      [
+        lifecycleSnapshot(hour, [[hour, working]], { ageMs: 44 * MINUTE_MS }),
+        'Available',
+        'True',
+        'Current',
+      ],
+      [
+        lifecycleSnapshot(hour, [[hour, working]], { ageMs: 60 * MINUTE_MS }),
+        'Ending',
+        'False',
+        'InProgress',
+      ],
+      [lifecycleSnapshot(hour, [], { ageMs: 60 * MINUTE_MS }), 'Ended', 'False', 'Failed'],
     ]
   for (const [snapshot, state, available, kstatus] of table) {
     assert.equal(testnetStatus(snapshot).state, state)
-    const said = testnetStatements(snapshot).find(({ type }) => type === 'Available')
-    assert.equal(said?.status, available, `${state}: ${said?.message}`)
+    const condition = testnetConditions(snapshot).find(({ type }) => type === 'Available')
+    assert.equal(condition?.status, available, `${state}: ${condition?.message}`)
     assert.equal(kstatusOf(snapshot), kstatus, state)
   }
 })
@@ -266,7 +281,7 @@ test('the figures are those of the network that serves, whatever is wanted next'
       [wanted, {}],
     ] as const
     for (const networks of [begun.slice(0, 1), ...(wanted.spec.paused ? [] : [begun])])
-      assert.partialDeepStrictEqual(testnetStatus(lifeOf(wanted, networks)), {
+      assert.partialDeepStrictEqual(testnetStatus(lifecycleSnapshot(wanted, networks)), {
         ...figures,
         committedPerSecond: 1_800,
       })
@@ -274,19 +289,22 @@ test('the figures are those of the network that serves, whatever is wanted next'
 })
 
 test('what nobody measured is left out, and a shard that lies in several clusters is counted once', () => {
-  const silent = testnetStatus(lifeOf(desired, [[desired, running]]))
+  const silent = testnetStatus(lifecycleSnapshot(desired, [[desired, running]]))
   for (const field of ['committedPerSecond', 'height', 'p99', 'costPerHour'])
     assert.ok(!(field in silent), field)
   const clusters = ['a', 'b', 'c', 'd'].map((name) => ({ name }))
   const spread = withSpec({ placement: { spread: 'Validators', clusters } })
   const part: ShardStatus = { activated: true, readyValidators: 1, updatedValidators: 1 }
   const work = { height: 7, committedPerSecond: 900 }
-  const snapshot = lifeOf(spread, [[spread, { ...part, ...work }]])
+  const snapshot = lifecycleSnapshot(spread, [[spread, { ...part, ...work }]])
   assert.partialDeepStrictEqual(testnetStatus(snapshot), { ...work, committedPerSecond: 1_800 })
-  assert.equal(testnetStatus(lifeOf(spread, [[spread, part]], { away: 'a' })).state, 'Available')
-  const half = lifeOf(spread, [[spread, { ...part, readyValidators: 0 }]], { away: 'a' })
+  assert.equal(
+    testnetStatus(lifecycleSnapshot(spread, [[spread, part]], { away: 'a' })).state,
+    'Available',
+  )
+  const half = lifecycleSnapshot(spread, [[spread, { ...part, readyValidators: 0 }]], { away: 'a' })
   assert.equal(testnetStatus(half).state, 'Unavailable', 'whatever runs there')
   const alone = withSpec({ placement: { clusters: [{ name: 'a' }] } })
-  const unseen = testnetStatus(lifeOf(alone, [[alone, running]], { away: 'a' }))
+  const unseen = testnetStatus(lifecycleSnapshot(alone, [[alone, running]], { away: 'a' }))
   assert.equal(unseen.state, 'Unknown: ClusterUnreachable')
 })

@@ -1,5 +1,5 @@
 /** What was seen of a set so far: from it follows when its pods are worth a look of their own. */
-export interface Attention {
+export interface ReadinessHistory {
   readonly seenMs: number
   readonly ready: number
   /** When the number of its ready validators changed last; when it was seen first, if never. */
@@ -26,10 +26,14 @@ const PAUSE_MS_PER_VALIDATOR = 50
  * What stood still for long is looked at after half as long again, so that many sets that wait for
  * their turn cost little.
  */
-const PATIENCE_MS_MAX = 120_000
+const BACK_OFF_MS_MAX = 120_000
 
 /** What is known of a set after it said how many of its validators are ready. */
-export function attend(before: Attention | undefined, ready: number, nowMs: number): Attention {
+export function recordReadiness(
+  before: ReadinessHistory | undefined,
+  ready: number,
+  nowMs: number,
+): ReadinessHistory {
   if (before === undefined) {
     return { seenMs: nowMs, ready, changedMs: nowMs, grewMs: null, lookedMs: null }
   }
@@ -41,7 +45,7 @@ export function attend(before: Attention | undefined, ready: number, nowMs: numb
  * When to look next at the pods of a set that is not done, for what may keep them from starting.
  */
 export function pollAtMs(
-  { seenMs, changedMs, grewMs, lookedMs }: Attention,
+  { seenMs, changedMs, grewMs, lookedMs }: ReadinessHistory,
   validators: number,
   hasProblem: boolean,
 ): number {
@@ -49,8 +53,8 @@ export function pollAtMs(
   if (lookedMs === null) return hasProblem ? 0 : restedMs(seenMs, grewMs)
   // A trouble that was told has to be taken back, whatever else grows.
   if (hasProblem) return lookedMs + pauseMs
-  const patienceMs = Math.min(PATIENCE_MS_MAX, (lookedMs - changedMs) / 2)
-  return Math.max(lookedMs + Math.max(pauseMs, patienceMs), restedMs(seenMs, grewMs))
+  const backOffMs = Math.min(BACK_OFF_MS_MAX, (lookedMs - changedMs) / 2)
+  return Math.max(lookedMs + Math.max(pauseMs, backOffMs), restedMs(seenMs, grewMs))
 }
 
 function restedMs(seenMs: number, grewMs: number | null): number {

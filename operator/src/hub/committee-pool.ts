@@ -43,7 +43,7 @@ export const THREAD_MEMORY = { maxYoungGenerationSizeMb: 4 }
  * validator: on all cores. They are handed on one by one, since those of a large network are 20 MB,
  * and more as they go from thread to thread.
  */
-export async function foundCommittees<Result>(
+export async function buildCommittees<Result>(
   draft: Genesis,
   rootSecret: string,
   use: CommitteesUse<Result>,
@@ -58,21 +58,21 @@ export async function foundCommittees<Result>(
   })
   const [only] = jobs
   if (only !== undefined && size === 1) {
-    const [committees, prove] = await committeesHere(only)
+    const [committees, prove] = await deriveCommittees(only)
     const networkId = networkIdOf({ ...draft, committees })
     return use(networkId, prove(networkId))
   }
-  const crew = jobs.map((job) => new CrewMember(job))
+  const pool = jobs.map((job) => new CommitteeWorker(job))
   try {
-    const networkId = await networkIdBy(crew, draft)
-    return await use(networkId, provenBy(crew, networkId, shards))
+    const networkId = await networkIdBy(pool, draft)
+    return await use(networkId, provenBy(pool, networkId, shards))
   } finally {
-    await Promise.all(crew.map((member) => member.dismiss()))
+    await Promise.all(pool.map((worker) => worker.terminate()))
   }
 }
 
-async function networkIdBy(crew: readonly CrewMember[], draft: Genesis): Promise<Hash> {
-  const unproven = await Promise.all(crew.map((member) => member.committees()))
+async function networkIdBy(pool: readonly CommitteeWorker[], draft: Genesis): Promise<Hash> {
+  const unproven = await Promise.all(pool.map((worker) => worker.committees()))
   const committees = unproven.flat().sort((one, other) => one.shard - other.shard)
   return networkIdOf({ ...draft, committees })
 }
@@ -82,19 +82,19 @@ async function networkIdBy(crew: readonly CrewMember[], draft: Genesis): Promise
  * shards.
  */
 async function* provenBy(
-  crew: readonly CrewMember[],
+  pool: readonly CommitteeWorker[],
   networkId: Hash,
   shards: number,
 ): AsyncGenerator<Committee> {
-  for (const member of crew) member.prove(networkId)
+  for (const worker of pool) worker.prove(networkId)
   for (let shard = 0; shard < shards; shard++) {
-    const member = must(crew[shard % crew.length], 'each shard has a thread')
-    yield await member.nextProven()
+    const worker = must(pool[shard % pool.length], 'each shard has a thread')
+    yield await worker.nextProven()
   }
 }
 
 /** One thread of a crew, and what it said that nobody has read yet. */
-class CrewMember {
+class CommitteeWorker {
   readonly #worker: Worker
   readonly #answers: AsyncIterator<unknown[], undefined>
 
@@ -116,7 +116,7 @@ class CrewMember {
     return (await this.#next()) as Committee
   }
 
-  async dismiss(): Promise<void> {
+  async terminate(): Promise<void> {
     await this.#worker.terminate()
   }
 
@@ -131,7 +131,7 @@ class CrewMember {
  * of the event loop comes behind each, because what the native library holds of a key is given back
  * in such a turn only.
  */
-export async function committeesHere(
+export async function deriveCommittees(
   job: CommitteeJob,
 ): Promise<readonly [Committee[], (networkId: Hash) => AsyncGenerator<Committee>]> {
   const { rootSecret, shards, validatorsPerShard } = job

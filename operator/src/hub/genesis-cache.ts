@@ -1,17 +1,17 @@
-import type { FoundedNetwork } from '../objects/genesis-config-map.ts'
+import type { NetworkGenesis } from '../objects/genesis-config-map.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
-import { foundNetwork, instanceOf } from './founding.ts'
+import { buildGenesisInWorker, instanceOf } from './genesis.ts'
 import type { TestnetSnapshot } from './hub-snapshot.ts'
 import type { MemberCluster } from './member-clusters.ts'
 import { ensureRoot } from './root-secret.ts'
 
-const FOUNDED_MAX = 4
+const CACHED_MAX = 4
 
 /** Networks that were founded lately: founding again gives the same, but takes time. */
-export class FoundedNetworks {
+export class GenesisCache {
   readonly #own: MemberCluster
   readonly #cacheFolder: string
-  readonly #founded = new Map<string, FoundedNetwork>()
+  readonly #cached = new Map<string, NetworkGenesis>()
 
   /** @param cacheFolder where tables of accounts are kept between foundings */
   constructor(own: MemberCluster, cacheFolder: string) {
@@ -19,25 +19,25 @@ export class FoundedNetworks {
     this.#cacheFolder = cacheFolder
   }
 
-  async of(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<FoundedNetwork> {
+  async of(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<NetworkGenesis> {
     const key = keyOf(network, snapshot)
-    const known = this.#founded.get(key)
+    const known = this.#cached.get(key)
     if (known !== undefined) return known
     const { secret } = await ensureRoot(this.#own.session.client, this.#own.writer, snapshot.object)
-    const founded = await foundNetwork({
+    const built = await buildGenesisInWorker({
       network,
       rootSecret: Buffer.from(secret.reveal()).toString('hex'),
       instance: instanceOf(snapshot.object.metadata.uid ?? '', network.generation),
       cacheFolder: this.#cacheFolder,
     })
-    const [oldest] = this.#founded.keys()
-    if (this.#founded.size >= FOUNDED_MAX && oldest !== undefined) this.#founded.delete(oldest)
-    this.#founded.set(key, founded)
-    return founded
+    const [oldest] = this.#cached.keys()
+    if (this.#cached.size >= CACHED_MAX && oldest !== undefined) this.#cached.delete(oldest)
+    this.#cached.set(key, built)
+    return built
   }
 
   forget(network: NetworkPlan, snapshot: TestnetSnapshot): void {
-    this.#founded.delete(keyOf(network, snapshot))
+    this.#cached.delete(keyOf(network, snapshot))
   }
 }
 

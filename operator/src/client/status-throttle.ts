@@ -1,7 +1,7 @@
 import { type StatusChange, writeAtMs } from '../plan/status-writing.ts'
 
 /** Keeps a controller from writing the figures of its objects too often. */
-export class StatusPace {
+export class StatusThrottle {
   readonly #now: () => number
   readonly #writtenAt = new Map<string, number>()
 

@@ -22,7 +22,7 @@ export function hasLeft({ metadata }: KubernetesObject): boolean {
 }
 
 /** Names of the testnets for which a Cluster has to stay. */
-export function holdersOf(
+export function testnetsUsing(
   { metadata }: KubernetesObject,
   testnets: readonly KubernetesObject[],
   shards: KindInformers | null,

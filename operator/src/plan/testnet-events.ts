@@ -4,7 +4,7 @@ import type { Testnet } from '../api/testnet.ts'
 import type { ObservedTestnet } from './observed.ts'
 
 /** What people are told of a testnet beside its conditions, as one event. */
-interface Notice {
+interface PlannedEvent {
   readonly type: 'Normal' | 'Warning'
   readonly reason: string
   readonly action: string
@@ -17,15 +17,15 @@ interface StatusChange {
 }
 
 /** What is to be told now. The same notice has the same words, by which it is told once. */
-export function noticesOf(
+export function testnetEvents(
   desired: Testnet,
   observed: ObservedTestnet,
   change: StatusChange,
-): readonly Notice[] {
-  return [...imageNotice(change), ...endNotice(desired, observed)]
+): readonly PlannedEvent[] {
+  return [...imageEvents(change), ...endEvents(desired, observed)]
 }
 
-function imageNotice({ before, after }: StatusChange): readonly Notice[] {
+function imageEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   const { image: from } = before
   const { image: to } = after
   const isSameNetwork = before.generation === after.generation
@@ -34,19 +34,19 @@ function imageNotice({ before, after }: StatusChange): readonly Notice[] {
   return [{ type: 'Normal', reason: 'ImageChanged', action: 'RollOut', note }]
 }
 
-const NOTICE_MS = 600_000
+const WARNING_MS = 600_000
 
 /**
  * A ledger that goes by the clock is gone for ever: whoever needs it has some minutes to say so.
  */
-function endNotice({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): readonly Notice[] {
+function endEvents({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): readonly PlannedEvent[] {
   if (spec.paused) return []
   const passedMs = { ttl: ageMs, idleAfter: idleMs }
-  return (['ttl', 'idleAfter'] as const).flatMap((field): readonly Notice[] => {
+  return (['ttl', 'idleAfter'] as const).flatMap((field): readonly PlannedEvent[] => {
     const length = spec[field]
     if (length === undefined) return []
     const restMs = durationMs(length) - passedMs[field]
-    if (restMs <= 0 || restMs > NOTICE_MS) return []
+    if (restMs <= 0 || restMs > WARNING_MS) return []
     const note =
       `The testnet and its ledger are removed within ten minutes, at the end of its ${field} of ${length}. ` +
       `To keep them, raise spec.${field} or take it out.`

@@ -9,7 +9,7 @@ interface Asked {
   untilMs: number
 }
 
-interface RefusalEvent {
+interface FailedCreateEvent {
   readonly involvedObject?: { readonly name?: string }
   readonly message?: string
   readonly lastTimestamp?: string
@@ -27,7 +27,7 @@ const EVENTS_MAX = '500'
  * Why owners of pods get none made, in the API server's words: one question for all those of a kind
  * in a namespace.
  */
-export class Refusals {
+export class FailedCreateEvents {
   readonly #client: ApiClient
   readonly #kind: 'StatefulSet' | 'Job'
   readonly #asked = new Map<string, Asked>()
@@ -64,7 +64,7 @@ export class Refusals {
         fieldSelector: `involvedObject.kind=${this.#kind},reason=FailedCreate`,
         limit: EVENTS_MAX,
       },
-    })) as { readonly items?: readonly RefusalEvent[] }
+    })) as { readonly items?: readonly FailedCreateEvent[] }
     const byAge = [...(list.items ?? [])].sort((one, other) =>
       (one.lastTimestamp ?? '').localeCompare(other.lastTimestamp ?? ''),
     )

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ApiClient } from '../../src/client/api-client.ts'
-import { Refusals } from '../../src/client/refusals.ts'
+import { FailedCreateEvents } from '../../src/client/failed-create-events.ts'
 import { FakeApiServer } from './fake-api-server.ts'
 
 const EVENTS = '/api/v1/namespaces/default/events'
@@ -25,11 +25,11 @@ test('one question answers for all sets of a namespace: the newest complaint of 
     selectors.push(query.get('fieldSelector'))
     return null
   }
-  const refusals = new Refusals(
+  const failedCreates = new FailedCreateEvents(
     new ApiClient(server.access, { onCall: () => undefined }),
     'StatefulSet',
   )
-  const asked = ['one', 'two', 'three'].map((set) => refusals.of('default', set))
+  const asked = ['one', 'two', 'three'].map((set) => failedCreates.of('default', set))
   assert.deepEqual(await Promise.all(asked), ['newer', 'of another', null])
   assert.deepEqual(selectors, ['involvedObject.kind=StatefulSet,reason=FailedCreate'])
 })
@@ -39,11 +39,11 @@ test('a question that failed is asked again', async (context) => {
   context.after(() => server.stop())
   complaint(server, '1', 'one', 'no room')
   server.interfere = () => ({ status: 500 })
-  const refusals = new Refusals(
+  const failedCreates = new FailedCreateEvents(
     new ApiClient(server.access, { onCall: () => undefined }),
     'StatefulSet',
   )
-  await assert.rejects(refusals.of('default', 'one'))
+  await assert.rejects(failedCreates.of('default', 'one'))
   server.interfere = () => null
-  assert.equal(await refusals.of('default', 'one'), 'no room')
+  assert.equal(await failedCreates.of('default', 'one'), 'no room')
 })

@@ -7,7 +7,7 @@ import { Testnet } from '../../src/api/index.ts'
 import { listTestnets, type LocalPlace, takeDown } from '../../src/local/index.ts'
 
 /** A place of its own for one test, taken down and removed afterwards, whatever the test did. */
-export async function workshop(context: TestContext): Promise<LocalPlace> {
+export async function createPlace(context: TestContext): Promise<LocalPlace> {
   const root = await mkdtemp(join(tmpdir(), 'shardnet-local-'))
   const place = {
     home: join(root, 'testnets'),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Testnet } from '../../src/api/index.ts'
 import { NOTHING_OBSERVED } from '../../src/plan/index.ts'
-import { noticesOf } from '../../src/plan/testnet-notices.ts'
+import { testnetEvents } from '../../src/plan/testnet-events.ts'
 
 const HOUR_MS = 3_600_000
 const NO_CHANGE = { before: {}, after: {} }
@@ -17,27 +17,31 @@ test('a testnet warns once in its last ten minutes, whatever ends it', () => {
     ['ttl', 'ageMs'],
     ['idleAfter', 'idleMs'],
   ] as const) {
-    const said = (passedMs: number, more: object = {}): readonly string[] =>
-      noticesOf(
+    const condition = (passedMs: number, more: object = {}): readonly string[] =>
+      testnetEvents(
         testnetWith({ [field]: '1h', ...more }),
         { ...NOTHING_OBSERVED, [clock]: passedMs },
         NO_CHANGE,
       ).map(({ note }) => note)
-    assert.deepEqual(said(HOUR_MS - 600_001), [])
-    const [first = ''] = said(HOUR_MS - 600_000)
+    assert.deepEqual(condition(HOUR_MS - 600_001), [])
+    const [first = ''] = condition(HOUR_MS - 600_000)
     assert.match(first, new RegExp(`ten minutes, at the end of its ${field} of 1h`))
-    assert.deepEqual(said(HOUR_MS - 1), [first], 'by the same words the recorder knows it again')
-    assert.deepEqual(said(HOUR_MS), [], 'its end has an event of its own')
-    assert.deepEqual(said(HOUR_MS - 1, { paused: true }), [])
+    assert.deepEqual(
+      condition(HOUR_MS - 1),
+      [first],
+      'by the same words the recorder knows it again',
+    )
+    assert.deepEqual(condition(HOUR_MS), [], 'its end has an event of its own')
+    assert.deepEqual(condition(HOUR_MS - 1, { paused: true }), [])
   }
 })
 
 test('another image is told with the one before, and that of another network is none', () => {
-  const said = (before: object, after: object): readonly string[] =>
-    noticesOf(testnetWith({}), NOTHING_OBSERVED, { before, after }).map(({ note }) => note)
+  const condition = (before: object, after: object): readonly string[] =>
+    testnetEvents(testnetWith({}), NOTHING_OBSERVED, { before, after }).map(({ note }) => note)
   const old = { generation: 1, image: 'a' }
-  assert.match(said(old, { generation: 1, image: 'b' }).join(), /image a gives way to b\.$/)
-  assert.deepEqual(said(old, old), [])
-  assert.deepEqual(said(old, { generation: 2, image: 'b' }), [])
-  assert.deepEqual(said({}, old), [])
+  assert.match(condition(old, { generation: 1, image: 'b' }).join(), /image a gives way to b\.$/)
+  assert.deepEqual(condition(old, old), [])
+  assert.deepEqual(condition(old, { generation: 2, image: 'b' }), [])
+  assert.deepEqual(condition({}, old), [])
 })

@@ -1,44 +1,44 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { attend, pollAtMs } from '../../src/plan/attention.ts'
+import { recordReadiness, pollAtMs } from '../../src/plan/readiness-history.ts'
 
 test('while more and more validators become ready nobody looks at the pods', () => {
-  let attention = attend(undefined, 0, 0)
+  let history = recordReadiness(undefined, 0, 0)
   for (let second = 1; second <= 60; second++) {
-    attention = attend(attention, second, second * 1_000)
-    assert.ok(pollAtMs(attention, 60, false) > second * 1_000, `at ${second} s`)
+    history = recordReadiness(history, second, second * 1_000)
+    assert.ok(pollAtMs(history, 60, false) > second * 1_000, `at ${second} s`)
   }
-  assert.equal(pollAtMs(attention, 60, false), 75_000, 'but when no further one comes')
+  assert.equal(pollAtMs(history, 60, false), 75_000, 'but when no further one comes')
 })
 
 test('a set that does not move is looked at soon, and again after a pause that grows with it', () => {
-  const fresh = attend(undefined, 0, 1_000)
+  const fresh = recordReadiness(undefined, 0, 1_000)
   assert.equal(pollAtMs(fresh, 4, false), 6_000)
-  const looked = { ...attend(fresh, 0, 6_000), lookedMs: 6_000 }
+  const looked = { ...recordReadiness(fresh, 0, 6_000), lookedMs: 6_000 }
   assert.equal(pollAtMs(looked, 4, false), 11_000)
   assert.equal(pollAtMs(looked, 370, false), 24_500)
 })
 
 test('what stands still is looked at ever less often, and at once again after a change', () => {
-  const still = attend(undefined, 0, 0)
+  const still = recordReadiness(undefined, 0, 0)
   const next = (lookedMs: number) => pollAtMs({ ...still, lookedMs }, 4, false)
   const polls = [5_000]
   for (let poll = 0; poll < 12; poll++) polls.push(next(polls.at(-1) ?? 0))
   const seconds = polls.map((ms) => Math.round(ms / 1_000))
   assert.deepEqual(seconds, [5, 10, 15, 23, 34, 51, 76, 114, 171, 256, 376, 496, 616])
-  const lost = attend({ ...still, ready: 4, lookedMs: 616_000 }, 3, 620_000)
+  const lost = recordReadiness({ ...still, ready: 4, lookedMs: 616_000 }, 3, 620_000)
   assert.ok(pollAtMs(lost, 4, false) <= 621_000, 'a pause after the last look')
 })
 
 test('a set that loses validators is looked at without delay', () => {
-  const ready = attend(attend(undefined, 3, 0), 4, 10_000)
-  const lost = attend(ready, 3, 11_000)
+  const ready = recordReadiness(recordReadiness(undefined, 3, 0), 4, 10_000)
+  const lost = recordReadiness(ready, 3, 11_000)
   assert.ok(pollAtMs(lost, 4, false) <= 11_000)
 })
 
 test('a trouble that was told is looked at again although others become ready', () => {
-  const reported = { ...attend(undefined, 1, 0), lookedMs: 10_000 }
-  const grown = attend(reported, 2, 14_000)
+  const reported = { ...recordReadiness(undefined, 1, 0), lookedMs: 10_000 }
+  const grown = recordReadiness(reported, 2, 14_000)
   assert.equal(pollAtMs(grown, 4, true), 15_000)
   assert.equal(pollAtMs(grown, 4, false), 29_000)
 })

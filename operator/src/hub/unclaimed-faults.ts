@@ -2,18 +2,18 @@ import { documentOf, statusOf } from '../api/cluster-object.ts'
 import { FaultStatus } from '../api/testnet-status.ts'
 import { mergeConditions } from '../plan/conditions.ts'
 import { windowOf } from '../plan/fault-plan.ts'
-import { NOBODY_TO_ACT } from '../plan/fault-place.ts'
+import { NO_MEMBER } from '../plan/fault-place.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
 import { keyOf } from '../client/informer.ts'
 import { RESOURCES } from '../client/resource.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
 
 /** A member says something of a Fault within a second or two of its time. */
-const UNHEARD_MS = 15_000
+const UNCLAIMED_MS = 15_000
 const MANAGER = 'shardnet-hub'
 
 /** For a hub that is no member: says of Faults that no member takes why nothing happens. */
-export function unheardFaultsRole(options: RoleOptions): Role {
+export function unclaimedFaultsRole(options: RoleOptions): Role {
   const { session, events } = options
   const faults = session.follow(RESOURCES.faults)
   const writer = session.writer(MANAGER)
@@ -25,13 +25,13 @@ export function unheardFaultsRole(options: RoleOptions): Role {
     const { conditions = [] } = statusOf(FaultStatus, object)
     if (metadata.deletionTimestamp !== undefined || conditions.length > 0) return null
     const { atMs } = windowOf(fault.spec)
-    const restMs = Date.parse(metadata.creationTimestamp ?? '') + atMs + UNHEARD_MS - Date.now()
+    const restMs = Date.parse(metadata.creationTimestamp ?? '') + atMs + UNCLAIMED_MS - Date.now()
     if (restMs > 0) return restMs
     const { generation = 0 } = metadata
-    const said = mergeConditions(conditions, [NOBODY_TO_ACT], generation, Date.now())
-    const status = { state: 'Waiting', observedGeneration: generation, conditions: said }
+    const merged = mergeConditions(conditions, [NO_MEMBER], generation, Date.now())
+    const status = { state: 'Waiting', observedGeneration: generation, conditions: merged }
     faults.note(await writer.applyStatus(object, status))
-    const { reason, message: note } = NOBODY_TO_ACT
+    const { reason, message: note } = NO_MEMBER
     await events.report(object, { type: 'Warning', reason, action: 'Break', note })
     return null
   }

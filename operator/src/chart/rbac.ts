@@ -1,5 +1,5 @@
 /** Who has a right: a hub in its own cluster, a member in its own, and a hub in a member's. */
-type Holder = 'hub' | 'member' | 'hubAbroad'
+type Holder = 'hub' | 'member' | 'hubRemote'
 
 /** One line of the operator's rights: what it may do with one resource, for whom, and why. */
 export interface Right {
@@ -43,7 +43,7 @@ const hub: readonly Right[] = [
   right('hub', '/secrets', ['get'], 'root secret, kubeconfigs by name'),
 ]
 
-const EVERYWHERE = ['hub', 'hubAbroad'] as const
+const EVERYWHERE = ['hub', 'hubRemote'] as const
 
 /** What a hub makes in every cluster of a testnet, its own or not. */
 const hubEverywhere: readonly Right[] = [

@@ -5,12 +5,12 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 
 /** Copies of what networks have in a cluster beside their Shards. */
-export interface NetworkCopies {
+export interface NetworkInformers {
   readonly configMaps: KindInformers
   readonly networkPolicies: KindInformers
 }
 
-export function followNetworks(session: ClusterSession): NetworkCopies {
+export function followNetworks(session: ClusterSession): NetworkInformers {
   return {
     configMaps: session.follow(RESOURCES.configMaps, { labelSelector: OURS, project: digested }),
     networkPolicies: session.follow(RESOURCES.networkPolicies, { labelSelector: OURS }),
@@ -18,8 +18,8 @@ export function followNetworks(session: ClusterSession): NetworkCopies {
 }
 
 /** Whether a ConfigMap says what is wanted, by a copy of it. */
-export function saysTheSame(wanted: KubernetesObject, copy: KubernetesObject): boolean {
-  return digestOf(wanted) === copy['dataDigest']
+export function hasSameData(wanted: KubernetesObject, cached: KubernetesObject): boolean {
+  return digestOf(wanted) === cached['dataDigest']
 }
 
 /**

@@ -44,7 +44,7 @@ const BEGIN_MS_MAX = 3_000
  * reached, and is undone at its deadline, whatever became of the command that asked for it. Dies
  * with its supervisor, as do all of its validators.
  */
-export class FaultBoard {
+export class FaultScheduler {
   readonly #ports: FaultPorts
   readonly #entries = new Map<string, Entry>()
   #count = 0

@@ -5,15 +5,15 @@ import { buffer } from 'node:stream/consumers'
 import { pipeline } from 'node:stream/promises'
 import { Worker } from 'node:worker_threads'
 import { createGzip } from 'node:zlib'
-import { type Committee, foundCommittees, THREAD_MEMORY } from './founding-crew.ts'
-import type { FoundedNetwork } from '../objects/genesis-config-map.ts'
+import { type Committee, buildCommittees, THREAD_MEMORY } from './committee-pool.ts'
+import type { NetworkGenesis } from '../objects/genesis-config-map.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 
 /**
  * What a network is founded from. The same values found the same network, however often it is
  * tried.
  */
-export interface FoundingJob {
+export interface GenesisJob {
   readonly network: NetworkPlan
   /** Hexadecimal text. */
   readonly rootSecret: string
@@ -39,18 +39,18 @@ export function adminTokenOf(rootSecret: Secret, shard: number): Secret {
  * Founds a network in a thread of its own: thousands of keys take seconds, in which the lease has
  * to be renewed.
  */
-export function foundNetwork(job: FoundingJob): Promise<FoundedNetwork> {
+export function buildGenesisInWorker(job: GenesisJob): Promise<NetworkGenesis> {
   return new Promise((resolve, reject) => {
-    const file = new URL('founding-worker.ts', import.meta.url)
+    const file = new URL('genesis-worker.ts', import.meta.url)
     const worker = new Worker(file, { workerData: job, resourceLimits: THREAD_MEMORY })
-    worker.once('message', (founded: FoundedNetwork) => resolve(founded))
+    worker.once('message', (built: NetworkGenesis) => resolve(built))
     worker.once('error', reject)
-    worker.once('exit', (code) => reject(new Error(`the founding thread ended with ${code}`)))
+    worker.once('exit', (code) => reject(new Error(`the genesis worker exited with code ${code}`)))
   })
 }
 
 /** The work itself. */
-export async function foundHere(job: FoundingJob): Promise<FoundedNetwork> {
+export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
   const { network, rootSecret, instance, cacheFolder } = job
   const { seed, shards, validatorsPerShard, protocol, accounts } = network
   const plan = { seed, shards, perShard: accounts.perShard }
@@ -67,7 +67,7 @@ export async function foundHere(job: FoundingJob): Promise<FoundedNetwork> {
     protocol,
     accounts: { ...accounts, tableHash: table.hash },
   })
-  return foundCommittees(draft, rootSecret, async (networkId, proven) => {
+  return buildCommittees(draft, rootSecret, async (networkId, proven) => {
     const genesis = await pipeline(genesisText(draft, proven), createGzip(), buffer)
     return { network, networkId, genesis }
   })

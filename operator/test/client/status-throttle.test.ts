@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { StatusThrottle } from '../../src/client/status-throttle.ts'
+import { significantShardFields } from '../../src/plan/shard-status.ts'
+
+const figures = {
+  before: { height: 1 },
+  after: { height: 2 },
+  significantFields: significantShardFields,
+}
+
+test('a successor writes figures half a minute after it first saw them: not at once, and not never', () => {
+  let nowMs = 0
+  const throttle = new StatusThrottle(() => nowMs)
+  assert.equal(throttle.dueInMs('default/demo', figures), 30_000)
+  nowMs = 29_000
+  assert.equal(throttle.dueInMs('default/demo', figures), 1_000)
+  nowMs = 31_000
+  assert.equal(throttle.dueInMs('default/demo', figures), 0)
+  throttle.wrote('default/demo')
+  assert.equal(throttle.dueInMs('default/demo', figures), 30_000)
+})
+
+test('one object is not held back by what was written of another', () => {
+  let nowMs = 0
+  const throttle = new StatusThrottle(() => nowMs)
+  throttle.dueInMs('default/one', figures)
+  throttle.dueInMs('default/other', figures)
+  nowMs = 30_000
+  throttle.wrote('default/one')
+  assert.equal(throttle.dueInMs('default/one', figures), 30_000)
+  assert.equal(throttle.dueInMs('default/other', figures), 0)
+  assert.equal(throttle.dueInMs('default/other', { ...figures, after: { activated: true } }), 0)
+})
