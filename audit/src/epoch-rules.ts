@@ -13,7 +13,7 @@ import type { ShardRules } from './network.ts'
 
 /**
  * What a block's references count towards `epochBytes`: once more, from
- * docs/explanation/consensus.md.
+ * docs/explanation/epochs.md.
  */
 const BYTES_PER = { batch: 256, import: 2_048, message: 96 }
 

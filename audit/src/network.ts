@@ -12,7 +12,7 @@ import {
 } from '@shardnet/protocol/wire'
 
 /**
- * Accounts and escrows that a shard has room for: once more, from docs/explanation/consensus.md.
+ * Accounts and escrows that a shard has room for: once more, from docs/explanation.
  */
 const ACCOUNTS_MAX = 2_097_152
 const ESCROWS_MAX = 16_384

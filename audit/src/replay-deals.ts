@@ -7,7 +7,7 @@ import { hexOfText, messageKinds, type Message } from './replay-message.ts'
 import type { Origin, ReplayPayments } from './replay-payments.ts'
 import { ReplayEscrows, type Escrow } from './replay-escrows.ts'
 
-/** Once more, from docs/explanation/consensus.md. */
+/** Once more, from docs/explanation/cross-shard.md. */
 const LOCK_FEE = 100n
 const DEADLINE_HEIGHTS_MAX = 1_000
 const TIMEOUTS_PER_BLOCK_MAX = 256
@@ -29,7 +29,7 @@ type Terms = Pick<Escrow, 'payees' | 'payers'>
 type LockResult = 'LOCKED' | 'INSUFFICIENT' | 'FULL' | 'BUSY' | 'DECLINED'
 
 /**
- * The rules of docs/explanation/consensus.md, "Deals", in the audit's own execution of one shard.
+ * The rules of docs/explanation/cross-shard.md, "Deals", in the audit's own execution of one shard.
  */
 export class ReplayDeals {
   readonly escrows = new ReplayEscrows()

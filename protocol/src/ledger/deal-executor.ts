@@ -33,7 +33,7 @@ interface DealPorts {
 }
 
 /**
- * The rules of the coordinator shard (docs/explanation/consensus.md, "Deals"). An escrow pays out
+ * The rules of the coordinator shard (docs/explanation/cross-shard.md, "Deals"). An escrow pays out
  * what is in it and goes in the same step, so nothing is remembered of a deal that has ended.
  */
 export class DealExecutor {
