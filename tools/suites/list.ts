@@ -24,7 +24,7 @@ export const fixedSuites: readonly Suite[] = [
   { name: 'seeds-short', command: 'npm run sim -- --seeds 200' },
   { name: 'infra-mocks', command: 'npm run test:infra' },
   { name: 'cli-short', command: `npm test -- ${CLI_SHORT.join(' ')}` },
-  { name: 'pods-short', command: 'npm run e2e -- real-pods --short --install' },
+  { name: 'pods-short', command: 'npm run e2e -- pods --short --install' },
 ]
 
 /** The seed chooses the same kills, lost events and rights each time. */
@@ -61,19 +61,19 @@ export const slowSuites: readonly Suite[] = [
   { name: 'chaos', command: 'npm run chaos -- --seed 1 --for 1m' },
   {
     name: 'epochs',
-    command: 'npm run chaos -- --play epochs --seed 1 --rate 40',
-    exhaustive: 'npm run chaos -- --play epochs --epochs 200',
+    command: 'npm run chaos -- --scenario epochs --seed 1 --rate 40',
+    exhaustive: 'npm run chaos -- --scenario epochs --epochs 200',
   },
   {
     name: 'deals',
-    command: 'npm run chaos -- --play deals --seed 1 --rate 40',
-    exhaustive: 'npm run chaos -- --play deals',
+    command: 'npm run chaos -- --scenario deals --seed 1 --rate 40',
+    exhaustive: 'npm run chaos -- --scenario deals',
   },
-  { name: 'hostile-clients', command: 'npm run chaos -- --play hostile-clients' },
-  { name: 'hostile-member', command: 'npm run chaos -- --play hostile-member' },
+  { name: 'hostile-clients', command: 'npm run chaos -- --scenario hostile-clients' },
+  { name: 'hostile-member', command: 'npm run chaos -- --scenario hostile-member' },
   { name: 'live-page', command: 'npm run e2e -- live-page --install' },
-  { name: 'pods', command: 'npm run e2e -- real-pods --install' },
-  { name: 'pods-newest', command: 'npm run e2e -- real-pods --install --kubernetes newest' },
+  { name: 'pods', command: 'npm run e2e -- pods --install' },
+  { name: 'pods-newest', command: 'npm run e2e -- pods --install --kubernetes newest' },
   {
     name: 'control-plane',
     command: `${CONTROL_PLANE} --cases 20`,
@@ -82,7 +82,7 @@ export const slowSuites: readonly Suite[] = [
   { name: 'control-plane-newest', command: `${CONTROL_PLANE} --cases 20 --kubernetes newest` },
   { name: 'scale', command: 'npm run bench -- --operator --check' },
   { name: 'monitoring', command: 'npm run e2e -- monitoring' },
-  { name: 'infra-engine', command: 'npm run e2e -- infra' },
+  { name: 'infra-engine', command: 'npm run e2e -- infra-engine' },
   { name: 'clouds', command: 'npm run e2e -- clouds --install' },
   { name: 'workflows', command: '.ci/lint' },
 ]

@@ -8,15 +8,15 @@ const USAGE = `usage: npm run e2e [-- SUITE] [OPTIONS]
 
   live-page       a validator's page in a headless Chromium, under load and faults; needs Chromium
   monitoring      rules and alerts under promtool, boards and alerts on a real testnet, the chart; needs micromamba and Go
-  infra           the Pulumi program under the real engine against real API servers; needs micromamba and Go
+    infra-engine    the Pulumi program under the real engine against real API servers; needs micromamba and Go
   control-plane   the operator against a real API server and fake nodes; needs micromamba and Go
-  real-pods       the image on real nodes in network namespaces; needs Linux, root, micromamba and system packages
-  clouds          infra/'s example stack under load on real nodes in three clusters; needs Go and what real-pods needs
+  pods            the image on real nodes in network namespaces; needs Linux, root, micromamba and system packages
+  clouds          infra/'s example stack under load on real nodes in three clusters; needs Go and what pods needs
   all             all of them (default)
 
   --install         installs the system packages that these suites need (Debian's apt-get)
   --only PATTERN    tests whose name matches
-  --short           of real-pods: one testnet is created, loaded, broken and deleted
+  --short           of pods: one testnet is created, loaded, broken and deleted
   --cases N         of control-plane: kills of an operator and lost events, of which there are hundreds (default 8)
   --exhaustive      every case instead of a choice by SHARDNET_SEED
   --kubernetes V    a version that conda-forge has (default ${KUBERNETES_DEFAULT}), or newest, which is compiled with Go
@@ -53,7 +53,7 @@ async function main(): Promise<number> {
     cases !== undefined &&
       !/^[1-9]\d*$/.test(cases) &&
       `--cases: expected a whole number of at least 1, got "${cases}"`,
-    values.short && name !== 'real-pods' && `--short: expected the suite real-pods, got ${name}`,
+    values.short && name !== 'pods' && `--short: expected the suite pods, got ${name}`,
     versionProblem !== null && `--kubernetes: ${versionProblem}`,
   ].filter((problem) => problem !== false)
   if (problems.length > 0) {

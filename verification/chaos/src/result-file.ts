@@ -10,7 +10,7 @@ export function resultFileOf(target: string): string {
 }
 
 /**
- * Why a result cannot be written to that file, in a sentence; null when it can. What is there stays
+ * Why a result cannot be written to that file, in a exitMessage; null when it can. What is there stays
  * as it is: a run that is interrupted leaves the result of the one before.
  */
 export function problemOfResultFile(file: string): string | null {

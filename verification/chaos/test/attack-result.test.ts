@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { type AttackFacts, attackText, judgeAttack } from '../src/attack/attack-result.ts'
-import { exitCodeOf } from '../src/chaos-result.ts'
+import { type AttackFacts, attackText, checkAttack } from '../src/attack/attack-result.ts'
+import { exitCodeOf } from '../src/result.ts'
 
 const FACTS: AttackFacts = {
   attack: 'hostile-clients',
@@ -15,7 +15,7 @@ const FACTS: AttackFacts = {
 }
 
 test('half of what was committed before the attack is enough, whatever it held up', () => {
-  const result = judgeAttack(FACTS)
+  const result = checkAttack(FACTS)
   assert.equal(result.left, 0.5)
   assert.equal(exitCodeOf(result), 0)
   assert.match(attackText(result), /took 0\.50 cores.*\n.*50\.0 under attack.*50 % were left/)
@@ -23,23 +23,23 @@ test('half of what was committed before the attack is enough, whatever it held u
 })
 
 test('less than half is a violation that names both figures', () => {
-  const result = judgeAttack({ ...FACTS, perSecond: { before: 100, during: 49, after: 90 } })
+  const result = checkAttack({ ...FACTS, perSecond: { before: 100, during: 49, after: 90 } })
   assert.equal(exitCodeOf(result), 1)
   assert.match(attackText(result), /49\.0 honest .* under attack and 100\.0 before it: less than/)
 })
 
 test('a testnet that stands when the attack is over does not pass', () => {
-  const result = judgeAttack({ ...FACTS, perSecond: { before: 190, during: 129, after: 0 } })
+  const result = checkAttack({ ...FACTS, perSecond: { before: 190, during: 129, after: 0 } })
   assert.equal(exitCodeOf(result), 1)
 })
 
 test('a testnet on which nothing is ever committed does not pass', () => {
-  const result = judgeAttack({ ...FACTS, perSecond: { before: 0, during: 0, after: 0 } })
+  const result = checkAttack({ ...FACTS, perSecond: { before: 0, during: 0, after: 0 } })
   assert.equal(exitCodeOf(result), 1)
 })
 
 test('a validator that ended is a violation, however much was committed', () => {
-  const result = judgeAttack({ ...FACTS, violations: ['attack-g1-shard-0-1 ended by itself: x'] })
+  const result = checkAttack({ ...FACTS, violations: ['attack-g1-shard-0-1 ended by itself: x'] })
   assert.equal(exitCodeOf(result), 1)
   assert.match(attackText(result), /VIOLATION by hostile-clients:\n {2}attack-g1-shard-0-1 ended/)
 })
@@ -47,5 +47,5 @@ test('a validator that ended is a violation, however much was committed', () => 
 test('an attacker that was idle, did not do all of it or took more than its half core proves nothing', () => {
   const lazy = { cores: 0.5, done: { 'idle connections': 0, 'messages of deep JSON': 12 } }
   for (const attacker of [null, lazy, { cores: 0.9, done: { 'idle connections': 1 } }])
-    assert.equal(exitCodeOf(judgeAttack({ ...FACTS, attacker })), 3)
+    assert.equal(exitCodeOf(checkAttack({ ...FACTS, attacker })), 3)
 })

@@ -17,7 +17,7 @@ const SELF = 3
 const SMALL = ['fetchBlocks', 'fetchBatch', 'batchAck'] as const
 const BLOCK = domainHash('test/block', Uint8Array.of(1))
 
-/** A network that keeps what it is given. */
+/** A network that keeps what it is options. */
 class MemoryNetwork implements Network {
   readonly sent: PeerMessage[] = []
   handler: Parameters<Network['onFrame']>[0] | null = null
@@ -130,9 +130,9 @@ test('three of four of its proposals lie, under a true signature', () => {
 
 test('everything that it does by itself reaches the others', () => {
   const { member, network } = armedMember()
-  const abuses = member.begin()
+  const actions = member.begin()
   for (const name of ['old certificates', 'false blocks', 'small messages', 'long repetitions'])
-    assert((abuses.get(name)?.() ?? 0) > 0, name)
+    assert((actions.get(name)?.() ?? 0) > 0, name)
   const kinds = new Set(network.sent.map(({ kind }) => kind))
   for (const kind of [...SMALL, 'certificates', 'blocks', 'proposal', 'import'] as const)
     assert(kinds.has(kind), kind)

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { checkLinearizable, type Operation } from '../src/linearizability.ts'
-import { registerModel, type RegisterInput, type RegisterOutput } from '../src/register-model.ts'
+import { checkLinearizable, type Operation } from '../src/checks/linearizability.ts'
+import {
+  registerModel,
+  type RegisterInput,
+  type RegisterOutput,
+} from '../src/checks/register-model.ts'
 
 type RegisterOperation = Operation<RegisterInput, RegisterOutput>
 

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { test } from 'node:test'
-import { stateInStat, stateOfProcess } from '../src/process-state.ts'
+import { stateInStat, stateOfProcess } from '../src/testnet/process-state.ts'
 
 test('the letter behind the name decides, whatever the name is', () => {
   const stat = (letter: string) => `812 (a) T (b) ${letter} 1 812 812 0`
-  for (const letter of 'RSDI') assert.equal(stateInStat(stat(letter)), 'going', letter)
+  for (const letter of 'RSDI') assert.equal(stateInStat(stat(letter)), 'running', letter)
   for (const letter of 'Tt') assert.equal(stateInStat(stat(letter)), 'stopped', letter)
   for (const letter of 'ZX') assert.equal(stateInStat(stat(letter)), 'gone', letter)
   assert.equal(stateInStat(null), 'gone')
@@ -22,9 +22,9 @@ test('a process is seen going, stopped and gone', async () => {
   try {
     await once(child.stdout, 'data')
     assert(pid !== undefined)
-    assert.equal(stateOfProcess(pid), 'going')
+    assert.equal(stateOfProcess(pid), 'running')
     child.kill('SIGSTOP')
-    while (stateOfProcess(pid) === 'going');
+    while (stateOfProcess(pid) === 'running');
     assert.equal(stateOfProcess(pid), 'stopped')
   } finally {
     child.kill('SIGKILL')

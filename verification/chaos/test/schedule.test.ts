@@ -9,7 +9,7 @@ import {
   requirementsOf,
   type Step,
   stepsOf,
-} from '../src/schedule.ts'
+} from '../src/faults/schedule.ts'
 
 const seed = fc.nat(2 ** 31 - 1)
 

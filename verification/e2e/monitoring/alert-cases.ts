@@ -1,4 +1,4 @@
-/** A story that a rule sees: series over time, and whether its alert fires at a moment. */
+/** A scenario that a rule sees: series over time, and whether its alert fires at a moment. */
 export interface AlertCase {
   readonly alert: string
   readonly title: string
@@ -26,7 +26,7 @@ const fourUp = shardOf('up', ['1x80', '1x80', '1x80', '1x80'])
 const loadPlace = 'testnet="demo", cluster="local", job="shardnet-load", instance="load"'
 const operatorPlace = 'cluster="hub", job="shardnet-operator", instance="operator-0"'
 
-/** At least one story in which each alert fires and one in which it must not. */
+/** At least one scenario in which each alert fires and one in which it must not. */
 export const alertCases: readonly AlertCase[] = [
   {
     alert: 'ShardnetShardNotCommitting',

@@ -1,17 +1,17 @@
 import type { Interference } from '../cluster/api-proxy/interference.ts'
-import type { Disturbance, Golden, LifeStory } from './life.ts'
+import type { Disturbance, Golden, LifecycleScenario } from './lifecycle.ts'
 import { killAt, nameOf } from './write-points.ts'
 
-/** One thing that goes wrong once in one life of a testnet. */
+/** One thing that goes wrong once in one lifecycle of a testnet. */
 export interface Misfortune {
   readonly name: string
-  /** The shortest life in which it can happen, undisturbed. */
+  /** The shortest lifecycle in which it can happen, undisturbed. */
   readonly golden: Golden
-  /** `onReached` is called when it happens: a life does not always come to it. */
+  /** `onReached` is called when it happens: a lifecycle does not always come to it. */
   readonly disturbance: (onReached: () => void) => Disturbance
 }
 
-/** What happens in several lives is tried in the shortest of them. */
+/** What happens in several lifecycles is tried in the shortest of them. */
 export function inShortest<T>(
   { short, rolled, resharded }: Goldens,
   of: (golden: Golden) => readonly T[],
@@ -26,8 +26,8 @@ export function inShortest<T>(
   return [...found.values()]
 }
 
-/** Undisturbed lives. */
-export type Goldens = Readonly<Record<LifeStory, Golden>>
+/** Undisturbed lifecycles. */
+export type Goldens = Readonly<Record<LifecycleScenario, Golden>>
 
 /**
  * The operator dies at one of its writes: before the API server hears of it, or after it has taken

@@ -1,24 +1,24 @@
-import { Stage } from './stage.ts'
+import { Fixture } from './fixture.ts'
 
 /**
- * Lives that go on beside each other, each in a namespace of its own: most of a life is waiting for
+ * Lifecycles that go on beside each other, each in a namespace of its own: most of a lifecycle is waiting for
  * the cluster.
  */
 const LANES = 6
 
-/** Some stages on one cluster. Each has one life at a time. */
+/** Some fixtures on one cluster. Each has one lifecycle at a time. */
 export class Lanes {
-  readonly stages: readonly Stage[]
-  readonly #idle: Stage[]
-  readonly #waiting: ((stage: Stage) => void)[] = []
+  readonly fixtures: readonly Fixture[]
+  readonly #idle: Fixture[]
+  readonly #waiting: ((fixture: Fixture) => void)[] = []
 
-  private constructor(stages: readonly Stage[]) {
-    this.stages = stages
-    this.#idle = [...stages]
+  private constructor(fixtures: readonly Fixture[]) {
+    this.fixtures = fixtures
+    this.#idle = [...fixtures]
   }
 
   static async open(): Promise<Lanes> {
-    const first = await Stage.set('lane-0')
+    const first = await Fixture.create('lane-0')
     try {
       const others = Array.from({ length: LANES - 1 }, (_, index) => `lane-${index + 1}`)
       return new Lanes([first, ...(await Promise.all(others.map((name) => first.beside(name))))])
@@ -28,34 +28,34 @@ export class Lanes {
     }
   }
 
-  /** Does something on a stage that nobody else is on. */
-  async on<T>(work: (stage: Stage) => Promise<T>): Promise<T> {
-    const stage =
-      this.#idle.shift() ?? (await new Promise<Stage>((resolve) => this.#waiting.push(resolve)))
+  /** Does something on a fixture that nobody else is on. */
+  async on<T>(work: (fixture: Fixture) => Promise<T>): Promise<T> {
+    const fixture =
+      this.#idle.shift() ?? (await new Promise<Fixture>((resolve) => this.#waiting.push(resolve)))
     try {
-      return await work(stage)
+      return await work(fixture)
     } finally {
       const next = this.#waiting.shift()
-      if (next === undefined) this.#idle.push(stage)
-      else next(stage)
+      if (next === undefined) this.#idle.push(fixture)
+      else next(fixture)
     }
   }
 
   async stop(): Promise<void> {
-    await this.stages[0]?.stop()
+    await this.fixtures[0]?.stop()
   }
 }
 
 /** A case of many, such as one write at which an operator is killed. */
 export interface Attempt {
-  /** A life does not always come to the moment that the case is about. */
+  /** A lifecycle does not always come to the moment that the case is about. */
   readonly isReached: boolean
   readonly problems: readonly string[]
 }
 
 export interface Coverage {
   readonly covered: number
-  /** Names of cases that no life came to. */
+  /** Names of cases that no lifecycle came to. */
   readonly missed: readonly string[]
   readonly failures: readonly string[]
 }
@@ -70,7 +70,7 @@ export async function cover<T extends { readonly name: string }>(
   lanes: Lanes,
   cases: readonly T[],
   wanted: number,
-  attempt: (stage: Stage, each: T) => Promise<Attempt>,
+  attempt: (fixture: Fixture, each: T) => Promise<Attempt>,
 ): Promise<Coverage> {
   const waiting = cases.map((each) => ({ each, tries: 1 }))
   const failures: string[] = []
@@ -83,9 +83,9 @@ export async function cover<T extends { readonly name: string }>(
       const { each, tries } = next
       running++
       let seconds = '0'
-      const { isReached, problems } = await lanes.on(async (stage) => {
+      const { isReached, problems } = await lanes.on(async (fixture) => {
         const startedAt = performance.now()
-        const seen = await attempt(stage, each).catch(failed)
+        const seen = await attempt(fixture, each).catch(failed)
         seconds = ((performance.now() - startedAt) / 1_000).toFixed(0)
         return seen
       })

@@ -55,7 +55,7 @@ export class NamespaceReader {
     for (const { kind, path } of await this.#kinds()) {
       const { items } = (await this.#api.must({ path })) as { readonly items: readonly ApiObject[] }
       for (const item of items) {
-        const essence = withoutChance(essenceOf(kind, item), this.#namespace)
+        const essence = withoutRandomValues(essenceOf(kind, item), this.#namespace)
         found.set(`${kind} ${item.metadata.name.replace(DISKS, '$1NETWORK')}`, essence)
       }
     }
@@ -95,7 +95,7 @@ function whereDifferent(before: string, after: string): string {
 }
 
 /** Labels that tell where a pod landed, or of which text its template is the hash. */
-const CHANCE_LABELS: ReadonlySet<string> = new Set([
+const RANDOM_LABELS: ReadonlySet<string> = new Set([
   'topology.kubernetes.io/zone',
   'topology.kubernetes.io/region',
   'controller-revision-hash',
@@ -108,7 +108,7 @@ const DISKS = /\b(data-)[0-9a-f]{8}\b/g
  * Hashes of networks depend on ids that the API server gives, names of hosts on the namespace, and
  * a Service gets the next address that is free.
  */
-function withoutChance(value: unknown, namespace: string): unknown {
+function withoutRandomValues(value: unknown, namespace: string): unknown {
   const text = JSON.stringify(value)
     .replaceAll(/\b[0-9a-f]{64}\b/g, 'HASH')
     .replaceAll(DISKS, '$1NETWORK')
@@ -130,7 +130,7 @@ function essenceOf(kind: string, { metadata, spec, data, status }: ApiObject): u
     .map(({ type, status, reason }) => `${type}=${status} ${reason ?? ''}`)
     .sort()
   return {
-    labels: Object.entries(metadata.labels ?? {}).filter(([name]) => !CHANCE_LABELS.has(name)),
+    labels: Object.entries(metadata.labels ?? {}).filter(([name]) => !RANDOM_LABELS.has(name)),
     owners: (metadata.ownerReferences ?? []).map(({ kind, name }) => `${kind} ${name}`),
     finalizers: metadata.finalizers,
     isBeingDeleted: metadata.deletionTimestamp !== undefined,

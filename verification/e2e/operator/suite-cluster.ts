@@ -14,7 +14,7 @@ export const NEXT_IMAGE = `${SHARDNET_IMAGE}-next`
 
 /**
  * A cluster with the kinds, for everything that does not break it: to start one takes more
- * processor time than a testnet's life. Its claims stay unbound, because testnets of one name come
+ * processor time than a testnet's lifecycle. Its claims stay unbound, because testnets of one name come
  * and go in it.
  */
 export async function startFakeNodes(): Promise<Cluster> {

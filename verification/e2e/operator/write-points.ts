@@ -13,7 +13,7 @@ export function nameOf({ label, when }: KillPoint): string {
 }
 
 /**
- * Every write that a life made, each with the moment before it and the moment after it. Renewals of
+ * Every write that a lifecycle made, each with the moment before it and the moment after it. Renewals of
  * the lease are left out: they come by the clock.
  */
 export function killPoints(calls: readonly ApiCall[]): readonly KillPoint[] {
@@ -41,7 +41,7 @@ export function killAt({ label, when }: KillPoint, kill: () => void): Interferen
     : { onAnswered: (call) => void hits(answered.count(call)) }
 }
 
-/** The labels of the points of a life, in the order in which they came. */
+/** The labels of the points of a lifecycle, in the order in which they came. */
 export function writesOf(calls: readonly ApiCall[]): readonly string[] {
   return [...new Set(killPoints(calls).map(({ label }) => label))]
 }
@@ -70,7 +70,7 @@ export function holdAt(
   }
 }
 
-/** Names writes alike in every namespace and every life. */
+/** Names writes alike in every namespace and every lifecycle. */
 class WriteCounter {
   readonly #counts = new Map<string, number>()
 

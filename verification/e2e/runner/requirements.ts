@@ -39,9 +39,9 @@ export function toolsOf(suite: SuiteName): readonly ToolSet[] {
   const sets: Record<SuiteName, readonly ToolSet[]> = {
     'live-page': [],
     monitoring: [cluster, kwokTools, prometheusTools],
-    infra: [cluster, kwokTools, pulumiTools],
+    'infra-engine': [cluster, kwokTools, pulumiTools],
     'control-plane': isOwnCluster ? [cluster] : [cluster, kwokTools],
-    'real-pods': [cluster],
+    pods: [cluster],
     clouds: [cluster, pulumiTools],
   }
   return sets[suite]
@@ -85,7 +85,7 @@ export async function installSystemPackages(
 }
 
 function hasRealNodes(suite: SuiteName): boolean {
-  return suite === 'real-pods' || suite === 'clouds'
+  return suite === 'pods' || suite === 'clouds'
 }
 
 async function missingBesidePackages(suite: SuiteName): Promise<string[]> {

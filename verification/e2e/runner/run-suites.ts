@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { ensureTools } from '../cluster/build/build-tools.ts'
 import { E2eError } from '../cluster/e2e-error.ts'
 import { capture } from '../cluster/process/capture.ts'
-import { CommonGround } from './common-ground.ts'
+import { SharedSetup } from './shared-setup.ts'
 import { idleSuites } from './idle-suites.ts'
 import { installSystemPackages, missingFor, toolsOf } from './requirements.ts'
 import type { SuiteName } from './suite.ts'
@@ -17,7 +17,7 @@ export interface SuiteRun {
   readonly mustRun: boolean
   readonly install: boolean
   readonly only: string | null
-  /** Of real-pods, only the tests that every change has to pass. */
+  /** Of pods, only the tests that every change has to pass. */
   readonly isShort: boolean
   /** How many cases of long lists; null as many as the suites take by themselves. */
   readonly cases: number | 'all' | null
@@ -39,7 +39,7 @@ export async function runSuites(wanted: SuiteRun): Promise<number> {
   for (const name of wanted.suites) filesBySuite.set(name, await filesOf(name, wanted))
   const running = wanted.suites.filter((name) => filesBySuite.get(name)?.length !== 0)
   for (const set of running.flatMap(toolsOf)) await ensureTools(set)
-  if (running.some((name) => name === 'infra' || name === 'clouds')) await prepareInfra()
+  if (running.some((name) => name === 'infra-engine' || name === 'clouds')) await prepareInfra()
   const ran = new Map<SuiteName, number>()
   let failed = 0
   for (const [name, files] of filesBySuite) {
@@ -85,7 +85,9 @@ async function filesOf(
  * fill.
  */
 function ownFiles(): readonly string[] {
-  say('control-plane: of this suite a testnet goes through its life on the cluster of KUBECONFIG.')
+  say(
+    'control-plane: of this suite a testnet goes through its lifecycle on the cluster of KUBECONFIG.',
+  )
   return [join(import.meta.dirname, '..', 'suites', 'control-plane', 'lifecycle.test.ts')]
 }
 
@@ -93,9 +95,9 @@ function ownFiles(): readonly string[] {
 const AT_ONCE: Readonly<Record<SuiteName, number>> = {
   monitoring: 1,
   'live-page': 1,
-  infra: 1,
+  'infra-engine': 1,
   'control-plane': 5,
-  'real-pods': 2,
+  pods: 2,
   clouds: 1,
 }
 
@@ -127,8 +129,8 @@ async function runTests(
         : { SHARDNET_CASES: String(cases) }
   const form = { SHARDNET_SHORT: isShort ? '1' : undefined }
   try {
-    await using ground = await CommonGround.of(name, folder)
-    const env = { ...process.env, ...choices, ...form, ...ground.environment }
+    await using setup = await SharedSetup.of(name, folder)
+    const env = { ...process.env, ...choices, ...form, ...setup.environment }
     const code = await exitCodeOf([...words, ...files], env)
     return { code, tests: code > 128 ? 0 : Number(await readFile(count, 'utf8')) }
   } finally {

@@ -2,9 +2,9 @@
 export const suiteNames = [
   'live-page',
   'monitoring',
-  'infra',
+  'infra-engine',
   'control-plane',
-  'real-pods',
+  'pods',
   'clouds',
 ] as const
 export type SuiteName = (typeof suiteNames)[number]

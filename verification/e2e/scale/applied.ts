@@ -2,7 +2,7 @@ import { parseMetrics } from '@shardnet/node/metrics'
 import type { ApiClient } from '../cluster/api/api-client.ts'
 
 /**
- * How often objects of each resource were applied, such as `shards/status`: of a rehearsal's
+ * How often objects of each resource were applied, such as `shards/status`: of a scale run's
  * programs only operators apply.
  */
 export type Applied = ReadonlyMap<string, number>

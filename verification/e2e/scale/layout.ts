@@ -1,4 +1,4 @@
-/** Committees of a rehearsal. */
+/** Committees of a scale run. */
 export interface Layout {
   readonly shards: number
   readonly validatorsPerShard: number

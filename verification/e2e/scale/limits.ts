@@ -7,7 +7,7 @@ const MEBIBYTE = 2 ** 20
  */
 const LIMITS = { steadyWrites: 0, residentBytes: 256 * MEBIBYTE, planSeconds: 1 } as const
 
-/** What a rehearsal showed that is above a limit, in words. Pure. */
+/** What a scale run showed that is above a limit, in words. Pure. */
 export function missedLimits({ operator, planSeconds }: ScaleRow): readonly string[] {
   const { steadyWrites, residentBytesMax, readyMsBehindScheduled } = operator
   const said: readonly (readonly [boolean, string])[] = [

@@ -1,12 +1,13 @@
 import { Testnet } from '@shardnet/operator/api'
 import { NOTHING_OBSERVED, planTestnet } from '@shardnet/operator/plan'
+import { CommanderError } from 'commander'
 import { writeFileSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { E2eError } from '../cluster/e2e-error.ts'
-import { type ScaleArguments, scaleArguments, USAGE } from './arguments.ts'
+import { type ScaleOptions, parseOptions } from './options.ts'
 import { type Layout, layouts } from './layout.ts'
 import { missedLimits } from './limits.ts'
-import { rehearse, RehearsalByHand } from './rehearsal.ts'
+import { runAtScale, BaselineRun } from './scale-run.ts'
 import { type ScaleRow, textOf } from './scale-text.ts'
 import type { PodTimes } from './sets.ts'
 
@@ -37,7 +38,7 @@ function planSeconds({ shards, validatorsPerShard }: Layout): number {
 const PODS_MAX_TWICE = 1_000
 
 /**
- * Both halves of a rehearsal, or the first one; whoever stops the second one of many pods keeps the
+ * Both halves of a scale run, or the first one; whoever stops the second one of many pods keeps the
  * figures of the first.
  */
 async function* rowsOf(
@@ -45,11 +46,11 @@ async function* rowsOf(
   clusters: 1 | 3,
   isCompared: boolean,
 ): AsyncGenerator<ScaleRow> {
-  const rehearsal = { ...layout, clusters, say, signal: stop.signal }
-  await using byHand = new RehearsalByHand(rehearsal)
+  const run = { ...layout, clusters, say, signal: stop.signal }
+  await using byHand = new BaselineRun(run)
   const fitsTwice = layout.shards * layout.validatorsPerShard <= PODS_MAX_TWICE
   let timesByHand: PodTimes | null = null
-  const { sets, operator, ...times } = await rehearse(rehearsal, async (made) => {
+  const { sets, operator, ...times } = await runAtScale(run, async (made) => {
     if (!isCompared) return
     await byHand.bringUp()
     if (fitsTwice) timesByHand = await byHand.measure(made)
@@ -61,8 +62,8 @@ async function* rowsOf(
   yield { ...row, byHand: await byHand.measure(sets) }
 }
 
-async function rehearseAll(
-  { validators, clusters, json, isChecked }: ScaleArguments,
+async function runAll(
+  { validators, clusters, json, isChecked }: ScaleOptions,
   machine: string,
 ): Promise<readonly ScaleRow[]> {
   const startedAt = new Date().toISOString()
@@ -93,18 +94,14 @@ async function rehearseAll(
 }
 
 async function main(): Promise<number> {
-  const words = scaleArguments(process.argv.slice(2))
-  if (words.isHelp) {
-    process.stdout.write(USAGE)
-    return 0
-  }
+  const options = parseOptions(process.argv.slice(2))
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, stopWith)
   const machine = `${cpus().length} cores, ${cpus()[0]?.model ?? 'unknown'}`
-  const rows = await rehearseAll(words, machine)
-  const people = words.json === '-' ? process.stderr : process.stdout
+  const rows = await runAll(options, machine)
+  const people = options.json === '-' ? process.stderr : process.stdout
   people.write(`${machine}\n\n${rows.map(textOf).join('\n')}`)
   if (stop.signal.aborted) return 130
-  const missed = words.isChecked ? rows.flatMap(missedLimits) : []
+  const missed = options.isChecked ? rows.flatMap(missedLimits) : []
   for (const each of missed) people.write(`MISSED: ${each}\n`)
   return missed.length > 0 ? 1 : 0
 }
@@ -112,8 +109,9 @@ async function main(): Promise<number> {
 try {
   process.exitCode = await main()
 } catch (error) {
-  const isMisspelt = error instanceof TypeError && 'code' in error
-  if (!(error instanceof E2eError) && !isMisspelt) throw error
-  say(error.message)
-  process.exitCode = isMisspelt ? 2 : 3
+  if (error instanceof CommanderError) process.exitCode = error.exitCode && 2
+  else if (error instanceof E2eError) {
+    say(error.message)
+    process.exitCode = 3
+  } else throw error
 }

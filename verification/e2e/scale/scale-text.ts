@@ -1,8 +1,8 @@
 import type { Layout } from './layout.ts'
-import type { OperatorFigures } from './rehearsal.ts'
+import type { OperatorFigures } from './scale-run.ts'
 import type { PodTimes } from './sets.ts'
 
-/** One rehearsal with its comparison. */
+/** One scale run with its comparison. */
 export interface ScaleRow extends Layout, PodTimes {
   readonly clusters: number
   readonly planSeconds: number
@@ -11,18 +11,18 @@ export interface ScaleRow extends Layout, PodTimes {
   readonly byHand: PodTimes | null
 }
 
-/** A rehearsal as people read it. */
+/** A scale run as people read it. */
 export function textOf(row: ScaleRow): string {
   const { shards, validatorsPerShard, clusters, operator, byHand } = row
   const servers = clusters === 1 ? 'one API server' : `${clusters} API servers`
-  const afterFounding = row.createdSeconds - row.firstSetSeconds
+  const afterGenesis = row.createdSeconds - row.firstSetSeconds
   const { readyMsBehindScheduled: behindMs } = operator
   const lines: readonly (readonly [string, string])[] = [
     ['plan of all validators', `${(row.planSeconds * 1_000).toFixed(0)} ms`],
     ['keys and genesis, to the first StatefulSet', seconds(row.firstSetSeconds)],
     [
       'all pods created',
-      `${seconds(row.createdSeconds)}, ${seconds(afterFounding)} after the first`,
+      `${seconds(row.createdSeconds)}, ${seconds(afterGenesis)} after the first`,
     ],
     ['all pods scheduled', seconds(row.scheduledSeconds)],
     ...(byHand === null ? [] : linesByHand(byHand)),

@@ -9,7 +9,7 @@ const PODS = `/api/v1/namespaces/${NAMESPACE}/pods`
 const POLL_EVERY_MS = 1_000
 const SAY_EVERY_MS = 15_000
 
-/** A StatefulSet as far as a rehearsal looks. */
+/** A StatefulSet as far as a scale run looks. */
 export interface SetSeen {
   readonly metadata: { readonly name: string; readonly labels?: Readonly<Record<string, string>> }
   readonly spec: Readonly<Record<string, unknown>> & {

@@ -22,13 +22,13 @@ async function run(words: readonly string[], environment: NodeJS.ProcessEnv = {}
 }
 
 describe('a suite that has to run', () => {
-  const none: readonly [SuiteName, number] = ['real-pods', 0]
+  const none: readonly [SuiteName, number] = ['pods', 0]
   const some: readonly [SuiteName, number] = ['control-plane', 7]
   const all = { mustRun: true, only: null }
   const named = { mustRun: true, only: 'kill' }
 
   test('fails when none of its tests ran', () => {
-    assert.deepEqual(idleSuites(new Map([some, none]), all), ['real-pods'])
+    assert.deepEqual(idleSuites(new Map([some, none]), all), ['pods'])
     assert.deepEqual(idleSuites(new Map([some]), all), [])
   })
 
@@ -38,23 +38,23 @@ describe('a suite that has to run', () => {
 
   test('need not have a name that another suite has, but one has to', () => {
     assert.deepEqual(idleSuites(new Map([some, none]), named), [])
-    assert.deepEqual(idleSuites(new Map([none]), named), ['real-pods'])
+    assert.deepEqual(idleSuites(new Map([none]), named), ['pods'])
   })
 
   test('says at once that it makes nodes of its own where KUBECONFIG names a cluster', async () => {
     const environment = { KUBECONFIG: '/nowhere' }
-    const { code, complaints } = await run([join(E2E, 'main.ts'), 'real-pods'], environment)
+    const { code, complaints } = await run([join(E2E, 'main.ts'), 'pods'], environment)
     assert.equal(code, 3)
-    assert.match(complaints, /^real-pods cannot run here: KUBECONFIG names a cluster/)
+    assert.match(complaints, /^pods cannot run here: KUBECONFIG names a cluster/)
   })
 
   test('names all that the machine lacks at once, and installs nothing then', async () => {
     const bare = { PATH: '/nowhere', KUBECONFIG: undefined, SHARDNET_KUBERNETES: undefined }
     const asNobody = '--import=data:text/javascript,process.getuid = () => 65534'
-    const words = [asNobody, join(E2E, 'main.ts'), 'real-pods', '--install']
+    const words = [asNobody, join(E2E, 'main.ts'), 'pods', '--install']
     const { code, complaints } = await run(words, bare)
     assert.equal(code, 3)
-    assert.match(complaints, /^real-pods cannot run here: it needs\n/)
+    assert.match(complaints, /^pods cannot run here: it needs\n/)
     assert.match(
       complaints,
       /- root, .*\n {2}- micromamba .*\n {2}- Debian's packages .*containerd/,
@@ -68,10 +68,10 @@ describe('a suite that has to run', () => {
 
 test('a short form or a Kubernetes that does not exist is refused', async () => {
   const main = join(E2E, 'main.ts')
-  const flags = await run([main, 'infra', '--short', '--kubernetes', '1.*'])
+  const flags = await run([main, 'infra-engine', '--short', '--kubernetes', '1.*'])
   assert.equal(flags.code, 2)
   assert.match(flags.complaints, /^--short: expected .*\n--kubernetes: expected .* got "1\.\*"\n$/)
-  const variable = await run([main, 'infra'], { SHARDNET_KUBERNETES: '' })
+  const variable = await run([main, 'infra-engine'], { SHARDNET_KUBERNETES: '' })
   assert.match(variable.complaints, /^SHARDNET_KUBERNETES: expected a version/)
 })
 
@@ -81,8 +81,8 @@ test('tests are counted, and not files in which none ran, suites, or what was sk
     const names = ['one.test.mjs', 'other.test.mjs'].map((name) => join(folder, name))
     const [one = '', other = ''] = names
     const imports = "import { describe, test } from 'node:test'\n"
-    const stories = "describe('all', () => { test('kept', () => {}); test('left', () => {}) })\n"
-    await writeFile(one, `${imports}${stories}test('kept, skipped', { skip: true }, () => {})\n`)
+    const scenarios = "describe('all', () => { test('kept', () => {}); test('left', () => {}) })\n"
+    await writeFile(one, `${imports}${scenarios}test('kept, skipped', { skip: true }, () => {})\n`)
     await writeFile(other, `${imports}test('left', () => {})\n`)
     const words = ['--test', `--test-reporter=${join(E2E, 'runner', 'test-counter.ts')}`]
     const counted = async (...more: readonly string[]): Promise<string> =>

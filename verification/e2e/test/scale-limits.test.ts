@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { scaleArguments } from '../scale/arguments.ts'
+import { parseOptions } from '../scale/options.ts'
 import { missedLimits } from '../scale/limits.ts'
-import type { OperatorFigures } from '../scale/rehearsal.ts'
+import type { OperatorFigures } from '../scale/scale-run.ts'
 import type { ScaleRow } from '../scale/scale-text.ts'
 
 const operator: OperatorFigures = {
@@ -29,7 +29,7 @@ const row: ScaleRow = {
 const missedBy = (change: Partial<OperatorFigures>): readonly string[] =>
   missedLimits({ ...row, operator: { ...operator, ...change } })
 
-describe('a rehearsal that is checked', () => {
+describe('a scale run that is checked', () => {
   test('passes at its limits, however long pods took', () => {
     assert.deepEqual(missedLimits(row), [])
     assert.deepEqual(missedLimits({ ...row, createdSeconds: 9_000, scheduledSeconds: 9_000 }), [])
@@ -53,7 +53,7 @@ describe('a rehearsal that is checked', () => {
   })
 
   test('is asked for by a flag', () => {
-    assert.equal(scaleArguments(['--operator', '--check']).isChecked, true)
-    assert.equal(scaleArguments(['--operator']).isChecked, false)
+    assert.equal(parseOptions(['--operator', '--check']).isChecked, true)
+    assert.equal(parseOptions(['--operator']).isChecked, false)
   })
 })

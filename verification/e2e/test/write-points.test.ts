@@ -13,7 +13,7 @@ const call = (verb: ApiCall['verb'], resource: string, rest: Partial<ApiCall> = 
   ...rest,
 })
 
-const life = [
+const lifecycle = [
   call('create', 'leases'),
   call('update', 'leases'),
   call('list', 'pods'),
@@ -23,8 +23,8 @@ const life = [
   call('apply', 'secrets', { namespace: 'two' }),
 ]
 
-test('the points of a life are its writes, each before and after; a lease that is renewed is none', () => {
-  assert.deepEqual(killPoints(life).map(nameOf), [
+test('the points of a lifecycle are its writes, each before and after; a lease that is renewed is none', () => {
+  assert.deepEqual(killPoints(lifecycle).map(nameOf), [
     'before create leases demo',
     'after create leases demo',
     'before apply secrets demo',
@@ -34,15 +34,15 @@ test('the points of a life are its writes, each before and after; a lease that i
     'before apply secrets demo (2)',
     'after apply secrets demo (2)',
   ])
-  assert.equal(writesOf(life).length, 4)
+  assert.equal(writesOf(lifecycle).length, 4)
 })
 
 test('dies before exactly that write, and once', () => {
   let kills = 0
   const { onCall } = killAt({ label: 'apply secrets demo (2)', when: 'before' }, () => kills++)
-  const fates = [...life, ...life].map((each) => onCall?.(each).kind)
+  const actions = [...lifecycle, ...lifecycle].map((each) => onCall?.(each).kind)
   assert.deepEqual(
-    fates.flatMap((fate, index) => (fate === 'cutBefore' ? index : [])),
+    actions.flatMap((action, index) => (action === 'cutBefore' ? index : [])),
     [6],
   )
   assert.equal(kills, 1)
@@ -54,10 +54,10 @@ test('holds one write, and tells what became of that one', () => {
     onHeld: () => calls.push(0),
     onAnswered: (status) => calls.push(status),
   })
-  const fates = life.map((each) => onCall?.(each).kind)
-  for (const each of life) onAnswered?.(each, each.namespace === 'one' ? 409 : 200)
+  const actions = lifecycle.map((each) => onCall?.(each).kind)
+  for (const each of lifecycle) onAnswered?.(each, each.namespace === 'one' ? 409 : 200)
   assert.deepEqual(
-    fates.flatMap((fate, index) => (fate === 'hold' ? index : [])),
+    actions.flatMap((action, index) => (action === 'hold' ? index : [])),
     [3],
   )
   assert.deepEqual(calls, [0, 409])

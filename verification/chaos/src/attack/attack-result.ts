@@ -1,5 +1,5 @@
-import { type CheckedFigures, prunedLines } from '../chaos-result.ts'
-import type { AttackReport } from './orders.ts'
+import { type CheckedFigures, prunedLines } from '../result.ts'
+import type { AttackReport } from './attack-loop.ts'
 
 export const ATTACKS = ['hostile-clients', 'hostile-member'] as const
 /** Who attacks. */
@@ -38,7 +38,7 @@ const CORES_MAX = 0.55
  * Judges an attack against the time before it: what it held up is committed after it, and would
  * count for both. Pure.
  */
-export function judgeAttack(facts: AttackFacts): AttackResult {
+export function checkAttack(facts: AttackFacts): AttackResult {
   const { before, during, after } = facts.perSecond
   const left = before === 0 ? 0 : during / before
   const rates = `${during.toFixed(1)} honest transactions a second were committed under attack and ${before.toFixed(1)} before it`

@@ -12,14 +12,14 @@ import {
   type TestnetStatus,
 } from '@shardnet/operator/local'
 import type { Seat } from '@shardnet/protocol/wire'
-import type { ChaosArguments } from '../arguments.ts'
-import type { CheckedFigures } from '../chaos-result.ts'
+import type { ChaosOptions } from '../options.ts'
+import type { CheckedFigures } from '../result.ts'
 import { commitOfClone } from '../commit.ts'
-import { EndWatch } from '../end-watch.ts'
-import { LedgerLoad } from '../ledger-load.ts'
-import { StuckError, TestnetUnderChaos } from '../testnet-under-chaos.ts'
-import { type Attack, type AttackFacts, type AttackResult, judgeAttack } from './attack-result.ts'
-import { type AttackReport, orderFileOf, reportOf } from './orders.ts'
+import { ExitWatch } from '../testnet/exit-watch.ts'
+import { Workload } from '../workload/workload.ts'
+import { StuckError, ChaosTestnet } from '../testnet/chaos-testnet.ts'
+import { type Attack, type AttackFacts, type AttackResult, checkAttack } from './attack-result.ts'
+import { type AttackReport, triggerFileOf, reportOf } from './attack-loop.ts'
 
 const VALIDATORS = 4
 const ACCOUNTS_PER_SHARD = 256
@@ -30,7 +30,7 @@ const HOSTILE: Seat = { shard: 0, validator: VALIDATORS - 1 }
 /** One attack on a testnet under honest load: as long before it, during it and after it. */
 export class AttackRun {
   readonly #attack: Attack
-  readonly #given: ChaosArguments
+  readonly #options: ChaosOptions
   readonly #say: (line: string) => void
   readonly #signal: AbortSignal
   readonly #folder = mkdtempSync(join(tmpdir(), 'shardnet-attack-'))
@@ -40,12 +40,12 @@ export class AttackRun {
 
   constructor(
     attack: Attack,
-    given: ChaosArguments,
+    options: ChaosOptions,
     say: (line: string) => void,
     signal: AbortSignal,
   ) {
     this.#attack = attack
-    this.#given = given
+    this.#options = options
     this.#say = say
     this.#signal = signal
     this.#faulty = attack === 'hostile-member' ? [HOSTILE] : []
@@ -63,9 +63,9 @@ export class AttackRun {
       const status = await launched.waitUntilReady(this.#signal)
       const seen = await this.#underLoad(launched, status)
       const isClean = this.#violations.length === 0
-      const result = judgeAttack({
+      const result = checkAttack({
         attack: this.#attack,
-        seed: this.#given.seed,
+        seed: this.#options.seed,
         commit: commitOfClone(),
         ...seen,
         violations: this.#violations,
@@ -96,38 +96,38 @@ export class AttackRun {
     launched: LaunchedTestnet,
     status: TestnetStatus,
   ): Promise<Pick<AttackFacts, 'perSecond' | 'attacker' | 'checked'>> {
-    const testnet = new TestnetUnderChaos(this.#place(), launched.name, this.#signal)
-    const { seed, rate } = this.#given
-    const load = new LedgerLoad(status, { seed, rate, faulty: this.#faulty })
-    const ends = new EndWatch(testnet, (violation) => void this.#violations.push(violation))
+    const testnet = new ChaosTestnet(this.#place(), launched.name, this.#signal)
+    const { seed, rate } = this.#options
+    const load = new Workload(status, { seed, rate, faulty: this.#faulty })
+    const exits = new ExitWatch(testnet, (violation) => void this.#violations.push(violation))
     for (const seat of this.#faulty)
-      ends.expect({ ...seat, killsOfEach: Infinity, killsOfAll: Infinity, sentence: /^/ })
+      exits.expect({ ...seat, killsOfEach: Infinity, killsOfAll: Infinity, exitMessage: /^/ })
     load.start()
     try {
       await testnet.until('first blocks', async () => (await testnet.heightOf(0)) >= FIRST_HEIGHT)
       const measured = await this.#measure(load, status)
-      await this.#comeToRest(testnet, load, status)
-      await ends.close()
+      await this.#drain(testnet, load, status)
+      await exits.close()
       load.close()
       const last = await testnet.status()
       await launched.stop()
       return { ...measured, checked: await this.#check(load, last) }
     } finally {
-      ends.stop()
+      exits.stop()
       load.close()
     }
   }
 
   async #measure(
-    load: LedgerLoad,
+    load: Workload,
     status: TestnetStatus,
   ): Promise<Pick<AttackFacts, 'perSecond' | 'attacker'>> {
     const folder = this.#attackersFolder(status)
     const before = await this.#rateOf(load, 'before the attack')
-    writeFileSync(orderFileOf(folder), JSON.stringify(status))
+    writeFileSync(triggerFileOf(folder), JSON.stringify(status))
     const during = await this.#rateOf(load, 'under attack')
     const attacker: AttackReport | null = reportOf(folder)
-    rmSync(orderFileOf(folder))
+    rmSync(triggerFileOf(folder))
     const after = await this.#rateOf(load, 'after the attack')
     return { perSecond: { before, during, after }, attacker }
   }
@@ -143,31 +143,31 @@ export class AttackRun {
   }
 
   /** Honest transactions that are committed in a second, over a third of the run. */
-  async #rateOf({ client }: LedgerLoad, when: string): Promise<number> {
+  async #rateOf({ client }: Workload, when: string): Promise<number> {
     const [count, sinceMs] = [client.committed, performance.now()]
-    await delay(this.#given.lengthMs / 3, undefined, { signal: this.#signal })
+    await delay(this.#options.lengthMs / 3, undefined, { signal: this.#signal })
     const rate = (1_000 * (client.committed - count)) / (performance.now() - sinceMs)
     this.#say(`${rate.toFixed(1).padStart(7)} honest transactions a second ${when}`)
     return rate
   }
 
-  async #comeToRest(
-    testnet: TestnetUnderChaos,
-    load: LedgerLoad,
+  async #drain(
+    testnet: ChaosTestnet,
+    load: Workload,
     { validators }: TestnetStatus,
   ): Promise<void> {
     this.#say('Letting everything come to rest')
     const isHonest = ({ validator }: Seat) =>
       this.#faulty.every((faulty) => faulty.validator !== validator)
     try {
-      await load.comeToRest(testnet, validators.filter(isHonest))
+      await load.drain(testnet, validators.filter(isHonest))
     } catch (error) {
       if (!(error instanceof StuckError)) throw error
       this.#violations.push(error.message)
     }
   }
 
-  async #check(load: LedgerLoad, last: TestnetStatus): Promise<CheckedFigures> {
+  async #check(load: Workload, last: TestnetStatus): Promise<CheckedFigures> {
     this.#say('Reading the files of all validators')
     const { violations, ...checked } = await load.verify(last)
     this.#violations.push(...violations)

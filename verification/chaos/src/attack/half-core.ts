@@ -1,5 +1,5 @@
 const CORES = 0.5
-const NOBODY = new Int32Array(new SharedArrayBuffer(4))
+const SLEEP_CELL = new Int32Array(new SharedArrayBuffer(4))
 
 /** Holds this process to half a core, counted from its construction. */
 export class HalfCore {
@@ -17,7 +17,7 @@ export class HalfCore {
    */
   rest(): void {
     const restMs = this.#usedMs / CORES - (performance.now() - this.#sinceMs)
-    if (restMs > 0) Atomics.wait(NOBODY, 0, 0, restMs)
+    if (restMs > 0) Atomics.wait(SLEEP_CELL, 0, 0, restMs)
   }
 
   get #usedMs(): number {

@@ -5,11 +5,11 @@ import { ACCOUNT_ROW_BYTES, accountsOfShard } from '@shardnet/node/config'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { encodeTransfer, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import type { TestnetStatus } from '@shardnet/operator/local'
-import { signingNetworkOf } from '../ledger-load.ts'
-import { Payer, type SigningNetwork } from '../signer.ts'
-import { TRANSFER_PAYERS } from '../transfer-load.ts'
-import { type Abuse, followOrder } from './orders.ts'
-import { Crowd, messageOf, upgradeTo } from './raw-client.ts'
+import { signingNetworkOf } from '../workload/workload.ts'
+import { Payer, type SigningNetwork } from '../workload/signer.ts'
+import { TRANSFER_PAYERS } from '../workload/transfer-load.ts'
+import { type AttackAction, runAttackLoop } from './attack-loop.ts'
+import { ConnectionPool, messageOf, upgradeTo } from './raw-client.ts'
 
 /** Those of a validator: 1,024 connections, 128 of them with 5 subscriptions each. */
 const IDLE = 1_024
@@ -92,13 +92,16 @@ class Forger {
 }
 
 /** Does it to one validator after the other. */
-function byTurns(addresses: readonly string[], abuseOf: (address: string) => Abuse): Abuse {
-  const abuses = addresses.map(abuseOf)
+function roundRobin(
+  addresses: readonly string[],
+  actionOf: (address: string) => AttackAction,
+): AttackAction {
+  const actions = addresses.map(actionOf)
   let turn = 0
-  return () => abuses[turn++ % abuses.length]?.() ?? 0
+  return () => actions[turn++ % actions.length]?.() ?? 0
 }
 
-async function prepare(order: string): Promise<ReadonlyMap<string, Abuse>> {
+async function prepare(order: string): Promise<ReadonlyMap<string, AttackAction>> {
   // Written by the run that started us.
   const status = JSON.parse(order) as TestnetStatus
   const network = signingNetworkOf(status)
@@ -126,15 +129,15 @@ async function prepare(order: string): Promise<ReadonlyMap<string, Abuse>> {
     call('shardnet_getTransaction', { id: ids[index % ids.length] }),
   )
   const lookup = messageOf(`[${lookups.join(',')}]`)
-  const sending = (path: string, next: () => Uint8Array): Abuse =>
-    byTurns(addresses, (address) => {
-      const crowd = new Crowd(address, SENDERS, upgradeTo(path))
-      return () => crowd.send(next())
+  const sending = (path: string, next: () => Uint8Array): AttackAction =>
+    roundRobin(addresses, (address) => {
+      const pool = new ConnectionPool(address, SENDERS, upgradeTo(path))
+      return () => pool.send(next())
     })
-  const filling = (size: number, opening: Uint8Array, placesMax: number): Abuse =>
-    byTurns(addresses, (address) => {
-      const crowd = new Crowd(address, size, opening)
-      return () => crowd.refill(placesMax)
+  const filling = (size: number, opening: Uint8Array, placesMax: number): AttackAction =>
+    roundRobin(addresses, (address) => {
+      const pool = new ConnectionPool(address, size, opening)
+      return () => pool.refill(placesMax)
     })
   return new Map([
     ['idle connections', filling(IDLE, new Uint8Array(0), 32)],
@@ -147,5 +150,5 @@ async function prepare(order: string): Promise<ReadonlyMap<string, Abuse>> {
 }
 
 process.once('disconnect', () => process.exit())
-await followOrder(process.argv[2] ?? '', prepare)
+await runAttackLoop(process.argv[2] ?? '', prepare)
 process.exit()

@@ -19,12 +19,12 @@ import {
   type PeerMessage,
   type Proposal,
   readPeerMessage,
-  type Seat,
   stamped,
+  type Seat,
 } from '@shardnet/protocol/wire'
 import { createCrypto } from '@shardnet/node/parts'
 import type { FrameHandler, PeerNetwork, Purpose } from '@shardnet/node/peers'
-import type { Abuse } from './orders.ts'
+import type { AttackAction } from './attack-loop.ts'
 
 /** As many as one message may carry. */
 const CERTIFICATES = 12
@@ -35,14 +35,14 @@ const BATCHES_NAMED = 255
 const SMALL_MESSAGES = 64
 /** A bundle from another shard may have so many messages. */
 const BUNDLE_MESSAGES = 4_096
-const HEIGHT_OF_NOBODY = 2 ** 50
+const IMPOSSIBLE_HEIGHT = 2 ** 50
 
 /** What a member stands in between. */
 export type Network = Pick<PeerNetwork, 'onFrame' | 'send'>
 type Batch = Extract<PeerMessage, { kind: 'batch' }>
 
 /**
- * One member of a committee that abuses its key and its place. Its validator runs as it is, so that
+ * One member of a committee that actions its key and its place. Its validator runs as it is, so that
  * it knows the chain; what it says is changed on the way out, and much is said that it never would.
  */
 export class HostileMember {
@@ -74,16 +74,19 @@ export class HostileMember {
   /**
    * From now on the member lies. What it does by itself, beside changing what its validator says:
    */
-  begin(): ReadonlyMap<string, Abuse> {
+  begin(): ReadonlyMap<string, AttackAction> {
     this.#isAttacking = true
-    return new Map<string, Abuse>([
+    return new Map<string, AttackAction>([
       ['old certificates', () => this.#toAll(this.#oldCertificates(), CERTIFICATES)],
       ['false blocks', () => this.#toAll(this.#falseBlocks(), BLOCKS)],
       ['small messages', () => this.#smallMessages()],
       ['long repetitions', () => this.#longRepetitions()],
-      ...['batches of nobody', 'batches past the quota', 'impossible heights', 'wrong answers'].map(
-        (name): [string, Abuse] => [name, () => this.#takeCount(name)],
-      ),
+      ...[
+        'unavailable batches',
+        'batches over the quota',
+        'impossible heights',
+        'wrong answers',
+      ].map((name): [string, AttackAction] => [name, () => this.#takeCount(name)]),
     ])
   }
 
@@ -151,7 +154,7 @@ export class HostileMember {
     if (turn === 0) forged = this.#naming(proposal, BATCHES_ALLOWED)
     if (turn === 1) forged = this.#naming(proposal, BATCHES_NAMED)
     if (turn === 2) {
-      forged = this.#signed(proposal, { ...header, height: HEIGHT_OF_NOBODY }, body)
+      forged = this.#signed(proposal, { ...header, height: IMPOSSIBLE_HEIGHT }, body)
       this.#count('impossible heights')
     }
     const message: PeerMessage = { kind: 'proposal', proposal: forged }
@@ -176,7 +179,7 @@ export class HostileMember {
         digest: batchDigestOf(header),
       }
     })
-    this.#count(isSent ? 'batches past the quota' : 'batches of nobody', count)
+    this.#count(isSent ? 'batches over the quota' : 'unavailable batches', count)
     const body = { imports: [], batches }
     return this.#signed(proposal, { ...proposal.header, bodyRoot: bodyRootOf(body) }, body)
   }
@@ -242,13 +245,13 @@ export class HostileMember {
     const certificate = proposal?.parentCertificate ?? null
     if (proposal === null || certificate === null) return 0
     const { header } = proposal
-    const nobodys = hashOfBytes(randomBytes(32))
+    const unknownHash = hashOfBytes(randomBytes(32))
     const bundle = {
       header,
       certificate,
       destination: header.shard,
       pair: {
-        accumulator: nobodys,
+        accumulator: unknownHash,
         outSequence: 0,
         inNext: 0,
         totalOut: 0,

@@ -37,7 +37,7 @@ class RawClient {
 }
 
 /** So many connections to one validator; those that it closes are opened again. */
-export class Crowd {
+export class ConnectionPool {
   readonly #address: string
   readonly #size: number
   readonly #opening: Uint8Array

@@ -10,14 +10,14 @@ async function armHostile(file: string): Promise<void> {
   const setup = await loadNodeSetup(file)
   const { shard, validator } = setup.config
   if (shard !== 0 || validator !== setup.genesis.validatorsPerShard - 1) return
-  const [{ PeerNetwork }, { HostileMember, takeOver }, { followOrder }] = await Promise.all([
+  const [{ PeerNetwork }, { HostileMember, takeOver }, { runAttackLoop }] = await Promise.all([
     import('@shardnet/node/peers'),
     import('./hostile-member.ts'),
-    import('./orders.ts'),
+    import('./attack-loop.ts'),
   ])
   const member = new HostileMember(setup)
   takeOver(PeerNetwork.prototype, member)
-  void followOrder(dirname(file), async () => member.begin()).then(() => member.end())
+  void runAttackLoop(dirname(file), async () => member.begin()).then(() => member.end())
 }
 
 if (command === 'run' && configFile !== undefined) await armHostile(configFile)

@@ -3,16 +3,16 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Testnet } from '@shardnet/operator/api'
 import type { LaunchedTestnet } from '@shardnet/operator/local'
-import type { ChaosArguments } from '../arguments.ts'
+import type { ChaosOptions } from '../options.ts'
 import { commitOfClone } from '../commit.ts'
-import { EndWatch } from '../end-watch.ts'
-import { LedgerLoad } from '../ledger-load.ts'
-import { onOwnTestnet } from '../own-testnet.ts'
-import { StuckError, type TestnetUnderChaos } from '../testnet-under-chaos.ts'
+import { ExitWatch } from '../testnet/exit-watch.ts'
+import { Workload } from '../workload/workload.ts'
+import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
+import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { DiskWatch, growthOf } from './disk-watch.ts'
-import { EpochStory, WIPED, WITNESS } from './epoch-story.ts'
-import { auditProblems } from '../verify.ts'
-import { PRUNED_FOLDER, PROGRAM_VARIABLE } from './crash-order.ts'
+import { EpochScenario, WIPED, WITNESS } from './epoch-scenario.ts'
+import { auditProblems } from '../checks/files.ts'
+import { PRUNED_FOLDER, PROGRAM_VARIABLE } from './crash-point.ts'
 import { auditTestnet } from '@shardnet/audit'
 import { must } from '@shardnet/protocol/primitives'
 import { programFile } from '@shardnet/node/config'
@@ -35,49 +35,51 @@ const document = Testnet.parse({
 type Say = (line: string) => void
 
 /** A testnet with the smallest disks and short epochs, under load. No process of it is left. */
-export async function runEpochs(given: ChaosArguments, say: Say, signal: AbortSignal) {
+export async function runEpochs(options: ChaosOptions, say: Say, signal: AbortSignal) {
   const program = fileURLToPath(new URL('validator.ts', import.meta.url))
   process.env[PROGRAM_VARIABLE] = programFile('node/src/host/main.ts')
-  const { seen, folder } = await onOwnTestnet({ document, program }, signal, (launched, testnet) =>
-    underLoad(launched, testnet, given, say),
+  const { seen, folder } = await withTemporaryTestnet(
+    { document, program },
+    signal,
+    (launched, testnet) => underLoad(launched, testnet, options, say),
   )
-  const run = { format: 1, play: 'epochs', seed: given.seed, commit: commitOfClone() }
+  const run = { format: 1, scenario: 'epochs', seed: options.seed, commit: commitOfClone() }
   return { result: { ...run, ...seen, missing: [] }, text: textOf(seen, folder) }
 }
 
 async function underLoad(
   launched: LaunchedTestnet,
-  testnet: TestnetUnderChaos,
-  { seed, rate, epochs }: ChaosArguments,
+  testnet: ChaosTestnet,
+  { seed, rate, epochs }: ChaosOptions,
   say: Say,
 ) {
   const status = await testnet.status()
   const problems: string[] = []
   const disk = new DiskWatch((await testnet.validator(WITNESS)).dataDirectory)
-  const load = new LedgerLoad(status, {
+  const load = new Workload(status, {
     seed,
     rate,
     faulty: [],
     forgetful: [WIPED],
     hasDeals: true,
   })
-  const ends = new EndWatch(testnet, (violation) => void problems.push(violation))
-  const story = new EpochStory(testnet, ends, say)
+  const exits = new ExitWatch(testnet, (violation) => void problems.push(violation))
+  const scenario = new EpochScenario(testnet, exits, say)
   const { removals } = disk
   load.start()
   try {
-    await story.play()
-    await story.untilAbove(WITNESS, 'shardnet_epoch', epochs - 1)
+    await scenario.run()
+    await scenario.untilAbove(WITNESS, 'shardnet_epoch', epochs - 1)
     await testnet.until('ten removals', () => Promise.resolve(removals.length >= REMOVALS_MIN))
     disk.stop()
-    await load.comeToRest(testnet, status.validators)
+    await load.drain(testnet, status.validators)
   } catch (error) {
     if (!(error instanceof StuckError)) throw error
     problems.push(error.message)
   } finally {
     disk.stop()
     load.close()
-    await ends.close()
+    await exits.close()
   }
   const last = await testnet.status()
   await launched.stop()

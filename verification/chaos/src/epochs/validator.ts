@@ -6,22 +6,22 @@ import { syncBuiltinESMExports } from 'node:module'
 import { dirname, basename, join } from 'node:path'
 import {
   crashFileOf,
-  type CrashOrder,
+  type CrashPoint,
   type CrashStep,
   PRUNED_FOLDER,
   PROGRAM_VARIABLE,
-} from './crash-order.ts'
+} from './crash-point.ts'
 
 /** A start removes such a segment too, at the end of the log. */
 const EMPTY_SEGMENT_BYTES = 64
-const orderFile = crashFileOf(dirname(process.argv[3] ?? ''))
+const triggerFile = crashFileOf(dirname(process.argv[3] ?? ''))
 
 function reach(step: CrashStep, path: unknown, ending: string): void {
-  if (!String(path).endsWith(ending) || !existsSync(orderFile)) return
-  const order: CrashOrder = JSON.parse(readFileSync(orderFile, 'utf8'))
+  if (!String(path).endsWith(ending) || !existsSync(triggerFile)) return
+  const order: CrashPoint = JSON.parse(readFileSync(triggerFile, 'utf8'))
   if (order.step !== step) return
   for (const pid of order.pids) if (pid !== process.pid) process.kill(pid, 'SIGSTOP')
-  rmSync(orderFile)
+  rmSync(triggerFile)
   process.kill(process.pid, 'SIGSTOP')
 }
 

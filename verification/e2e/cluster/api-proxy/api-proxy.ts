@@ -16,7 +16,7 @@ import type { AddressInfo } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { ApiAccess } from '../api/api-client.ts'
 import { type ApiCall, readCall } from './api-call.ts'
-import type { Fate, Interference } from './interference.ts'
+import type { CallAction, Interference } from './interference.ts'
 import { WatchFilter } from './watch-filter.ts'
 
 /** PEM texts of a server. */
@@ -104,20 +104,20 @@ export class ApiProxy {
     const call = readCall(method, url, request.headers['content-type'] ?? '', jsonIn(body))
     this.#calls.push(call)
     const passage: Passage = { call, request, body, response }
-    const fate = this.interference.onCall?.(call) ?? { kind: 'forward' }
-    switch (fate.kind) {
+    const action = this.interference.onCall?.(call) ?? { kind: 'forward' }
+    switch (action.kind) {
       case 'answer':
-        return answer(response, fate)
+        return answer(response, action)
       case 'silence':
         return
       case 'cutBefore':
         response.destroy()
         return
       case 'delay':
-        await delay(fate.ms)
+        await delay(action.ms)
         return this.#forward(passage)
       case 'hold':
-        await fate.until
+        await action.until
         return this.#forward(passage)
       case 'forward':
         return this.#forward(passage)
@@ -191,7 +191,7 @@ const REASON: Readonly<Record<number, string>> = {
 
 function answer(
   response: ServerResponse,
-  { status, retryAfterSeconds }: Fate & { readonly kind: 'answer' },
+  { status, retryAfterSeconds }: CallAction & { readonly kind: 'answer' },
 ): void {
   const retry = retryAfterSeconds === undefined ? {} : { 'retry-after': String(retryAfterSeconds) }
   response.writeHead(status, { 'content-type': 'application/json', ...retry })

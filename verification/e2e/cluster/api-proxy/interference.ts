@@ -1,7 +1,7 @@
 import type { ApiCall } from './api-call.ts'
 
 /** What becomes of one request. */
-export type Fate =
+export type CallAction =
   | { readonly kind: 'forward' }
   /** The client gets this answer; the API server never hears of the request. */
   | { readonly kind: 'answer'; readonly status: number; readonly retryAfterSeconds?: number }
@@ -16,7 +16,7 @@ export type Fate =
   /** The request takes effect, and the connection is cut before its answer. */
   | { readonly kind: 'cutAfter' }
 
-export type WatchFate = 'pass' | 'drop' | 'cut'
+export type WatchAction = 'pass' | 'drop' | 'cut'
 
 /** One event of a watch, as it passes. */
 export interface WatchEvent {
@@ -31,11 +31,11 @@ export interface WatchEvent {
  * which they come.
  */
 export interface Interference {
-  readonly onCall?: (call: ApiCall) => Fate
+  readonly onCall?: (call: ApiCall) => CallAction
   /**
    * After the API server has answered, before the client has the answer; for a watch, when it
    * begins.
    */
   readonly onAnswered?: (call: ApiCall, status: number) => void
-  readonly onWatchEvent?: (call: ApiCall, event: WatchEvent) => WatchFate
+  readonly onWatchEvent?: (call: ApiCall, event: WatchEvent) => WatchAction
 }

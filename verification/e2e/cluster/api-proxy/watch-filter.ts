@@ -1,15 +1,15 @@
 import { Transform, type TransformCallback } from 'node:stream'
-import type { WatchEvent, WatchFate } from './interference.ts'
+import type { WatchEvent, WatchAction } from './interference.ts'
 
 /**
  * Takes a watch apart into its events, one JSON document a line, and lets through what `decide`
  * says. Emits `cut`.
  */
 export class WatchFilter extends Transform {
-  readonly #decide: (event: WatchEvent) => WatchFate | undefined
+  readonly #decide: (event: WatchEvent) => WatchAction | undefined
   #rest: Buffer = Buffer.alloc(0)
 
-  constructor(decide: (event: WatchEvent) => WatchFate | undefined) {
+  constructor(decide: (event: WatchEvent) => WatchAction | undefined) {
     super()
     this.#decide = decide
   }
@@ -19,12 +19,12 @@ export class WatchFilter extends Transform {
     for (let end = this.#rest.indexOf(10); end !== -1; end = this.#rest.indexOf(10)) {
       const line = this.#rest.subarray(0, end + 1)
       this.#rest = this.#rest.subarray(end + 1)
-      const fate = this.#decide(eventOf(line)) ?? 'pass'
-      if (fate === 'cut') {
+      const action = this.#decide(eventOf(line)) ?? 'pass'
+      if (action === 'cut') {
         this.emit('cut')
         break
       }
-      if (fate === 'pass') this.push(line)
+      if (action === 'pass') this.push(line)
     }
     done()
   }

@@ -3,31 +3,31 @@ import { after, before, describe, test } from 'node:test'
 import { isWrite, labelOf } from '../../cluster/api-proxy/api-call.ts'
 import { dryRun } from '../../operator/dry-run.ts'
 import { differences } from '../../operator/snapshot.ts'
-import { Stage } from '../../operator/stage.ts'
+import { Fixture } from '../../operator/fixture.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
 
 const MAX_MS = 180_000
 const NAMESPACE = 'dry-run'
 
 describe('an operator that only prints what it would write', () => {
-  let stage: Stage
+  let fixture: Fixture
   let demo: TestnetHandle
 
   before(async () => {
-    stage = await Stage.set(NAMESPACE)
-    demo = new TestnetHandle(stage.cluster.api, NAMESPACE, 'demo')
+    fixture = await Fixture.create(NAMESPACE)
+    demo = new TestnetHandle(fixture.cluster.api, NAMESPACE, 'demo')
   })
-  after(() => stage?.stop())
+  after(() => fixture?.stop())
 
   /** What it prints; nothing of the namespace differs afterwards, and no write was tried. */
   async function planOf(): Promise<string> {
-    const there = await stage.contents.read()
-    stage.proxy.forget()
-    const { code, text } = await dryRun(stage.cluster, stage.namespace, stage.url)
+    const there = await fixture.contents.read()
+    fixture.proxy.forget()
+    const { code, text } = await dryRun(fixture.cluster, fixture.namespace, fixture.url)
     assert.equal(code, 0, text)
-    assert.deepEqual(stage.proxy.calls.filter(isWrite).map(labelOf), [])
-    assert.ok(stage.proxy.calls.length > 0, 'it asked by way of the proxy')
-    assert.deepEqual(differences(there, await stage.contents.read()), [])
+    assert.deepEqual(fixture.proxy.calls.filter(isWrite).map(labelOf), [])
+    assert.ok(fixture.proxy.calls.length > 0, 'it asked by way of the proxy')
+    assert.deepEqual(differences(there, await fixture.contents.read()), [])
     return text
   }
 
@@ -41,7 +41,7 @@ describe('an operator that only prints what it would write', () => {
   })
 
   test('prints what an edit changes as lines of a diff, and of Secrets nothing', async () => {
-    const operator = await stage.startOperator()
+    const operator = await fixture.startOperator()
     await demo.becomes('Ready', 'True', MAX_MS)
     await operator.kill()
     await demo.apply({ image: 'localhost/shardnet:2' })
@@ -57,7 +57,7 @@ describe('an operator that only prints what it would write', () => {
     assert.match(set, /^ {2}\+ +image: localhost\/shardnet:2$/m)
     assert.match(set, /^\S.*\n(?: {2}(?:[-+ ] .*|…)\n)+$/, 'lines of a diff, and a title')
     const path = `/api/v1/namespaces/${NAMESPACE}/secrets/demo-g1-shard-0-keys`
-    const { data } = (await stage.cluster.api.must({ path })) as {
+    const { data } = (await fixture.cluster.api.must({ path })) as {
       readonly data: Readonly<Record<string, string>>
     }
     assert.ok(data['secret'] !== undefined)

@@ -4,7 +4,7 @@ import { isWrite, labelOf } from '../../cluster/api-proxy/api-call.ts'
 import { ApiProxy } from '../../cluster/api-proxy/api-proxy.ts'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { OperatorProcess } from '../../operator/operator-process.ts'
-import { Stage } from '../../operator/stage.ts'
+import { Fixture } from '../../operator/fixture.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
 
 const MAX_MS = 180_000
@@ -12,38 +12,38 @@ const MAX_MS = 180_000
 const AWAKE_MS = 15_000
 
 describe('two operators, of which one holds the lease', () => {
-  let stage: Stage
+  let fixture: Fixture
   let firstProxy: ApiProxy
   let first: OperatorProcess
   let second: OperatorProcess
   let demo: TestnetHandle
 
   before(async () => {
-    stage = await Stage.set('lease')
-    firstProxy = new ApiProxy(stage.cluster.access)
-    const { namespace, token } = stage
+    fixture = await Fixture.create('lease')
+    firstProxy = new ApiProxy(fixture.cluster.access)
+    const { namespace, token } = fixture
     const options = { namespace, token }
-    first = await OperatorProcess.start(stage.cluster, {
+    first = await OperatorProcess.start(fixture.cluster, {
       ...options,
       url: await firstProxy.listen(),
     })
-    demo = new TestnetHandle(stage.cluster.api, namespace, 'demo')
+    demo = new TestnetHandle(fixture.cluster.api, namespace, 'demo')
     await demo.apply()
     await demo.becomes('Ready', 'True', MAX_MS)
-    second = await OperatorProcess.start(stage.cluster, { ...options, url: stage.url })
+    second = await OperatorProcess.start(fixture.cluster, { ...options, url: fixture.url })
   })
   after(async () => {
     await first?.kill()
     await second?.kill()
     await firstProxy?.close()
-    await stage?.stop()
+    await fixture?.stop()
   })
 
   test('only the holder writes', async () => {
     await waitUntil('the copies of the other', MAX_MS, () =>
-      stage.proxy.calls.some(({ verb, resource }) => verb === 'watch' && resource === 'testnets'),
+      fixture.proxy.calls.some(({ verb, resource }) => verb === 'watch' && resource === 'testnets'),
     )
-    assert.deepEqual(stage.proxy.calls.filter(isWrite).map(labelOf), [])
+    assert.deepEqual(fixture.proxy.calls.filter(isWrite).map(labelOf), [])
   })
 
   test('a holder that was stopped, and wakes when another one holds it, writes nothing more', async () => {
@@ -53,7 +53,7 @@ describe('two operators, of which one holds the lease', () => {
     await waitUntil(
       'the first write of the successor',
       MAX_MS,
-      () => stage.proxy.calls.filter(isWrite).some(({ resource }) => resource === 'statefulsets'),
+      () => fixture.proxy.calls.filter(isWrite).some(({ resource }) => resource === 'statefulsets'),
       () => second.log(),
     )
     await demo.becomes('Ready', 'True', MAX_MS)

@@ -4,7 +4,7 @@ import { type ApiCall, isWrite, labelOf } from '../../cluster/api-proxy/api-call
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import type { OperatorProcess } from '../../operator/operator-process.ts'
 import { differences, type Snapshot } from '../../operator/snapshot.ts'
-import { Stage } from '../../operator/stage.ts'
+import { Fixture } from '../../operator/fixture.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
 
 const MAX_MS = 180_000
@@ -25,20 +25,20 @@ const NO_NEXT_IMAGE =
     : false
 
 describe('a testnet on a cluster', () => {
-  let stage: Stage
+  let fixture: Fixture
   let operator: OperatorProcess
   let bare: Snapshot
   let demo: TestnetHandle
 
   before(async () => {
-    stage = await Stage.setAnywhere('lifecycle')
-    bare = await stage.contents.read()
-    operator = await stage.startOperator()
-    demo = new TestnetHandle(stage.cluster.api, stage.namespace, 'demo')
+    fixture = await Fixture.createAnywhere('lifecycle')
+    bare = await fixture.contents.read()
+    operator = await fixture.startOperator()
+    demo = new TestnetHandle(fixture.cluster.api, fixture.namespace, 'demo')
   })
   after(async () => {
     await operator?.kill()
-    await stage?.stop()
+    await fixture?.stop()
   })
   /** Waits until this is all that differs from the namespace as it was. */
   async function leaves(wanted: string): Promise<void> {
@@ -47,7 +47,7 @@ describe('a testnet on a cluster', () => {
       `only this: "${wanted}"`,
       MAX_MS,
       async () => {
-        found = differences(bare, await stage.contents.read())
+        found = differences(bare, await fixture.contents.read())
         return found.join() === wanted
       },
       () => found.join('\n'),
@@ -57,7 +57,7 @@ describe('a testnet on a cluster', () => {
     if ('passed' in context && !context.passed) console.log((await operator.log()).slice(-4_000))
   })
   const kubectl = (...words: readonly string[]): Promise<string> =>
-    stage.cluster.mustRun('kubectl', ['--namespace', stage.namespace, ...words])
+    fixture.cluster.mustRun('kubectl', ['--namespace', fixture.namespace, ...words])
 
   test('is made, waited for and shown with the usual commands', async () => {
     await demo.apply()
@@ -69,9 +69,9 @@ describe('a testnet on a cluster', () => {
     assert.match(shown, /^demo +2 +8 +8\/8 +(Available|Updating)/m)
     assert.match(await kubectl('get', 'shards'), /demo-g1-shard-1 +demo +1/)
     const rpc = await kubectl('get', 'tn', 'demo', '-o', 'jsonpath={.status.endpoints.rpc}')
-    assert.equal(rpc, `http://demo.${stage.namespace}.svc:8080`)
+    assert.equal(rpc, `http://demo.${fixture.namespace}.svc:8080`)
     await kubectl('get', 'service', 'demo')
-    const written = stage.proxy.calls
+    const written = fixture.proxy.calls
       .filter(isWrite)
       .filter(({ name, resource }) => name.startsWith('demo-g1-shard-1') && resource !== 'events')
     const isStatus = ({ subresource }: ApiCall): boolean => subresource === 'status'
@@ -95,10 +95,12 @@ describe('a testnet on a cluster', () => {
 
   test('is left alone once it is ready: its children are not written again', async () => {
     await kubectl('wait', '--for=condition=Ready', 'testnet/demo', `--timeout=${MAX_MS}ms`)
-    await quiet(stage)
-    stage.proxy.forget()
+    await quiet(fixture)
+    fixture.proxy.forget()
     await new Promise((resolve) => setTimeout(resolve, STEADY_MS))
-    const writes = stage.proxy.calls.filter(isWrite).filter(({ resource }) => resource !== 'leases')
+    const writes = fixture.proxy.calls
+      .filter(isWrite)
+      .filter(({ resource }) => resource !== 'leases')
     assert.deepEqual(writes.filter(({ subresource }) => subresource !== 'status').map(labelOf), [])
   })
 
@@ -113,9 +115,9 @@ describe('a testnet on a cluster', () => {
       '{"spec":{"maxUnavailable":3}}',
     )
     await waitUntil('the service', MAX_MS, async () => {
-      const { code } = await stage.cluster.run('kubectl', [
+      const { code } = await fixture.cluster.run('kubectl', [
         '-n',
-        stage.namespace,
+        fixture.namespace,
         'get',
         'service',
         'demo-g1-shard-0',
@@ -169,8 +171,8 @@ describe('a testnet on a cluster', () => {
     const before = await demo.shards()
     const scaleTargetRef = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', name: 'demo' }
     // Below its least it needs no metrics to want more.
-    await stage.cluster.api.apply(
-      `/apis/autoscaling/v2/namespaces/${stage.namespace}/horizontalpodautoscalers/demo`,
+    await fixture.cluster.api.apply(
+      `/apis/autoscaling/v2/namespaces/${fixture.namespace}/horizontalpodautoscalers/demo`,
       {
         apiVersion: 'autoscaling/v2',
         kind: 'HorizontalPodAutoscaler',
@@ -191,8 +193,8 @@ describe('a testnet on a cluster', () => {
   })
 
   test('is scaled by kubectl only where somebody wrote that its ledger may go', async () => {
-    const scale = ['--namespace', stage.namespace, 'scale', 'tn/demo', '--replicas=3']
-    const refused = await stage.cluster.run('kubectl', scale)
+    const scale = ['--namespace', fixture.namespace, 'scale', 'tn/demo', '--replicas=3']
+    const refused = await fixture.cluster.run('kubectl', scale)
     assert.notEqual(refused.code, 0)
     assert.match(refused.text, /spec\.shards: Forbidden: .*set spec\.reshard to Recreate/)
     const consent = '{"spec":{"reshard":"Recreate"}}'
@@ -216,7 +218,7 @@ describe('a testnet on a cluster', () => {
   })
 
   test('is taken down when its time to live is over, and says so', async () => {
-    const brief = new TestnetHandle(stage.cluster.api, stage.namespace, 'brief')
+    const brief = new TestnetHandle(fixture.cluster.api, fixture.namespace, 'brief')
     await brief.apply({ ttl: '10s' })
     await waitUntil('the end', MAX_MS, async () => {
       const { reason } = await brief.becomes('Ready', 'False', MAX_MS)
@@ -232,7 +234,7 @@ describe('a testnet on a cluster', () => {
 })
 
 /** Resolves when nothing but leases was written for some seconds. */
-async function quiet({ proxy }: Stage): Promise<void> {
+async function quiet({ proxy }: Fixture): Promise<void> {
   await waitUntil('a steady operator', MAX_MS, async () => {
     proxy.forget()
     await new Promise((resolve) => setTimeout(resolve, 5_000))

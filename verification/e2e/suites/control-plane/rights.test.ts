@@ -8,10 +8,10 @@ import {
   type GrantedRole,
   grantsOf,
   type Part,
-  RightsStage,
+  RightsFixture,
   type RoleName,
-} from '../../operator/rights-stage.ts'
-import { clearStory, rightsStory, type Step } from '../../operator/rights-story.ts'
+} from '../../operator/rights-fixture.ts'
+import { clearScenario, rightsScenario, type Step } from '../../operator/rights-scenario.ts'
 import { NAMESPACE } from '../../operator/install.ts'
 import { caseChoice, countOf, inOrder } from '../../operator/case-choice.ts'
 
@@ -39,37 +39,37 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
 const LATE_ONLY: ReadonlySet<string> = new Set(['member: get /pods'])
 
 describe("the operators' rights", () => {
-  let stage: RightsStage
-  let story: readonly Step[]
+  let fixture: RightsFixture
+  let scenario: readonly Step[]
   /** The step in which a right was used first, by role and name. */
   const firstUse = new Map<string, number>()
 
   before(async () => {
-    stage = await RightsStage.set()
-    story = rightsStory(stage.cluster)
+    fixture = await RightsFixture.create()
+    scenario = rightsScenario(fixture.cluster)
   })
-  after(() => stage?.stop())
+  after(() => fixture?.stop())
 
   test('suffice for everything that a testnet goes through, and each of them is needed for it', async () => {
-    await stage.startOperators()
+    await fixture.startOperators()
     try {
-      for (const [index, step] of story.entries()) {
-        stage.beginStep(index)
+      for (const [index, step] of scenario.entries()) {
+        fixture.beginStep(index)
         await step.act()
         await step.settled()
       }
-      stage.beginStep(story.length)
-      await clearStory(stage.cluster)
+      fixture.beginStep(scenario.length)
+      await clearScenario(fixture.cluster)
     } finally {
-      await stage.killOperators()
+      await fixture.killOperators()
     }
     for (const role of ['hub', 'member'] as const) {
-      const { refused, used } = stage.part(role)
+      const { refused, used } = fixture.part(role)
       assert.deepEqual(refused.map(labelOf), [], `the ${role} was refused`)
       for (const [name, step] of used)
-        if (step < story.length) firstUse.set(`${role}: ${name}`, step)
+        if (step < scenario.length) firstUse.set(`${role}: ${name}`, step)
     }
-    const all = grantsOf(stage.granted)
+    const all = grantsOf(fixture.granted)
     const unused = all.map(keyOf).filter((key) => !firstUse.has(key))
     console.log(`used ${all.length - unused.length} of ${all.length} rights; not: ${unused.join()}`)
     assert.deepEqual(unused, Object.keys(ELSEWHERE), 'granted and never used')
@@ -82,12 +82,12 @@ describe("the operators' rights", () => {
         kind === 'Role' || kind === 'ClusterRole' ? rightsIn(rules).map(nameOfRight) : [],
       ),
     )
-    const together = new Set(grantsOf(stage.granted).map(({ right }) => nameOfRight(right)))
+    const together = new Set(grantsOf(fixture.granted).map(({ right }) => nameOfRight(right)))
     assert.deepEqual([...granted].sort(), [...together].sort())
   })
 
   test('are missed in words when one is gone, not tried for in a loop', async () => {
-    const all = grantsOf(stage.granted)
+    const all = grantsOf(fixture.granted)
       .map((each) => ({ ...each, name: keyOf(each) }))
       .filter(({ name }) => firstUse.has(name))
     assert.ok(all.length > 40, 'the first test found out where each right is needed')
@@ -115,27 +115,27 @@ describe("the operators' rights", () => {
     let isMissed = false
     const { role } = grant
     const at = firstUse.get(keyOf({ grant, right })) ?? 0
-    const part = stage.part(role)
-    const step = story[at]
+    const part = fixture.part(role)
+    const step = scenario[at]
     assert.ok(step !== undefined)
     try {
-      if (at > 0) await stage.startOperators()
-      for (const earlier of story.slice(0, at)) {
+      if (at > 0) await fixture.startOperators()
+      for (const earlier of scenario.slice(0, at)) {
         await earlier.act()
         await earlier.settled()
       }
       part.refused.length = 0
-      await stage.take(grant, right)
-      if (at === 0) await stage.startOperators()
+      await fixture.take(grant, right)
+      if (at === 0) await fixture.startOperators()
       await step.act()
       isMissed = await missed(part, role, right)
     } finally {
-      await stage.giveBack(grant)
+      await fixture.giveBack(grant)
     }
-    if (!goesOnByItself || part.operator?.isRunning === false) await stage.restart(role)
+    if (!goesOnByItself || part.operator?.isRunning === false) await fixture.restart(role)
     await step.settled()
-    await clearStory(stage.cluster)
-    await stage.killOperators()
+    await clearScenario(fixture.cluster)
+    await fixture.killOperators()
     return isMissed
   }
 
@@ -154,8 +154,8 @@ describe("the operators' rights", () => {
     assert.ok(tries <= TRIES_MAX, `${name} was tried ${tries} times in ${OBSERVED_MS} ms`)
     const [, plain = ''] = /^(?:[^/]*\/)?([a-z]+)/.exec(right.resource) ?? []
     const words = ['-n', NAMESPACE, '-o', 'jsonpath={.items[*].status.conditions}']
-    const ofFaults = await stage.cluster.mustRun('kubectl', ['get', 'faults', ...words])
-    const ofShards = await stage.cluster.mustRun('kubectl', ['get', 'shards', ...words])
+    const ofFaults = await fixture.cluster.mustRun('kubectl', ['get', 'faults', ...words])
+    const ofShards = await fixture.cluster.mustRun('kubectl', ['get', 'shards', ...words])
     const said = (await part.operator?.log()) ?? ''
     const isNamed = [said, ofFaults, ofShards].some(
       (text) => /forbidden/i.test(text) && text.includes(plain),

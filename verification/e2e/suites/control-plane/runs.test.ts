@@ -3,7 +3,7 @@ import { after, before, describe, test } from 'node:test'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { caseChoice, countOf, inOrder } from '../../operator/case-choice.ts'
 import type { OperatorProcess } from '../../operator/operator-process.ts'
-import { Stage } from '../../operator/stage.ts'
+import { Fixture } from '../../operator/fixture.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
 import { killAt, type KillPoint, killPoints, nameOf } from '../../operator/write-points.ts'
 
@@ -29,31 +29,31 @@ interface Found {
 
 /** A Fault and a LoadTest run once each, whichever of their writes the operator dies at. */
 describe('an operator that is killed while a fault and a load test run', () => {
-  let stage: Stage
+  let fixture: Fixture
   let operator: OperatorProcess
   let points: readonly KillPoint[]
 
   before(async () => {
-    stage = await Stage.set(NAMESPACE)
-    operator = await stage.startOperator()
-    const demo = new TestnetHandle(stage.cluster.api, NAMESPACE, 'demo')
+    fixture = await Fixture.create(NAMESPACE)
+    operator = await fixture.startOperator()
+    const demo = new TestnetHandle(fixture.cluster.api, NAMESPACE, 'demo')
     await demo.apply()
     await demo.becomes('Ready', 'True', MAX_MS)
-    stage.proxy.forget()
+    fixture.proxy.forget()
     await run()
-    points = killPoints(stage.proxy.calls).filter(({ label }) => OURS.test(label))
+    points = killPoints(fixture.proxy.calls).filter(({ label }) => OURS.test(label))
   })
   after(async () => {
     await operator?.kill()
-    await stage?.stop()
+    await fixture?.stop()
   })
 
   const read = async (path: string): Promise<Found> =>
-    (await stage.cluster.api.ask({ path })).body as Found
+    (await fixture.cluster.api.ask({ path })).body as Found
 
   /** Both, from nothing to nothing. */
   async function run(): Promise<void> {
-    const { api } = stage.cluster
+    const { api } = fixture.cluster
     const apply = (path: string, kind: string, spec: object): Promise<unknown> => {
       const metadata = { name: path.split('/').at(-1) }
       const object = { apiVersion: 'shardnet.dev/v1alpha1', kind, metadata, spec }
@@ -84,17 +84,17 @@ describe('an operator that is killed while a fault and a load test run', () => {
     const successions: Promise<void>[] = []
     const succeed = async (): Promise<void> => {
       await operator.kill()
-      await stage.forgetLease()
-      operator = await stage.startOperator()
+      await fixture.forgetLease()
+      operator = await fixture.startOperator()
     }
-    stage.proxy.interference = killAt(point, () => {
+    fixture.proxy.interference = killAt(point, () => {
       operator.signal('SIGKILL')
       successions.push(succeed())
     })
     try {
       await run()
     } finally {
-      stage.proxy.interference = {}
+      fixture.proxy.interference = {}
       await Promise.all(successions)
     }
     return successions.length > 0

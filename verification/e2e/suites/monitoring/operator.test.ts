@@ -12,24 +12,24 @@ import {
 import { renderChart } from '../../monitoring/chart.ts'
 import { takePictures } from '../../monitoring/pictures/take-pictures.ts'
 import { WatchingPrometheus } from '../../monitoring/watching-prometheus.ts'
-import { Stage } from '../../operator/stage.ts'
+import { Fixture } from '../../operator/fixture.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
 
 const MAX_MS = 180_000
 
 describe('a real Prometheus on an operator at work', () => {
   const startedSeconds = Date.now() / 1_000
-  let stage: Stage
+  let fixture: Fixture
   let watching: WatchingPrometheus
   before(async () => {
-    stage = await Stage.set('watched')
+    fixture = await Fixture.create('watched')
     const [port = 0] = await findFreePorts(1, 'watched operator', new Set())
-    await stage.startOperator({ SHARDNET_HTTP_PORT: String(port) })
-    const targets = join(stage.cluster.folder, 'operator-targets.json')
+    await fixture.startOperator({ SHARDNET_HTTP_PORT: String(port) })
+    const targets = join(fixture.cluster.folder, 'operator-targets.json')
     const labels = { cluster: 'hub', instance: 'operator-0' }
     await writeFile(targets, JSON.stringify([{ targets: [`${LOCAL_HOST}:${port}`], labels }]))
     watching = await WatchingPrometheus.start({
-      folder: join(stage.cluster.folder, 'watching'),
+      folder: join(fixture.cluster.folder, 'watching'),
       targets: { 'shardnet-operator': targets },
     })
   })
@@ -37,11 +37,11 @@ describe('a real Prometheus on an operator at work', () => {
     const isOfOperators = (uid: string): boolean => uid === OPERATOR_BOARD
     if (watching !== undefined) await takePictures(watching.client, isOfOperators, startedSeconds)
     await watching?.stop()
-    await stage?.stop()
+    await fixture?.stop()
   })
 
   test('has data for every query of its board while a testnet is made', async () => {
-    const demo = new TestnetHandle(stage.cluster.api, stage.namespace, 'demo')
+    const demo = new TestnetHandle(fixture.cluster.api, fixture.namespace, 'demo')
     await demo.apply()
     await demo.becomes('Ready', 'True', MAX_MS)
     const queries = boardQueries.filter((query) => isOfOperator(query) && !isAnnotation(query))
@@ -54,7 +54,7 @@ describe('a real Prometheus on an operator at work', () => {
     })
     const list = JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects })
     const words = ['apply', '--dry-run=server', '--filename', '-']
-    const { code, text } = await stage.cluster.run('kubectl', words, list)
+    const { code, text } = await fixture.cluster.run('kubectl', words, list)
     assert.equal(code, 0, text)
   })
 })

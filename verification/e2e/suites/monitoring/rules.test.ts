@@ -46,7 +46,7 @@ describe('promtool', () => {
     })
   }
 
-  test('sees a rule that is broken: the stories tell right from wrong', () => {
+  test('sees a rule that is broken: the scenarios tell right from wrong', () => {
     const broken = alerts().map((alert) =>
       alert.name === 'ShardnetValidatorLagging'
         ? { ...alert, expression: alert.expression.replace('> 30', '> 3000') }
@@ -62,7 +62,7 @@ describe('promtool', () => {
   })
 })
 
-test('no story is about an alert that does not exist', () => {
+test('no scenario is about an alert that does not exist', () => {
   assert.deepEqual(
     alertCases.filter(({ alert }) => !names.includes(alert)),
     [],

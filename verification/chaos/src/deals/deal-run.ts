@@ -1,0 +1,99 @@
+import { programFile } from '@shardnet/node/config'
+import { Testnet } from '@shardnet/operator/api'
+import type { LaunchedTestnet } from '@shardnet/operator/local'
+import type { ChaosOptions } from '../options.ts'
+import { commitOfClone } from '../commit.ts'
+import { DEADLINE_HEIGHTS } from '../workload/deal-load.ts'
+import { ExitWatch } from '../testnet/exit-watch.ts'
+import { killAll } from '../faults/kill-steps.ts'
+import { Workload, ESCROWS_METRIC } from '../workload/workload.ts'
+import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
+import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
+
+const STILL_SHARD = 1
+
+const document = Testnet.parse({
+  apiVersion: 'shardnet.dev/v1alpha1',
+  kind: 'Testnet',
+  metadata: { name: 'deals' },
+  spec: { shards: 3, validatorsPerShard: 4, genesis: { accountsPerShard: 256 } },
+})
+
+type Say = (line: string) => void
+
+/** Three shards with deals: all are killed, and one stands still beyond the deadlines. */
+export async function runDeals(options: ChaosOptions, say: Say, signal: AbortSignal) {
+  const program = programFile('node/src/host/main.ts')
+  const { seen, folder } = await withTemporaryTestnet(
+    { document, program },
+    signal,
+    (launched, testnet) => underLoad(launched, testnet, options, say),
+  )
+  const { violations, ...checked } = seen
+  const run = { format: 1, scenario: 'deals', seed: options.seed, commit: commitOfClone() }
+  const verdict = ['VIOLATION:', ...violations.slice(0, 20), `Kept in ${folder}`]
+  const text = [
+    `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
+    `Deals: ${checked.deals?.sent} sent, ${checked.deals?.paid} paid.`,
+    ...(violations.length > 0 ? verdict : ['CLEAN']),
+  ].join('\n')
+  return { result: { ...run, checked, violations, missing: [] }, text }
+}
+
+async function underLoad(
+  launched: LaunchedTestnet,
+  testnet: ChaosTestnet,
+  { seed, rate }: ChaosOptions,
+  say: Say,
+) {
+  const status = await testnet.status()
+  const problems: string[] = []
+  const load = new Workload(status, { seed, rate, faulty: [], hasDeals: true })
+  const exits = new ExitWatch(testnet, (violation) => void problems.push(violation))
+  load.start()
+  try {
+    await runScenario(testnet, exits, say)
+    await load.drain(testnet, status.validators)
+  } catch (error) {
+    if (!(error instanceof StuckError)) throw error
+    problems.push(error.message)
+  } finally {
+    load.close()
+    await exits.close()
+  }
+  const last = await testnet.status()
+  await launched.stop()
+  say('Reading the files of all validators')
+  const checked = await load.verify(last)
+  return { ...checked, violations: [...problems, ...checked.violations] }
+}
+
+async function runScenario(testnet: ChaosTestnet, exits: ExitWatch, say: Say): Promise<void> {
+  const witness = { shard: 0, validator: 0 }
+  const escrows = async () =>
+    testnet.metric((await testnet.validator(witness)).httpAddress, ESCROWS_METRIC)
+  await untilHigher(testnet, 0, DEADLINE_HEIGHTS)
+  say(
+    `Killing all, with ${await testnet.poll('escrows', async () => (await escrows()) || null)} escrows open`,
+  )
+  const kills = { killsOfEach: 1, killsOfAll: Infinity, exitMessage: null }
+  const release = exits.expect({ shard: null, validator: null, ...kills })
+  await killAll(null, { testnet })
+  release()
+  await untilHigher(testnet, 0, DEADLINE_HEIGHTS)
+  const selector = { shards: [STILL_SHARD] }
+  const { id } = await testnet.put({ action: 'pause', for: '2h', selector })
+  await untilHigher(testnet, 0, 2 * DEADLINE_HEIGHTS)
+  if ((await testnet.heightOf(STILL_SHARD)) > 0) throw new StuckError('the paused shard answers')
+  say(`Shard ${STILL_SHARD} stood still for two deadlines; shard 0 has ${await escrows()} escrows`)
+  await testnet.clear(id)
+  await testnet.until('the shard answers', async () => (await testnet.heightOf(STILL_SHARD)) > 0)
+  await untilHigher(testnet, STILL_SHARD, DEADLINE_HEIGHTS)
+}
+
+async function untilHigher(testnet: ChaosTestnet, shard: number, by: number): Promise<void> {
+  let height = await testnet.poll('a height', async () => (await testnet.heightOf(shard)) || null)
+  const target = height + by
+  const isReached = async () => (height = await testnet.heightOf(shard)) >= target
+  await testnet.until(`shard ${shard} reaches height ${target}`, isReached, () => `(${height})`)
+}

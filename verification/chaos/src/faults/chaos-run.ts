@@ -1,0 +1,245 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { Testnet } from '@shardnet/operator/api'
+import {
+  type LaunchedTestnet,
+  launchTestnet,
+  type LocalPlace,
+  type TestnetStatus,
+} from '@shardnet/operator/local'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
+import type { ChaosOptions } from '../options.ts'
+import { type ChaosResult, type CheckedFigures, resultOf, type CompletedStep } from '../result.ts'
+import { commitOfClone } from '../commit.ts'
+import { ExitWatch } from '../testnet/exit-watch.ts'
+import { ReadWriteLock } from './read-write-lock.ts'
+import type { RecordingClient } from '../workload/client.ts'
+import { Workload } from '../workload/workload.ts'
+import {
+  amnesiacOf,
+  missingOf,
+  nothingFired,
+  requirementsOf,
+  type Step,
+  stepsOf,
+} from './schedule.ts'
+import { canMount, SmallDisks } from './small-disk.ts'
+import type { StepContext } from './step.ts'
+import { InvariantViolation, runStep } from './steps.ts'
+import { StuckError, ChaosTestnet } from '../testnet/chaos-testnet.ts'
+
+const SHARDS = 2
+const VALIDATORS = 4
+const ACCOUNTS_PER_SHARD = 256
+const FIRST_HEIGHT = 5
+/** A run goes on past its length until it counts, but not for ever. */
+const OVERTIME_MS_MAX = 15 * 60_000
+
+/** One whole run. */
+export class ChaosRun {
+  readonly #options: ChaosOptions
+  readonly #say: (line: string) => void
+  readonly #signal: AbortSignal
+  readonly #folder = mkdtempSync(join(tmpdir(), 'shardnet-chaos-'))
+  readonly #disks: SmallDisks | null
+  readonly #fired = nothingFired()
+  readonly #steps: CompletedStep[] = []
+  readonly #violations: string[] = []
+  readonly #forgetful: readonly Seat[]
+  readonly #lock = new ReadWriteLock()
+  #startedMs = performance.now()
+  /** A lane ended: the others do no further steps, whatever the reason was. */
+  #isEnding = false
+
+  constructor(options: ChaosOptions, say: (line: string) => void, signal: AbortSignal) {
+    this.#options = options
+    this.#say = say
+    this.#signal = signal
+    this.#disks = canMount(this.#folder) ? new SmallDisks() : null
+    this.#forgetful = Array.from({ length: SHARDS }, (_, shard) => ({
+      shard,
+      validator: amnesiacOf(options.seed, shard, VALIDATORS),
+    }))
+  }
+
+  /** Runs to the end. Whatever happens, no process and no mount of it is left. */
+  async run(): Promise<ChaosResult> {
+    const launched = launchTestnet(this.#place(), {
+      document: document(),
+      isEphemeral: true,
+      portsFrom: null,
+    })
+    let checked: CheckedFigures | null = null
+    this.#say(`Everything lies in ${this.#folder} until it is proved clean`)
+    try {
+      const status = await launched.waitUntilReady(this.#signal)
+      checked = await this.#underLoad(launched, status)
+    } finally {
+      await launched.stop()
+      this.#disks?.close()
+      if (this.#signal.aborted) rmSync(this.#folder, { recursive: true, force: true })
+    }
+    const result = resultOf({
+      seed: this.#options.seed,
+      lengthMs: this.#options.lengthMs,
+      ranForMs: performance.now() - this.#startedMs,
+      requirements: requirementsOf(this.#options.lengthMs),
+      commit: commitOfClone(),
+      fired: this.#fired,
+      steps: this.#steps,
+      checked,
+      violations: this.#violations,
+      folder: this.#violations.length > 0 ? this.#folder : null,
+    })
+    if (this.#violations.length === 0) rmSync(this.#folder, { recursive: true, force: true })
+    return result
+  }
+
+  #place(): LocalPlace {
+    return {
+      home: join(this.#folder, 'testnets'),
+      cacheFolder: join(this.#folder, 'accounts'),
+      program: fileURLToPath(new URL('validator.ts', import.meta.url)),
+    }
+  }
+
+  async #underLoad(launched: LaunchedTestnet, status: TestnetStatus): Promise<CheckedFigures> {
+    const testnet = new ChaosTestnet(this.#place(), launched.name, this.#signal)
+    const { seed, rate } = this.#options
+    const load = new Workload(status, { seed, rate, faulty: this.#forgetful, hasDeals: true })
+    load.start()
+    const exits = new ExitWatch(testnet, (violation) => void this.#violations.push(violation))
+    try {
+      await Promise.all(Array.from({ length: SHARDS }, (_, shard) => this.#begun(testnet, shard)))
+      this.#startedMs = performance.now()
+      await this.#injectFaults(testnet, load.client, exits)
+      await this.#drain(testnet, load)
+      await exits.close()
+    } finally {
+      exits.stop()
+      load.close()
+    }
+    const last = await testnet.status()
+    await launched.stop()
+    this.#disks?.close()
+    this.#say('Reading the files of all validators')
+    const { violations, ...checked } = await load.verify(last)
+    this.#violations.push(...violations)
+    return checked
+  }
+
+  /** Before the first fault every shard has some blocks. */
+  #begun(testnet: ChaosTestnet, shard: number): Promise<void> {
+    let height = 0
+    const hasBegun = async (): Promise<boolean> => {
+      height = await testnet.heightOf(shard)
+      return height >= FIRST_HEIGHT
+    }
+    return testnet.until(`first blocks of shard ${shard}`, hasBegun, () => `(height ${height})`)
+  }
+
+  /** One lane of steps per shard, until the time is over and the run counts. */
+  async #injectFaults(
+    testnet: ChaosTestnet,
+    client: RecordingClient,
+    exits: ExitWatch,
+  ): Promise<void> {
+    const copies = join(this.#folder, 'copies')
+    mkdirSync(copies)
+    const tools = { testnet, disks: this.#disks, exits, copies }
+    const lanes = Array.from({ length: SHARDS }, (_, shard) => this.#lane(shard, tools, client))
+    const outcomes = await Promise.allSettled(
+      lanes.map((lane) => lane.finally(() => (this.#isEnding = true))),
+    )
+    for (const outcome of outcomes) if (outcome.status === 'rejected') this.#note(outcome.reason)
+  }
+
+  /**
+   * What went wrong in a step is a violation; anything else is our own mistake and goes on as it
+   * is.
+   */
+  #note(reason: unknown): void {
+    if (reason instanceof InvariantViolation || reason instanceof StuckError)
+      this.#violations.push(reason.message)
+    else throw reason
+  }
+
+  async #lane(shard: number, tools: StepContext, client: RecordingClient): Promise<void> {
+    for (const step of stepsOf(this.#options.seed, shard, VALIDATORS)) {
+      if (this.#isEnding || this.#isOver(client)) return
+      if (step.fault === 'killAll') await this.#lock.exclusive(() => this.#runStep(step, tools))
+      else await this.#lock.shared(() => this.#runStep(step, tools))
+    }
+  }
+
+  #isOver(client: RecordingClient): boolean {
+    this.#signal.throwIfAborted()
+    const { lengthMs } = this.#options
+    const elapsedMs = performance.now() - this.#startedMs
+    if (this.#violations.length > 0 || elapsedMs >= lengthMs + OVERTIME_MS_MAX) return true
+    if (elapsedMs < lengthMs) return false
+    const missing = missingOf(this.#fired, client.acknowledged, requirementsOf(lengthMs))
+    // What this machine cannot do is not waited for.
+    return missing.every((line) => this.#disks === null && line.startsWith('fillDisk'))
+  }
+
+  async #runStep(step: Step, tools: StepContext): Promise<void> {
+    const atMs = Math.round(performance.now() - this.#startedMs)
+    const time = `${(atMs / 1_000).toFixed(1).padStart(7)} s`
+    try {
+      const { victims, ...outcome } = await runStep(step, tools)
+      if (outcome.hasFired) this.#fired[step.fault]++
+      const completed = {
+        atMs,
+        shard: step.shard,
+        fault: step.fault,
+        victims: victims.map(seatName),
+        ...outcome,
+      }
+      this.#steps.push(completed)
+      this.#say(
+        `${time}  ${step.fault} ${completed.victims.join(' ')}: ${outcome.seen}${timesText(completed)}`,
+      )
+    } catch (error) {
+      const said = error instanceof Error ? error.message : String(error)
+      this.#say(`${time}  ${step.fault} in shard ${step.shard}: ${said}`)
+      this.#note(error)
+    }
+  }
+
+  /** Ends every fault, and lets the load come to its end. */
+  async #drain(testnet: ChaosTestnet, load: Workload): Promise<void> {
+    this.#say('Letting everything come to rest')
+    load.stopSending()
+    await testnet.clear(null)
+    try {
+      await load.drain(testnet, (await testnet.status()).validators)
+    } catch (error) {
+      this.#note(error)
+    }
+  }
+}
+
+function timesText({ longestGapMs, inSyncMs, firstCommitMs }: CompletedStep): string {
+  const parts = [
+    longestGapMs === undefined ? [] : [`longest gap ${Math.round(longestGapMs)} ms`],
+    inSyncMs === undefined ? [] : [`in sync ${Math.round(inSyncMs)} ms`],
+    firstCommitMs === undefined ? [] : [`first commits ${Math.round(firstCommitMs)} ms`],
+  ].flat()
+  return parts.length === 0 ? '' : ` (${parts.join(', ')})`
+}
+
+function document(): Testnet {
+  return Testnet.parse({
+    apiVersion: 'shardnet.dev/v1alpha1',
+    kind: 'Testnet',
+    metadata: { name: 'chaos' },
+    spec: {
+      shards: SHARDS,
+      validatorsPerShard: VALIDATORS,
+      genesis: { accountsPerShard: ACCOUNTS_PER_SHARD },
+    },
+  })
+}

@@ -1,0 +1,122 @@
+import type { ValidatorStatus } from '@shardnet/operator/local'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { selectorOf, type StepOutcome, type StepContext, victimOf } from './step.ts'
+import { stateOfProcess } from '../testnet/process-state.ts'
+import type { Step } from './schedule.ts'
+import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
+import { type ProcessExit, commitGapAfter, type ShardSample, type CommitGap } from './commit-gap.ts'
+
+/** A process ends within milliseconds of its signal, and recovery counts from there. */
+const POLL_END_EVERY_MS = 5
+
+export async function killOne(step: Step, { testnet }: StepContext): Promise<StepOutcome> {
+  const seat = victimOf(step)
+  const before = await testnet.validator(seat)
+  await testnet.put({ action: 'kill', selector: selectorOf(seat) })
+  const goneMs = await untilGone(testnet, [before])
+  const inSyncMs = await recoveryOf(testnet, before, goneMs)
+  return { victims: [seat], hasFired: true, seen: 'another process', inSyncMs }
+}
+
+export async function killProposer(
+  { shard }: Step,
+  { testnet }: StepContext,
+): Promise<StepOutcome> {
+  const before = await testnet.status()
+  const put = await testnet.put({ action: 'kill', selector: { shards: [shard], role: 'Proposer' } })
+  const targets = await testnet.poll('a proposer that is hit', async () => {
+    const { targets } = put.targets.length > 0 ? put : await testnet.fault(put.id)
+    return targets.length > 0 ? targets : null
+  })
+  const members = before.validators.filter((each) => each.shard === shard)
+  const victim = members.find(({ name }) => targets.includes(name))
+  if (victim === undefined) throw new StuckError(`no proposer of shard ${shard}`)
+  const { validator } = victim
+  const goneMs = await untilGone(testnet, [victim])
+  const [{ turn, gapMs }, inSyncMs] = await Promise.all([
+    gapAfter(testnet, shard, { atMs: goneMs, validator, size: members.length }),
+    recoveryOf(testnet, victim, goneMs),
+  ])
+  return {
+    victims: [{ shard, validator }],
+    hasFired: true,
+    seen: `another process, blocks past its turn in view ${turn}`,
+    longestGapMs: gapMs,
+    inSyncMs,
+  }
+}
+
+export async function killAll(
+  _step: Step | null,
+  { testnet }: Pick<StepContext, 'testnet'>,
+): Promise<StepOutcome> {
+  const { validators } = await testnet.status()
+  const shards = [...new Set(validators.map(({ shard }) => shard))]
+  await testnet.put({ action: 'kill', selector: { all: true } })
+  const goneMs = await untilGone(testnet, validators)
+  const goneAtMs = Date.now()
+  // Heights that nobody answers for any more cannot be compared; a block tells by its own time that
+  // it is of after.
+  let left = shards
+  await testnet.until(
+    'every shard commits a block that was proposed after all were gone',
+    async () => {
+      const blocks = await Promise.all(left.map((shard) => testnet.newestBlock(shard)))
+      left = left.filter((_, at) => (blocks[at]?.timeMs ?? 0) <= goneAtMs)
+      return left.length === 0
+    },
+  )
+  const firstCommitMs = performance.now() - goneMs
+  for (const seat of validators) await untilAnother(testnet, seat)
+  for (const seat of validators) await testnet.untilInSync(seat)
+  return { victims: validators, hasFired: true, seen: 'all new processes', firstCommitMs }
+}
+
+/** Waits until the last of these processes is gone, and tells when that was. */
+async function untilGone(
+  testnet: ChaosTestnet,
+  killed: readonly ValidatorStatus[],
+): Promise<number> {
+  const isGone = () => killed.every(({ pid }) => pid === null || stateOfProcess(pid) === 'gone')
+  await testnet.until(
+    `${killed.map(seatName).join(', ')} gone`,
+    () => Promise.resolve(isGone()),
+    () => '',
+    POLL_END_EVERY_MS,
+  )
+  return performance.now()
+}
+
+/** Looks at a shard until the turn of its dead proposer is over. */
+function gapAfter(testnet: ChaosTestnet, shard: number, exit: ProcessExit): Promise<CommitGap> {
+  const polled: ShardSample[] = []
+  const observe = async (): Promise<CommitGap | null> => {
+    const block = await testnet.newestBlock(shard, exit.validator)
+    if (block !== null) polled.push({ atMs: performance.now(), view: block.shardView, block })
+    return commitGapAfter(exit, polled)
+  }
+  const name = seatName({ shard, validator: exit.validator })
+  const height = (): string => `(height ${polled.at(-1)?.block.height})`
+  return testnet.poll(`a block past the turn of ${name}`, observe, height)
+}
+
+/** Time from a exit until the validator, as another process, is in sync again. */
+async function recoveryOf(
+  testnet: ChaosTestnet,
+  killed: ValidatorStatus,
+  goneMs: number,
+): Promise<number> {
+  await untilAnother(testnet, killed)
+  await testnet.untilInSync(killed)
+  return performance.now() - goneMs
+}
+
+function untilAnother(
+  testnet: ChaosTestnet,
+  before: Seat & Pick<ValidatorStatus, 'pid'>,
+): Promise<void> {
+  return testnet.until(`${seatName(before)} is another process`, async () => {
+    const { pid } = await testnet.validator(before)
+    return pid !== null && pid !== before.pid
+  })
+}

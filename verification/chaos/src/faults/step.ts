@@ -1,0 +1,40 @@
+import type { Seat } from '@shardnet/protocol/wire'
+import type { ExitWatch } from '../testnet/exit-watch.ts'
+import type { Step } from './schedule.ts'
+import type { SmallDisks } from './small-disk.ts'
+import type { ChaosTestnet } from '../testnet/chaos-testnet.ts'
+
+/** What steps work with. */
+export interface StepContext {
+  readonly testnet: ChaosTestnet
+  /** Null where this machine does not let us mount. */
+  readonly disks: SmallDisks | null
+  readonly exits: ExitWatch
+  /** Folder for copies of logs. */
+  readonly copies: string
+}
+
+/** What came of a step. */
+export interface StepOutcome {
+  /** Whom it hit. */
+  readonly victims: readonly Seat[]
+  /** Seen by its effect; a step that was ordered and had none does not count. */
+  readonly hasFired: boolean
+  /** What was seen, for people. */
+  readonly seen: string
+  /** Recovery, in milliseconds; what does not apply is left out. */
+  readonly longestGapMs?: number
+  readonly inSyncMs?: number
+  readonly firstCommitMs?: number
+}
+
+/** How a class of faults is played to its end. */
+export type StepRunner = (step: Step, tools: StepContext) => Promise<StepOutcome>
+
+export function victimOf({ shard, victim }: Step): Seat {
+  return { shard, validator: victim }
+}
+
+export function selectorOf({ shard, validator }: Seat) {
+  return { shards: [shard], validators: [validator] }
+}

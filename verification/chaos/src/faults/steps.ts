@@ -1,0 +1,226 @@
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { expectedExitOf, EXIT_MESSAGES } from '../testnet/expected-exits.ts'
+import { killAll, killOne, killProposer } from './kill-steps.ts'
+import { flipInTheMiddle, keepLog, restoreLog, tearTail, truncateTail } from './log-damage.ts'
+import {
+  type StepRunner,
+  selectorOf,
+  type StepOutcome,
+  type StepContext,
+  victimOf,
+} from './step.ts'
+import { stateOfProcess } from '../testnet/process-state.ts'
+import type { FaultClass, Step } from './schedule.ts'
+import { type FaultRequest, LogSince, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
+
+/** A validator did something else than it promises about its own log. */
+export class InvariantViolation extends Error {
+  override readonly name = 'InvariantViolation'
+}
+
+const SMALL_DISK_FREE_BYTES = 512 * 1_048_576
+
+/** Plays one step to its end: the victim is in sync again, or this throws. */
+export async function runStep(step: Step, tools: StepContext): Promise<StepOutcome> {
+  const order = expectedExitOf(step)
+  const release = order === null ? null : tools.exits.expect(order)
+  try {
+    return await runners[step.fault](step, tools)
+  } finally {
+    release?.()
+  }
+}
+
+/**
+ * What the `Fault` kind can do is played here under the same name, beside what only this machine's
+ * disks and logs allow.
+ */
+const runners: Readonly<Record<FaultClass | FaultRequest['action'], StepRunner>> = {
+  kill: killOne,
+  killProposer,
+  killAll,
+  pause,
+  partition: (step, tools) => onLinks(step, tools, { action: 'partition' }),
+  delay: (step, tools) => {
+    const latency = `${20 + Math.round(step.draws[0] * 280)}ms`
+    const jitter = `${1 + Math.round(step.draws[1] * 100)}ms`
+    return onLinks(step, tools, { action: 'delay', latency, jitter })
+  },
+  loss: (step, tools) => {
+    const share = `${(1 + step.draws[0] * 39).toFixed(1)}%`
+    return onLinks(step, tools, { action: 'loss', share })
+  },
+  bandwidth: (step, tools) => {
+    const bytesPerSecond = String(300 + Math.round(step.draws[0] * 4_000))
+    return onLinks(step, tools, { action: 'bandwidth', bytesPerSecond })
+  },
+  tearTail: (step, tools) =>
+    onLog(step, tools, (dataDirectory) => tearTail(dataDirectory, step.draws[0])),
+  truncateTail: (step, tools) =>
+    onLog(step, tools, (dataDirectory) => truncateTail(dataDirectory, step.draws[0])),
+  corruptMiddle,
+  fillDisk,
+  failSync,
+}
+
+async function pause(step: Step, { testnet }: StepContext): Promise<StepOutcome> {
+  const seat = victimOf(step)
+  const { pid } = await testnet.validator(seat)
+  const { id } = await testnet.put({
+    action: 'pause',
+    for: `${step.lengthMs}ms`,
+    selector: selectorOf(seat),
+  })
+  const stoppedAtMs: number[] = []
+  await testnet.until('the pause is over', async () => {
+    // Asked of the system: that the supervisor sent a signal is an order and not yet an effect.
+    if (pid !== null && stateOfProcess(pid) === 'stopped') stoppedAtMs.push(performance.now())
+    return (await testnet.fault(id)).endedAtMs !== null
+  })
+  const startedMs = performance.now()
+  await testnet.untilInSync(seat)
+  const stoodMs = Math.round((stoppedAtMs.at(-1) ?? 0) - (stoppedAtMs[0] ?? 0))
+  return {
+    victims: [seat],
+    hasFired: stoppedAtMs.length > 0,
+    seen: `seen stopped ${stoppedAtMs.length} times within ${stoodMs} of ${step.lengthMs} ms`,
+    inSyncMs: performance.now() - startedMs,
+  }
+}
+
+async function onLinks(
+  step: Step,
+  { testnet }: StepContext,
+  fault: FaultRequest,
+): Promise<StepOutcome> {
+  const seat = victimOf(step)
+  const framesBefore = await testnet.shapedFrames(seat)
+  const { id } = await testnet.put({
+    ...fault,
+    for: `${step.lengthMs}ms`,
+    selector: selectorOf(seat),
+  })
+  await testnet.until('the fault is over', async () => (await testnet.fault(id)).endedAtMs !== null)
+  const startedMs = performance.now()
+  await testnet.untilInSync(seat)
+  const frames = (await testnet.shapedFrames(seat)) - framesBefore
+  return {
+    victims: [seat],
+    hasFired: frames > 0,
+    seen: `${frames} frames shaped`,
+    inSyncMs: performance.now() - startedMs,
+  }
+}
+
+/**
+ * Damage at the end of a log: the validator has to drop exactly what is no whole group, and to go
+ * on.
+ */
+async function onLog(
+  step: Step,
+  { testnet }: StepContext,
+  damage: (dataDirectory: string) => number,
+): Promise<StepOutcome> {
+  const seat = victimOf(step)
+  const { dataDirectory, logFile } = await testnet.validator(seat)
+  const release = await testnet.hold(seat)
+  const log = new LogSince(logFile)
+  const bytes = damage(dataDirectory)
+  const startedMs = performance.now()
+  await release()
+  await testnet.untilInSync(seat)
+  const inSyncMs = performance.now() - startedMs
+  const reported = /"bytes":(\d+),"msg":"dropped a cut-off write/.exec(log.text())
+  if (Number(reported?.[1]) !== bytes) {
+    const said = reported === null ? 'dropped nothing' : `dropped ${reported[1]} bytes`
+    throw new InvariantViolation(`${seatName(seat)}: ${bytes} bytes were cut off, it ${said}`)
+  }
+  return { victims: [seat], hasFired: true, seen: `${bytes} bytes dropped`, inSyncMs }
+}
+
+/**
+ * Damage in the middle: the validator has to refuse to run, and to say why. Then its log is put
+ * back from a copy.
+ */
+async function corruptMiddle(step: Step, { testnet, copies }: StepContext): Promise<StepOutcome> {
+  const seat = victimOf(step)
+  const { dataDirectory } = await testnet.validator(seat)
+  const release = await testnet.hold(seat)
+  const copy = join(copies, `${seat.shard}-${seat.validator}`)
+  keepLog(dataDirectory, copy)
+  const at = flipInTheMiddle(dataDirectory, step.draws)
+  await expectExit(testnet, seat, release, EXIT_MESSAGES.corruptMiddle)
+  const releaseRestored = await testnet.hold(seat)
+  restoreLog(dataDirectory, copy)
+  const startedMs = performance.now()
+  await releaseRestored()
+  await testnet.untilInSync(seat)
+  return {
+    victims: [seat],
+    hasFired: true,
+    seen: `refused to start on a flipped bit at byte ${at}`,
+    inSyncMs: performance.now() - startedMs,
+  }
+}
+
+async function fillDisk(step: Step, { testnet, disks }: StepContext): Promise<StepOutcome> {
+  const seat = victimOf(step)
+  if (disks === null) return { victims: [], hasFired: false, seen: 'no disk of its own here' }
+  const { dataDirectory } = await testnet.validator(seat)
+  const release = await testnet.hold(seat)
+  disks.mount(dataDirectory, SMALL_DISK_FREE_BYTES)
+  await release()
+  await testnet.untilInSync(seat)
+  disks.fill(dataDirectory)
+  try {
+    await expectExit(testnet, seat, async () => undefined, EXIT_MESSAGES.fillDisk)
+  } finally {
+    disks.clear(dataDirectory)
+  }
+  const startedMs = performance.now()
+  await testnet.untilInSync(seat)
+  const inSyncMs = performance.now() - startedMs
+  return { victims: [seat], hasFired: true, seen: 'stopped on a full disk', inSyncMs }
+}
+
+async function failSync(step: Step, { testnet }: StepContext): Promise<StepOutcome> {
+  const seat = victimOf(step)
+  const { dataDirectory } = await testnet.validator(seat)
+  const order = join(dirname(dataDirectory), 'fail-sync')
+  try {
+    const fail = async () => writeFileSync(order, '')
+    await expectExit(testnet, seat, fail, EXIT_MESSAGES.failSync)
+  } finally {
+    if (existsSync(order)) rmSync(order)
+  }
+  const startedMs = performance.now()
+  await testnet.untilInSync(seat)
+  const inSyncMs = performance.now() - startedMs
+  return { victims: [seat], hasFired: true, seen: 'stopped on a failed fsync', inSyncMs }
+}
+
+/**
+ * Does something that must end a validator, and waits until it ended with the exitMessage that says
+ * so.
+ */
+async function expectExit(
+  testnet: ChaosTestnet,
+  seat: Seat,
+  cause: () => Promise<void>,
+  exitMessage: RegExp,
+): Promise<void> {
+  const { restarts } = await testnet.validator(seat)
+  await cause()
+  let last: string | null = null
+  await testnet.until(`${seatName(seat)} ends by itself`, async () => {
+    const now = await testnet.validator(seat)
+    last = now.lastEnd
+    return now.restarts > restarts
+  })
+  if (!exitMessage.test(last ?? ''))
+    throw new InvariantViolation(
+      `${seatName(seat)} ended with ${JSON.stringify(last)}, not ${exitMessage}`,
+    )
+}

@@ -1,0 +1,173 @@
+import { readFileSync } from 'node:fs'
+import { hashOfBytes, must, Random } from '@shardnet/protocol/primitives'
+import type { TestnetStatus } from '@shardnet/operator/local'
+import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { CellLoad } from './cell-load.ts'
+import { DealLoad } from './deal-load.ts'
+import { checkCells } from '../checks/cells.ts'
+import { RecordingClient } from './client.ts'
+import type { SigningNetwork } from './signer.ts'
+import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
+import { TransferLoad } from './transfer-load.ts'
+import { verifyFiles } from '../checks/files.ts'
+import type { CheckedFigures } from '../result.ts'
+
+const CROSS_SHARD = 0.3
+const IN_FLIGHT_METRIC = 'shardnet_crossshard_outbox_in_flight'
+export const ESCROWS_METRIC = 'shardnet_ledger_escrows'
+
+/** How the honest load works. */
+export interface WorkloadOptions {
+  readonly seed: number
+  /** Transfers per second over all shards. */
+  readonly rate: number
+  /** Validators whose word is worth nothing. */
+  readonly faulty: readonly Seat[]
+  /** Validators that may lose what they acknowledged; by default the faulty ones. */
+  readonly forgetful?: readonly Seat[]
+  /** A fifth of the rate are deals. Needs two shards or more. */
+  readonly hasDeals?: boolean
+}
+
+/**
+ * An honest client with a ledger of what it was told: it transfers, makes deals, uses cells, and in
+ * the end holds the files against its ledger.
+ */
+export class Workload {
+  readonly client: RecordingClient
+  readonly #faulty: readonly Seat[]
+  readonly #transfers: TransferLoad
+  readonly #cells: CellLoad
+  readonly #deals: DealLoad | null
+  #dealVerdict: Awaited<ReturnType<DealLoad['check']>> | null = null
+
+  constructor(
+    status: TestnetStatus,
+    { seed, rate, faulty, forgetful = faulty, hasDeals = false }: WorkloadOptions,
+  ) {
+    const { validators } = status
+    const shards = 1 + Math.max(...validators.map(({ shard }) => shard))
+    this.#faulty = faulty
+    this.client = new RecordingClient({
+      shards,
+      validators,
+      forgetful,
+      random: new Random(seed, 'client'),
+    })
+    const shared = { client: this.client, network: signingNetworkOf(status), shards }
+    const balance = Number(must(status.network, 'a network').accounts.balance)
+    const random = new Random(seed, 'deals')
+    this.#deals = hasDeals ? new DealLoad({ ...shared, random, balance }) : null
+    this.#transfers = new TransferLoad({
+      ...shared,
+      seed,
+      rate,
+      crossShard: CROSS_SHARD,
+      deals: this.#deals,
+    })
+    this.#cells = new CellLoad({ ...shared, random: new Random(seed, 'cells') })
+  }
+
+  start(): void {
+    this.client.start()
+    this.#transfers.start()
+    this.#cells.start()
+  }
+
+  /** Sends nothing new; what is under way goes on. */
+  stopSending(): void {
+    this.#transfers.stop()
+    this.#cells.stop()
+  }
+
+  close(): void {
+    this.stopSending()
+    this.client.close()
+  }
+
+  /**
+   * Ends the sending; waits until everything that was sent is committed, no escrow is left, and
+   * these validators are in sync. Then it reads what the deals paid.
+   * @throws {StuckError} when it does not come to that.
+   */
+  async drain(testnet: ChaosTestnet, seats: readonly Seat[]): Promise<void> {
+    this.stopSending()
+    const left = (): string => `(${this.client.underWay} are not)`
+    const isAll = (): Promise<boolean> => Promise.resolve(this.client.underWay === 0)
+    await testnet.until('everything sent is committed', isAll, left)
+    for (const seat of seats) await testnet.untilInSync(seat)
+    // Deposits arrive, their escrows end, and what those pay arrives.
+    for (const metric of [IN_FLIGHT_METRIC, ESCROWS_METRIC, IN_FLIGHT_METRIC])
+      await untilZero(testnet, seats, metric)
+    for (const seat of seats) await testnet.untilInSync(seat)
+    const faulty = new Set(this.#faulty.map(seatName))
+    const honest = await validatorsAt(
+      testnet,
+      seats.filter((seat) => !faulty.has(seatName(seat))),
+    )
+    const balanceOf = (shard: number, address: string) =>
+      testnet.balanceOf(
+        must(
+          honest.find((one) => one.shard === shard),
+          'a validator',
+        ),
+        address,
+      )
+    this.#dealVerdict = (await this.#deals?.check(balanceOf)) ?? null
+  }
+
+  /** Holds everything that the client was told against the files of the stopped validators. */
+  async verify(
+    last: TestnetStatus,
+  ): Promise<CheckedFigures & { readonly violations: readonly string[] }> {
+    const { client } = this
+    const { violations, ...found } = await verifyFiles(last, client.entries, this.#faulty)
+    const cells = checkCells(this.#cells.histories)
+    const deals = this.#dealVerdict
+    return {
+      ...(deals === null ? {} : { deals: { sent: deals.sent, paid: deals.paid } }),
+      sent: client.entries.length,
+      acknowledged: client.acknowledged,
+      committed: client.committed,
+      ...found,
+      cellOperations: cells.operations,
+      cellsChecked: cells.checked,
+      violations: [
+        ...violations,
+        ...cells.violations,
+        ...(deals?.violations ?? []),
+        ...this.#cells.problems,
+        ...client.refusals.map((refusal) => `an honest client was refused: ${refusal}`),
+      ],
+    }
+  }
+}
+
+/** What signing needs to know of a testnet that runs. */
+export function signingNetworkOf({
+  networkId,
+  network,
+  accountsFile,
+}: TestnetStatus): SigningNetwork {
+  if (networkId === null || network === null || accountsFile === null)
+    throw new StuckError('the testnet has no network')
+  return {
+    networkId: hashOfBytes(Buffer.from(networkId, 'hex')),
+    seed: network.seed,
+    accountsPerShard: network.accounts.perShard,
+    accountTable: readFileSync(accountsFile),
+  }
+}
+
+async function validatorsAt(testnet: ChaosTestnet, seats: readonly Seat[]) {
+  const names = new Set(seats.map(seatName))
+  return (await testnet.status()).validators.filter((each) => names.has(seatName(each)))
+}
+
+function untilZero(testnet: ChaosTestnet, seats: readonly Seat[], metric: string): Promise<void> {
+  return testnet.until(`${metric} is 0`, async () => {
+    const asked = await validatorsAt(testnet, seats)
+    const values = await Promise.all(asked.map((each) => testnet.metric(each.httpAddress, metric)))
+    return values.every((value) => value === 0)
+  })
+}

@@ -1,0 +1,57 @@
+import { join } from 'node:path'
+import type { Cluster } from '../cluster/cluster.ts'
+import { capture } from '../cluster/process/capture.ts'
+import { buildApplicationTree } from '../image/application-tree.ts'
+import { sharingOf, startFakeNodes, startRealNodes } from '../operator/suite-cluster.ts'
+import type { SuiteName } from './suite.ts'
+
+/** What is made once for all files of a suite. A file that is run alone makes it for itself. */
+export class SharedSetup {
+  /** What tells the files of it. */
+  readonly environment: NodeJS.ProcessEnv
+  readonly #cluster: Cluster | null
+
+  private constructor(environment: NodeJS.ProcessEnv, cluster: Cluster | null) {
+    this.environment = environment
+    this.#cluster = cluster
+  }
+
+  /** @param folder for its files; whoever gives it takes it away. */
+  static async of(suite: SuiteName, folder: string): Promise<SharedSetup> {
+    if (suite === 'pods') {
+      const cluster = await startRealNodes()
+      return new SharedSetup(sharingOf(cluster), cluster)
+    }
+    if (suite !== 'control-plane') return new SharedSetup({}, null)
+    if (process.env['KUBECONFIG'] !== undefined)
+      return new SharedSetup(await shippedOperator(folder), null)
+    const [cluster, operator] = await Promise.allSettled([
+      startFakeNodes(),
+      shippedOperator(folder),
+    ])
+    if (cluster.status === 'rejected') throw cluster.reason
+    const { value } = cluster
+    if (operator.status === 'fulfilled')
+      return new SharedSetup({ ...operator.value, ...sharingOf(value) }, value)
+    await value.stop()
+    throw operator.reason
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#cluster?.stop()
+  }
+}
+
+/**
+ * The operator as the image has it: started from its sources each time, it took a quarter of the
+ * suite's processor time. Those that are killed keep nothing of what Node compiled for them, so one
+ * that ends by itself does it first.
+ */
+async function shippedOperator(folder: string): Promise<NodeJS.ProcessEnv> {
+  const application = await buildApplicationTree(join(folder, 'image'))
+  const program = join(application, 'operator/src/main.js')
+  const compiled = join(folder, 'compiled')
+  const nowhere = { NODE_COMPILE_CACHE: compiled, KUBECONFIG: join(folder, 'none') }
+  await capture(process.execPath, [program, '--dry-run'], { env: { ...process.env, ...nowhere } })
+  return { SHARDNET_E2E_OPERATOR: program, SHARDNET_E2E_COMPILED: compiled }
+}

@@ -1,0 +1,49 @@
+import { Command, InvalidArgumentError, Option } from 'commander'
+import { layouts } from './layout.ts'
+
+/** The command line of `npm run bench -- --operator`. Every combination is one run. */
+export interface ScaleOptions {
+  readonly validators: readonly number[]
+  readonly clusters: readonly (1 | 3)[]
+  /** The file for the figures as JSON; `-` is standard output. */
+  readonly json: string | null
+  /** Whether to check the limits instead of measuring the baseline without an operator. */
+  readonly isChecked: boolean
+}
+
+type Flags = Partial<{ validators: number[]; clusters: (1 | 3)[]; json: string; check: true }>
+
+const SIZES = Object.keys(layouts).map(Number)
+
+/**
+ * Parses the arguments of the scale run.
+ * @throws {CommanderError} after it printed the help (`exitCode` 0) or one line about bad input.
+ */
+export function parseOptions(words: readonly string[]): ScaleOptions {
+  const flags = new Command('npm run bench -- --operator')
+    .description(
+      'Measures the operator with one large Testnet on real API servers and fake nodes, then applies the same StatefulSets by hand as a baseline. 1,000 validators take minutes; 41,440 take an hour and 8 GB of memory.',
+    )
+    .addOption(new Option('--operator').hideHelp())
+    .option('--validators <n>', `${SIZES.join(' or ')}; repeatable (default: 1000)`, oneOf(SIZES))
+    .option('--clusters <n>', 'API servers, 1 or 3; repeatable (default: 1)', oneOf([1, 3]))
+    .option('--json <file>', 'also write the figures as JSON; - is standard output')
+    .option(
+      '--check',
+      'skip the baseline, and exit with 1 if writes in steady state, memory or planning time exceed their limits',
+    )
+    .showSuggestionAfterError(false)
+    .exitOverride()
+    .parse(words, { from: 'user' })
+    .opts<Flags>()
+  const { validators = [1_000], clusters = [1], json = null, check = false } = flags
+  return { validators, clusters, json, isChecked: check }
+}
+
+/** Collects the values of a repeatable flag. */
+function oneOf(allowed: readonly number[]) {
+  return (text: string, earlier: readonly number[] = []): readonly number[] => {
+    if (allowed.includes(Number(text))) return [...earlier, Number(text)]
+    throw new InvalidArgumentError(`Expected ${allowed.join(' or ')}.`)
+  }
+}

@@ -1,0 +1,154 @@
+import { programFile } from '@shardnet/node/config'
+import { LoadResult } from '@shardnet/load-generator'
+import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { capture } from '../../cluster/process/capture.ts'
+import { install } from '../../operator/install.ts'
+import { NamespaceReader } from '../../operator/snapshot.ts'
+import { startRealNodes, suiteCluster } from '../../operator/suite-cluster.ts'
+
+const NAMESPACE = 'shardnet'
+export const MAX_MS = 300_000
+const CLI = programFile('cli/src/main.ts')
+const ROOT = join(import.meta.dirname, '../../../..')
+const WAIT = `--timeout=${MAX_MS / 1_000}s`
+
+/** A pod as the API server has it, as far as tests look. */
+export interface PodSeen {
+  readonly metadata: {
+    readonly name: string
+    readonly uid: string
+    readonly labels: Readonly<Record<string, string>>
+  }
+  readonly spec: { readonly containers: readonly { readonly image: string }[] }
+  readonly status?: {
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[]
+  }
+}
+
+/** Both charts in a cluster of real nodes, and `kubectl` as its user has it. */
+export class PodFixture {
+  readonly cluster: Cluster
+  readonly folder: string
+  readonly contents: NamespaceReader
+
+  private constructor(cluster: Cluster, folder: string) {
+    this.cluster = cluster
+    this.folder = folder
+    this.contents = new NamespaceReader(cluster.api, NAMESPACE)
+  }
+
+  static async create(name: string): Promise<PodFixture> {
+    const folder = await mkdtemp(join(tmpdir(), 'shardnet-pods-'))
+    const cluster = await suiteCluster(name, startRealNodes)
+    const fixture = new PodFixture(cluster, folder)
+    await install(cluster, { namespace: NAMESPACE })
+    await fixture.kubectl('rollout', 'status', 'deployment/shardnet-operator', WAIT)
+    return fixture
+  }
+
+  async stop(): Promise<void> {
+    await this.cluster.stop()
+    await rm(this.folder, { recursive: true, force: true })
+  }
+
+  kubectl(...words: readonly string[]): Promise<string> {
+    return this.cluster.mustRun('kubectl', ['--namespace', NAMESPACE, ...words])
+  }
+
+  /** A line as somebody types it in a clone, whose kubectl is set to our namespace. */
+  async typed(command: string): Promise<string> {
+    const kubeconfig = join(this.folder, 'kubeconfig')
+    await copyFile(this.cluster.kubeconfig, kubeconfig)
+    const ours = ['config', 'set-context', '--current', `--namespace=${NAMESPACE}`]
+    await this.cluster.mustRun('kubectl', [...ours, `--kubeconfig=${kubeconfig}`])
+    const PATH = `${this.cluster.tools}:${process.env['PATH'] ?? ''}`
+    const env = { ...this.cluster.environment(), PATH, KUBECONFIG: kubeconfig }
+    // What is refused is an answer as well.
+    return (await capture('sh', ['-c', command], { cwd: ROOT, env })).text
+  }
+
+  /** `shardnet` as the user of this cluster has it. @throws with what it said when it fails. */
+  async shardnet(...words: readonly string[]): Promise<string> {
+    const env = {
+      ...this.cluster.environment(),
+      SHARDNET_HOME: join(this.folder, 'home'),
+      INIT_CWD: this.folder,
+    }
+    const { code, text } = await capture(process.execPath, [CLI, ...words], { env })
+    if (code !== 0) throw new Error(`shardnet ${words.join(' ')} failed (${code}):\n${text}`)
+    return text
+  }
+
+  /** Fetches the report of a LoadTest, whose pods need not be there. */
+  async report(loadTest: string): Promise<LoadResult> {
+    const words = ['--from-cluster', loadTest, '--namespace', NAMESPACE, '--out', loadTest]
+    await this.shardnet('report', ...words)
+    const file = join(this.folder, loadTest, 'result.json')
+    return LoadResult.parse(JSON.parse(await readFile(file, 'utf8')))
+  }
+
+  async apply(kind: string, name: string, spec: object): Promise<void> {
+    const object = { apiVersion: 'shardnet.dev/v1alpha1', kind, metadata: { name }, spec }
+    const words = ['-n', NAMESPACE, 'apply', '-f', '-']
+    await this.cluster.mustRun('kubectl', words, JSON.stringify(object))
+  }
+
+  /** Waits as a user does, and says everything that tells why it did not come. */
+  async until(what: string, object: string): Promise<void> {
+    try {
+      await this.kubectl('wait', `--for=${what}`, object, WAIT)
+    } catch (error) {
+      throw new Error(`${String(error)}\n${await this.account()}`, { cause: error })
+    }
+  }
+
+  /** How things stand, for the message of a failed test. */
+  async account(): Promise<string> {
+    const state = await this.kubectl('get', 'tn,shards,loadtests,faults,pods,jobs', '-o', 'wide')
+    const events = await this.kubectl('get', 'events', '--sort-by=.lastTimestamp')
+    const log = await this.kubectl('logs', 'deployment/shardnet-operator', '--tail=30')
+    return `${state}\n${events.slice(-3_000)}\n${log}`
+  }
+
+  /** One object with what a status says. */
+  async read(kind: string, name: string): Promise<Readonly<Record<string, unknown>>> {
+    const object = JSON.parse(await this.kubectl('get', kind, name, '-o', 'json')) as {
+      readonly status?: Readonly<Record<string, unknown>>
+    }
+    return object.status ?? {}
+  }
+
+  /** Validators of a testnet. */
+  validators(testnet: string): Promise<readonly PodSeen[]> {
+    return this.podsOf(`shardnet.dev/testnet=${testnet},app.kubernetes.io/component=validator`)
+  }
+
+  async podsOf(selector: string): Promise<readonly PodSeen[]> {
+    const path = `/api/v1/namespaces/${NAMESPACE}/pods?labelSelector=${encodeURIComponent(selector)}`
+    const { items } = (await this.cluster.api.must({ path })) as {
+      readonly items: readonly PodSeen[]
+    }
+    return items
+  }
+}
+
+export function isReady({ status }: PodSeen): boolean {
+  return (
+    status?.conditions?.some((each) => each.type === 'Ready' && each.status === 'True') ?? false
+  )
+}
+
+export function generationOf({ metadata }: PodSeen): number {
+  return Number(metadata.labels['shardnet.dev/generation'])
+}
+
+/** How many pods of each of the first shards are ready. */
+export function readyByShard(pods: readonly PodSeen[], shards: number): readonly number[] {
+  return Array.from({ length: shards }, (_, shard) => {
+    const ours = pods.filter(({ metadata }) => metadata.labels['shardnet.dev/shard'] === `${shard}`)
+    return ours.filter(isReady).length
+  })
+}

@@ -1,0 +1,321 @@
+import assert from 'node:assert/strict'
+import { access, readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as delay } from 'node:timers/promises'
+import { after, before, describe, test } from 'node:test'
+import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { formOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
+import { differences, type Snapshot } from '../../operator/snapshot.ts'
+import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
+import { generationOf, isReady, MAX_MS, PodFixture, readyByShard } from './pod-fixture.ts'
+
+const WAIT = '--timeout=120s'
+const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
+const HEADING = 'A testnet, from creation to deletion'
+/**
+ * Up to twenty validators and a cluster share two cores here: blocks come rarely, and nobody is
+ * given up soon.
+ */
+const SLOW = {
+  viewTimeoutMs: 8_000,
+  idleBlockIntervalMs: 4_000,
+  networkDelayMs: 500,
+  blockIntervalMs: 1_000,
+  batchAgeMs: 1_000,
+}
+const POLL_EVERY_MS = 500
+const RECORDED = {
+  testnet: 'demo',
+  workload: { profile: 'trace', file: 'recorded.csv' },
+  arrivals: { process: 'trace', schedule: [] },
+  traceConfigMap: 'recorded',
+}
+
+/** A test that `--short` leaves out. No other test may depend on what it leaves behind. */
+function longTest(name: string, body: () => Promise<void>): void {
+  if (process.env['SHARDNET_SHORT'] === undefined) void test(name, body)
+}
+
+/**
+ * Two shards of four validators, loads, faults, a rollout and a reshard, in pods of the image, as a
+ * user would have them.
+ */
+describe('a testnet of real pods', () => {
+  let fixture: PodFixture
+  let bare: Snapshot
+
+  before(async () => {
+    fixture = await PodFixture.create('pods')
+    bare = await fixture.contents.read()
+  })
+  after(async () => fixture?.stop())
+
+  const validators = () => fixture.validators('demo')
+
+  test('becomes ready', async () => {
+    await fixture.apply('Testnet', 'demo', {
+      shards: 2,
+      validatorsPerShard: 4,
+      protocol: SLOW,
+      reshard: 'Recreate',
+      genesis: { seed: 'demo', accountsPerShard: 100 },
+      storage: { size: '1Gi', retention: 'Delete' },
+    })
+    await fixture.until('condition=Ready', 'testnet/demo')
+    assert.equal((await validators()).filter(isReady).length, 8)
+  })
+
+  test('shows the log of a validator, and lets in who may exec', async () => {
+    const log = await fixture.kubectl('logs', 'demo-g1-shard-0-0')
+    assert.match(log, /"msg":"ready"/)
+    const script =
+      "fetch('http://127.0.0.1:8080/livez').then((answer) => console.log(answer.status))"
+    const words = ['exec', 'demo-g1-shard-0-0', '--', '/usr/local/bin/node', '-e', script]
+    assert.equal(await fixture.kubectl(...words), '200\n')
+  })
+
+  test('takes the load of a LoadTest from two pods, whose result outlives them', async () => {
+    await fixture.apply('LoadTest', 'light', {
+      testnet: 'demo',
+      generators: 2,
+      workload: { crossShard: '30%' },
+      arrivals: { process: 'constant', schedule: [{ rate: 20, for: '10s' }] },
+      criteria: { lostMax: 0 },
+    })
+    await fixture.kubectl('get', 'tn,shards')
+    await fixture.until('condition=Succeeded', 'loadtest/light')
+    assert.match(await fixture.kubectl('get', 'loadtest', 'light'), /light +demo +20 +\d+/)
+    const pods = ['get', 'pods', '-l', 'shardnet.dev/loadtest=light', '-o', 'name']
+    assert.equal((await fixture.kubectl(...pods)).trim().split('\n').length, 2)
+    await fixture.kubectl('delete', 'job', 'light-load', '--cascade=foreground', WAIT)
+    assert.equal(await fixture.kubectl(...pods), '', 'the pods are gone')
+    const { counts, configuration, verdict } = await fixture.report('light')
+    assert.equal(verdict.kind, 'passed')
+    assert.equal(counts.scheduled, 200, 'the two together sent the one schedule')
+    assert.equal(counts.committed, counts.scheduled)
+    assert.ok(configuration.facts.some(({ value }) => value === '2 pods of the cluster'))
+    await access(join(fixture.folder, 'light', 'report.html'))
+  })
+
+  longTest(
+    'has load tests take turns, and says why one ends when a pod of it is taken away',
+    async () => {
+      await fixture.apply('LoadTest', 'halved', {
+        testnet: 'demo',
+        generators: 2,
+        arrivals: { schedule: [{ rate: 20, for: '10m' }] },
+      })
+      await fixture.until('jsonpath={.status.startTime}', 'loadtest/halved')
+      await fixture.apply('LoadTest', 'unrecorded', RECORDED)
+      await fixture.until('jsonpath={.status.conditions[0].reason}=Waiting', 'loadtest/unrecorded')
+      const { conditions } = await fixture.read('loadtest', 'unrecorded')
+      assert.match(JSON.stringify(conditions), /when LoadTest halved has ended/)
+      const pods = await fixture.podsOf('shardnet.dev/loadtest=halved')
+      assert.equal(pods.length, 2)
+      const [doomed] = pods
+      assert.ok(doomed !== undefined)
+      await fixture.kubectl('delete', 'pod', doomed.metadata.name, '--force', '--grace-period=0')
+      await fixture.until('jsonpath={.status.verdict}=Aborted', 'loadtest/halved')
+      const { message } = await fixture.read('loadtest', 'halved')
+      assert.match(String(message), /^The load was ended: /)
+    },
+  )
+
+  longTest('replays a recorded load, and says when there is none', async () => {
+    await fixture.until('jsonpath={.status.verdict}=Error', 'loadtest/unrecorded')
+    const { message } = await fixture.read('loadtest', 'unrecorded')
+    assert.match(String(message), /traceConfigMap/)
+    const rows = Array.from({ length: 60 }, (_, row) => `${row * 50},payments`)
+    const text = ['timeMs,kind', ...rows].join('\n')
+    await fixture.kubectl('create', 'configmap', 'recorded', `--from-literal=recorded.csv=${text}`)
+    await fixture.apply('LoadTest', 'replayed', RECORDED)
+    await fixture.until('jsonpath={.status.verdict}', 'loadtest/replayed')
+    const { counts } = await fixture.report('replayed')
+    assert.equal(counts.scheduled, 60)
+    assert.equal(counts.committed, 60)
+    await fixture.kubectl('delete', 'configmap', 'recorded')
+  })
+
+  test('loses nothing when Faults kill its proposers and cut others off under load, and all is undone', async () => {
+    const before = await validators()
+    await fixture.apply('LoadTest', 'broken', {
+      testnet: 'demo',
+      arrivals: { schedule: [{ rate: 50, for: '25s' }] },
+      criteria: { lostMax: 0 },
+      faults: [
+        { action: 'kill', selector: { role: 'Proposer' }, at: '5s' },
+        { action: 'partition', selector: { validators: [3] }, at: '15s', for: '5s' },
+      ],
+    })
+    await fixture.until('jsonpath={.status.verdict}', 'loadtest/broken')
+    for (const fault of ['broken-fault-0', 'broken-fault-1'])
+      await fixture.until('condition=Succeeded', `fault/${fault}`)
+    await fixture.kubectl('get', 'loadtests,faults')
+    const report = await fixture.report('broken')
+    // Where the killed pods are not back before the cut, no quorum is left until the load has
+    // ended. Its window then has no commit, and the verdict no rate to judge.
+    const expected = report.committedPerSecond > 0 ? 'Passed' : 'Undecided'
+    assert.equal((await fixture.read('loadtest', 'broken'))['verdict'], expected)
+    assert.ok(report.counts.sent > 1_000)
+    assert.equal(report.counts.committed, report.counts.sent)
+    const marks = report.marks.filter(({ kind }) => kind === 'fault')
+    assert.equal(marks.length, 2)
+    const [killed, cut] = marks
+    // From the start of the load, give or take what it takes to be seen, not from that of its pod.
+    assert.ok(killed !== undefined && killed.atMs >= 4_000 && killed.atMs < 20_000, killed?.text)
+    assert.ok(cut !== undefined && cut.atMs - killed.atMs >= 5_000, cut?.text)
+    const { targets, count } = await fixture.read('fault', 'broken-fault-0')
+    assert.equal(count, 2, 'one proposer of each shard')
+    await fixture.until('condition=Ready', 'testnet/demo')
+    const uids = new Set(before.map(({ metadata }) => metadata.uid))
+    const replaced = (await validators()).filter(({ metadata }) => !uids.has(metadata.uid))
+    assert.deepEqual(
+      replaced.map(({ metadata }) => metadata.name).sort(),
+      (targets as readonly string[])
+        .map((each) => `demo-g1-shard-${each.replace('/', '-')}`)
+        .sort(),
+    )
+    for (const shard of [0, 1]) assert.equal(await linkRules(`demo-g1-shard-${shard}-3`), '0\n')
+  })
+
+  /** How many rules shape the links of a validator; its admin API reports it. */
+  function linkRules(pod: string): Promise<string> {
+    const script = `
+      const token = require('node:fs').readFileSync('/etc/shardnet/keys/admin-token', 'utf8').trim()
+      fetch('http://127.0.0.1:9090/v1/links', { headers: { authorization: 'Bearer ' + token } })
+        .then((answer) => answer.json()).then(({ rules }) => console.log(rules.length))`
+    return fixture.kubectl('exec', pod, '--', '/usr/local/bin/node', '-e', script)
+  }
+
+  longTest('comes to run another image under load without losing a transaction', async () => {
+    await fixture.apply('LoadTest', 'rolled', {
+      testnet: 'demo',
+      arrivals: { schedule: [{ rate: 50, for: '20m' }] },
+      criteria: { lostMax: 0 },
+    })
+    await fixture.until('jsonpath={.status.startTime}', 'loadtest/rolled')
+    const patch = JSON.stringify({ spec: { image: NEXT_IMAGE } })
+    await fixture.kubectl('patch', 'testnet', 'demo', '--type=merge', '--patch', patch)
+    await waitUntil(
+      'eight ready validators of the new image',
+      MAX_MS,
+      async () => {
+        const pods = await validators()
+        const ready = readyByShard(pods, 2)
+        // One of each shard is the most that may be away.
+        const areEnough = ready.every((count) => count >= 3)
+        assert.ok(areEnough, `of the shards ${ready.join(' and ')} of 4 are ready in a rollout`)
+        const images = pods.filter(isReady).map(({ spec }) => spec.containers[0]?.image)
+        return images.filter((image) => image === NEXT_IMAGE).length === 8
+      },
+      () => fixture.account(),
+    )
+    const { verdict } = await fixture.read('loadtest', 'rolled')
+    assert.equal(verdict, undefined, 'the load goes on until the last validator was replaced')
+    // Asked to end, it waits for what it sent and gives its figures.
+    const end = ['--', '/usr/local/bin/node', '-e', 'process.kill(1)']
+    await fixture.kubectl('exec', 'job/rolled-load', ...end)
+    await fixture.until('jsonpath={.status.verdict}=Aborted', 'loadtest/rolled')
+    const { counts } = await fixture.report('rolled')
+    assert.ok(counts.committed > 0)
+    assert.equal(counts.committed, counts.sent)
+  })
+
+  longTest(
+    'is scaled to three shards: the old network serves until the new one is ready, and a load test says why it ended',
+    async () => {
+      await fixture.apply('LoadTest', 'replaced', {
+        testnet: 'demo',
+        arrivals: { schedule: [{ rate: 20, for: '10m' }] },
+      })
+      await fixture.until('jsonpath={.status.startTime}', 'loadtest/replaced')
+      await fixture.kubectl('scale', 'testnet/demo', '--replicas=3')
+      await oldServesUntilNewIsReady()
+      await fixture.until('condition=Ready', 'testnet/demo')
+      await fixture.until('jsonpath={.status.verdict}=Aborted', 'loadtest/replaced')
+      await fixture.kubectl('get', 'tn,shards')
+      await fixture.kubectl('get', 'loadtests', '-o', 'wide')
+      const { message } = await fixture.read('loadtest', 'replaced')
+      assert.match(String(message), /Generation 2 of the testnet replaced generation 1/)
+      const volumes = await fixture.kubectl('get', 'pvc', '-o', 'name')
+      assert.equal(volumes.trim().split('\n').length, 12, 'disks of the old network are gone')
+    },
+  )
+
+  async function oldServesUntilNewIsReady(): Promise<void> {
+    const endMs = performance.now() + MAX_MS
+    let hasBegun = false
+    for (;;) {
+      const pods = await validators()
+      const ready = (generation: number) =>
+        pods.filter((pod) => generationOf(pod) === generation && isReady(pod)).length
+      const isNewReady = ready(2) === 12
+      hasBegun ||= pods.some((pod) => generationOf(pod) === 2)
+      if (isNewReady && !pods.some((pod) => generationOf(pod) === 1)) return
+      if (hasBegun && pods.filter((pod) => generationOf(pod) === 1).length < 8)
+        assert.ok(isNewReady, `the old network goes while ${ready(2)} of 12 are ready`)
+      if (performance.now() > endMs) assert.fail(await fixture.account())
+      await delay(POLL_EVERY_MS)
+    }
+  }
+
+  test('is deleted, and nothing is left', async () => {
+    await fixture.kubectl('delete', 'loadtests,faults', '--all', '--timeout=60s')
+    await fixture.kubectl('delete', 'testnet', 'demo', '--timeout=120s')
+    let left: readonly string[] = []
+    await waitUntil(
+      'the namespace as it was',
+      MAX_MS,
+      async () => {
+        left = differences(bare, await fixture.contents.read())
+        return left.length === 0
+      },
+      () => left.join('\n'),
+    )
+  })
+
+  longTest('lives as the page for its users shows it', async () => {
+    const page = await readFile(PAGE, 'utf8')
+    const typed: Typed[] = []
+    for (const { command } of typedIn(page, HEADING))
+      typed.push({ command, answer: await fixture.typed(command) })
+    if (process.env['SHARDNET_TRANSCRIPT'] !== undefined)
+      await writeFile(PAGE, withTyped(page, HEADING, typed))
+    const formsOf = (steps: readonly Typed[]) =>
+      steps.map(({ command, answer }) => `$ ${command}\n${formOf(answer)}`)
+    assert.deepEqual(formsOf(typed), formsOf(typedIn(page, HEADING)), await fixture.account())
+  })
+
+  longTest('mends a deleted volume claim: its validator joins and votes again', async () => {
+    await fixture.apply('Testnet', 'mended', {
+      shards: 1,
+      protocol: { epochBlocks: 20, idleBlockIntervalMs: 250 },
+      genesis: { seed: 'mended', accountsPerShard: 100 },
+      storage: { size: '1Gi' },
+    })
+    await fixture.until('condition=Ready', 'testnet/mended')
+    const pod = 'mended-g1-shard-0-2'
+    const claims = (await fixture.kubectl('get', 'pvc', '-o', 'name')).split('\n')
+    const claim = claims.find((name) => name.endsWith(pod)) ?? assert.fail(claims.join())
+    const uidOfClaim = () => fixture.kubectl('get', claim, '-o', 'jsonpath={.metadata.uid}')
+    const lost = await uidOfClaim()
+    await fixture.kubectl('delete', claim, '--wait=false')
+    const ofShard = '--field-selector=involvedObject.name=mended-g1-shard-0'
+    const isReported = async () => {
+      const events = await fixture.kubectl('get', 'events', ofShard)
+      // It may observe for less time than the operator takes to ask.
+      const reasons = ['VolumeLost', 'ValidatorJoining', 'ValidatorVoting']
+      return reasons.every((reason) => events.includes(reason))
+    }
+    await waitUntil(`the events of ${pod}`, MAX_MS, isReported, () => fixture.account())
+    assert.notEqual(await uidOfClaim(), lost)
+    const script = "fetch('http://127.0.0.1:8080/metrics').then((a) => a.text()).then(console.log)"
+    const hasVoted = async () => {
+      const text = await fixture.kubectl('exec', pod, '--', '/usr/local/bin/node', '-e', script)
+      return /^shardnet_consensus_votes_total.*vote="commit".* [1-9]/m.test(text)
+    }
+    await waitUntil(`votes of ${pod}`, MAX_MS, hasVoted, () => fixture.account())
+    await fixture.until('condition=Ready', 'testnet/mended')
+    await fixture.kubectl('delete', 'testnet', 'mended', '--cascade=foreground', WAIT)
+  })
+})
