@@ -1,5 +1,5 @@
-import { matrixJsonSchema } from './src/matrix.ts'
-import { resultJsonSchema } from './src/result.ts'
+import { matrixJsonSchema } from './src/result/matrix.ts'
+import { resultJsonSchema } from './src/result/result.ts'
 
 /** The files of this room that are made from its code, for `npm run generate`. */
 export async function generate(): Promise<

@@ -1,6 +1,6 @@
-import { assembleResult } from '../src/assemble.ts'
-import type { LoadRunEnd } from '../src/load-run.ts'
-import { Tally } from '../src/tally.ts'
+import { assembleResult } from '../src/result/assemble.ts'
+import type { LoadRunEnd } from '../src/engine/send-loop.ts'
+import { Tally } from '../src/counting/tally.ts'
 import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
 
 import type { AnalysisRate } from './analysis-alone.ts'

@@ -6,11 +6,11 @@ import { z } from 'zod'
 import { deriveAccountTable } from '@shardnet/node/config'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import { SignatureKernel } from '@shardnet/node/signatures'
-import type { LoadProgress } from '../src/load-run.ts'
+import type { LoadProgress } from '../src/engine/send-loop.ts'
 import type { LoadNetwork } from '../src/network.ts'
-import { runLoad } from '../src/run-load.ts'
-import { draftBytes } from '../src/plan-row.ts'
-import { sourceOf, type Workload } from '../src/workload.ts'
+import { runLoad } from '../src/engine/run.ts'
+import { draftBytes } from '../src/drivers/shardnet/plan-row.ts'
+import { sourceOf, type Workload } from '../src/workload/workload.ts'
 
 const VALIDATORS = 4
 const ACCOUNTS = 10_000

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { problemsOfLoad } from '../src/feasibility.ts'
-import { PLAN_COLUMNS, planColumn, planned } from '../src/plan-row.ts'
-import { Planner } from '../src/planner.ts'
-import { draftKind } from '../src/profiles/profile.ts'
-import { sourceOf, workloadOf, WorkloadSpec } from '../src/workload.ts'
+import { problemsOfLoad } from '../src/drivers/shardnet/feasibility.ts'
+import { PLAN_COLUMNS, planColumn, planned } from '../src/drivers/shardnet/plan-row.ts'
+import { Planner } from '../src/drivers/shardnet/planner.ts'
+import { draftKind } from '../src/workload/profiles/profile.ts'
+import { sourceOf, workloadOf, WorkloadSpec } from '../src/workload/workload.ts'
 
 const SPACE = { shards: 3, accountsPerShard: 100 }
 const workload = (fields: object) => workloadOf(WorkloadSpec.parse(fields))

@@ -1,9 +1,9 @@
 import { hashOfBytes, Random } from '@shardnet/protocol/primitives'
-import { assembleResult, type RunRequest } from '../src/assemble.ts'
-import type { LoadRunEnd } from '../src/load-run.ts'
-import type { LoadResult } from '../src/result.ts'
-import { Tally } from '../src/tally.ts'
-import { judgedAgain } from '../src/verdict.ts'
+import { assembleResult, type RunRequest } from '../src/result/assemble.ts'
+import type { LoadRunEnd } from '../src/engine/send-loop.ts'
+import type { LoadResult } from '../src/result/result.ts'
+import { Tally } from '../src/counting/tally.ts'
+import { judgedAgain } from '../src/result/verdict.ts'
 import {
   bottleneckSection,
   costSection,

@@ -1,4 +1,4 @@
-import type { LoadResult } from '../src/result.ts'
+import type { LoadResult } from '../src/result/result.ts'
 
 type Section<Name extends keyof LoadResult> = NonNullable<LoadResult[Name]>
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { ByteSlab } from '../src/byte-slab.ts'
-import { FlightTable, NO_ROW } from '../src/flight-table.ts'
+import { ByteSlab } from '../src/drivers/shardnet/byte-slab.ts'
+import { FlightTable, NO_ROW } from '../src/drivers/shardnet/flight-table.ts'
 
 const BYTES_MIN = 72
 const BYTES_MAX = 70_000

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import type { TestContext } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
-import { NonceTracker } from '../src/nonces.ts'
-import { LoadResult } from '../src/result.ts'
-import { runLoad, type LoadOptions } from '../src/run-load.ts'
-import type { Workload } from '../src/workload.ts'
+import { NonceTracker } from '../src/drivers/shardnet/nonces.ts'
+import { LoadResult } from '../src/result/result.ts'
+import { runLoad, type LoadOptions } from '../src/engine/run.ts'
+import type { Workload } from '../src/workload/workload.ts'
 import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
 
 /** A fake testnet with real ledgers behind it, and a short load on it. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { LoadProgress } from '../src/load-run.ts'
+import type { LoadProgress } from '../src/engine/send-loop.ts'
 import { loadCatalogue } from '../src/metrics/catalogue.ts'
 import { LoadMeter } from '../src/metrics/load-meter.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { LoadMatrix, matrixCellOf, matrixOf } from '../src/matrix.ts'
+import { LoadMatrix, matrixCellOf, matrixOf } from '../src/result/matrix.ts'
 import { renderMatrix } from '../src/report/render-matrix.ts'
 import { exampleResult } from './example-result.ts'
 

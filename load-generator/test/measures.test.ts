@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { encodedPercentileMs, LatencyHistogram } from '../src/latency-histogram.ts'
-import { Series } from '../src/series.ts'
-import { Tally } from '../src/tally.ts'
+import { encodedPercentileMs, LatencyHistogram } from '../src/counting/latency-histogram.ts'
+import { Series } from '../src/counting/series.ts'
+import { Tally } from '../src/counting/tally.ts'
 
 const times = fc.array(fc.double({ min: 0, max: 100_000, noNaN: true }), {
   minLength: 1,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { NonceTracker } from '../src/nonces.ts'
-import { PLAN_COLUMNS, planColumn } from '../src/plan-row.ts'
-import { Planner } from '../src/planner.ts'
+import { NonceTracker } from '../src/drivers/shardnet/nonces.ts'
+import { PLAN_COLUMNS, planColumn } from '../src/drivers/shardnet/plan-row.ts'
+import { Planner } from '../src/drivers/shardnet/planner.ts'
 
 /** The validators' rule, written as plainly as possible: a base and the used nonces above it. */
 class PlainAccount {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import type { LoadProgress } from '../src/load-run.ts'
-import { runLoad, runSaturation, type LoadOptions } from '../src/run-load.ts'
-import { LoadResult } from '../src/result.ts'
+import type { LoadProgress } from '../src/engine/send-loop.ts'
+import { runLoad, runSaturation, type LoadOptions } from '../src/engine/run.ts'
+import { LoadResult } from '../src/result/result.ts'
 import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
 
 const PAUSES = { unansweredMs: 800, acknowledgedMs: 1_500, lostMs: 50, refusedMs: 100 }

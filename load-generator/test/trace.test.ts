@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { hasTraceProblems, parseTrace } from '../src/trace.ts'
+import { hasTraceProblems, parseTrace } from '../src/workload/trace.ts'
 
 const KINDS = ['payments', 'cells']
 

@@ -4,9 +4,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { ArrivalsSpec } from '../src/arrivals.ts'
+import { ArrivalsSpec } from '../src/workload/arrivals.ts'
 import { tracedLoad } from '../src/pod/traced-load.ts'
-import { WorkloadSpec } from '../src/workload.ts'
+import { WorkloadSpec } from '../src/workload/workload.ts'
 
 async function folderWith(context: TestContext, name: string, text: string): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'traced-load-'))

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CELLS_MAX } from '@shardnet/protocol/ledger'
 import * as fc from 'fast-check'
-import { draftBytes } from '../src/plan-row.ts'
-import { draftKind, type Draft, type Field } from '../src/profiles/profile.ts'
-import { simpleProfileNames, simpleProfiles } from '../src/profiles/table.ts'
-import { transactionBytesMaxOf } from '../src/transaction-bytes.ts'
+import { draftBytes } from '../src/drivers/shardnet/plan-row.ts'
+import { draftKind, type Draft, type Field } from '../src/workload/profiles/profile.ts'
+import { simpleProfileNames, simpleProfiles } from '../src/workload/profiles/table.ts'
+import { transactionBytesMaxOf } from '../src/drivers/shardnet/transaction-bytes.ts'
 import {
   payloadBytesMaxOf,
   profileNames,
@@ -16,7 +16,7 @@ import {
   workloadOf,
   type ProfileName,
   type Workload,
-} from '../src/workload.ts'
+} from '../src/workload/workload.ts'
 
 const BASE: Workload = { profile: 'payments', fee: 1, validityHeights: 1_200, seed: 1 }
 const TRACE = { timesMs: Float64Array.of(0, 1, 2, 3), kinds: Uint8Array.of(0, 1, 2, 3) }

@@ -12,7 +12,7 @@ const ENTRIES = [
   'node/src/host/main.ts',
   'node/src/host/signatures/signature-worker.ts',
   'load-generator/src/pod/main.ts',
-  'load-generator/src/signing-worker.ts',
+  'load-generator/src/drivers/shardnet/signing-worker.ts',
   'operator/src/main.ts',
   'operator/src/hub/genesis-worker.ts',
   'operator/src/hub/committee-worker.ts',

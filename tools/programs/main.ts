@@ -26,7 +26,7 @@ const PROGRAMS = [
   'operator/src/hub/committee-worker.ts',
   'node/src/host/main.ts',
   'node/src/host/signatures/signature-worker.ts',
-  'load-generator/src/signing-worker.ts',
+  'load-generator/src/drivers/shardnet/signing-worker.ts',
 ] as const
 /** Processes that run still may load parts of their bundle that no newer one has. */
 const KEPT_MS = 30 * 24 * 3_600_000

@@ -1,5 +1,5 @@
 import type { Counting } from '../result/counting-shape.ts'
-import type { SliceColumns } from './slices.ts'
+import type { SliceColumns } from '../counting/slices.ts'
 
 /** Clocks of machines in good order differ by less. */
 const CLOCKS_DIFFER_MS_MAX = 1_000

@@ -1,8 +1,8 @@
 import type { SteadyState, Trend } from '../result/steady-state-shape.ts'
-import { LatencyHistogram } from '../latency-histogram.ts'
+import { LatencyHistogram } from '../counting/latency-histogram.ts'
 import { batchingOf, estimateOf, type Batching } from './batch-means.ts'
 import { groupMeans, meanOf } from './moments.ts'
-import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from './slices.ts'
+import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 import { trendOf } from './trend-test.ts'
 import { truncationOf } from './truncation.ts'
 

@@ -1,5 +1,5 @@
 /** The counting of a run and its result, for a load that does not come from this generator. */
-export { assembleResult, type RunRequest } from '../assemble.ts'
-export { type LoadResult } from '../result.ts'
-export { Tally, type TallyRecord, totalOf } from '../tally.ts'
-export { judgedAgain } from '../verdict.ts'
+export { assembleResult, type RunRequest } from '../result/assemble.ts'
+export { type LoadResult } from '../result/result.ts'
+export { Tally, type TallyRecord, totalOf } from './tally.ts'
+export { judgedAgain } from '../result/verdict.ts'

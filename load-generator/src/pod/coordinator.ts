@@ -2,18 +2,18 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
-import type { RunRequest } from '../assemble.ts'
-import type { Measurement } from '../measure.ts'
-import type { LoadResult } from '../result.ts'
-import { PartReport, resultOfParts } from '../share/part-report.ts'
+import type { RunRequest } from '../result/assemble.ts'
+import type { Measurement } from '../engine/measure.ts'
+import type { LoadResult } from '../result/result.ts'
+import { PartReport, resultOfParts } from './part-report.ts'
 import {
   type Gathering,
   PRESENT_MS_MAX,
   READY_MS_MAX,
   REPORT_MS_MAX,
   START_AHEAD_MS,
-} from './gathering.ts'
-import { Meeting } from './meeting.ts'
+} from './rendezvous.ts'
+import { Meeting } from './barrier.ts'
 
 const REPORT_BYTES_MAX = 32 * 2 ** 20
 const REPORT_TEXT_BYTES_MAX = 256 * 2 ** 20

@@ -1,9 +1,9 @@
 import { z } from 'zod'
-import { ArrivalsSpec } from '../arrivals.ts'
-import { CriteriaSpec } from '../criteria.ts'
+import { ArrivalsSpec } from '../workload/arrivals.ts'
+import { CriteriaSpec } from '../result/criteria.ts'
 import { SearchSpec } from '../search/search-spec.ts'
-import { GENERATORS_MAX } from '../share/share.ts'
-import { WorkloadSpec } from '../workload.ts'
+import { GENERATORS_MAX } from '../workload/share.ts'
+import { WorkloadSpec } from '../workload/workload.ts'
 
 /** Where a load generator's pod listens: `/started`, and the other pods of the same load. */
 export const LOAD_PORT = 8_080

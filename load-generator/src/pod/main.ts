@@ -14,11 +14,11 @@ import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
-import { criteriaOf } from '../criteria.ts'
+import { criteriaOf } from '../result/criteria.ts'
 import { LoadMeter } from '../metrics/load-meter.ts'
 import { LoadError, type Target } from '../network.ts'
-import type { LoadResult } from '../result.ts'
-import { type LoadOptions, openPlan, requestOf, runPart } from '../run-load.ts'
+import type { LoadResult } from '../result/result.ts'
+import { type LoadOptions, openPlan, requestOf, runPart } from '../engine/run.ts'
 import { runSearch, type RunSearchOptions } from '../search/run-search.ts'
 import {
   searchCriteria,
@@ -26,9 +26,9 @@ import {
   searchRequestOf,
   type SearchSpec,
 } from '../search/search-spec.ts'
-import type { Share } from '../share/share.ts'
+import type { Share } from '../workload/share.ts'
 import { Coordinator } from './coordinator.ts'
-import { alone, type Gathering, RunAborted } from './gathering.ts'
+import { alone, type Gathering, RunAborted } from './rendezvous.ts'
 import {
   BOOK_FOLDER,
   GENESIS_FOLDER,

@@ -1,11 +1,11 @@
 import { ConfigError } from '@shardnet/node/config'
 import { readFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { arrivalsOf } from '../arrivals.ts'
-import { simpleProfileNames } from '../profiles/table.ts'
-import { type PlannedLoad, replayedLoad } from '../replayed-load.ts'
-import { hasTraceProblems, parseTrace } from '../trace.ts'
-import { workloadOf } from '../workload.ts'
+import { arrivalsOf } from '../workload/arrivals.ts'
+import { simpleProfileNames } from '../workload/profiles/table.ts'
+import { type PlannedLoad, replayedLoad } from '../workload/replayed-load.ts'
+import { hasTraceProblems, parseTrace } from '../workload/trace.ts'
+import { workloadOf } from '../workload/workload.ts'
 import { type LoadPod, TRACE_FOLDER } from './load-pod.ts'
 
 /**

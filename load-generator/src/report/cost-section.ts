@@ -1,4 +1,4 @@
-import type { LoadResult } from '../result.ts'
+import type { LoadResult } from '../result/result.ts'
 import { bytesText, countText, dollarText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { figureTable, section } from './tables.ts'

@@ -1,5 +1,5 @@
 import { durationText } from '../duration.ts'
-import type { LoadResult } from '../result.ts'
+import type { LoadResult } from '../result/result.ts'
 import { countText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { bar, figureTable, pairTable, section, type Row } from './tables.ts'

@@ -1,4 +1,4 @@
-import type { LoadMatrix, MatrixCell } from '../matrix.ts'
+import type { LoadMatrix, MatrixCell } from '../result/matrix.ts'
 import { countText, momentText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { pageOf } from './page.ts'

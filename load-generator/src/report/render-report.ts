@@ -1,4 +1,4 @@
-import type { LoadResult } from '../result.ts'
+import type { LoadResult } from '../result/result.ts'
 import { bottleneckSection } from './bottleneck-section.ts'
 import { costSection } from './cost-section.ts'
 import { countingSection } from './counting-section.ts'
@@ -17,7 +17,7 @@ import { assetOf, pageOf } from './page.ts'
 import { plotsSection } from './plot-sections.ts'
 import { searchSection } from './search-section.ts'
 import { steadySection } from './steady-section.ts'
-import { storySection } from './story-section.ts'
+import { storySection } from './scenario-section.ts'
 import { criteriaSection, figuresSection, verdictSection } from './summary-sections.ts'
 
 /** The whole report as one page that needs nothing else. Every text of the result is escaped. */

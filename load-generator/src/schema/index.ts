@@ -1,11 +1,11 @@
 /** The schemas of a `LoadTest` alone: light enough for a command line and a supervisor. */
-export { ArrivalsSpec, arrivalsOf } from '../arrivals.ts'
-export { CriteriaSpec } from '../criteria.ts'
-export { contradictionsOfCriteria } from '../criteria-check.ts'
-export { simpleProfileNames } from '../profiles/table.ts'
-export { storyText } from '../result/story-shape.ts'
-export { problemsOfLoad, type LoadProblem } from '../feasibility.ts'
-export { hasTraceProblems, parseTrace, type Trace } from '../trace.ts'
+export { ArrivalsSpec, arrivalsOf } from '../workload/arrivals.ts'
+export { CriteriaSpec } from '../result/criteria.ts'
+export { contradictionsOfCriteria } from '../result/criteria-check.ts'
+export { simpleProfileNames } from '../workload/profiles/table.ts'
+export { storyText } from '../result/scenario-shape.ts'
+export { problemsOfLoad, type LoadProblem } from '../drivers/shardnet/feasibility.ts'
+export { hasTraceProblems, parseTrace, type Trace } from '../workload/trace.ts'
 export {
   P99_MAX,
   type SearchRequest,
@@ -13,6 +13,6 @@ export {
   SearchSpec,
   TRIAL_MS_MIN,
 } from '../search/search-spec.ts'
-export { GENERATORS_MAX } from '../share/share.ts'
-export { type PlannedLoad, replayedLoad } from '../replayed-load.ts'
-export { profileNames, profileSummary, storyNames, WorkloadSpec, workloadOf } from '../workload.ts'
+export { GENERATORS_MAX } from '../workload/share.ts'
+export { type PlannedLoad, replayedLoad } from '../workload/replayed-load.ts'
+export { profileNames, profileSummary, storyNames, WorkloadSpec, workloadOf } from '../workload/workload.ts'

@@ -1,4 +1,4 @@
-import type { LoadResult } from '../result.ts'
+import type { LoadResult } from '../result/result.ts'
 import type { Overload } from '../result/search-shape.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { Criteria } from '../criteria.ts'
+import type { Criteria } from '../result/criteria.ts'
 import { checkedDurationMs, Duration } from '../duration.ts'
 import { DEFAULT_OVERLOAD, type OverloadPlan } from './overload.ts'
 import type { SearchOptions } from './search.ts'

@@ -1,5 +1,5 @@
 import type { Search, Trial } from '../result/search-shape.ts'
-import { evenBelief, learned, quantileRate, type KneeBelief } from './knee-belief.ts'
+import { evenBelief, learned, quantileRate, type KneeBelief } from './knee-posterior.ts'
 import { judgeTrial, type Objective, type TrialFigures } from './objective.ts'
 
 /** The options of a search. */

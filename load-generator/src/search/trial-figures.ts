@@ -1,4 +1,4 @@
-import type { LoadResult } from '../result.ts'
+import type { LoadResult } from '../result/result.ts'
 import type { TrialFigures } from './objective.ts'
 
 /** What a trial is judged by, from the result of its run. */

@@ -1,4 +1,4 @@
-import { Slices, type SliceColumns } from '../../src/analysis/slices.ts'
+import { Slices, type SliceColumns } from '../../src/counting/slices.ts'
 import type { Served } from './queue-server.ts'
 
 /** The observations that a run would have made of a server. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mergedLatency, steadyStateOf } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
-import { evenBelief, learned, quantileRate } from '../../src/search/knee-belief.ts'
+import { evenBelief, learned, quantileRate } from '../../src/search/knee-posterior.ts'
 import { judgeTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
 import {
   afterTrial,

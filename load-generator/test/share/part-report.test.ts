@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { holdOf, worstHold } from '../../src/generator-limit.ts'
-import { TallyShape } from '../../src/share/tally-shape.ts'
-import { Tally, type Ending } from '../../src/tally.ts'
+import { holdOf, worstHold } from '../../src/analysis/generator-limit.ts'
+import { TallyShape } from '../../src/pod/tally-shape.ts'
+import { Tally, type Ending } from '../../src/counting/tally.ts'
 
 interface Sent extends Ending {
   readonly sentMs: number

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { ArrivalClock } from '../../src/arrival-clock.ts'
-import { NOTHING_DUE, openPace, partPace, type Pace } from '../../src/pace.ts'
-import { PLAN_COLUMNS, planColumn, planned } from '../../src/plan-row.ts'
-import { Planner } from '../../src/planner.ts'
-import { SchedulePart, type ScheduledDraft } from '../../src/share/schedule-part.ts'
-import { owns } from '../../src/share/share.ts'
-import { sourceOf, WorkloadSpec, workloadOf, type Workload } from '../../src/workload.ts'
+import { ArrivalClock } from '../../src/workload/arrival-clock.ts'
+import { NOTHING_DUE, openPace, partPace, type Pace } from '../../src/engine/pace.ts'
+import { PLAN_COLUMNS, planColumn, planned } from '../../src/drivers/shardnet/plan-row.ts'
+import { Planner } from '../../src/drivers/shardnet/planner.ts'
+import { SchedulePart, type ScheduledDraft } from '../../src/workload/schedule-part.ts'
+import { owns } from '../../src/workload/share.ts'
+import { sourceOf, WorkloadSpec, workloadOf, type Workload } from '../../src/workload/workload.ts'
 
 const setting = fc.record({
   of: fc.integer({ min: 2, max: 16 }),

@@ -1,0 +1,142 @@
+import { LOCK_FEE } from '@shardnet/protocol/wire'
+import { expectedCount, peakRate, scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
+import {
+  SIGNATURES_PER_WORKER,
+  SIGNED_BYTES_MAX,
+  signingPlanOf,
+  windowsOf,
+} from './signing-plan.ts'
+import { transactionBytesMaxOf } from './transaction-bytes.ts'
+import {
+  dealShareOf,
+  isSignedInTime,
+  isStory,
+  payloadBytesMaxOf,
+  type Workload,
+} from '../../workload/workload.ts'
+
+/** A load that cannot be made: the field of the LoadTest that would have to change. */
+export interface LoadProblem {
+  readonly path: string
+  readonly expected: string
+  readonly got: string
+}
+
+/** What a load meets: the testnet's genesis, and the machine of the generator. */
+export interface LoadSurroundings {
+  readonly shards: number
+  readonly accountsPerShard: number
+  readonly payloadBytesMax: number
+  /** Least time from one block to the next. */
+  readonly blockIntervalMs: number
+  readonly cores: number
+  /** Of each account in the genesis; not known of every testnet. */
+  readonly balance?: number
+}
+
+/** Everything that makes a load impossible there, at once; empty when it can be made. Pure. */
+export function problemsOfLoad(
+  workload: Workload,
+  arrivals: Arrivals,
+  surroundings: LoadSurroundings,
+): readonly LoadProblem[] {
+  const problems: LoadProblem[] = []
+  const payload = payloadBytesMaxOf(workload)
+  if (payload > surroundings.payloadBytesMax) {
+    problems.push({
+      path: `spec.workload.${payloadFieldOf(workload)}`,
+      expected: `at most ${surroundings.payloadBytesMax}, which the genesis allows`,
+      got: String(payload),
+    })
+  }
+  if (surroundings.accountsPerShard < 2) {
+    problems.push({
+      path: 'spec.workload',
+      expected: 'at least 2 accounts in each shard of the testnet',
+      got: String(surroundings.accountsPerShard),
+    })
+  }
+  const more = isSignedInTime(workload) ? inTimeProblems : rateProblems
+  return [...problems, ...more(workload, arrivals, surroundings)]
+}
+
+/**
+ * Deals and stories are signed as the run goes, and each lock pays a fee that accounts notice.
+ */
+function inTimeProblems(
+  workload: Workload,
+  arrivals: Arrivals,
+  surroundings: LoadSurroundings,
+): LoadProblem[] {
+  const { cores, balance = Number.POSITIVE_INFINITY } = surroundings
+  const share = dealShareOf(workload)
+  const problems: LoadProblem[] = []
+  const rateMax = Math.floor((cores * SIGNATURES_PER_WORKER) / (1 + share))
+  if (peakRate(arrivals) > rateMax) {
+    problems.push({
+      path: 'spec.arrivals.schedule',
+      expected: `a rate of at most ${rateMax}/s, which ${cores} cores sign as they go: deals and stories cannot be signed before`,
+      got: `${Math.round(peakRate(arrivals))}/s`,
+    })
+  }
+  const locks = 2 * share * expectedCount(arrivals) * busiestShareOf(workload, surroundings)
+  const fees = Math.ceil(locks) * Math.max(workload.fee, LOCK_FEE)
+  if (fees > balance) {
+    problems.push({
+      path: 'spec.workload',
+      expected: `deals whose fees a balance of ${balance} covers (a lock pays ${LOCK_FEE} at least)`,
+      got: `about ${fees} in fees from one account`,
+    })
+  }
+  return problems
+}
+
+/** Part of all payments that the most popular account makes. */
+function busiestShareOf({ accounts }: Workload, space: LoadSurroundings): number {
+  // The harmonic number of n is at least ln n + 0.577.
+  const among =
+    accounts === 'zipf' ? Math.log(space.accountsPerShard) + 0.577 : space.accountsPerShard
+  return 1 / (space.shards * among)
+}
+
+function payloadFieldOf(workload: Workload): string {
+  if (isStory(workload)) return 'dataBytes'
+  return workload.profile === 'payments' ? 'payloadBytes' : 'blobBytesMax'
+}
+
+/**
+ * Above what the workers sign while it runs, everything is signed before: that has bounds of its
+ * own.
+ */
+function rateProblems(
+  workload: Workload,
+  arrivals: Arrivals,
+  surroundings: LoadSurroundings,
+): LoadProblem[] {
+  const { cores, blockIntervalMs } = surroundings
+  if (!signingPlanOf(arrivals, surroundings, cores).isBefore) return []
+  const problems: LoadProblem[] = []
+  const rate = `a rate of at most ${cores * SIGNATURES_PER_WORKER}/s, which ${cores} cores sign as they go`
+  const got = `${Math.round(peakRate(arrivals))}/s`
+  const total = Math.ceil(expectedCount(arrivals))
+  const holds = windowsOf(surroundings)
+  if (total > holds) {
+    const expected = `${rate}, or at most ${holds} transactions in all, which the accounts can have signed before`
+    problems.push({ path: 'spec.arrivals.schedule', expected, got: `${total} at up to ${got}` })
+  }
+  const bytes = total * transactionBytesMaxOf(workload)
+  if (bytes > SIGNED_BYTES_MAX) {
+    const expected = `${rate}, or at most ${SIGNED_BYTES_MAX} bytes signed before`
+    problems.push({ path: 'spec.arrivals.schedule', expected, got: `${bytes} at up to ${got}` })
+  }
+  const heights = Math.ceil(scheduleMs(arrivals) / Math.max(1, blockIntervalMs))
+  if (heights > workload.validityHeights) {
+    const expected = `at least ${heights}: at ${got} everything is signed before, and must not expire within the schedule`
+    problems.push({
+      path: 'spec.workload.validityHeights',
+      expected,
+      got: String(workload.validityHeights),
+    })
+  }
+  return problems
+}

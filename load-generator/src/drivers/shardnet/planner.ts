@@ -1,0 +1,170 @@
+import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
+import { NonceTracker } from './nonces.ts'
+import {
+  draftBytes,
+  PLAN_COLUMNS,
+  writePlanRow,
+  type PlanRows,
+  type PlannedPayer,
+} from './plan-row.ts'
+import { draftKind, type AccountSpace, type Draft, type DraftSource } from '../../workload/profiles/profile.ts'
+import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
+import { owns, type Share } from '../../workload/share.ts'
+import { StoryRun } from '../../workload/scenarios/scenario-run.ts'
+import { sourceOf, type Workload } from '../../workload/workload.ts'
+
+/** How many accounts are searched for a substitute when the window of the drawn payer is full. */
+const SUBSTITUTES_MAX = 1_024
+/** No account has this index. */
+const NOBODY = -1
+
+type NextDraft = (horizonMs: number) => ScheduledDraft | null
+
+/** What a planner may be given beside the workload. */
+export interface PlannerOptions {
+  readonly nonces?: NonceTracker
+  /**
+   * When the transaction after those planned so far is to be sent; always the start, if not said.
+   */
+  readonly nextMs?: () => number
+  /** What to plan, for one of several generators; the whole, if not said. */
+  readonly part?: SchedulePart
+  /** What is to be sent after this time of the run is not planned yet; no bound, if not said. */
+  readonly horizonMs?: () => number
+}
+
+/**
+ * Turns what was drawn into rows that a worker signs: adds nonce and validity. Where the drawn
+ * payer has 64 in flight, the next account of its shard with room pays instead, and that is
+ * counted: an open loop does not wait. Both payers of a deal are accounts of this generator. Its
+ * deadline counts from a believed height, which no block lies below: it is never too far.
+ */
+export class Planner {
+  readonly nonces: NonceTracker
+  /** Of a workload that is a story: it has to be told the fates. */
+  readonly story: StoryRun | null
+  substitutions = 0
+  readonly #next: NextDraft
+  /** Null where a draft cannot be replaced: in a part of a schedule, and in a story. */
+  readonly #substitutes: DraftSource | null
+  readonly #horizonMs: (() => number) | null
+  readonly #share: Share | null
+  /** Drawn and not planned yet. */
+  #held: ScheduledDraft | null = null
+  readonly #space: AccountSpace
+  readonly #validityHeights: number
+
+  constructor(workload: Workload, space: AccountSpace, options: PlannerOptions = {}) {
+    const { part, nextMs = () => 0 } = options
+    const source = part === undefined ? sourceOf(workload, space) : null
+    this.story = source instanceof StoryRun ? source : null
+    this.#next = source === null ? () => part?.next() ?? null : drawing(source, nextMs)
+    this.#substitutes = this.story === null ? source : null
+    this.#horizonMs = options.horizonMs ?? null
+    this.#share = part?.share ?? null
+    this.#space = space
+    this.#validityHeights = workload.validityHeights
+    this.nonces = options.nonces ?? new NonceTracker(space.shards * space.accountsPerShard)
+  }
+
+  /** Number of an account in the nonce book. */
+  accountOf(shard: number, index: number): number {
+    return shard * this.#space.accountsPerShard + index
+  }
+
+  /**
+   * Up to `countMax` rows; less when they reach `bytesMax` signed bytes, or when every account near
+   * a drawn payer has its window full, or when the schedule of a part is over or the horizon is
+   * reached. `heights` holds the newest believed height of each shard.
+   */
+  plan(
+    countMax: number,
+    heights: readonly number[],
+    bytesMax = Number.POSITIVE_INFINITY,
+  ): PlanRows {
+    if (this.#due() === null) return new Float64Array(0)
+    const rows = new Float64Array(countMax * PLAN_COLUMNS)
+    let count = 0
+    let bytes = 0
+    while (count < countMax && bytes < bytesMax) {
+      const draft = this.#due()
+      if (draft === null) break
+      const payer = this.#payersFor(draft, heights)
+      this.#held = payer === null ? this.#afterUnpaid() : null
+      if (payer === null) break
+      writePlanRow(rows, count, draft, payer)
+      bytes += draftBytes(draft)
+      count += 1
+    }
+    return rows.slice(0, count * PLAN_COLUMNS)
+  }
+
+  /**
+   * What follows a draft that nobody could pay for. Another one takes its time, so that a shard
+   * that stands still holds up no other.
+   */
+  #afterUnpaid(): ScheduledDraft | null {
+    if (this.#substitutes === null || this.#held === null) return this.#held
+    if (this.#horizonMs === null) return null
+    const { scheduledMs } = this.#held
+    return { scheduledMs, draft: this.#substitutes.next(scheduledMs) }
+  }
+
+  /** The next draft, once its time is near enough; null before that, and at the end of a part. */
+  #due(): Draft | null {
+    const horizonMs = this.#horizonMs?.() ?? Number.POSITIVE_INFINITY
+    if (this.#held === null) this.#held = this.#next(horizonMs)
+    return this.#held !== null && this.#held.scheduledMs <= horizonMs ? this.#held.draft : null
+  }
+
+  #payersFor(draft: Draft, heights: readonly number[]): PlannedPayer | null {
+    const { kind, payerShard, payerIndex, payeeShard, payeeIndex } = draft
+    const isDeal = kind === draftKind.deal
+    const isLocal = (isDeal || kind === draftKind.transfer) && payerShard === payeeShard
+    const validity = Math.min(this.#validityHeights, isDeal ? DEADLINE_HEIGHTS_MAX : Infinity)
+    const untilIn = (shard: number): number => (heights[shard] ?? 0) + validity
+    // The second payer of a deal gives way to the first.
+    const taboo = isLocal && !isDeal ? payeeIndex : NOBODY
+    const first = this.#payerNear(payerShard, payerIndex, taboo, untilIn(payerShard))
+    if (first === null) return null
+    const other = isLocal ? first.index : NOBODY
+    const second = isDeal && this.#payerNear(payeeShard, payeeIndex, other, untilIn(payeeShard))
+    if (second === null) {
+      this.nonces.giveBack(this.accountOf(payerShard, first.index), first.nonce)
+      return null
+    }
+    if (first.index !== payerIndex) this.substitutions += 1
+    return second === false ? first : { ...first, second }
+  }
+
+  /** The first account from `from` on, other than `taboo`, that is ours and has a nonce. */
+  #payerNear(shard: number, from: number, taboo: number, validUntil: number): PlannedPayer | null {
+    const { accountsPerShard } = this.#space
+    const tries = Math.min(SUBSTITUTES_MAX, accountsPerShard)
+    for (let step = 0; step < tries; step++) {
+      const index = (from + step) % accountsPerShard
+      if (index === taboo) continue
+      if (this.#share !== null && !owns(this.#share, shard, index)) continue
+      const nonce = this.nonces.take(this.accountOf(shard, index))
+      if (nonce !== null) return { index, nonce, validUntil }
+    }
+    return null
+  }
+}
+
+/**
+ * Draws each draft when its time is within the horizon, and no sooner. After the schedule a story's
+ * steps are due at once.
+ */
+function drawing(source: DraftSource, nextMs: () => number): NextDraft {
+  let waitingMs: number | null = null
+  return (horizonMs) => {
+    if (source instanceof StoryRun && source.isClosing) {
+      const draft = source.followUp()
+      return draft === null ? null : { scheduledMs: 0, draft }
+    }
+    const scheduledMs = waitingMs ?? nextMs()
+    waitingMs = scheduledMs > horizonMs ? scheduledMs : null
+    return waitingMs === null ? { scheduledMs, draft: source.next(scheduledMs) } : null
+  }
+}

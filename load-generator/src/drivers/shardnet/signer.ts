@@ -1,0 +1,226 @@
+import { createPrivateKey, sign, type KeyObject } from 'node:crypto'
+import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
+import {
+  bytesOfHash,
+  hashOfBytes,
+  bytesOfHex,
+  must,
+  type Hash,
+  Random,
+} from '@shardnet/protocol/primitives'
+import {
+  ADDRESS_BYTES,
+  encodeTransfer,
+  cellKeyOf,
+  encodeCellTransaction,
+  encodeLock,
+  LOCK_FEE,
+  SIGNATURE_BYTES,
+  slotRangeOf,
+  type CellOperation,
+  type HeaderFields,
+} from '@shardnet/protocol/wire'
+import { ACCOUNT_ROW_BYTES } from '../../network.ts'
+import {
+  CELL_VALUE_BYTES,
+  isPlannedDeal,
+  PLAN_COLUMNS,
+  planColumn,
+  planned,
+  plannedBytes,
+  type PlanRows,
+} from './plan-row.ts'
+import { draftKind } from '../../workload/profiles/profile.ts'
+import type { SigningJob, SigningSettings } from './signing-job.ts'
+
+const KEY_BYTES = 32
+/** Keys kept ready: a key object costs as much to make as a signature. */
+const KEYS_MAX = 65_536
+
+interface Unsigned {
+  readonly payer: number
+  readonly transaction: Uint8Array
+}
+
+/** Encodes and signs planned transactions: same plan, same bytes. */
+export class Signer {
+  readonly #settings: SigningSettings
+  readonly #networkId: Hash
+  readonly #networkBytes: Uint8Array
+  readonly #table: Uint8Array
+  readonly #noise: Uint8Array
+  readonly #keys = new Map<number, KeyObject>()
+
+  constructor(settings: SigningSettings) {
+    this.#settings = settings
+    this.#networkBytes = bytesOfHex(settings.networkId)
+    this.#networkId = hashOfBytes(this.#networkBytes)
+    this.#networkBytes = bytesOfHash(this.#networkId)
+    this.#table = new Uint8Array(settings.accountTable)
+    this.#noise = noiseOf(settings)
+  }
+
+  sign({ rows, seeds }: SigningJob): Uint8Array<ArrayBuffer> {
+    const count = rows.length / PLAN_COLUMNS
+    let bytes = 0
+    for (let i = 0; i < count; i++) bytes += plannedBytes(rows, i)
+    const transactions = new Uint8Array(bytes)
+    let offset = 0
+    let seedAt = 0
+    for (let i = 0; i < count; i++) {
+      for (const { payer, transaction } of this.#unsigned(rows, i)) {
+        const key = this.#keyOf(payer, seeds.subarray(seedAt, (seedAt += KEY_BYTES)))
+        const signedBytes = transaction.subarray(0, -SIGNATURE_BYTES)
+        const message = Buffer.concat([this.#networkBytes, signedBytes])
+        transaction.set(sign(null, message, key), signedBytes.length)
+        transactions.set(transaction, offset)
+        offset += transaction.length
+      }
+    }
+    return transactions
+  }
+
+  #unsigned(rows: PlanRows, i: number): readonly Unsigned[] {
+    const at = (column: number): number => planned(rows, i, column)
+    const payer = this.#accountNumber(at(planColumn.payerShard), at(planColumn.payerIndex))
+    const header = this.#headerOf(payer, at(planColumn.nonce), at(planColumn.validUntil))
+    const payload = this.#payloadOf(at(planColumn.salt), at(planColumn.payloadBytes))
+    if (!isPlannedDeal(rows, i))
+      return [{ payer, transaction: this.#encoded(rows, i, header, payload) }]
+    const second = this.#accountNumber(at(planColumn.payeeShard), at(planColumn.payeeIndex))
+    const party = (account: number, column: number) => ({
+      address: this.#addressOf(account),
+      amount: at(column),
+    })
+    const terms = {
+      payers: [party(payer, planColumn.amount), party(second, planColumn.value)],
+      payees: [party(second, planColumn.amount), party(payer, planColumn.value)],
+      deadline: header.validUntil,
+      firstNonce: header.nonce,
+      payload,
+    }
+    const lock = (fields: HeaderFields, index: number): Uint8Array =>
+      encodeLock({ ...fields, fee: Math.max(fields.fee, LOCK_FEE) }, { terms, index })
+    const other = this.#headerOf(
+      second,
+      at(planColumn.secondNonce),
+      at(planColumn.secondValidUntil),
+    )
+    return [
+      { payer, transaction: lock(header, 0) },
+      { payer: second, transaction: lock(other, 1) },
+    ]
+  }
+
+  #headerOf(payer: number, nonce: number, validUntil: number): HeaderFields {
+    return {
+      networkId: this.#networkId,
+      payerSlot: slotOf(this.#addressOf(payer)),
+      payerKey: this.#publicKeyOf(payer),
+      nonce,
+      validUntil,
+      fee: this.#settings.fee,
+    }
+  }
+
+  #encoded(rows: PlanRows, i: number, header: HeaderFields, payload: Uint8Array): Uint8Array {
+    const kind = planned(rows, i, planColumn.kind)
+    if (kind !== draftKind.transfer) {
+      const operation = this.#operationOf(rows, i)
+      const fee = operation.kind === 'get' ? header.fee : Math.max(header.fee, CELL_CREATION_FEE)
+      return encodeCellTransaction({ ...header, fee, operation, payload })
+    }
+    const payee = this.#accountNumber(
+      planned(rows, i, planColumn.payeeShard),
+      planned(rows, i, planColumn.payeeIndex),
+    )
+    const amount = planned(rows, i, planColumn.amount)
+    return encodeTransfer({
+      ...header,
+      payees: [{ address: this.#addressOf(payee), amount }],
+      payload,
+    })
+  }
+
+  #operationOf(rows: PlanRows, i: number): CellOperation {
+    const shard = planned(rows, i, planColumn.payerShard)
+    const cell = this.#cellKeyOf(shard, planned(rows, i, planColumn.cell))
+    const value = numberBytes(planned(rows, i, planColumn.value))
+    switch (planned(rows, i, planColumn.kind)) {
+      case draftKind.put:
+        return { kind: 'put', cell, value }
+      case draftKind.compareAndSet: {
+        const expected = numberBytes(planned(rows, i, planColumn.expected))
+        return { kind: 'compareAndSet', cell, expected, value }
+      }
+      default:
+        return { kind: 'get', cell }
+    }
+  }
+
+  /** Cells go round the slots of their shard; whoever pays, one number is one cell. */
+  #cellKeyOf(shard: number, cell: number): Uint8Array {
+    const { first, end } = slotRangeOf(shard, this.#settings.shards)
+    return cellKeyOf(first + (cell % (end - first)), Buffer.from(`load/${cell}`))
+  }
+
+  #accountNumber(shard: number, index: number): number {
+    return shard * this.#settings.accountsPerShard + index
+  }
+
+  #publicKeyOf(account: number): Uint8Array {
+    return this.#table.slice(account * ACCOUNT_ROW_BYTES, account * ACCOUNT_ROW_BYTES + KEY_BYTES)
+  }
+
+  #addressOf(account: number): Uint8Array {
+    const from = account * ACCOUNT_ROW_BYTES + KEY_BYTES
+    return this.#table.slice(from, from + ADDRESS_BYTES)
+  }
+
+  #payloadOf(salt: number, length: number): Uint8Array {
+    const from = length === 0 ? 0 : salt % (this.#noise.length - length)
+    return this.#noise.subarray(from, from + length)
+  }
+
+  #keyOf(account: number, seed: Uint8Array): KeyObject {
+    const known = this.#keys.get(account)
+    if (known !== undefined) return known
+    if (this.#keys.size >= KEYS_MAX)
+      this.#keys.delete(must(this.#keys.keys().next().value, 'a full map has a first key'))
+    // Of all forms this one is read fastest, at half the price of DER.
+    const key = createPrivateKey({
+      format: 'jwk',
+      key: {
+        kty: 'OKP',
+        crv: 'Ed25519',
+        d: Buffer.from(seed).toString('base64url'),
+        x: Buffer.from(this.#publicKeyOf(account)).toString('base64url'),
+      },
+    })
+    this.#keys.set(account, key)
+    return key
+  }
+}
+
+/**
+ * Payloads are stretches of one random text twice as long: nothing repeats in one, and none costs a
+ * draw per byte.
+ */
+function noiseOf(settings: SigningSettings): Uint8Array {
+  const random = new Random(settings.seed, 'payload')
+  const noise = new Uint8Array(2 * settings.payloadBytesMax + 1)
+  for (let i = 0; i < noise.length; i++) noise[i] = random.uint32() & 0xff
+  return noise
+}
+
+function slotOf(address: Uint8Array): number {
+  return ((address[0] ?? 0) << 8) | (address[1] ?? 0)
+}
+
+/** A value as 8 bytes; nothing for 0, which stands for no cell. */
+function numberBytes(value: number): Uint8Array {
+  if (value === 0) return new Uint8Array(0)
+  const bytes = Buffer.alloc(CELL_VALUE_BYTES)
+  bytes.writeBigUInt64BE(BigInt(value))
+  return bytes
+}

@@ -1,0 +1,323 @@
+import type { Criteria } from './criteria.ts'
+import { durationText } from '../duration.ts'
+import type { LoadResult, SafetyCheck } from './result.ts'
+import type { ResultMark } from './series-shape.ts'
+import { storyText, type StoryResult } from './scenario-shape.ts'
+import type { CriterionOutcome, Verdict } from './verdict-shape.ts'
+
+/** Least part of the knee that still commits while ten times as much is offered. */
+const OVERLOAD_SHARE_MIN = 0.8
+/** Least part of what is offered that commits again after an overload. */
+const AFTER_SHARE_MIN = 0.95
+
+/**
+ * What a verdict is made of: measured figures only, so that a stored result can be judged again.
+ */
+export interface Evidence {
+  readonly criteria: Criteria
+  readonly safety: SafetyCheck
+  readonly story?: StoryResult | null
+  readonly committedPerSecond: number
+  readonly p99Ms: number | null
+  readonly lost: number
+  readonly shards: LoadResult['shards']
+  readonly generatorReasons: readonly string[]
+  readonly clockJumps: LoadResult['generator']['clockJumps']
+  /** Validators ended in the window, and nobody had ordered it. */
+  readonly hasRestarts: boolean
+  readonly steadyState: Pick<LoadResult['steadyState'], 'kind' | 'reasons' | 'isDisturbed'>
+  readonly search: Pick<
+    NonNullable<LoadResult['search']>,
+    'limit' | 'endedBecause' | 'overload'
+  > | null
+  readonly budgetEndedTheRun: boolean
+  readonly interrupted: boolean
+}
+
+/**
+ * Judges a run. A safety finding, a broken invariant, a lost transaction or a shard without
+ * progress fails it whoever was slow. A run that measured nothing decides nothing. Rate and latency
+ * are judged only where they are figures of the testnet: the generator held its schedule, no clock
+ * jumped, and the run was steady or disturbed by a fault that it was meant to stand. Otherwise the
+ * verdict says which of these it was.
+ */
+export function judge(evidence: Evidence): Verdict {
+  const invariants = invariantOutcomes(evidence)
+  const always = [
+    safetyOutcome(evidence.safety),
+    lostOutcome(evidence),
+    progressOutcome(evidence),
+    ...invariants,
+  ]
+  const performance = performanceOutcomes(evidence)
+  const needsFigures = performance.length > 0 || evidence.criteria.steady
+  const conditions = evidence.criteria.steady ? conditionOutcomes(evidence) : []
+  const criteria = [...always, ...performance, ...conditions]
+  const verdict = (kind: Verdict['kind'], reasons: readonly string[]): Verdict => ({
+    kind,
+    reasons: [...reasons],
+    criteria,
+  })
+  const doubts = doubtsOf(evidence)
+  const notes = doubts.flatMap((doubt) => doubt.reasons)
+  const broken = always.filter((criterion) => criterion.outcome === 'missed')
+  if (broken.length > 0) return verdict('failed', [...broken.map(inWords), ...notes])
+  const end = endOf(evidence)
+  if (end !== null) return verdict('aborted', [end, ...notes])
+  const gap = gapOf(evidence)
+  if (gap !== null) return verdict('undecided', [gap, ...notes])
+  const doubt = doubts.find((each) => each.kind !== null)
+  if (needsFigures && doubt?.kind !== null && doubt !== undefined) return verdict(doubt.kind, notes)
+  const missed = performance.filter((criterion) => criterion.outcome === 'missed')
+  if (missed.length > 0) return verdict('failed', [...missed.map(inWords), ...notes])
+  const unknown = [...invariants, ...performance].filter(
+    (criterion) => criterion.outcome === 'unknown',
+  )
+  if (unknown.length > 0) return verdict('undecided', [...unknown.map(inWords), ...notes])
+  if (evidence.criteria.steady && evidence.steadyState.kind === 'unknown' && !evidence.search)
+    return verdict('undecided', evidence.steadyState.reasons)
+  const unchecked = evidence.safety.kind === 'notChecked' ? ['Safety was not checked'] : []
+  return verdict('passed', [...unchecked, ...notes])
+}
+
+/** The result with the safety check's answer, judged anew. */
+export function withSafety(result: LoadResult, safety: SafetyCheck): LoadResult {
+  return judgedAgain({ ...result, safety })
+}
+
+/**
+ * The result with what happened during the run; a fault in the window is judged with it, steady or
+ * not.
+ */
+export function withMarks(result: LoadResult, marks: readonly ResultMark[]): LoadResult {
+  const marked = { ...result, marks: [...result.marks, ...marks] }
+  const hasRestarts = isMarked(marked, 'restart')
+  const isDisturbed = hasRestarts || isMarked(marked, 'fault')
+  return judgedAgain({
+    ...marked,
+    steadyState: { ...result.steadyState, isDisturbed },
+    ...(hasRestarts ? { bottleneck: { ...result.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
+  })
+}
+
+/** What was full says little while those who should have used it were away. */
+const WITHOUT_VALIDATORS = {
+  kind: 'unknown',
+  text: 'Validators ended while the load ran: nothing else is known to have been the limit.',
+} as const
+
+function isMarked({ marks, window }: LoadResult, wanted: ResultMark['kind']): boolean {
+  return marks.some(
+    ({ kind, atMs, untilMs }) =>
+      kind === wanted && atMs <= window.toMs && (untilMs ?? atMs) >= window.fromMs,
+  )
+}
+
+/** The result with the verdict that its figures deserve. */
+export function judgedAgain(result: LoadResult): LoadResult {
+  return { ...result, verdict: judge(evidenceOf(result)) }
+}
+
+/**
+ * Exit code of the process for a verdict: 0 passed, 1 failed, 3 no figure of the testnet (the
+ * platform was the limit).
+ */
+export function exitCodeOf(verdict: Verdict): 0 | 1 | 3 {
+  switch (verdict.kind) {
+    case 'passed':
+      return 0
+    case 'failed':
+      return 1
+    case 'notSteady':
+    case 'generatorLimited':
+    case 'clockJumped':
+    case 'aborted':
+    case 'undecided':
+      return 3
+  }
+}
+
+function evidenceOf(result: LoadResult): Evidence {
+  return {
+    criteria: result.configuration.criteria,
+    safety: result.safety,
+    story: result.story,
+    committedPerSecond: result.committedPerSecond,
+    p99Ms: result.latency.summary?.p99Ms ?? null,
+    lost: result.counts.lost,
+    shards: result.shards,
+    generatorReasons: result.generator.reasons,
+    clockJumps: result.generator.clockJumps,
+    hasRestarts: isMarked(result, 'restart'),
+    steadyState: result.steadyState,
+    search: result.search,
+    budgetEndedTheRun: result.cost?.budget?.endedTheRun ?? false,
+    interrupted: result.interrupted,
+  }
+}
+
+interface Doubt {
+  /** Null: worth telling, and no reason to withhold a verdict. */
+  readonly kind: 'clockJumped' | 'generatorLimited' | 'notSteady' | null
+  readonly reasons: readonly string[]
+}
+
+/** Why rate and latency would not be figures of the testnet, the gravest first. */
+function doubtsOf(evidence: Evidence): readonly Doubt[] {
+  const { clockJumps, generatorReasons, hasRestarts, steadyState, search } = evidence
+  const doubts: Doubt[] = []
+  if (clockJumps.length > 0) {
+    const reasons = clockJumps.map(
+      ({ atMs, byMs }) =>
+        `The clock jumped by ${(byMs / 1_000).toFixed(1)} s at ${(atMs / 1_000).toFixed(1)} s: the machine slept, or its clock was set`,
+    )
+    doubts.push({ kind: 'clockJumped', reasons })
+  }
+  const whose = hasRestarts
+    ? 'Validators ended, and the load did not leave as planned'
+    : 'The generator was the limit'
+  const limits = generatorReasons.map((reason) => `${whose}: ${reason}`)
+  if (search?.limit === 'generator') limits.push(search.endedBecause)
+  if (limits.length > 0)
+    doubts.push({ kind: hasRestarts ? 'notSteady' : 'generatorLimited', reasons: limits })
+  if (steadyState.kind === 'notSteady' && search === null) {
+    const word = steadyState.isDisturbed ? 'Not steady, with a fault in the window' : 'Not steady'
+    const reasons = steadyState.reasons.map((reason) => `${word}: ${reason}`)
+    doubts.push({ kind: steadyState.isDisturbed ? null : 'notSteady', reasons })
+  }
+  return doubts
+}
+
+function endOf({ budgetEndedTheRun, interrupted }: Evidence): string | null {
+  if (budgetEndedTheRun) return 'The budget was used up before the schedule ended'
+  return interrupted ? 'The run was interrupted before its schedule ended' : null
+}
+
+/** Why there is nothing to judge; null when something was measured. */
+function gapOf(evidence: Evidence): string | null {
+  if (isIdle(evidence)) return 'Nothing was measured: the load sent no transaction'
+  return evidence.committedPerSecond > 0
+    ? null
+    : 'Nothing was measured: no transaction committed in the window'
+}
+
+function isIdle({ shards, committedPerSecond }: Evidence): boolean {
+  return shards.length > 0 && committedPerSecond === 0 && shards.every(({ sent }) => sent === 0)
+}
+
+function inWords(criterion: CriterionOutcome): string {
+  return `${criterion.name}: expected ${criterion.expected}, measured ${criterion.measured}`
+}
+
+function safetyOutcome(safety: SafetyCheck): CriterionOutcome {
+  const outcome = { passed: 'met', failed: 'missed', notChecked: 'unknown' } as const
+  const measured = {
+    passed: 'no findings',
+    failed: `${safety.findings.length} findings`,
+    notChecked: 'not checked',
+  }
+  return {
+    name: 'safety',
+    expected: 'no findings',
+    measured: measured[safety.kind],
+    outcome: outcome[safety.kind],
+  }
+}
+
+function invariantOutcomes({ story = null }: Evidence): CriterionOutcome[] {
+  if (story === null) return []
+  const outcome = ({ holds: 'met', broken: 'missed', undecided: 'unknown' } as const)[story.outcome]
+  const expected = `that of ${story.name} holds`
+  return [{ name: 'invariant', expected, measured: storyText(story), outcome }]
+}
+
+function lostOutcome({ lost, criteria }: Evidence): CriterionOutcome {
+  const outcome = lost <= criteria.lostMax ? 'met' : 'missed'
+  return { name: 'lost', expected: `at most ${criteria.lostMax}`, measured: String(lost), outcome }
+}
+
+function progressOutcome(evidence: Evidence): CriterionOutcome {
+  const { shards } = evidence
+  const stuck = shards.filter(
+    (shard) => shard.heightLast <= shard.heightFirst || (shard.sent > 0 && shard.committed === 0),
+  )
+  const measured =
+    stuck.length === 0
+      ? 'every shard committed'
+      : `no progress in shard ${stuck.map((shard) => shard.shard).join(', ')}`
+  const isMet = stuck.length === 0 && shards.length > 0
+  return {
+    name: 'progress',
+    expected: 'every shard commits',
+    measured,
+    // A load that sends nothing may be over before the next block.
+    outcome: isMet ? 'met' : isIdle(evidence) ? 'unknown' : 'missed',
+  }
+}
+
+function performanceOutcomes(evidence: Evidence): CriterionOutcome[] {
+  const { criteria, committedPerSecond, p99Ms, search } = evidence
+  const outcomes: CriterionOutcome[] = []
+  if (criteria.committedPerSecondMin !== null) {
+    outcomes.push({
+      name: 'committedPerSecond',
+      expected: `at least ${criteria.committedPerSecondMin}/s`,
+      measured: `${committedPerSecond.toFixed(1)}/s`,
+      outcome: committedPerSecond >= criteria.committedPerSecondMin ? 'met' : 'missed',
+    })
+  }
+  if (criteria.p99MaxMs !== null) {
+    outcomes.push({
+      name: 'p99',
+      expected: `at most ${durationText(criteria.p99MaxMs)}`,
+      measured: p99Ms === null ? 'nothing committed' : `${Math.round(p99Ms)}ms`,
+      outcome: p99Ms === null ? 'unknown' : p99Ms <= criteria.p99MaxMs ? 'met' : 'missed',
+    })
+  }
+  const overload = search?.overload ?? null
+  return overload === null ? outcomes : [...outcomes, ...overloadOutcomes(overload)]
+}
+
+type OverloadFigures = Pick<
+  NonNullable<NonNullable<LoadResult['search']>['overload']>,
+  'goodputDuringShare' | 'goodputAfterShare'
+>
+
+function overloadOutcomes(overload: OverloadFigures): CriterionOutcome[] {
+  const share = (value: number): string => `${(100 * value).toFixed(1)} %`
+  const outcome = (isMet: boolean) => (isMet ? 'met' : 'missed')
+  return [
+    {
+      name: 'goodputOverload',
+      expected: `at least ${share(OVERLOAD_SHARE_MIN)} of the knee`,
+      measured: share(overload.goodputDuringShare),
+      outcome: outcome(overload.goodputDuringShare >= OVERLOAD_SHARE_MIN),
+    },
+    {
+      name: 'goodputAfter',
+      expected: `at least ${share(AFTER_SHARE_MIN)} of what is offered`,
+      measured: share(overload.goodputAfterShare),
+      outcome: outcome(overload.goodputAfterShare >= AFTER_SHARE_MIN),
+    },
+  ]
+}
+
+/** Whether the figures are the testnet's, as rows of the table that people read. */
+function conditionOutcomes({ generatorReasons, steadyState }: Evidence): CriterionOutcome[] {
+  const words = {
+    steady: ['steady', 'met'],
+    notSteady: [steadyState.reasons.join('; '), 'missed'],
+    unknown: [steadyState.reasons.join('; '), 'unknown'],
+  } as const
+  const [measured, outcome] = words[steadyState.kind]
+  const held = generatorReasons.length === 0
+  return [
+    {
+      name: 'generator',
+      expected: 'holds the schedule',
+      measured: held ? 'held it' : generatorReasons.join('; '),
+      outcome: held ? 'met' : 'missed',
+    },
+    { name: 'steady', expected: 'rate and backlog are steady', measured, outcome },
+  ]
+}
