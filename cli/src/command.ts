@@ -22,7 +22,7 @@ export function withLoadFlags(command: Command): Command {
     .option('--budget <USD>', 'ends the load when so much is spent; with --price-per-hour')
     .option('--slo <LIMITS>', 'latency that the run must keep, such as p99=2s')
     .option('--cross-shard <SHARE>', 'share of transactions that touch two shards, such as 30%')
-    .option('--atomic <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
+    .option('--deals <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
     .option('--profile <NAME>', `what is sent: ${profileNames.join(', ')}`)
     .option('--trace <FILE>', 'CSV file of times and kinds to replay (profile trace)')
     .option('--seed <N>', 'seed of the workload; the same seed draws the same transactions')

@@ -24,7 +24,7 @@ export interface DocumentFlags {
   readonly duration?: string
   readonly rate?: string
   readonly crossShard?: string
-  readonly atomic?: string
+  readonly deals?: string
   readonly seed?: string
   readonly profile?: string
   readonly trace?: string
@@ -39,7 +39,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.arrivals.schedule[0].for': '--duration',
   'spec.arrivals.schedule[0].rate': '--rate',
   'spec.workload.crossShard': '--cross-shard',
-  'spec.workload.atomic': '--atomic',
+  'spec.workload.deals': '--deals',
   'spec.workload.seed': '--seed',
   'spec.workload.profile': '--profile',
   'spec.workload.file': '--trace',
@@ -127,7 +127,7 @@ type ArrivalsSpec = LoadTest['spec']['arrivals']
 /** Another profile than the document's begins with its own fields. */
 function workloadWith(
   workload: WorkloadSpec,
-  { profile, trace, crossShard, atomic, seed }: DocumentFlags,
+  { profile, trace, crossShard, deals, seed }: DocumentFlags,
 ): { readonly profile: string; readonly [field: string]: unknown } {
   const { fee, validityHeights } = workload
   const chosen = profile ?? (trace === undefined ? workload.profile : 'trace')
@@ -135,7 +135,7 @@ function workloadWith(
   return {
     ...base,
     ...(crossShard === undefined ? {} : { crossShard }),
-    ...(atomic === undefined ? {} : { atomic }),
+    ...(deals === undefined ? {} : { deals }),
     ...(trace === undefined ? {} : { file: trace }),
     seed: numberOr(seed, workload.seed),
   }

@@ -22,8 +22,8 @@ export function measureAnalysis(transactions: number): AnalysisRate {
     const payerShard = i % SHARDS
     tally.onScheduled(scheduledMs)
     tally.onSent(payerShard, scheduledMs, scheduledMs + random.float())
-    tally.onFate({
-      fate: { kind: 'committed' },
+    tally.onFinalStatus({
+      status: { kind: 'committed' },
       payerShard,
       crossShard: i % 3 === 0,
       scheduledMs,

@@ -12,7 +12,11 @@ export {
   type Phase,
 } from './workload/arrivals.ts'
 export { CriteriaSpec, criteriaOf, type Criteria } from './result/criteria.ts'
-export { discoverNetwork, type Discovery, type TableOf } from './drivers/shardnet/discover-network.ts'
+export {
+  discoverNetwork,
+  type Discovery,
+  type TableOf,
+} from './drivers/shardnet/discover-network.ts'
 export { compare, Comparison, type NamedResult } from './analysis/compare.ts'
 export { Duration, durationMsOf, durationText } from './duration.ts'
 export { NO_ROW } from './drivers/shardnet/flight-table.ts'
@@ -20,7 +24,13 @@ export type { LoadProgress } from './engine/send-loop.ts'
 export { LoadMeter } from './metrics/load-meter.ts'
 export { LoadError, type LoadNetwork, type Target } from './network.ts'
 export { NonceTracker } from './drivers/shardnet/nonces.ts'
-export { LoadMatrix, matrixCellOf, matrixOf, type MatrixCell, type MatrixPlace } from './result/matrix.ts'
+export {
+  LoadMatrix,
+  matrixCellOf,
+  matrixOf,
+  type MatrixCell,
+  type MatrixPlace,
+} from './result/matrix.ts'
 export { PaymentSource } from './workload/profiles/payments.ts'
 export { renderMatrix } from './report/render-matrix.ts'
 export { renderReport } from './report/render-report.ts'

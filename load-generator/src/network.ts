@@ -33,7 +33,7 @@ export class LoadError extends Error {
     | 'tooManyTransactions'
     | 'signing'
     | 'accounts'
-    | 'story'
+    | 'scenario'
 
   constructor(code: LoadError['code'], message: string, options?: ErrorOptions) {
     super(message, options)

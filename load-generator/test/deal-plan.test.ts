@@ -12,7 +12,7 @@ const workload = (fields: object) => workloadOf(WorkloadSpec.parse(fields))
 test('deals take the place of some transfers, cross shards, and leave the rest as drawn', () => {
   for (const profile of ['payments', 'blob', 'hot-account', 'mix']) {
     const plain = sourceOf(workload({ profile }), SPACE)
-    const mixed = sourceOf(workload({ profile, atomic: '20%' }), SPACE)
+    const mixed = sourceOf(workload({ profile, deals: '20%' }), SPACE)
     let deals = 0
     for (let i = 0; i < 2_000; i++) {
       const [without, draft] = [plain.next(i), mixed.next(i)]
@@ -27,7 +27,7 @@ test('deals take the place of some transfers, cross shards, and leave the rest a
 
 test('a deal is planned shortly before its time, with a deadline from the height of then', () => {
   const clock = { nextMs: 0, horizonMs: 2_000 }
-  const planner = new Planner(workload({ atomic: '100%' }), SPACE, {
+  const planner = new Planner(workload({ deals: '100%' }), SPACE, {
     nextMs: () => (clock.nextMs += 1_000),
     horizonMs: () => clock.horizonMs,
   })
@@ -43,7 +43,7 @@ test('deals beyond the signers or the balances are refused before the start', ()
   const place = { ...SPACE, payloadBytesMax: 0, blockIntervalMs: 50, cores: 1, balance: 10_000 }
   const expected = (rate: number, forMs: number) =>
     problemsOfLoad(
-      workload({ atomic: '100%' }),
+      workload({ deals: '100%' }),
       { process: 'constant', schedule: [{ rate, forMs }] },
       place,
     )
@@ -56,7 +56,7 @@ test('deals beyond the signers or the balances are refused before the start', ()
 
 test('a shard whose accounts have no nonce left holds up no other', () => {
   const space = { shards: 3, accountsPerShard: 4 }
-  const planner = new Planner(workload({ atomic: '20%' }), space, { horizonMs: () => 0 })
+  const planner = new Planner(workload({ deals: '20%' }), space, { horizonMs: () => 0 })
   for (let account = 0; account < 4; account++) while (planner.nonces.take(account) !== null);
   let rows = 0
   for (let turn = 0; turn < 30; turn++) rows += planner.plan(10, [0, 0, 0]).length / PLAN_COLUMNS

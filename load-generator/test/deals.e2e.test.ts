@@ -25,7 +25,7 @@ for (const count of [1, 3]) {
   test(`with ${count} shards a deal counts once, and both locks settle their nonces`, async (t) => {
     const { shards, load } = await ledgerTestnet(t, { shards: count })
     const nonces = new NonceTracker(count * 20)
-    const { counts } = await load({ atomic: 0.5, payloadBytes: 9 }, { nonces })
+    const { counts } = await load({ deals: 0.5, payloadBytes: 9 }, { nonces })
     assert.equal(counts.committed, counts.sent)
     assert.ok(counts.sentDeals > 0 && counts.sentDeals < counts.sent)
     assert.equal(counts.committedDeals, decisionsOf(shards, 'SETTLED'))
@@ -40,7 +40,7 @@ for (const count of [1, 3]) {
 
 test('deals of payers without the money fail by the name of their decision', async (t) => {
   const { shards, load } = await ledgerTestnet(t, { balance: 400 })
-  const result = await load({ atomic: 1, validityHeights: 100 })
+  const result = await load({ deals: 1, validityHeights: 100 })
   const { committed, failedByCode, lost } = result.counts
   assert.equal(committed, decisionsOf(shards, 'SETTLED'))
   assert.equal(failedByCode['REFUSED'], decisionsOf(shards, 'REFUSED'))
@@ -52,7 +52,7 @@ test('deals of payers without the money fail by the name of their decision', asy
 test('a deal whose second lock no block orders is locked, times out, and never commits', async (t) => {
   const { shards, load } = await ledgerTestnet(t)
   shards.tamper = leavingOutLock(1)
-  const { counts } = await load({ atomic: 1, validityHeights: 100 })
+  const { counts } = await load({ deals: 1, validityHeights: 100 })
   assert.equal(counts.committed, 0)
   assert.equal(counts.failedByCode['TIMED_OUT'], decisionsOf(shards, 'TIMED_OUT'))
   assert.equal(counts.lost, 0)
@@ -61,7 +61,7 @@ test('a deal whose second lock no block orders is locked, times out, and never c
 test('a deal whose first lock no block orders expires at its deadline', async (t) => {
   const { shards, load } = await ledgerTestnet(t)
   shards.tamper = leavingOutLock(0)
-  const { counts } = await load({ atomic: 1, validityHeights: 100 })
+  const { counts } = await load({ deals: 1, validityHeights: 100 })
   assert.ok(counts.sent > 0)
   assert.equal(counts.expired, counts.sent)
 })
@@ -69,11 +69,11 @@ test('a deal whose first lock no block orders expires at its deadline', async (t
 test('generators that share a load with deals never take the same nonce', async (t) => {
   const { shards, optionsOf } = await ledgerTestnet(t)
   const parts = await Promise.all(
-    [0, 1].map((index) => runPart(optionsOf({ atomic: 1 }), { index, of: 2 })),
+    [0, 1].map((index) => runPart(optionsOf({ deals: 1 }), { index, of: 2 })),
   )
   for (const { tally } of parts) assert.equal(tally.committedDeals, tally.sent)
   const committed = parts.reduce((sum, { tally }) => sum + tally.committed, 0)
   assert.ok(committed > 0)
   assert.equal(committed, decisionsOf(shards, 'SETTLED'))
-  await assert.rejects(runPart(optionsOf({ atomic: 1 }), { index: 0, of: 21 }), /need 21 accounts/)
+  await assert.rejects(runPart(optionsOf({ deals: 1 }), { index: 0, of: 21 }), /need 21 accounts/)
 })

@@ -3,7 +3,7 @@ import { assembleResult, type RunRequest } from '../src/result/assemble.ts'
 import type { LoadRunEnd } from '../src/engine/send-loop.ts'
 import type { LoadResult } from '../src/result/result.ts'
 import { Tally } from '../src/counting/tally.ts'
-import { judgedAgain } from '../src/result/verdict.ts'
+import { withVerdict } from '../src/result/verdict.ts'
 import {
   bottleneckSection,
   costSection,
@@ -24,11 +24,11 @@ function exampleTally(): Tally {
     tally.onSent(shard, scheduledMs, scheduledMs + random.exponential(0.5))
     const stallMs = scheduledMs > 16_000 && scheduledMs < 18_000 ? 18_000 - scheduledMs : 0
     const nowMs = scheduledMs + stallMs + 80 + random.exponential(50) + (i % 3 === 0 ? 120 : 0)
-    const fate =
+    const status =
       i % 977 === 0
         ? ({ kind: 'failed', code: 'INSUFFICIENT' } as const)
         : ({ kind: 'committed' } as const)
-    tally.onFate({ fate, payerShard: shard, crossShard: i % 3 === 0, scheduledMs, nowMs })
+    tally.onFinalStatus({ status, payerShard: shard, crossShard: i % 3 === 0, scheduledMs, nowMs })
     if (i % 50 === 0)
       tally.series.gauge(scheduledMs, 60 + stallMs / 2, [
         Math.floor(scheduledMs / 90),
@@ -96,10 +96,10 @@ export function exampleResult(changes: Partial<LoadResult> = {}): LoadResult {
     cost: costSection,
     marks: MARKS,
   }
-  return { ...judgedAgain(filled), ...changes }
+  return { ...withVerdict(filled), ...changes }
 }
 
 /** The result of a saturation search that never took place. */
 export function exampleSearchResult(changes: Partial<LoadResult> = {}): LoadResult {
-  return { ...judgedAgain({ ...exampleResult(), search: searchSection }), ...changes }
+  return { ...withVerdict({ ...exampleResult(), search: searchSection }), ...changes }
 }

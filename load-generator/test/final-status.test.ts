@@ -8,24 +8,28 @@ import {
   writeCommitEvent,
   type CommitEvent,
 } from '@shardnet/protocol/wire'
-import { ShardBelief } from '../src/drivers/shardnet/confirmation-tracker.ts'
-import { FateCounter, type Fate } from '../src/drivers/shardnet/final-status-tracker.ts'
+import { ConfirmationTracker } from '../src/drivers/shardnet/confirmation-tracker.ts'
+import {
+  FinalStatusTracker,
+  type FinalStatus,
+} from '../src/drivers/shardnet/final-status-tracker.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
 
 const BYTES = 168
 
 /** A client's view of a testnet, in the words of the protocol. */
-class Story {
+class Fixture {
   readonly flight = new FlightTable({
     capacity: 16,
     transactionBytesMax: BYTES,
     bytesMax: 1_048_576,
   })
-  readonly fates: (Fate & { readonly name: string })[] = []
+  readonly statuses: (FinalStatus & { readonly name: string })[] = []
   readonly nonces: string[] = []
   readonly #names = new Map<number, string>()
-  readonly counter = new FateCounter(this.flight, {
-    onFate: (row, fate) => this.fates.push({ ...fate, name: this.#names.get(row) ?? '' }),
+  readonly counter = new FinalStatusTracker(this.flight, {
+    onFinalStatus: (row, status) =>
+      this.statuses.push({ ...status, name: this.#names.get(row) ?? '' }),
     onNonce: (row, spent) =>
       this.nonces.push(`${this.#names.get(row)} ${spent ? 'spent' : 'free'}`),
     onTraceless: () => undefined,
@@ -42,8 +46,8 @@ class Story {
     const { credits = 0, validUntil = 100, shard = 0 } = options
     const bytes = new Uint8Array(BYTES)
     bytes.set(tag(name), BYTES - 64)
-    const departure = { bytes, offset: 0, length: BYTES, account: 0, payerShard: shard, nonce: 0 }
-    const row = this.flight.add({ ...departure, validUntil, creditsLeft: credits }, 0)
+    const outgoing = { bytes, offset: 0, length: BYTES, account: 0, payerShard: shard, nonce: 0 }
+    const row = this.flight.add({ ...outgoing, validUntil, creditsLeft: credits }, 0)
     this.#names.set(row, name)
   }
 
@@ -59,9 +63,10 @@ class Story {
     this.#names.set(row, name).set(this.flight.partner[row] ?? 0, 'second')
   }
 
-  fatesInWords(): string[] {
-    return this.fates.map(
-      (fate) => `${fate.name} ${'code' in fate ? `${fate.kind} ${fate.code}` : fate.kind}`,
+  statusesInWords(): string[] {
+    return this.statuses.map(
+      (status) =>
+        `${status.name} ${'code' in status ? `${status.kind} ${status.code}` : status.kind}`,
     )
   }
 }
@@ -123,183 +128,183 @@ function digestOf(event: CommitEvent): string {
   return hash('sha256', bytesOf(event))
 }
 
-test('one validator of four says that a block committed: nobody is believed alone', () => {
-  const belief = new ShardBelief(4, 0)
+test('one validator of four says that a block committed: nobody is confirmed alone', () => {
+  const tracker = new ConfirmationTracker(4, 0)
   const event = eventOf({ orders: { a: 0 } })
-  belief.reportEvent(2, 0, bytesOf(event))
-  belief.reportDigest(2, 1, digestOf(event))
-  belief.reportEvent(2, 0, bytesOf(event))
-  assert.equal(belief.takeBelieved(), null)
-  belief.reportDigest(3, 1, digestOf(event))
-  assert.deepEqual(belief.takeBelieved()?.height, 1)
+  tracker.reportEvent(2, 0, bytesOf(event))
+  tracker.reportDigest(2, 1, digestOf(event))
+  tracker.reportEvent(2, 0, bytesOf(event))
+  assert.equal(tracker.takeConfirmed(), null)
+  tracker.reportDigest(3, 1, digestOf(event))
+  assert.deepEqual(tracker.takeConfirmed()?.height, 1)
 })
 
 test('f + 1 agree against a liar, who told first and all of it', () => {
-  const belief = new ShardBelief(4, 0)
+  const tracker = new ConfirmationTracker(4, 0)
   const lie = eventOf({ orders: { a: resultCode.ok } })
   const truth = eventOf({ orders: { a: resultCode.insufficient } })
-  belief.reportEvent(0, 0, bytesOf(lie))
-  belief.reportDigest(1, 1, digestOf(truth))
-  belief.reportDigest(2, 1, digestOf(truth))
-  assert.equal(belief.takeBelieved(), null, 'the true bytes are still missing')
-  assert.deepEqual(belief.missing(), { height: 1, agreeing: [1, 2] })
-  belief.reportEvent(1, 0, bytesOf(truth))
-  assert.equal(belief.takeBelieved()?.batches[0]?.results[0], resultCode.insufficient)
+  tracker.reportEvent(0, 0, bytesOf(lie))
+  tracker.reportDigest(1, 1, digestOf(truth))
+  tracker.reportDigest(2, 1, digestOf(truth))
+  assert.equal(tracker.takeConfirmed(), null, 'the true bytes are still missing')
+  assert.deepEqual(tracker.missing(), { height: 1, agreeing: [1, 2] })
+  tracker.reportEvent(1, 0, bytesOf(truth))
+  assert.equal(tracker.takeConfirmed()?.batches[0]?.results[0], resultCode.insufficient)
 })
 
 test('seven validators need three reports, and a contradiction by one of them counts once', () => {
-  const belief = new ShardBelief(7, 0)
+  const tracker = new ConfirmationTracker(7, 0)
   const event = eventOf({})
-  belief.reportEvent(0, 0, bytesOf(event))
-  belief.reportDigest(1, 1, 'ff')
-  belief.reportDigest(1, 1, digestOf(event))
-  assert.equal(belief.takeBelieved(), null)
-  assert.deepEqual([...belief.contradictions], [1])
-  belief.reportDigest(2, 1, digestOf(event))
-  assert.equal(belief.takeBelieved(), null)
-  belief.reportDigest(3, 1, digestOf(event))
-  assert.equal(belief.takeBelieved()?.height, 1)
+  tracker.reportEvent(0, 0, bytesOf(event))
+  tracker.reportDigest(1, 1, 'ff')
+  tracker.reportDigest(1, 1, digestOf(event))
+  assert.equal(tracker.takeConfirmed(), null)
+  assert.deepEqual([...tracker.contradictions], [1])
+  tracker.reportDigest(2, 1, digestOf(event))
+  assert.equal(tracker.takeConfirmed(), null)
+  tracker.reportDigest(3, 1, digestOf(event))
+  assert.equal(tracker.takeConfirmed()?.height, 1)
 })
 
 test('a gap in the heights holds up what is above it', () => {
-  const belief = new ShardBelief(4, 4)
+  const tracker = new ConfirmationTracker(4, 4)
   for (const height of [6, 7]) {
     const event = eventOf({ height })
-    belief.reportEvent(0, 0, bytesOf(event))
-    belief.reportDigest(1, height, digestOf(event))
+    tracker.reportEvent(0, 0, bytesOf(event))
+    tracker.reportDigest(1, height, digestOf(event))
   }
-  assert.equal(belief.takeBelieved(), null)
-  assert.equal(belief.highestAgreed, 7)
-  assert.deepEqual(belief.missing(), { height: 5, agreeing: [] })
+  assert.equal(tracker.takeConfirmed(), null)
+  assert.equal(tracker.highestAgreed, 7)
+  assert.deepEqual(tracker.missing(), { height: 5, agreeing: [] })
   const event = eventOf({ height: 5 })
-  belief.reportEvent(2, 0, bytesOf(event))
-  belief.reportEvent(3, 0, bytesOf(event))
+  tracker.reportEvent(2, 0, bytesOf(event))
+  tracker.reportEvent(3, 0, bytesOf(event))
   assert.deepEqual(
-    [5, 6, 7].map(() => belief.takeBelieved()?.height),
+    [5, 6, 7].map(() => tracker.takeConfirmed()?.height),
     [5, 6, 7],
   )
-  assert.equal(belief.height, 7)
+  assert.equal(tracker.height, 7)
 })
 
 test('a validator that claims heights far away makes nobody hold them', () => {
-  const belief = new ShardBelief(4, 0)
-  for (let height = 1_000; height < 3_000; height++) belief.reportDigest(0, height, 'ff')
-  assert.equal(belief.highestAgreed, 0)
-  assert.deepEqual(belief.missing(), { height: 1, agreeing: [] })
-  assert.equal(belief.reportEvent(0, 1, bytesOf(eventOf({}))), false, 'an event of another shard')
-  assert.equal(belief.reportEvent(0, 0, new Uint8Array(5)), false, 'no event at all')
+  const tracker = new ConfirmationTracker(4, 0)
+  for (let height = 1_000; height < 3_000; height++) tracker.reportDigest(0, height, 'ff')
+  assert.equal(tracker.highestAgreed, 0)
+  assert.deepEqual(tracker.missing(), { height: 1, agreeing: [] })
+  assert.equal(tracker.reportEvent(0, 1, bytesOf(eventOf({}))), false, 'an event of another shard')
+  assert.equal(tracker.reportEvent(0, 0, new Uint8Array(5)), false, 'no event at all')
 })
 
 test('a transfer inside a shard is committed with its debit', () => {
-  const story = new Story()
-  story.send('a')
-  story.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
-  assert.deepEqual(story.fatesInWords(), ['a committed'])
-  assert.deepEqual(story.nonces, ['a spent'])
-  assert.equal(story.flight.count, 0)
+  const fixture = new Fixture()
+  fixture.send('a')
+  fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
+  assert.deepEqual(fixture.statusesInWords(), ['a committed'])
+  assert.deepEqual(fixture.nonces, ['a spent'])
+  assert.equal(fixture.flight.count, 0)
 })
 
 test('a cross-shard transfer is committed when the last credit arrived, debit or credit first', () => {
-  const story = new Story()
-  story.send('a', { credits: 1 })
-  story.send('b', { credits: 1 })
-  story.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
-  assert.deepEqual(story.nonces, ['a spent'], 'the nonce is free before the credit')
-  story.counter.onEvent(eventOf({ shard: 1, credits: ['b'] }))
-  assert.deepEqual(story.fatesInWords(), [])
-  story.counter.onEvent(eventOf({ shard: 1, height: 2, credits: ['a'] }))
-  story.counter.onEvent(eventOf({ height: 2, orders: { b: resultCode.ok } }))
-  assert.deepEqual(story.fatesInWords(), ['a committed', 'b committed'])
+  const fixture = new Fixture()
+  fixture.send('a', { credits: 1 })
+  fixture.send('b', { credits: 1 })
+  fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
+  assert.deepEqual(fixture.nonces, ['a spent'], 'the nonce is free before the credit')
+  fixture.counter.onEvent(eventOf({ shard: 1, credits: ['b'] }))
+  assert.deepEqual(fixture.statusesInWords(), [])
+  fixture.counter.onEvent(eventOf({ shard: 1, height: 2, credits: ['a'] }))
+  fixture.counter.onEvent(eventOf({ height: 2, orders: { b: resultCode.ok } }))
+  assert.deepEqual(fixture.statusesInWords(), ['a committed', 'b committed'])
 })
 
 test('a debit whose credit never arrives is lost, not committed', () => {
-  const story = new Story()
-  story.send('a', { credits: 1 })
-  story.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
-  story.counter.expire([500, 500])
-  assert.deepEqual(story.fatesInWords(), [], 'what was debited cannot expire')
-  story.counter.close()
-  assert.deepEqual(story.fatesInWords(), ['a lost'])
+  const fixture = new Fixture()
+  fixture.send('a', { credits: 1 })
+  fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
+  fixture.counter.expire([500, 500])
+  assert.deepEqual(fixture.statusesInWords(), [], 'what was debited cannot expire')
+  fixture.counter.close()
+  assert.deepEqual(fixture.statusesInWords(), ['a lost'])
 })
 
 test('the same bytes in two batches: the stale duplicate changes nothing', () => {
-  const story = new Story()
-  story.send('a')
-  story.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
-  story.counter.onEvent(eventOf({ height: 2, orders: { a: resultCode.stale } }))
-  assert.deepEqual(story.fatesInWords(), ['a committed'])
+  const fixture = new Fixture()
+  fixture.send('a')
+  fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
+  fixture.counter.onEvent(eventOf({ height: 2, orders: { a: resultCode.stale } }))
+  assert.deepEqual(fixture.statusesInWords(), ['a committed'])
 })
 
 test('the stale duplicate of a cross-shard transfer on its way changes nothing either', () => {
-  const story = new Story()
-  story.send('a', { credits: 1 })
-  story.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
-  story.counter.onEvent(eventOf({ height: 2, orders: { a: resultCode.stale } }))
-  story.counter.onEvent(eventOf({ shard: 1, credits: ['a'] }))
-  assert.deepEqual(story.fatesInWords(), ['a committed'])
-  assert.deepEqual(story.nonces, ['a spent'])
+  const fixture = new Fixture()
+  fixture.send('a', { credits: 1 })
+  fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
+  fixture.counter.onEvent(eventOf({ height: 2, orders: { a: resultCode.stale } }))
+  fixture.counter.onEvent(eventOf({ shard: 1, credits: ['a'] }))
+  assert.deepEqual(fixture.statusesInWords(), ['a committed'])
+  assert.deepEqual(fixture.nonces, ['a spent'])
 })
 
 test('each result that is not OK fails with its code, and only some of them use the nonce', () => {
-  const story = new Story()
-  for (const name of ['stale', 'poor', 'busy', 'late']) story.send(name)
+  const fixture = new Fixture()
+  for (const name of ['stale', 'poor', 'busy', 'late']) fixture.send(name)
   const { stale, insufficient, busy, expired } = resultCode
-  story.counter.onEvent(eventOf({ orders: { stale, poor: insufficient, busy, late: expired } }))
-  assert.deepEqual(story.fatesInWords(), [
+  fixture.counter.onEvent(eventOf({ orders: { stale, poor: insufficient, busy, late: expired } }))
+  assert.deepEqual(fixture.statusesInWords(), [
     'stale failed STALE',
     'poor failed INSUFFICIENT',
     'busy failed BUSY',
     'late failed EXPIRED',
   ])
-  assert.deepEqual(story.nonces, ['stale spent', 'poor spent', 'busy spent', 'late free'])
+  assert.deepEqual(fixture.nonces, ['stale spent', 'poor spent', 'busy spent', 'late free'])
 })
 
 test('AHEAD leaves no trace: a later block may still execute it, and only without one it has failed', () => {
-  const story = new Story()
-  story.send('a', { validUntil: 5 })
-  story.send('b', { validUntil: 5 })
-  story.counter.onEvent(eventOf({ orders: { a: resultCode.ahead, b: resultCode.ahead } }))
-  assert.deepEqual(story.fatesInWords(), [])
-  story.counter.onEvent(eventOf({ height: 2, orders: { a: resultCode.ok } }))
-  story.counter.expire([6])
-  assert.deepEqual(story.fatesInWords(), ['a committed', 'b failed AHEAD'])
+  const fixture = new Fixture()
+  fixture.send('a', { validUntil: 5 })
+  fixture.send('b', { validUntil: 5 })
+  fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ahead, b: resultCode.ahead } }))
+  assert.deepEqual(fixture.statusesInWords(), [])
+  fixture.counter.onEvent(eventOf({ height: 2, orders: { a: resultCode.ok } }))
+  fixture.counter.expire([6])
+  assert.deepEqual(fixture.statusesInWords(), ['a committed', 'b failed AHEAD'])
 })
 
-test('expired needs a believed block above validUntil: at it, the transaction may still come', () => {
-  const story = new Story()
-  story.send('a', { validUntil: 10 })
-  story.counter.expire([10])
-  assert.deepEqual(story.fatesInWords(), [])
-  story.counter.expire([11])
-  assert.deepEqual(story.fatesInWords(), ['a expired'])
-  assert.deepEqual(story.nonces, ['a free'])
+test('expired needs a confirmed block above validUntil: at it, the transaction may still come', () => {
+  const fixture = new Fixture()
+  fixture.send('a', { validUntil: 10 })
+  fixture.counter.expire([10])
+  assert.deepEqual(fixture.statusesInWords(), [])
+  fixture.counter.expire([11])
+  assert.deepEqual(fixture.statusesInWords(), ['a expired'])
+  assert.deepEqual(fixture.nonces, ['a free'])
 })
 
 test('the heights of another shard expire nothing', () => {
-  const story = new Story()
-  story.send('a', { validUntil: 10, shard: 1 })
-  story.counter.expire([99, 10])
-  assert.deepEqual(story.fatesInWords(), [])
+  const fixture = new Fixture()
+  fixture.send('a', { validUntil: 10, shard: 1 })
+  fixture.counter.expire([99, 10])
+  assert.deepEqual(fixture.statusesInWords(), [])
 })
 
 test('a shard that is not the payer’s cannot order a transaction, nor credit its own', () => {
-  const story = new Story()
-  story.send('a', { credits: 1 })
-  story.counter.onEvent(eventOf({ shard: 1, orders: { a: resultCode.ok } }))
-  story.counter.onEvent(eventOf({ shard: 1, credits: ['a'], from: 2 }))
-  story.counter.onEvent(eventOf({ shard: 0, orders: { a: resultCode.ok } }))
-  assert.deepEqual(story.fatesInWords(), [])
-  story.counter.onEvent(eventOf({ shard: 1, credits: ['a'] }))
-  assert.deepEqual(story.fatesInWords(), ['a committed'])
+  const fixture = new Fixture()
+  fixture.send('a', { credits: 1 })
+  fixture.counter.onEvent(eventOf({ shard: 1, orders: { a: resultCode.ok } }))
+  fixture.counter.onEvent(eventOf({ shard: 1, credits: ['a'], from: 2 }))
+  fixture.counter.onEvent(eventOf({ shard: 0, orders: { a: resultCode.ok } }))
+  assert.deepEqual(fixture.statusesInWords(), [])
+  fixture.counter.onEvent(eventOf({ shard: 1, credits: ['a'] }))
+  assert.deepEqual(fixture.statusesInWords(), ['a committed'])
 })
 
-test('what has no fate at the end is lost, each once', () => {
-  const story = new Story()
-  story.send('a')
-  story.send('b', { credits: 1 })
-  story.counter.close()
-  story.counter.close()
-  assert.deepEqual(story.fatesInWords(), ['a lost', 'b lost'])
+test('what has no final status at the end is lost, each once', () => {
+  const fixture = new Fixture()
+  fixture.send('a')
+  fixture.send('b', { credits: 1 })
+  fixture.counter.close()
+  fixture.counter.close()
+  assert.deepEqual(fixture.statusesInWords(), ['a lost', 'b lost'])
 })
 
 function decided(name: string, code: keyof typeof decisionCode, shard = 0): CommitEvent {
@@ -318,22 +323,22 @@ test('a deal commits with the last of lock, decision and credit, in any order of
     [PAID, LOCKED, settled],
   ]
   for (const events of orders) {
-    const story = new Story()
-    story.sendDeal('deal')
+    const fixture = new Fixture()
+    fixture.sendDeal('deal')
     for (const event of events) {
-      assert.deepEqual(story.fatesInWords(), [])
-      story.counter.onEvent(event)
+      assert.deepEqual(fixture.statusesInWords(), [])
+      fixture.counter.onEvent(event)
     }
-    assert.deepEqual(story.fatesInWords(), ['deal committed'])
+    assert.deepEqual(fixture.statusesInWords(), ['deal committed'])
   }
 })
 
 test('money that arrives under the tag of a deal that is not settled is no credit', () => {
-  const story = new Story()
-  story.sendDeal('deal')
+  const fixture = new Fixture()
+  fixture.sendDeal('deal')
   for (const event of [LOCKED, PAID, decided('deal', 'settled', 1), decided('deal', 'timedOut')])
-    story.counter.onEvent(event)
-  assert.deepEqual(story.fatesInWords(), ['deal failed TIMED_OUT'])
+    fixture.counter.onEvent(event)
+  assert.deepEqual(fixture.statusesInWords(), ['deal failed TIMED_OUT'])
 })
 
 test('a deal without a decision is lost, or ends as the lock that can never pay', () => {
@@ -341,14 +346,14 @@ test('a deal without a decision is lost, or ends as the lock that can never pay'
     [resultCode.locked, 'deal lost'],
     [resultCode.busy, 'deal failed BUSY'],
   ] as const
-  for (const [code, fate] of ends) {
-    const story = new Story()
-    story.sendDeal('deal')
-    story.counter.onEvent(LOCKED)
-    story.counter.onEvent(eventOf({ shard: 1, orders: { second: code } }))
-    assert.equal(story.flight.openCount, 1)
-    story.counter.close()
-    assert.equal(story.fatesInWords().at(-1), fate)
-    assert.deepEqual(story.nonces, ['deal spent', 'second spent'])
+  for (const [code, status] of ends) {
+    const fixture = new Fixture()
+    fixture.sendDeal('deal')
+    fixture.counter.onEvent(LOCKED)
+    fixture.counter.onEvent(eventOf({ shard: 1, orders: { second: code } }))
+    assert.equal(fixture.flight.openCount, 1)
+    fixture.counter.close()
+    assert.equal(fixture.statusesInWords().at(-1), status)
+    assert.deepEqual(fixture.nonces, ['deal spent', 'second spent'])
   }
 })

@@ -40,7 +40,7 @@ test('the table finds exactly what is in flight, like a plain map would, bytes o
           assert.equal(table.find(tag.high, tag.low), known?.row ?? NO_ROW)
           if (known === undefined && adds && table.hasCapacityFor(length)) {
             const bytes = bytesOf(tag, length)
-            plain.set(key, { row: table.add(departureOf(bytes), 4), bytes })
+            plain.set(key, { row: table.add(outgoingOf(bytes), 4), bytes })
           } else if (known !== undefined && !adds) {
             assert.ok(Buffer.from(table.bytesOf(known.row)).equals(known.bytes))
             table.remove(known.row)
@@ -80,7 +80,7 @@ function bytesOf(tag: { readonly high: number; readonly low: number }, length: n
   return bytes
 }
 
-function departureOf(transaction: Uint8Array) {
+function outgoingOf(transaction: Uint8Array) {
   const bytes = new Uint8Array(transaction.length + 7)
   bytes.set(transaction, 5)
   const { length } = transaction

@@ -80,8 +80,8 @@ test('a run longer than the series holds is kept in wider intervals, with every 
 test('rate counts what committed in the window, latency what was scheduled in it', () => {
   const tally = new Tally(1, { fromMs: 1_000, toMs: 2_000 })
   const commit = (scheduledMs: number, nowMs: number): void =>
-    tally.onFate({
-      fate: { kind: 'committed' },
+    tally.onFinalStatus({
+      status: { kind: 'committed' },
       payerShard: 0,
       crossShard: false,
       scheduledMs,

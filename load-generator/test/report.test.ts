@@ -34,7 +34,7 @@ test('no text of a result becomes markup or script', () => {
       criteria: [{ name: 'lost', expected: attack, measured: attack, outcome: 'missed' }],
     },
     counts: { ...honest.counts, failedByCode: { [attack]: 1 }, refusedByCode: { [attack]: 1 } },
-    door: { ...honest.door, refusalsByCode: { [attack]: 1 } },
+    admission: { ...honest.admission, refusalsByCode: { [attack]: 1 } },
     marks: [{ atMs: 5, kind: 'note', text: attack }],
     configuration: {
       ...honest.configuration,
@@ -56,7 +56,7 @@ test('no text of a result becomes markup or script', () => {
   assert.deepEqual(JSON.parse(json).marks, result.marks, 'the plots still get the text as it is')
 })
 
-test('the verdict comes first, then the figures, and every fate has a number', () => {
+test('the verdict comes first, then the figures, and every final status has a number', () => {
   const page = renderReport(exampleResult({ search: searchSection }))
   const order = [
     'Passed</p>',

@@ -65,7 +65,7 @@ test('a run against four honest validators a shard commits every transaction onc
   assert.ok(heights.length >= 4)
 })
 
-test('a lying validator that sends the whole events is not believed and is replaced', async (t) => {
+test('a lying validator that sends the whole events is not confirmed and is replaced', async (t) => {
   const testnet = await fakeTestnet(t, { liars: [0] })
   const result = await load(testnet)
   assert.equal(result.counts.lost, 0)
@@ -88,8 +88,8 @@ test('a validator that restarts during the load costs no transaction', async (t)
   await restart
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
-  assert.ok(result.door.connectionsLost >= 2)
-  assert.ok(result.door.resent > 0)
+  assert.ok(result.admission.connectionsLost >= 2)
+  assert.ok(result.admission.resent > 0)
   everyNonceOnceAndInItsWindow(testnet)
 })
 
@@ -151,7 +151,7 @@ test('one validator that refuses everything with a lasting code ends no transact
   const result = await load(testnet)
   assert.equal(result.counts.refused, 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
-  assert.ok((result.door.refusalsByCode['BAD_SIGNATURE'] ?? 0) > 0)
+  assert.ok((result.admission.refusalsByCode['BAD_SIGNATURE'] ?? 0) > 0)
 })
 
 test('f + 1 validators that refuse with a lasting code end a transaction as refused', async (t) => {
@@ -173,7 +173,7 @@ test('a validator that is paused, connection and all, is passed by after a while
     warmUpMs: 4_000,
   })
   assert.equal(result.counts.committed, result.counts.scheduled)
-  assert.ok(result.door.resent > 0, 'at first its accounts wait for it')
+  assert.ok(result.admission.resent > 0, 'at first its accounts wait for it')
   assert.ok(
     (result.latency.summary?.p99Ms ?? 9_999) < PAUSES.unansweredMs,
     'in the end they do not',
@@ -184,8 +184,8 @@ test('BUSY is counted and the same bytes are sent again after the pause', async 
   const testnet = await fakeTestnet(t)
   for (const validator of [0, 1, 2, 3]) testnet.validator(0, validator).busyLeft = 3
   const result = await load(testnet)
-  assert.ok(result.door.busy >= 12)
-  assert.ok(result.door.resent > 0)
+  assert.ok(result.admission.busy >= 12)
+  assert.ok(result.admission.resent > 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
 })
 

@@ -4,7 +4,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { offsetOf, transactionKind } from '@shardnet/protocol/wire'
 import { renderReport } from '../src/report/render-report.ts'
 import { runPart } from '../src/engine/run.ts'
-import { storyNames, type ProfileName } from '../src/workload/workload.ts'
+import { scenarioNames, type ProfileName } from '../src/workload/workload.ts'
 import { ledgerTestnet } from './ledger-load.ts'
 import type { Tampering } from './ledger-shards.ts'
 
@@ -44,16 +44,19 @@ const bugs: readonly (readonly [ProfileName, string, Tampering, RegExp])[] = [
   ['map', 'a lost put', losingPuts(() => true), /its cell holds 0/],
 ]
 
-describe('stories on real ledgers', { concurrency: 4 }, () => {
-  for (const profile of storyNames) {
+describe('scenarios on real ledgers', { concurrency: 4 }, () => {
+  for (const profile of scenarioNames) {
     test(`the invariant of ${profile} holds, also over the cells of an earlier run`, async (t) => {
       const { load, nonces } = await ledgerTestnet(t)
       const workload = { profile, insolvent: 0.3, gridSide: 4 }
       for (const seed of [1, 3]) {
-        const { story, verdict, counts } = await load({ ...workload, seed }, { arrivals, nonces })
-        assert.equal(story?.outcome, 'holds', JSON.stringify(story))
-        assert.equal(story.contention, counts.failedByCode['CAS_MISMATCH'] ?? 0)
-        assert.equal(counts.failed, story.contention + (counts.failedByCode['REFUSED'] ?? 0))
+        const { scenario, verdict, counts } = await load(
+          { ...workload, seed },
+          { arrivals, nonces },
+        )
+        assert.equal(scenario?.outcome, 'holds', JSON.stringify(scenario))
+        assert.equal(scenario.contention, counts.failedByCode['CAS_MISMATCH'] ?? 0)
+        assert.equal(counts.failed, scenario.contention + (counts.failedByCode['REFUSED'] ?? 0))
         assert.notEqual(verdict.kind, 'failed')
       }
     })
@@ -69,14 +72,14 @@ describe('stories on real ledgers', { concurrency: 4 }, () => {
         return tamper(bytes)
       }
       const result = await load({ profile }, { arrivals: untilAborted, signal: enough.signal })
-      assert.equal(result.story?.outcome, 'broken')
-      assert.match(result.story.example ?? '', example)
+      assert.equal(result.scenario?.outcome, 'broken')
+      assert.match(result.scenario.example ?? '', example)
       assert.equal(result.verdict.kind, 'failed')
       assert.match(renderReport(result), example)
     })
   }
 
-  test('grants without a fate leave sales undecided, and none broken', async (t) => {
+  test('grants without a final status leave sales undecided, and none broken', async (t) => {
     const { shards, load, optionsOf } = await ledgerTestnet(t)
     const isGrant = (bytes: Uint8Array) =>
       bytes[1] === transactionKind.put && bytes[VALUES + 7] === 2
@@ -84,14 +87,14 @@ describe('stories on real ledgers', { concurrency: 4 }, () => {
     const criteria = { ...optionsOf({}).criteria, lostMax: 1_000 }
     const workload = { profile: 'market', insolvent: 0 } as const
     const result = await load(workload, { arrivals, criteria, drainMsMax: 300 })
-    const { outcome, held, broken, undecided } = must(result.story, 'a story')
+    const { outcome, held, broken, undecided } = must(result.scenario, 'a scenario')
     assert.deepEqual([outcome, held, broken, undecided > 0], ['undecided', 0, 0, true])
     assert.notEqual(result.verdict.kind, 'passed')
   })
 
-  test('several generators refuse a story', async (t) => {
+  test('several generators refuse a scenario', async (t) => {
     const { optionsOf } = await ledgerTestnet(t)
     const part = runPart(optionsOf({ profile: 'map' }), { index: 0, of: 2 })
-    await assert.rejects(part, /the story map cannot run here: several generators/)
+    await assert.rejects(part, /the scenario map cannot run here: several generators/)
   })
 })

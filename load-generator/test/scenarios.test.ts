@@ -1,27 +1,30 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Fate } from '../src/drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from '../src/drivers/shardnet/final-status-tracker.ts'
 import { draftKind, type Draft } from '../src/workload/profiles/profile.ts'
-import { marketStory } from '../src/workload/scenarios/market.ts'
-import { StoryRun } from '../src/workload/scenarios/scenario-run.ts'
-import type { Steps, Story } from '../src/workload/scenarios/scenario.ts'
+import { marketScenario } from '../src/workload/scenarios/market.ts'
+import { ScenarioRun } from '../src/workload/scenarios/scenario-run.ts'
+import type { Steps, Scenario } from '../src/workload/scenarios/scenario.ts'
 import { sourceOf, type ProfileName } from '../src/workload/workload.ts'
 
 const space = { shards: 4, accountsPerShard: 1_000 }
 const UNPAYABLE = 2 ** 52
-const TIMED_OUT: Fate = { kind: 'failed', code: 'TIMED_OUT' }
+const TIMED_OUT: FinalStatus = { kind: 'failed', code: 'TIMED_OUT' }
 
-function runOf(profile: ProfileName): StoryRun {
+function runOf(profile: ProfileName): ScenarioRun {
   const workload = { profile, gridSide: 16, fee: 1, validityHeights: 100, seed: 5 }
   const source = sourceOf(workload, space)
-  assert.ok(source instanceof StoryRun)
+  assert.ok(source instanceof ScenarioRun)
   return source
 }
 
 /** Executes 2,000 arrivals and what follows, ten to a block; `failure` ends one without effect. */
-function play(run: StoryRun, failure: (draft: Draft) => Fate | null = () => null): Draft[] {
+function play(
+  run: ScenarioRun,
+  failure: (draft: Draft) => FinalStatus | null = () => null,
+): Draft[] {
   const cells = new Map<string, number>()
-  const execute = (draft: Draft): Fate => {
+  const execute = (draft: Draft): FinalStatus => {
     const key = `${draft.payerShard}/${draft.cell}`
     const held = cells.get(key) ?? 0
     const bytes = Buffer.alloc(8)
@@ -36,7 +39,7 @@ function play(run: StoryRun, failure: (draft: Draft) => Fate | null = () => null
   }
   const sent: Draft[] = []
   const order = (block: readonly Draft[]): void => {
-    for (const draft of block) run.onFate(draft.step ?? 0, failure(draft) ?? execute(draft))
+    for (const draft of block) run.onFinalStatus(draft.step ?? 0, failure(draft) ?? execute(draft))
     sent.push(...block)
   }
   while (sent.length < 2_000) order(Array.from({ length: 10 }, () => run.next()).toReversed())
@@ -48,7 +51,7 @@ function play(run: StoryRun, failure: (draft: Draft) => Fate | null = () => null
 }
 
 /** A seller to whom every deal is as good as settled once it is locked. */
-function grantingOnLocked(story: Story): Story {
+function grantingOnLocked(scenario: Scenario): Scenario {
   function* trusting(steps: Steps): Steps {
     for (let next = steps.next([]); next.done !== true;) {
       const outcomes = yield next.value
@@ -56,28 +59,28 @@ function grantingOnLocked(story: Story): Story {
     }
   }
   return {
-    ...story,
+    ...scenario,
     open() {
-      const script = story.open()
+      const script = scenario.open()
       return script && { ...script, steps: trusting(script.steps) }
     },
   }
 }
 
 test('a market that grants on LOCKED is caught by the deals that time out', () => {
-  const outcomeOf = (change: (story: Story) => Story) => {
-    const story = marketStory({ dataBytes: 0, insolvent: 0 }, { seed: 1, space, trace: null })
-    const run = new StoryRun(change(story))
+  const outcomeOf = (change: (scenario: Scenario) => Scenario) => {
+    const scenario = marketScenario({ dataBytes: 0, insolvent: 0 }, { seed: 1, space, trace: null })
+    const run = new ScenarioRun(change(scenario))
     play(run, ({ kind, salt }) => (kind === draftKind.deal && salt % 4 === 0 ? TIMED_OUT : null))
     return run.result()
   }
-  assert.equal(outcomeOf((story) => story).outcome, 'holds')
+  assert.equal(outcomeOf((scenario) => scenario).outcome, 'holds')
   assert.match(outcomeOf(grantingOnLocked).example ?? '', /access without a settled deal/)
 })
 
 test('a market whose ledger settles a deal without the money is caught', () => {
-  const run = new StoryRun(
-    marketStory({ dataBytes: 0, insolvent: 0.1 }, { seed: 1, space, trace: null }),
+  const run = new ScenarioRun(
+    marketScenario({ dataBytes: 0, insolvent: 0.1 }, { seed: 1, space, trace: null }),
   )
   play(run, ({ kind }) => (kind === draftKind.deal ? { kind: 'committed' } : null))
   assert.match(run.result().example ?? '', /its buyer cannot pay/)
@@ -105,7 +108,7 @@ test('a jackpot has one winner among the bids of a block, and the others are con
 
 test('a jackpot whose last win left no trace is caught by the final count', () => {
   const run = runOf('jackpot')
-  const answer = (draft: Draft | null) => run.onFate(draft?.step ?? 0, { kind: 'committed' })
+  const answer = (draft: Draft | null) => run.onFinalStatus(draft?.step ?? 0, { kind: 'committed' })
   answer(run.next())
   answer(run.next())
   run.close()

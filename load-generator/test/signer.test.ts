@@ -5,7 +5,12 @@ import { checkBatchForm } from '@shardnet/audit'
 import { accountSeed } from '@shardnet/node/config'
 import { bytesOfHex } from '@shardnet/protocol/primitives'
 import { slotRangeOf } from '@shardnet/protocol/wire'
-import { PLAN_COLUMNS, planColumn, planned, plannedBytes } from '../src/drivers/shardnet/plan-row.ts'
+import {
+  PLAN_COLUMNS,
+  planColumn,
+  planned,
+  plannedBytes,
+} from '../src/drivers/shardnet/plan-row.ts'
 import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { Signer } from '../src/drivers/shardnet/signer.ts'
 import { payloadBytesMaxOf, profileNames, type Workload } from '../src/workload/workload.ts'

@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadResult, resultJsonSchema, type SafetyCheck } from '../src/result/result.ts'
-import { exitCodeOf, judge, withMarks, withSafety, type Evidence } from '../src/result/verdict.ts'
+import {
+  exitCodeOf,
+  verdictOf,
+  withMarks,
+  withSafety,
+  type Evidence,
+} from '../src/result/verdict.ts'
 import { verdictKinds, type Verdict } from '../src/result/verdict-shape.ts'
 import { exampleResult, exampleSearchResult } from './example-result.ts'
 import { notSteadySection } from './example-sections.ts'
@@ -150,7 +156,7 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
 
 for (const [name, change, expected] of table) {
   test(`verdict: ${name} is ${expected}`, () => {
-    const verdict = judge({ ...GOOD, ...change })
+    const verdict = verdictOf({ ...GOOD, ...change })
     assert.equal(verdict.kind, expected)
     if (expected !== 'passed') assert.ok(verdict.reasons.length > 0, 'it says why')
   })
@@ -180,9 +186,9 @@ test('a produced result is what the schema says, and comes back from its text un
 
 test('the JSON Schema describes every field of the result', () => {
   const schema = resultJsonSchema() as { properties: object; required: string[]; $schema: string }
-  // Results from before there were stories can still be read.
+  // Results from before there were scenarios can still be read.
   assert.deepEqual(
-    [...schema.required, 'story'].toSorted(),
+    [...schema.required, 'scenario'].toSorted(),
     Object.keys(exampleResult()).toSorted(),
   )
   assert.deepEqual(

@@ -9,7 +9,7 @@ import { transactionBytesMaxOf } from '../src/drivers/shardnet/transaction-bytes
 import {
   payloadBytesMaxOf,
   profileNames,
-  storyNames,
+  scenarioNames,
   settingsOf,
   sourceOf,
   WorkloadSpec,
@@ -67,7 +67,7 @@ test('every transaction has a payer and what its kind needs, inside the space an
           assert.ok(draft.payerShard < shards && draft.payerIndex < accountsPerShard)
           assert.ok(draft.payloadBytes <= limits.payload && draftBytes(draft) <= limits.bytes)
           if (draft.kind === draftKind.transfer) mustBeTransfer(draft, { shards, accountsPerShard })
-          else mustBeOnCell(draft, storyNames.includes(profile) ? CELLS_MAX : 9)
+          else mustBeOnCell(draft, scenarioNames.includes(profile) ? CELLS_MAX : 9)
         }
       },
     ),
@@ -228,7 +228,7 @@ test('a workload document has the fields of its profile with their fallbacks, an
   assert.deepEqual(WorkloadSpec.parse({}), {
     profile: 'payments',
     crossShard: '30%',
-    atomic: '0%',
+    deals: '0%',
     accounts: 'uniform',
     payloadBytes: 0,
     fee: 1,

@@ -94,10 +94,10 @@ spec:
                   message: "1 with search: one generator judges each trial before it begins the next one"
                   fieldPath: .generators
                 - rule: "!(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map']) || self.generators == 1"
-                  message: "1 with a story: its next steps depend on outcomes that one generator has seen"
+                  message: "1 with a scenario: its next steps depend on outcomes that one generator has seen"
                   fieldPath: .generators
                 - rule: "!has(self.search) || !(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map'])"
-                  message: "none with a story: a search judges rates, and no invariant"
+                  message: "none with a scenario: a search judges rates, and no invariant"
                   fieldPath: .search
                   reason: FieldValueForbidden
                 - rule: "!has(self.search) || size(self.faults) == 0"
@@ -145,11 +145,11 @@ spec:
                         game: one account is paid by most transactions; cells: put, compareAndSet and get on cells of
                         the payer’s shard; blob: transfers with a payload of any size between two bounds; mix: other
                         profiles by weights, phase after phase; trace: the times and kinds of a CSV file, replayed;
-                        market: a story: access to data is sold by a deal, granted in a cell, and revoked; collectibles:
-                        a story: buyers race for a collectible by compareAndSet, and the winner pays by a deal; jackpot:
-                        a story: every transaction is a compareAndSet on one cell, and each round has one winner; map: a
-                        story: places of a grid send data to their neighbours, and only borders cross shards. A field of
-                        another profile is refused."
+                        market: a scenario: access to data is sold by a deal, granted in a cell, and revoked;
+                        collectibles: a scenario: buyers race for a collectible by compareAndSet, and the winner pays by
+                        a deal; jackpot: a scenario: every transaction is a compareAndSet on one cell, and each round
+                        has one winner; map: a scenario: places of a grid send data to their neighbours, and only
+                        borders cross shards. A field of another profile is refused."
                       default: payments
                       enum:
                         - payments
@@ -169,7 +169,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
                           message: a percentage from 0% to 100%, such as 30%
-                    atomic:
+                    deals:
                       type: string
                       description: "Share of transfers that are deals instead: two payers, in two shards where there are several, pay each
                         other. 0% if left out."
@@ -463,7 +463,7 @@ spec:
                           message: a length of time above zero
                     lostMax:
                       type: integer
-                      description: Most transactions without a fate.
+                      description: Most transactions without a final status.
                       default: 0
                       minimum: 0
                       format: int64

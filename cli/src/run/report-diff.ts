@@ -78,7 +78,7 @@ function readResult(side: string, file: string, problems: string[]): readonly Na
     if (checked.success) return [{ name: file, result: checked.data }]
     for (const { path, message } of checked.error.issues.slice(0, PROBLEMS_SHOWN))
       problems.push(
-        `${side}: ${file}: ${path.join('.')}: expected a result of format 2: ${message}`,
+        `${side}: ${file}: ${path.join('.')}: expected a result of format ${LoadResult.shape.format.value}: ${message}`,
       )
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error

@@ -1,5 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import { storyText } from '@shardnet/load-generator/schema'
+import { scenarioText } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
 import { dollars } from './cost-text.ts'
 import { coloured } from './run-view.ts'
@@ -52,7 +52,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
           ],
         ]),
     ...(generator.wasLimit ? [['Generator', generator.reasons.join('; ')]] : []),
-    ...storyRows(result.story),
+    ...scenarioRows(result.scenario),
     ['Safety', safetyText(safety)],
     ['Verdict', verdictText(verdict, stream)],
   ]
@@ -61,13 +61,16 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   return [tableText(rows), ...findings, ...search].join('\n')
 }
 
-function storyRows(story: LoadResult['story']): readonly (readonly string[])[] {
-  if (story === null) return []
-  const { name, outcome, contention } = story
+function scenarioRows(scenario: LoadResult['scenario']): readonly (readonly string[])[] {
+  if (scenario === null) return []
+  const { name, outcome, contention } = scenario
   const races = `${countText(contention)} of the failed lost a race (CAS_MISMATCH)`
   return [
     ...(contention > 0 ? [['Contention', races]] : []),
-    ['Invariant', `${name}: ${outcome === 'broken' ? 'BROKEN' : outcome} (${storyText(story)})`],
+    [
+      'Invariant',
+      `${name}: ${outcome === 'broken' ? 'BROKEN' : outcome} (${scenarioText(scenario)})`,
+    ],
   ]
 }
 

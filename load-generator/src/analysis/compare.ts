@@ -243,7 +243,7 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
     ...workload,
     seed: 0,
     // Results from before there were deals do not have the field.
-    settings: { atomic: 0, ...workload.settings },
+    settings: { deals: 0, ...workload.settings },
   }))
   differing('kind: some are simulated', ({ simulated = false }) => simulated)
   differing('arrivals', ({ configuration }) => configuration.arrivals)

@@ -30,14 +30,14 @@ export function generatorReasons(tally: Tally): string[] {
 }
 
 /** How a run's generators held the schedule. */
-export interface ScheduleHold {
+export interface ScheduleAdherence {
   readonly reasons: readonly string[]
   readonly latenessP99Ms: number | null
   readonly unsentShare: number
 }
 
 /** One generator's. */
-export function holdOf(tally: Tally): ScheduleHold {
+export function adherenceOf(tally: Tally): ScheduleAdherence {
   return {
     reasons: generatorReasons(tally),
     latenessP99Ms: tally.lateness.percentileMs(99),
@@ -48,15 +48,15 @@ export function holdOf(tally: Tally): ScheduleHold {
 /**
  * That of several: one that could not hold its part spoils the whole, however well the others did.
  */
-export function worstHold(holds: readonly ScheduleHold[]): ScheduleHold {
-  const [only, ...others] = holds
+export function worstAdherence(parts: readonly ScheduleAdherence[]): ScheduleAdherence {
+  const [only, ...others] = parts
   if (only !== undefined && others.length === 0) return only
-  const lateness = holds.flatMap(({ latenessP99Ms }) => latenessP99Ms ?? [])
+  const lateness = parts.flatMap(({ latenessP99Ms }) => latenessP99Ms ?? [])
   return {
-    reasons: holds.flatMap(({ reasons }, index) =>
-      reasons.map((reason) => `generator ${index} of ${holds.length}: ${reason}`),
+    reasons: parts.flatMap(({ reasons }, index) =>
+      reasons.map((reason) => `generator ${index} of ${parts.length}: ${reason}`),
     ),
     latenessP99Ms: lateness.length === 0 ? null : Math.max(...lateness),
-    unsentShare: Math.max(0, ...holds.map(({ unsentShare }) => unsentShare)),
+    unsentShare: Math.max(0, ...parts.map(({ unsentShare }) => unsentShare)),
   }
 }

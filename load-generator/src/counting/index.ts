@@ -2,4 +2,4 @@
 export { assembleResult, type RunRequest } from '../result/assemble.ts'
 export { type LoadResult } from '../result/result.ts'
 export { Tally, type TallyRecord, totalOf } from './tally.ts'
-export { judgedAgain } from '../result/verdict.ts'
+export { withVerdict } from '../result/verdict.ts'

@@ -42,11 +42,11 @@ export interface SeriesColumns {
   readonly committed: readonly number[]
   readonly failed: readonly number[]
   readonly inFlight: readonly number[]
-  /** Scheduled and without a fate at the end of each interval. */
+  /** Scheduled and without a final status at the end of each interval. */
   readonly backlog: readonly number[]
   readonly p50Ms: readonly (number | null)[]
   readonly p99Ms: readonly (number | null)[]
-  /** Believed height of each shard at the end of each interval. */
+  /** Confirmed height of each shard at the end of each interval. */
   readonly heights: readonly (readonly number[])[]
 }
 
@@ -153,8 +153,8 @@ export class Series {
 }
 
 /**
- * What was scheduled up to the end of each row and had no fate then; arrivals that never left the
- * generator count.
+ * What was scheduled up to the end of each row and had no final status then; arrivals that never
+ * left the generator count.
  */
 function backlogOf(rows: readonly Row[]): number[] {
   let backlog = 0

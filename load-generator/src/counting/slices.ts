@@ -20,7 +20,7 @@ export interface BlockSums {
 }
 
 interface Slice {
-  /** Scheduled, committed and ended (with any fate), by step. */
+  /** Scheduled, committed and ended (with any final status), by step. */
   readonly offered: Float64Array
   readonly committed: Float64Array
   readonly ended: Float64Array
@@ -46,7 +46,7 @@ export interface SliceColumns {
   /** By step, five per slice; only slices that are over. */
   readonly offered: readonly number[]
   readonly committed: readonly number[]
-  /** Scheduled and without a fate, at the end of each step. */
+  /** Scheduled and without a final status, at the end of each step. */
   readonly backlog: readonly number[]
   /** By slice. */
   readonly latency: readonly LatencyHistogram[]
@@ -66,8 +66,8 @@ export class Slices {
   #slices: Slice[] = []
 
   /**
-   * What happens at or after `endMs` is no observation: waiting for the last fates must not make
-   * the slices wider.
+   * What happens at or after `endMs` is no observation: waiting for the last final statuses must
+   * not make the slices wider.
    */
   constructor(shards: number, endMs = Number.POSITIVE_INFINITY) {
     this.#shards = shards
@@ -89,7 +89,7 @@ export class Slices {
     if (scheduledMs < this.#endMs) this.#at(scheduledMs).latency.recordMs(nowMs - scheduledMs)
   }
 
-  /** Another fate than committed. */
+  /** Another final status than committed. */
   ended(nowMs: number): void {
     if (nowMs >= this.#endMs) return
     const slice = this.#at(nowMs)

@@ -1,11 +1,11 @@
-import type { Fate } from '../drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from '../drivers/shardnet/final-status-tracker.ts'
 import { Slices, type SlicesRecord } from './slices.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
 import { Series, type SeriesRecord } from './series.ts'
 
-/** A transaction that got its fate. */
-export interface Ending {
-  readonly fate: Fate
+/** A transaction that got its final status. */
+export interface Completion {
+  readonly status: FinalStatus
   readonly payerShard: number
   readonly crossShard: boolean
   readonly isDeal?: boolean
@@ -151,20 +151,20 @@ export class Tally {
     this.series.count('sent', nowMs)
   }
 
-  onFate(ending: Ending): void {
-    const { fate } = ending
-    if (fate.kind !== 'committed' && fate.kind !== 'lost') this.slices.ended(ending.nowMs)
-    switch (fate.kind) {
+  onFinalStatus(completion: Completion): void {
+    const { status } = completion
+    if (status.kind !== 'committed' && status.kind !== 'lost') this.slices.ended(completion.nowMs)
+    switch (status.kind) {
       case 'committed':
-        return this.#onCommitted(ending)
+        return this.#onCommitted(completion)
       case 'failed':
-        this.series.count('failed', ending.nowMs)
-        return increment(this.failedByCode, fate.code)
+        this.series.count('failed', completion.nowMs)
+        return increment(this.failedByCode, status.code)
       case 'refused':
-        this.series.count('failed', ending.nowMs)
-        return increment(this.refusedByCode, fate.code)
+        this.series.count('failed', completion.nowMs)
+        return increment(this.refusedByCode, status.code)
       case 'expired':
-        this.series.count('failed', ending.nowMs)
+        this.series.count('failed', completion.nowMs)
         this.expired += 1
         return
       case 'lost':
@@ -180,7 +180,7 @@ export class Tally {
    * Rate is counted by when a transaction committed, latency by when it was scheduled: neither
    * favours the quick.
    */
-  #onCommitted({ payerShard, crossShard, isDeal, scheduledMs, nowMs }: Ending): void {
+  #onCommitted({ payerShard, crossShard, isDeal, scheduledMs, nowMs }: Completion): void {
     this.committed += 1
     this.committedByShard[payerShard] = (this.committedByShard[payerShard] ?? 0) + 1
     if (crossShard) this.committedCrossShard += 1

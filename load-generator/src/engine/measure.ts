@@ -4,14 +4,14 @@ import type { Arrivals } from '../workload/arrivals.ts'
 import { spentBy, type RunPrices } from '../cost/run-cost.ts'
 import { DEFAULT_PAUSES, type RetryPauses } from '../drivers/shardnet/dispatcher.ts'
 import { FlightTable } from '../drivers/shardnet/flight-table.ts'
-import { LoadRun, type LoadProgress, type LoadRunEnd } from './send-loop.ts'
+import { SendLoop, type LoadProgress, type LoadRunEnd } from './send-loop.ts'
 import type { LoadNetwork, Target } from '../network.ts'
 import { NonceTracker } from '../drivers/shardnet/nonces.ts'
 import type { Pace } from './pace.ts'
 import { Planner, type PlannerOptions } from '../drivers/shardnet/planner.ts'
 import { MetricsWatch } from '../resources/metrics-watch.ts'
 import type { Reading } from '../resources/reading.ts'
-import type { StoryResult } from '../result/scenario-shape.ts'
+import type { ScenarioResult } from '../result/scenario-shape.ts'
 import { SignedSupply, type SupplyLimits } from '../drivers/shardnet/signed-supply.ts'
 import { SigningPool } from '../drivers/shardnet/signing-pool.ts'
 import type { OpenStream } from '../drivers/shardnet/stream.ts'
@@ -21,7 +21,10 @@ import { openWebSocketStream } from '../drivers/shardnet/websocket-stream.ts'
 import type { Workload } from '../workload/workload.ts'
 
 const IN_FLIGHT_BYTES_MAX = 256 * 1_024 * 1_024
-/** Longest wait for fates after the last send: what a slow testnet commits late is not lost. */
+/**
+ * Longest wait for final statuses after the last send: what a slow testnet commits late is not
+ * lost.
+ */
 export const DRAIN_MS_MAX = 60_000
 /** Readings of metrics: often enough for the ends of any window, seldom enough to cost nothing. */
 const READINGS_PER_RUN = 12
@@ -41,7 +44,7 @@ export interface MeasureOptions {
   readonly accounts?: 'fresh' | 'used'
   /** Cores of all validators together; found out when everything runs on this machine. */
   readonly cores?: number
-  /** Longest wait for fates after the last send. */
+  /** Longest wait for final statuses after the last send. */
   readonly drainMsMax?: number
   readonly pauses?: RetryPauses
   /** What the machines cost; a budget ends the run when it is used up. */
@@ -85,7 +88,7 @@ export interface Measurement {
   /** Cores of all validators together; null when they are not known. */
   readonly cores: number | null
   readonly substitutions: number
-  readonly story?: StoryResult | null
+  readonly scenario?: ScenarioResult | null
 }
 
 /** Connects, signs ahead, drives the load and reads metrics beside it. */
@@ -98,7 +101,7 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
   const horizon = horizonOf(plan, () => run.elapsedMs)
   const planner = new Planner(workload, network, { nonces, ...plan.drafts, ...horizon })
   const pool = SigningPool.start(network, workload, Math.max(1, plan.workers))
-  const run: LoadRun = new LoadRun({
+  const run: SendLoop = new SendLoop({
     network,
     targets,
     openStream: options.openStream ?? openWebSocketStream,
@@ -109,7 +112,7 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
     }),
     nonces,
     tally,
-    story: planner.story,
+    scenario: planner.scenario,
     pauses: options.pauses ?? DEFAULT_PAUSES,
     drainMsMax: options.drainMsMax ?? DRAIN_MS_MAX,
     onProgress: options.onProgress ?? (() => undefined),
@@ -138,7 +141,7 @@ export async function measure(options: MeasureOptions, plan: RunPlan): Promise<M
       readings: await metrics.stop(),
       cores: options.cores ?? (metrics.isOneMachine ? availableParallelism() : null),
       substitutions: planner.substitutions,
-      story: planner.story?.result() ?? null,
+      scenario: planner.scenario?.result() ?? null,
     }
   } finally {
     metrics.close()

@@ -13,12 +13,12 @@ import type { ResultFact } from '../result/shapes.ts'
 import { SchedulePart } from '../workload/schedule-part.ts'
 import { type Share, WHOLE } from '../workload/share.ts'
 import { AHEAD_MS, signingPlanOf, windowsOf } from '../drivers/shardnet/signing-plan.ts'
-import { judgedAgain } from '../result/verdict.ts'
-import { dealShareOf, isSignedInTime, isStory, type Workload } from '../workload/workload.ts'
+import { withVerdict } from '../result/verdict.ts'
+import { dealShareOf, isSignedInTime, isScenario, type Workload } from '../workload/workload.ts'
 
 const IN_FLIGHT_MAX = 200_000
-/** A step of a story waits so long for an arrival that is not signed yet. */
-const STORY_AHEAD_MS = 250
+/** A step of a scenario waits so long for an arrival that is not signed yet. */
+const SCENARIO_AHEAD_MS = 250
 
 /** What every kind of run needs. */
 export interface RunOptions extends MeasureOptions {
@@ -75,7 +75,7 @@ export async function runLoad(options: LoadOptions): Promise<LoadResult> {
  */
 export async function runSaturation(options: SaturationOptions): Promise<LoadResult> {
   const { network, transactions, forMsMax } = options
-  mustBeNoStory(options, 'a run at saturation signs everything before')
+  mustBeNoScenario(options, 'a run at saturation signs everything before')
   const holds = Math.floor(windowsOf(network) / (1 + dealShareOf(options.workload)))
   if (transactions > holds) {
     throw new LoadError(
@@ -111,7 +111,7 @@ export async function runPart(options: LoadOptions, share: Share): Promise<Measu
 export function openPlan(options: LoadOptions, share: Share = WHOLE): RunPlan {
   const { arrivals, workload, network } = options
   const endMs = scheduleMs(arrivals)
-  if (share.of > 1) mustBeNoStory(options, 'several generators do not share its state')
+  if (share.of > 1) mustBeNoScenario(options, 'several generators do not share its state')
   const dealShare = dealShareOf(workload)
   if (dealShare > 0) mustHavePayers(network, share)
   const signing = signingPlanOf(arrivals, network, availableParallelism(), {
@@ -138,14 +138,16 @@ export function openPlan(options: LoadOptions, share: Share = WHOLE): RunPlan {
     workers: signing.workers,
     pace: isWhole ? openPace(arrivals, workload.seed) : partPace(arrivals, part()),
     drafts: isWhole ? { nextMs: plannedTimes(arrivals, workload) } : { part: part() },
-    ...(isSignedInTime(workload) ? { aheadMs: isStory(workload) ? STORY_AHEAD_MS : AHEAD_MS } : {}),
+    ...(isSignedInTime(workload)
+      ? { aheadMs: isScenario(workload) ? SCENARIO_AHEAD_MS : AHEAD_MS }
+      : {}),
   }
 }
 
-/** @throws LoadError for a story, with the reason why it cannot run in this way. */
-export function mustBeNoStory({ workload }: RunOptions, reason: string): void {
-  if (isStory(workload))
-    throw new LoadError('story', `the story ${workload.profile} cannot run here: ${reason}`)
+/** @throws LoadError for a scenario, with the reason why it cannot run in this way. */
+export function mustBeNoScenario({ workload }: RunOptions, reason: string): void {
+  if (isScenario(workload))
+    throw new LoadError('scenario', `the scenario ${workload.profile} cannot run here: ${reason}`)
 }
 
 /**
@@ -185,7 +187,7 @@ function inFlightLimit(network: LoadNetwork, wanted: number): number {
 /** The same times as the pace will give out: a second clock of one schedule and seed. */
 function plannedTimes(arrivals: Arrivals, workload: Workload): () => number {
   const clock = new ArrivalClock(arrivals, workload.seed)
-  // No horizon reaches infinity: a story begins nothing that the schedule has no arrival for.
+  // No horizon reaches infinity: a scenario begins nothing that the schedule has no arrival for.
   const afterMs = isSignedInTime(workload) ? Number.POSITIVE_INFINITY : scheduleMs(arrivals)
   return () => (clock.nextMs === Number.POSITIVE_INFINITY ? afterMs : clock.take())
 }
@@ -213,5 +215,5 @@ function withCost(
     committed,
     readings,
   })
-  return judgedAgain({ ...result, cost })
+  return withVerdict({ ...result, cost })
 }

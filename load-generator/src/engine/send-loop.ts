@@ -3,15 +3,20 @@ import type { CommitEvent } from '@shardnet/protocol/wire'
 import { busyMsOf } from '../analysis/block-count.ts'
 import { ClockWatch, type ClockJump } from '../analysis/clock-watch.ts'
 import { Dispatcher, type RetryPauses } from '../drivers/shardnet/dispatcher.ts'
-import { FateCounter, type Fate } from '../drivers/shardnet/final-status-tracker.ts'
-import { Fleet } from '../drivers/shardnet/connection-pool.ts'
-import { flightRole, flightState, NO_ROW, type FlightTable } from '../drivers/shardnet/flight-table.ts'
+import { FinalStatusTracker, type FinalStatus } from '../drivers/shardnet/final-status-tracker.ts'
+import { ConnectionPool } from '../drivers/shardnet/connection-pool.ts'
+import {
+  flightRole,
+  flightState,
+  NO_ROW,
+  type FlightTable,
+} from '../drivers/shardnet/flight-table.ts'
 import { generatorReasons } from '../analysis/generator-limit.ts'
 import { ACCOUNT_ROW_BYTES, type LoadNetwork, type Target } from '../network.ts'
 import type { NonceTracker } from '../drivers/shardnet/nonces.ts'
 import { AT_ONCE, NOTHING_DUE, type Pace } from './pace.ts'
 import type { SignedSupply } from '../drivers/shardnet/signed-supply.ts'
-import type { StoryRun } from '../workload/scenarios/scenario-run.ts'
+import type { ScenarioRun } from '../workload/scenarios/scenario-run.ts'
 import type { OpenStream } from '../drivers/shardnet/stream.ts'
 import type { Tally } from '../counting/tally.ts'
 
@@ -22,7 +27,7 @@ import type { Tally } from '../counting/tally.ts'
 const TICK_MS = 10
 const SWEEP_MS = 100
 const PROGRESS_MS = 250
-/** An interrupted run waits no longer than this for fates. */
+/** An interrupted run waits no longer than this for final statuses. */
 const INTERRUPTED_DRAIN_MS = 10_000
 /** A connection with f + 1 validators of each shard must be there by then. */
 const CONNECT_MS = 15_000
@@ -55,16 +60,16 @@ export interface LoadProgress {
 }
 
 /** What a run is made of. */
-export interface LoadRunParts {
+export interface SendLoopParts {
   readonly network: LoadNetwork
   readonly targets: readonly Target[]
   readonly openStream: OpenStream
   readonly flight: FlightTable
   readonly nonces: NonceTracker
   readonly tally: Tally
-  readonly story: StoryRun | null
+  readonly scenario: ScenarioRun | null
   readonly pauses: RetryPauses
-  /** Longest wait for fates after the last send. */
+  /** Longest wait for final statuses after the last send. */
   readonly drainMsMax: number
   readonly onProgress: (progress: LoadProgress) => void
   readonly signal: AbortSignal
@@ -88,10 +93,10 @@ export interface LoadRunEnd {
  * The host of one run: connections, clock and timer around the pure parts. Connect, sign ahead,
  * then `drive` once.
  */
-export class LoadRun {
-  readonly #parts: LoadRunParts
-  readonly #fleet: Fleet
-  readonly #fates: FateCounter
+export class SendLoop {
+  readonly #parts: SendLoopParts
+  readonly #connections: ConnectionPool
+  readonly #statuses: FinalStatusTracker
   readonly #dispatcher: Dispatcher
   readonly #clock = new ClockWatch()
   #startMs = performance.now()
@@ -101,24 +106,24 @@ export class LoadRun {
   #progressMs = Number.NEGATIVE_INFINITY
   #recent: { readonly atMs: number; readonly committed: number }[] = []
 
-  constructor(parts: LoadRunParts) {
+  constructor(parts: SendLoopParts) {
     this.#parts = parts
     const { network, targets, openStream, flight, tally, pauses } = parts
-    this.#fates = new FateCounter(flight, {
+    this.#statuses = new FinalStatusTracker(flight, {
       onNonce: (row, spent) => this.#onNonce(row, spent),
-      onFate: (row, fate) => this.#onFate(row, fate),
+      onFinalStatus: (row, status) => this.#onFinalStatus(row, status),
       onTraceless: (row) => this.#dispatcher.retrySoon(row),
-      onRead: (row, value) => parts.story?.onRead(flight.step[row] ?? 0, value),
+      onRead: (row, value) => parts.scenario?.onRead(flight.step[row] ?? 0, value),
     })
-    this.#fleet = new Fleet(network, targets, openStream, {
-      onBelieved: (event) => this.#onBelieved(event),
+    this.#connections = new ConnectionPool(network, targets, openStream, {
+      onConfirmed: (event) => this.#onConfirmed(event),
       onAnswer: (link, answer) => this.#dispatcher.onAnswer(link, answer),
       onLost: (link) => this.#dispatcher.onLost(link),
     })
     this.#dispatcher = new Dispatcher({
       flight,
-      fleet: this.#fleet,
-      fates: this.#fates,
+      connections: this.#connections,
+      statuses: this.#statuses,
       tally,
       validatorsPerShard: network.validatorsPerShard,
       homeOf: (account) => homeOf(network, account),
@@ -128,13 +133,13 @@ export class LoadRun {
   }
 
   async connect(): Promise<void> {
-    await this.#fleet.connect(CONNECT_MS, this.#parts.signal)
-    this.#heightsFirst = this.#fleet.heights()
+    await this.#connections.connect(CONNECT_MS, this.#parts.signal)
+    this.#heightsFirst = this.#connections.heights()
   }
 
-  /** Believed height of each shard. */
+  /** Confirmed height of each shard. */
   heights(): readonly number[] {
-    return this.#fleet.heights()
+    return this.#connections.heights()
   }
 
   /** On the run's own clock; zero until the first scheduled moment. */
@@ -143,12 +148,12 @@ export class LoadRun {
   }
 
   close(): void {
-    this.#fleet.close()
+    this.#connections.close()
   }
 
   /**
-   * Sends by the pace, waits for the fates, and reports lost transactions. `onStopped` is called
-   * when the sending has ended.
+   * Sends by the pace, waits for the final statuses, and reports lost transactions. `onStopped` is
+   * called when the sending has ended.
    */
   async drive(
     pace: Pace,
@@ -158,7 +163,7 @@ export class LoadRun {
     const startedAt = new Date()
     this.#startMs = performance.now()
     this.#isDriving = true
-    const { signal, flight, story, drainMsMax } = this.#parts
+    const { signal, flight, scenario, drainMsMax } = this.#parts
     await this.#loop(() => {
       this.#send(pace, supply)
       return pace.isOver(this.#now()) || signal.aborted || supply.isExhausted
@@ -169,15 +174,15 @@ export class LoadRun {
     this.#parts.tally.endWindow(stoppedMs)
     const interrupted = signal.aborted
     const drainMs = interrupted ? Math.min(drainMsMax, INTERRUPTED_DRAIN_MS) : drainMsMax
-    story?.close()
+    scenario?.close()
     await this.#loop(() => {
-      // A story finishes what it has begun: without the last steps nothing could be judged.
-      if (story !== null) this.#send(AT_ONCE, supply)
-      const isDone = flight.count === 0 && (story?.isOver ?? true)
+      // A scenario finishes what it has begun: without the last steps nothing could be judged.
+      if (scenario !== null) this.#send(AT_ONCE, supply)
+      const isDone = flight.count === 0 && (scenario?.isOver ?? true)
       return isDone || this.#now() - stoppedMs > drainMs
     })
-    story?.stop()
-    this.#fates.close()
+    scenario?.stop()
+    this.#statuses.close()
     return {
       startedAt,
       elapsedMs: this.#now(),
@@ -185,8 +190,8 @@ export class LoadRun {
       interrupted,
       heightsFirst: this.#heightsFirst,
       heightsLast: this.heights(),
-      connectionsLost: this.#fleet.connectionsLost,
-      contradictions: this.#fleet.contradictions,
+      connectionsLost: this.#connections.connectionsLost,
+      contradictions: this.#connections.contradictions,
       clockJumps: this.#clock.jumps,
     }
   }
@@ -205,7 +210,7 @@ export class LoadRun {
         this.#sweep()
         sweptMs = tickMs
       }
-      this.#fleet.flush()
+      this.#connections.flush()
       if (isOver) return
       await pauseUntil(tickMs + TICK_MS - this.#now())
     }
@@ -228,7 +233,7 @@ export class LoadRun {
       this.#dispatcher.dispatch(second)
       tally.sentDeals += 1
     }
-    this.#fleet.flush()
+    this.#connections.flush()
     // They left with the flush and not before: lateness is not flattered.
     const now = this.#now()
     for (let i = 0; i < sent; i++) {
@@ -240,11 +245,11 @@ export class LoadRun {
 
   #sweep(): void {
     const { tally, flight } = this.#parts
-    const heights = this.#fleet.heights()
+    const heights = this.#connections.heights()
     const now = this.#now()
     this.#clock.observe(now, Date.now())
-    this.#fleet.tick(now)
-    this.#fates.expire(heights)
+    this.#connections.tick(now)
+    this.#statuses.expire(heights)
     this.#dispatcher.resendDue(heights)
     tally.series.gauge(now, flight.openCount, heights)
     if (now - this.#progressMs < PROGRESS_MS) return
@@ -281,8 +286,8 @@ export class LoadRun {
     }
   }
 
-  #onBelieved(event: CommitEvent): void {
-    this.#fates.onEvent(event)
+  #onConfirmed(event: CommitEvent): void {
+    this.#statuses.onEvent(event)
     const entries =
       event.batches.reduce((sum, batch) => sum + batch.count, 0) +
       event.credits.reduce((sum, credit) => sum + credit.count, 0)
@@ -299,13 +304,13 @@ export class LoadRun {
     else nonces.giveBack(account, nonce)
   }
 
-  #onFate(row: number, fate: Fate): void {
+  #onFinalStatus(row: number, status: FinalStatus): void {
     const { flight, tally } = this.#parts
     this.#dispatcher.forget(row)
     if (flight.role[row] === flightRole.secondLock) return
-    this.#parts.story?.onFate(flight.step[row] ?? 0, fate)
-    tally.onFate({
-      fate,
+    this.#parts.scenario?.onFinalStatus(flight.step[row] ?? 0, status)
+    tally.onFinalStatus({
+      status,
       isDeal: flight.role[row] === flightRole.deal,
       payerShard: flight.payerShard[row] ?? 0,
       crossShard: flight.crossShard[row] === 1,

@@ -6,7 +6,7 @@ export const loadCatalogue = {
   running: {
     kind: 'gauge',
     name: 'shardnet_load_running',
-    help: '1 while transactions are sent or their fates are waited for.',
+    help: '1 while transactions are sent or their final statuses are waited for.',
   },
   scheduled: {
     kind: 'counter',
@@ -37,7 +37,7 @@ export const loadCatalogue = {
   inFlight: {
     kind: 'gauge',
     name: 'shardnet_load_in_flight_transactions',
-    help: 'Transactions sent whose fate is not known yet.',
+    help: 'Transactions sent whose final status is not known yet.',
   },
   receiptsInFlight: {
     kind: 'gauge',

@@ -1,7 +1,7 @@
 import { RunAborted } from './rendezvous.ts'
 
 /** Where a number of generators wait until all of them are there, or one of them will never be. */
-export class Meeting {
+export class Barrier {
   readonly over: Promise<void>
   readonly #of: number
   readonly #problem: string

@@ -7,13 +7,13 @@ import type { Measurement } from '../engine/measure.ts'
 import type { LoadResult } from '../result/result.ts'
 import { PartReport, resultOfParts } from './part-report.ts'
 import {
-  type Gathering,
+  type Rendezvous,
   PRESENT_MS_MAX,
   READY_MS_MAX,
   REPORT_MS_MAX,
   START_AHEAD_MS,
 } from './rendezvous.ts'
-import { Meeting } from './barrier.ts'
+import { Barrier } from './barrier.ts'
 
 const REPORT_BYTES_MAX = 32 * 2 ** 20
 const REPORT_TEXT_BYTES_MAX = 256 * 2 ** 20
@@ -30,19 +30,19 @@ export interface CoordinatorOptions {
  * The first of several generators: the others send it HTTP requests and wait for its answers. When
  * a connection ends before its answer, that generator ended. The run is then over for all.
  */
-export class Coordinator implements Gathering {
+export class Coordinator implements Rendezvous {
   readonly #options: CoordinatorOptions
-  readonly #present: Meeting
-  readonly #ready: Meeting
-  readonly #reported: Meeting
+  readonly #present: Barrier
+  readonly #ready: Barrier
+  readonly #reported: Barrier
   readonly #reports = new Map<number, PartReport>()
 
   constructor(options: CoordinatorOptions) {
     const { of } = options
     this.#options = options
-    this.#present = new Meeting(of, 'was not there')
-    this.#ready = new Meeting(of, 'was not ready')
-    this.#reported = new Meeting(of, 'did not give its part in')
+    this.#present = new Barrier(of, 'was not there')
+    this.#ready = new Barrier(of, 'was not ready')
+    this.#reported = new Barrier(of, 'did not give its part in')
   }
 
   async present(): Promise<void> {
@@ -67,20 +67,20 @@ export class Coordinator implements Gathering {
     const index = this.#indexOf(request)
     if (request.method !== 'POST' || index === null) return say(response, 404, 'no such thing')
     if (request.url === '/v1/report') return this.#take(request, response, index)
-    const meeting = { '/v1/present': this.#present, '/v1/ready': this.#ready }[request.url ?? '']
-    if (meeting === undefined) return say(response, 404, 'no such thing')
-    return this.#let(response, meeting, index)
+    const barrier = { '/v1/present': this.#present, '/v1/ready': this.#ready }[request.url ?? '']
+    if (barrier === undefined) return say(response, 404, 'no such thing')
+    return this.#let(response, barrier, index)
   }
 
   /** Waits with one that came; when it goes before all are there, nobody goes on. */
-  async #let(response: ServerResponse, meeting: Meeting, index: number): Promise<void> {
+  async #let(response: ServerResponse, barrier: Barrier, index: number): Promise<void> {
     response.once('close', () => {
       if (response.writableFinished) return
       for (const each of [this.#present, this.#ready]) each.leave(index)
     })
-    meeting.arrive(index)
+    barrier.arrive(index)
     try {
-      await meeting.over
+      await barrier.over
       say(response, 200, 'go')
     } catch (error) {
       say(response, 409, error instanceof Error ? error.message : String(error))
@@ -105,14 +105,14 @@ export class Coordinator implements Gathering {
     return isOurs && Number.isInteger(index) && index > 0 && index < of ? index : null
   }
 
-  async #within(meeting: Meeting, limitMs: number): Promise<void> {
+  async #within(barrier: Barrier, limitMs: number): Promise<void> {
     const { signal } = this.#options
-    const stopped = (): void => meeting.giveUp('the first generator was stopped')
-    const timer = setTimeout(() => meeting.giveUpAfter(limitMs), limitMs)
+    const stopped = (): void => barrier.giveUp('the first generator was stopped')
+    const timer = setTimeout(() => barrier.giveUpAfter(limitMs), limitMs)
     signal.addEventListener('abort', stopped, { once: true })
     if (signal.aborted) stopped()
     try {
-      await meeting.over
+      await barrier.over
     } finally {
       clearTimeout(timer)
       signal.removeEventListener('abort', stopped)

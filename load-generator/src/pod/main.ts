@@ -28,7 +28,7 @@ import {
 } from '../search/search-spec.ts'
 import type { Share } from '../workload/share.ts'
 import { Coordinator } from './coordinator.ts'
-import { alone, type Gathering, RunAborted } from './rendezvous.ts'
+import { alone, type Rendezvous, RunAborted } from './rendezvous.ts'
 import {
   BOOK_FOLDER,
   GENESIS_FOLDER,
@@ -66,9 +66,9 @@ async function main(): Promise<void> {
   await server.listen(LOAD_PORT)
   const meter = new LoadMeter()
   await meter.start(LOAD_METRICS_PORT)
-  const gathering =
+  const rendezvous =
     share.of === 1 ? alone : (first ?? new Member({ coordinator, run, index: share.index, signal }))
-  await gathering.present()
+  await rendezvous.present()
   const options: LoadOptions = {
     ...(await loadOf(pod)),
     signal,
@@ -77,13 +77,13 @@ async function main(): Promise<void> {
       reportProgress(progress.elapsedMs)
     },
     beforeStart: async () => {
-      await gathering.start()
+      await rendezvous.start()
       server.started()
     },
   }
   const result =
     pod.search === undefined
-      ? await runShared(options, share, gathering)
+      ? await runShared(options, share, rendezvous)
       : await runSearch(searchOf(options, pod.search))
   if (result === null) return
   for (const line of resultLines(JSON.stringify(result))) process.stdout.write(`${line}\n`)
@@ -95,10 +95,10 @@ async function main(): Promise<void> {
 async function runShared(
   options: LoadOptions,
   share: Share,
-  gathering: Gathering,
+  rendezvous: Rendezvous,
 ): Promise<LoadResult | null> {
   const measured = await runPart(options, share)
-  return gathering.finish(requestOf(options, openPlan(options)), measured)
+  return rendezvous.finish(requestOf(options, openPlan(options)), measured)
 }
 
 /** A search is one generator's, and makes its own arrivals. */

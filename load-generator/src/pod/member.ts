@@ -6,7 +6,7 @@ import type { RunRequest } from '../result/assemble.ts'
 import type { Measurement } from '../engine/measure.ts'
 import { reportOf } from './part-report.ts'
 import {
-  type Gathering,
+  type Rendezvous,
   PRESENT_MS_MAX,
   REPORT_MS_MAX,
   REPORT_STOPPED_MS_MAX,
@@ -34,7 +34,7 @@ interface Answer {
  * Any of several generators but the first: it sends requests to the first one and waits for its
  * answers.
  */
-export class Member implements Gathering {
+export class Member implements Rendezvous {
   readonly #options: MemberOptions
 
   constructor(options: MemberOptions) {

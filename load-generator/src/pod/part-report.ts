@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { assembleResult, type RunRequest } from '../result/assemble.ts'
-import { holdOf, worstHold } from '../analysis/generator-limit.ts'
+import { adherenceOf, worstAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { Measurement } from '../engine/measure.ts'
 import type { LoadResult } from '../result/result.ts'
@@ -60,11 +60,11 @@ export function resultOfParts(
     tally.add(report.tally)
     return tally
   })
-  const hold = worstHold([first.tally, ...tallies].map(holdOf))
+  const adherence = worstAdherence([first.tally, ...tallies].map(adherenceOf))
   for (const { tally } of others) first.tally.add(tally)
   const substitutions = others.reduce((sum, each) => sum + each.substitutions, first.substitutions)
   const end = others.reduce((all, each) => togetherOf(all, each.end), first.end)
-  return assembleResult(request, first.tally, end, { ...first, substitutions, hold })
+  return assembleResult(request, first.tally, end, { ...first, substitutions, adherence })
 }
 
 /** Two views of one run: it lasted as long as the longer one, and what one of them saw happened. */

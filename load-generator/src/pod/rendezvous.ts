@@ -9,7 +9,7 @@ export class RunAborted extends Error {
 }
 
 /** How the generators of one load wait for each other, and put their parts together. */
-export interface Gathering {
+export interface Rendezvous {
   /** Resolves when all have been started. */
   present(): Promise<void>
   /** Resolves at the start that all have in common, once all are ready. */
@@ -27,18 +27,18 @@ export const PRESENT_MS_MAX = 300_000
 /** Longest wait for all to be ready after that: they sign meanwhile. */
 export const READY_MS_MAX = 180_000
 /**
- * Longest wait for the parts of the others after one's own end: they may wait for fates so much
- * longer.
+ * Longest wait for the parts of the others after one's own end: they may wait for final statuses so
+ * much longer.
  */
 export const REPORT_MS_MAX = DRAIN_MS_MAX + 30_000
 /**
- * The same for a generator that was stopped: together with waiting for the fates before it, less
- * than the half minute that a pod has.
+ * The same for a generator that was stopped: together with waiting for the final statuses before
+ * it, less than the half minute that a pod has.
  */
 export const REPORT_STOPPED_MS_MAX = 5_000
 
 /** Of one generator that has nobody to wait for. */
-export const alone: Gathering = {
+export const alone: Rendezvous = {
   present: () => Promise.resolve(),
   start: () => Promise.resolve(),
   finish: (request, measured) => Promise.resolve(resultOfParts(request, measured, [])),

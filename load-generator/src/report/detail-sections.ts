@@ -4,13 +4,13 @@ import { countText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { bar, figureTable, pairTable, section, type Row } from './tables.ts'
 
-/** What became of the transactions, by fate and by code. */
-export function fatesSection({ counts, door: api }: LoadResult): Markup {
+/** What became of the transactions, by final status and by code. */
+export function transactionsSection({ counts, admission: api }: LoadResult): Markup {
   const byCode = (kind: string, codes: Readonly<Record<string, number>>): Row[] =>
     Object.entries(codes)
       .toSorted(([, a], [, b]) => b - a)
       .map(([code, count]) => [`${kind}: ${code}`, countText(count)])
-  const fates: Row[] = [
+  const statuses: Row[] = [
     ['Scheduled', countText(counts.scheduled)],
     ['Sent', countText(counts.sent)],
     ['Committed', countText(counts.committed)],
@@ -34,8 +34,8 @@ export function fatesSection({ counts, door: api }: LoadResult): Markup {
     'Transactions',
     markup`<div class="columns">
       <div>
-        <h3>By fate</h3>
-        ${pairTable('Transactions by fate', fates)}
+        <h3>By final status</h3>
+        ${pairTable('Transactions by final status', statuses)}
       </div>
       <div>
         <h3>At the validators’ APIs</h3>
@@ -198,7 +198,7 @@ export function methodSection(): Markup {
       A transaction counts once, when f + 1 validators of every shard it touches reported the same
       block with it: its debit in the payer’s shard and its credit in the payee’s. Latency runs from
       the scheduled moment of sending, so a slow answer never hides the wait of those behind it. A
-      transaction without a fate at the end is lost. Rate is counted inside the measured window by
+      transaction without a final status at the end is lost. Rate is counted inside the measured window by
       the moment of commit; latency over the transactions scheduled in it.
     </p>`,
   )

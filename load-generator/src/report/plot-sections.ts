@@ -118,7 +118,7 @@ function backlogPlot({ series }: LoadResult): Plot {
   return {
     id: 'backlog',
     title: 'Backlog',
-    sentence: `Scheduled and without a fate: at most ${countText(Math.max(0, ...series.backlog))} at once. A backlog that grows means that more was offered than the testnet takes.`,
+    sentence: `Scheduled and without a final status: at most ${countText(Math.max(0, ...series.backlog))} at once. A backlog that grows means that more was offered than the testnet takes.`,
     heads: ['Time', 'Backlog', 'In flight'],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),

@@ -5,7 +5,7 @@ import { countingSection } from './counting-section.ts'
 import {
   commandSection,
   configurationSection,
-  fatesSection,
+  transactionsSection,
   generatorSection,
   marksSection,
   methodSection,
@@ -17,7 +17,7 @@ import { assetOf, pageOf } from './page.ts'
 import { plotsSection } from './plot-sections.ts'
 import { searchSection } from './search-section.ts'
 import { steadySection } from './steady-section.ts'
-import { storySection } from './scenario-section.ts'
+import { scenarioSection } from './scenario-section.ts'
 import { criteriaSection, figuresSection, verdictSection } from './summary-sections.ts'
 
 /** The whole report as one page that needs nothing else. Every text of the result is escaped. */
@@ -40,7 +40,7 @@ ${sections}
 function sectionsOf(result: LoadResult): readonly Markup[] {
   return [
     criteriaSection(result),
-    storySection(result),
+    scenarioSection(result),
     searchSection(result),
     plotsSection(result),
     marksSection(result),
@@ -48,7 +48,7 @@ function sectionsOf(result: LoadResult): readonly Markup[] {
     countingSection(result),
     bottleneckSection(result),
     shardsSection(result),
-    fatesSection(result),
+    transactionsSection(result),
     safetySection(result),
     generatorSection(result),
     costSection(result),

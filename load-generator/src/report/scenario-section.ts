@@ -3,20 +3,20 @@ import { countText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { pairTable, section } from './tables.ts'
 
-/** The invariant of a story and what became of it; empty for other loads. */
-export function storySection({ story }: LoadResult): Markup {
-  if (story === null) return markup``
-  const example = story.example === null ? markup`` : markup`<p>First ${story.example}.</p>`
+/** The invariant of a scenario and what became of it; empty for other loads. */
+export function scenarioSection({ scenario }: LoadResult): Markup {
+  if (scenario === null) return markup``
+  const example = scenario.example === null ? markup`` : markup`<p>First ${scenario.example}.</p>`
   return section(
-    'story',
+    'scenario',
     'Invariant',
-    markup`<p>${story.invariant}</p>`,
-    pairTable(`Invariant of ${story.name}`, [
-      ['Outcome', story.outcome],
-      ['Items for which it holds', countText(story.held)],
-      ['Items that break it', countText(story.broken)],
-      ['Undecided items', countText(story.undecided)],
-      ['Contention: races lost (CAS_MISMATCH)', countText(story.contention)],
+    markup`<p>${scenario.invariant}</p>`,
+    pairTable(`Invariant of ${scenario.name}`, [
+      ['Outcome', scenario.outcome],
+      ['Items for which it holds', countText(scenario.held)],
+      ['Items that break it', countText(scenario.broken)],
+      ['Undecided items', countText(scenario.undecided)],
+      ['Contention: races lost (CAS_MISMATCH)', countText(scenario.contention)],
     ]),
     example,
   )

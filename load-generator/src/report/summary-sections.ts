@@ -18,7 +18,7 @@ const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   safety: 'Safety check',
   lost: 'Lost transactions',
   progress: 'Progress',
-  invariant: 'Invariant of the story',
+  invariant: 'Invariant of the scenario',
   committedPerSecond: 'Committed per second',
   p99: 'Latency, 99th percentile',
   generator: 'Load generator',

@@ -9,9 +9,9 @@ import { mergedLatency, steadyStateOf } from '../analysis/steady-state.ts'
 import type { Arrivals, Phase } from '../workload/arrivals.ts'
 import type { Criteria } from './criteria.ts'
 import {
-  holdOf,
+  adherenceOf,
   LATENESS_P99_MAX_MS,
-  type ScheduleHold,
+  type ScheduleAdherence,
   UNSENT_SHARE_MAX,
 } from '../analysis/generator-limit.ts'
 import type { LatencyHistogram } from '../counting/latency-histogram.ts'
@@ -22,7 +22,7 @@ import { RESULT_FORMAT, type LoadResult, type SafetyCheck } from './result.ts'
 import type { ResultFact } from './shapes.ts'
 import type { SteadyState } from './steady-state-shape.ts'
 import { totalOf, type Tally } from '../counting/tally.ts'
-import { judgedAgain } from './verdict.ts'
+import { withVerdict } from './verdict.ts'
 import { settingsOf, type Workload } from '../workload/workload.ts'
 
 type ResultPhase = LoadResult['configuration']['arrivals']['schedule'][number]
@@ -46,13 +46,13 @@ export interface RunReadings {
   /** Cores that the validators share or have together; null when it is not known. */
   readonly cores: number | null
   readonly substitutions: number
-  readonly story?: LoadResult['story']
+  readonly scenario?: LoadResult['scenario']
   /** Of several generators; that of the tally, if not said. */
-  readonly hold?: ScheduleHold
+  readonly adherence?: ScheduleAdherence
 }
 
 /** Nobody is late for a run that goes as fast as the testnet takes. */
-const NO_SCHEDULE: ScheduleHold = { reasons: [], latenessP99Ms: null, unsentShare: 0 }
+const NO_SCHEDULE: ScheduleAdherence = { reasons: [], latenessP99Ms: null, unsentShare: 0 }
 
 const SAFETY_NOT_CHECKED: SafetyCheck = { kind: 'notChecked', findings: [], facts: [] }
 
@@ -70,9 +70,9 @@ export function assembleResult(
   request: RunRequest,
   tally: Tally,
   end: LoadRunEnd,
-  { readings, cores, substitutions, story = null, hold = holdOf(tally) }: RunReadings,
+  { readings, cores, substitutions, scenario = null, adherence = adherenceOf(tally) }: RunReadings,
 ): LoadResult {
-  const { reasons, latenessP99Ms, unsentShare } = request.mode === 'open' ? hold : NO_SCHEDULE
+  const { reasons, latenessP99Ms, unsentShare } = request.mode === 'open' ? adherence : NO_SCHEDULE
   const generatorReasons = [...reasons]
   const columns = tally.slices.columns(tally.window.toMs)
   const { warmUpMs, network } = request
@@ -85,7 +85,7 @@ export function assembleResult(
   const committedPerSecond = perSecond(measured.committed)
   const resources = resourcesOf(readings, window, cores)
   const series = mutableColumns(tally)
-  return judgedAgain({
+  return withVerdict({
     format: RESULT_FORMAT,
     name: network.name,
     startedAt: end.startedAt.toISOString(),
@@ -93,7 +93,7 @@ export function assembleResult(
     interrupted: end.interrupted,
     verdict: { kind: 'undecided', reasons: [], criteria: [] },
     safety: SAFETY_NOT_CHECKED,
-    story,
+    scenario,
     window,
     offeredPerSecond: perSecond(measured.scheduled),
     committedPerSecond,
@@ -119,7 +119,7 @@ export function assembleResult(
     }),
     search: null,
     cost: null,
-    door: answersOf(tally, end),
+    admission: answersOf(tally, end),
     generator: {
       wasLimit: generatorReasons.length > 0,
       reasons: generatorReasons,
@@ -190,7 +190,7 @@ function countsOf(tally: Tally): LoadResult['counts'] {
   }
 }
 
-function answersOf(tally: Tally, end: LoadRunEnd): LoadResult['door'] {
+function answersOf(tally: Tally, end: LoadRunEnd): LoadResult['admission'] {
   return {
     acknowledged: tally.acknowledged,
     resent: tally.resent,

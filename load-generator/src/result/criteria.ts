@@ -12,7 +12,7 @@ export const CriteriaSpec = z.strictObject({
     .optional()
     .describe('Least committed transactions per second in the window.'),
   p99Max: Duration.optional().describe('Most latency of 99 % of the committed transactions.'),
-  lostMax: z.int().min(0).default(0).describe('Most transactions without a fate.'),
+  lostMax: z.int().min(0).default(0).describe('Most transactions without a final status.'),
   steady: z
     .boolean()
     .optional()

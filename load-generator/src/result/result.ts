@@ -7,11 +7,11 @@ import { Search } from './search-shape.ts'
 import { Mark, Series } from './series-shape.ts'
 import { count, Fact, ms, Summary } from './shapes.ts'
 import { SteadyState } from './steady-state-shape.ts'
-import { StoryResult } from './scenario-shape.ts'
+import { ScenarioResult } from './scenario-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
-export const RESULT_FORMAT = 2
+export const RESULT_FORMAT = 3
 
 const Safety = z.strictObject({
   kind: z.enum(['passed', 'failed', 'notChecked']),
@@ -39,7 +39,7 @@ const Counts = z.strictObject({
   ),
   refused: count.describe('Refused by f + 1 validators for a reason that stays, by code below.'),
   expired: count.describe('In no block up to a certified one above validUntil.'),
-  lost: count.describe('Without a fate when the run ended.'),
+  lost: count.describe('Without a final status when the run ended.'),
   failedByCode: z.record(z.string(), count),
   refusedByCode: z.record(z.string(), count),
 })
@@ -73,7 +73,7 @@ const Generator = z
 
 const ShardResult = z.strictObject({
   shard: count,
-  heightFirst: count.describe('Believed height at the start.'),
+  heightFirst: count.describe('Confirmed height at the start.'),
   heightLast: count,
   sent: count.describe('Transactions whose payer lives here.'),
   committed: count,
@@ -94,7 +94,7 @@ export const LoadResult = z.strictObject({
   format: z.literal(RESULT_FORMAT),
   name: z.string().describe('The testnet, as its documents name it.'),
   startedAt: z.iso.datetime(),
-  elapsedMs: ms.describe('From the first scheduled moment until the last fate.'),
+  elapsedMs: ms.describe('From the first scheduled moment until the last final status.'),
   interrupted: z.boolean(),
   simulated: z
     .literal(true)
@@ -102,7 +102,9 @@ export const LoadResult = z.strictObject({
     .describe('A size run: real code of validators on modelled machines, in simulated time.'),
   verdict: Verdict,
   safety: Safety,
-  story: StoryResult.nullable().default(null).describe('Null for a profile without a story.'),
+  scenario: ScenarioResult.nullable()
+    .default(null)
+    .describe('Null for a profile without a scenario.'),
   window: Window,
   offeredPerSecond: z.number().min(0).describe('Scheduled in the window, per second.'),
   committedPerSecond: z
@@ -117,7 +119,7 @@ export const LoadResult = z.strictObject({
   bottleneck: Bottleneck,
   search: Search.nullable().describe('Null for a run that follows a schedule.'),
   cost: Cost.nullable().describe('Null when nothing of the run has a price.'),
-  door: Answers,
+  admission: Answers,
   generator: Generator,
   shards: z.array(ShardResult),
   series: Series,

@@ -2,9 +2,9 @@ import { z } from 'zod'
 import { count } from './shapes.ts'
 
 /**
- * What became of the invariant of a story. An item is a sale, a collectible, a round or a visit.
+ * What became of the invariant of a scenario. An item is a sale, a collectible, a round or a visit.
  */
-export const StoryResult = z.strictObject({
+export const ScenarioResult = z.strictObject({
   name: z.string().describe('The profile.'),
   invariant: z.string(),
   outcome: z
@@ -19,10 +19,10 @@ export const StoryResult = z.strictObject({
     .nullable()
     .describe('The first broken item, or else the first undecided one.'),
 })
-export type StoryResult = z.infer<typeof StoryResult>
+export type ScenarioResult = z.infer<typeof ScenarioResult>
 
 /** The counts and the example, in words. */
-export function storyText({ held, broken, undecided, example }: StoryResult): string {
+export function scenarioText({ held, broken, undecided, example }: ScenarioResult): string {
   const counts = `${held} held, ${broken} broken, ${undecided} undecided`
   return example === null ? counts : `${counts}; first ${example}`
 }

@@ -10,10 +10,12 @@ export const Series = z
     sent: z.array(count),
     committed: z.array(count),
     failed: z.array(count),
-    inFlight: z.array(count).describe('Sent and without a fate, at the end of each interval.'),
+    inFlight: z
+      .array(count)
+      .describe('Sent and without a final status, at the end of each interval.'),
     backlog: z
       .array(count)
-      .describe('Scheduled and without a fate, sent or not, at the end of each interval.'),
+      .describe('Scheduled and without a final status, sent or not, at the end of each interval.'),
     p50Ms: z.array(ms.nullable()).describe('By the interval in which a transaction was scheduled.'),
     p99Ms: z.array(ms.nullable()),
     heights: z.array(z.array(count)),

@@ -2,7 +2,7 @@ import type { Criteria } from './criteria.ts'
 import { durationText } from '../duration.ts'
 import type { LoadResult, SafetyCheck } from './result.ts'
 import type { ResultMark } from './series-shape.ts'
-import { storyText, type StoryResult } from './scenario-shape.ts'
+import { scenarioText, type ScenarioResult } from './scenario-shape.ts'
 import type { CriterionOutcome, Verdict } from './verdict-shape.ts'
 
 /** Least part of the knee that still commits while ten times as much is offered. */
@@ -16,7 +16,7 @@ const AFTER_SHARE_MIN = 0.95
 export interface Evidence {
   readonly criteria: Criteria
   readonly safety: SafetyCheck
-  readonly story?: StoryResult | null
+  readonly scenario?: ScenarioResult | null
   readonly committedPerSecond: number
   readonly p99Ms: number | null
   readonly lost: number
@@ -41,7 +41,7 @@ export interface Evidence {
  * jumped, and the run was steady or disturbed by a fault that it was meant to stand. Otherwise the
  * verdict says which of these it was.
  */
-export function judge(evidence: Evidence): Verdict {
+export function verdictOf(evidence: Evidence): Verdict {
   const invariants = invariantOutcomes(evidence)
   const always = [
     safetyOutcome(evidence.safety),
@@ -82,7 +82,7 @@ export function judge(evidence: Evidence): Verdict {
 
 /** The result with the safety check's answer, judged anew. */
 export function withSafety(result: LoadResult, safety: SafetyCheck): LoadResult {
-  return judgedAgain({ ...result, safety })
+  return withVerdict({ ...result, safety })
 }
 
 /**
@@ -93,7 +93,7 @@ export function withMarks(result: LoadResult, marks: readonly ResultMark[]): Loa
   const marked = { ...result, marks: [...result.marks, ...marks] }
   const hasRestarts = isMarked(marked, 'restart')
   const isDisturbed = hasRestarts || isMarked(marked, 'fault')
-  return judgedAgain({
+  return withVerdict({
     ...marked,
     steadyState: { ...result.steadyState, isDisturbed },
     ...(hasRestarts ? { bottleneck: { ...result.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
@@ -114,8 +114,8 @@ function isMarked({ marks, window }: LoadResult, wanted: ResultMark['kind']): bo
 }
 
 /** The result with the verdict that its figures deserve. */
-export function judgedAgain(result: LoadResult): LoadResult {
-  return { ...result, verdict: judge(evidenceOf(result)) }
+export function withVerdict(result: LoadResult): LoadResult {
+  return { ...result, verdict: verdictOf(evidenceOf(result)) }
 }
 
 /**
@@ -141,7 +141,7 @@ function evidenceOf(result: LoadResult): Evidence {
   return {
     criteria: result.configuration.criteria,
     safety: result.safety,
-    story: result.story,
+    scenario: result.scenario,
     committedPerSecond: result.committedPerSecond,
     p99Ms: result.latency.summary?.p99Ms ?? null,
     lost: result.counts.lost,
@@ -224,11 +224,13 @@ function safetyOutcome(safety: SafetyCheck): CriterionOutcome {
   }
 }
 
-function invariantOutcomes({ story = null }: Evidence): CriterionOutcome[] {
-  if (story === null) return []
-  const outcome = ({ holds: 'met', broken: 'missed', undecided: 'unknown' } as const)[story.outcome]
-  const expected = `that of ${story.name} holds`
-  return [{ name: 'invariant', expected, measured: storyText(story), outcome }]
+function invariantOutcomes({ scenario = null }: Evidence): CriterionOutcome[] {
+  if (scenario === null) return []
+  const outcome = ({ holds: 'met', broken: 'missed', undecided: 'unknown' } as const)[
+    scenario.outcome
+  ]
+  const expected = `that of ${scenario.name} holds`
+  return [{ name: 'invariant', expected, measured: scenarioText(scenario), outcome }]
 }
 
 function lostOutcome({ lost, criteria }: Evidence): CriterionOutcome {

@@ -3,7 +3,7 @@ export { ArrivalsSpec, arrivalsOf } from '../workload/arrivals.ts'
 export { CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
 export { simpleProfileNames } from '../workload/profiles/table.ts'
-export { storyText } from '../result/scenario-shape.ts'
+export { scenarioText } from '../result/scenario-shape.ts'
 export { problemsOfLoad, type LoadProblem } from '../drivers/shardnet/feasibility.ts'
 export { hasTraceProblems, parseTrace, type Trace } from '../workload/trace.ts'
 export {
@@ -15,4 +15,10 @@ export {
 } from '../search/search-spec.ts'
 export { GENERATORS_MAX } from '../workload/share.ts'
 export { type PlannedLoad, replayedLoad } from '../workload/replayed-load.ts'
-export { profileNames, profileSummary, storyNames, WorkloadSpec, workloadOf } from '../workload/workload.ts'
+export {
+  profileNames,
+  profileSummary,
+  scenarioNames,
+  WorkloadSpec,
+  workloadOf,
+} from '../workload/workload.ts'

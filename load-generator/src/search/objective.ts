@@ -21,7 +21,7 @@ export interface TrialFigures {
 }
 
 /** The answer of a trial, and how likely it would come out the same again. */
-export interface TrialJudgement {
+export interface TrialOutcome {
   readonly outcome: 'met' | 'missed' | 'generatorLimited' | 'unclear'
   readonly reason: string
   readonly trust: number
@@ -46,7 +46,7 @@ interface Margin {
  * proves little, one of 0.3 s nearly everything. When the generator could not make the rate, the
  * trial proves nothing about the testnet.
  */
-export function judgeTrial(objective: Objective, figures: TrialFigures): TrialJudgement {
+export function checkTrial(objective: Objective, figures: TrialFigures): TrialOutcome {
   if (figures.generatorReasons.length > 0)
     return { outcome: 'generatorLimited', reason: figures.generatorReasons.join('; '), trust: 0.5 }
   if (figures.offeredPerSecond <= 0)

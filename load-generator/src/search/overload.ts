@@ -69,8 +69,8 @@ export function overloadOf(
     goodputAfterPerSecond: after,
     goodputAfterShare: afterOffered > 0 ? after / afterOffered : 0,
     recoveredAfterMs: recoveredAfter(result, plan, knee),
-    busy: result.door.busy,
-    resent: result.door.resent,
+    busy: result.admission.busy,
+    resent: result.admission.resent,
     lost: counts.lost,
   }
 }

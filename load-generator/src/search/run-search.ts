@@ -4,8 +4,8 @@ import { LoadError } from '../network.ts'
 import { NonceTracker } from '../drivers/shardnet/nonces.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
-import { mustBeNoStory, runLoad, type RunOptions } from '../engine/run.ts'
-import { judgedAgain } from '../result/verdict.ts'
+import { mustBeNoScenario, runLoad, type RunOptions } from '../engine/run.ts'
+import { withVerdict } from '../result/verdict.ts'
 import { DEFAULT_OVERLOAD, overloadOf, type OverloadPlan } from './overload.ts'
 import { afterTrial, nextStep, searchResult, startSearch, type SearchOptions } from './search.ts'
 import { trialFiguresOf } from './trial-figures.ts'
@@ -43,7 +43,7 @@ export function searchMsMax({
  * @throws LoadError when the testnet cannot be reached, or nothing was tried at all.
  */
 export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
-  mustBeNoStory(options, 'a search judges rates, and no invariant')
+  mustBeNoScenario(options, 'a search judges rates, and no invariant')
   const { network, targets, signal } = options
   const nonces = new NonceTracker(network.shards * network.accountsPerShard)
   if (options.accounts === 'used') await readNonces(network, targets, nonces, signal)
@@ -60,7 +60,7 @@ export async function runSearch(options: RunSearchOptions): Promise<LoadResult> 
       const result = best ?? last
       if (result === null) throw new LoadError('unreachable', 'no trial was run')
       const overload = await overloadAfter(options, nonces, ending, performance.now() - startMs)
-      return judgedAgain({
+      return withVerdict({
         ...result,
         interrupted: ending.limit === 'interrupted',
         elapsedMs: performance.now() - startMs,

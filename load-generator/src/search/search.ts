@@ -1,6 +1,6 @@
 import type { Search, Trial } from '../result/search-shape.ts'
-import { evenBelief, learned, quantileRate, type KneeBelief } from './knee-posterior.ts'
-import { judgeTrial, type Objective, type TrialFigures } from './objective.ts'
+import { uniformPrior, learned, quantileRate, type KneePosterior } from './knee-posterior.ts'
+import { checkTrial, type Objective, type TrialFigures } from './objective.ts'
 
 /** The options of a search. */
 export interface SearchOptions {
@@ -17,7 +17,7 @@ export interface SearchOptions {
 /** Where a search stands: plain data, changed by nobody. */
 export interface SearchState {
   readonly options: SearchOptions
-  readonly belief: KneeBelief
+  readonly posterior: KneePosterior
   readonly trials: readonly Trial[]
 }
 
@@ -41,8 +41,8 @@ const CONFIRM_PROBABILITY = 0.1
 
 /** A search that knows nothing yet. */
 export function startSearch(options: SearchOptions): SearchState {
-  const belief = evenBelief(options.rateMin / BEYOND, options.rateMax * BEYOND)
-  return { options, belief, trials: [] }
+  const posterior = uniformPrior(options.rateMin / BEYOND, options.rateMax * BEYOND)
+  return { options, posterior, trials: [] }
 }
 
 /** What to do next. Pure; the same state gives the same step. */
@@ -71,11 +71,11 @@ export function nextStep(state: SearchState): SearchStep {
   if (isNarrow) {
     if (last.purpose === 'confirm' && last.outcome === 'met')
       return end(state, 'testnet', `The knee is known to ${100 * precision} % to each side.`)
-    return trialAt(state, quantileRate(state.belief, CONFIRM_PROBABILITY), 'confirm')
+    return trialAt(state, quantileRate(state.posterior, CONFIRM_PROBABILITY), 'confirm')
   }
   if (missed.length === 0 && generatorLimit === null)
     return trialAt(state, last.outcome === 'met' ? last.rate * RAMP_FACTOR : last.rate, 'ramp')
-  return trialAt(state, quantileRate(state.belief, 0.5), 'narrow')
+  return trialAt(state, quantileRate(state.posterior, 0.5), 'narrow')
 }
 
 /** The search after a trial at the rate that `nextStep` asked for. */
@@ -85,7 +85,7 @@ export function afterTrial(
   figures: TrialFigures,
 ): SearchState {
   const { objective, trialMs } = state.options
-  const { outcome, reason, trust } = judgeTrial(objective, figures)
+  const { outcome, reason, trust } = checkTrial(objective, figures)
   const entry: Trial = {
     number: state.trials.length + 1,
     ...trial,
@@ -100,8 +100,8 @@ export function afterTrial(
   }
   const trials = [...state.trials, entry]
   if (outcome === 'generatorLimited' || outcome === 'unclear') return { ...state, trials }
-  const belief = learned(state.belief, trial.rate, outcome === 'met', trust)
-  return { ...state, trials, belief }
+  const posterior = learned(state.posterior, trial.rate, outcome === 'met', trust)
+  return { ...state, trials, posterior }
 }
 
 /** The search as the result reports it. */
@@ -120,15 +120,18 @@ export function searchResult(
   }
 }
 
-function knownInterval({ belief }: SearchState): { readonly low: number; readonly high: number } {
+function knownInterval({ posterior }: SearchState): {
+  readonly low: number
+  readonly high: number
+} {
   const outside = (1 - CONFIDENCE) / 2
-  return { low: quantileRate(belief, outside), high: quantileRate(belief, 1 - outside) }
+  return { low: quantileRate(posterior, outside), high: quantileRate(posterior, 1 - outside) }
 }
 
 function end(state: SearchState, limit: Search['limit'], because: string): SearchStep {
   const { low, high } = knownInterval(state)
   const hasMet = state.trials.some(({ outcome }) => outcome === 'met')
-  const value = quantileRate(state.belief, 0.5)
+  const value = quantileRate(state.posterior, 0.5)
   const knee = hasMet ? { value, low, high, confidence: CONFIDENCE } : null
   return { kind: 'end', limit, knee, because }
 }

@@ -27,7 +27,7 @@ export type ProfileName = keyof typeof profiles
 export const profileNames = Object.keys(profiles) as readonly ProfileName[]
 
 /** Names of the profiles whose transactions depend on how earlier ones ended. */
-export const storyNames = profileNames.filter((name) => profiles[name].story !== undefined)
+export const scenarioNames = profileNames.filter((name) => profiles[name].scenario !== undefined)
 
 /** One line about a profile, for help and documents. */
 export function profileSummary(name: ProfileName): string {
@@ -174,16 +174,17 @@ export function payloadBytesMaxOf(workload: Workload): number {
 
 /** Part of a workload's transactions that are deals, at most; from 0 to 1. */
 export function dealShareOf(workload: Workload): number {
-  return profiles[workload.profile].story?.dealShare ?? workload.atomic ?? 0
+  return profiles[workload.profile].scenario?.dealShare ?? workload.deals ?? 0
 }
 
-export function isStory({ profile }: Workload): boolean {
-  return storyNames.includes(profile)
+export function isScenario({ profile }: Workload): boolean {
+  return scenarioNames.includes(profile)
 }
 
 /**
- * Deadlines of deals are near, and a story depends on what happens: neither is signed long before.
+ * Deadlines of deals are near, and a scenario depends on what happens: neither is signed long
+ * before.
  */
 export function isSignedInTime(workload: Workload): boolean {
-  return isStory(workload) || dealShareOf(workload) > 0
+  return isScenario(workload) || dealShareOf(workload) > 0
 }

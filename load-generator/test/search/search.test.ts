@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { mergedLatency, steadyStateOf } from '../../src/analysis/steady-state.ts'
 import { Search } from '../../src/result/search-shape.ts'
-import { evenBelief, learned, quantileRate } from '../../src/search/knee-posterior.ts'
-import { judgeTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
+import { uniformPrior, learned, quantileRate } from '../../src/search/knee-posterior.ts'
+import { checkTrial, type Objective, type TrialFigures } from '../../src/search/objective.ts'
 import {
   afterTrial,
   nextStep,
@@ -180,8 +180,8 @@ test('trials that contradict each other for ever end with the trials, and a wide
   }
 })
 
-test('belief moves to the side that an answer names, the more the more it is trusted', () => {
-  const even = evenBelief(100, 10_000)
+test('posterior moves to the side that an answer names, the more the more it is trusted', () => {
+  const even = uniformPrior(100, 10_000)
   assert.ok(Math.abs(quantileRate(even, 0.5) - 1_000) < 10)
   const little = learned(even, 1_000, true, 0.6)
   const much = learned(even, 1_000, true, 0.97)
@@ -202,7 +202,7 @@ test('a trial is judged by its worst figure, and trusted by its margin', () => {
     generatorReasons: [],
     lost: 0,
   }
-  const judged = (change: Partial<TrialFigures>) => judgeTrial(OBJECTIVE, { ...good, ...change })
+  const judged = (change: Partial<TrialFigures>) => checkTrial(OBJECTIVE, { ...good, ...change })
   assert.equal(judged({}).outcome, 'met')
   assert.deepEqual(
     [judged({ p99Ms: 2_001 }).outcome, judged({ p99Ms: 2_001 }).reason],

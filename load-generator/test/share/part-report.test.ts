@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { holdOf, worstHold } from '../../src/analysis/generator-limit.ts'
+import { adherenceOf, worstAdherence } from '../../src/analysis/generator-limit.ts'
 import { TallyShape } from '../../src/pod/tally-shape.ts'
-import { Tally, type Ending } from '../../src/counting/tally.ts'
+import { Tally, type Completion } from '../../src/counting/tally.ts'
 
-interface Sent extends Ending {
+interface Sent extends Completion {
   readonly sentMs: number
   readonly generator: number
 }
@@ -22,7 +22,7 @@ const sent: fc.Arbitrary<Sent> = fc
     scheduledMs: fc.double({ min: 0, max: RUN_MS, noNaN: true }),
     lateMs: fc.double({ min: 0, max: 50, noNaN: true }),
     takesMs: fc.double({ min: 1, max: 5_000, noNaN: true }),
-    fate: fc.constantFrom<Ending['fate']>(
+    status: fc.constantFrom<Completion['status']>(
       { kind: 'committed' },
       { kind: 'committed' },
       { kind: 'failed', code: 'INSUFFICIENT' },
@@ -42,7 +42,7 @@ function tallyOf(some: readonly Sent[]): Tally {
     tally.onScheduled(each.scheduledMs)
     tally.onSent(each.payerShard, each.scheduledMs, each.sentMs)
     tally.clientBytes += 150
-    tally.onFate(each)
+    tally.onFinalStatus(each)
   }
   return tally
 }
@@ -83,10 +83,10 @@ test('one generator that cannot hold its part is the limit of the whole, however
   for (let i = 0; i < 10_000; i++) held.onSent(0, i, i)
   const late = tallyOf([])
   for (let i = 0; i < 100; i++) late.onSent(0, i, i + 400)
-  const { reasons, latenessP99Ms } = worstHold([holdOf(held), holdOf(late)])
+  const { reasons, latenessP99Ms } = worstAdherence([adherenceOf(held), adherenceOf(late)])
   assert.equal(reasons.length, 1)
   assert.match(reasons[0] ?? '', /^generator 1 of 2: 1 % of the sends left more than 400 ms late/)
   assert.ok((latenessP99Ms ?? 0) >= 400)
   held.add(late.record())
-  assert.deepEqual(holdOf(held).reasons, [], 'all together would hide it')
+  assert.deepEqual(adherenceOf(held).reasons, [], 'all together would hide it')
 })

@@ -4,7 +4,7 @@ import { request } from 'node:http'
 import { type AddressInfo, createServer } from 'node:net'
 import { test, type TestContext } from 'node:test'
 import { Coordinator } from '../../src/pod/coordinator.ts'
-import { alone, type Gathering } from '../../src/pod/rendezvous.ts'
+import { alone, type Rendezvous } from '../../src/pod/rendezvous.ts'
 import { Member } from '../../src/pod/member.ts'
 import { PodServer } from '../../src/pod/pod-server.ts'
 import { LoadResult } from '../../src/result/result.ts'
@@ -16,7 +16,7 @@ const RUN = 'one-run'
 const ARRIVALS = { process: 'constant' as const, schedule: [{ rate: 300, forMs: 2_000 }] }
 
 interface Company {
-  readonly gatherings: readonly Gathering[]
+  readonly group: readonly Rendezvous[]
   readonly address: string
   readonly stop: AbortController
 }
@@ -31,16 +31,16 @@ async function company(t: TestContext, of: number): Promise<Company> {
   const others = Array.from({ length: of - 1 }, (_, at) => {
     return new Member({ coordinator: address, run: RUN, index: at + 1, signal })
   })
-  return { gatherings: [first, ...others], address, stop }
+  return { group: [first, ...others], address, stop }
 }
 
 async function loadTogether(
   testnet: FakeTestnet,
-  gatherings: readonly Gathering[],
+  group: readonly Rendezvous[],
 ): Promise<LoadResult> {
   const results = await Promise.all(
-    gatherings.map(async (gathering, index) => {
-      await gathering.present()
+    group.map(async (rendezvous, index) => {
+      await rendezvous.present()
       const options: LoadOptions = {
         network: testnet.network,
         targets: testnet.targets,
@@ -48,10 +48,10 @@ async function loadTogether(
         arrivals: ARRIVALS,
         criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
         signal: new AbortController().signal,
-        beforeStart: () => gathering.start(),
+        beforeStart: () => rendezvous.start(),
       }
-      const measured = await runPart(options, { index, of: gatherings.length })
-      return gathering.finish(requestOf(options, openPlan(options)), measured)
+      const measured = await runPart(options, { index, of: group.length })
+      return rendezvous.finish(requestOf(options, openPlan(options)), measured)
     }),
   )
   const [result, ...others] = results
@@ -74,8 +74,8 @@ async function fakeTestnet(t: TestContext): Promise<FakeTestnet> {
 
 test('three generators send one schedule together, and one result tells of all of it', async (t) => {
   const testnet = await fakeTestnet(t)
-  const { gatherings } = await company(t, 3)
-  const result = await loadTogether(testnet, gatherings)
+  const { group } = await company(t, 3)
+  const result = await loadTogether(testnet, group)
   assert.deepEqual(LoadResult.parse(result), result)
   assert.equal(result.counts.scheduled, 600)
   assert.equal(result.counts.committed, 600)
@@ -97,8 +97,8 @@ test('one generator alone needs nobody', async (t) => {
 })
 
 test('a generator that goes before the start ends the run for all, with that reason', async (t) => {
-  const { gatherings, address } = await company(t, 3)
-  const [first, second] = gatherings
+  const { group, address } = await company(t, 3)
+  const [first, second] = group
   assert.ok(first !== undefined && second !== undefined)
   const headers = { 'shardnet-run': RUN, 'shardnet-generator': '2' }
   const ask = (path: string) => {
@@ -121,11 +121,11 @@ test('a generator that goes before the start ends the run for all, with that rea
 })
 
 test('a first generator that is stopped notifies the others, and does not wait for them', async (t) => {
-  const { gatherings, stop } = await company(t, 2)
-  const waiting = gatherings[0]?.present()
+  const { group, stop } = await company(t, 2)
+  const waiting = group[0]?.present()
   stop.abort()
   await assert.rejects(waiting ?? Promise.resolve(), /generator was stopped/)
-  await assert.rejects(gatherings[1]?.present() ?? Promise.resolve(), /generator was stopped/)
+  await assert.rejects(group[1]?.present() ?? Promise.resolve(), /generator was stopped/)
 })
 
 test('a generator that is stopped does not wait long for a first one that is gone', async (t) => {
@@ -144,7 +144,7 @@ test('a generator that is stopped does not wait long for a first one that is gon
     index: 1,
     signal: AbortSignal.abort(),
   })
-  const parted: Gathering = {
+  const parted: Rendezvous = {
     present: () => Promise.resolve(),
     start: () => Promise.resolve(),
     finish: (request, measured) => {

@@ -143,7 +143,7 @@ test('no generator signs for an account of another one, also where the drawn pay
       count += rows.length / PLAN_COLUMNS
       if (rows.length > 0) continue
       if (inFlight.length === 0) break
-      // Windows are full, or the schedule is over: what has its fate makes room.
+      // Windows are full, or the schedule is over: what has its final status makes room.
       for (const [account, nonce] of inFlight.splice(0)) planner.nonces.spend(account, nonce)
     }
     assert.ok(planner.substitutions > 0, 'windows were full')

@@ -1,7 +1,7 @@
-import { storyNames, TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
+import { scenarioNames, TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
 import { positive, type Rule } from './rule.ts'
 
-const IS_STORY = `self.workload.profile in ['${storyNames.join("', '")}']`
+const IS_SCENARIO = `self.workload.profile in ['${scenarioNames.join("', '")}']`
 
 const searching = (search: object, more: object = {}): object => ({
   testnet: 'demo',
@@ -41,15 +41,15 @@ const searchRules: readonly Rule[] = [
   },
   {
     at: ['spec'],
-    cel: `!(${IS_STORY}) || self.generators == 1`,
-    message: '1 with a story: its next steps depend on outcomes that one generator has seen',
+    cel: `!(${IS_SCENARIO}) || self.generators == 1`,
+    message: '1 with a scenario: its next steps depend on outcomes that one generator has seen',
     field: '.generators',
     broken: { spec: { testnet: 'demo', workload: { profile: 'market' }, generators: 2 } },
   },
   {
     at: ['spec'],
-    cel: `!has(self.search) || !(${IS_STORY})`,
-    message: 'none with a story: a search judges rates, and no invariant',
+    cel: `!has(self.search) || !(${IS_SCENARIO})`,
+    message: 'none with a scenario: a search judges rates, and no invariant',
     field: '.search',
     reason: 'FieldValueForbidden',
     broken: { spec: searching({}, { workload: { profile: 'jackpot' } }) },

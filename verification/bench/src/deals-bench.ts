@@ -25,9 +25,9 @@ const FULL_SIZE = { signed: 200_000, inFlight: 8_000, warmUpMs: 8_000, forMs: 32
 type Size = typeof FULL_SIZE
 
 const loads = {
-  local: { crossShard: 0, atomic: 0, seed: 1 },
-  crossShard: { crossShard: 1, atomic: 0, seed: 2 },
-  deals: { crossShard: 1, atomic: 1, seed: 3 },
+  local: { crossShard: 0, deals: 0, seed: 1 },
+  crossShard: { crossShard: 1, deals: 0, seed: 2 },
+  deals: { crossShard: 1, deals: 1, seed: 3 },
 } as const
 type LoadName = keyof typeof loads
 
@@ -124,7 +124,7 @@ class Runs {
     this.#context.say(`deals: ${name} at saturation`)
     const result = await runSaturation({
       ...this.#optionsOf(name),
-      transactions: signed / (1 + loads[name].atomic),
+      transactions: signed / (1 + loads[name].deals),
       inFlightMax: inFlight,
       warmUpMs,
       forMsMax: forMs,

@@ -32,7 +32,7 @@ export interface MissingHeight {
  * because then an honest one did. Heights follow each other without a gap, so that "in none of the
  * blocks" is a fact.
  */
-export class ShardBelief {
+export class ConfirmationTracker {
   readonly #validators: number
   readonly #reportsNeeded: number
   #nextHeight: number
@@ -49,12 +49,12 @@ export class ShardBelief {
     this.#nextHeight = height + 1
   }
 
-  /** The newest height that is believed, with all below it. */
+  /** The newest height that is confirmed, with all below it. */
   get height(): number {
     return this.#nextHeight - 1
   }
 
-  /** The highest height that f + 1 validators have reported, believed or not yet. */
+  /** The highest height that f + 1 validators have reported, confirmed or not yet. */
   get highestAgreed(): number {
     return this.#highestAgreed
   }
@@ -94,7 +94,7 @@ export class ShardBelief {
    * The next event, once f + 1 validators agree on it and its bytes are here; null otherwise. Call
    * until null.
    */
-  takeBelieved(): CommitEvent | null {
+  takeConfirmed(): CommitEvent | null {
     const reports = this.#reports.get(this.#nextHeight)
     const agreed = reports === undefined ? null : this.#agreeing(reports)
     const bytes = agreed === null ? undefined : reports?.events.get(agreed)

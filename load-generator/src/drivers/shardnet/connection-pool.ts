@@ -13,8 +13,8 @@ import { ValidatorLink } from './validator-link.ts'
 const GRACE_MS = 500
 
 /** The answers of the validators, as the run receives them. */
-export interface FleetListener {
-  onBelieved(event: CommitEvent): void
+export interface PoolListener {
+  onConfirmed(event: CommitEvent): void
   onAnswer(link: ValidatorLink, answer: ValidatorAnswer): void
   onLost(link: ValidatorLink): void
 }
@@ -23,9 +23,9 @@ export interface FleetListener {
 export type ValidatorAnswer = Extract<ServerFrame, { kind: 'refused' | 'acknowledged' | 'busy' }>
 
 /** The connections to all validators of a testnet, and the confirmed chain of each shard. */
-export class Fleet {
+export class ConnectionPool {
   readonly #network: LoadNetwork
-  readonly #listener: FleetListener
+  readonly #listener: PoolListener
   /** By shard, then by validator. */
   readonly #links: readonly (readonly ValidatorLink[])[]
   #feeds: readonly ShardFeed[] = []
@@ -38,7 +38,7 @@ export class Fleet {
     network: LoadNetwork,
     targets: readonly Target[],
     openStream: OpenStream,
-    listener: FleetListener,
+    listener: PoolListener,
   ) {
     this.#network = network
     this.#listener = listener
@@ -61,7 +61,7 @@ export class Fleet {
     this.#welcomeHeights = this.#links.map((links) => links.map(() => undefined))
   }
 
-  /** Believed height of each shard. */
+  /** Confirmed height of each shard. */
   heights(): number[] {
     return this.#feeds.map((feed) => feed.height)
   }
@@ -143,7 +143,7 @@ export class Fleet {
 
   #drain(feed: ShardFeed | undefined): void {
     if (feed === undefined) return
-    for (const event of feed.believed()) this.#listener.onBelieved(event)
+    for (const event of feed.confirmed()) this.#listener.onConfirmed(event)
   }
 
   #onWelcomed(link: ValidatorLink, welcome: Extract<ServerFrame, { kind: 'welcome' }>): void {

@@ -1,7 +1,7 @@
 import { refusalNameOf, type RefusalName } from '@shardnet/node/client'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
-import type { FateCounter } from './final-status-tracker.ts'
-import type { ValidatorAnswer, Fleet } from './connection-pool.ts'
+import type { FinalStatusTracker } from './final-status-tracker.ts'
+import type { ValidatorAnswer, ConnectionPool } from './connection-pool.ts'
 import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
 import type { Tally } from '../../counting/tally.ts'
 import type { ValidatorLink } from './validator-link.ts'
@@ -46,8 +46,8 @@ const BUSY_SPREAD = 0.25
 /** What the dispatcher works on. */
 export interface DispatchParts {
   readonly flight: FlightTable
-  readonly fleet: Fleet
-  readonly fates: FateCounter
+  readonly connections: ConnectionPool
+  readonly statuses: FinalStatusTracker
   readonly tally: Tally
   readonly validatorsPerShard: number
   /** Number of the validator that an account is at home at. */
@@ -57,8 +57,9 @@ export interface DispatchParts {
 }
 
 /**
- * Brings transactions to validators: first to the account's home, and without a fate the same bytes
- * to the next one. One refusal is one validator's word: only f + 1 equal ones end a transaction.
+ * Brings transactions to validators: first to the account's home, and without a final status the
+ * same bytes to the next one. One refusal is one validator's word: only f + 1 equal ones end a
+ * transaction.
  */
 export class Dispatcher {
   readonly #parts: DispatchParts
@@ -70,10 +71,10 @@ export class Dispatcher {
 
   /** Queues a transaction for the validator whose turn it is; it leaves with the next flush. */
   dispatch(row: number): void {
-    const { flight, fleet, tally, pauses, validatorsPerShard, homeOf, nowMs } = this.#parts
+    const { flight, connections, tally, pauses, validatorsPerShard, homeOf, nowMs } = this.#parts
     const turn = flight.turn[row] ?? 0
     const preferred = (homeOf(flight.account[row] ?? 0) + turn) % validatorsPerShard
-    const link = fleet.linkFor(flight.payerShard[row] ?? 0, preferred)
+    const link = connections.linkFor(flight.payerShard[row] ?? 0, preferred)
     if (link === null) {
       flight.retryMs[row] = nowMs() + pauses.lostMs
       return
@@ -93,7 +94,7 @@ export class Dispatcher {
     const now = nowMs()
     for (let row = 0; row < flight.rowsUsed; row++) {
       if (flight.state[row] !== flightState.pending || (flight.retryMs[row] ?? 0) > now) continue
-      // After its validity no validator accepts it: the blocks will show its fate.
+      // After its validity no validator accepts it: the blocks will show its final status.
       if ((heights[flight.payerShard[row] ?? 0] ?? 0) >= (flight.validUntil[row] ?? 0)) continue
       if ((flight.sends[row] ?? 0) > 0) tally.resent += 1
       this.dispatch(row)
@@ -105,7 +106,7 @@ export class Dispatcher {
     this.#parts.flight.retryMs[row] = this.#parts.nowMs() + this.#parts.pauses.refusedMs
   }
 
-  /** The row has its fate and will be reused. */
+  /** The row has its final status and will be reused. */
   forget(row: number): void {
     this.#lastingRefusals.delete(row)
   }
@@ -163,12 +164,12 @@ export class Dispatcher {
   }
 
   #onRefused(link: ValidatorLink, row: number, name: RefusalName): void {
-    const { flight, fates, tally, pauses, validatorsPerShard, nowMs } = this.#parts
+    const { flight, statuses, tally, pauses, validatorsPerShard, nowMs } = this.#parts
     if (LASTING.has(name)) {
       const refusers = this.#lastingRefusals.get(row) ?? new Set<number>()
       refusers.add(link.target.validator)
       this.#lastingRefusals.set(row, refusers)
-      if (refusers.size > faultyMaxOf(validatorsPerShard)) return fates.refuse(row, name)
+      if (refusers.size > faultyMaxOf(validatorsPerShard)) return statuses.refuse(row, name)
       flight.retryMs[row] = nowMs()
       return
     }

@@ -10,7 +10,7 @@ import { transactionBytesMaxOf } from './transaction-bytes.ts'
 import {
   dealShareOf,
   isSignedInTime,
-  isStory,
+  isScenario,
   payloadBytesMaxOf,
   type Workload,
 } from '../../workload/workload.ts'
@@ -23,7 +23,7 @@ export interface LoadProblem {
 }
 
 /** What a load meets: the testnet's genesis, and the machine of the generator. */
-export interface LoadSurroundings {
+export interface LoadEnvironment {
   readonly shards: number
   readonly accountsPerShard: number
   readonly payloadBytesMax: number
@@ -38,48 +38,48 @@ export interface LoadSurroundings {
 export function problemsOfLoad(
   workload: Workload,
   arrivals: Arrivals,
-  surroundings: LoadSurroundings,
+  environment: LoadEnvironment,
 ): readonly LoadProblem[] {
   const problems: LoadProblem[] = []
   const payload = payloadBytesMaxOf(workload)
-  if (payload > surroundings.payloadBytesMax) {
+  if (payload > environment.payloadBytesMax) {
     problems.push({
       path: `spec.workload.${payloadFieldOf(workload)}`,
-      expected: `at most ${surroundings.payloadBytesMax}, which the genesis allows`,
+      expected: `at most ${environment.payloadBytesMax}, which the genesis allows`,
       got: String(payload),
     })
   }
-  if (surroundings.accountsPerShard < 2) {
+  if (environment.accountsPerShard < 2) {
     problems.push({
       path: 'spec.workload',
       expected: 'at least 2 accounts in each shard of the testnet',
-      got: String(surroundings.accountsPerShard),
+      got: String(environment.accountsPerShard),
     })
   }
   const more = isSignedInTime(workload) ? inTimeProblems : rateProblems
-  return [...problems, ...more(workload, arrivals, surroundings)]
+  return [...problems, ...more(workload, arrivals, environment)]
 }
 
 /**
- * Deals and stories are signed as the run goes, and each lock pays a fee that accounts notice.
+ * Deals and scenarios are signed as the run goes, and each lock pays a fee that accounts notice.
  */
 function inTimeProblems(
   workload: Workload,
   arrivals: Arrivals,
-  surroundings: LoadSurroundings,
+  environment: LoadEnvironment,
 ): LoadProblem[] {
-  const { cores, balance = Number.POSITIVE_INFINITY } = surroundings
+  const { cores, balance = Number.POSITIVE_INFINITY } = environment
   const share = dealShareOf(workload)
   const problems: LoadProblem[] = []
   const rateMax = Math.floor((cores * SIGNATURES_PER_WORKER) / (1 + share))
   if (peakRate(arrivals) > rateMax) {
     problems.push({
       path: 'spec.arrivals.schedule',
-      expected: `a rate of at most ${rateMax}/s, which ${cores} cores sign as they go: deals and stories cannot be signed before`,
+      expected: `a rate of at most ${rateMax}/s, which ${cores} cores sign as they go: deals and scenarios cannot be signed before`,
       got: `${Math.round(peakRate(arrivals))}/s`,
     })
   }
-  const locks = 2 * share * expectedCount(arrivals) * busiestShareOf(workload, surroundings)
+  const locks = 2 * share * expectedCount(arrivals) * busiestShareOf(workload, environment)
   const fees = Math.ceil(locks) * Math.max(workload.fee, LOCK_FEE)
   if (fees > balance) {
     problems.push({
@@ -92,7 +92,7 @@ function inTimeProblems(
 }
 
 /** Part of all payments that the most popular account makes. */
-function busiestShareOf({ accounts }: Workload, space: LoadSurroundings): number {
+function busiestShareOf({ accounts }: Workload, space: LoadEnvironment): number {
   // The harmonic number of n is at least ln n + 0.577.
   const among =
     accounts === 'zipf' ? Math.log(space.accountsPerShard) + 0.577 : space.accountsPerShard
@@ -100,7 +100,7 @@ function busiestShareOf({ accounts }: Workload, space: LoadSurroundings): number
 }
 
 function payloadFieldOf(workload: Workload): string {
-  if (isStory(workload)) return 'dataBytes'
+  if (isScenario(workload)) return 'dataBytes'
   return workload.profile === 'payments' ? 'payloadBytes' : 'blobBytesMax'
 }
 
@@ -111,15 +111,15 @@ function payloadFieldOf(workload: Workload): string {
 function rateProblems(
   workload: Workload,
   arrivals: Arrivals,
-  surroundings: LoadSurroundings,
+  environment: LoadEnvironment,
 ): LoadProblem[] {
-  const { cores, blockIntervalMs } = surroundings
-  if (!signingPlanOf(arrivals, surroundings, cores).isBefore) return []
+  const { cores, blockIntervalMs } = environment
+  if (!signingPlanOf(arrivals, environment, cores).isBefore) return []
   const problems: LoadProblem[] = []
   const rate = `a rate of at most ${cores * SIGNATURES_PER_WORKER}/s, which ${cores} cores sign as they go`
   const got = `${Math.round(peakRate(arrivals))}/s`
   const total = Math.ceil(expectedCount(arrivals))
-  const holds = windowsOf(surroundings)
+  const holds = windowsOf(environment)
   if (total > holds) {
     const expected = `${rate}, or at most ${holds} transactions in all, which the accounts can have signed before`
     problems.push({ path: 'spec.arrivals.schedule', expected, got: `${total} at up to ${got}` })

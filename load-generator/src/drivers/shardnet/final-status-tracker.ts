@@ -13,51 +13,51 @@ import {
 import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
 
 /** How a transaction ended. `refused`: f + 1 validators would not take it, with their code. */
-export type Fate =
+export type FinalStatus =
   | { readonly kind: 'committed' }
   | { readonly kind: 'failed'; readonly code: ResultName | Exclude<DecisionName, 'SETTLED'> }
   | { readonly kind: 'refused'; readonly code: string }
   | { readonly kind: 'expired' }
   | { readonly kind: 'lost' }
 
-/** Called as fates become known; rows are still filled in at that time. */
-export interface FateListener {
+/** Called as final statuses become known; rows are still filled in at that time. */
+export interface FinalStatusListener {
   /** The payer's shard is done with it: its nonce is used up, or free again. */
   onNonce(row: number, spent: boolean): void
-  /** Also for the second lock of a deal, whose fate is none of the load. */
-  onFate(row: number, fate: Fate): void
+  /** Also for the second lock of a deal, whose final status is none of the load. */
+  onFinalStatus(row: number, status: FinalStatus): void
   /**
    * A block ordered it with a result that left no trace and that may change: worth sending again.
    */
   onTraceless(row: number): void
-  /** What a `get` read, before its fate; a view of the event. */
+  /** What a `get` read, before its final status; a view of the event. */
   onRead?(row: number, value: Uint8Array): void
 }
 
-const COMMITTED: Fate = { kind: 'committed' }
-const EXPIRED: Fate = { kind: 'expired' }
-const LOST: Fate = { kind: 'lost' }
+const COMMITTED: FinalStatus = { kind: 'committed' }
+const EXPIRED: FinalStatus = { kind: 'expired' }
+const LOST: FinalStatus = { kind: 'lost' }
 
 /**
- * Gives every transaction in flight exactly one fate, from believed events alone: *committed* when
- * its debit and all of its credits were reported, *failed* when a block ordered it with another
- * result, *expired* when the believed blocks passed validUntil without it, *lost* when none of
- * these came in time. A deal is committed when it is SETTLED and all of its credits were reported,
- * and failed with the name of any other decision.
+ * Gives every transaction in flight exactly one final status, from confirmed events alone:
+ * *committed* when its debit and all of its credits were reported, *failed* when a block ordered it
+ * with another result, *expired* when the confirmed blocks passed validUntil without it, *lost*
+ * when none of these came in time. A deal is committed when it is SETTLED and all of its credits
+ * were reported, and failed with the name of any other decision.
  */
-export class FateCounter {
+export class FinalStatusTracker {
   readonly #flight: FlightTable
-  readonly #listener: FateListener
+  readonly #listener: FinalStatusListener
   /** By the row of a deal: how its second lock ended without paying. It cannot settle then. */
-  readonly #unpaid = new Map<number, Fate>()
+  readonly #unpaid = new Map<number, FinalStatus>()
 
-  constructor(flight: FlightTable, listener: FateListener) {
+  constructor(flight: FlightTable, listener: FinalStatusListener) {
     this.#flight = flight
     this.#listener = listener
   }
 
   /**
-   * A believed block. Tags that are not in flight (a duplicate, somebody else's) are passed over.
+   * A confirmed block. Tags that are not in flight (a duplicate, somebody else's) are passed over.
    */
   onEvent(event: CommitEvent): void {
     for (const batch of event.batches) {
@@ -82,7 +82,7 @@ export class FateCounter {
   }
 
   /**
-   * Ends what can no longer execute. `heights` are the believed heights by shard, gapless up to
+   * Ends what can no longer execute. `heights` are the confirmed heights by shard, gapless up to
    * there.
    */
   expire(heights: readonly number[]): void {
@@ -101,8 +101,8 @@ export class FateCounter {
   }
 
   /**
-   * The run is over: what has no fate is lost. A deal that only waits for its deadline ends as its
-   * second lock did.
+   * The run is over: what has no final status is lost. A deal that only waits for its deadline ends
+   * as its second lock did.
    */
   close(): void {
     for (let row = 0; row < this.#flight.rowsUsed; row++) {
@@ -144,7 +144,7 @@ export class FateCounter {
         return
       case resultCode.ahead:
       case resultCode.unknown:
-        // These left no trace, so a later block may execute the same bytes: no fate yet.
+        // These left no trace, so a later block may execute the same bytes: no final status yet.
         this.#flight.tracelessResult[row] = 1 + code
         this.#listener.onTraceless(row)
         return
@@ -176,19 +176,19 @@ export class FateCounter {
     if (left === 1 && this.#flight.state[row] === flightState.debited) this.#end(row, COMMITTED)
   }
 
-  #endWithoutTrace(row: number, fate: Fate): void {
+  #endWithoutTrace(row: number, status: FinalStatus): void {
     const traceless = this.#flight.tracelessResult[row] ?? 0
     this.#listener.onNonce(row, false)
-    this.#end(row, traceless === 0 ? fate : { kind: 'failed', code: resultNameOf(traceless - 1) })
+    this.#end(row, traceless === 0 ? status : { kind: 'failed', code: resultNameOf(traceless - 1) })
   }
 
-  #end(row: number, fate: Fate): void {
-    mustHold(this.#flight.state[row] !== flightState.free, 'a transaction has one fate')
+  #end(row: number, status: FinalStatus): void {
+    mustHold(this.#flight.state[row] !== flightState.free, 'a transaction has one final status')
     const partner = this.#flight.partner[row] ?? NO_ROW
     const isSecond = this.#flight.role[row] === flightRole.secondLock
-    if (isSecond && partner !== NO_ROW && fate !== COMMITTED) this.#unpaid.set(partner, fate)
+    if (isSecond && partner !== NO_ROW && status !== COMMITTED) this.#unpaid.set(partner, status)
     this.#unpaid.delete(row)
-    this.#listener.onFate(row, fate)
+    this.#listener.onFinalStatus(row, status)
     this.#flight.remove(row)
   }
 }

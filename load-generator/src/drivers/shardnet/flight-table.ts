@@ -15,7 +15,7 @@ export const flightRole = { single: 0, deal: 1, secondLock: 2 } as const
 export const NO_ROW = -1
 
 /** What is known of a transaction when it leaves. */
-export interface Departure {
+export interface OutgoingTransaction {
   /** Signed bytes, from `offset` on; copied. The last 64 are the signature, its first 8 the tag. */
   readonly bytes: Uint8Array
   readonly offset: number
@@ -26,10 +26,10 @@ export interface Departure {
   readonly validUntil: number
   /** Credits that other shards must report. */
   readonly creditsLeft: number
-  /** Its number in a story; 0 or none outside of one. */
+  /** Its number in a scenario; 0 or none outside of one. */
   readonly step?: number
   /** The second lock, where this is the first one of a deal. */
-  readonly second?: Departure
+  readonly second?: OutgoingTransaction
 }
 
 /** What a table may hold. */
@@ -65,7 +65,8 @@ export class FlightTable {
   readonly step: Float64Array
   readonly scheduledMs: Float64Array
   /**
-   * When to send again without a fate; infinity while an answer of the network is being waited for.
+   * When to send again without a final status; infinity while an answer of the network is being
+   * waited for.
    */
   readonly retryMs: Float64Array
   /** Validator that it was sent to last. */
@@ -122,7 +123,7 @@ export class FlightTable {
     this.#index = new Int32Array(2 ** Math.ceil(Math.log2(Math.max(4, capacity * 2))))
   }
 
-  /** Transactions of the load without a fate: a deal is one. */
+  /** Transactions of the load without a final status: a deal is one. */
   get openCount(): number {
     return this.count - this.#secondLocks
   }
@@ -152,10 +153,10 @@ export class FlightTable {
   }
 
   /** Takes a row for a transaction that is about to be sent, and its `partner` for a deal. */
-  add(departure: Departure, scheduledMs: number): number {
-    const row = this.#take(departure, scheduledMs)
-    if (departure.second === undefined) return row
-    const second = this.#take(departure.second, scheduledMs)
+  add(outgoing: OutgoingTransaction, scheduledMs: number): number {
+    const row = this.#take(outgoing, scheduledMs)
+    if (outgoing.second === undefined) return row
+    const second = this.#take(outgoing.second, scheduledMs)
     this.role[row] = flightRole.deal
     this.role[second] = flightRole.secondLock
     this.partner[row] = second
@@ -164,20 +165,20 @@ export class FlightTable {
     return row
   }
 
-  #take(departure: Departure, scheduledMs: number): number {
-    const { bytes, offset, length } = departure
+  #take(outgoing: OutgoingTransaction, scheduledMs: number): number {
+    const { bytes, offset, length } = outgoing
     mustHold(this.count < this.capacity, 'a full flight table takes nothing')
     const row = this.#freeCount > 0 ? (this.#freeRows[--this.#freeCount] ?? 0) : this.#rowsTouched++
     this.state[row] = flightState.pending
     this.role[row] = flightRole.single
     this.partner[row] = NO_ROW
-    this.account[row] = departure.account
-    this.payerShard[row] = departure.payerShard
-    this.nonce[row] = departure.nonce
-    this.validUntil[row] = departure.validUntil
-    this.creditsLeft[row] = departure.creditsLeft
-    this.crossShard[row] = departure.creditsLeft > 0 ? 1 : 0
-    this.step[row] = departure.step ?? 0
+    this.account[row] = outgoing.account
+    this.payerShard[row] = outgoing.payerShard
+    this.nonce[row] = outgoing.nonce
+    this.validUntil[row] = outgoing.validUntil
+    this.creditsLeft[row] = outgoing.creditsLeft
+    this.crossShard[row] = outgoing.creditsLeft > 0 ? 1 : 0
+    this.step[row] = outgoing.step ?? 0
     this.scheduledMs[row] = scheduledMs
     this.retryMs[row] = 0
     this.validator[row] = 0
@@ -196,7 +197,7 @@ export class FlightTable {
     return row
   }
 
-  /** Frees the row of a transaction that has its fate. */
+  /** Frees the row of a transaction that has its final status. */
   remove(row: number): void {
     mustHold(this.state[row] !== flightState.free, 'a free row is not freed again')
     const partner = this.partner[row] ?? NO_ROW

@@ -7,10 +7,15 @@ import {
   type PlanRows,
   type PlannedPayer,
 } from './plan-row.ts'
-import { draftKind, type AccountSpace, type Draft, type DraftSource } from '../../workload/profiles/profile.ts'
+import {
+  draftKind,
+  type AccountSpace,
+  type Draft,
+  type DraftSource,
+} from '../../workload/profiles/profile.ts'
 import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
 import { owns, type Share } from '../../workload/share.ts'
-import { StoryRun } from '../../workload/scenarios/scenario-run.ts'
+import { ScenarioRun } from '../../workload/scenarios/scenario-run.ts'
 import { sourceOf, type Workload } from '../../workload/workload.ts'
 
 /** How many accounts are searched for a substitute when the window of the drawn payer is full. */
@@ -37,15 +42,15 @@ export interface PlannerOptions {
  * Turns what was drawn into rows that a worker signs: adds nonce and validity. Where the drawn
  * payer has 64 in flight, the next account of its shard with room pays instead, and that is
  * counted: an open loop does not wait. Both payers of a deal are accounts of this generator. Its
- * deadline counts from a believed height, which no block lies below: it is never too far.
+ * deadline counts from a confirmed height, which no block lies below: it is never too far.
  */
 export class Planner {
   readonly nonces: NonceTracker
-  /** Of a workload that is a story: it has to be told the fates. */
-  readonly story: StoryRun | null
+  /** Of a workload that is a scenario: it has to be told the final statuses. */
+  readonly scenario: ScenarioRun | null
   substitutions = 0
   readonly #next: NextDraft
-  /** Null where a draft cannot be replaced: in a part of a schedule, and in a story. */
+  /** Null where a draft cannot be replaced: in a part of a schedule, and in a scenario. */
   readonly #substitutes: DraftSource | null
   readonly #horizonMs: (() => number) | null
   readonly #share: Share | null
@@ -57,9 +62,9 @@ export class Planner {
   constructor(workload: Workload, space: AccountSpace, options: PlannerOptions = {}) {
     const { part, nextMs = () => 0 } = options
     const source = part === undefined ? sourceOf(workload, space) : null
-    this.story = source instanceof StoryRun ? source : null
+    this.scenario = source instanceof ScenarioRun ? source : null
     this.#next = source === null ? () => part?.next() ?? null : drawing(source, nextMs)
-    this.#substitutes = this.story === null ? source : null
+    this.#substitutes = this.scenario === null ? source : null
     this.#horizonMs = options.horizonMs ?? null
     this.#share = part?.share ?? null
     this.#space = space
@@ -75,7 +80,7 @@ export class Planner {
   /**
    * Up to `countMax` rows; less when they reach `bytesMax` signed bytes, or when every account near
    * a drawn payer has its window full, or when the schedule of a part is over or the horizon is
-   * reached. `heights` holds the newest believed height of each shard.
+   * reached. `heights` holds the newest confirmed height of each shard.
    */
   plan(
     countMax: number,
@@ -153,13 +158,13 @@ export class Planner {
 }
 
 /**
- * Draws each draft when its time is within the horizon, and no sooner. After the schedule a story's
- * steps are due at once.
+ * Draws each draft when its time is within the horizon, and no sooner. After the schedule a
+ * scenario's steps are due at once.
  */
 function drawing(source: DraftSource, nextMs: () => number): NextDraft {
   let waitingMs: number | null = null
   return (horizonMs) => {
-    if (source instanceof StoryRun && source.isClosing) {
+    if (source instanceof ScenarioRun && source.isClosing) {
       const draft = source.followUp()
       return draft === null ? null : { scheduledMs: 0, draft }
     }

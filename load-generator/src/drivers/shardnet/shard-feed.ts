@@ -1,6 +1,6 @@
 import type { EventDetail } from '@shardnet/node/client'
 import type { CommitEvent } from '@shardnet/protocol/wire'
-import { ShardBelief } from './confirmation-tracker.ts'
+import { ConfirmationTracker } from './confirmation-tracker.ts'
 
 /** What a feed needs of a validator's link; a plain object in tests. */
 export interface FeedLink {
@@ -12,7 +12,7 @@ export interface FeedLink {
 /** How long a height may be held up before it is asked for. */
 const STALLED_MS = 300
 /** After so many askings another validator sends the whole events. */
-const STRIKES_MAX = 2
+const TIMEOUTS_MAX = 2
 const HEIGHTS_PER_REQUEST = 8
 
 /**
@@ -23,17 +23,17 @@ const HEIGHTS_PER_REQUEST = 8
 export class ShardFeed {
   readonly shard: number
   readonly #links: readonly FeedLink[]
-  readonly #belief: ShardBelief
+  readonly #tracker: ConfirmationTracker
   #full = 0
   #stalledHeight = -1
   #askedMs = 0
-  #strikes = 0
+  #timeouts = 0
 
   /** `height`: nothing of ours lies at or below it. */
   constructor(shard: number, links: readonly FeedLink[], height: number) {
     this.shard = shard
     this.#links = links
-    this.#belief = new ShardBelief(links.length, height)
+    this.#tracker = new ConfirmationTracker(links.length, height)
     this.#full = Math.max(
       0,
       links.findIndex((link) => link.isReady),
@@ -42,34 +42,34 @@ export class ShardFeed {
   }
 
   get height(): number {
-    return this.#belief.height
+    return this.#tracker.height
   }
 
   get contradictions(): number {
-    return this.#belief.contradictions.size
+    return this.#tracker.contradictions.size
   }
 
   /** A validator connected (again): its feed continues at the next unconfirmed height. */
   subscribe(validator: number): void {
     const link = this.#links[validator]
     if (link?.isReady !== true) return
-    link.subscribe(validator === this.#full ? 'full' : 'digests', this.#belief.height + 1)
+    link.subscribe(validator === this.#full ? 'full' : 'digests', this.#tracker.height + 1)
   }
 
   onDigest(validator: number, height: number, digest: string): void {
-    this.#belief.reportDigest(validator, height, digest)
+    this.#tracker.reportDigest(validator, height, digest)
   }
 
   onEvent(validator: number, bytes: Uint8Array): void {
-    this.#belief.reportEvent(validator, this.shard, bytes)
+    this.#tracker.reportEvent(validator, this.shard, bytes)
   }
 
-  /** Believed events that were not taken yet, in order. */
-  *believed(): Generator<CommitEvent> {
+  /** Confirmed events that were not taken yet, in order. */
+  *confirmed(): Generator<CommitEvent> {
     for (
-      let event = this.#belief.takeBelieved();
+      let event = this.#tracker.takeConfirmed();
       event !== null;
-      event = this.#belief.takeBelieved()
+      event = this.#tracker.takeConfirmed()
     )
       yield event
   }
@@ -81,7 +81,7 @@ export class ShardFeed {
 
   /** Requests what is missing for the next height. Called a few times a second. */
   tick(nowMs: number): void {
-    const missing = this.#belief.missing()
+    const missing = this.#tracker.missing()
     if (missing === null || missing.height !== this.#stalledHeight) {
       this.#stalledHeight = missing?.height ?? -1
       this.#askedMs = nowMs
@@ -89,12 +89,12 @@ export class ShardFeed {
     }
     if (nowMs - this.#askedMs < STALLED_MS) return
     this.#askedMs = nowMs
-    this.#strikes += 1
-    if (this.#strikes % STRIKES_MAX === 0) this.#replaceFull()
+    this.#timeouts += 1
+    if (this.#timeouts % TIMEOUTS_MAX === 0) this.#replaceFull()
     const helpers = this.#helpers(missing.agreeing)
     const last = Math.max(
       missing.height,
-      Math.min(this.#belief.highestAgreed, missing.height + HEIGHTS_PER_REQUEST - 1),
+      Math.min(this.#tracker.highestAgreed, missing.height + HEIGHTS_PER_REQUEST - 1),
     )
     for (const link of helpers)
       for (let height = missing.height; height <= last; height++) link.requestEvent(height)
@@ -109,7 +109,7 @@ export class ShardFeed {
       validators.flatMap((validator) => this.#links[validator] ?? []).filter((link) => link.isReady)
     const able = ready(agreeing)
     if (able.length === 0) return ready(this.#links.map((_, validator) => validator))
-    const chosen = able[this.#strikes % able.length]
+    const chosen = able[this.#timeouts % able.length]
     return chosen === undefined ? [] : [chosen]
   }
 

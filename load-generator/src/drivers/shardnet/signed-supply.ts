@@ -9,7 +9,7 @@ import {
   type PlanRows,
 } from './plan-row.ts'
 import type { Planner } from './planner.ts'
-import type { Departure, FlightTable } from './flight-table.ts'
+import type { OutgoingTransaction, FlightTable } from './flight-table.ts'
 
 /** Signs a plan; the pool in production, a plain function in tests. */
 export type Sign = (rows: PlanRows) => Promise<Uint8Array<ArrayBuffer>>
@@ -138,7 +138,7 @@ export class SignedSupply {
    * The next transaction, as a view that is valid until lots are filled again; null while its lot
    * is not signed.
    */
-  take(): Departure | null {
+  take(): OutgoingTransaction | null {
     const lot = this.#lots[0]
     if (lot === undefined || lot.transactions === null) return null
     const { rows, taken, transactions: bytes, takenBytes: offset } = lot
@@ -149,22 +149,22 @@ export class SignedSupply {
     this.#ready -= 1
     this.#untaken -= 1
     this.#untakenBytes -= length
-    const first = this.#departureOf(rows, taken, FIRST_PAYER, { bytes, offset, length })
+    const first = this.#outgoingOf(rows, taken, FIRST_PAYER, { bytes, offset, length })
     if (!isPlannedDeal(rows, taken)) return first
     const half = { bytes, offset: offset + length / 2, length: length / 2 }
     return {
       ...first,
       length: half.length,
-      second: this.#departureOf(rows, taken, SECOND_PAYER, half),
+      second: this.#outgoingOf(rows, taken, SECOND_PAYER, half),
     }
   }
 
-  #departureOf(
+  #outgoingOf(
     rows: Float64Array,
     i: number,
     payer: PayerColumns,
-    { bytes, offset, length }: Pick<Departure, 'bytes' | 'offset' | 'length'>,
-  ): Departure {
+    { bytes, offset, length }: Pick<OutgoingTransaction, 'bytes' | 'offset' | 'length'>,
+  ): OutgoingTransaction {
     const payerShard = planned(rows, i, payer.shard)
     return {
       bytes,

@@ -28,7 +28,7 @@ export interface PayingAccounts {
 }
 
 /** What else is known of a run. */
-export interface SigningWishes {
+export interface SigningOptions {
   readonly wantsBefore?: boolean
   /**
    * How many share the rate. Their parts need not be equal: what is signed before the start is
@@ -49,7 +49,7 @@ export function signingPlanOf(
   arrivals: Arrivals,
   accounts: PayingAccounts,
   cores: number,
-  { wantsBefore = false, generators = 1, dealShare = 0, isInTime = false }: SigningWishes = {},
+  { wantsBefore = false, generators = 1, dealShare = 0, isInTime = false }: SigningOptions = {},
 ): SigningPlan {
   const rate = peakRate(arrivals) / generators
   const signatures = rate * (1 + dealShare)

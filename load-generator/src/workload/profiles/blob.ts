@@ -1,7 +1,7 @@
 import { Random } from '@shardnet/protocol/primitives'
 import {
   accountsField,
-  atomicField,
+  dealsField,
   countField,
   crossShardField,
   PAYLOAD_BYTES_MAX,
@@ -24,7 +24,7 @@ export const blob = profileOf({
       'Most payload of a transaction; the genesis may allow less.',
     ),
     crossShard: crossShardField,
-    atomic: atomicField,
+    deals: dealsField,
     accounts: accountsField,
   },
   source: (settings, context) => {

@@ -57,11 +57,11 @@ export const crossShardField = shareField(
   'Share of transfers whose payee lives in another shard.',
 )
 /** Share of transfers that are deals instead: a field wherever `crossShard` is one. */
-export const atomicField = shareField(
+export const dealsField = shareField(
   '0%',
   'Share of transfers that are deals instead: two payers, in two shards where there are several, pay each other.',
 )
-/** Size of the data of a story. */
+/** Size of the data of a scenario. */
 export const dataBytesField = countField(
   { min: 0, max: PAYLOAD_BYTES_MAX },
   256,

@@ -1,5 +1,5 @@
 import { Random } from '@shardnet/protocol/primitives'
-import { accountsField, atomicField, crossShardField, shareField } from './fields.ts'
+import { accountsField, dealsField, crossShardField, shareField } from './fields.ts'
 import { PaymentSource } from './payments.ts'
 import {
   draftKind,
@@ -22,7 +22,7 @@ export const hotAccount = profileOf({
   fields: {
     hotShare: shareField('80%', 'Share of transactions that are bids to the one hot account.'),
     crossShard: crossShardField,
-    atomic: atomicField,
+    deals: dealsField,
     accounts: accountsField,
   },
   source: (settings, context) => new BidSource(settings, context),
@@ -33,7 +33,7 @@ interface BidSettings {
   /** Share from 0 to 1. */
   readonly hotShare: number
   readonly crossShard: number
-  readonly atomic: number
+  readonly deals: number
   readonly accounts: 'uniform' | 'zipf'
 }
 

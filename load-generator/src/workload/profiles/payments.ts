@@ -1,7 +1,7 @@
 import { Random } from '@shardnet/protocol/primitives'
 import {
   accountsField,
-  atomicField,
+  dealsField,
   countField,
   crossShardField,
   PAYLOAD_BYTES_MAX,
@@ -23,7 +23,7 @@ export const payments = profileOf({
   summary: 'random transfers between the accounts of the genesis',
   fields: {
     crossShard: crossShardField,
-    atomic: atomicField,
+    deals: dealsField,
     accounts: accountsField,
     payloadBytes: countField(
       { min: 0, max: PAYLOAD_BYTES_MAX },
@@ -38,7 +38,7 @@ export const payments = profileOf({
 interface PaymentSettings {
   /** Shares from 0 to 1. */
   readonly crossShard: number
-  readonly atomic?: number
+  readonly deals?: number
   readonly accounts: 'uniform' | 'zipf'
   readonly payloadBytes: number
 }
@@ -48,7 +48,7 @@ export class PaymentSource implements DraftSource {
   readonly #space: AccountSpace
   readonly #crossShard: number
   readonly #payloadBytes: number
-  readonly #atomic: number
+  readonly #deals: number
   readonly #random: Random
   /** Apart from the other: the transfers that stay are those of the same load without deals. */
   readonly #dealRandom: Random
@@ -60,7 +60,7 @@ export class PaymentSource implements DraftSource {
     this.#space = space
     this.#crossShard = space.shards > 1 ? settings.crossShard : 0
     this.#payloadBytes = settings.payloadBytes
-    this.#atomic = settings.atomic ?? 0
+    this.#deals = settings.deals ?? 0
     this.#random = new Random(seed, label)
     this.#dealRandom = new Random(seed, `${label} deals`)
     this.#popularity = popularityOf(settings.accounts, space.accountsPerShard)
@@ -68,7 +68,7 @@ export class PaymentSource implements DraftSource {
 
   next(): Draft {
     const transfer = this.#transfer()
-    const isDeal = this.#atomic > 0 && this.#dealRandom.float() < this.#atomic
+    const isDeal = this.#deals > 0 && this.#dealRandom.float() < this.#deals
     return isDeal ? this.#dealOf(transfer) : transfer
   }
 

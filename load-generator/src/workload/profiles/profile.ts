@@ -32,7 +32,7 @@ export interface Draft {
   readonly payloadBytes: number
   /** Chooses the payload's bytes. */
   readonly salt: number
-  /** The number under which a story wants to hear how it ended, from 1 on. */
+  /** The number under which a scenario wants to hear how it ended, from 1 on. */
   readonly step?: number
 }
 
@@ -73,8 +73,10 @@ export interface SourceContext {
 export interface Profile<F extends Fields = Fields> {
   readonly summary: string
   readonly fields: F
-  /** Its source is a `StoryRun`. `dealShare`: part of its transactions that are deals, at most. */
-  readonly story?: { readonly dealShare: number }
+  /**
+   * Its source is a `ScenarioRun`. `dealShare`: part of its transactions that are deals, at most.
+   */
+  readonly scenario?: { readonly dealShare: number }
   source(settings: Settings<F>, context: SourceContext): DraftSource
   /** Longest payload that it makes. */
   payloadBytesMax(settings: Settings<F>): number

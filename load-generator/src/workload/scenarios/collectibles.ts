@@ -1,8 +1,8 @@
 import { countField } from '../profiles/fields.ts'
 import { profileOf, type AccountSpace, type SourceContext } from '../profiles/profile.ts'
-import { Stage, type Cell, type Party } from './step-builder.ts'
-import { StoryRun } from './scenario-run.ts'
-import { broken, HOLDS, type Finding, type Outcome, type Steps, type Story } from './scenario.ts'
+import { StepBuilder, type Cell, type Party } from './step-builder.ts'
+import { ScenarioRun } from './scenario-run.ts'
+import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } from './scenario.ts'
 
 /** Sales of one collectible: the second one begins from what the first left. */
 const SALES = 2
@@ -10,29 +10,30 @@ const PRICE_MAX = 100
 
 /** Things with one owner each, who is written in a cell. */
 export const collectibles = profileOf({
-  summary: 'a story: buyers race for a collectible by compareAndSet, and the winner pays by a deal',
+  summary:
+    'a scenario: buyers race for a collectible by compareAndSet, and the winner pays by a deal',
   fields: { bidders: countField({ min: 2, max: 64 }, 2, 'Buyers who race for each sale.') },
-  story: { dealShare: 0.2 },
-  source: ({ bidders }, context) => new StoryRun(collectiblesStory(bidders, context)),
+  scenario: { dealShare: 0.2 },
+  source: ({ bidders }, context) => new ScenarioRun(collectiblesScenario(bidders, context)),
   payloadBytesMax: () => 0,
 })
 
-/** One script is the life of one collectible. */
-function collectiblesStory(bidders: number, context: SourceContext): Story {
-  const stage = new Stage('collectibles', context)
+/** One script is the lifecycle of one collectible. */
+function collectiblesScenario(bidders: number, context: SourceContext): Scenario {
+  const builder = new StepBuilder('collectibles', context)
   let minted = 0
   return {
     name: 'collectibles',
     invariant:
       'A collectible has one owner at a time, and after a sale that is the buyer if and only if the deal was settled.',
-    idle: () => stage.idle(),
+    idle: () => builder.idle(),
     open() {
-      const cell = stage.freeCell()
+      const cell = builder.freeCell()
       if (cell === null) return null
       return {
         label: `collectible ${++minted} (cell ${cell.cell} of shard ${cell.shard})`,
-        steps: stage.holding(cell.place, life(stage, cell, bidders)),
-        judge: (history) => judge(history, context.space),
+        steps: builder.holding(cell.place, lifecycle(builder, cell, bidders)),
+        check: (history) => check(history, context.space),
       }
     },
   }
@@ -43,27 +44,27 @@ function ownedBy({ shard, index }: Party, { accountsPerShard }: AccountSpace): n
   return 2 * (shard * accountsPerShard + index + 1)
 }
 
-function* life(stage: Stage, cell: Cell, bidders: number): Steps {
-  const owned = (party: Party): number => ownedBy(party, stage.space)
-  let owner = stage.party()
-  yield [stage.put('mint', cell, owned(owner))]
+function* lifecycle(builder: StepBuilder, cell: Cell, bidders: number): Steps {
+  const owned = (party: Party): number => ownedBy(party, builder.space)
+  let owner = builder.party()
+  yield [builder.put('mint', cell, owned(owner))]
   for (let sale = 0; sale < SALES; sale++) {
     const before = owned(owner)
-    const buyers = Array.from({ length: bidders }, () => stage.party())
+    const buyers = Array.from({ length: bidders }, () => builder.party())
     const bids = yield buyers.map((each) =>
-      stage.compareAndSet('bid', cell, before, owned(each) + 1),
+      builder.compareAndSet('bid', cell, before, owned(each) + 1),
     )
     const buyer = buyers[bids.findIndex(({ end }) => end === 'committed')]
     if (buyer === undefined) return
-    const [deal] = yield [stage.deal('deal', buyer, owner, 2 + stage.random.below(PRICE_MAX))]
+    const [deal] = yield [builder.deal('deal', buyer, owner, 2 + builder.random.below(PRICE_MAX))]
     if (deal?.end === 'committed') owner = buyer
-    yield [stage.compareAndSet('hand over', cell, owned(buyer) + 1, owned(owner))]
-    yield [stage.get('read', cell)]
+    yield [builder.compareAndSet('hand over', cell, owned(buyer) + 1, owned(owner))]
+    yield [builder.get('read', cell)]
   }
 }
 
-/** The bids of a sale are in one shard, so they are believed in the order of their execution. */
-function judge(history: readonly Outcome[], space: AccountSpace): Finding {
+/** The bids of a sale are in one shard, so they are confirmed in the order of their execution. */
+function check(history: readonly Outcome[], space: AccountSpace): Finding {
   let owner = 0
   let isReserved = false
   for (const { role, end, read, draft } of history) {

@@ -1,52 +1,52 @@
 import { profileOf, type SourceContext } from '../profiles/profile.ts'
-import { Stage } from './step-builder.ts'
-import { StoryRun } from './scenario-run.ts'
-import { broken, HOLDS, type Finding, type Outcome, type Steps, type Story } from './scenario.ts'
+import { StepBuilder } from './step-builder.ts'
+import { ScenarioRun } from './scenario-run.ts'
+import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } from './scenario.ts'
 
 /** One cell that everybody wants: contention at its worst. */
 export const jackpot = profileOf({
   summary:
-    'a story: every transaction is a compareAndSet on one cell, and each round has one winner',
+    'a scenario: every transaction is a compareAndSet on one cell, and each round has one winner',
   fields: {},
-  story: { dealShare: 0 },
-  source: (_, context) => new StoryRun(jackpotStory(context)),
+  scenario: { dealShare: 0 },
+  source: (_, context) => new ScenarioRun(jackpotScenario(context)),
   payloadBytesMax: () => 0,
 })
 
 /** The cell holds the number of the open round. One script is one bid; an item is a round. */
-function jackpotStory(context: SourceContext): Story {
-  const stage = new Stage('jackpot', context)
+function jackpotScenario(context: SourceContext): Scenario {
+  const builder = new StepBuilder('jackpot', context)
   const cell = { shard: context.seed % context.space.shards, cell: 0 }
-  const judge = roundJudge()
+  const check = roundCheck()
   /** The open round as far as the players know; 0 before the first. */
   let round = 0
   function* opening(): Steps {
-    yield [stage.put('open', cell, 1)]
+    yield [builder.put('open', cell, 1)]
     round = 1
   }
   function* bid(inRound: number): Steps {
-    const [outcome] = yield [stage.compareAndSet('bid', cell, inRound, inRound + 1)]
+    const [outcome] = yield [builder.compareAndSet('bid', cell, inRound, inRound + 1)]
     if (outcome?.end === 'committed') round = Math.max(round, inRound + 1)
   }
   function* count(): Steps {
-    if (round > 0) yield [stage.get('count', cell)]
+    if (round > 0) yield [builder.get('count', cell)]
   }
   return {
     name: 'jackpot',
     invariant:
       'Each round has exactly one winner, and the rounds that the cell counts at the end are as many as the winners.',
-    idle: () => stage.get('look', cell).draft,
+    idle: () => builder.get('look', cell).draft,
     open() {
-      if (round > 0) return { label: `round ${round}`, steps: bid(round), judge }
-      if (stage.freePlace(1) === null) return null
-      return { label: 'the opening', steps: stage.holding(0, opening()), judge }
+      if (round > 0) return { label: `round ${round}`, steps: bid(round), check }
+      if (builder.freePlace(1) === null) return null
+      return { label: 'the opening', steps: builder.holding(0, opening()), check }
     },
-    last: () => ({ label: 'the final count', steps: count(), judge }),
+    last: () => ({ label: 'the final count', steps: count(), check }),
   }
 }
 
 /** Scripts of one step on one cell end in the order of their execution. */
-function roundJudge(): (history: readonly Outcome[]) => Finding {
+function roundCheck(): (history: readonly Outcome[]) => Finding {
   let winners = 0
   return (history) => {
     const outcome = history.at(-1)

@@ -1,22 +1,23 @@
 import { countField, dataBytesField } from '../profiles/fields.ts'
 import { profileOf, type SourceContext } from '../profiles/profile.ts'
-import { Stage, type Party } from './step-builder.ts'
-import { StoryRun } from './scenario-run.ts'
-import { broken, HOLDS, type Finding, type Outcome, type Steps, type Story } from './scenario.ts'
+import { StepBuilder, type Party } from './step-builder.ts'
+import { ScenarioRun } from './scenario-run.ts'
+import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } from './scenario.ts'
 
 /** A cell cannot hold 0, so a place that has received nothing holds this. */
 const NO_MESSAGES = 1
 
 /** Neighbours talk to neighbours, on a grid whose columns are divided among the shards. */
 export const map = profileOf({
-  summary: 'a story: places of a grid send data to their neighbours, and only borders cross shards',
+  summary:
+    'a scenario: places of a grid send data to their neighbours, and only borders cross shards',
   fields: {
     dataBytes: dataBytesField,
     // At most 256: the places of one shard must fit its cells.
     gridSide: countField({ min: 2, max: 256 }, 64, 'Places along each side of the grid.'),
   },
-  story: { dealShare: 0 },
-  source: (settings, context) => new StoryRun(mapStory(settings, context)),
+  scenario: { dealShare: 0 },
+  source: (settings, context) => new ScenarioRun(mapScenario(settings, context)),
   payloadBytesMax: (settings) => settings.dataBytes,
 })
 
@@ -26,8 +27,8 @@ interface MapSettings {
 }
 
 /** Each place has an account and a cell. One script is one visit of all neighbours to a place. */
-function mapStory({ dataBytes, gridSide }: MapSettings, context: SourceContext): Story {
-  const stage = new Stage('map', context)
+function mapScenario({ dataBytes, gridSide }: MapSettings, context: SourceContext): Scenario {
+  const builder = new StepBuilder('map', context)
   const { shards, accountsPerShard } = context.space
   const partyAt = (place: number): Party => ({
     shard: Math.floor(((place % gridSide) * shards) / gridSide),
@@ -35,31 +36,31 @@ function mapStory({ dataBytes, gridSide }: MapSettings, context: SourceContext):
   })
   /** What each place wrote last; a visit that is given up leaves none, and the next begins anew. */
   const written = new Map<number, number>()
-  const judge = countJudge()
+  const check = countCheck()
   function* visit(place: number): Steps {
     const host = partyAt(place)
     const cell = { shard: host.shard, cell: place }
     const before = written.get(place) ?? NO_MESSAGES
-    if (!written.delete(place)) yield [stage.put('settle', cell, NO_MESSAGES)]
+    if (!written.delete(place)) yield [builder.put('settle', cell, NO_MESSAGES)]
     const messages = yield neighboursOf(place, gridSide).map((from) =>
-      stage.message('message', partyAt(from), host, dataBytes),
+      builder.message('message', partyAt(from), host, dataBytes),
     )
     const after = before + messages.filter(({ end }) => end === 'committed').length
-    yield [stage.compareAndSet('count', cell, before, after)]
-    yield [stage.get('read', cell)]
+    yield [builder.compareAndSet('count', cell, before, after)]
+    yield [builder.get('read', cell)]
     written.set(place, after)
   }
   return {
     name: 'map',
     invariant: 'The cell of each place counts exactly the messages that were committed to it.',
-    idle: () => stage.idle(),
+    idle: () => builder.idle(),
     open() {
-      const place = stage.freePlace(gridSide * gridSide)
+      const place = builder.freePlace(gridSide * gridSide)
       if (place === null) return null
       return {
         label: `place ${place % gridSide}, ${Math.floor(place / gridSide)}`,
-        steps: stage.holding(place, visit(place)),
-        judge: (history) => judge(place, history),
+        steps: builder.holding(place, visit(place)),
+        check: (history) => check(place, history),
       }
     },
   }
@@ -71,7 +72,7 @@ function neighboursOf(place: number, side: number): number[] {
   return [...beside, place - side, place + side].filter((each) => each >= 0 && each < side * side)
 }
 
-function countJudge(): (place: number, history: readonly Outcome[]) => Finding {
+function countCheck(): (place: number, history: readonly Outcome[]) => Finding {
   const delivered = new Map<number, number>()
   return (place, history) => {
     let finding = HOLDS

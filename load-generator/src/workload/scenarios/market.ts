@@ -1,8 +1,8 @@
 import { dataBytesField, shareField } from '../profiles/fields.ts'
 import { profileOf, type SourceContext } from '../profiles/profile.ts'
-import { Stage, type Cell } from './step-builder.ts'
-import { StoryRun } from './scenario-run.ts'
-import { broken, HOLDS, type Finding, type Outcome, type Steps, type Story } from './scenario.ts'
+import { StepBuilder, type Cell } from './step-builder.ts'
+import { ScenarioRun } from './scenario-run.ts'
+import { broken, HOLDS, type Finding, type Outcome, type Steps, type Scenario } from './scenario.ts'
 
 /** What the cell of a sale holds. A cell cannot be removed, so a revocation is a value too. */
 const access = { offered: 1, granted: 2, revoked: 3 } as const
@@ -12,13 +12,13 @@ const UNPAYABLE = 2 ** 52
 
 /** Access to data, sold for money. */
 export const market = profileOf({
-  summary: 'a story: access to data is sold by a deal, granted in a cell, and revoked',
+  summary: 'a scenario: access to data is sold by a deal, granted in a cell, and revoked',
   fields: {
     dataBytes: dataBytesField,
     insolvent: shareField('5%', 'Share of buyers who cannot pay: their deals end as REFUSED.'),
   },
-  story: { dealShare: 1 / 3 },
-  source: (settings, context) => new StoryRun(marketStory(settings, context)),
+  scenario: { dealShare: 1 / 3 },
+  source: (settings, context) => new ScenarioRun(marketScenario(settings, context)),
   payloadBytesMax: (settings) => settings.dataBytes,
 })
 
@@ -29,36 +29,36 @@ interface MarketSettings {
 }
 
 /** One script is one sale. */
-export function marketStory(settings: MarketSettings, context: SourceContext): Story {
-  const stage = new Stage('market', context)
+export function marketScenario(settings: MarketSettings, context: SourceContext): Scenario {
+  const builder = new StepBuilder('market', context)
   let sales = 0
   return {
     name: 'market',
     invariant:
       'Access is granted after every settled deal and never without one, and no read finds it after its revocation.',
-    idle: () => stage.idle(),
+    idle: () => builder.idle(),
     open() {
-      const cell = stage.freeCell()
+      const cell = builder.freeCell()
       if (cell === null) return null
       const label = `sale ${++sales} (cell ${cell.cell} of shard ${cell.shard})`
-      return { label, steps: stage.holding(cell.place, sale(stage, cell, settings)), judge }
+      return { label, steps: builder.holding(cell.place, sale(builder, cell, settings)), check }
     },
   }
 }
 
-function* sale(stage: Stage, cell: Cell, { dataBytes, insolvent }: MarketSettings): Steps {
-  const price = stage.random.float() < insolvent ? UNPAYABLE : 2 + stage.random.below(PRICE_MAX)
-  yield [stage.put('offer', cell, access.offered, dataBytes)]
-  const [deal] = yield [stage.deal('deal', stage.party(), stage.party(cell.shard), price)]
+function* sale(builder: StepBuilder, cell: Cell, { dataBytes, insolvent }: MarketSettings): Steps {
+  const price = builder.random.float() < insolvent ? UNPAYABLE : 2 + builder.random.below(PRICE_MAX)
+  yield [builder.put('offer', cell, access.offered, dataBytes)]
+  const [deal] = yield [builder.deal('deal', builder.party(), builder.party(cell.shard), price)]
   const isPaid = deal?.end === 'committed'
-  if (isPaid) yield [stage.put('grant', cell, access.granted)]
-  yield [stage.get('read', cell)]
+  if (isPaid) yield [builder.put('grant', cell, access.granted)]
+  yield [builder.get('read', cell)]
   if (!isPaid) return
-  yield [stage.put('revoke', cell, access.revoked)]
-  yield [stage.get('read', cell)]
+  yield [builder.put('revoke', cell, access.revoked)]
+  yield [builder.get('read', cell)]
 }
 
-function judge(history: readonly Outcome[]): Finding {
+function check(history: readonly Outcome[]): Finding {
   const done = new Set<string>()
   for (const { role, end, read, draft } of history) {
     if (end !== 'committed') continue

@@ -1,9 +1,9 @@
 import { must } from '@shardnet/protocol/primitives'
-import type { Fate } from '../../drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from '../../drivers/shardnet/final-status-tracker.ts'
 import { CELL_VALUE_BYTES } from '../../drivers/shardnet/plan-row.ts'
 import { draftKind, type Draft, type DraftSource } from '../profiles/profile.ts'
-import type { StoryResult } from '../../result/scenario-shape.ts'
-import { endOf, type Outcome, type Script, type Step, type Story } from './scenario.ts'
+import type { ScenarioResult } from '../../result/scenario-shape.ts'
+import { endOf, type Outcome, type Script, type Step, type Scenario } from './scenario.ts'
 
 /** A step on a cell that fails without effect is sent so often before its script is given up. */
 const TRIES_MAX = 3
@@ -27,12 +27,12 @@ interface Attempt {
 }
 
 /**
- * Runs the scripts of a story. Each arrival of the schedule takes the step that has been due for
+ * Runs the scripts of a scenario. Each arrival of the schedule takes the step that has been due for
  * longest, or begins a new script, so the rate stays that of the schedule. Pure: a function of the
  * seed and of the outcomes that it is told.
  */
-export class StoryRun implements DraftSource {
-  readonly #story: Story
+export class ScenarioRun implements DraftSource {
+  readonly #scenario: Scenario
   readonly #running = new Set<Running>()
   /** In the order in which they became due. */
   readonly #due = new Set<Attempt>()
@@ -44,8 +44,8 @@ export class StoryRun implements DraftSource {
   #lastStep = 0
   #phase: 'open' | 'closing' | 'last' | 'stopped' = 'open'
 
-  constructor(story: Story) {
-    this.#story = story
+  constructor(scenario: Scenario) {
+    this.#scenario = scenario
   }
 
   /** The schedule is over: only `followUp` gives out transactions. */
@@ -59,9 +59,9 @@ export class StoryRun implements DraftSource {
   }
 
   next(): Draft {
-    const script = this.#due.size === 0 ? this.#story.open() : null
+    const script = this.#due.size === 0 ? this.#scenario.open() : null
     if (script !== null) this.#begin(script)
-    return this.followUp() ?? this.#story.idle()
+    return this.followUp() ?? this.#scenario.idle()
   }
 
   /** The step that has been due for longest; null when there is none. */
@@ -73,30 +73,30 @@ export class StoryRun implements DraftSource {
     return { ...attempt.step.draft, step: this.#lastStep }
   }
 
-  /** No further script begins but the story's last one. */
+  /** No further script begins but the scenario's last one. */
   close(): void {
     this.#phase = 'closing'
     this.#beginLast()
   }
 
-  /** Comes before the fate of a `get`. */
+  /** Comes before the final status of a `get`. */
   onRead(step: number, value: Uint8Array): void {
     const attempt = this.#sent.get(step)
     if (attempt !== undefined) attempt.read = numberOf(value)
   }
 
-  /** Only fates that the chain has settled: call `stop` before any is given up as lost. */
-  onFate(step: number, fate: Fate): void {
+  /** Only final statuses that the chain has settled: call `stop` before any is given up as lost. */
+  onFinalStatus(step: number, status: FinalStatus): void {
     const attempt = this.#sent.get(step)
     if (attempt === undefined) return
     this.#sent.delete(step)
     const { running, tries, read } = attempt
-    const outcome = { ...attempt.step, end: endOf(fate), read }
+    const outcome = { ...attempt.step, end: endOf(status), read }
     running.history.push(outcome)
     if (outcome.end === 'mismatch') this.#counts.contention += 1
     if (outcome.end === 'failed' && isOnCell(outcome.draft)) {
       if (tries < TRIES_MAX) return void this.#due.add({ ...attempt, tries: tries + 1 })
-      running.givenUp = `its step "${outcome.role}" ended ${'code' in fate ? fate.code : fate.kind} ${tries} times`
+      running.givenUp = `its step "${outcome.role}" ended ${'code' in status ? status.code : status.kind} ${tries} times`
     }
     running.outcomes[attempt.place] = outcome
     running.waiting -= 1
@@ -111,8 +111,8 @@ export class StoryRun implements DraftSource {
     for (const running of this.#running) this.#end(running, 'the run ended before its last step')
   }
 
-  result(): StoryResult {
-    const { name, invariant } = this.#story
+  result(): ScenarioResult {
+    const { name, invariant } = this.#scenario
     const { held, broken, undecided } = this.#counts
     const outcome = broken > 0 ? 'broken' : undecided > 0 || held === 0 ? 'undecided' : 'holds'
     const example = this.#firstBroken ?? this.#firstUndecided
@@ -128,7 +128,7 @@ export class StoryRun implements DraftSource {
   #beginLast(): void {
     if (this.#phase !== 'closing' || this.#running.size > 0) return
     this.#phase = 'last'
-    const script = this.#story.last?.()
+    const script = this.#scenario.last?.()
     if (script !== undefined) this.#begin(script)
   }
 
@@ -150,7 +150,7 @@ export class StoryRun implements DraftSource {
   #end(running: Running, gap: string | null): void {
     this.#running.delete(running)
     const { script, history } = running
-    const finding = script.judge(history)
+    const finding = script.check(history)
     if (finding?.kind === 'broken') {
       this.#counts.broken += 1
       this.#firstBroken ??= `${script.label}: ${finding.why}`

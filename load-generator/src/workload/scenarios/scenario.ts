@@ -1,7 +1,7 @@
-import type { Fate } from '../../drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from '../../drivers/shardnet/final-status-tracker.ts'
 import type { Draft } from '../profiles/profile.ts'
 
-/** One transaction of a script. `role` names what it is for, to the judge and to readers. */
+/** One transaction of a script. `role` names what it is for, to the check and to readers. */
 export interface Step {
   readonly role: string
   readonly draft: Draft
@@ -25,23 +25,24 @@ export type Finding =
   | null
 
 /**
- * One item of a story, such as a sale. The judge shares no state with the steps: it gets what the
- * chain reported, in the order in which that was believed, also of a script that did not finish.
+ * One item of a scenario, such as a sale. The check shares no state with the steps: it gets what
+ * the chain reported, in the order in which that was confirmed, also of a script that did not
+ * finish.
  */
 export interface Script {
   readonly label: string
   readonly steps: Steps
-  judge(history: readonly Outcome[]): Finding
+  check(history: readonly Outcome[]): Finding
 }
 
 /** A workload whose transactions depend on how earlier ones ended. */
-export interface Story {
+export interface Scenario {
   readonly name: string
   /** In one sentence. */
   readonly invariant: string
   /** A new script; null while none can begin. */
   open(): Script | null
-  /** What an arrival sends when no step is due and no script can begin. Nobody judges it. */
+  /** What an arrival sends when no step is due and no script can begin. Nobody checks it. */
   idle(): Draft
   /** Runs when the schedule is over and every other script has ended. */
   last?(): Script
@@ -53,7 +54,7 @@ export function broken(why: string): Finding {
   return { kind: 'broken', why }
 }
 
-export function endOf(fate: Fate): Outcome['end'] {
-  if (fate.kind === 'committed') return 'committed'
-  return fate.kind === 'failed' && fate.code === 'CAS_MISMATCH' ? 'mismatch' : 'failed'
+export function endOf(status: FinalStatus): Outcome['end'] {
+  if (status.kind === 'committed') return 'committed'
+  return status.kind === 'failed' && status.code === 'CAS_MISMATCH' ? 'mismatch' : 'failed'
 }

@@ -26,9 +26,9 @@ const DRAWS_MAX = 8
 const BLANK = { amount: 0, cell: 0, value: 0, expected: 0, payloadBytes: 0 }
 
 /**
- * What all stories work with: chance, accounts, places that one script has at a time, and steps.
+ * What all scenarios work with: chance, accounts, places that one script has at a time, and steps.
  */
-export class Stage {
+export class StepBuilder {
   readonly space: AccountSpace
   readonly random: Random
   readonly #taken = new Set<number>()

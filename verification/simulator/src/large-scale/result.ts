@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto'
 import {
   assembleResult,
-  judgedAgain,
+  withVerdict,
   type LoadResult,
   type RunRequest,
   type TallyRecord,
@@ -86,7 +86,7 @@ export function resultOf(
   const windowSeconds = (plan.loadMs - plan.warmUpMs) / 1_000
   return {
     plan,
-    load: judgedAgain({
+    load: withVerdict({
       ...counted,
       simulated: true,
       safety: { kind: findings.length > 0 ? 'failed' : 'passed', findings, facts: [checked] },

@@ -69,8 +69,8 @@ export class ShardTally {
       for (let i = 0; i < count; i++) {
         const [tag, code = resultCode.ok] = [view.getFloat64(i * TAG_BYTES), results[i]]
         if (code === resultCode.ok && tag < 0) continue
-        this.#tally.onFate({
-          fate: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
+        this.#tally.onFinalStatus({
+          status: code === resultCode.ok ? COMMITTED : { kind: 'failed', code: resultNameOf(code) },
           payerShard: this.#shard,
           crossShard: tag < 0,
           scheduledMs: Math.abs(tag),
@@ -83,7 +83,13 @@ export class ShardTally {
       const { view } = arenaOf(tags)
       for (let i = 0; i < count; i++) {
         const scheduledMs = -view.getFloat64(i * TAG_BYTES)
-        this.#tally.onFate({ fate: COMMITTED, payerShard, crossShard: true, scheduledMs, nowMs })
+        this.#tally.onFinalStatus({
+          status: COMMITTED,
+          payerShard,
+          crossShard: true,
+          scheduledMs,
+          nowMs,
+        })
       }
       entries += count
     }

@@ -21,7 +21,7 @@ export const NO_DEALS: DealPlan = {
   outboxWindow: null,
 }
 
-/** Four worlds in five have deals. Their share is counted as in a load with `atomic: 20%`. */
+/** Four worlds in five have deals. Their share is counted as in a load with `deals: 20%`. */
 export function drawDealPlan(random: Random): DealPlan {
   if (random.chance(0.2)) return NO_DEALS
   return {
