@@ -1,3 +1,4 @@
+import { structuredPatch } from 'diff'
 import type { Logger } from 'pino'
 import { stringify } from 'yaml'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
@@ -6,7 +7,6 @@ import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
 import type { ClusterAccess } from '../client/cluster-access.ts'
 import { ClusterSession } from '../client/cluster-session.ts'
-import { diffOf } from './diff.ts'
 import { OperatorMetrics } from '../client/operator-metrics.ts'
 import { objectPath, resourceOf } from '../client/resource.ts'
 import { checkKinds, createRoles, namespacesOf } from './run-operator.ts'
@@ -98,6 +98,17 @@ function onlyOurs(wanted: unknown, found: unknown): unknown {
     return there === undefined ? [] : [[name, onlyOurs(value, there)] as const]
   })
   return Object.fromEntries(fields)
+}
+
+const CONTEXT_LINES = 2
+
+/** The changed lines of two texts with some context, and `…` between hunks; empty if equal. */
+function diffOf(before: string, after: string): readonly string[] {
+  const { hunks } = structuredPatch('', '', before, after, '', '', { context: CONTEXT_LINES })
+  return hunks.flatMap(({ lines }, index) => [
+    ...(index === 0 ? [] : ['…']),
+    ...lines.map((line) => `${line.slice(0, 1)} ${line.slice(1)}`),
+  ])
 }
 
 const LINE_CHARACTERS = 120

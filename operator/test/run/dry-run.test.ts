@@ -128,6 +128,6 @@ test('after an edit of a running testnet a dry run prints what was edited, and n
   )
   assert.deepEqual(
     lines.filter((line) => /^ {2}[-+]/.test(line)).map((line) => line.replaceAll(/ +/g, ' ')),
-    [' + image: two', ' + image: two', ' - image: one'],
+    [' + image: two', ' - image: one', ' + image: two'],
   )
 })
