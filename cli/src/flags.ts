@@ -1,9 +1,9 @@
+import { durationMs } from '@shardnet/load-generator/schema'
 import {
   checkDocument,
   defaultLoadTest,
   defaultTestnet,
   DocumentError,
-  durationMs,
   hasProblems,
   type LoadTest,
   parseRunDocuments,

@@ -1,11 +1,11 @@
 import {
+  durationMs,
   P99_MAX,
   type SearchRequest,
   searchRequestOf,
   SearchSpec,
   TRIAL_MS_MIN,
 } from '@shardnet/load-generator/schema'
-import { durationMs } from '@shardnet/operator/api'
 import { InputError } from './input-error.ts'
 import { latencyLimitsOf } from './slo.ts'
 

@@ -1,4 +1,4 @@
-import { durationMs } from '@shardnet/operator/api'
+import { durationMs } from '@shardnet/load-generator/schema'
 
 /** Limits on latency as typed: `p99=2s,p50=500ms`. */
 export interface LatencyLimits {

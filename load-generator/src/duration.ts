@@ -1,22 +1,28 @@
 import { z } from 'zod'
 
 const UNIT_MS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const
-const DURATION = /^(?:(\d+)h)?(?:(\d+)m(?!s))?(?:(\d+)s)?(?:(\d+)ms)?$/
+const DURATION = /^(\d+h)?(\d+m)?(\d+s)?(\d+ms)?$/
 const DURATION_MS_MAX = 30 * 24 * UNIT_MS.h
+
+/**
+ * Milliseconds of a validated duration such as `1h30m`: the sum of its parts, in any order and
+ * without an upper bound. The empty text is 0.
+ */
+export function durationMs(text: string): number {
+  const parts = [...text.matchAll(/(\d+)(ms|s|m|h)/g)]
+  return parts.reduce(
+    (total, [, count, unit]) => total + Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS],
+    0,
+  )
+}
 
 /**
  * Milliseconds of a text such as `30s`, `1h30m` or `250ms`; null when it is none or longer than 30
  * days.
  */
 export function durationMsOf(text: string): number | null {
-  const match = DURATION.exec(text)
-  if (match === null || text === '') return null
-  const [, hours, minutes, seconds, milliseconds] = match
-  const total =
-    Number(hours ?? 0) * UNIT_MS.h +
-    Number(minutes ?? 0) * UNIT_MS.m +
-    Number(seconds ?? 0) * UNIT_MS.s +
-    Number(milliseconds ?? 0)
+  if (text === '' || !DURATION.test(text)) return null
+  const total = durationMs(text)
   return total <= DURATION_MS_MAX ? total : null
 }
 

@@ -1,6 +1,7 @@
 import type { ResultMark } from '@shardnet/load-generator'
+import { durationMs } from '@shardnet/load-generator/schema'
 import type { FaultPlan } from '@shardnet/operator/api'
-import { durationMs, faultText } from '@shardnet/operator/api'
+import { faultText } from '@shardnet/operator/api'
 import {
   clearFaults,
   type FaultStatus,

@@ -1,4 +1,5 @@
-import { checkDocument, durationMs, hasProblems, type LoadTest } from '@shardnet/operator/api'
+import { durationMs } from '@shardnet/load-generator/schema'
+import { checkDocument, hasProblems, type LoadTest } from '@shardnet/operator/api'
 import { InputError } from '../input-error.ts'
 
 /** Shares of the internal testnet of 2018, from no transfer between shards to nearly all. */

@@ -1,3 +1,4 @@
+import { durationMs } from '@shardnet/load-generator/schema'
 import {
   fetchTrust,
   type ProofProblem,
@@ -6,7 +7,6 @@ import {
   verifyAccount,
   verifyTransaction,
 } from '@shardnet/node/client'
-import { durationMs } from '@shardnet/operator/api'
 import { statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { bytesOfHash, type Hash, hexOf } from '@shardnet/protocol/primitives'
 import { blockHashOf, type BlockHeader, ownerOfSlot } from '@shardnet/protocol/wire'

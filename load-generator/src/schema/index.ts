@@ -2,6 +2,7 @@
 export { ArrivalsSpec, arrivalsOf } from '../workload/arrivals.ts'
 export { CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
+export { durationMs } from '../duration.ts'
 export { simpleProfileNames } from '../workload/profiles/table.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
 export { problemsOfLoad, type LoadProblem } from '../drivers/shardnet/feasibility.ts'

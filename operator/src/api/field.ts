@@ -64,19 +64,3 @@ export function duration() {
     'a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"',
   )
 }
-
-const MILLISECONDS_OF: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1_000,
-  m: 60_000,
-  h: 3_600_000,
-}
-
-/** Milliseconds of a duration that the schema accepted. */
-export function durationMs(text: string): number {
-  let total = 0
-  for (const [, count, unit] of text.matchAll(/([0-9]+)(ms|s|m|h)/g)) {
-    total += Number(count) * (MILLISECONDS_OF[unit ?? ''] ?? 0)
-  }
-  return total
-}

@@ -1,5 +1,5 @@
+import { durationMs } from '@shardnet/load-generator/schema'
 import { catalogue, parseMetrics } from '@shardnet/node/metrics'
-import { durationMs } from '../api/field.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { ValidatorStatus } from './testnet-status.ts'
 

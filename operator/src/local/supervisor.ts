@@ -1,5 +1,5 @@
+import { durationMs } from '@shardnet/load-generator/schema'
 import { errorMessage } from '../error-message.ts'
-import { durationMs } from '../api/field.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { planTestnet } from '../plan/plan-testnet.ts'
 import type { FaultRequest } from './control.ts'

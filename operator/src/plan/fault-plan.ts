@@ -1,7 +1,7 @@
+import { durationMs } from '@shardnet/load-generator/schema'
 import type { LinkRuleOrder } from '@shardnet/node/client'
 import type { Problem } from '@shardnet/node/config'
 import type { FaultPlan } from '../api/fault.ts'
-import { durationMs } from '../api/field.ts'
 import { quantityBytes } from '../api/quantity.ts'
 import { faultyMax } from './placement.ts'
 

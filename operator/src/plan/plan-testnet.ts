@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { durationMs } from '../api/field.ts'
+import { durationMs } from '@shardnet/load-generator/schema'
 import type { Testnet } from '../api/testnet.ts'
 import type { Action, PlannedCondition } from './action.ts'
 import type { Backend } from './disk-budget.ts'

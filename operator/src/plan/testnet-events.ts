@@ -1,4 +1,4 @@
-import { durationMs } from '../api/field.ts'
+import { durationMs } from '@shardnet/load-generator/schema'
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { ObservedTestnet } from './observed.ts'

@@ -1,4 +1,5 @@
-import { durationMs, FaultPlan } from '@shardnet/operator/api'
+import { durationMs } from '@shardnet/load-generator/schema'
+import { FaultPlan } from '@shardnet/operator/api'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { ATTACKS } from './attack/attack-result.ts'
 
