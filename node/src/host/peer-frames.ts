@@ -31,12 +31,17 @@ export interface FramePorts {
   malformed(from: Seat, bytes: number): void
 }
 
-/** The network of a validator and its search for addresses, not yet started, frames decoded. */
+/** A validator's peer network, and its search for the addresses of other validators. */
+export interface Peers {
+  readonly network: PeerNetwork
+  readonly finder: FinderHost
+}
+
+/** Creates both without starting them; call {@link routeFrames} before the network starts. */
 export function createNetwork(
   setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>,
   shaper: LinkShaper,
-  ports: FramePorts,
-): { readonly network: PeerNetwork; readonly finder: FinderHost } {
+): Peers {
   const { config, genesis, networkId, keys, peers } = setup
   const network = new PeerNetwork({
     self: { shard: config.shard, validator: config.validator },
@@ -48,8 +53,13 @@ export function createNetwork(
     shaper,
   })
   const finder = new FinderHost(network, routingOptionsOf(setup), genesis.protocol.networkDelayMs)
+  return { network, finder }
+}
+
+/** Decodes incoming frames for a member of `shard`, and hands them to `ports` from now on. */
+export function routeFrames({ network, finder }: Peers, shard: number, ports: FramePorts): void {
   const onMessage = (from: Seat, purpose: Purpose, frame: Uint8Array): void => {
-    const isOurShard = from.shard === config.shard
+    const isOurShard = from.shard === shard
     // Members of other shards have no reason to send us anything else, and long messages cost time
     // to read.
     if (!isOurShard && (purpose !== 'crossshard' || !isImportFrame(frame)))
@@ -67,10 +77,9 @@ export function createNetwork(
     if (purpose === 'crossshard' && isFinderFrame(frame)) {
       if (!finder.onFrame(from, frame)) ports.malformed(from, frame.length)
     } else if (purpose === 'crossshard' && isForwardFrame(frame)) {
-      const fate = ports.envelope(from, frame)
-      if (fate.kind === 'arrived') onMessage(fate.origin, purpose, fate.frame)
-      if (fate.kind === 'refused') ports.refused(fate.code)
+      const forwarded = ports.envelope(from, frame)
+      if (forwarded.kind === 'arrived') onMessage(forwarded.origin, purpose, forwarded.frame)
+      if (forwarded.kind === 'refused') ports.refused(forwarded.code)
     } else onMessage(from, purpose, frame)
   })
-  return { network, finder }
 }

@@ -26,12 +26,16 @@ import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
 import { liveKernel } from './signatures/kernel.ts'
 import type { SignaturePool } from './signatures/signature-pool.ts'
 
-/** What is read at every scrape. */
-export interface Watched {
-  readonly chain: OpenedChain
+/** The parts of the process that are read at every scrape. */
+interface WatchedProcess {
   readonly network: PeerNetwork
   readonly shaper: RuleLinkShaper
   readonly signatures: SignaturePool
+}
+
+/** The parts of a shard runtime that are read at every scrape. */
+export interface WatchedShard {
+  readonly chain: OpenedChain
   readonly transactions: AdmissionQueue
   readonly diskBytesMax: number
   readonly logFolder: string
@@ -73,8 +77,8 @@ export class ValidatorMetrics {
     this.#stopProcess()
   }
 
-  watch(watched: Watched): void {
-    const { chain, network, shaper, signatures, transactions } = watched
+  watch({ network, shaper, signatures }: WatchedProcess, watched: WatchedShard): void {
+    const { chain, transactions } = watched
     const { handles } = this.metrics
     this.#chain = chain
     watchNetwork(network, shaper, this.metrics)
@@ -109,7 +113,7 @@ export class ValidatorMetrics {
     })
   }
 
-  #readDisk({ chain: { log, index, snapshots }, diskBytesMax, logFolder }: Watched): void {
+  #readDisk({ chain: { log, index, snapshots }, diskBytesMax, logFolder }: WatchedShard): void {
     const { handles } = this.metrics
     const { files } = snapshots.retention
     const newest = files.at(-1)?.bytes ?? 0

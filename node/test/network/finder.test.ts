@@ -15,7 +15,7 @@ import { committeesOf, createGenesis, networkIdOf } from '../../src/config/genes
 import { NodeConfig, type PeerAddress } from '../../src/config/node-config.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { nullLinkShaper } from '../../src/host/network/link-shaper.ts'
-import { createNetwork } from '../../src/host/peer-frames.ts'
+import { createNetwork, routeFrames } from '../../src/host/peer-frames.ts'
 import { routingOptionsOf } from '../../src/host/routing-options.ts'
 import { fixedBundle } from '../wire/support/shard-vectors.ts'
 import { stopAfterTest, TestPeer } from './fixture.ts'
@@ -61,14 +61,15 @@ function setupOf(seat: Seat) {
 async function start(seat: Seat) {
   const events = new EventEmitter()
   const forwarder = new Forwarder(routingOptionsOf(setupOf(seat)))
-  const { network, finder } = createNetwork(setupOf(seat), nullLinkShaper, {
+  const { network, finder } = createNetwork(setupOf(seat), nullLinkShaper)
+  routeFrames({ network, finder }, seat.shard, {
     isHeard: () => true,
     message: () => assert.fail('nobody votes'),
     bundle: (from, bundle) => events.emit('bundle', `${bundle.header.shard}/${from}`),
     envelope: (from, frame) => {
-      const fate = forwarder.onFrame(from, frame, performance.now())
-      if (fate.kind === 'send') finder.push(fate.to, fate.frame)
-      return fate
+      const forwarded = forwarder.onFrame(from, frame, performance.now())
+      if (forwarded.kind === 'send') finder.push(forwarded.to, forwarded.frame)
+      return forwarded
     },
     refused: (code) => events.emit('refused', code),
     malformed: (from) => events.emit('malformed', seatName(from)),

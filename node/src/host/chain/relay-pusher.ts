@@ -97,9 +97,10 @@ export class RelayPusher {
   /** Passes an envelope on, or opens it where its route ends here; returns what became of it. */
   onEnvelope(from: Seat, frame: Uint8Array): Forwarded {
     if (this.#forwarder === null) return { kind: 'refused', code: 'malformed' }
-    const fate = this.#forwarder.onFrame(from, frame, this.#ports.nowMs())
-    if (fate.kind === 'send') this.#ports.push(fate.to.shard, fate.to.validator, fate.frame)
-    return fate
+    const forwarded = this.#forwarder.onFrame(from, frame, this.#ports.nowMs())
+    if (forwarded.kind === 'send')
+      this.#ports.push(forwarded.to.shard, forwarded.to.validator, forwarded.frame)
+    return forwarded
   }
 
   #push(orders: readonly RelayOrder[]): void {

@@ -1,0 +1,364 @@
+import { randomInt } from 'node:crypto'
+import type { Logger } from 'pino'
+import { type NodeSetup, formRulesOf } from '../config/node-setup.ts'
+import {
+  batchDigestOf,
+  importDigestOf,
+  type ImportBundle,
+  type LogRecord,
+  encodePeerMessage,
+  type Seat,
+} from '@shardnet/protocol/wire'
+import { BatchChecker } from './batches/batch-checker.ts'
+import { AdmissionQueue } from './batches/admission-queue.ts'
+import { BufferCollector } from './buffer-collector.ts'
+import { BlockExecutor, type Execution } from './chain/block-executor.ts'
+import { BodyCache } from './chain/body-cache.ts'
+import { ChainReader } from './chain/chain-reader.ts'
+import { DecisionCache } from './chain/decision-cache.ts'
+import { decodeStoredEvent } from './chain/event-history.ts'
+import { type CommitEffect, executedInputOf } from './chain/final-block.ts'
+import { openChain, type OpenedChain } from './chain/opened-chain.ts'
+import { PeerAnswers } from './chain/peer-answers.ts'
+import { ReceiptCache } from './chain/receipt-cache.ts'
+import { RelayHost } from './chain/relay-host.ts'
+import { blockDueAtMs, secondsSinceArrival } from './consensus/arrival.ts'
+import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
+import { LiveStats } from './live/live-stats.ts'
+import { dataFoldersOf } from './data-folders.ts'
+import { LocalApi } from './local-api.ts'
+import type { FinderHost } from './network/finder-host.ts'
+import type { PeerNetwork } from './network/peer-network.ts'
+import type { Purpose } from './network/purpose.ts'
+import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
+import { watchUplink } from './network/watch-uplink.ts'
+import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
+import type { ValidatorIdentity } from './rpc/validator-api.ts'
+import type { SignaturePool } from './signatures/signature-pool.ts'
+import type { ValidatorMetrics, WatchedShard } from './validator-metrics.ts'
+import type { FramePorts } from './peer-frames.ts'
+import { SnapshotHost } from './snapshot/snapshot-host.ts'
+
+/** Twice what one block may name: what is executed later than that comes from the log. */
+const BODY_BYTES_MAX = 8 * 1_048_576
+
+/** What the process lends to a {@link ShardRuntime}, which neither starts nor stops any of it. */
+export interface ProcessServices {
+  readonly identity: ValidatorIdentity
+  readonly network: PeerNetwork
+  readonly finder: FinderHost
+  readonly shaper: RuleLinkShaper
+  readonly signatures: SignaturePool
+  readonly metrics: ValidatorMetrics
+  readonly logger: Logger
+  readonly onFatal: (error: unknown) => void
+}
+
+/**
+ * A validator's part in one shard: log, ledger, replica and relay, with their caches and timers.
+ * Its lifecycle is `open`, `catchUp`, `start`, `stopIntake`, `stopConsensus`, `close`, once each.
+ *
+ * A transaction enters through `api.submit`; steps 1 to 5 below are its way from there.
+ */
+export class ShardRuntime {
+  /** What the RPC server calls. */
+  readonly api: LocalApi
+  /** Where the frames of peers go. */
+  readonly frames: FramePorts
+  readonly #setup: NodeSetup
+  readonly #services: ProcessServices
+  readonly #chain: OpenedChain
+  readonly #bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
+  readonly #bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
+  readonly #ring = new CommitRing(RING_RULES)
+  readonly #live = new LiveStats()
+  readonly #buffers = new BufferCollector()
+  readonly #decisions = new DecisionCache()
+  readonly #receipts: ReceiptCache
+  readonly #executor: BlockExecutor
+  readonly #relay: RelayHost
+  readonly #transactions: AdmissionQueue
+  readonly #driver: ReplicaDriver
+  readonly #checker: BatchChecker
+  readonly #answers: PeerAnswers
+  readonly #snapshots: SnapshotHost
+  #isRunning = false
+
+  private constructor(setup: NodeSetup, services: ProcessServices, chain: OpenedChain) {
+    const { networkId, genesis } = setup
+    const { ledger, replica } = chain
+    const reader = new ChainReader(chain.log, chain.index)
+    this.#setup = setup
+    this.#services = services
+    this.#chain = chain
+    this.#checker = new BatchChecker(services.signatures, networkId, formRulesOf(setup))
+    this.#answers = this.#createPeerAnswers(reader)
+    this.#receipts = new ReceiptCache(reader, networkId, ledger.roots.result)
+    this.#executor = new BlockExecutor({
+      ledger,
+      reader,
+      bodies: this.#bodies,
+      bundles: this.#bundles,
+      executed: (execution) => this.#onExecuted(execution),
+      fatal: services.onFatal,
+    })
+    this.#snapshots = new SnapshotHost(setup, chain, services)
+    this.#relay = new RelayHost(ledger, services.finder, setup)
+    this.#driver = new ReplicaDriver(replica, this.#driverPorts())
+    this.#transactions = this.#createAdmissionQueue()
+    this.frames = this.#framePorts()
+    this.api = new LocalApi({
+      identity: services.identity,
+      network: services.network,
+      genesis,
+      replica,
+      ledger,
+      reader,
+      receipts: this.#receipts,
+      decisions: this.#decisions,
+      ring: this.#ring,
+      live: this.#live,
+      joining: () => this.#snapshots.joining,
+      transactions: this.#transactions,
+    })
+  }
+
+  /**
+   * Opens the data folder, and restores replica and ledger from it.
+   * @throws LogError or StateFolderError, with one sentence for the operator.
+   */
+  static async open(setup: NodeSetup, services: ProcessServices): Promise<ShardRuntime> {
+    const { metrics, logger } = services
+    const warn = (sentence: string) => logger.warn(sentence)
+    const chain = await openChain(setup, (group) => metrics.onSync(group), warn)
+    return new ShardRuntime(setup, services, chain)
+  }
+
+  /** Resolves when a snapshot from peers is durable. Only a new runtime can continue from it. */
+  get joined(): Promise<void> {
+    return this.#snapshots.joined
+  }
+
+  /** What the metrics read at every scrape. */
+  get watched(): WatchedShard {
+    const { diskBytesMax, dataDirectory } = this.#setup.config
+    const logFolder = dataFoldersOf(dataDirectory).log
+    return { chain: this.#chain, transactions: this.#transactions, diskBytesMax, logFolder }
+  }
+
+  /** Executes the committed blocks that the log holds above the ledger's height. */
+  async catchUp(): Promise<void> {
+    const { logger } = this.#services
+    const { summary, replica } = this.#chain
+    if (summary.tornBytes > 0)
+      logger.warn({ bytes: summary.tornBytes }, 'dropped a cut-off write at the end of the log')
+    for (const notice of this.#chain.notices) {
+      this.#ring.push(notice)
+      this.#decisions.add(decodeStoredEvent(notice.event))
+    }
+    await this.#executor.catchUp()
+    this.#snapshots.work()
+    logger.info(
+      { ...summary, height: replica.tip.height, view: replica.view, votes: replica.canVote },
+      'log read',
+    )
+    if (!replica.canVote)
+      logger.warn(
+        'this validator only observes: its log has no activation record, or is missing what its key signed',
+      )
+  }
+
+  /** Starts consensus and relay, or a join if there is no state. The network must be running. */
+  start(): void {
+    this.#isRunning = true
+    if (this.#chain.hasState) this.#relay.start()
+    else this.#join()
+    this.#driver.feed({ kind: 'start', nonce: randomInt(2 ** 48 - 1) })
+  }
+
+  /** Takes no more transactions or frames, and relays no more bundles. */
+  stopIntake(): void {
+    this.#isRunning = false
+    this.#transactions.close()
+    this.#relay.stop()
+  }
+
+  /** Stops the replica and its timers. Call it before the network stops. */
+  stopConsensus(): void {
+    this.#driver.stop()
+  }
+
+  /** Finishes the block that is being executed, saves a checkpoint and closes the data folder. */
+  async close(): Promise<void> {
+    await this.#executor.stop()
+    await this.#snapshots.stop()
+    await this.#chain.store.close()
+    await this.#chain.log.close()
+  }
+
+  /** Step 1: the admission queue checks transactions, and packs them into a batch. */
+  #createAdmissionQueue(): AdmissionQueue {
+    const { config, genesis, networkId } = this.#setup
+    const { network, shaper, signatures, metrics, onFatal } = this.#services
+    const { batchBytesMax, batchAgeMs } = genesis.protocol
+    const { pendingTransactionsMax } = config.limits
+    const rules = formRulesOf(this.#setup)
+    const uplink = watchUplink(network, shaper, this.#chain.replica.parameters)
+    return new AdmissionQueue(
+      { networkId, rules, batchBytesMax, batchAgeMs, pendingTransactionsMax },
+      {
+        pool: signatures,
+        pack: (packed) => {
+          metrics.onPacked(packed.count)
+          this.#driver.feed({ kind: 'packed', ...packed, uplink: uplink() })
+        },
+        capacity: () => this.#driver.capacity,
+        blockDueAtMs: () => blockDueAtMs(this.#chain.replica),
+        executedHeight: () => this.#chain.ledger.height,
+        checkNonce: (view, at, nonce) => this.#chain.ledger.checkNonce(view, at, nonce),
+        observe: metrics.admissionObserver(),
+        fatal: onFatal,
+      },
+    )
+  }
+
+  /** Step 2: the replica logs the batch, sends it, and orders it. These are its effects. */
+  #driverPorts(): DriverPorts {
+    const { metrics, logger, onFatal } = this.#services
+    return {
+      append: (records, beginsSegment) => this.#chain.log.append(records, beginsSegment),
+      logged: (record, position) => this.#onLogged(record, position),
+      send: (to, purpose, frame) => this.#send(to, purpose, frame),
+      checkBatch: (effect) => void this.#checkBatch(effect),
+      commit: (effect) => this.#onCommitted(effect),
+      prepared: ({ header, hash }) => {
+        metrics.onPrepared(header, hash)
+        this.api.announcePrepared({ height: header.height, view: header.view, blockHash: hash })
+      },
+      serve: ({ to, request }) => void this.#answers.answer(to, request),
+      batchLogged: ({ digest, replaces }) => this.#transactions.onBatchLogged(digest, replaces),
+      needState: () => this.#join(),
+      note: (note) => metrics.onNote(note, logger),
+      stepped: (seconds) => metrics.onStep(seconds),
+      fatal: onFatal,
+    }
+  }
+
+  /** Step 3: a record is durable. It can be served to peers, and its body is kept for execution. */
+  #onLogged(record: LogRecord, position: number): void {
+    this.#chain.index.add(record, position)
+    if (record.kind === 'epochStart') this.#snapshots.onEpochStart(record)
+    if (record.kind === 'batch') {
+      this.#bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
+      this.#buffers.onBatch(record.body.length)
+    }
+    if (record.kind === 'import')
+      this.#bundles.put(
+        importDigestOf(record.bundle),
+        record.bundle,
+        record.bundle.messages.length + 2048,
+      )
+  }
+
+  /** Step 4: a block is committed, and waits for the executor. */
+  #onCommitted(effect: CommitEffect): void {
+    const { metrics, signatures } = this.#services
+    this.#chain.index.addFinal({ height: effect.proposal.header.height, hash: effect.hash })
+    metrics.onCommitted(effect)
+    this.#live.onCommitted(secondsSinceArrival(this.#chain.replica, effect.hash))
+    this.#executor.enqueue(effect)
+    signatures.warmUp()
+    this.#transactions.tryPack()
+  }
+
+  /** Step 5: a block is executed. Clients get its commit event, and other shards its messages. */
+  #onExecuted(execution: Execution): void {
+    const { metrics } = this.#services
+    const { executed, notice } = execution
+    this.#receipts.add(execution)
+    this.#decisions.add(executed.event)
+    this.#ring.push(notice)
+    this.#chain.roots.add({ height: executed.height, roots: executed.roots })
+    this.#chain.events.add(notice)
+    metrics.onExecuted(execution)
+    this.#snapshots.onExecuted(execution.proposal)
+    if (!this.#isRunning) return this.#chain.noteExecuted(executed.height, executed.roots)
+    this.#driver.feed(executedInputOf(executed))
+    this.#live.onExecuted(execution)
+    this.#relay.onExecuted(execution)
+    const { validator } = this.#setup.config
+    for (const [at, { author, results }] of executed.event.batches.entries()) {
+      const digest = execution.proposal.body.batches[at]?.digest
+      if (author !== validator || digest === undefined) continue
+      const ageMs = this.#transactions.onBatchExecuted(digest, results)
+      if (ageMs === null) continue
+      metrics.onOwnBatchOrdered(ageMs)
+      this.#live.onOwnBatch(ageMs)
+    }
+  }
+
+  #framePorts(): FramePorts {
+    const { metrics, logger } = this.#services
+    const isMember = ({ shard }: Seat) => shard === this.#setup.config.shard
+    return {
+      isHeard: (from) =>
+        this.#isRunning && (!isMember(from) || this.#driver.isHeard(from.validator)),
+      message: (from, message) => {
+        if (message.kind === 'state') return this.#snapshots.onState(from, message.bytes)
+        if (message.kind !== 'fetchState')
+          return this.#driver.feed({ kind: 'message', from, message })
+        void this.#answers.answerWith(from, 'state', () => this.#snapshots.answer(message.bytes))
+      },
+      bundle: (from, bundle) => {
+        metrics.onBundle()
+        this.#relay.onBundle(bundle)
+        this.#driver.feed({ kind: 'foreignImport', from, bundle })
+      },
+      envelope: (from, frame) => this.#relay.onEnvelope(from, frame),
+      refused: (code) => metrics.onEnvelopeRefused(code, logger),
+      malformed: (from, bytes) => {
+        if (isMember(from)) this.#driver.feed({ kind: 'undecodable', from: from.validator, bytes })
+        metrics.onMalformed()
+      },
+    }
+  }
+
+  #createPeerAnswers(reader: ChainReader): PeerAnswers {
+    const { logger, onFatal } = this.#services
+    return new PeerAnswers(reader, {
+      reply: (to, message) => {
+        if (this.#isRunning) this.#send([to], 'sync', encodePeerMessage(message))
+      },
+      unreadable: (error) =>
+        logger.error({ err: error }, 'a peer asked for a record that is damaged here'),
+      fatal: (error) => this.#isRunning && onFatal(error),
+    })
+  }
+
+  /** Checks the batch of another author, and gives the replica the verdict. */
+  async #checkBatch(effect: Parameters<DriverPorts['checkBatch']>[0]): Promise<void> {
+    try {
+      const { verdict, signatures } = await this.#checker.check(effect)
+      if (verdict !== 'unchecked') this.#services.metrics.onBatchChecked(verdict, signatures)
+      this.#driver.feed({ kind: 'batchChecked', digest: effect.digest, verdict })
+    } catch (error) {
+      if (this.#isRunning) this.#services.onFatal(error)
+    }
+  }
+
+  #send(to: 'all' | readonly number[], purpose: Purpose, frame: Uint8Array): void {
+    const { shard, validator } = this.#setup.config
+    const { size } = this.#chain.replica.parameters
+    const seats = to === 'all' ? Array.from({ length: size }, (_, index) => index) : to
+    for (const index of seats)
+      if (index !== validator)
+        this.#services.network.send({ shard, validator: index }, purpose, frame)
+  }
+
+  /** Leaves consensus, and fetches a snapshot from the peers. */
+  #join(): void {
+    this.#driver.stop()
+    this.#transactions.close()
+    this.#snapshots.join((to, frame) => this.#send([to], 'sync', frame))
+  }
+}
