@@ -19,12 +19,10 @@ interface Schema {
   readonly items?: Schema
 }
 
-const schemas = kinds.map((kind) => {
-  const { spec } = customResourceOf(kind) as {
-    readonly spec: { readonly versions: readonly [{ schema: { openAPIV3Schema: Schema } }] }
-  }
-  return spec.versions[0].schema.openAPIV3Schema
-})
+const schemas = kinds.map(
+  (kind): Schema =>
+    customResourceOf(kind).spec?.versions[0]?.schema?.openAPIV3Schema ?? assert.fail(kind),
+)
 const nodeFields = Object.keys(z.toJSONSchema(NodeConfig, { io: 'input' }).properties ?? {})
 
 /** Whether a path leads to a field from here. */

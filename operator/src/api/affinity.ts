@@ -1,3 +1,12 @@
+import type {
+  V1Affinity,
+  V1LabelSelector,
+  V1NodeAffinity,
+  V1NodeSelectorTerm,
+  V1PodAffinity,
+  V1PodAffinityTerm,
+  V1Toleration,
+} from '@kubernetes/client-node'
 import { z } from 'zod'
 import { oneOf, textLike, wholeNumber } from './field.ts'
 
@@ -9,6 +18,9 @@ const KEY_CHARACTERS_MAX = 317
 const VALUE_CHARACTERS_MAX = 63
 const ENTRIES_MAX = 16
 const KEYS_MAX = 32
+
+/** Checks the field names of a schema against the official type. */
+type FieldsOf<Model> = Partial<Record<keyof Model, unknown>>
 
 /** Key of a label, of an annotation or of a taint. */
 function labelKey() {
@@ -55,14 +67,14 @@ const OF_LABELS = ['In', 'NotIn', 'Exists', 'DoesNotExist'] as const
 const LabelSelector = z.strictObject({
   matchLabels: byKey(labelValue()).optional().describe('Labels with their values.'),
   matchExpressions: some(expression(OF_LABELS)).optional().describe('Conditions; all must hold.'),
-})
+} satisfies FieldsOf<V1LabelSelector>)
 
 const OfNode = some(expression([...OF_LABELS, 'Gt', 'Lt'])).optional()
 
 const NodeSelectorTerm = z.strictObject({
   matchExpressions: OfNode.describe('Conditions on the labels of a machine; all must hold.'),
   matchFields: OfNode.describe('Conditions on its fields, of which there is metadata.name.'),
-})
+} satisfies FieldsOf<V1NodeSelectorTerm>)
 
 const PodAffinityTerm = z.strictObject({
   topologyKey: labelKey().describe('Label of machines: those with the same value are one place.'),
@@ -77,7 +89,7 @@ const PodAffinityTerm = z.strictObject({
     .optional()
     .describe('Their namespaces; that of the new pod when left out.'),
   namespaceSelector: LabelSelector.optional().describe('Their namespaces, by label.'),
-})
+} satisfies FieldsOf<V1PodAffinityTerm>)
 
 const weight = () => wholeNumber(1, 100).describe('Weight beside other preferences.')
 
@@ -93,7 +105,7 @@ const PodAffinity = z.strictObject({
   )
     .optional()
     .describe('What should hold.'),
-})
+} satisfies FieldsOf<V1PodAffinity>)
 
 const NodeAffinity = z.strictObject({
   requiredDuringSchedulingIgnoredDuringExecution: z
@@ -112,13 +124,13 @@ const NodeAffinity = z.strictObject({
   )
     .optional()
     .describe('What should hold.'),
-})
+} satisfies FieldsOf<V1NodeAffinity>)
 
 export const Affinity = z.strictObject({
   nodeAffinity: NodeAffinity.optional().describe('Which machines.'),
   podAffinity: PodAffinity.optional().describe('Near which pods.'),
   podAntiAffinity: PodAffinity.optional().describe('Away from which pods.'),
-})
+} satisfies FieldsOf<V1Affinity>)
 
 /** One taint, or some, that a pod puts up with. */
 export const Toleration = z.strictObject({
@@ -133,4 +145,4 @@ export const Toleration = z.strictObject({
   tolerationSeconds: wholeNumber(0, 2_147_483_647)
     .optional()
     .describe('How long a pod stays, with NoExecute; for ever when left out.'),
-})
+} satisfies FieldsOf<V1Toleration>)

@@ -1,9 +1,13 @@
 import { scenarioNames, TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
+import type { z } from 'zod'
+import type { LoadTest } from './load-test.ts'
 import { positive, type Rule } from './rule.ts'
 
 const IS_SCENARIO = `self.workload.profile in ['${scenarioNames.join("', '")}']`
 
-const searching = (search: object, more: object = {}): object => ({
+type Spec = z.input<typeof LoadTest>['spec']
+
+const searching = (search: Spec['search'], more: Partial<Spec> = {}): Spec => ({
   testnet: 'demo',
   search,
   ...more,
@@ -136,7 +140,7 @@ const arrivalRules: readonly Rule[] = [
   },
 ]
 
-function withPhase(phase: object): object {
+function withPhase(phase: object): Spec {
   return { testnet: 'demo', arrivals: { schedule: [{ rate: 1, for: '10s', ...phase }] } }
 }
 

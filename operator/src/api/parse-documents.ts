@@ -147,7 +147,7 @@ const SERVERS_METADATA = new Set([
   'uid',
 ])
 
-function withoutServersPart(object: Readonly<Record<string, unknown>>): object {
+function withoutServersPart(object: Readonly<Record<string, unknown>>): unknown {
   const own = Object.entries(object).filter(([name]) => name !== 'status')
   const { metadata } = object
   if (!isObject(metadata)) return Object.fromEntries(own)

@@ -1,3 +1,6 @@
+import type { V1PolicyRule } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
+
 /** Who has a right: a hub in its own cluster, a member in its own, and a hub in a member's. */
 type Holder = 'hub' | 'member' | 'hubRemote'
 
@@ -122,15 +125,8 @@ function right(
   return { holders, scope: 'namespace', group, resource: resource.join('/'), verbs, why }
 }
 
-/** A rule of a Role. */
-export interface PolicyRule {
-  readonly apiGroups: readonly string[]
-  readonly resources: readonly string[]
-  readonly verbs: readonly string[]
-}
-
 /** The rules of some rights: one for each resource, its verbs together. */
-export function policyRules(some: readonly Right[]): readonly PolicyRule[] {
+export function policyRules(some: readonly Right[]): Wire<V1PolicyRule[]> {
   const merged = new Map<string, { group: string; resource: string; verbs: Set<string> }>()
   for (const { group, resource, verbs } of some) {
     const key = `${group}/${resource}`
@@ -138,7 +134,7 @@ export function policyRules(some: readonly Right[]): readonly PolicyRule[] {
     for (const verb of verbs) known.verbs.add(verb)
     merged.set(key, known)
   }
-  return [...merged.values()].map(({ group, resource, verbs }) => ({
+  return [...merged.values()].map(({ group, resource, verbs }): Wire<V1PolicyRule> => ({
     apiGroups: [group],
     resources: [resource],
     verbs: [...verbs].sort(),

@@ -1,4 +1,7 @@
+import type { V1ClusterRole, V1PolicyRule } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import { API_GROUP, namesOfKind } from '../crd/custom-resource.ts'
+import type { Manifest } from '../objects/kubernetes-object.ts'
 
 const WRITTEN = (['Testnet', 'LoadTest', 'Fault'] as const).map((kind) => namesOfKind[kind].plural)
 const READ = ['get', 'list', 'watch'] as const
@@ -9,7 +12,7 @@ const WRITE = ['create', 'delete', 'deletecollection', 'patch', 'update'] as con
  * and `admin`, so that whoever has one of them in a namespace needs no other. A Cluster stays with
  * administrators, because it names credentials.
  */
-export function userRoles(): readonly object[] {
+export function userRoles(): readonly Manifest<V1ClusterRole>[] {
   const kinds = Object.values(namesOfKind).map(({ plural }) => plural)
   return [
     userRole('view', ['view', 'edit', 'admin'], [[kinds, READ]]),
@@ -29,7 +32,7 @@ function userRole(
   name: string,
   holders: readonly string[],
   rules: readonly (readonly [resources: readonly string[], verbs: readonly string[]])[],
-): object {
+): Manifest<V1ClusterRole> {
   const aggregate = holders.map((holder) => [
     `rbac.authorization.k8s.io/aggregate-to-${holder}`,
     'true',
@@ -45,6 +48,10 @@ function userRole(
         ...Object.fromEntries(aggregate),
       },
     },
-    rules: rules.map(([resources, verbs]) => ({ apiGroups: [API_GROUP], resources, verbs })),
+    rules: rules.map(([resources, verbs]): Wire<V1PolicyRule> => ({
+      apiGroups: [API_GROUP],
+      resources,
+      verbs,
+    })),
   }
 }

@@ -57,7 +57,7 @@ const OperatorValues = z.strictObject({
 })
 
 /** The schema that Helm checks values with. */
-export function valuesSchema(): object {
+export function valuesSchema(): z.core.JSONSchema.BaseSchema {
   return z.toJSONSchema(OperatorValues, { io: 'input', target: 'draft-7', override: allowDigits })
 }
 

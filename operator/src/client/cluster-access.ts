@@ -1,7 +1,7 @@
 import { KubeConfig } from '@kubernetes/client-node'
 import { readFileSync } from 'node:fs'
 import { Agent as HttpAgent, type OutgoingHttpHeaders } from 'node:http'
-import { Agent, type RequestOptions } from 'node:https'
+import { Agent, type AgentOptions, type RequestOptions } from 'node:https'
 import { parse } from 'yaml'
 import { refusalOfKubeconfig } from '../plan/kubeconfig-refusal.ts'
 import { errorMessage } from '../error-message.ts'
@@ -177,6 +177,6 @@ class AgentCache {
   }
 }
 
-function tlsOf(options: Readonly<Record<string, unknown>>): object {
+function tlsOf(options: Readonly<Record<string, unknown>>): AgentOptions {
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined))
 }

@@ -1,4 +1,6 @@
 import { createHash } from 'node:crypto'
+import type { EventsV1Event } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import type { ApiClient } from './api-client.ts'
 import { collectionPath, RESOURCES } from './resource.ts'
@@ -42,7 +44,7 @@ export class EventRecorder {
     if (!mayWrite() || this.#isRepeated(about, note)) return
     const { name, namespace = 'default', uid = '' } = about.metadata
     const now = new Date().toISOString()
-    const body = {
+    const body: Wire<EventsV1Event> = {
       apiVersion: 'events.k8s.io/v1',
       kind: 'Event',
       metadata: { generateName: `${name}-`, namespace },

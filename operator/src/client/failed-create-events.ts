@@ -1,3 +1,5 @@
+import type { CoreV1Event } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { ApiClient } from './api-client.ts'
 import { collectionPath } from './resource.ts'
 
@@ -7,12 +9,6 @@ interface Asked {
   readonly newest: Promise<Newest>
   /** While nothing was answered, everybody waits for the same answer. */
   untilMs: number
-}
-
-interface FailedCreateEvent {
-  readonly involvedObject?: { readonly name?: string }
-  readonly message?: string
-  readonly lastTimestamp?: string
 }
 
 const KEPT_MS_MIN = 2_000
@@ -64,7 +60,7 @@ export class FailedCreateEvents {
         fieldSelector: `involvedObject.kind=${this.#kind},reason=FailedCreate`,
         limit: EVENTS_MAX,
       },
-    })) as { readonly items?: readonly FailedCreateEvent[] }
+    })) as { readonly items?: Wire<CoreV1Event[]> }
     const byAge = [...(list.items ?? [])].sort((one, other) =>
       (one.lastTimestamp ?? '').localeCompare(other.lastTimestamp ?? ''),
     )

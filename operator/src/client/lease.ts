@@ -1,5 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { V1Lease, V1LeaseSpec } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
+import type { KubernetesObject, Manifest } from '../objects/kubernetes-object.ts'
 import type { ApiClient } from './api-client.ts'
 import { isApiError } from './api-error.ts'
 import { collectionPath, objectPath, RESOURCES } from './resource.ts'
@@ -34,13 +36,7 @@ export function leaseTiming(seconds: number): LeaseTiming {
 
 const LEASE_SECONDS = 15
 
-interface LeaseSpec {
-  readonly holderIdentity?: string
-  readonly leaseDurationSeconds?: number
-  readonly acquireTime?: string
-  readonly renewTime?: string
-  readonly leaseTransitions?: number
-}
+type LeaseSpec = Wire<V1LeaseSpec>
 
 /**
  * One of several operators writes: the one that holds a Lease. Times are measured on our own clock
@@ -169,7 +165,7 @@ export class Lease {
       renewTime: now,
       leaseTransitions: 0,
     }
-    const body = {
+    const body: Manifest<V1Lease> = {
       apiVersion: 'coordination.k8s.io/v1',
       kind: 'Lease',
       metadata: { name, namespace },
@@ -184,7 +180,7 @@ export class Lease {
   async #write(found: KubernetesObject, spec: LeaseSpec): Promise<KubernetesObject> {
     const { client, namespace, name } = this.#options
     const path = objectPath(RESOURCES.leases, { namespace, name })
-    const body = { ...found, spec }
+    const body: Manifest<V1Lease> = { ...found, spec }
     const request = { verb: 'update', path, body, ...this.#limit() } as const
     return (await client.request(request)) as KubernetesObject
   }

@@ -1,4 +1,6 @@
-import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
+import type { V1DeleteOptions, V1Eviction } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
+import type { KubernetesObject, Manifest, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import type { ApiClient, ApiRequest } from './api-client.ts'
 import { isApiError } from './api-error.ts'
 import { objectPath, type Resource, resourceOf, RESOURCES } from './resource.ts'
@@ -67,6 +69,11 @@ function fenceOf(found: ObjectMetadata | null | undefined): Partial<ObjectMetada
     ...(resourceVersion === undefined ? {} : { resourceVersion }),
     ...(uid === undefined ? {} : { uid }),
   }
+}
+
+/** Keeps a deletion from hitting a later object of the same name. */
+function sameUid({ uid }: Pick<ObjectMetadata, 'uid'>): Wire<V1DeleteOptions> {
+  return uid === undefined ? {} : { preconditions: { uid } }
 }
 
 /** The only one that writes. Every write asks first whether it still may. */
@@ -140,7 +147,6 @@ export class Writer {
    */
   async remove(found: Found, isForeground = false): Promise<void> {
     if (this.#isInstead({ verb: 'delete', object: found })) return
-    const { uid } = found.metadata
     await this.#ignoringGone(found, {
       verb: 'delete',
       path: objectPath(resourceOf(found), found.metadata),
@@ -148,8 +154,8 @@ export class Writer {
         apiVersion: 'v1',
         kind: 'DeleteOptions',
         propagationPolicy: isForeground ? 'Foreground' : 'Background',
-        ...(uid === undefined ? {} : { preconditions: { uid } }),
-      },
+        ...sameUid(found.metadata),
+      } satisfies Wire<V1DeleteOptions>,
     })
   }
 
@@ -177,8 +183,8 @@ export class Writer {
           apiVersion: 'policy/v1',
           kind: 'Eviction',
           metadata,
-          deleteOptions: { ...(pod.uid === undefined ? {} : { preconditions: { uid: pod.uid } }) },
-        },
+          deleteOptions: sameUid(pod),
+        } satisfies Manifest<V1Eviction>,
       })
       return true
     } catch (error) {
@@ -202,8 +208,8 @@ export class Writer {
         apiVersion: 'v1',
         kind: 'DeleteOptions',
         gracePeriodSeconds: 1,
-        ...(pod.uid === undefined ? {} : { preconditions: { uid: pod.uid } }),
-      },
+        ...sameUid(pod),
+      } satisfies Wire<V1DeleteOptions>,
     })
   }
 

@@ -1,3 +1,10 @@
+import type {
+  V1CustomResourceDefinition,
+  V1CustomResourceDefinitionNames,
+  V1CustomResourceDefinitionVersion,
+  V1CustomResourceSubresourceScale,
+  V1SelectableField,
+} from '@kubernetes/client-node'
 import { z } from 'zod'
 import { schemaOfKind, type Document } from '../api/document.ts'
 import type { Rule } from '../api/rule.ts'
@@ -9,6 +16,8 @@ import {
   ShardStatus,
   TestnetStatus,
 } from '../api/testnet-status.ts'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
+import type { Manifest } from '../objects/kubernetes-object.ts'
 import { columnsOfKind } from './printer-columns.ts'
 import {
   type JsonSchema,
@@ -77,7 +86,7 @@ function makeSchema(kind: Document['kind']): StructuralSchema {
   const written = structuralSchema(jsonSchema(schemaOfKind[kind]), kind)
   const { metadata, spec = {} } = written.properties ?? {}
   const { pattern, maxLength } = metadata?.properties?.['name'] ?? {}
-  const bare: StructuralSchema = {
+  const bare = withoutUndefined<StructuralSchema>({
     type: 'object',
     description: namesOfKind[kind].description,
     properties: {
@@ -86,11 +95,7 @@ function makeSchema(kind: Document['kind']): StructuralSchema {
       metadata: {
         type: 'object',
         properties: {
-          name: {
-            type: 'string',
-            ...(pattern === undefined ? {} : { pattern }),
-            ...(maxLength === undefined ? {} : { maxLength }),
-          },
+          name: withoutUndefined<StructuralSchema>({ type: 'string', pattern, maxLength }),
         },
       },
       spec,
@@ -99,8 +104,8 @@ function makeSchema(kind: Document['kind']): StructuralSchema {
         description: 'What the operator found; written by it alone.',
       },
     },
-    ...(spec.default === undefined ? { required: ['spec'] } : {}),
-  }
+    required: spec.default === undefined ? ['spec'] : undefined,
+  })
   return rulesOfKind[kind].reduce(withRule, bare)
 }
 
@@ -127,12 +132,13 @@ function put(schema: StructuralSchema, path: readonly string[], rule: Rule): Str
 }
 
 function validationOf({ cel, message, field, reason }: Rule): Validation {
-  return {
+  return withoutUndefined<Validation>({
     rule: unlessUnreadable(cel),
-    ...(typeof message === 'string' ? { message } : { messageExpression: message.cel }),
-    ...(field === undefined ? {} : { fieldPath: field }),
-    ...(reason === undefined ? {} : { reason }),
-  }
+    message: typeof message === 'string' ? message : undefined,
+    messageExpression: typeof message === 'string' ? undefined : message.cel,
+    fieldPath: field,
+    reason,
+  })
 }
 
 /**
@@ -161,18 +167,18 @@ function inWords(schema: StructuralSchema): StructuralSchema {
   const { additionalProperties, 'x-kubernetes-validations': rules = [] } = rest
   const isWorded = pattern !== undefined && message !== undefined
   const text = rest['x-kubernetes-int-or-string'] === true ? 'string(self)' : 'self'
-  const form = isWorded ? [{ rule: `${text}.matches(${JSON.stringify(pattern)})`, message }] : []
+  const form: Validation[] = isWorded
+    ? [{ rule: `${text}.matches(${JSON.stringify(pattern)})`, message }]
+    : []
   const all = [...form, ...rules]
-  return {
+  return withoutUndefined<StructuralSchema>({
     ...rest,
-    ...(pattern === undefined || isWorded ? {} : { pattern }),
-    ...(items === undefined ? {} : { items: inWords(items) }),
-    ...(properties === undefined ? {} : { properties: eachInWords(properties) }),
-    ...(additionalProperties === undefined
-      ? {}
-      : { additionalProperties: inWords(additionalProperties) }),
-    ...(all.length === 0 ? {} : { 'x-kubernetes-validations': all }),
-  }
+    pattern: isWorded ? undefined : pattern,
+    items: items && inWords(items),
+    properties: properties && eachInWords(properties),
+    additionalProperties: additionalProperties && inWords(additionalProperties),
+    'x-kubernetes-validations': all.length === 0 ? undefined : all,
+  })
 }
 
 function eachInWords(
@@ -189,14 +195,14 @@ const SELECTABLE: Partial<Record<Document['kind'], readonly string[]>> = {
 }
 
 /** The CustomResourceDefinition of a kind. */
-export function customResourceOf(kind: Document['kind']): object {
+export function customResourceOf(kind: Document['kind']): Manifest<V1CustomResourceDefinition> {
   const { plural, shortNames } = namesOfKind[kind]
-  const scale = {
+  const scale: Wire<V1CustomResourceSubresourceScale> = {
     specReplicasPath: '.spec.shards',
     statusReplicasPath: '.status.shards',
     labelSelectorPath: '.status.selector',
   }
-  const selectable = SELECTABLE[kind]?.map((jsonPath) => ({ jsonPath }))
+  const selectable = SELECTABLE[kind]?.map((jsonPath): Wire<V1SelectableField> => ({ jsonPath }))
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -209,24 +215,24 @@ export function customResourceOf(kind: Document['kind']): object {
     spec: {
       group: API_GROUP,
       scope: 'Namespaced',
-      names: {
+      names: withoutUndefined<Wire<V1CustomResourceDefinitionNames>>({
         kind,
         listKind: `${kind}List`,
         plural,
         singular: kind.toLowerCase(),
         categories: ['shardnet'],
-        ...(shortNames.length > 0 ? { shortNames } : {}),
-      },
+        shortNames: shortNames.length > 0 ? shortNames : undefined,
+      }),
       versions: [
-        {
+        withoutUndefined<Wire<V1CustomResourceDefinitionVersion>>({
           name: API_VERSION_NAME,
           served: true,
           storage: true,
           additionalPrinterColumns: columnsOfKind[kind],
-          ...(selectable === undefined ? {} : { selectableFields: selectable }),
-          subresources: { status: {}, ...(kind === 'Testnet' ? { scale } : {}) },
+          selectableFields: selectable,
+          subresources: kind === 'Testnet' ? { status: {}, scale } : { status: {} },
           schema: { openAPIV3Schema: inWords(schemaOf(kind)) },
-        },
+        }),
       ],
     },
   }

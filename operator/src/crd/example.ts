@@ -24,7 +24,7 @@ export function exampleOf(schema: StructuralSchema): unknown {
   }
 }
 
-function exampleObject(schema: StructuralSchema): object {
+function exampleObject(schema: StructuralSchema): unknown {
   const required = new Set(schema.required)
   const fields = Object.entries(schema.properties ?? {})
     .filter(([name]) => required.has(name))

@@ -5,13 +5,18 @@ import { schemaOf } from './custom-resource.ts'
 import { exampleOf } from './example.ts'
 import type { StructuralSchema } from './structural-schema.ts'
 
+/** A document of one of our kinds whose `spec` may be invalid. */
+export type UncheckedDocument = Pick<Document, 'apiVersion' | 'kind' | 'metadata'> & {
+  readonly spec: unknown
+}
+
 /** A document that the API server has to refuse, with what it has to say about it. */
 export interface InvalidDocument {
   /** What is wrong, in words: the name of a test. */
   readonly title: string
   /** A valid object of the same name that has to be there first, for rules about a change. */
-  readonly before?: object
-  readonly object: object
+  readonly before?: UncheckedDocument
+  readonly object: UncheckedDocument
   /** The field as the API server names it. */
   readonly field: string
   /** Part of what it says. */
@@ -33,7 +38,7 @@ export function invalidDocuments(kind: Document['kind']): readonly InvalidDocume
 }
 
 /** The least valid document of a kind. */
-export function validDocument(kind: Document['kind']): object {
+export function validDocument(kind: Document['kind']): UncheckedDocument {
   return documentWith(kind, validSpec(kind))
 }
 
@@ -43,7 +48,7 @@ function validSpec(kind: Document['kind']): unknown {
   return kind === 'Fault' ? { ...(example as object), selector: { all: true } } : example
 }
 
-function documentWith(kind: Document['kind'], spec: unknown): object {
+function documentWith(kind: Document['kind'], spec: unknown): UncheckedDocument {
   return { apiVersion: API_VERSION, kind, metadata: { name: 'invalid' }, spec }
 }
 

@@ -1,13 +1,9 @@
+import type { V1CustomResourceColumnDefinition } from '@kubernetes/client-node'
 import type { Document } from '../api/document.ts'
+import type { Wire } from '../api/wire.ts'
 
 /** A column of `kubectl get`. With priority 1 it shows with `-o wide` only. */
-export interface PrinterColumn {
-  readonly name: string
-  readonly type: 'integer' | 'string' | 'date'
-  readonly jsonPath: string
-  readonly priority?: 1
-  readonly description?: string
-}
+export type PrinterColumn = Wire<V1CustomResourceColumnDefinition>
 
 const age: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' }
 

@@ -1,43 +1,25 @@
+import type { V1JSONSchemaProps, V1ValidationRule } from '@kubernetes/client-node'
+import { type Loose, type Wire, withoutUndefined } from '../api/wire.ts'
+
 /**
  * A schema as a CustomResourceDefinition holds it: OpenAPI v3 in the structural form that the API
  * server asks for.
  */
-export interface StructuralSchema {
-  readonly type?: string
-  readonly format?: string
-  readonly description?: string
+export interface StructuralSchema extends Omit<Wire<V1JSONSchemaProps>, Redeclared> {
   readonly default?: unknown
   readonly enum?: readonly unknown[]
-  readonly nullable?: boolean
-  readonly minimum?: number
-  readonly maximum?: number
-  readonly minLength?: number
-  readonly maxLength?: number
-  readonly minItems?: number
-  readonly maxItems?: number
-  readonly maxProperties?: number
-  readonly pattern?: string
-  /** What the pattern asks for, in words. */
-  readonly patternErrorMessage?: string
   readonly items?: StructuralSchema
   readonly properties?: Readonly<Record<string, StructuralSchema>>
-  readonly required?: readonly string[]
   readonly additionalProperties?: StructuralSchema
-  readonly 'x-kubernetes-int-or-string'?: boolean
-  readonly 'x-kubernetes-list-type'?: string
-  readonly 'x-kubernetes-list-map-keys'?: readonly string[]
-  readonly 'x-kubernetes-validations'?: readonly Validation[]
+  /** What `pattern` expects, in words. Not sent: it becomes the message of a CEL rule. */
+  readonly patternErrorMessage?: string
 }
 
-/** A rule in CEL, as the API server runs it. */
-export interface Validation {
-  readonly rule: string
-  readonly message?: string
-  /** CEL that gives the message. */
-  readonly messageExpression?: string
-  readonly fieldPath?: string
-  readonly reason?: 'FieldValueInvalid' | 'FieldValueForbidden' | 'FieldValueRequired'
-}
+/** Fields that are recursive, or `any` in the client's model. */
+type Redeclared = 'default' | 'enum' | 'items' | 'properties' | 'additionalProperties'
+
+/** A validation rule in CEL, as the API server evaluates it. */
+export type Validation = Wire<V1ValidationRule>
 
 /** A JSON Schema of draft 2020-12, as zod writes it. */
 export type JsonSchema = Readonly<Record<string, unknown>>
@@ -103,20 +85,20 @@ export function withDefaults(schema: StructuralSchema, value: unknown): unknown 
   return { ...value, ...Object.fromEntries(filled) }
 }
 
-function copied(schema: JsonSchema, keys: readonly string[]): object {
+function copied(schema: JsonSchema, keys: readonly string[]): StructuralSchema {
   return Object.fromEntries(
     keys.filter((key) => schema[key] !== undefined).map((key) => [key, schema[key]]),
   )
 }
 
-function extensionsOf(schema: JsonSchema): object {
+function extensionsOf(schema: JsonSchema): StructuralSchema {
   return copied(
     schema,
     Object.keys(schema).filter((key) => key.startsWith('x-kubernetes-')),
   )
 }
 
-function typeOf(schema: JsonSchema, path: string): object {
+function typeOf(schema: JsonSchema, path: string): StructuralSchema {
   if (schema['const'] !== undefined) {
     return { type: jsonTypeOf(schema['const']), enum: [schema['const']] }
   }
@@ -141,17 +123,18 @@ function jsonTypeOf(value: unknown): string {
  * zod bounds every integer by what is exact in JavaScript; where that is all it says, it is the
  * format that counts.
  */
-function integerLimits(schema: JsonSchema): object {
+function integerLimits(schema: JsonSchema): StructuralSchema {
   const { minimum, maximum } = schema as { minimum?: number; maximum?: number }
   const isSmall = (value = SAFE_MAX) => Math.abs(value) <= INT32_MAX
+  // `undefined` is kept, to overwrite the bound that was copied from zod.
   return {
     format: isSmall(minimum) && isSmall(maximum) ? 'int32' : 'int64',
     minimum: minimum === -SAFE_MAX ? undefined : minimum,
     maximum: maximum === SAFE_MAX ? undefined : maximum,
-  }
+  } satisfies Loose<StructuralSchema> as StructuralSchema
 }
 
-function childrenOf(schema: JsonSchema, path: string): object {
+function childrenOf(schema: JsonSchema, path: string): StructuralSchema {
   if (schema['type'] === 'array') {
     return { items: structuralSchema(schema['items'] as JsonSchema, `${path}[]`) }
   }
@@ -169,18 +152,18 @@ function childrenOf(schema: JsonSchema, path: string): object {
     return [name, structuralSchema(child, `${path}.${name}`)] as const
   })
   const required = (schema['required'] ?? []) as readonly string[]
-  return {
+  return withoutUndefined<StructuralSchema>({
     properties: Object.fromEntries(children),
-    ...(required.length > 0 ? { required } : {}),
-  }
+    required: required.length > 0 ? required : undefined,
+  })
 }
 
 /** A structural schema knows no form of keys. */
-function keyRules({ propertyNames }: JsonSchema): object {
+function keyRules({ propertyNames }: JsonSchema): StructuralSchema {
   const { pattern, patternErrorMessage: message } = (propertyNames ?? {}) as StructuralSchema
   if (pattern === undefined) return {}
   const rule = `self.all(key, key.matches(${JSON.stringify(pattern)}))`
-  return { 'x-kubernetes-validations': [{ rule, message }] }
+  return { 'x-kubernetes-validations': [withoutUndefined<Validation>({ rule, message })] }
 }
 
 function unionSchema(
@@ -233,12 +216,12 @@ function hoisted(members: readonly JsonSchema[], path: string): StructuralSchema
     schemas.every((each) => each.required?.includes(name)),
   )
   const rules = [...names].flatMap((name) => rulesOf(tagged, name, discriminator))
-  return {
+  return withoutUndefined<StructuralSchema>({
     type: 'object',
     properties: Object.fromEntries(fields),
-    ...(required.length > 0 ? { required } : {}),
-    ...(rules.length > 0 ? { 'x-kubernetes-validations': rules } : {}),
-  }
+    required: required.length > 0 ? required : undefined,
+    'x-kubernetes-validations': rules.length > 0 ? rules : undefined,
+  })
 }
 
 function fieldOf(

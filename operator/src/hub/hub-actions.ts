@@ -1,5 +1,7 @@
+import type { V1Secret } from '@kubernetes/client-node'
 import { shardSecretOf } from '@shardnet/node/config'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { withoutUndefined } from '../api/wire.ts'
+import type { KubernetesObject, Manifest, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import { TESTNET_UID } from '../objects/labels.ts'
 import { shardSecret, withActivations } from '../objects/shard-secret.ts'
 import type { Action } from '../plan/action.ts'
@@ -107,13 +109,13 @@ export class HubActions {
     const wanted = hubShard(shard, { testnet: snapshot.desired, networkId, parts, maxUnavailable })
     const object: KubernetesObject = {
       ...wanted,
-      metadata: {
+      metadata: withoutUndefined<ObjectMetadata>({
         name: wanted.metadata.name,
         labels: wanted.metadata.labels ?? {},
         namespace: metadata.namespace ?? '',
         annotations: { [TESTNET_UID]: metadata.uid ?? '' },
-        ...(this.#isOwn(member) ? { ownerReferences: [testnetOwner(snapshot.object)] } : {}),
-      },
+        ownerReferences: this.#isOwn(member) ? [testnetOwner(snapshot.object)] : undefined,
+      }),
     }
     const applied = await member.writer.apply(object, found?.object.metadata ?? null)
     member.shards.note(applied)
@@ -162,7 +164,7 @@ export class HubActions {
     shard: ShardPlan,
     owner: KubernetesObject,
     snapshot: TestnetSnapshot,
-  ): Promise<KubernetesObject> {
+  ): Promise<Manifest<V1Secret>> {
     const { secret } = await ensureRoot(
       this.#options.own.session.client,
       this.#options.own.writer,

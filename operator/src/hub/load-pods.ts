@@ -1,3 +1,5 @@
+import type { V1JobSpec, V1JobStatus } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import { COMPONENT, LABEL } from '../objects/labels.ts'
 import type { Cause } from '../plan/conditions.ts'
@@ -69,7 +71,7 @@ export async function problemOfLoad(
 }
 
 function completionsOf(job: KubernetesObject): number {
-  return ((job['spec'] ?? {}) as { readonly completions?: number }).completions ?? 1
+  return ((job['spec'] ?? {}) as Wire<V1JobSpec>).completions ?? 1
 }
 
 export function hasEnded({ isOurs, isComplete, failure }: ObservedJob): boolean {
@@ -81,15 +83,7 @@ export function hasEnded({ isOurs, isComplete, failure }: ObservedJob): boolean 
  * to know.
  */
 export function jobOf(object: KubernetesObject, loadTest: KubernetesObject): ObservedJob {
-  const status = (object['status'] ?? {}) as {
-    readonly ready?: number
-    readonly conditions?: readonly {
-      readonly type: string
-      readonly status: string
-      readonly reason?: string
-      readonly message?: string
-    }[]
-  }
+  const status = (object['status'] ?? {}) as Wire<V1JobStatus>
   const trueCondition = (type: string) =>
     status.conditions?.find((each) => each.type === type && each.status === 'True')
   const failed = trueCondition('Failed')

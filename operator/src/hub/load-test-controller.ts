@@ -6,12 +6,13 @@ import {
   withMarks,
 } from '@shardnet/load-generator'
 import { resultOfLog } from '@shardnet/load-generator/pod'
+import type { Fault } from '../api/fault.ts'
 import { API_VERSION } from '../api/field.ts'
 import { documentOf, problemsOfObject, statusOf } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import { FaultStatus, LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
-import type { KubernetesObject, OwnerReference } from '../objects/kubernetes-object.ts'
 import { faultName } from '../objects/fault-name.ts'
+import type { KubernetesObject, OwnerReference } from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
 import { loadJobName, loadObjects } from '../objects/load-job.ts'
 import { resultConfigMap, resultName } from '../objects/result-config-map.ts'
@@ -230,7 +231,7 @@ export class LoadTestController {
           ownerReferences: [ownerOf(object)],
         },
         spec: { testnet: loadTest.spec.testnet, ...fault },
-      })
+      } satisfies Fault & KubernetesObject)
     }
   }
 

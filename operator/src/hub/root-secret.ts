@@ -1,6 +1,8 @@
+import type { V1Secret } from '@kubernetes/client-node'
 import { createRootSecret, Secret } from '@shardnet/node/config'
 import type {
   KubernetesObject,
+  Manifest,
   ObjectMetadata,
   OwnerReference,
 } from '../objects/kubernetes-object.ts'
@@ -68,7 +70,7 @@ export async function readRoot(
 }
 
 /** Remembers that a generation was there, before it is removed. */
-export function retiredRoot(testnet: KubernetesObject, generation: number): KubernetesObject {
+export function retiredRoot(testnet: KubernetesObject, generation: number): Manifest<V1Secret> {
   const { name, namespace = '' } = testnet.metadata
   return {
     apiVersion: 'v1',
@@ -81,7 +83,7 @@ export function retiredRoot(testnet: KubernetesObject, generation: number): Kube
   }
 }
 
-function rootObject(testnet: KubernetesObject, secret: Secret): KubernetesObject {
+function rootObject(testnet: KubernetesObject, secret: Secret): Manifest<V1Secret> {
   const { name, namespace = '' } = testnet.metadata
   const hex = Buffer.from(secret.reveal()).toString('hex')
   return {

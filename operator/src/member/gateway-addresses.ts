@@ -1,16 +1,12 @@
+import type { V1Node, V1ServiceSpec } from '@kubernetes/client-node'
 import type { ShardStatus } from '../api/testnet-status.ts'
+import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { gatewayName } from '../objects/names.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import type { PodSurvey } from './pod-survey.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
-
-interface Node {
-  readonly status?: {
-    readonly addresses?: readonly { readonly type: string; readonly address: string }[]
-  }
-}
 
 /** What a machine is called from outside, the best first. */
 const ADDRESS_TYPES = ['ExternalIP', 'ExternalDNS', 'InternalIP'] as const
@@ -43,7 +39,7 @@ export async function gatewayAddresses(
 
 async function addressOf(client: ApiClient, name: string): Promise<string | null> {
   const path = objectPath(RESOURCES.nodes, { name })
-  const { status } = (await client.request({ verb: 'get', path })) as Node
+  const { status } = (await client.request({ verb: 'get', path })) as Wire<V1Node>
   const of = (type: string) => status?.addresses?.find((each) => each.type === type)?.address
   const host = ADDRESS_TYPES.map(of).find((address) => address !== undefined) ?? null
   return host?.includes(':') ? `[${host}]` : host
@@ -51,8 +47,6 @@ async function addressOf(client: ApiClient, name: string): Promise<string | null
 
 /** By name: one that was made by an earlier operator has none for clients yet. */
 function portsOf(service: KubernetesObject): Readonly<Record<string, number | undefined>> {
-  const { ports = [] } = service['spec'] as {
-    readonly ports?: readonly { readonly name?: string; readonly nodePort?: number }[]
-  }
+  const { ports = [] } = service['spec'] as Wire<V1ServiceSpec>
   return Object.fromEntries(ports.map(({ name = '', nodePort }) => [name, nodePort]))
 }

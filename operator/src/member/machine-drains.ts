@@ -1,5 +1,7 @@
+import type { V1Node } from '@kubernetes/client-node'
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
+import type { Wire } from '../api/wire.ts'
 import { budgetIn } from '../objects/shard-children.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
@@ -27,9 +29,7 @@ export async function isDraining(
 async function isCordoned(client: ApiClient, name: string): Promise<boolean> {
   try {
     const path = objectPath(RESOURCES.nodes, { name })
-    const { spec } = (await client.request({ verb: 'get', path })) as {
-      readonly spec?: { readonly unschedulable?: boolean }
-    }
+    const { spec } = (await client.request({ verb: 'get', path })) as Wire<V1Node>
     return spec?.unschedulable === true
   } catch (error) {
     // That machines may not be read is said of its gateways.

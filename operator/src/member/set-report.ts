@@ -1,23 +1,14 @@
+import type {
+  V1PodDisruptionBudgetSpec,
+  V1PodDisruptionBudgetStatus,
+  V1StatefulSetSpec,
+  V1StatefulSetStatus,
+} from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import type { BudgetReport, SetReport } from '../plan/shard-status.ts'
 
-/** The part of a StatefulSet's status that we read. */
-export interface SetStatus {
-  readonly observedGeneration?: number
-  readonly replicas?: number
-  readonly readyReplicas?: number
-  readonly updatedReplicas?: number
-  readonly updateRevision?: string
-}
-
-/** The part of its specification that we read. */
-interface SetSpec {
-  readonly template?: {
-    readonly spec?: { readonly containers?: readonly { readonly image?: string }[] }
-  }
-}
-
-export function setStatus(set: KubernetesObject): SetStatus {
+export function setStatus(set: KubernetesObject): Partial<Wire<V1StatefulSetStatus>> {
   return set['status'] ?? {}
 }
 
@@ -25,7 +16,7 @@ export function setStatus(set: KubernetesObject): SetStatus {
 export function reportOf(set: KubernetesObject): SetReport {
   const { observedGeneration = 0, readyReplicas = 0, updatedReplicas = 0 } = setStatus(set)
   const isCurrent = observedGeneration >= (set.metadata.generation ?? 0)
-  const { template } = (set['spec'] ?? {}) as SetSpec
+  const { template } = (set['spec'] ?? {}) as Partial<Wire<V1StatefulSetSpec>>
   const image = template?.spec?.containers?.[0]?.image
   return { ready: readyReplicas, updated: updatedReplicas, isCurrent, image }
 }
@@ -39,11 +30,8 @@ export function hasOutdatedPods(set: KubernetesObject): boolean {
 
 /** What a PodDisruptionBudget says, of which so many were to be let go at a time. */
 export function budgetReportOf(budget: KubernetesObject, maxUnavailable: number): BudgetReport {
-  const spec = (budget['spec'] ?? {}) as { readonly maxUnavailable?: number }
-  const { observedGeneration = 0, currentHealthy = 0 } = (budget['status'] ?? {}) as {
-    readonly observedGeneration?: number
-    readonly currentHealthy?: number
-  }
+  const spec = (budget['spec'] ?? {}) as Wire<V1PodDisruptionBudgetSpec>
+  const { observedGeneration = 0, currentHealthy = 0 } = budgetStatus(budget)
   const isSeen = observedGeneration >= (budget.metadata.generation ?? 0)
   return { isCurrent: isSeen && spec.maxUnavailable === maxUnavailable, healthy: currentHealthy }
 }
@@ -54,8 +42,9 @@ export function budgetReportOf(budget: KubernetesObject, maxUnavailable: number)
  * the two, it waits two minutes for the pod to go.
  */
 export function evictionsIn(budget: KubernetesObject): Readonly<Record<string, string>> {
-  const { disruptedPods = {} } = (budget['status'] ?? {}) as {
-    readonly disruptedPods?: Readonly<Record<string, string>>
-  }
-  return disruptedPods
+  return budgetStatus(budget).disruptedPods ?? {}
+}
+
+function budgetStatus(budget: KubernetesObject): Partial<Wire<V1PodDisruptionBudgetStatus>> {
+  return budget['status'] ?? {}
 }

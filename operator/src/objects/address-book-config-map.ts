@@ -1,8 +1,10 @@
+import type { V1ConfigMap, V1Volume, V1VolumeProjection } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { AddressBook } from '../plan/address-book.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
 import { READ_BY_GROUP } from './genesis-volume.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, networkLabels } from './labels.ts'
 import { addressBookName } from './names.ts'
 
@@ -40,9 +42,9 @@ export function addressBookConfigMaps(
   { local, gateways }: AddressBook,
   context: BuildContext,
   nameOf: NameOf = (index) => addressBookName(network, index),
-): readonly KubernetesObject[] {
+): readonly Manifest<V1ConfigMap>[] {
   const perBook = shardsPerBook(network)
-  return Array.from({ length: addressBooks(network) }, (_, book) => {
+  return Array.from({ length: addressBooks(network) }, (_, book): Manifest<V1ConfigMap> => {
     const isIn = ({ shard }: { readonly shard: number }) => Math.floor(shard / perBook) === book
     const part = { local: local.filter(isIn), gateways: gateways.filter(isIn) }
     const text = JSON.stringify({ format: 1, ...part })
@@ -71,14 +73,13 @@ function tooLong(bytes: number): string {
 export function addressBookVolume(
   network: NetworkPlan,
   nameOf: NameOf = (index) => addressBookName(network, index),
-): object {
+): Wire<V1Volume> {
   const count = addressBooks(network)
   const name = 'peers'
   if (count === 1) {
-    const configMap = { name: nameOf(0), optional: true }
-    return { name, configMap: { ...configMap, defaultMode: READ_BY_GROUP } }
+    return { name, configMap: { name: nameOf(0), optional: true, defaultMode: READ_BY_GROUP } }
   }
-  const sources = Array.from({ length: count }, (_, book) => ({
+  const sources = Array.from({ length: count }, (_, book): Wire<V1VolumeProjection> => ({
     configMap: {
       name: nameOf(book),
       optional: true,

@@ -1,4 +1,5 @@
-import type { OwnerReference } from './kubernetes-object.ts'
+import { withoutUndefined } from '../api/wire.ts'
+import type { ObjectMetadata, OwnerReference } from './kubernetes-object.ts'
 
 /** What builders need beside the plan. */
 export interface BuildContext {
@@ -12,6 +13,7 @@ export function metadataOf(
   name: string,
   labels: Readonly<Record<string, string>>,
   { namespace, owner }: BuildContext,
-) {
-  return { name, namespace, labels, ...(owner === null ? {} : { ownerReferences: [owner] }) }
+): ObjectMetadata {
+  const ownerReferences = owner === null ? undefined : [owner]
+  return withoutUndefined<ObjectMetadata>({ name, namespace, labels, ownerReferences })
 }

@@ -1,5 +1,6 @@
+import type { V1Secret } from '@kubernetes/client-node'
 import type { Cluster } from '../api/cluster.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
 
 /**
  * The account that a member's chart makes for the hub (`hubAccess`), and the Secret with its token.
@@ -23,7 +24,7 @@ export function clusterObjects(
   { metadata, spec }: Cluster,
   access: HubAccess,
   namespace: string,
-): readonly KubernetesObject[] {
+): readonly [Manifest<V1Secret>, Cluster & KubernetesObject] {
   const { name } = metadata
   const secret = `${name}-kubeconfig`
   return [

@@ -1,15 +1,18 @@
+import type {
+  V1PersistentVolumeClaim,
+  V1PersistentVolumeClaimSpec,
+  V1StatefulSet,
+} from '@kubernetes/client-node'
 import { type Quantity, quantityOf } from '../api/quantity.ts'
 import type { Shard } from '../api/shard.ts'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import { validatorsOf } from '../plan/shard-plan.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
 import { shardSelector } from './labels.ts'
 
 /** What a StatefulSet makes the claims of its pods from. */
-export interface ClaimTemplate {
-  readonly metadata: { readonly name: string }
-  readonly spec: { readonly resources: { readonly requests: { readonly storage: string } } }
-}
+export type ClaimTemplate = Manifest<V1PersistentVolumeClaim>
 
 /**
  * Annotation of a set whose disks have grown since it was made: how large each of them is to be.
@@ -32,18 +35,18 @@ export function claimTemplates(
   if (made.length > 0) return made
   const { networkId = '', storage } = shard.spec
   const { size, className } = storage
-  const template = {
+  const template: ClaimTemplate = {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: {
       name: templateName(networkId),
       labels: shardSelector(shardPlanOf(shard)),
     },
-    spec: {
+    spec: withoutUndefined<Wire<V1PersistentVolumeClaimSpec>>({
       accessModes: ['ReadWriteOnce'],
-      ...(className === undefined ? {} : { storageClassName: className }),
+      storageClassName: className,
       resources: { requests: { storage: String(size) } },
-    },
+    }),
   }
   return [template]
 }
@@ -73,11 +76,14 @@ function templatesIn(set: KubernetesObject | undefined): readonly ClaimTemplate[
 export function diskSizeOf(set: KubernetesObject): string | null {
   const [template] = templatesIn(set)
   const grown = set.metadata.annotations?.[SIZE_ANNOTATION]
-  return grown ?? template?.spec.resources.requests.storage ?? null
+  return grown ?? template?.spec?.resources?.requests?.['storage'] ?? null
 }
 
 /** A set whose disks are larger than its claims say has a note of it. */
-export function withDiskSize(set: KubernetesObject, size: Quantity): KubernetesObject {
+export function withDiskSize(
+  set: Manifest<V1StatefulSet>,
+  size: Quantity,
+): Manifest<V1StatefulSet> {
   const current = diskSizeOf(set)
   if (current === null || quantityOf(current) === quantityOf(size)) return set
   return { ...set, metadata: { ...set.metadata, annotations: { [SIZE_ANNOTATION]: String(size) } } }
@@ -91,7 +97,10 @@ export function claimNames(shard: Shard, set: KubernetesObject): readonly string
 }
 
 /** A claim as far as it says how large its disk is to be. */
-export function claimOfSize(claim: KubernetesObject, size: Quantity): KubernetesObject {
+export function claimOfSize(
+  claim: KubernetesObject,
+  size: Quantity,
+): Manifest<V1PersistentVolumeClaim> {
   const { name, namespace = '' } = claim.metadata
   return {
     apiVersion: 'v1',

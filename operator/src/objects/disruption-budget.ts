@@ -1,6 +1,7 @@
+import type { V1PodDisruptionBudget } from '@kubernetes/client-node'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { shardLabels, shardSelector } from './labels.ts'
 
 /**
@@ -12,7 +13,7 @@ export function disruptionBudget(
   shard: ShardPlan,
   maxUnavailable: number,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1PodDisruptionBudget> {
   return {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',

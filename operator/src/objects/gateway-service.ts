@@ -1,6 +1,8 @@
+import type { V1Service, V1ServicePort } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, shardLabels, shardSelector } from './labels.ts'
 import { gatewayName, PORTS } from './names.ts'
 
@@ -12,7 +14,7 @@ export function gatewayService(
   shard: ShardPlan,
   validator: number,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1Service> {
   const labels = { ...shardLabels(shard), [LABEL.part]: 'gateway' }
   return {
     apiVersion: 'v1',
@@ -26,7 +28,7 @@ export function gatewayService(
         ...shardSelector(shard),
         'statefulset.kubernetes.io/pod-name': `${shard.name}-${validator}`,
       },
-      ports: (['p2p', 'http'] as const).map((name) => {
+      ports: (['p2p', 'http'] as const).map((name): Wire<V1ServicePort> => {
         return { name, port: PORTS[name], targetPort: name, protocol: 'TCP' }
       }),
     },

@@ -1,6 +1,7 @@
+import type { V1ConfigMap } from '@kubernetes/client-node'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, networkLabels } from './labels.ts'
 import { genesisName } from './names.ts'
 
@@ -45,7 +46,7 @@ export interface NetworkGenesis {
  * manager of their own. Where somebody took that part away, they are enough of it to tell of the
  * generation.
  */
-export function endingMark(network: NetworkPlan, context: BuildContext): KubernetesObject {
+export function endingMark(network: NetworkPlan, context: BuildContext): Manifest<V1ConfigMap> {
   const labels = { ...networkLabels(network), [LABEL.part]: 'genesis' }
   const annotations = { [NETWORK_ANNOTATION]: JSON.stringify(network), [ENDING_ANNOTATION]: 'true' }
   const metadata = metadataOf(genesisName(network, 0), labels, context)
@@ -59,7 +60,7 @@ export function endingMark(network: NetworkPlan, context: BuildContext): Kuberne
 export function genesisConfigMaps(
   built: NetworkGenesis,
   context: BuildContext,
-): readonly KubernetesObject[] {
+): readonly Manifest<V1ConfigMap>[] {
   const { network, networkId, genesis } = built
   const bytes = Buffer.from(genesis.buffer, genesis.byteOffset, genesis.byteLength)
   const count = genesisParts(network)
@@ -67,7 +68,7 @@ export function genesisConfigMaps(
   if (size > PART_BYTES_MAX) {
     throw new RangeError(`a genesis of ${bytes.length} bytes does not fit ${count} ConfigMaps`)
   }
-  return Array.from({ length: count }, (_, part) => ({
+  return Array.from({ length: count }, (_, part): Manifest<V1ConfigMap> => ({
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: {

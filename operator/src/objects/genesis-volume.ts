@@ -1,3 +1,5 @@
+import type { V1Volume, V1VolumeProjection } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { GENESIS_KEY, genesisParts } from './genesis-config-map.ts'
 import { genesisName } from './names.ts'
@@ -6,12 +8,15 @@ import { genesisName } from './names.ts'
 export const READ_BY_GROUP = 0o440
 
 /** The parts of a genesis as one folder. */
-export function genesisVolume(network: NetworkPlan): object {
-  const sources = Array.from({ length: genesisParts(network) }, (_, part) => ({
-    configMap: {
-      name: genesisName(network, part),
-      items: [{ key: GENESIS_KEY, path: `genesis-${part}` }],
-    },
-  }))
+export function genesisVolume(network: NetworkPlan): Wire<V1Volume> {
+  const sources = Array.from(
+    { length: genesisParts(network) },
+    (_, part): Wire<V1VolumeProjection> => ({
+      configMap: {
+        name: genesisName(network, part),
+        items: [{ key: GENESIS_KEY, path: `genesis-${part}` }],
+      },
+    }),
+  )
   return { name: 'genesis', projected: { defaultMode: READ_BY_GROUP, sources } }
 }

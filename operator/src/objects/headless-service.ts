@@ -1,6 +1,7 @@
+import type { V1Service } from '@kubernetes/client-node'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { shardLabels, shardSelector } from './labels.ts'
 import { PORTS } from './names.ts'
 
@@ -8,7 +9,7 @@ import { PORTS } from './names.ts'
  * The Service that gives each validator of a set its name. Validators that are not ready have one
  * too: a quorum has to find itself before any of it is ready.
  */
-export function headlessService(shard: ShardPlan, context: BuildContext): KubernetesObject {
+export function headlessService(shard: ShardPlan, context: BuildContext): Manifest<V1Service> {
   return {
     apiVersion: 'v1',
     kind: 'Service',

@@ -1,4 +1,16 @@
-/** Who an object belongs to: it goes when its owner goes. */
+import type { Wire } from '../api/wire.ts'
+
+/**
+ * An object that the operator writes, with the official type of its kind: a misspelt field does not
+ * compile. Unlike in the client's model, `apiVersion`, `kind` and `metadata.name` are required.
+ */
+export type Manifest<Model> = Omit<Wire<Model>, 'apiVersion' | 'kind' | 'metadata' | 'status'> & {
+  readonly apiVersion: string
+  readonly kind: string
+  readonly metadata: ObjectMetadata
+}
+
+/** The owner of an object: the garbage collector deletes the object with it. */
 export interface OwnerReference {
   readonly apiVersion: string
   readonly kind: string

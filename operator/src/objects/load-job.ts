@@ -1,3 +1,12 @@
+import type {
+  V1Container,
+  V1Job,
+  V1LabelSelector,
+  V1NetworkPolicy,
+  V1PodSpec,
+  V1Service,
+  V1Volume,
+} from '@kubernetes/client-node'
 import {
   arrivalsOf,
   scheduleMs,
@@ -14,6 +23,7 @@ import {
   TRACE_FOLDER,
 } from '@shardnet/load-generator/pod'
 import type { LoadTest } from '../api/load-test.ts'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
 import type { AddressBook } from '../plan/address-book.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { addressBookConfigMaps, addressBookVolume } from './address-book-config-map.ts'
@@ -21,7 +31,7 @@ import { type BuildContext, metadataOf } from './build-context.ts'
 import { genesisParts } from './genesis-config-map.ts'
 import { genesisVolume } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
 import { COMPONENT, LABEL, METRICS_PODS, networkLabels } from './labels.ts'
 import { networkName, PORTS } from './names.ts'
 import { ADMITTED } from './network-policy.ts'
@@ -85,12 +95,11 @@ function loadJob(
   loaded: LoadedNetwork,
   image: string,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1Job> {
   const { network } = loaded
   const { generators } = loadTest.spec
   const name = loadJobName(loadTest.metadata.name)
   const labels = labelsOf(loadTest, network)
-  const { traceConfigMap } = loadTest.spec
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -104,27 +113,37 @@ function loadJob(
       ttlSecondsAfterFinished: KEPT_SECONDS,
       template: {
         metadata: podMetadata(loadTest.spec, labels),
-        spec: {
-          restartPolicy: 'Never',
-          ...podScheduling(loadTest.spec),
-          ...(generators === 1 ? {} : { subdomain: name }),
-          automountServiceAccountToken: false,
-          enableServiceLinks: false,
-          securityContext: podSecurity(),
-          containers: [container(loadTest, loaded, image, context)],
-          volumes: [
-            genesisVolume(network),
-            { name: 'tmp', emptyDir: { sizeLimit: '512Mi' } },
-            ...(isRemote(loaded) ? [addressBookVolume(network, bookNames(loadTest))] : []),
-            // Where it is not there the pod starts and says so.
-            ...(traceConfigMap === undefined
-              ? []
-              : [{ name: 'trace', configMap: { name: traceConfigMap, optional: true } }]),
-          ],
-        },
+        spec: podSpec(loadTest, loaded, image, context),
       },
     },
   }
+}
+
+function podSpec(
+  loadTest: LoadTest,
+  loaded: LoadedNetwork,
+  image: string,
+  context: BuildContext,
+): Wire<V1PodSpec> {
+  const { generators, traceConfigMap } = loadTest.spec
+  const volumes: Wire<V1Volume>[] = [
+    genesisVolume(loaded.network),
+    { name: 'tmp', emptyDir: { sizeLimit: '512Mi' } },
+  ]
+  if (isRemote(loaded)) volumes.push(addressBookVolume(loaded.network, bookNames(loadTest)))
+  // Optional, so that without the ConfigMap the pod starts and reports what is missing.
+  if (traceConfigMap !== undefined)
+    volumes.push({ name: 'trace', configMap: { name: traceConfigMap, optional: true } })
+  return withoutUndefined<Wire<V1PodSpec>>({
+    restartPolicy: 'Never',
+    ...podScheduling(loadTest.spec),
+    subdomain: generators === 1 ? undefined : loadJobName(loadTest.metadata.name),
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    securityContext: podSecurity(),
+    containers: [container(loadTest, loaded, image, context)],
+    volumes,
+  })
 }
 
 function longestSeconds({ spec: { arrivals, search } }: LoadTest): number {
@@ -139,7 +158,7 @@ function generatorService(
   loadTest: LoadTest,
   network: NetworkPlan,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1Service> {
   return {
     apiVersion: 'v1',
     kind: 'Service',
@@ -158,8 +177,8 @@ function generatorPolicy(
   loadTest: LoadTest,
   network: NetworkPlan,
   context: BuildContext,
-): KubernetesObject {
-  const pods = { matchLabels: selectorOf(loadTest) }
+): Manifest<V1NetworkPolicy> {
+  const pods: Wire<V1LabelSelector> = { matchLabels: selectorOf(loadTest) }
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -188,7 +207,7 @@ function container(
   loaded: LoadedNetwork,
   image: string,
   context: BuildContext,
-): object {
+): Wire<V1Container> {
   return {
     name: 'load',
     image,

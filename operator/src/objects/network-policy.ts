@@ -1,6 +1,12 @@
+import type {
+  V1NetworkPolicy,
+  V1NetworkPolicyPeer,
+  V1NetworkPolicyPort,
+} from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { COMPONENT, LABEL, networkLabels } from './labels.ts'
 import { networkName, PORTS } from './names.ts'
 
@@ -8,9 +14,9 @@ import { networkName, PORTS } from './names.ts'
  * Namespaces with this label may read metrics and call validators: a monitoring namespace, for
  * instance.
  */
-export const ADMITTED = {
+export const ADMITTED: Wire<V1NetworkPolicyPeer> = {
   namespaceSelector: { matchLabels: { 'shardnet.dev/access': 'true' } },
-} as const
+}
 /** The range that the API servers of other clusters take NodePorts from. */
 export interface NodePorts {
   readonly port: number
@@ -22,23 +28,23 @@ export function networkPolicy(
   network: NetworkPlan,
   gateways: NodePorts | null,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1NetworkPolicy> {
   const validators = {
     [LABEL.testnet]: network.testnet,
     [LABEL.generation]: String(network.generation),
     'app.kubernetes.io/component': COMPONENT.validator,
   }
-  const peers = [{ podSelector: { matchLabels: validators } }]
-  const operator = {
+  const peers: Wire<V1NetworkPolicyPeer[]> = [{ podSelector: { matchLabels: validators } }]
+  const operator: Wire<V1NetworkPolicyPeer> = {
     namespaceSelector: {},
     podSelector: { matchLabels: { 'app.kubernetes.io/name': 'shardnet-operator' } },
   }
-  const clients = [
+  const clients: Wire<V1NetworkPolicyPeer[]> = [
     { podSelector: { matchLabels: { [LABEL.testnet]: network.testnet } } },
     ADMITTED,
     operator,
   ]
-  const tcp = (port: number) => [{ protocol: 'TCP', port }]
+  const tcp = (port: number): Wire<V1NetworkPolicyPort[]> => [{ protocol: 'TCP', port }]
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -49,7 +55,7 @@ export function networkPolicy(
       ingress: [
         gateways !== null ? { ports: tcp(PORTS.p2p) } : { from: peers, ports: tcp(PORTS.p2p) },
         // Clients in other clusters come by the machines, whose addresses change.
-        { ...(gateways === null ? { from: clients } : {}), ports: tcp(PORTS.http) },
+        gateways !== null ? { ports: tcp(PORTS.http) } : { from: clients, ports: tcp(PORTS.http) },
         { from: [operator], ports: tcp(PORTS.admin) },
       ],
       egress: [

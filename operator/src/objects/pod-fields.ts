@@ -1,27 +1,43 @@
+import type { V1ObjectMeta, V1PodSpec, V1ResourceRequirements } from '@kubernetes/client-node'
 import type { PodFields } from '../api/pod.ts'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
+
+type PodScheduling = Omit<Wire<V1PodSpec>, 'containers'>
+type Quantities = V1ResourceRequirements['limits']
 
 /**
  * Metadata of a pod's template: what people want, and then our own labels, by which the pods are
  * found.
  */
-export function podMetadata({ podMetadata: wanted }: PodFields, own: object): object {
-  return { ...wanted, labels: { ...wanted?.labels, ...own } }
+export function podMetadata(
+  { podMetadata: wanted }: PodFields,
+  own: Readonly<Record<string, string>>,
+): Wire<V1ObjectMeta> {
+  return withoutUndefined<Wire<V1ObjectMeta>>({ ...wanted, labels: { ...wanted?.labels, ...own } })
 }
 
 /**
  * What people say of where pods run. What they leave out is not named: somebody else may have set
  * it on purpose.
  */
-export function podScheduling(pod: PodFields): object {
+export function podScheduling(pod: PodFields): PodScheduling {
   const { priorityClassName, imagePullSecrets, nodeSelector, tolerations, affinity } = pod
-  const fields = { priorityClassName, imagePullSecrets, nodeSelector, tolerations, affinity }
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
+  return withoutUndefined<PodScheduling>({
+    priorityClassName,
+    imagePullSecrets,
+    nodeSelector,
+    tolerations,
+    affinity,
+  })
 }
 
 /** Processor time and memory of a container that is alone in its pod. */
-export function podResources({ resources: { requests, limits } }: PodFields): object {
-  return {
-    ...(requests === undefined ? {} : { requests }),
-    ...(limits === undefined ? {} : { limits }),
-  }
+export function podResources({
+  resources: { requests, limits },
+}: PodFields): Wire<V1ResourceRequirements> {
+  // An API server also takes a whole number as a quantity; the client's model has only text.
+  return withoutUndefined<Wire<V1ResourceRequirements>>({
+    requests: requests as Quantities,
+    limits: limits as Quantities,
+  })
 }

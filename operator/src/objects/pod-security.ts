@@ -1,8 +1,11 @@
+import type { V1PodSecurityContext, V1SecurityContext } from '@kubernetes/client-node'
+import type { Wire } from '../api/wire.ts'
+
 /** The user that all our images run as. */
 const USER = 65_532
 
 /** Of a pod, by the restricted profile of Pod Security. */
-export function podSecurity(): object {
+export function podSecurity(): Wire<V1PodSecurityContext> {
   return {
     runAsNonRoot: true,
     runAsUser: USER,
@@ -15,7 +18,7 @@ export function podSecurity(): object {
 }
 
 /** Of a container, by the restricted profile of Pod Security. */
-export function containerSecurity(): object {
+export function containerSecurity(): Wire<V1SecurityContext> {
   return {
     allowPrivilegeEscalation: false,
     readOnlyRootFilesystem: true,

@@ -1,6 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
+import type { V1ConfigMap } from '@kubernetes/client-node'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, testnetLabels } from './labels.ts'
 
 const RESULT_KEY = 'result.json.gz'
@@ -25,7 +26,7 @@ export function resultConfigMap(
   testnet: string,
   stored: StoredResult,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1ConfigMap> {
   const result = gzipSync(stored.result)
   const report = stored.report === null ? null : gzipSync(stored.report)
   if (result.length > BYTES_MAX) {

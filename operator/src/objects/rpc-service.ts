@@ -1,7 +1,8 @@
+import type { V1Service } from '@kubernetes/client-node'
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, testnetLabels } from './labels.ts'
 import { networkName, PORTS } from './names.ts'
 
@@ -12,7 +13,7 @@ export const RPC_PART = 'rpc'
  * The Service with the testnet's own name: leads to the ready validators of the network that
  * serves.
  */
-export function rpcService(serving: NetworkPlan, context: BuildContext): KubernetesObject {
+export function rpcService(serving: NetworkPlan, context: BuildContext): Manifest<V1Service> {
   const { testnet, generation } = serving
   return {
     apiVersion: 'v1',

@@ -1,8 +1,9 @@
+import type { V1Secret } from '@kubernetes/client-node'
 import type { Secret } from '@shardnet/node/config'
 import { mayBeActivated } from '@shardnet/node/pod'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, shardLabels } from './labels.ts'
 import { shardSecretName } from './names.ts'
 
@@ -36,7 +37,7 @@ export function shardSecret(
   shard: ShardPlan,
   keys: ShardKeys,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1Secret> {
   return {
     apiVersion: 'v1',
     kind: 'Secret',
@@ -59,13 +60,12 @@ function hexAsBase64(secret: Secret): string {
 
 /** The same Secret, with whether an empty disk may be activated. */
 export function withActivations(
-  secret: KubernetesObject,
+  secret: Manifest<V1Secret>,
   activations: Activations,
-): KubernetesObject {
-  const data = (secret['data'] ?? {}) as Readonly<Record<string, string>>
+): Manifest<V1Secret> {
   return {
     ...secret,
-    data: { ...data, [SHARD_SECRET_KEYS.activations]: activationsText(activations) },
+    data: { ...secret.data, [SHARD_SECRET_KEYS.activations]: activationsText(activations) },
   }
 }
 
@@ -93,7 +93,7 @@ export function activationsOfShard(
   shard: ShardPlan,
   activations: Activations,
   namespace: string,
-): KubernetesObject {
+): Manifest<V1Secret> {
   return {
     apiVersion: 'v1',
     kind: 'Secret',

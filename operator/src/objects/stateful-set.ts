@@ -1,6 +1,17 @@
+import type {
+  V1Container,
+  V1EnvVar,
+  V1PodSpec,
+  V1Probe,
+  V1StatefulSet,
+  V1TopologySpreadConstraint,
+  V1Volume,
+  V1VolumeMount,
+} from '@kubernetes/client-node'
 import { validatorEnvironment, validatorNodeFlags } from '@shardnet/node/config'
 import type { PodConfig } from '@shardnet/node/pod'
 import { quantityBytes } from '../api/quantity.ts'
+import type { Wire } from '../api/wire.ts'
 import { diskBytesMaxOf } from '../plan/disk-budget.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { addressBookVolume } from './address-book-config-map.ts'
@@ -9,7 +20,7 @@ import type { ClaimTemplate } from './disk-claims.ts'
 import { genesisParts } from './genesis-config-map.ts'
 import { genesisVolume, READ_BY_GROUP } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
-import type { KubernetesObject } from './kubernetes-object.ts'
+import type { Manifest } from './kubernetes-object.ts'
 import { METRICS_PODS, shardLabels, shardSelector } from './labels.ts'
 import { PORTS, shardSecretName } from './names.ts'
 import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
@@ -49,7 +60,7 @@ export function statefulSet(
   shard: ShardPlan,
   { image, claims }: SetParts,
   context: BuildContext,
-): KubernetesObject {
+): Manifest<V1StatefulSet> {
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
@@ -75,7 +86,7 @@ export function statefulSet(
   }
 }
 
-function podSpec(shard: ShardPlan, parts: SetParts): object {
+function podSpec(shard: ShardPlan, parts: SetParts): Wire<V1PodSpec> {
   return {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
@@ -83,7 +94,7 @@ function podSpec(shard: ShardPlan, parts: SetParts): object {
     ...podScheduling(shard),
     securityContext: podSecurity(),
     topologySpreadConstraints: ['topology.kubernetes.io/zone', 'kubernetes.io/hostname'].map(
-      (topologyKey) => ({
+      (topologyKey): Wire<V1TopologySpreadConstraint> => ({
         maxSkew: 1,
         topologyKey,
         whenUnsatisfiable: 'ScheduleAnyway',
@@ -95,8 +106,8 @@ function podSpec(shard: ShardPlan, parts: SetParts): object {
   }
 }
 
-function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): object {
-  const probe = (path: string) => ({ httpGet: { path, port: 'http' } })
+function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): Wire<V1Container> {
+  const probe = (path: string): Wire<V1Probe> => ({ httpGet: { path, port: 'http' } })
   return {
     name: 'validator',
     image,
@@ -104,7 +115,10 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): obje
     env: [
       { name: 'SHARDNET_POD', value: JSON.stringify(podConfigOf(shard)) },
       { name: 'NODE_OPTIONS', value: nodeOptions(shard) },
-      ...Object.entries(validatorEnvironment).map(([name, value]) => ({ name, value })),
+      ...Object.entries(validatorEnvironment).map(([name, value]): Wire<V1EnvVar> => ({
+        name,
+        value,
+      })),
     ],
     ports: [
       { name: 'p2p', containerPort: PORTS.p2p, protocol: 'TCP' },
@@ -136,7 +150,10 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): obje
     },
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
-      ...claims.map(({ metadata }) => ({ name: metadata.name, mountPath: POD_PATHS.data })),
+      ...claims.map(({ metadata }): Wire<V1VolumeMount> => ({
+        name: metadata.name,
+        mountPath: POD_PATHS.data,
+      })),
       { name: 'run', mountPath: POD_PATHS.run },
       { name: 'genesis', mountPath: POD_PATHS.genesis, readOnly: true },
       { name: 'keys', mountPath: POD_PATHS.keys, readOnly: true },
@@ -173,7 +190,7 @@ function nodeOptions({ resources }: ShardPlan): string {
   return [...validatorNodeFlags, ...heap].join(' ')
 }
 
-function volumesOf(shard: ShardPlan): readonly object[] {
+function volumesOf(shard: ShardPlan): Wire<V1Volume[]> {
   return [
     { name: 'run', emptyDir: { medium: 'Memory', sizeLimit: '64Mi' } },
     { name: 'tmp', emptyDir: { sizeLimit: '64Mi' } },

@@ -1,4 +1,6 @@
+import type { V1PodStatus } from '@kubernetes/client-node'
 import { loadExitCode } from '@shardnet/load-generator/pod'
+import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 
 /** Where an Indexed Job writes the number of a pod. */
@@ -15,26 +17,10 @@ export interface GeneratorEnd {
   readonly finishedAt: string
 }
 
-interface PodStatus {
-  readonly phase?: string
-  readonly reason?: string
-  readonly message?: string
-  readonly containerStatuses?: readonly {
-    readonly state?: {
-      readonly terminated?: {
-        readonly exitCode: number
-        readonly reason?: string
-        readonly message?: string
-        readonly finishedAt?: string
-      }
-    }
-  }[]
-}
-
 /** The ends of those pods that failed. */
 export function failedGenerators(pods: readonly KubernetesObject[]): readonly GeneratorEnd[] {
   return pods.flatMap((pod) => {
-    const status = (pod['status'] ?? {}) as PodStatus
+    const status = (pod['status'] ?? {}) as Wire<V1PodStatus>
     const index = Number(pod.metadata.labels?.[COMPLETION_INDEX] ?? 0)
     const terminated = status.containerStatuses?.[0]?.state?.terminated
     if (terminated === undefined && status.phase !== 'Failed') return []

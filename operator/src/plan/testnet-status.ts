@@ -138,7 +138,7 @@ function worstOf(shards: readonly ReportedShard[]): TestnetStatus['worstShards']
 }
 
 /** What of a status is no figure: figures are written seldom, the rest at once. */
-export function significantTestnetFields(status: TestnetStatus): object {
+export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
   const {
     height: _height,
     committedPerSecond: _rate,

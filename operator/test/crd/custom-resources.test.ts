@@ -27,8 +27,7 @@ interface Version {
 }
 
 function versionOf(kind: (typeof kinds)[number]): Version {
-  const { spec } = customResourceOf(kind) as { spec: { versions: [Version] } }
-  return spec.versions[0]
+  return customResourceOf(kind).spec?.versions[0] as Version
 }
 
 function walk(

@@ -175,8 +175,9 @@ test('every field that a Testnet has for its validators’ pods reaches them', (
 })
 
 test('people’s labels come beside ours, and a rule names each of ours', () => {
-  const { labels } = (only('StatefulSet')['spec'] as { template: { metadata: { labels: object } } })
-    .template.metadata
+  const { labels } = (
+    only('StatefulSet')['spec'] as { template: { metadata: { labels: Record<string, string> } } }
+  ).template.metadata
   for (const name of Object.keys(labels)) {
     const podMetadata = { labels: { [name]: 'theirs' } }
     const found = checkDocument({ ...goldenTestnet(), spec: { podMetadata } })
