@@ -77,7 +77,7 @@ test('1: a Twins scenario that violates an invariant is shrunk, and the printed 
   assert.match(sim(['--twin', '5']).stdout, /^Twins scenario 5 is clean: 4 validators, /)
 })
 
-test('1: a fork that stops nobody, a seed that leaves two traces, and a measurement that met a failure', () => {
+test('1: a fork that stops nobody, and a seed that leaves two traces', () => {
   const clean = sim(['--seed', '500'])
   assert.equal(clean.status, 0, clean.stderr)
   assert.match(
@@ -96,9 +96,15 @@ test('1: a fork that stops nobody, a seed that leaves two traces, and a measurem
   assert.equal(twice.status, 1, twice.stderr)
   assert.match(twice.stdout, /^seed 65 breaks I14 replayable/)
   assert.deepEqual(repeatOf(twice.stdout), ['--seed', '65'])
-  const bench = sim(['--bench'], editsOf('quorum f + 1'))
-  assert.equal(bench.status, 1, bench.stderr)
-  assert.match(bench.stdout, /^seed \d+ breaks I3 certified: .*; the figures are of a part only$/m)
+})
+
+test('2: bad input is refused in one line; 0: --help', () => {
+  const { status, stdout, stderr } = sim(['--seeds', 'many'])
+  assert.deepEqual([status, stdout], [2, ''])
+  assert.match(stderr, /^shardnet sim: .*--seeds.*Expected a whole number.*\n$/)
+  const help = sim(['--help'])
+  assert.deepEqual([help.status, help.stderr], [0, ''])
+  assert.match(help.stdout, /--mutants.*--size.*Exit codes/s)
 })
 
 test('2: a file that cannot be written is refused before anything is run', (context) => {
@@ -161,7 +167,7 @@ test('3: a defect of the program, a thread without an answer, and a medium that 
   }
   const { status, stderr } = sim(['--seeds', '3'], { 'small-quorum': 'process.exit(0)' })
   assert.equal(status, 3, stderr)
-  assert.match(stderr, /a worker ended with 0 and no answer at numbers from 1 on/)
+  assert.match(stderr, /of those from 1 on.*a worker exited with 0 and no result/s)
   if (existsSync('/dev/full')) {
     const full = sim(['--twins', '1', '--json', '/dev/full'])
     assert.equal(full.status, 3, full.stderr)

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadResult, renderReport } from '@shardnet/load-generator'
-import { parseArguments } from '../src/run/arguments.ts'
 import { InputError } from '../src/run/input-error.ts'
+import { parseOptions } from '../src/run/options.ts'
 import { runLargeScale } from '../src/large-scale/run.ts'
 import { ShardChain } from '../src/large-scale/shard-chain.ts'
 import type { CrossFrame } from '../src/large-scale/shard-context.ts'
@@ -17,7 +17,7 @@ import { createTally, ShardTally } from '../src/large-scale/tally.ts'
 const END = {
   startedAt: new Date(0),
   elapsedMs: 0,
-  broken: [],
+  violations: [],
   effort: { workers: 1, wallSeconds: 0, processorSeconds: 0, megabytes: 0 },
 }
 
@@ -29,7 +29,7 @@ function runHere(choices: LargeScaleChoices, pass = (_frame: CrossFrame) => true
   for (let endMs = 0; endMs < plan.loadMs;) {
     endMs = Math.min(endMs + windowMsOf(plan), plan.loadMs)
     const report = group.run({ endMs, frames })
-    assert.equal(report.broken, null)
+    assert.equal(report.violation, null)
     frames = report.frames.filter(pass)
   }
   const outcome = group.outcome()
@@ -40,16 +40,6 @@ function figuresOf({ effort: _effort, load, ...figures }: LargeScaleResult) {
   return { ...figures, load: { ...load, startedAt: null, latency: load.latency.bins } }
 }
 
-function linesOf(words: string): readonly string[] {
-  try {
-    parseArguments(words.split(' '))
-  } catch (error) {
-    assert.ok(error instanceof InputError)
-    return error.lines
-  }
-  return []
-}
-
 test('forwarded bundles take more frames, and none is refused', () => {
   const [direct, xor] = (['direct', 'xor'] as const).map((routing) =>
     runHere({ shards: 5, size: 4, rate: 50, crossShare: 1, loadMs: 2_000, routing }),
@@ -58,9 +48,6 @@ test('forwarded bundles take more frames, and none is refused', () => {
   assert.ok((xor.frames['import'] ?? 0) > 1.1 * (direct.frames['import'] ?? Infinity))
   assert.ok(xor.load.counts.committed > 0.7 * direct.load.counts.committed)
   assert.ok(Object.keys(xor.refusals).every((name) => !name.startsWith('envelope')))
-  assert.deepEqual(linesOf('--size 2x4 --routing ring'), [
-    '--routing: expected direct or xor, got ring',
-  ])
 })
 
 test('one and two threads give the same result, in which every transfer counts once', async () => {
@@ -75,15 +62,17 @@ test('one and two threads give the same result, in which every transfer counts o
   assert.deepEqual(one.load.safety.findings, [])
 })
 
-test('the result is that of any load, marked as simulated, with its command', async () => {
+test('the result is that of any load, marked as simulated, with its command, commit and machine', async () => {
   const words = '--size 2x4 --rate 100 --for 3s --workers 1'
-  const { task } = parseArguments(words.split(' '))
-  assert.ok(task.kind === 'size')
+  const { task } = parseOptions(words.split(' '))
+  assert.ok(task.kind === 'largeScale')
   const result = LoadResult.parse(
     JSON.parse(JSON.stringify(await performLargeScale(task, () => {}))),
   )
   assert.equal(result.simulated, true)
   assert.equal(result.configuration.command, `npm run sim -- ${words}`)
+  const names = result.configuration.facts.map(({ name }) => name)
+  assert.ok(names.includes('commit') && names.includes('processor'), names.join())
   assert.deepEqual(
     result.series.heights.at(-1)?.map((height) => height > 0),
     [true, true],
@@ -165,24 +154,9 @@ test('a size beyond memory is refused with the estimate', async () => {
   })
 })
 
-test('flags of a large-scale simulation become its plan, and every wrong one is named', () => {
-  const { task } = parseArguments('--size=112x370 --rate 120000 --cross 50% --for 1m'.split(' '))
-  assert.ok(task.kind === 'size')
+test('flags of a large-scale simulation become its plan', () => {
+  const { task } = parseOptions('--size=112x370 --rate 120000 --cross 50% --for 1m'.split(' '))
+  assert.ok(task.kind === 'largeScale')
   const choices = { shards: 112, size: 370, rate: 120_000, crossShare: 0.5, loadMs: 60_000 }
   assert.deepEqual(task.plan, planLargeScale(choices))
-  const flagsOf = (words: string) => linesOf(words).map((line) => line.split(':')[0])
-  assert.deepEqual(flagsOf('--size 2x3 --cross 0.5 --for 60 --rate --machine toString --trace'), [
-    '--size',
-    '--cross',
-    '--for',
-    '--rate',
-    '--machine',
-    '--trace',
-  ])
-  assert.deepEqual(flagsOf('--size 1x4 --cross 5% --entries 5 --warmup 1m --shared 2 --cores 1'), [
-    '--cross',
-    '--entries',
-    '--warmup',
-    '--shared',
-  ])
 })

@@ -1,7 +1,8 @@
 /**
- * What a validator's work takes, in milliseconds of one core of a Xeon at 2.0 GHz; 2026-12-26.
- * docs/explanation/large-scale-simulation.md derives each figure. Signatures of validators have the
- * CPU times that every simulated world charges (`ChargedCrypto`), which are of the same core.
+ * CPU time of a validator's work, in milliseconds of one 2.0 GHz core. The figures come from the
+ * micro-benchmarks of `node/bench` with the WebAssembly signature kernel, and from the profile of a
+ * saturated shard; `stepMs` and `persistMs` are estimates. `ChargedCrypto` has those of validators'
+ * signatures, for the same core.
  */
 export const COSTS = {
   /** One input of the replica with its effects and metrics, without signatures. */
@@ -26,14 +27,14 @@ export const COSTS = {
 } as const
 
 /**
- * What is paid for each event (a step, a frame, a write, a signature of a validator) takes so many
- * times its CPU time in a real process, whose caches are cold at each. The one fitted figure.
+ * Steps, frames, log writes and validators' signatures are charged this many times their measured
+ * CPU time, because a real process meets each with cold caches. It is the only fitted parameter.
  */
 export const EVENT_FACTOR = 3
 
-/** How well that fits, for the result. */
+/** The accuracy of the model, as every result states it. */
 export const CALIBRATION =
-  'fitted to real runs of 1 x 4; NOT within 20 % of 2 x 4 and 1 x 16 on two cores (docs/explanation/large-scale-simulation.md)'
+  'fitted to real runs of 1 x 4; may be off by a factor of two (docs/explanation/large-scale-simulation.md)'
 
 /** What one validator has. */
 export interface MachineType {
@@ -42,7 +43,7 @@ export interface MachineType {
 }
 
 /**
- * The machine of 2018, by the figures of AWS. It has two virtual cores and up to 5 Gbit/s while
+ * The machine of the testnet of 2018, as AWS specifies it. It has two virtual cores and up to 5 Gbit/s while
  * it bursts, as it does by default, and a tenth of each core and 64 Mbit/s without any credit.
  */
 export const MACHINE_TYPES = {

@@ -1,4 +1,6 @@
+import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
 import type { LoadResult } from '@shardnet/load-generator/counting'
+import type { Checkout } from '../run/checkout.ts'
 import { CALIBRATION, MACHINE_TYPES } from './costs.ts'
 import type { LargeScalePlan } from './plan.ts'
 import type { LargeScaleResult } from './result.ts'
@@ -43,14 +45,25 @@ export function describeResult(result: LargeScaleResult, layout: string | null):
     fact(
       'checks',
       safety.kind === 'passed'
-        ? 'one chain a shard, nobody halted, the supply is whole'
-        : `BROKEN: ${safety.findings.join('; ')}`,
+        ? 'one chain a shard, nobody halted, the supply is conserved'
+        : `VIOLATED: ${safety.findings.join('; ')}`,
     ),
     ...detailsOf(result),
   ].map(lineOf)
 }
 
-/** What the result of a real load has no field for: the model's settings … */
+/** The commit and the machine that ran the simulation, under the names that real runs use. */
+export function provenanceOf({ commit, isDirty }: Checkout): Fact[] {
+  return [
+    fact('commit', commit === null ? 'unknown' : commit.slice(0, 8) + (isDirty ? '-dirty' : '')),
+    fact('Node.js', process.versions.node),
+    fact('system', `${type()} ${release()} ${process.arch}`),
+    fact('processor', `${availableParallelism()} x ${cpus()[0]?.model.trim() ?? 'unknown'}`),
+    fact('memory', `${short(totalmem() / 2 ** 30)} GiB`),
+  ]
+}
+
+/** The settings of the model, for which the result of a real load has no fields. */
 export function settingsOf(plan: LargeScalePlan): Fact[] {
   const { timing, sharedCores } = plan
   const cores =
@@ -68,7 +81,7 @@ export function settingsOf(plan: LargeScalePlan): Fact[] {
   ]
 }
 
-/** … and what it saw inside the validators. */
+/** What only a simulation can observe inside the validators. */
 export function detailsOf(result: LargeScaleResult): Fact[] {
   const { busy, effort, frames, refusals } = result
   const listOf = (counts: Record<string, number>) =>

@@ -7,34 +7,38 @@ export interface LargeScaleChoices {
   readonly shards: number
   /** Validators of each shard. */
   readonly size: number
-  readonly seed?: number
+  readonly seed?: number | undefined
   /** Transfers a second, of all shards together. */
-  readonly rate?: number
+  readonly rate?: number | undefined
   /** From 0 to 1. */
-  readonly crossShare?: number
-  readonly loadMs?: number
-  readonly warmUpMs?: number
+  readonly crossShare?: number | undefined
+  readonly loadMs?: number | undefined
+  readonly warmUpMs?: number | undefined
   /** Longest wait after the load for the transfers that are under way. */
-  readonly drainMs?: number
+  readonly drainMs?: number | undefined
   /** Validators of each shard that clients send to. */
-  readonly entries?: number
-  readonly blockIntervalMs?: number
-  readonly batchAgeMs?: number
+  readonly entries?: number | undefined
+  readonly blockIntervalMs?: number | undefined
+  readonly batchAgeMs?: number | undefined
   /** Mean of one way. */
-  readonly delayMs?: number
+  readonly delayMs?: number | undefined
   /** How bundles reach another shard, as in a genesis. */
-  readonly routing?: 'direct' | 'xor'
-  readonly machine?: keyof typeof MACHINE_TYPES
-  readonly cores?: number
-  readonly uplinkMbit?: number
+  readonly routing?: 'direct' | 'xor' | undefined
+  readonly machine?: keyof typeof MACHINE_TYPES | undefined
+  readonly cores?: number | undefined
+  readonly uplinkMbit?: number | undefined
   /** All validators run on one machine with so many cores. */
-  readonly sharedCores?: number
+  readonly sharedCores?: number | undefined
+}
+
+type Chosen = {
+  readonly [
+    Key in Exclude<keyof LargeScaleChoices, 'machine' | 'sharedCores' | 'blockIntervalMs'>
+  ]: NonNullable<LargeScaleChoices[Key]>
 }
 
 /** Everything that decides a large-scale simulation: the same plan leaves the same trace. */
-export interface LargeScalePlan extends Required<
-  Omit<LargeScaleChoices, 'machine' | 'sharedCores' | 'blockIntervalMs'>
-> {
+export interface LargeScalePlan extends Chosen {
   readonly sharedCores: number | null
   readonly timing: Timing
 }
@@ -100,10 +104,7 @@ export function windowMsOf(plan: LargeScalePlan): number {
   return Math.max(APART_MS_MIN, delayMinMsOf(plan))
 }
 
-/**
- * Megabytes that a run needs at most, by the measurements in
- * docs/explanation/large-scale-simulation.md.
- */
+/** An estimate of a run's memory in megabytes; the largest runs take about a third more. */
 export function memoryMegabytesOf(plan: LargeScalePlan, workers: number): number {
   const { shards, size, rate, loadMs } = plan
   const replicaKb = 110 + 0.2 * shards + 0.05 * size

@@ -29,7 +29,7 @@ export interface RunEnd {
   /** Simulated, the drain included. */
   readonly elapsedMs: number
   /** Invariants that were violated. */
-  readonly broken: readonly string[]
+  readonly violations: readonly string[]
   readonly effort: Effort
 }
 
@@ -64,7 +64,7 @@ export function resultOf(
     groups.map((group) => group.tally),
     shards,
   )
-  const findings = [...end.broken, ...moneyProblemsOf(shards, tally.lost)]
+  const findings = [...end.violations, ...moneyProblemsOf(shards, tally.lost)]
   tally.lost = Math.max(0, tally.lost)
   const counted = assembleResult(
     requestOf(plan, groups[0]?.networkId ?? ('' as Hash)),

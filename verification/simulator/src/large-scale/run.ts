@@ -58,7 +58,12 @@ export async function runLargeScale(
       processorSeconds: (user + system) / 1e6,
       megabytes: Math.round((process.resourceUsage().maxRSS * 1_024) / 1e6),
     }
-    return resultOf(plan, outcomes, { startedAt, elapsedMs: end.nowMs, broken: end.broken, effort })
+    return resultOf(plan, outcomes, {
+      startedAt,
+      elapsedMs: end.nowMs,
+      violations: end.violations,
+      effort,
+    })
   } finally {
     await Promise.all(workers.map((worker) => worker.terminate()))
   }
@@ -72,7 +77,7 @@ async function runWindows(
   plan: LargeScalePlan,
   workers: readonly Worker[],
   options: RunOptions,
-): Promise<{ readonly nowMs: number; readonly broken: readonly string[] }> {
+): Promise<{ readonly nowMs: number; readonly violations: readonly string[] }> {
   const windowMs = plan.shards === 1 ? ALONE_WINDOW_MS : windowMsOf(plan)
   const lastMs = plan.loadMs + plan.drainMs
   let frames: readonly CrossFrame[] = []
@@ -84,11 +89,11 @@ async function runWindows(
     })
     const reports = await Promise.all(orders)
     frames = reports.flatMap((report) => report.frames).sort((a, b) => a.from.shard - b.from.shard)
-    const broken = reports.flatMap((report) => report.broken ?? [])
+    const violations = reports.flatMap((report) => report.violation ?? [])
     const open = reports.reduce((sum, report) => sum + report.open, 0)
     options.onProgress?.(endMs, open)
-    if (broken.length > 0 || endMs === lastMs || (endMs >= plan.loadMs && open === 0))
-      return { nowMs: endMs, broken }
+    if (violations.length > 0 || endMs === lastMs || (endMs >= plan.loadMs && open === 0))
+      return { nowMs: endMs, violations }
   }
 }
 

@@ -24,7 +24,7 @@ export interface WindowReport {
   /** Transfers sent here, less those that ended here; only the sum over groups has a meaning. */
   readonly open: number
   /** The invariant that does not hold, if any. */
-  readonly broken: string | null
+  readonly violation: string | null
 }
 
 /** What the shards of a thread came to. */
@@ -52,10 +52,10 @@ export class ShardGroup {
     for (const frame of frames) must(this.#runs.get(frame.to.shard), 'our shard').accept(frame)
     try {
       const outgoing = runs.flatMap((run) => run.runUntil(endMs))
-      return { frames: outgoing, open: openOf(this.#tally), broken: null }
+      return { frames: outgoing, open: openOf(this.#tally), violation: null }
     } catch (error) {
       if (!(error instanceof InvariantViolation)) throw error
-      return { frames: [], open: 0, broken: error.message }
+      return { frames: [], open: 0, violation: error.message }
     }
   }
 

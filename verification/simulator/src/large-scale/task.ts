@@ -1,29 +1,41 @@
 import type { LoadResult } from '@shardnet/load-generator/counting'
-import { describePlan, describeResult, detailsOf, settingsOf } from './describe.ts'
+import { readCheckout } from '../run/checkout.ts'
+import { describePlan, describeResult, detailsOf, provenanceOf, settingsOf } from './describe.ts'
 import { runLargeScale } from './run.ts'
-import type { LargeScaleArguments } from './options.ts'
 import type { LargeScalePlan } from './plan.ts'
 import { loadMachines, priceOf } from './cloud-cost.ts'
 
 const PROGRESS_MS = 10_000
 
+/** A large-scale simulation as the command line asks for it. */
+export interface LargeScaleTask {
+  readonly plan: LargeScalePlan
+  /** Threads; null for one a core. */
+  readonly workers: number | null
+  /** File of the Layout on whose machines the cost is estimated. */
+  readonly layout: string | null
+  /** The command that repeats the run. */
+  readonly command: string
+}
+
 /**
- * Runs and reports; progress goes to standard error. @throws InputError as `runLargeScale` and
- * `loadMachines` do.
+ * Runs the simulation, prints its summary through `log` and its progress to standard error.
+ * @throws InputError as `runLargeScale` and `loadMachines` do.
  */
 export async function performLargeScale(
-  { plan, workers, layout, command }: Omit<LargeScaleArguments, 'json'>,
+  { plan, workers, layout, command }: LargeScaleTask,
   log: (line: string) => void,
 ): Promise<LoadResult> {
   const machines = loadMachines(plan, layout)
   for (const line of describePlan(plan)) log(line)
+  const provenance = provenanceOf(readCheckout())
   const onProgress = createProgress(plan)
   const result = await runLargeScale(
     plan,
     workers === null ? { onProgress } : { onProgress, workers },
   )
   const cost = machines && priceOf(plan, machines, result.load.committedPerSecond)
-  const facts = [...settingsOf(plan), ...detailsOf(result)]
+  const facts = [...provenance, ...settingsOf(plan), ...detailsOf(result)]
   const load = {
     ...result.load,
     cost,

@@ -1,12 +1,73 @@
-/** A run of consecutive numbers for one worker. */
+import { availableParallelism } from 'node:os'
+import { setFlagsFromString } from 'node:v8'
+import { Tinypool } from 'tinypool'
+
+/** Consecutive seeds, or consecutive numbers of Twins scenarios. */
 export interface Job {
   readonly first: number
   readonly count: number
 }
 
-/** What every job's result has, whatever is counted. */
+/** A job ends at its first failure; `failure` is null when it had none. */
 export interface JobResult {
   readonly job: Job
-  /** Null when all of its numbers were clean; it ends at its first failure. */
   readonly failure: object | null
+}
+
+/** The exported function that a worker calls with a `Job`, and the size of its jobs. */
+export interface JobRunner {
+  readonly filename: string
+  readonly name: string
+  readonly perJob: number
+}
+
+/**
+ * A simulation allocates much that is short-lived, so a large young generation saves collections.
+ * V8 sizes it as three semi-spaces, and would otherwise start with 1 MB.
+ */
+const SEMI_SPACE_MB = 64
+
+/**
+ * Splits a range into jobs and runs them on all cores. Jobs start in ascending order, and none
+ * starts once `onResult` has returned false, so the numbers that were run have no gap.
+ * @throws at once when a job throws or a worker exits.
+ */
+export async function runJobs<Result extends JobResult>(
+  { first, count }: Job,
+  { filename, name, perJob }: JobRunner,
+  onResult: (result: Result) => boolean,
+): Promise<void> {
+  setFlagsFromString(`--min-semi-space-size=${SEMI_SPACE_MB}`)
+  const resourceLimits = { maxYoungGenerationSizeMb: 3 * SEMI_SPACE_MB }
+  const pool = new Tinypool({
+    filename,
+    name,
+    resourceLimits,
+    minThreads: availableParallelism(),
+    maxThreads: availableParallelism(),
+  })
+  const running = new Set<number>()
+  let [next, end] = [first, first + count]
+  const feed = async (): Promise<void> => {
+    while (next < end) {
+      const job = { first: next, count: Math.min(perJob, end - next) }
+      next += job.count
+      running.add(job.first)
+      if (!onResult((await pool.run(job)) as Result)) end = next
+      running.delete(job.first)
+    }
+  }
+  // Tinypool does not notice a worker that exits without an error: its job would never settle, and
+  // neither would `destroy`.
+  const exited = new Promise<never>((_, reject) => {
+    for (const thread of pool.threads)
+      thread.once('exit', (code) => reject(new Error(`a worker exited with ${code} and no result`)))
+  })
+  try {
+    await Promise.race([Promise.all(pool.threads.map(feed)), exited])
+  } catch (cause) {
+    throw new Error(`a job failed, of those from ${[...running].join(', ')} on`, { cause })
+  } finally {
+    void pool.destroy()
+  }
 }

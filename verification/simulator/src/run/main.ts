@@ -1,10 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { inspect } from 'node:util'
-import { parseArguments, usage, type SimulatorTask } from './arguments.ts'
-import { runBench } from './bench.ts'
 import { runMutants } from '../mutants/run-mutants.ts'
 import { performLargeScale } from '../large-scale/task.ts'
 import { InputError } from './input-error.ts'
+import { parseOptions, type SimulatorTask } from './options.ts'
 import { runMany } from './run-many.ts'
 import { describeFailure, runOne } from './run-one.ts'
 import { describeTwinsFailure, runTwin } from './run-twin.ts'
@@ -12,7 +11,7 @@ import { runManyTwins } from './run-twins.ts'
 import { resolveTyped, writeProblemOf } from './typed-file.ts'
 
 const CLEAN = 0
-const BROKEN = 1
+const VIOLATED = 1
 const BAD_INPUT = 2
 /** The program itself failed, or what it stands on: nothing is said of the invariants. */
 const FAILED = 3
@@ -30,7 +29,7 @@ type Log = (line: string) => void
 async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
   switch (task.kind) {
     case 'help':
-      log(usage)
+      log(task.text)
       return { code: CLEAN, result: null }
     case 'seed': {
       const { seed, isTraced, without } = task
@@ -38,9 +37,9 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
       const { violation } = result
       log(JSON.stringify(result, null, 2))
       if (violation === null) return { code: CLEAN, result }
-      // A fork is told whole as it is run.
+      // A fork has been described while it ran.
       if (!isTraced && result.kind !== 'fork') describeFailure({ seed, violation }, without, log)
-      return { code: BROKEN, result }
+      return { code: VIOLATED, result }
     }
     case 'seeds': {
       const result = await runMany(task, log)
@@ -53,7 +52,7 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
       log(JSON.stringify(result, null, 2))
       if (violation === null) return { code: CLEAN, result }
       if (!isTraced) describeTwinsFailure({ index, violation }, without, log)
-      return { code: BROKEN, result }
+      return { code: VIOLATED, result }
     }
     case 'twins': {
       const result = await runManyTwins(task, log)
@@ -61,26 +60,22 @@ async function perform(task: SimulatorTask, log: Log): Promise<Outcome> {
     }
     case 'mutants': {
       const result = await runMutants(task, log)
-      return { code: result.every(({ caughtBy }) => caughtBy !== null) ? CLEAN : BROKEN, result }
+      return { code: result.every(({ caughtBy }) => caughtBy !== null) ? CLEAN : VIOLATED, result }
     }
-    case 'size': {
+    case 'largeScale': {
       const result = await performLargeScale(task, log)
-      return { code: result.safety.kind === 'passed' ? CLEAN : BROKEN, result }
-    }
-    case 'bench': {
-      const result = await runBench(log)
-      return { code: result.broken.length === 0 ? CLEAN : BROKEN, result }
+      return { code: result.safety.kind === 'passed' ? CLEAN : VIOLATED, result }
     }
   }
 }
 
 function codeOf(run: { readonly failure: object | null; readonly isInterrupted: boolean }): number {
-  if (run.failure !== null) return BROKEN
+  if (run.failure !== null) return VIOLATED
   return run.isInterrupted ? INTERRUPTED : CLEAN
 }
 
 async function main(): Promise<number> {
-  const { task, json: typed } = parseArguments(process.argv.slice(2))
+  const { task, json: typed } = parseOptions(process.argv.slice(2))
   const json = typed === null || typed === '-' ? typed : resolveTyped(typed)
   // Before a long run, whose result would be lost.
   const problem = json === null || json === '-' ? null : writeProblemOf('--json', json)

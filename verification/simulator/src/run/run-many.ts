@@ -1,6 +1,7 @@
+import type { Job } from './job.ts'
 import { faultsText, totalsText } from './report.ts'
 import { describeFailure, failureText } from './run-one.ts'
-import { runRange, type Range, type RangeRun } from './run-range.ts'
+import { runRange, type RangeRun } from './run-range.ts'
 import { SEED_JOBS, type Failure, type SeedJobResult } from './seed-job.ts'
 import { emptyTotals, mergeTotals, type Totals } from './totals.ts'
 
@@ -21,7 +22,7 @@ export interface ManyResult extends RangeRun<Totals, Failure> {
 }
 
 /** Runs seeds on all cores, and prints their totals and the first failure. */
-export async function runMany(range: Range, log: (line: string) => void): Promise<ManyResult> {
+export async function runMany(range: Job, log: (line: string) => void): Promise<ManyResult> {
   const run = await runRange<Totals, SeedJobResult>(range, SEEDS, log)
   if (run.failure !== null) {
     log(failureText(run.failure))

@@ -9,9 +9,10 @@ import { namesOf, partsOf, planWithout, faultsOf } from './seed-faults.ts'
 import { shrink, wordsOf } from './shrink.ts'
 import { TraceEnd } from './trace-end.ts'
 
-/** How one seed is to be run. */
-interface OneOptions {
+/** How one seed or Twins scenario is replayed. */
+export interface ReplayOptions {
   readonly isTraced: boolean
+  /** Names of the faults to leave out. */
   readonly without: readonly string[]
 }
 
@@ -21,7 +22,7 @@ type Log = (line: string) => void
  * Runs one seed as a count does, and says what came out; with a trace, every line goes to `log` as
  * it happens.
  */
-export function runOne(seed: number, options: OneOptions, log: Log): RunResult | ForkRun {
+export function runOne(seed: number, options: ReplayOptions, log: Log): RunResult | ForkRun {
   const { isTraced, without } = options
   mustHave(seed, without)
   if (isForkSeed(seed)) return runFork(seed, isTraced, log)

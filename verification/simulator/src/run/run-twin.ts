@@ -2,23 +2,18 @@ import type { TwinsPlan } from '../twins/twins-plan.ts'
 import { TwinsWorld, type TwinsResult } from '../twins/twins-world.ts'
 import { InputError } from './input-error.ts'
 import { number } from './report.ts'
+import type { ReplayOptions } from './run-one.ts'
 import { shrink, wordsOf } from './shrink.ts'
 import { TraceEnd } from './trace-end.ts'
 import type { TwinsFailure } from './twins-job.ts'
 import { twinsPlanWithout, twinsFaultsOf } from './twins-faults.ts'
-
-/** How one scenario is to be run. */
-interface TwinOptions {
-  readonly isTraced: boolean
-  readonly without: readonly string[]
-}
 
 type Log = (line: string) => void
 
 /**
  * Runs one scenario, and says what came out; with a trace, every line goes to `log` as it happens.
  */
-export function runTwin(index: number, options: TwinOptions, log: Log): TwinsResult {
+export function runTwin(index: number, options: ReplayOptions, log: Log): TwinsResult {
   const { isTraced, without } = options
   const known = twinsFaultsOf(twinsPlanWithout(index, []))
   const unknown = without.filter((name) => !known.includes(name))

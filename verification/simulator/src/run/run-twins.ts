@@ -1,6 +1,7 @@
 import { emptyTwinsTotals, mergeTwinsTotals, type TwinsTotals } from '../twins/twins-totals.ts'
+import type { Job } from './job.ts'
 import { twinsText } from './report.ts'
-import { runRange, type Range, type RangeRun } from './run-range.ts'
+import { runRange, type RangeRun } from './run-range.ts'
 import { describeTwinsFailure, twinsFailureText } from './run-twin.ts'
 import { TWINS_JOBS, type TwinsFailure, type TwinsJobResult } from './twins-job.ts'
 
@@ -21,7 +22,7 @@ export interface ManyTwinsResult extends RangeRun<TwinsTotals, TwinsFailure> {
 
 /** Runs scenarios on all cores, and prints their totals and the first failure. */
 export async function runManyTwins(
-  range: Range,
+  range: Job,
   log: (line: string) => void,
 ): Promise<ManyTwinsResult> {
   const run = await runRange<TwinsTotals, TwinsJobResult>(range, SCENARIOS, log)

@@ -18,8 +18,8 @@ export interface SeedJobResult extends JobResult {
   readonly failure: Failure | null
 }
 
-/** How seeds are dealt out to threads. */
-export const SEED_JOBS = { worker: new URL('seed-worker.ts', import.meta.url), perJob: 16 }
+/** How the worker pool runs seeds. */
+export const SEED_JOBS = { filename: import.meta.url, name: runSeedJob.name, perJob: 16 }
 
 /**
  * Runs the seeds of a job, in order. @throws with the seed when the simulator itself has a defect

@@ -16,8 +16,8 @@ export interface TwinsJobResult extends JobResult {
   readonly failure: TwinsFailure | null
 }
 
-/** How scenarios are dealt out to threads. */
-export const TWINS_JOBS = { worker: new URL('twins-worker.ts', import.meta.url), perJob: 250 }
+/** How the worker pool runs scenarios. */
+export const TWINS_JOBS = { filename: import.meta.url, name: runTwinsJob.name, perJob: 250 }
 
 /** Runs the scenarios of a job, in order. */
 export function runTwinsJob(job: Job): TwinsJobResult {

@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { InputError } from '../src/run/input-error.ts'
+import { parseOptions } from '../src/run/options.ts'
+
+test('options say what is to be done', () => {
+  assert.deepEqual(parseOptions(['--seed', '7', '--trace']).task, {
+    kind: 'seed',
+    seed: 7,
+    isTraced: true,
+    without: [],
+  })
+  assert.deepEqual(parseOptions(['--seeds=5']).task, { kind: 'seeds', first: 1, count: 5 })
+  assert.deepEqual(parseOptions(['--twins', '9', '--first=20']).task, {
+    kind: 'twins',
+    first: 20,
+    count: 9,
+  })
+  assert.deepEqual(parseOptions(['--mutants', '--only', 'quorum']).task, {
+    kind: 'mutants',
+    only: 'quorum',
+    seedsMax: 2_000,
+    isQuick: false,
+  })
+  assert.equal(parseOptions(['--help', '--nonsense']).task.kind, 'help')
+})
+
+test('a wrong or contradicting flag is refused in one line that names it', () => {
+  const cases = [
+    ['--seed x', /--seed .*'x'.*Expected a whole number from 0/],
+    ['--seeds 0', /--seeds .*Expected a whole number from 1/],
+    ['--trase', /unknown option '--trase'.*--trace/],
+    ['--seeds 2 --seed 1', /--seeds .*cannot be used with.*--seed /],
+    ['--mutants --twins 1', /--twins .*cannot be used with.*--mutants/],
+    ['--seed 1 --first 3', /--first .*cannot be used with/],
+    [`--twins 2 --first ${2 ** 40}`, /--first: expected a range/],
+    ['--trace', /^--trace: needs --seed or --twin$/],
+    ['--quick', /^--quick: needs --mutants$/],
+    ['--json --trace', /--json .*Expected a value/],
+    ['--rate 5', /^--rate: needs --size$/],
+    ['--size 2x3', /--size .*Expected SHARDSxVALIDATORS/],
+    ['--size 2x4 --cross 0.5', /--cross .*Expected a share/],
+    ['--size 2x4 --for 60', /--for .*Expected whole seconds/],
+    ['--size 2x4 --rate', /--rate .*argument missing/],
+    ['--size 2x4 --machine toString', /--machine .*t3\.micro/],
+    ['--size 2x4 --routing ring', /--routing .*direct, xor/],
+    ['--size 2x4 --seed 1 --trace', /--trace.*cannot be used with/],
+    ['--size 1x4 --cross 5%', /^--cross: expected 0%/],
+    ['--size 1x4 --entries 5', /^--entries: expected at most 4/],
+    ['--size 1x4 --warmup 1m', /^--warmup: expected less/],
+    ['--size 1x4 --shared 2 --cores 1', /--shared .*cannot be used with/],
+  ] as const
+  for (const [words, message] of cases)
+    assert.throws(
+      () => parseOptions(words.split(' ')),
+      (error) =>
+        error instanceof InputError && message.test(error.message) && !/\n/.test(error.message),
+      words,
+    )
+})
