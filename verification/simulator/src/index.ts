@@ -1,4 +1,4 @@
-/** What the safety proof takes of the simulator: logs for its reader, and the bugs of its rules. */
+/** What verification/proof needs: simulated logs to compare readers on, and the seeded bugs. */
 export { LoneVoter } from './adversary/lone-voter.ts'
 export { createWorld } from './adversary/byzantine-world.ts'
 export type { LawfulVotes } from './checkers/lawful-votes.ts'

@@ -11,8 +11,11 @@ const AUDIENCE_MS_MIN = 300
 const AUDIENCE_MS_MAX = 6_000
 
 /**
- * The world of a plan, with up to f Byzantine validators in each shard where the plan has Byzantine
- * validators.
+ * Builds the simulated testnet of a plan. If the plan has Byzantine validators, up to f seats of
+ * each shard get twins or forgers.
+ * @param print receives every line of the trace; null for none.
+ * @example
+ * const { violation, traceHash } = createWorld(drawWorldPlan(42)).run()
  */
 export function createWorld(plan: WorldPlan, print: ((line: string) => void) | null = null): World {
   if (plan.byzantine === 'none') return new World(plan, print)

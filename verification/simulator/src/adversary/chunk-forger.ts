@@ -28,8 +28,8 @@ const BROKEN_CODER: CoderPort = {
 }
 
 /**
- * A forger as an author of coded batches. It has no clients, so it packs bodies that it heard, and
- * signs roots over chunks that are not theirs.
+ * A Byzantine author of erasure-coded batches. It has no clients, so it repacks bodies that it
+ * received, and signs Merkle roots over chunks that do not belong to them.
  */
 export class ChunkForger {
   readonly #world: World

@@ -16,8 +16,8 @@ import {
 import type { SimulatedGenesis } from '../world/genesis.ts'
 
 /**
- * No world gets so far. In an epoch that comes, a certificate on anything would be a true one: more
- * than f members would be Byzantine.
+ * An epoch that no simulation reaches. A certificate for one that it does reach would become valid
+ * there, as if more than f members were Byzantine.
  */
 export const FAR_EPOCH = 1_000_000
 
@@ -30,13 +30,13 @@ export interface Statement {
   readonly value: Hash
 }
 
-/** Where the same keys sit at another time. */
+/** The part of the signing context that differs from the real one. */
 export type ForeignContext = 'epoch' | 'shard'
 
 /**
- * What the keys of a committee sign elsewhere: in a far epoch, and in the seats of another
- * shard. Honest members sign there as truly as here, so a Byzantine validator may hold certificates
- * of theirs on anything. Nothing but the context under the signature keeps those from holding here.
+ * Makes valid signatures of a committee's keys for another context: a distant epoch, or another
+ * shard. Honest members sign there too, so an attacker may hold their certificates on anything.
+ * Only domain separation makes these invalid here.
  */
 export class CrossContextSigner {
   readonly #networkId: Hash
@@ -70,7 +70,7 @@ export class CrossContextSigner {
       .sample([...this.#members.entries()], this.#quorum)
       .map(([validator, member]) => {
         const byte = validator >> 3
-        signers[byte] = (signers[byte] ?? 0) | (1 << (validator & 7))
+        signers[byte] = must(signers[byte], 'a member has a bit') | (1 << (validator & 7))
         return member.signVote(preimage)
       })
     const signature = must(this.#own.aggregate(signatures), 'true signatures have a sum')

@@ -12,10 +12,7 @@ export interface Flooded {
 /** Further than any window of the protocol reaches. */
 const AHEAD_MAX = 200
 
-/**
- * One of the messages that cost their sender nothing and ask the receiver to keep, to search or to
- * answer something.
- */
+/** A random message that is cheap to send and asks the receiver to store, search or answer. */
 export function drawFlood(random: Random, flooded: Flooded): PeerMessage {
   const digest = hashOfBytes(random.bytes(32))
   const { view, height, size, shards } = flooded

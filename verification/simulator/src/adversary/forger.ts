@@ -86,10 +86,9 @@ const CONTEXTS: readonly ForeignContext[] = ['epoch', 'shard']
 const VIEWS_AROUND = 3
 
 /**
- * A validator that lies with what it has: its own keys, and everything it heard. It runs the
- * protocol and changes one field of what it sends, sometimes with a true signature over the lie
- * (two values in one view, votes of other views), sometimes not (forged bitmaps, certificates and
- * proofs); it tells some and not others, and repeats what is stale.
+ * A Byzantine validator that runs the real protocol and tampers with what it sends. It changes one
+ * field of a message, with a valid signature (equivocation, votes for other views) or without
+ * (forged bitmaps, certificates and proofs). It also withholds, replays and floods.
  */
 export class Forger implements Actor {
   readonly seat: Seat

@@ -6,7 +6,7 @@ import { drawWorldPlan, type WorldPlan } from '../world/world-plan.ts'
 import { World, type Adversary } from '../world/world.ts'
 import { TwinGroup, type Side } from './twins.ts'
 
-/** What a world with too many Byzantine validators came to: it has to fork, and to be caught. */
+/** The outcome of a world with f + 1 Byzantine validators, whose fork must be detected. */
 export interface ForkResult {
   readonly seed: number
   readonly size: number

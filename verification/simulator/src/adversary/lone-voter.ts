@@ -26,10 +26,12 @@ const WALL_MS = 1_800_000_000_000
 type Parent = Pick<BlockHeader, 'view' | 'height'> & { readonly hash: Hash }
 
 /**
- * One honest replica against an adversary that has all other keys, its timers and its power switch.
- * Nothing keeps such a shard from forking, but the rules of the safety proof are about one member:
- * they have to hold whatever the others sign. Some of them, such as the alarm, are never needed in
- * a world with f Byzantine validators. Each violation names its rule of verification/proof/Rules.v.
+ * One honest replica against an adversary that holds all other keys, fires its timers and cuts its
+ * power. Such a shard may fork, but the rules of the safety proof concern one member and must hold
+ * whatever the others sign. This reaches rules, such as the alarm, that f Byzantine validators
+ * never trigger. Each violation names its rule in verification/proof/Rules.v.
+ * @example
+ * const { violations } = new LoneVoter(7).run().verdict
  */
 export class LoneVoter {
   readonly verdict = new Verdict(() => this.#nowMs)

@@ -1,4 +1,4 @@
-import { ZERO_HASH, type Random } from '@shardnet/protocol/primitives'
+import { must, type Random, ZERO_HASH } from '@shardnet/protocol/primitives'
 import type { PeerMessage } from '@shardnet/protocol/wire'
 
 /** A place in a message: keys from the outside in. */
@@ -75,7 +75,7 @@ function otherValue(value: unknown, random: Random): unknown {
     if (value.length === 0) return undefined
     const bytes = value.slice()
     const at = random.below(bytes.length)
-    bytes[at] = (bytes[at] ?? 0) ^ (1 << random.below(8))
+    bytes[at] = must(bytes[at], 'the index is in range') ^ (1 << random.below(8))
     return bytes
   }
   if (typeof value !== 'string') return undefined

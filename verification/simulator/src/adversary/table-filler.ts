@@ -1,11 +1,12 @@
 import type { Ordering, Replica } from '@shardnet/protocol/consensus'
 import {
   bytesOfHash,
-  hashOfBytes,
-  ZERO_HASH,
   type CryptoPort,
   type Hash,
+  hashOfBytes,
+  must,
   Random,
+  ZERO_HASH,
 } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
@@ -43,9 +44,9 @@ const PROPOSALS_PER_VIEW = 3
 const ANNOUNCING_HEIGHTS = 10
 
 /**
- * One member that fills each table of the honest with entries that its keys may sign and everybody
- * has to take: batches that no other one gets, announcements, bundles, votes, proposals, and in its
- * own turns blocks that name what nobody has.
+ * The resource-exhaustion attack of I16. One member fills every bounded table of the honest
+ * validators with validly signed entries: batches that differ for each receiver, announcements,
+ * bundles, votes, and proposals that name data which nobody has.
  */
 export class TableFiller {
   readonly #seat: Seat
@@ -119,7 +120,7 @@ export class TableFiller {
     const final = this.#orderingOf(this.#replica)
     if (parent === undefined || parent === null || final === null) return proposal
     const batches = parent.lastSequence.flatMap((last, author) => {
-      const end = (final.lastSequence[author] ?? 0) + BATCHES_MAX
+      const end = must(final.lastSequence[author], 'an author is a member') + BATCHES_MAX
       return placesOf(last + 1, end).map((sequence) => {
         return { author, sequence, length: 200, digest: this.#digest() }
       })

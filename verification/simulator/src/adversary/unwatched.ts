@@ -1,6 +1,6 @@
 import type { MachineWatch } from '../world/machine-watch.ts'
 
-/** What a Byzantine validator's machines do is not checked. */
+/** The observer of a Byzantine validator's machines: no invariant applies to them. */
 export const UNWATCHED: MachineWatch = {
   onBoot: () => {},
   onServed: () => {},

@@ -12,8 +12,8 @@ export type BatchMessage = Extract<PeerMessage, { kind: 'batch' }>
 const WRONG_ANSWERS_MAX = 32
 
 /**
- * Answers whoever asks for a batch with a true header and a wrong body, each time, and holds I17:
- * whoever notes who answered wrongly does not ask it for the same thing for ever.
+ * Answers every request for a batch with the right header and a wrong body, and checks I17: the
+ * requester must not keep asking this member for the same batch.
  */
 export class WrongResponder {
   readonly #seat: Seat

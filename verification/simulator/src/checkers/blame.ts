@@ -4,9 +4,8 @@ import type { PartRecords } from './log-parts.ts'
 import type { Verdict } from './verdict.ts'
 
 /**
- * I10: two certificates that exclude each other share at least n - 2f signers, each of whom signed
- * what no honest member signs. Certificates of all honest logs of a shard meet here, as somebody
- * with all folders would compare them.
+ * I10, accountability: two conflicting certificates share at least n - 2f signers, each of whom
+ * signed what no honest member signs. Compares the certificates of all honest logs of a shard.
  */
 export class Blame {
   /** Members proven guilty, by shard. */

@@ -18,8 +18,8 @@ const BLOCKS_PER_ANSWER = 64
 const EVIDENCE_PER_MEMBER = 25
 
 /**
- * I12: what is kept in memory follows from the committee and from what is undecided, whatever
- * anybody sends.
+ * I12: a validator's memory is bounded by the committee's size and the undecided blocks, whatever
+ * its peers send.
  */
 export function checkBounds(verdict: Verdict, machine: Machine): void {
   const replica = machine.process?.replica

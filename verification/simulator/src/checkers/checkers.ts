@@ -36,8 +36,8 @@ import type { Verdict } from './verdict.ts'
 const STEP_MS_MAX = 50
 
 /**
- * All checkers of a world, fed with what is seen of its honest machines. They share nothing with
- * the replicas but formats.
+ * All invariant checkers of a world. They observe its honest machines from outside, and share only
+ * data formats with the replicas.
  */
 export class Checkers implements MachineWatch {
   readonly verdict: Verdict

@@ -9,7 +9,7 @@ import type { Verdict } from './verdict.ts'
 const TAG_BYTES = 8
 
 /**
- * I4, I5, I6 as a client sees them: what was acknowledged to it, and what became of each transfer.
+ * I4, I5 and I6 from the clients' side: which transfers were acknowledged, and the result of each.
  */
 export class ClientHistory {
   readonly #verdict: Verdict

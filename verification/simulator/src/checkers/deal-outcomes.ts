@@ -33,9 +33,9 @@ interface Deal {
 }
 
 /**
- * I21, all or nobody, from the results, decisions and imported messages of the real ledgers. It
- * knows no rule of an escrow. Money that stays in the coordinator shard is in no message: the
- * audit's `DealCheck` follows that.
+ * I21, atomicity of deals, checked from the results, decisions and imported messages of the real
+ * ledgers without knowing the rules of escrows. Money that stays in the coordinator shard is in no
+ * message; the audit's `DealCheck` follows that.
  */
 export class DealOutcomes {
   readonly #verdict: Verdict

@@ -6,7 +6,9 @@ import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { CommitteeFacts } from './committee-facts.ts'
 import type { Verdict } from './verdict.ts'
 
-/** I18: the epochs of one shard close and end where the rules, written once more, demand it. */
+/**
+ * I18: checks, with its own copy of the rules, that the epochs of a shard close and end correctly.
+ */
 export class EpochOrder {
   readonly #verdict: Verdict
   readonly #facts: CommitteeFacts

@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { Replica } from '@shardnet/protocol/consensus'
 import type { Machine } from '../world/machine.ts'
 import type { Checkers } from './checkers.ts'
@@ -14,8 +15,7 @@ const VIEWS_MAX = 40
 const ENTRY_MS_MAX = 30_000
 
 /**
- * I16: Byzantine validators have filled each table of the honest ones with valid
- * entries; one of an honest member gets through.
+ * I16: honest transfers and messages get through while Byzantine validators keep every table full.
  */
 export class FullTables {
   readonly #checkers: Checkers
@@ -55,7 +55,7 @@ export class FullTables {
 
   isLate(nowMs: number): boolean {
     const views = this.#machines.map(
-      (ofShard, shard) => viewOf(ofShard) - (this.#views[shard] ?? 0),
+      (ofShard, shard) => viewOf(ofShard) - must(this.#views[shard], 'begin was called'),
     )
     return Math.min(...views) > VIEWS_MAX && nowMs - this.#beganAtMs > ENTRY_MS_MAX
   }

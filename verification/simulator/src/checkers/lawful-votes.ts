@@ -19,7 +19,10 @@ interface EpochLog {
   length: number
 }
 
-/** I9: every vote in the logs of one shard obeys the rules that the safety proof rests on. */
+/**
+ * I9: checks every vote in the logs of one shard against the rules of the safety proof, with the
+ * audit's `LawfulLog`. It keeps the records that it read, by validator and epoch, in `logs`.
+ */
 export class LawfulVotes {
   /** `npm run prove` damages the records, and hands them to the proved reader. */
   readonly logs: EpochLog[] = []

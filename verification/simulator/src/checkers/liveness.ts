@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { Machine } from '../world/machine.ts'
 import type { Checkers } from './checkers.ts'
 
@@ -19,8 +20,9 @@ export interface Obligations {
 }
 
 /**
- * I5, I8, I11: heights, all validators in step and voting, every promise to clients and between
- * shards. Null when nothing is owed any more.
+ * I5, I8, I11: describes the first unmet obligation, or returns null. Shards must reach their
+ * heights, validators must be in step and voting, and acknowledged transfers and cross-shard
+ * messages must have arrived.
  */
 export function firstUnmet(
   obligations: Obligations,
@@ -29,7 +31,7 @@ export function firstUnmet(
 ): string | null {
   for (const [shard, ofShard] of machines.entries()) {
     const height = agreement.heightOf(shard)
-    const target = obligations.heights[shard] ?? 0
+    const target = must(obligations.heights[shard], 'a shard has a target')
     if (height < target) return `shard ${shard} is at height ${height} of ${target}`
     if (obligations.escrowsOf(shard) > 0)
       return `shard ${shard} has ${obligations.escrowsOf(shard)} escrows left`
@@ -54,8 +56,8 @@ export function firstUnmet(
 }
 
 /**
- * What is owed now, by everybody but a few: what comes later is not part of it, because load goes
- * on.
+ * The obligations of this moment, without those of excused machines. The load goes on, and what it
+ * adds later is not included.
  */
 export function currentObligations(
   { agreement, reExecution, clients }: Checkers,
@@ -71,7 +73,7 @@ export function currentObligations(
   const open = clients.openOf(isObliged)
   return {
     heights: machines.map((_, shard) => agreement.heightOf(shard) + more.heights),
-    sentOf: (shard, other) => sent[shard]?.[other] ?? 0,
+    sentOf: (shard, other) => must(sent[shard]?.[other], 'both shards exist'),
     transfers: () => {
       const still = new Set(clients.openOf(isObliged))
       return open.filter((tag) => still.has(tag))

@@ -38,9 +38,9 @@ class LoggedPart {
 }
 
 /**
- * I4 and I3 at the disk: whatever a validator's vote or proposal rests on comes before it in its
- * log, so that after `kill -9` of all everything that somebody once relied on can be shown again;
- * and every certificate there proves what it says. All of it holds in each part by itself.
+ * I3 and I4 on disk: everything that a vote or proposal depends on precedes it in the validator's
+ * log, so that it survives `kill -9` of all processes, and every logged certificate is valid. Both
+ * hold within each part (epoch) of the log.
  */
 export class LogOrder {
   /** By shard. */

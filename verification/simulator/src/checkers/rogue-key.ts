@@ -10,8 +10,9 @@ import {
 import {
   bytesOfHex,
   domainHash,
-  hexOf,
   type Hash,
+  hexOf,
+  must,
   type Random,
 } from '@shardnet/protocol/primitives'
 import { createCrypto } from '@shardnet/node/parts'
@@ -80,7 +81,7 @@ function refusalOf(genesis: Genesis): string | null {
 function differenceOf(key: string, others: readonly string[]): Uint8Array {
   const negatives = others.map((other) => {
     const bytes = bytesOfHex(other)
-    bytes[0] = (bytes[0] ?? 0) ^ SIGN_BIT
+    bytes[0] = must(bytes[0], 'a key has bytes') ^ SIGN_BIT
     return blst.PublicKey.fromBytes(bytes, true)
   })
   const own = blst.PublicKey.fromBytes(bytesOfHex(key), true)

@@ -30,9 +30,8 @@ class Sayings {
 }
 
 /**
- * I9: no honest key signs two values of one kind in one view, nor COMMIT and SKIP in one view; and
- * what a machine shows of its own, in a vote or inside of a certificate, is on its disk already.
- * Reads what leaves machines, so what was signed and died unseen is nothing.
+ * I9, checked on every message that leaves a machine: no honest key signs two values of one kind in
+ * a view, or both COMMIT and SKIP, and a signature is on its owner's disk before it is sent.
  */
 export class SignatureTap {
   readonly #verdict: Verdict

@@ -1,15 +1,12 @@
 /** A violated invariant. */
 export interface Violation {
-  /** Id and name, as in docs/how-to/simulate.md. */
+  /** Id and name, as in docs/explanation/testing.md. */
   readonly invariant: string
   readonly message: string
   readonly atMs: number
 }
 
-/**
- * Collects what checkers find; a world stops at the first finding, because everything behind it may
- * follow from it.
- */
+/** Collects violations. A world stops at the first, because later ones may be its consequences. */
 export class Verdict {
   readonly violations: Violation[] = []
   readonly #nowMs: () => number

@@ -17,7 +17,7 @@ export interface FaultTargets {
   readonly adversariesOf: (shard: number) => number
 }
 
-/** The same while a fault phase lasts. */
+/** What faults act on during the fault phase. */
 export interface InjectionTargets extends FaultTargets {
   /** Runs if the fault phase is not over by then. */
   readonly later: (delayMs: number, run: () => void) => void

@@ -38,8 +38,7 @@ const SHARD_SHAPES = {
 } as const satisfies Partial<Record<FaultKind, ShardPartitionShape>>
 
 /**
- * Makes the faults of a world's plan happen, each with an end of its own, until the fault phase is
- * over.
+ * Injects the faults of a world's plan, and ends each after its duration, during the fault phase.
  */
 export class Injector {
   readonly #targets: InjectionTargets

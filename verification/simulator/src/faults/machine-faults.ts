@@ -4,10 +4,7 @@ import { drawEdgeCrash, EPOCH_EDGES } from './edge-crash.ts'
 import type { FaultKind } from './fault-plan.ts'
 import { mayImpair, type InjectionTargets } from './fault-targets.ts'
 
-/**
- * Faults of single machines: their processes, clocks and disks. What a machine notices of them
- * counts there, when it does.
- */
+/** Faults of processes, clocks and disks. Each is counted when a machine runs into it. */
 export class MachineFaults {
   readonly #targets: InjectionTargets
 

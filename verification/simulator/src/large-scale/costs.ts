@@ -43,8 +43,9 @@ export interface MachineType {
 }
 
 /**
- * The machine of the testnet of 2018, as AWS specifies it. It has two virtual cores and up to 5 Gbit/s while
- * it bursts, as it does by default, and a tenth of each core and 64 Mbit/s without any credit.
+ * The machine of the testnet of 2018, as AWS specifies it. It has two virtual cores and up to 5
+ * Gbit/s while it bursts, as it does by default, and a tenth of each core and 64 Mbit/s without any
+ * credit.
  */
 export const MACHINE_TYPES = {
   't3.micro': { cores: 2, uplinkMbit: 5_000 },

@@ -1,6 +1,6 @@
 import { COSTS } from './costs.ts'
 
-/** Something that does one thing after the other: a thread, an uplink, a disk. */
+/** A first-come, first-served resource: a thread, an uplink or a disk. */
 export class Server {
   /** When all that it was given is done. */
   freeAtMs = 0

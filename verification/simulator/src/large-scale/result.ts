@@ -6,7 +6,7 @@ import {
   type RunRequest,
   type TallyRecord,
 } from '@shardnet/load-generator/counting'
-import type { Hash } from '@shardnet/protocol/primitives'
+import { type Hash, must } from '@shardnet/protocol/primitives'
 import { VALIDITY_HEIGHTS_MAX } from '@shardnet/protocol/wire'
 import type { GroupOutcome } from './shard-group.ts'
 import type { ShardOutcome } from './shard-run.ts'
@@ -67,7 +67,7 @@ export function resultOf(
   const findings = [...end.violations, ...moneyProblemsOf(shards, tally.lost)]
   tally.lost = Math.max(0, tally.lost)
   const counted = assembleResult(
-    requestOf(plan, groups[0]?.networkId ?? ('' as Hash)),
+    requestOf(plan, must(groups[0], 'a run has a thread').networkId),
     tally,
     {
       ...end,

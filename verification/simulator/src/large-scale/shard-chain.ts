@@ -36,8 +36,8 @@ interface Execution {
 }
 
 /**
- * What the members of a shard would each compute from the same bytes, computed once: verdicts on
- * batches, the log's contents and the ledger. Each member pays for it by itself.
+ * What all members of a shard would compute from the same bytes, computed once: verdicts on
+ * batches, the log's contents and the ledger. Each member is still charged the CPU time.
  */
 export class ShardChain {
   readonly ledger: Ledger

@@ -27,7 +27,7 @@ export interface WindowReport {
   readonly violation: string | null
 }
 
-/** What the shards of a thread came to. */
+/** The outcome of the shards of one thread. */
 export interface GroupOutcome {
   readonly networkId: Hash
   readonly tally: TallyRecord

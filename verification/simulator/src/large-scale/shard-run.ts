@@ -13,7 +13,7 @@ import type { LargeScaleGenesis } from './genesis.ts'
 import { APART_MS_MIN, delayMinMsOf, type LargeScalePlan, windowMsOf } from './plan.ts'
 import { type ReportedBlock, ShardTally } from './tally.ts'
 
-/** What a shard came to. */
+/** The outcome of one shard. */
 export interface ShardOutcome {
   readonly shard: number
   readonly blocks: readonly ReportedBlock[]

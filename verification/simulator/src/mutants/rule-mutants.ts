@@ -38,7 +38,10 @@ const WITHOUT: Readonly<Record<string, Mutant['edits']>> = {
   activation_record: { 'no-activation-record': ['false', 'true'] },
 }
 
-/** Bugs that count as caught only when a checker names the very rule that they break. */
+/**
+ * One seeded bug for each rule of the safety proof, which removes that rule from the code. It
+ * counts as caught only when a checker names the rule.
+ */
 export const RULE_MUTANTS: readonly Mutant[] = Object.entries(WITHOUT).map(([rule, edits]) => ({
   name: `proved rule taken out: ${rule}`,
   rule,

@@ -1,4 +1,4 @@
-/** What somebody typed or gave cannot be used: every problem at once, one line each. */
+/** Unusable input, with one line for each problem. The program exits with code 2. */
 export class InputError extends Error {
   override readonly name = 'InputError'
   readonly lines: readonly string[]

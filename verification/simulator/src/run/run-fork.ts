@@ -2,17 +2,14 @@ import { runForkWorld, type ForkResult } from '../adversary/fork-world.ts'
 import type { Violation } from '../checkers/verdict.ts'
 import { runSeedJob } from './seed-job.ts'
 
-/** What the world with too many Byzantine validators came to, and what a count says of it. */
+/** The outcome of a fork seed, with its verdict. */
 export interface ForkRun extends ForkResult {
   readonly kind: 'fork'
   /** Null when it broke as it has to. */
   readonly violation: Violation | null
 }
 
-/**
- * Runs the world of a seed that has to fork, and says what became of it; with a trace, every line
- * goes to `log` as it happens.
- */
+/** Runs and describes the world of a fork seed; `isTraced` also prints its trace. */
 export function runFork(seed: number, isTraced: boolean, log: (line: string) => void): ForkRun {
   const stops: string[] = []
   const result = runForkWorld(seed, (line) => {

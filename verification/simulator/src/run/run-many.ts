@@ -15,7 +15,7 @@ const SEEDS = {
     `${totalsText(totals, seconds)}\n${faultsText(totals)}`,
 } as const
 
-/** What many seeds came to, as `--json` writes it. */
+/** The result of `--seeds`, as `--json` writes it. */
 export interface ManyResult extends RangeRun<Totals, Failure> {
   readonly format: 'shardnet-simulator-result/2'
   readonly firstSeed: number

@@ -19,8 +19,8 @@ export interface ReplayOptions {
 type Log = (line: string) => void
 
 /**
- * Runs one seed as a count does, and says what came out; with a trace, every line goes to `log` as
- * it happens.
+ * Runs one seed as `--seeds` does, and prints its verdict.
+ * @throws InputError when `without` names a fault that the seed does not have.
  */
 export function runOne(seed: number, options: ReplayOptions, log: Log): RunResult | ForkRun {
   const { isTraced, without } = options
@@ -41,7 +41,7 @@ export function failureText({ seed, violation }: Failure): string {
   return `seed ${seed} breaks ${violation.invariant}: ${violation.message}`
 }
 
-/** Says how the failure looks with as little around it as possible, and how to see it again. */
+/** Shrinks a failure, and prints the end of its trace and the command that replays it. */
 export function describeFailure(failure: Failure, without: readonly string[], log: Log): void {
   const { seed, violation } = failure
   // A world of too many Byzantine validators is what it is, and two traces are not of one run:

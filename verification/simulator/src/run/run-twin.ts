@@ -11,7 +11,8 @@ import { twinsPlanWithout, twinsFaultsOf } from './twins-faults.ts'
 type Log = (line: string) => void
 
 /**
- * Runs one scenario, and says what came out; with a trace, every line goes to `log` as it happens.
+ * Runs one Twins scenario, and prints its verdict.
+ * @throws InputError when `without` names something that the scenario does not have.
  */
 export function runTwin(index: number, options: ReplayOptions, log: Log): TwinsResult {
   const { isTraced, without } = options
@@ -38,7 +39,7 @@ export function twinsFailureText({ index, violation }: TwinsFailure): string {
   return `Twins scenario ${index} breaks ${violation.invariant}: ${violation.message}`
 }
 
-/** Says how the failure looks with as little around it as possible, and how to see it again. */
+/** Shrinks a failure, and prints the end of its trace and the command that replays it. */
 export function describeTwinsFailure(
   { index, violation }: TwinsFailure,
   start: readonly string[],

@@ -14,7 +14,7 @@ const SCENARIOS = {
   totalsText: twinsText,
 } as const
 
-/** What many scenarios came to, as `--json` writes it. */
+/** The result of `--twins`, as `--json` writes it. */
 export interface ManyTwinsResult extends RangeRun<TwinsTotals, TwinsFailure> {
   readonly format: 'shardnet-simulator-twins/2'
   readonly firstScenario: number

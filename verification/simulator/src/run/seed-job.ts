@@ -12,7 +12,7 @@ export interface Failure {
   readonly violation: Violation
 }
 
-/** What a job came to; it ends at its first failure. */
+/** The totals of a job, up to its first failure. */
 export interface SeedJobResult extends JobResult {
   readonly totals: Totals
   readonly failure: Failure | null

@@ -14,9 +14,8 @@ export interface Shrunk<Result> {
 }
 
 /**
- * Leaves out one thing after the other, as long as the same invariant is still violated and the run
- * gets no longer: a failure without a fault that takes more events to come about is harder to read,
- * not easier. Null when the invariant is not violated to begin with.
+ * Minimises a failure greedily: leaves out each candidate if the same invariant is still violated
+ * and the run takes no more events. Null when the violation cannot be reproduced at all.
  */
 export function shrink<Result extends Outcome>(
   start: { readonly invariant: string; readonly without: readonly string[] },

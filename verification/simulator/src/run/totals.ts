@@ -1,6 +1,6 @@
 import type { RunResult } from '../world/world.ts'
 
-/** What many seeds came to together. Plain data: it goes through threads and files. */
+/** Sums over many seeds, as plain data for workers and JSON. */
 export interface Totals {
   seeds: number
   safetyRuns: number

@@ -10,7 +10,7 @@ export interface TwinsFailure {
   readonly violation: Violation
 }
 
-/** What a job came to; it ends at its first failure. */
+/** The totals of a job, up to its first failure. */
 export interface TwinsJobResult extends JobResult {
   readonly totals: TwinsTotals
   readonly failure: TwinsFailure | null

@@ -2,8 +2,8 @@ import { crc32 } from 'node:zlib'
 import type { PeerMessage } from '@shardnet/protocol/wire'
 
 /**
- * Stands for the whole content of a message that has no bytes: each value under its name, whatever
- * the message is made of.
+ * A hash over every field of a message. Twins scenarios do not encode messages, so their trace has
+ * no bytes to hash.
  */
 export function digestOfMessage(message: PeerMessage): number {
   return digestOf(message, 0)

@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { Round } from './twins-plan.ts'
 
 /**
@@ -8,7 +9,7 @@ export function roundKindsOf(round: Round, seatOf: readonly number[], size: numb
   const seats = new Map<number, Set<number>>()
   for (const [node, group] of round.groupOf.entries()) {
     const ofGroup = seats.get(group) ?? new Set()
-    seats.set(group, ofGroup.add(seatOf[node] ?? 0))
+    seats.set(group, ofGroup.add(must(seatOf[node], 'a node has a seat')))
   }
   const groups = [...seats.values()]
   const quorum = size - Math.trunc((size - 1) / 3)

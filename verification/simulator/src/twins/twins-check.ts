@@ -49,8 +49,8 @@ interface Scenario {
 }
 
 /**
- * The invariants of consensus, held against the nodes whose validator is there once. I1, I3, I9,
- * I10 and I18 of docs/how-to/simulate.md.
+ * Checks the invariants of consensus (I1, I3, I9, I10 and I18 of docs/explanation/testing.md) on
+ * the nodes that have no twin.
  */
 export class TwinsCheck {
   readonly #verdict: Verdict

@@ -9,7 +9,7 @@ export interface Round {
   readonly dropRate: number
 }
 
-/** One scenario: who is twice there, and who hears whom when. */
+/** One Twins scenario: which validators are duplicated, and the partition of each round. */
 export interface TwinsPlan {
   readonly index: number
   /** Validators of the committee. */

@@ -1,6 +1,6 @@
 import type { TwinsResult } from './twins-world.ts'
 
-/** What many scenarios came to together. Plain data: it goes through threads and files. */
+/** Sums over many Twins scenarios, as plain data for workers and JSON. */
 export interface TwinsTotals {
   scenarios: number
   /** Scenarios in which the halves of a validator really signed different things. */

@@ -13,7 +13,7 @@ import { twinsGenesisOf } from './twins-genesis.ts'
 import { TwinsNode } from './twins-node.ts'
 import type { TwinsPlan } from './twins-plan.ts'
 
-/** What a scenario came to. */
+/** The outcome of one Twins scenario. */
 export interface TwinsResult {
   readonly index: number
   readonly violation: Violation | null

@@ -1,10 +1,7 @@
 import type { Seat } from '@shardnet/protocol/wire'
 import type { Frame } from './frame.ts'
 
-/**
- * Whatever sits on a seat: a validator as it should be, or an adversary with the seat's key. It
- * acts when something arrives.
- */
+/** The occupant of a seat: an honest validator, or an adversary with the seat's keys. */
 export interface Actor {
   readonly seat: Seat
   start(): void

@@ -5,8 +5,8 @@ import type { SimulatedGenesis } from './genesis.ts'
 import { isSignedBy } from './transfer-signature.ts'
 
 /**
- * The verdict on a batch: the node's own static check, and the signatures that clients of this
- * world make.
+ * Validates a batch with the node's own stateless check, and with the stand-in signatures of
+ * simulated clients.
  */
 export function checkBatch(
   effect: Extract<Effect, { kind: 'checkBatch' }>,

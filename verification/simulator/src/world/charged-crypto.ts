@@ -11,10 +11,7 @@ const SIGN_VOTE_MS = 0.9
 const VERIFY_PEER_MS = 0.3
 const SIGN_PEER_MS = 0.1
 
-/**
- * The port of one process, which says what its calls would have taken: in the simulator none of
- * them takes time by itself.
- */
+/** Wraps a `CryptoPort` and adds up the CPU time that its calls would take in a real process. */
 export class ChargedCrypto implements CryptoPort {
   readonly #port: CryptoPort
   #chargedMs = 0

@@ -1,4 +1,4 @@
-import type { Random } from '@shardnet/protocol/primitives'
+import { must, type Random } from '@shardnet/protocol/primitives'
 
 /** How a disk call failed; the host's word for it is an error code of the file system. */
 export class DiskError extends Error {
@@ -205,7 +205,7 @@ export class Disk {
     if (rotting.length === 0) return false
     const { file, end } = this.#random.pick(rotting)
     const at = this.#random.below(end)
-    file.bytes[at] = (file.bytes[at] ?? 0) ^ (1 << this.#random.below(8))
+    file.bytes[at] = must(file.bytes[at], 'the byte is in the file') ^ (1 << this.#random.below(8))
     return true
   }
 

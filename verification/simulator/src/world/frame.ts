@@ -3,9 +3,8 @@ import { decodeWith, type Decoded } from '@shardnet/protocol/primitives'
 import { readPeerMessage, type PeerMessage } from '@shardnet/protocol/wire'
 
 /**
- * Bytes on their way. They are decoded once and the result is shared by all who get these very
- * bytes, which is why nobody may change a message; a sample of the seeds runs with a decoding for
- * each receiver and must leave the same trace.
+ * An encoded message in transit. Its receivers share one decoded object, so nobody may change a
+ * message. A sample of seeds decodes for each receiver and must leave the same trace.
  */
 export class Frame {
   readonly bytes: Uint8Array

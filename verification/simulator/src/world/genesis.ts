@@ -1,11 +1,12 @@
 import type { ReplicaOptions } from '@shardnet/protocol/consensus'
 import { Ledger, type LedgerParameters } from '@shardnet/protocol/ledger'
 import {
+  type CryptoPort,
   domainHash,
+  type Hash,
   joinBytes,
   KeyedHash,
-  type CryptoPort,
-  type Hash,
+  must,
   Random,
 } from '@shardnet/protocol/primitives'
 import {
@@ -79,7 +80,7 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
       escrowsMax: plan.deals.escrowsMax,
     }
   }
-  const accountRowsOf = (shard: number) => rows[shard] ?? new Uint8Array(0)
+  const accountRowsOf = (shard: number) => must(rows[shard], 'the shard exists')
   const secrets = new Random(plan.seed, 'tables')
   const tableHash = () => new KeyedHash(secrets.uint32(), secrets.uint32())
   const ledgerOf = (shard: number) =>
@@ -92,7 +93,7 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
     shard,
     committees,
     self: validator,
-    genesisRoots: mustFind(roots[shard]),
+    genesisRoots: must(roots[shard], 'the shard exists'),
     batchBytesMax,
     timing,
     epochLimits: plan.epochs,
@@ -100,7 +101,7 @@ export function createGenesis(plan: WorldPlan): SimulatedGenesis {
       ...(plan.hasTree === undefined ? {} : { hasTree: plan.hasTree }),
       hasTinyChunks: plan.uplink !== undefined,
     },
-    crypto: mustFind(crypto[shard]?.[validator]),
+    crypto: must(crypto[shard]?.[validator], 'the seat exists'),
   })
   const forms = committees.map((_, shard) => formRulesOf(networkId, shard, shards))
   return {
@@ -164,9 +165,4 @@ function createAccounts(plan: WorldPlan, random: Random, shard: number): Simulat
     const keyText = Buffer.from(key).toString('hex')
     return { shard, slot, key, keyText, address: addressOf(slot, key) }
   })
-}
-
-function mustFind<T>(value: T | undefined): T {
-  if (value === undefined) throw new RangeError('no such shard or seat')
-  return value
 }

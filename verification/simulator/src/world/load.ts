@@ -1,4 +1,4 @@
-import { bytesOfHash, hexOf, joinBytes, Random } from '@shardnet/protocol/primitives'
+import { bytesOfHash, hexOf, joinBytes, must, Random } from '@shardnet/protocol/primitives'
 import { encodeCellTransaction, encodeTransfer, type HeaderFields } from '@shardnet/protocol/wire'
 import { drawCellOperation } from './cell-draw.ts'
 import type { ClientTransfer } from './client-transfer.ts'
@@ -80,8 +80,8 @@ export class Load {
     const { accountsPerShard, shards } = this.#plan
     const index = this.#random.below(accountsPerShard)
     const payer = this.#accountOf(shard, index)
-    const ofShard = this.#nonces[shard] ?? []
-    const nonce = ofShard[index] ?? 0
+    const ofShard = must(this.#nonces[shard], 'the shard exists')
+    const nonce = must(ofShard[index], 'an account has a nonce')
     ofShard[index] = nonce + 1
     const { address } = this.#accountOf((shard + 1) % shards, this.#random.below(accountsPerShard))
     const payees = Array.from({ length: PAYEES }, () => ({ address, amount: 1 }))
@@ -109,8 +109,8 @@ export class Load {
     const odd = random.chance(oddShare) ? random.below(6) : -1
     const index = random.below(this.#plan.accountsPerShard)
     const payer = this.#accountOf(shard, index)
-    const ofShard = this.#nonces[shard] ?? []
-    const next = ofShard[index] ?? 0
+    const ofShard = must(this.#nonces[shard], 'the shard exists')
+    const next = must(ofShard[index], 'an account has a nonce')
     const nonce = this.#nonceOf(odd, next)
     if (nonce === next) ofShard[index] = next + 1
     const validUntil =
@@ -161,7 +161,7 @@ export class Load {
       amount: isTooMuch ? balance * 3 : 1 + random.below(balance / 10),
     }))
     // Such a fee leaves nothing, so where deals are made every other account never offers it.
-    const index = this.#genesis.accounts[payer.shard]?.indexOf(payer) ?? 0
+    const index = must(this.#genesis.accounts[payer.shard], 'the shard exists').indexOf(payer)
     const isThrifty = this.#plan.deals.share > 0 && index % 2 === 0
     const fee = random.pick([0, 1, 1, isThrifty ? 2 : balance])
     const payload = random.bytes(random.pick([0, 0, 8]))

@@ -103,8 +103,8 @@ export interface MachineHost {
 }
 
 /**
- * What can be seen of an honest machine from outside: what it sends, writes down durably, commits,
- * executes, acknowledges, and how it ends.
+ * Observes an honest machine from outside: what it sends, persists, commits, executes and
+ * acknowledges, and why it stops.
  */
 export interface MachineWatch {
   /** A process is up. */

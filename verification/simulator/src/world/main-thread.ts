@@ -1,7 +1,7 @@
 import type { EventQueue } from '@shardnet/protocol/memory'
 
 /**
- * The one thread of a process: what comes while it computes, or while it is paused, waits its turn.
+ * The single thread of a process: work that arrives while it is busy or paused waits in a queue.
  */
 export class MainThread {
   readonly #queue: EventQueue

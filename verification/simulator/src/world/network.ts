@@ -11,7 +11,9 @@ export type Deliver = (from: Seat, to: Seat, frame: Frame) => void
 
 const REPLAY_AFTER_MAX_MS = 60_000
 
-/** All links between all seats: what is lost, when the rest arrives. */
+/**
+ * The simulated links between all seats: decides which frames are lost and when the others arrive.
+ */
 export class Network {
   /** How links behave at the moment. */
   plan: NetworkPlan

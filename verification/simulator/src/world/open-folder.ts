@@ -3,7 +3,7 @@ import { ChainIndex, LogReplay, RootsHistory, stateSourcesOf } from '@shardnet/n
 import { Recovery, trustOf } from '@shardnet/protocol/consensus'
 import { Ledger } from '@shardnet/protocol/ledger'
 import { LogError, placeOf, recordBytes, type LoggedRecord } from '@shardnet/protocol/log'
-import { decodeWith } from '@shardnet/protocol/primitives'
+import { decodeWith, must } from '@shardnet/protocol/primitives'
 import { readSnapshot, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
 import {
   encodeLogRecord,
@@ -66,7 +66,8 @@ export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) =>
   const records = recovery.recordsToJoin(state.joined).map(encodeLogRecord)
   log.append(records, true, (positions) =>
     machine.guarded(() => {
-      for (const [at, bytes] of records.entries()) take({ position: positions[at] ?? 0, bytes })
+      for (const [at, bytes] of records.entries())
+        take({ position: must(positions[at], 'a record has a position'), bytes })
       if (!machine.edge('join logged')) finish()
     }),
   )

@@ -1,6 +1,6 @@
 /**
- * A running hash over everything that happened, so that two runs of one seed can be compared, and
- * lines for people when somebody reads along. Lines are made only then: they must not have effects.
+ * A running hash over all events, by which two runs of a seed are compared, and the lines of
+ * `--trace`. Lines are built only when they are printed, so building one must have no side effect.
  */
 export class Trace {
   readonly #print: ((line: string) => void) | null

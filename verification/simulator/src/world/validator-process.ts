@@ -9,7 +9,7 @@ import {
 } from '@shardnet/protocol/consensus'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
-import { Random } from '@shardnet/protocol/primitives'
+import { must, Random } from '@shardnet/protocol/primitives'
 import { isForwardFrame } from '@shardnet/protocol/routing'
 import {
   encodeLogRecord,
@@ -256,7 +256,8 @@ export class ValidatorProcess {
     const isStart = records[0]?.kind === 'epochStart'
     this.#opened.log.append(records.map(encodeLogRecord), isStart, (positions) => {
       if (machine.process !== this) return
-      for (const [at, record] of records.entries()) this.#onLogged(record, positions[at] ?? 0)
+      for (const [at, record] of records.entries())
+        this.#onLogged(record, must(positions[at], 'a record has a position'))
       machine.ports.watch.onDurable(machine, records)
       if (isStart && machine.edge('epoch start logged')) return
       if (isStart) machine.guarded(() => this.snapshots.work())

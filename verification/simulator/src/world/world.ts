@@ -24,7 +24,7 @@ import type { Frame } from './frame.ts'
 import { Trace } from './trace.ts'
 import type { WorldPlan } from './world-plan.ts'
 
-/** What a run came to. */
+/** The outcome of one seed. `violation` is null when every invariant held. */
 export interface RunResult {
   readonly seed: number
   readonly kind: WorldPlan['kind']
@@ -43,10 +43,7 @@ export interface RunResult {
   readonly faults: Readonly<Record<string, number>>
 }
 
-/**
- * Puts an adversary on a seat: it has the world's facts, the seat's key, and `send` for whatever it
- * wants to say.
- */
+/** Replaces the honest validator of a seat with an actor that has its keys. */
 export interface Adversary {
   readonly seat: Seat
   readonly create: (world: World, seat: Seat) => Actor
@@ -64,7 +61,7 @@ const TIMEOUT_FACTOR_MAX = 8 * 2 ** 5
 /** Reading a log and executing it again, at the end of which a validator takes part. */
 const START_MAX_MS = 10_000
 
-/** One seed: machines, network, clients, faults and checkers under one clock. */
+/** One simulated testnet: machines, network, clients, faults and checkers on one event queue. */
 export class World {
   readonly plan: WorldPlan
   readonly queue = new EventQueue()
