@@ -6,7 +6,7 @@ import {
   VOTE_RULES,
 } from '@shardnet/audit'
 import { type Hash, Random } from '@shardnet/protocol/primitives'
-import { createWorld, drawWorldPlan, type LawfulVotes, LoneVoter } from '@shardnet/simulator'
+import { createWorld, drawWorldPlan, type ShardVoteRules, LoneVoter } from '@shardnet/simulator'
 import { ProofError, provedRules } from './coq.ts'
 
 const TESTNETS = 10
@@ -51,7 +51,7 @@ export function compareReaders(
 }
 
 function simulatedLogs(seed: number): readonly Log[] {
-  const shards: LawfulVotes[] = []
+  const shards: ShardVoteRules[] = []
   for (let at = 0; at < TESTNETS; at++) {
     const world = createWorld(drawWorldPlan(seed * TESTNETS + at))
     world.run()

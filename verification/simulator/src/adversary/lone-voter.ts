@@ -13,7 +13,7 @@ import {
   votePreimage,
 } from '@shardnet/protocol/wire'
 import { CommitteeFacts } from '../checkers/committee-facts.ts'
-import { LawfulVotes } from '../checkers/lawful-votes.ts'
+import { ShardVoteRules } from '../checkers/vote-rules.ts'
 import { Verdict } from '../checkers/verdict.ts'
 import { twinsGenesisOf } from '../twins/twins-genesis.ts'
 
@@ -35,7 +35,7 @@ type Parent = Pick<BlockHeader, 'view' | 'height'> & { readonly hash: Hash }
  */
 export class LoneVoter {
   readonly verdict = new Verdict(() => this.#nowMs)
-  readonly votes: LawfulVotes
+  readonly votes: ShardVoteRules
   readonly #genesis = twinsGenesisOf(SIZE)
   readonly #facts = new CommitteeFacts(this.#genesis, 0)
   readonly #options = this.#genesis.replicaOptionsOf({ shard: 0, validator: 0 })
@@ -51,7 +51,7 @@ export class LoneVoter {
     const { genesisHash } = this.#facts
     const { networkId } = this.#options
     this.#random = new Random(seed, 'lone voter')
-    this.votes = new LawfulVotes(this.verdict, genesisHash)
+    this.votes = new ShardVoteRules(this.verdict, genesisHash)
     this.#blocks = [{ hash: genesisHash, view: 0, height: 0 }]
     // The others have lost their disk.
     if (this.#random.chance(0.95))
@@ -184,10 +184,7 @@ export class LoneVoter {
     this.votes.onDurable('the voter', records)
     for (const record of records) {
       if (record.kind === 'vote' && this.#disk[0]?.kind !== 'activation')
-        this.verdict.report(
-          'I9 lawful votes',
-          'a vote from an empty folder breaks activation_record',
-        )
+        this.verdict.report('I9 vote rules', 'a vote from an empty folder breaks activation_record')
       if (record.kind === 'certificate' && this.#facts.faultOf(record.certificate, 0) !== null)
         this.verdict.report('I3 certified', 'a forgery in the log breaks certificate_checked')
     }

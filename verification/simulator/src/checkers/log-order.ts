@@ -13,7 +13,7 @@ import {
 } from '@shardnet/protocol/wire'
 import type { Machine } from '../world/machine.ts'
 import type { CommitteeFacts } from './committee-facts.ts'
-import { LawfulVotes } from './lawful-votes.ts'
+import { ShardVoteRules } from './vote-rules.ts'
 import { splitByEpoch, type PartRecords } from './log-parts.ts'
 import type { Verdict } from './verdict.ts'
 
@@ -44,7 +44,7 @@ class LoggedPart {
  */
 export class LogOrder {
   /** By shard. */
-  readonly votes: readonly LawfulVotes[]
+  readonly votes: readonly ShardVoteRules[]
   readonly #verdict: Verdict
   readonly #facts: readonly CommitteeFacts[]
   readonly #accused: (machine: Machine, validator: number) => void
@@ -58,7 +58,7 @@ export class LogOrder {
   ) {
     this.#verdict = verdict
     this.#facts = facts
-    this.votes = facts.map(({ genesisHash }) => new LawfulVotes(verdict, genesisHash))
+    this.votes = facts.map(({ genesisHash }) => new ShardVoteRules(verdict, genesisHash))
     this.#accused = accused
   }
 

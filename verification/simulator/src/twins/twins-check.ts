@@ -12,7 +12,7 @@ import { type CommitEffect } from '@shardnet/node/parts'
 import { Agreement } from '../checkers/agreement.ts'
 import { CommitteeFacts } from '../checkers/committee-facts.ts'
 import { EpochOrder } from '../checkers/epoch-order.ts'
-import { LawfulVotes } from '../checkers/lawful-votes.ts'
+import { ShardVoteRules } from '../checkers/vote-rules.ts'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { Verdict } from '../checkers/verdict.ts'
 import type { SimulatedGenesis } from '../world/genesis.ts'
@@ -56,7 +56,7 @@ export class TwinsCheck {
   readonly #verdict: Verdict
   readonly #facts: CommitteeFacts
   readonly #agreement: Agreement
-  readonly #votes: LawfulVotes
+  readonly #votes: ShardVoteRules
   readonly #epochs: EpochOrder
   /** The epoch that each node's log has reached. */
   readonly #logEpochs = new Map<WatchedNode, number>()
@@ -77,7 +77,7 @@ export class TwinsCheck {
     this.#verdict = verdict
     this.#facts = new CommitteeFacts(genesis, 0)
     this.#agreement = new Agreement(verdict, 1)
-    this.#votes = new LawfulVotes(verdict, this.#facts.genesisHash)
+    this.#votes = new ShardVoteRules(verdict, this.#facts.genesisHash)
     this.#epochs = new EpochOrder(verdict, this.#facts, epochLimits, counts)
     this.#isTwin = isTwin
     this.#counts = counts

@@ -21,9 +21,9 @@ interface EpochLog {
 
 /**
  * I9: checks every vote in the logs of one shard against the rules of the safety proof, with the
- * audit's `LawfulLog`. It keeps the records that it read, by validator and epoch, in `logs`.
+ * audit's `VoteRuleChecker`. It keeps the records that it read, by validator and epoch, in `logs`.
  */
-export class LawfulVotes {
+export class ShardVoteRules {
   /** `npm run prove` damages the records, and hands them to the proved reader. */
   readonly logs: EpochLog[] = []
   /** Votes that were checked. */
@@ -65,7 +65,7 @@ export class LawfulVotes {
       this.count++
       if (broken.length === 0) continue
       const place = `${name}, record ${log.length} above height ${log.base.height}`
-      this.#verdict.report('I9 lawful votes', `${place}: ${describeBroken(next, broken)}`)
+      this.#verdict.report('I9 vote rules', `${place}: ${describeBroken(next, broken)}`)
     }
   }
 
