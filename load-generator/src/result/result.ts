@@ -99,7 +99,9 @@ export const LoadResult = z.strictObject({
   simulated: z
     .literal(true)
     .optional()
-    .describe('A size run: real code of validators on modelled machines, in simulated time.'),
+    .describe(
+      'A large-scale simulation: real code of validators on modelled machines, in simulated time.',
+    ),
   verdict: Verdict,
   safety: Safety,
   scenario: ScenarioResult.nullable()
