@@ -139,7 +139,9 @@ export class ValidatorMetrics {
   }
 
   onEnvelopeRefused(code: string, logger: Logger): void {
-    this.onNote({ kind: 'refused', from: -1, message: 'foreignImport', code }, logger)
+    const message = 'foreignImport'
+    logger.debug({ from: -1, message, code }, 'message refused')
+    this.metrics.handles.refusedMessages.inc({ message })
   }
 
   onMalformed(): void {

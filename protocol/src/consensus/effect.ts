@@ -6,6 +6,7 @@ import type { LogRecord } from '../wire/log-record.ts'
 import type { PeerMessage } from '../wire/peer-message.ts'
 import type { Proposal } from '../wire/proposal.ts'
 import type { TimerName } from './input.ts'
+import type { Violation } from './violation.ts'
 
 /** Queue of its own for each purpose, so that a flood of one never starves another. */
 export type Purpose = 'consensus' | 'data' | 'sync'
@@ -92,7 +93,7 @@ export type Note =
       readonly kind: 'refused'
       readonly from: number
       readonly message: PeerMessage['kind'] | 'foreignImport'
-      readonly code: string
+      readonly code: Violation
     }
   /** What became of a batch in chunks: our own, or one of another author. */
   | { readonly kind: 'coded'; readonly outcome: 'sent' | 'decoded' | 'abandoned' }

@@ -28,10 +28,11 @@ import { onViewDeadline } from './rules/skip.ts'
 import { onTreeTimer } from './rules/tree-up.ts'
 import { onOwnVoteDurable, onVote } from './rules/votes.ts'
 import type { BlockEntry } from './state/block-tree.ts'
-import { BYTES_PER_COST, NOTHING_NEW, readingCostOf } from './state/peer-budgets.ts'
+import { BYTES_PER_COST, readingCostOf } from './state/peer-budgets.ts'
 import type { AfterPersist } from './state/step-output.ts'
 import { askForLink, onEpochGone, onEpochLink, tryHandOver } from './rules/epoch-end.ts'
 import { answerWhetherOpen, askWhetherOpen, onEpochOpen } from './rules/rejoin.ts'
+import { NOTHING_NEW, type NothingNew, type RequestViolation, type Violation } from './violation.ts'
 
 /**
  * Advances one replica by one input: the only entry point of consensus. Deterministic; the replica
@@ -118,13 +119,17 @@ function refuse(
   replica: Replica,
   from: number,
   message: PeerMessage['kind'] | 'foreignImport',
-  code: string | null,
+  code: Violation | null,
 ): void {
   if (code !== null) replica.emit({ kind: 'note', note: { kind: 'refused', from, message, code } })
 }
 
 /** One peer message; returns why it is refused, NOTHING_NEW, or null. */
-function onMessage(replica: Replica, from: number, message: PeerMessage): string | null {
+function onMessage(
+  replica: Replica,
+  from: number,
+  message: PeerMessage,
+): Violation | NothingNew | null {
   // mutant: open-in-any-epoch
   const epoch = epochOf(message) ?? replica.parameters.epoch
   // mutant: vote-of-any-epoch
@@ -185,8 +190,8 @@ function onAcks(
   replica: Replica,
   from: number,
   { batches, imports }: Extract<PeerMessage, { kind: 'acks' }>,
-): string | null {
-  let code: string | null = null
+): Violation | null {
+  let code: Violation | null = null
   for (const ack of batches) code ??= onBatchAck(replica, from, ack)
   for (const reference of imports) code ??= onImportAck(replica, from, reference)
   return code
@@ -198,7 +203,7 @@ function onOtherEpoch(
   from: number,
   { kind }: PeerMessage,
   epoch: number,
-): string {
+): NothingNew {
   if (epoch > replica.parameters.epoch) askForLink(replica, from)
   else if (kind === 'fetchLink')
     replica.emit({ kind: 'serve', to: from, request: { kind: 'link', epoch } })
@@ -210,7 +215,7 @@ type FetchMessage = Extract<
   { kind: 'fetchBatch' | 'fetchImport' | 'fetchProposal' | 'fetchBlocks' }
 >
 
-function serve(replica: Replica, to: number, message: FetchMessage): string | null {
+function serve(replica: Replica, to: number, message: FetchMessage): RequestViolation | null {
   switch (message.kind) {
     case 'fetchBatch':
       replica.emit({ kind: 'serve', to, request: { kind: 'batch', digest: message.digest } })

@@ -14,6 +14,7 @@ import type { BatchAck } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
+import type { BatchHeaderViolation, BatchViolation } from '../violation.ts'
 import { announceBatch } from './announce.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
@@ -58,7 +59,7 @@ export function onBatch(
   from: number,
   signed: SignedBatchHeader,
   body: Uint8Array,
-): string | null {
+): BatchViolation | null {
   const { author, sequence, length } = signed.header
   const digest = batchDigestOf(signed.header)
   const violation =
@@ -85,7 +86,10 @@ export function onBatch(
 }
 
 /** Rules that bytes and genesis alone decide. */
-export function checkBatchHeader(replica: Replica, header: BatchHeader): string | null {
+export function checkBatchHeader(
+  replica: Replica,
+  header: BatchHeader,
+): BatchHeaderViolation | null {
   const { networkId, shard, epoch, size, batchBytesMax } = replica.parameters
   if (header.networkId !== networkId || header.shard !== shard || header.epoch !== epoch)
     return 'wrongContext'
@@ -145,7 +149,7 @@ export function onBatchChecked(
   noteBadBatch(replica, entry.author, verdict)
 }
 
-function noteBadBatch(replica: Replica, from: number, code: string): void {
+function noteBadBatch(replica: Replica, from: number, code: BatchViolation): void {
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'batch', code } })
 }
 
@@ -176,7 +180,11 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
  * A member announces that a batch is on its disk. Only proposers act on it, so the authenticated
  * channel is proof enough.
  */
-export function onBatchAck(replica: Replica, from: number, ack: BatchAck): string | null {
+export function onBatchAck(
+  replica: Replica,
+  from: number,
+  ack: BatchAck,
+): BatchHeaderViolation | null {
   if (ack.author >= replica.parameters.size) return 'unknownAuthor'
   // mutant: endless-announcements-1
   if (!isInWindow(replica, ack.author, ack.sequence)) return null

@@ -1,11 +1,16 @@
+import type { Hash } from '../../primitives/hash.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import type { Proposal } from '../../wire/proposal.ts'
 import type { Replica } from '../replica.ts'
+import type { CarriedCertificateViolation } from '../violation.ts'
 import { isCertificateValid } from './check-signature.ts'
 import { noticeOwnSignature } from './sign.ts'
 
 /** Why the certificates of a proposal are not those that its header needs. Checks no signature. */
-export function checkCarriedCertificates(replica: Replica, proposal: Proposal): string | null {
+export function checkCarriedCertificates(
+  replica: Replica,
+  proposal: Proposal,
+): CarriedCertificateViolation | null {
   const { base } = replica.parameters
   const { parentCertificate, commitCertificate, skipCertificates, header } = proposal
   const { lastCommitted, parentHash, parentView } = header
@@ -26,7 +31,7 @@ export function checkCarriedCertificates(replica: Replica, proposal: Proposal): 
   return skipCertificates.every(isSkipOfOurs) ? null : 'wrongSkip'
 }
 
-function names({ view, value }: Certificate, ofView: number, ofValue: string): boolean {
+function names({ view, value }: Certificate, ofView: number, ofValue: Hash): boolean {
   return view === ofView && value === ofValue
 }
 

@@ -7,7 +7,7 @@ import { type Chunk, chunkRootPreimage } from '../../wire/chunk.ts'
 import { chunkCodeOf, chunkIndexOf, decodeChunks } from '../chunk-code.ts'
 import type { Replica } from '../replica.ts'
 import type { Assembly } from '../state/chunk-assembler.ts'
-import { NOTHING_NEW } from '../state/peer-budgets.ts'
+import { type ChunkViolation, NOTHING_NEW, type NothingNew } from '../violation.ts'
 import { checkBatchHeader, isInWindow, onBatch } from './batches.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 
@@ -25,7 +25,11 @@ interface Arrival {
  * A chunk from its author, or from the member that carries it. Only what no honest carrier sends is
  * refused: an author chooses what carriers pass on, and must not make them owe for it.
  */
-export function onChunk(replica: Replica, from: number, chunk: Chunk): string | null {
+export function onChunk(
+  replica: Replica,
+  from: number,
+  chunk: Chunk,
+): ChunkViolation | NothingNew | null {
   const { header } = chunk.signed
   const { coder, self } = replica.parameters
   const violation = checkBatchHeader(replica, header)
@@ -54,7 +58,7 @@ function rootOf({ chunk, index, coder }: Arrival): Hash {
   return must(rootOfPath(leaf, index, chunk.path), 'the path has the depth of the code')
 }
 
-function openAssembly(replica: Replica, arrival: Arrival): string | null {
+function openAssembly(replica: Replica, arrival: Arrival): ChunkViolation | null {
   const { chunk, index } = arrival
   const { header, signature } = chunk.signed
   const { author } = header

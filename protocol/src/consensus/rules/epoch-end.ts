@@ -2,11 +2,16 @@ import { must } from '../../primitives/errors.ts'
 import { batchDigestOf } from '../../wire/batch.ts'
 import { blockHashOf } from '../../wire/block.ts'
 import { proposerOf } from '../../wire/committee.ts'
-import { checkEpochLink, type EpochLink, type EpochStart } from '../../wire/epoch-link.ts'
+import {
+  checkEpochLink,
+  type EpochLink,
+  type EpochStart,
+  type LinkRejection,
+} from '../../wire/epoch-link.ts'
 import type { LogRecord } from '../../wire/log-record.ts'
 import { ALL_TO_ALL_SIZE_MAX, trustOf } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
-import { NOTHING_NEW } from '../state/peer-budgets.ts'
+import { NOTHING_NEW, type NothingNew } from '../violation.ts'
 import { signBatch, unorderedOwnBatches, writeBatch } from './batches.ts'
 import { acceptCertificate } from './certificate.ts'
 import { enterView } from './enter-view.ts'
@@ -14,7 +19,7 @@ import { adoptLink } from './finalize.ts'
 import { votingEpochOf } from './rejoin.ts'
 
 /** A link from a peer counts as the commit certificate of the epoch end. */
-export function onEpochLink(replica: Replica, link: EpochLink): string | null {
+export function onEpochLink(replica: Replica, link: EpochLink): LinkRejection | NothingNew | null {
   const { epoch, base, shard } = replica.parameters
   const ended = link.header.epoch
   const held = replica.handover.link

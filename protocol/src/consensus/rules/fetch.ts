@@ -2,6 +2,7 @@ import type { Hash } from '../../primitives/hash.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import { CERTIFICATES_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+import type { Violation } from '../violation.ts'
 import { acceptCertificate } from './certificate.ts'
 import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
 
@@ -26,12 +27,12 @@ export function askForMissing(replica: Replica): void {
 /**
  * A member that sent a wrong answer is not asked for the same item again. Returns what was wrong.
  */
-export function excludeHolder(
+export function excludeHolder<Code extends Violation>(
   replica: Replica,
   hash: Hash,
   member: number,
-  violation: string,
-): string {
+  violation: Code,
+): Code {
   for (const queue of [replica.fetches, replica.hints]) queue.excludeHolder(hash, member)
   replica.batchAcks.excludeHolder(hash, member)
   return violation
@@ -105,7 +106,7 @@ export function serveCertificates(
 export function onCertificates(
   replica: Replica,
   certificates: readonly Certificate[],
-): string | null {
+): 'badCertificate' | null {
   const held = replica.certificates.of('skip').size
   const areValid = certificates.every((certificate) => acceptCertificate(replica, certificate))
   if (replica.certificates.of('skip').size > held) replica.catchUp.certificates.reset()

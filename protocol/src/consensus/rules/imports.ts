@@ -1,13 +1,18 @@
-import { checkImportBundle } from '../../crossshard/check-import-bundle.ts'
+import { type BundleRejection, checkImportBundle } from '../../crossshard/check-import-bundle.ts'
 import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import type { ImportRange, ImportReference } from '../../wire/block.ts'
 import { type ImportBundle, importDigestOf, importRangeOf } from '../../wire/import-bundle.ts'
 import type { Replica } from '../replica.ts'
-import { NOTHING_NEW } from '../state/peer-budgets.ts'
 import { ImportEntry } from '../state/import-pool.ts'
 import type { Payer } from '../state/import-shares.ts'
 import { hasTaken, type Ordering } from '../state/ordering.ts'
+import {
+  type AdmissionViolation,
+  type ImportViolation,
+  NOTHING_NEW,
+  type NothingNew,
+} from '../violation.ts'
 import { announceImport, PUSHED_MESSAGES_MAX } from './announce.ts'
 import { excludeHolder } from './fetch.ts'
 import { trustOf } from '../parameters.ts'
@@ -36,7 +41,7 @@ export function onForeignImport(
   replica: Replica,
   from: number,
   bundle: ImportBundle,
-): string | null {
+): ImportViolation | null {
   const payer: Payer = `source ${from}`
   const range = importRangeOf(bundle)
   const violation = checkAdmission(replica, range, payer)
@@ -60,7 +65,11 @@ export function onForeignImport(
  * A bundle from a member of our shard: accepted if we requested it, or if it is a small one in a
  * large committee.
  */
-export function onImport(replica: Replica, from: number, bundle: ImportBundle): string | null {
+export function onImport(
+  replica: Replica,
+  from: number,
+  bundle: ImportBundle,
+): ImportViolation | NothingNew | null {
   const digest = importDigestOf(bundle)
   const isPushed = replica.parameters.isLarge && bundle.count <= PUSHED_MESSAGES_MAX
   // An honest member passes on what a liar of the source chose, so it owes nothing for a small
@@ -86,13 +95,17 @@ function excludingSender(
   replica: Replica,
   bundle: ImportBundle,
   from: number,
-  code: string | null,
-): string | null {
+  code: BundleRejection | null,
+): BundleRejection | null {
   return code === null ? null : excludeHolder(replica, importDigestOf(bundle), from, code)
 }
 
 /** Why a bundle that no block names is not taken; by its place alone, whatever it proves. */
-function checkAdmission(replica: Replica, range: ImportRange, payer: Payer): string | null {
+function checkAdmission(
+  replica: Replica,
+  range: ImportRange,
+  payer: Payer,
+): AdmissionViolation | 'old' | null {
   const { source, first, count } = range
   const ordering = finalOrdering(replica)
   const next = ordering.inNext[source]
@@ -107,7 +120,11 @@ function checkAdmission(replica: Replica, range: ImportRange, payer: Payer): str
  * Validity follows from the bytes and the genesis alone. A valid bundle waits in memory for a block
  * that names it, and we announce it to our shard.
  */
-function takeChecked(replica: Replica, bundle: ImportBundle, payer: Payer | null): string | null {
+function takeChecked(
+  replica: Replica,
+  bundle: ImportBundle,
+  payer: Payer | null,
+): BundleRejection | null {
   const { shard, self, testing } = replica.parameters
   const { networkId, committees, verifyAggregate } = trustOf(replica.parameters)
   const context = { ourShard: shard, networkId, committees, verifyAggregate }
@@ -149,7 +166,7 @@ export function onImportAck(
   replica: Replica,
   from: number,
   reference: ImportReference,
-): string | null {
+): AdmissionViolation | null {
   const { digest } = reference
   const known = replica.imports.get(digest)
   if (known !== undefined) {

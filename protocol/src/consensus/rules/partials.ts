@@ -1,6 +1,6 @@
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import type { Replica } from '../replica.ts'
-import { NOTHING_NEW } from '../state/peer-budgets.ts'
+import { NOTHING_NEW, type NothingNew, type PartialViolation } from '../violation.ts'
 import { headOf } from '../vote-tree.ts'
 import { adoptCertificate, badSignersOf, refuseVote, type Summand, sumOf } from './certificate.ts'
 import { isCertificateValid, isSumValid } from './check-signature.ts'
@@ -12,7 +12,11 @@ type Statement = Pick<Certificate, 'kind' | 'view' | 'value'>
  * own group only, so the partials that are kept never overlap. Returns why it is refused,
  * NOTHING_NEW, or null.
  */
-export function onPartial(replica: Replica, from: number, partial: Certificate): string | null {
+export function onPartial(
+  replica: Replica,
+  from: number,
+  partial: Certificate,
+): PartialViolation | NothingNew | null {
   const { self, size, hasTree } = replica.parameters
   const { kind, view } = partial
   if (!hasTree || kind === 'skip' || headOf(self, view, size) !== null) return 'notAsked'

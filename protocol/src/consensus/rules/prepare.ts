@@ -4,11 +4,15 @@ import type { Proposal } from '../../wire/proposal.ts'
 import { CLOCK_AHEAD_MAX_MS } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
+import type { BlockViolation } from '../violation.ts'
 import { isInWindow } from './batches.ts'
 import { isUnderWay, missingOf, orderingOf } from './block-body.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { castVote } from './sign.ts'
 import type { BatchHeader } from '../../wire/batch.ts'
+
+/** `wait`: something that the verdict depends on has not arrived yet. */
+type Verdict = 'valid' | 'wait' | BlockViolation
 
 /**
  * R2: one PREPARE in the current view, for its proposer's first proposal, when the parent is
@@ -33,7 +37,7 @@ export function tryPrepare(replica: Replica): void {
   castVote(replica, 'prepare', view, entry.hash)
 }
 
-function refuseOnce(replica: Replica, entry: BlockEntry, code: string): void {
+function refuseOnce(replica: Replica, entry: BlockEntry, code: BlockViolation): void {
   if (!replica.own.open(entry.view).refuse(entry.hash)) return
   const from = entry.proposal?.header.proposer ?? 0
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'proposal', code } })
@@ -53,10 +57,10 @@ function isTimeAllowed(replica: Replica, entry: BlockEntry, parent: BlockEntry):
 /**
  * Valid, a rule it breaks, or 'wait' while something that the verdict needs is still missing here.
  */
-function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): string {
+function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): Verdict {
   const parent = replica.blocks.get(entry.parentHash)
-  const isJustified = checkParent(replica, entry, proposal)
-  if (isJustified !== 'valid') return isJustified
+  const justification = checkParent(replica, entry, proposal)
+  if (justification !== 'valid') return justification
   if (parent === undefined) {
     replica.fetches.want('proposal', entry.parentHash, holdersOfParent(replica, proposal))
     return 'wait'
@@ -78,7 +82,7 @@ function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): st
  * The parent is certified, at or above the committed view, and every view in between is certified
  * as skipped.
  */
-function checkParent(replica: Replica, entry: BlockEntry, proposal: Proposal): string {
+function checkParent(replica: Replica, entry: BlockEntry, proposal: Proposal): Verdict {
   const { parentView, parentHash, proposer } = proposal.header
   // mutant: parent-below-committed
   if (parentView < replica.committedView) return 'parentBelowCommitted'
@@ -100,7 +104,7 @@ function checkParent(replica: Replica, entry: BlockEntry, proposal: Proposal): s
  * The executed ancestor never moves back, is final and not too far behind, and its roots equal
  * those that we computed.
  */
-function checkRoots(replica: Replica, entry: BlockEntry, parent: BlockEntry): string {
+function checkRoots(replica: Replica, entry: BlockEntry, parent: BlockEntry): Verdict {
   const { height, roots } = entry.executed
   if (height < parent.executed.height) return 'executedMovedBack'
   const isEmpty = entry.body.batches.length === 0 && entry.body.imports.length === 0
@@ -133,7 +137,7 @@ function finalAncestorHeight(replica: Replica, entry: BlockEntry): number | null
  * came is asked of the proposer, whose word alone it stands on: it is wanted as long as the view
  * lasts, and only within the limits that hold for what is pushed.
  */
-function checkBody(replica: Replica, { header, body }: Proposal): string {
+function checkBody(replica: Replica, { header, body }: Proposal): Verdict {
   for (const batch of body.batches) {
     if (!isInWindow(replica, batch.author, batch.sequence)) return 'overQuota'
     if (!replica.batches.mayBeNamed(batch, header.proposer)) return 'secondBatch'

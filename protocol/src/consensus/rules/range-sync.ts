@@ -6,6 +6,7 @@ import type { Proposal } from '../../wire/proposal.ts'
 import { CHECKS_PER_STEP_MAX } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import { type BlockEntry, entryOf } from '../state/block-tree.ts'
+import type { RangeViolation } from '../violation.ts'
 import { checkCarriedCertificates, withSettledCertificates } from './carried-certificates.ts'
 import { adoptCertificate } from './certificate.ts'
 import { isCertificateValid, isPeerSignatureValid } from './check-signature.ts'
@@ -22,7 +23,7 @@ export function onBlocks(
   replica: Replica,
   from: number,
   { proposals, certificate }: Extract<PeerMessage, { kind: 'blocks' }>,
-): string | null {
+): RangeViolation | null {
   if (replica.catchUp.range !== null) return null
   const [first, last] = [proposals[0]?.header, proposals.at(-1)?.header]
   if (first === undefined || last === undefined) return 'emptyRange'
@@ -101,7 +102,7 @@ function finishRange(replica: Replica, certificate: Certificate): void {
  * What a range brings is checked like a proposal: its hash covers neither the proposer's signature
  * nor the certificates with it.
  */
-function takeFinal(replica: Replica, proposal: Proposal): string | null {
+function takeFinal(replica: Replica, proposal: Proposal): RangeViolation | null {
   const hash = blockHashOf(proposal.header)
   if (!replica.blocks.has(hash)) {
     const entry = entryOfRange(replica, hash, proposal)
@@ -112,7 +113,11 @@ function takeFinal(replica: Replica, proposal: Proposal): string | null {
   return null
 }
 
-function entryOfRange(replica: Replica, hash: Hash, proposal: Proposal): BlockEntry | string {
+function entryOfRange(
+  replica: Replica,
+  hash: Hash,
+  proposal: Proposal,
+): BlockEntry | RangeViolation {
   const { proposer } = proposal.header
   const violation = checkCarriedCertificates(replica, proposal)
   if (violation !== null) return violation

@@ -4,7 +4,7 @@ import { proposerOf } from '../../wire/committee.ts'
 import type { Proposal } from '../../wire/proposal.ts'
 import type { Replica } from '../replica.ts'
 import { entryOf } from '../state/block-tree.ts'
-import { NOTHING_NEW } from '../state/peer-budgets.ts'
+import { NOTHING_NEW, type NothingNew, type ProposalViolation } from '../violation.ts'
 import { answerBehind } from './anti-entropy.ts'
 import { checkCarriedCertificates, withSettledCertificates } from './carried-certificates.ts'
 import { acceptCertificate } from './certificate.ts'
@@ -26,7 +26,11 @@ function rootOf(body: BlockBody): Hash {
  * A proposal from a peer, not necessarily its proposer. Returns why it is refused, NOTHING_NEW, or
  * null.
  */
-export function onProposal(replica: Replica, from: number, proposal: Proposal): string | null {
+export function onProposal(
+  replica: Replica,
+  from: number,
+  proposal: Proposal,
+): ProposalViolation | NothingNew | null {
   const { header } = proposal
   const { size, context, shard, epoch } = replica.parameters
   if (header.context !== context || header.shard !== shard || header.epoch !== epoch)
@@ -91,7 +95,7 @@ function admitView(replica: Replica, hash: Hash, proposal: Proposal): boolean {
 }
 
 /** Certificates within a proposal count as much as those that arrive alone. */
-function acceptCarried(replica: Replica, proposal: Proposal): string | null {
+function acceptCarried(replica: Replica, proposal: Proposal): ProposalViolation | null {
   const { parentCertificate, commitCertificate, skipCertificates } = proposal
   const violation = checkCarriedCertificates(replica, proposal)
   if (violation !== null) return violation

@@ -1,6 +1,7 @@
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+import type { VoteViolation } from '../violation.ts'
 import { collectorsOf } from '../vote-tree.ts'
 import { answerBehind } from './anti-entropy.ts'
 import { tryCertify } from './certificate.ts'
@@ -37,7 +38,7 @@ function recipientsOf(replica: Replica, vote: Vote): 'all' | number[] {
  * A peer's vote: bounded by view, one slot per member and kind, the second value is evidence.
  * Returns why it is refused, or null.
  */
-export function onVote(replica: Replica, from: number, vote: Vote): string | null {
+export function onVote(replica: Replica, from: number, vote: Vote): VoteViolation | null {
   const { size, hasTree } = replica.parameters
   if (hasTree) answerSingleVote(replica, from, vote)
   replica.execution.hint(from, vote.executedHeight, replica.tip.height)
@@ -53,7 +54,7 @@ export function onVote(replica: Replica, from: number, vote: Vote): string | nul
   return countVote(replica, from, vote)
 }
 
-function countVote(replica: Replica, from: number, vote: Vote): string | null {
+function countVote(replica: Replica, from: number, vote: Vote): VoteViolation | null {
   const known = replica.votes.add(from, vote)
   if (known !== null) return known.value === vote.value ? null : accuse(replica, from, known, vote)
   const excluded = vote.kind === 'commit' ? 'skip' : vote.kind === 'skip' ? 'commit' : null
@@ -71,7 +72,7 @@ function countVote(replica: Replica, from: number, vote: Vote): string | null {
  * Two votes that exclude each other are evidence when both are signed; in any case the second one
  * counts for nothing.
  */
-function accuse(replica: Replica, from: number, first: Vote, second: Vote): string {
+function accuse(replica: Replica, from: number, first: Vote, second: Vote): VoteViolation {
   if (!isVoteValid(replica, from, first) || !isVoteValid(replica, from, second))
     return 'badSignature'
   const side = (vote: Vote): VoteEvidence => ({

@@ -1,12 +1,6 @@
 import type { PeerMessage } from '../../wire/peer-message.ts'
 
 /**
- * The verdict on a message that is right and tells nothing: no honest member is refused for it, and
- * nobody may send it for ever.
- */
-export const NOTHING_NEW = 'nothingNew'
-
-/**
  * What the refused messages of all members together may cost in a second, in checks of an ed25519
  * signature: about a quarter of a slow core, of which each member has the same part.
  */
