@@ -2,6 +2,7 @@ import type { CoderPort } from '../primitives/coder-port.ts'
 import type { CryptoPort } from '../primitives/crypto-port.ts'
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
+import { memoize } from '../primitives/memoize.ts'
 import { genesisBlockHashOf, type Roots, blockHashOf, type BlockHeader } from '../wire/block.ts'
 import { contextHashOf } from '../wire/certificate.ts'
 import {
@@ -97,18 +98,8 @@ export interface ReplicaParameters extends ReplicaOptions {
   readonly base: BaseBlock
 }
 
-const parametersOf = new WeakMap<ReplicaOptions, ReplicaParameters>()
-
-/** Derives the constants that every rule needs. */
-export function deriveParameters(options: ReplicaOptions): ReplicaParameters {
-  const known = parametersOf.get(options)
-  if (known !== undefined) return known
-  const parameters = deriveAnew(options)
-  parametersOf.set(options, parameters)
-  return parameters
-}
-
-function deriveAnew(options: ReplicaOptions): ReplicaParameters {
+/** Derives the constants of the first epoch: quorum, signing context and genesis block. */
+export const deriveParameters = memoize((options: ReplicaOptions): ReplicaParameters => {
   const committee = must(options.committees[options.shard], 'our shard has a committee')
   const size = committee.members.length
   const context = contextHashOf(
@@ -133,7 +124,7 @@ function deriveAnew(options: ReplicaOptions): ReplicaParameters {
     genesisHash,
     base: { hash: genesisHash, view: 0, height: 0, timeMs: 0, roots: options.genesisRoots },
   }
-}
+})
 
 /**
  * The parameters of the epoch that begins with this epoch end. Views go on, so that proposers keep

@@ -2,6 +2,7 @@ import { rootOfPath, merkleDepthOf } from '../ledger/merkle.ts'
 import { decodeWith, type ByteReader } from '../primitives/byte-reader.ts'
 import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
+import { memoize } from '../primitives/memoize.ts'
 import { shardOfKey } from '../wire/committee.ts'
 import {
   importDigestOf,
@@ -38,30 +39,40 @@ export type BundleVerdict =
   | { readonly kind: 'valid'; readonly digest: Hash }
   | { readonly kind: 'invalid'; readonly code: BundleRejection }
 
-/** A bundle was valid in this context, with a signature that held against these. */
-interface Proved extends Omit<BundleContext, 'verifyAggregate'> {
-  readonly signed: Parameters<Trust['verifyAggregate']>
+/** The verdict on a bundle in one context. */
+interface Checked extends Omit<BundleContext, 'verifyAggregate'> {
   readonly verdict: BundleVerdict
+  /** The arguments of its signature check; null unless it is valid. */
+  readonly signed: Parameters<Trust['verifyAggregate']> | null
 }
 
 /**
- * A bundle does not change, and replicas of one process may all get the same one. They share its
- * hashes; each checks the signature with its own port, which counts what that costs.
- */
-const proved = new WeakMap<ImportBundle, Proved>()
-
-/**
- * The static check of a bundle: the same answer on every validator for ever. Whether it starts at
- * `inNext` is ordering's question. Who made the bundle up is found out before its messages are
- * hashed: 4,096 of them cost eight signatures.
+ * Verifies a bundle of another shard: commit certificate, Merkle path to the pair, range proof and
+ * the form of each message. The verdict depends on the bundle and the genesis alone; whether its
+ * messages come next is decided by `ImportOrder`. The certificate is checked before the messages,
+ * because hashing 4,096 of them costs as much as eight signature checks.
  */
 export function checkImportBundle(bundle: ImportBundle, context: BundleContext): BundleVerdict {
+  return checkOnce(bundle, context).verdict
+}
+
+/**
+ * Replicas of one process that get the same valid bundle share its hashes. Each checks the
+ * signature with its own port, which counts what that costs.
+ */
+const checkOnce = memoize(
+  checkAnew,
+  (known, context) =>
+    known.signed !== null &&
+    known.committees === context.committees &&
+    known.networkId === context.networkId &&
+    known.ourShard === context.ourShard &&
+    context.verifyAggregate(...known.signed),
+)
+
+function checkAnew(bundle: ImportBundle, context: BundleContext): Checked {
   const { networkId, committees, ourShard } = context
-  const known = proved.get(bundle)
-  const isSame =
-    known?.committees === committees && known.networkId === networkId && known.ourShard === ourShard
-  if (isSame && context.verifyAggregate(...known.signed)) return known.verdict
-  const asked: Proved['signed'][] = []
+  const asked: Parameters<Trust['verifyAggregate']>[] = []
   const verifyAggregate: Trust['verifyAggregate'] = (...signed) => {
     asked.push(signed)
     return context.verifyAggregate(...signed)
@@ -70,11 +81,10 @@ export function checkImportBundle(bundle: ImportBundle, context: BundleContext):
     checkPlace(bundle, context) ??
     checkCommitCertificate(bundle.header, bundle.certificate, { ...context, verifyAggregate }) ??
     checkMessages(bundle, context)
-  if (code !== null) return { kind: 'invalid', code }
-  const verdict = { kind: 'valid', digest: importDigestOf(bundle) } as const
-  const signed = must(asked[0], 'a valid bundle has one signature')
-  proved.set(bundle, { networkId, committees, ourShard, signed, verdict })
-  return verdict
+  const verdict: BundleVerdict =
+    code === null ? { kind: 'valid', digest: importDigestOf(bundle) } : { kind: 'invalid', code }
+  const signed = code === null ? must(asked[0], 'a valid bundle has one signature') : null
+  return { networkId, committees, ourShard, verdict, signed }
 }
 
 /** Between which shards, of which pair, and how many messages: a few hashes. */

@@ -1,6 +1,7 @@
 import type { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
+import { memoize } from '../primitives/memoize.ts'
 
 export const PEER_SIGNATURE_BYTES = 64
 
@@ -78,14 +79,7 @@ export function encodeBatchHeader(header: BatchHeader): Uint8Array {
   return writer.finish()
 }
 
-/** A header does not change, and its digest is asked for by everybody that it reaches. */
-const digestOfHeader = new WeakMap<BatchHeader, Hash>()
-
 /** The digest that acknowledgements and blocks name; also the bytes that the author signs. */
-export function batchDigestOf(header: BatchHeader): Hash {
-  const known = digestOfHeader.get(header)
-  if (known !== undefined) return known
-  const digest = domainHash('shardnet/batch/v1', encodeBatchHeader(header))
-  digestOfHeader.set(header, digest)
-  return digest
-}
+export const batchDigestOf = memoize((header: BatchHeader): Hash =>
+  domainHash('shardnet/batch/v1', encodeBatchHeader(header)),
+)

@@ -1,6 +1,7 @@
 import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
+import { memoize } from '../primitives/memoize.ts'
 
 /** Most batches, and most imports, that one block may name. */
 export const BATCHES_PER_BLOCK_MAX = 256
@@ -186,33 +187,17 @@ export function encodeBlockHeader(header: BlockHeader): Uint8Array {
   return writer.finish()
 }
 
-/**
- * A header does not change, and is asked for its hash wherever it goes: its log, its proposal, its
- * votes, its peers.
- */
-const hashOfHeader = new WeakMap<BlockHeader, Hash>()
+/** The hash of a block, which votes sign. It covers the body through `bodyRoot`. */
+export const blockHashOf = memoize((header: BlockHeader): Hash =>
+  domainHash('shardnet/block/v1', encodeBlockHeader(header)),
+)
 
-/** The hash that votes are on. */
-export function blockHashOf(header: BlockHeader): Hash {
-  const known = hashOfHeader.get(header)
-  if (known !== undefined) return known
-  const hash = domainHash('shardnet/block/v1', encodeBlockHeader(header))
-  hashOfHeader.set(header, hash)
-  return hash
-}
-
-const rootOfBody = new WeakMap<BlockBody, Hash>()
-
-/** The root of the ordered references. */
-export function bodyRootOf(body: BlockBody): Hash {
-  const known = rootOfBody.get(body)
-  if (known !== undefined) return known
+/** The hash of a block's body, which its header carries as `bodyRoot`. */
+export const bodyRootOf = memoize((body: BlockBody): Hash => {
   const writer = new ByteWriter(64 + 54 * (body.imports.length + body.batches.length))
   writeBlockBody(writer, body)
-  const root = domainHash('shardnet/body/v1', writer.finish())
-  rootOfBody.set(body, root)
-  return root
-}
+  return domainHash('shardnet/body/v1', writer.finish())
+})
 
 /**
  * The block at height 0, which every validator knows from the genesis: certified by definition, in

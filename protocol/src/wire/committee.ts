@@ -2,6 +2,7 @@ import { mustHold } from '../primitives/errors.ts'
 import { bytesOfHex } from '../primitives/bytes.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
+import { memoize } from '../primitives/memoize.ts'
 
 /** A position in a network: a shard, and an index in that shard's committee. */
 export interface Seat {
@@ -30,18 +31,17 @@ export interface Committee {
   readonly members: readonly CommitteeMember[]
 }
 
-const lastAsked = new WeakMap<Committee, Committee>()
+const withEpoch = memoize(
+  (known: Committee, epoch: number): Committee => ({ ...known, epoch }),
+  (last, epoch) => last.epoch === epoch,
+)
 
 /**
  * A shard's committee in an epoch, from its committee in any other: members never change. The last
  * answer is kept, so that it is hashed once.
  */
 export function committeeAt(known: Committee, epoch: number): Committee {
-  if (known.epoch === epoch) return known
-  const last = lastAsked.get(known)
-  const committee = last?.epoch === epoch ? last : { ...known, epoch }
-  lastAsked.set(known, committee)
-  return committee
+  return known.epoch === epoch ? known : withEpoch(known, epoch)
 }
 
 /** f: members that may be faulty. */
@@ -59,21 +59,15 @@ export function quorumOf(size: number): number {
   return size - faultyMaxOf(size)
 }
 
-const hashOfCommittee = new WeakMap<Committee, Hash>()
-
-/** Binds a signature to exactly this committee. */
-export function committeeHashOf(committee: Committee): Hash {
-  const known = hashOfCommittee.get(committee)
-  if (known !== undefined) return known
+/** Hash of shard, epoch and all members' keys; it binds signatures to exactly this committee. */
+export const committeeHashOf = memoize((committee: Committee): Hash => {
   const writer = new ByteWriter(32 + 80 * committee.members.length)
   // mutant: any-epoch-2, any-shard-2
   writer.u16(committee.shard).u64(committee.epoch).u16(committee.members.length)
   for (const member of committee.members)
     writer.raw(bytesOfHex(member.blsKey)).raw(bytesOfHex(member.peerKey))
-  const hash = domainHash('shardnet/committee/v1', writer.finish())
-  hashOfCommittee.set(committee, hash)
-  return hash
-}
+  return domainHash('shardnet/committee/v1', writer.finish())
+})
 
 /**
  * Slots of the 65,536 that a shard owns at genesis: first <= slot < end, from owner[slot] =

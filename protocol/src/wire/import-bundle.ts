@@ -2,6 +2,7 @@ import type { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import { FormatError } from '../primitives/byte-reader.ts'
+import { memoize } from '../primitives/memoize.ts'
 import { readBlockHeader, writeBlockHeader, type BlockHeader, type ImportRange } from './block.ts'
 import { readCertificate, writeCertificate, type Certificate } from './certificate.ts'
 import { OUTBOX_MESSAGE_BYTES } from './outbox-message.ts'
@@ -96,24 +97,14 @@ export function readImportBundle(reader: ByteReader): ImportBundle {
 }
 
 /**
- * A bundle does not change, and may be large: it is hashed once, for its check, its log and its
- * place there.
+ * The digest by which blocks name a bundle. It leaves out the certificate, because honest relays
+ * hold certificates with different signers.
  */
-const digestOfBundle = new WeakMap<ImportBundle, Hash>()
-
-/**
- * Names the content; the certificate is outside, because honest relayers hold certificates with
- * different signers.
- */
-export function importDigestOf(bundle: ImportBundle): Hash {
-  const known = digestOfBundle.get(bundle)
-  if (known !== undefined) return known
+export const importDigestOf = memoize((bundle: ImportBundle): Hash => {
   const writer = new ByteWriter(1024 + bundle.messages.length)
   writeContent(writer, bundle)
-  const digest = domainHash('shardnet/import/v1', writer.finish())
-  digestOfBundle.set(bundle, digest)
-  return digest
-}
+  return domainHash('shardnet/import/v1', writer.finish())
+})
 
 /** What a bundle brings, as the blocks that name it say it. */
 export function importRangeOf({ header, first, count, pair }: ImportBundle): ImportRange {

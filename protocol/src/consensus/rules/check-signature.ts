@@ -1,8 +1,10 @@
 import { must } from '../../primitives/errors.ts'
+import { memoize } from '../../primitives/memoize.ts'
 import { type Certificate, signersOf, votePreimage } from '../../wire/certificate.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import type { Committee } from '../../wire/committee.ts'
 import type { Vote } from '../../wire/peer-message.ts'
+import type { ReplicaParameters } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 
 /** What a certificate's signature has to be held against in one context. */
@@ -13,15 +15,18 @@ interface Statement {
   readonly preimage: Uint8Array
 }
 
-/** A certificate does not change, and replicas of one process may all get the same one. */
-const signersOfCertificate = new WeakMap<Certificate, readonly number[]>()
-const statements = new WeakMap<Certificate, Statement>()
+const signersIn = memoize(({ signers }: Certificate): readonly number[] => signersOf(signers))
 
-function signersIn(certificate: Certificate): readonly number[] {
-  const signers = signersOfCertificate.get(certificate) ?? signersOf(certificate.signers)
-  signersOfCertificate.set(certificate, signers)
-  return signers
-}
+const statementOf = memoize(
+  (certificate: Certificate, { committee, context }: ReplicaParameters): Statement => {
+    const keys = signersIn(certificate).map(
+      (signer) => must(committee.members[signer], 'signer is a member').blsKey,
+    )
+    const preimage = votePreimage(context, certificate.kind, certificate.view, certificate.value)
+    return { committee, context, keys, preimage }
+  },
+  (known, { committee, context }) => known.committee === committee && known.context === context,
+)
 
 /**
  * n - f distinct members, no bit outside the committee, one aggregate signature over exactly this
@@ -39,16 +44,8 @@ export function isCertificateValid(replica: Replica, certificate: Certificate): 
 
 /** The same for any number of members: what some of the votes come to. */
 export function isSumValid(replica: Replica, certificate: Certificate): boolean {
-  const { committee, context, crypto } = replica.parameters
-  let statement = statements.get(certificate)
-  if (statement?.committee !== committee || statement.context !== context) {
-    const keys = signersIn(certificate).map(
-      (signer) => must(committee.members[signer], 'signer is a member').blsKey,
-    )
-    const preimage = votePreimage(context, certificate.kind, certificate.view, certificate.value)
-    statements.set(certificate, (statement = { committee, context, keys, preimage }))
-  }
-  return crypto.verifyAggregate(statement.keys, statement.preimage, certificate.signature)
+  const { keys, preimage } = statementOf(certificate, replica.parameters)
+  return replica.parameters.crypto.verifyAggregate(keys, preimage, certificate.signature)
 }
 
 /** Checks one vote alone: for evidence, and for members that once sent a bad one. */

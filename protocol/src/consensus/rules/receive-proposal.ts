@@ -1,5 +1,5 @@
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
-import { type BlockBody, blockHashOf, bodyRootOf, encodeBlockHeader } from '../../wire/block.ts'
+import { blockHashOf, bodyRootOf, encodeBlockHeader } from '../../wire/block.ts'
 import { proposerOf } from '../../wire/committee.ts'
 import type { Proposal } from '../../wire/proposal.ts'
 import type { Replica } from '../replica.ts'
@@ -12,15 +12,6 @@ import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
 import { excludeHolder } from './fetch.ts'
 import { noticeOwnProposal } from './sign.ts'
-
-/** A body does not change, and replicas of one process may all get the same one. */
-const rootOfBody = new WeakMap<BlockBody, Hash>()
-
-function rootOf(body: BlockBody): Hash {
-  const root = rootOfBody.get(body) ?? bodyRootOf(body)
-  rootOfBody.set(body, root)
-  return root
-}
 
 /**
  * A proposal from a peer, not necessarily its proposer. Returns why it is refused, NOTHING_NEW, or
@@ -38,7 +29,7 @@ export function onProposal(
   if (header.proposer !== proposerOf(header.view, size)) return 'wrongProposer'
   if (header.parentView >= header.view || header.lastCommitted.view > header.parentView)
     return 'badViews'
-  if (rootOf(proposal.body) !== header.bodyRoot) return 'wrongBody'
+  if (bodyRootOf(proposal.body) !== header.bodyRoot) return 'wrongBody'
   const hash = blockHashOf(header)
   const isWanted = replica.fetches.isWanted(hash)
   if (!isWanted && header.view <= replica.committedView) {

@@ -1,4 +1,5 @@
 import type { Hash } from '../../primitives/hash.ts'
+import { memoize } from '../../primitives/memoize.ts'
 import {
   blockHashOf,
   IMPORTS_PER_BLOCK_MAX,
@@ -20,17 +21,11 @@ interface Arrival {
   readonly holders: readonly number[]
 }
 
-const references = new WeakMap<ImportBundle, ImportReference>()
-
 /** What a block says of a bundle that it names; one object for all who get the same bundle. */
-function referenceOf(bundle: ImportBundle): ImportReference {
-  const known = references.get(bundle)
-  if (known !== undefined) return known
+const referenceOf = memoize((bundle: ImportBundle): ImportReference => {
   const { source, first, count, acknowledged } = importRangeOf(bundle)
-  const reference = { source, first, count, acknowledged, digest: importDigestOf(bundle) }
-  references.set(bundle, reference)
-  return reference
-}
+  return { source, first, count, acknowledged, digest: importDigestOf(bundle) }
+})
 
 /**
  * A checked bundle that no final block has taken yet. The first block that names it takes it to our

@@ -1,3 +1,4 @@
+import { memoize } from '../../primitives/memoize.ts'
 import type { BatchReference, BlockBody, ImportRange } from '../../wire/block.ts'
 import type { EpochProgress } from './epoch-progress.ts'
 
@@ -164,7 +165,8 @@ export function applyOrdering(
   body: BlockBody,
   height: number,
 ): Ordering | OrderingViolation {
-  const state = body.imports.length + body.batches.length === 0 ? parent : stateAfter(parent, body)
+  const state =
+    body.imports.length + body.batches.length === 0 ? parent : transitionOf(body, parent).to
   if (typeof state === 'string') return state
   // An import without messages only acknowledges: nobody has to be shown its effect soon.
   const isEmpty = body.batches.length === 0 && body.imports.every(({ count }) => count === 0)
@@ -176,15 +178,15 @@ export function applyOrdering(
 type Sequences = Pick<Ordering, 'lastSequence' | 'inNext' | 'acknowledged'>
 
 /** Replicas of one process that get the same body on the same arrays share the next ones too. */
-const lastApplied = new WeakMap<BlockBody, { readonly from: Sequences; readonly to: Sequences }>()
+const transitionOf = memoize(
+  (body: BlockBody, from: Ordering) => ({ from, to: stateAfter(from, body) }),
+  ({ from }, parent) =>
+    from.lastSequence === parent.lastSequence &&
+    from.inNext === parent.inNext &&
+    from.acknowledged === parent.acknowledged,
+)
 
 function stateAfter(parent: Ordering, body: BlockBody): Sequences | OrderingViolation {
-  const { from, to } = lastApplied.get(body) ?? {}
-  const isSame =
-    from?.lastSequence === parent.lastSequence &&
-    from.inNext === parent.inNext &&
-    from.acknowledged === parent.acknowledged
-  if (isSame && to !== undefined) return to
   const imports = new ImportOrder(parent)
   for (const item of body.imports) {
     const violation = imports.check(item)
@@ -197,9 +199,7 @@ function stateAfter(parent: Ordering, body: BlockBody): Sequences | OrderingViol
     if (violation !== null) return violation
     batches.take(batch)
   }
-  const next = { ...batches.state, ...imports.state }
-  lastApplied.set(body, { from: parent, to: next })
-  return next
+  return { ...batches.state, ...imports.state }
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { CryptoPort } from '../../primitives/crypto-port.ts'
 import { equalBytes, hexOf } from '../../primitives/bytes.ts'
+import { memoize } from '../../primitives/memoize.ts'
 
 /** What a check costs, in those of an ed25519 signature: a pairing takes ten times as long. */
 export const AGGREGATE_COST = 10
@@ -10,13 +11,7 @@ const VERDICTS_MAX = 1024
 const VERDICTS_OF_LEAN_MAX = 64
 
 /** Replicas of one process that get the same bytes share their text. */
-const names = new WeakMap<Uint8Array, string>()
-
-function nameOf(bytes: Uint8Array): string {
-  let name = names.get(bytes)
-  if (name === undefined) names.set(bytes, (name = hexOf(bytes)))
-  return name
-}
+const nameOf = memoize(hexOf)
 
 interface Verdict {
   readonly keys: readonly string[]
