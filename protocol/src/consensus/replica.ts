@@ -1,3 +1,4 @@
+import { must } from '../primitives/errors.ts'
 import type { Hash } from '../primitives/hash.ts'
 import type { Certificate } from '../wire/certificate.ts'
 import type { LogRecord } from '../wire/log-record.ts'
@@ -216,6 +217,11 @@ export class Replica {
   /** Newest block of the final chain. */
   get tip(): FinalBlock {
     return this.final.tip
+  }
+
+  /** The ordering state after the newest final block. */
+  get finalOrdering(): Ordering {
+    return must(this.blocks.get(this.tip.hash)?.ordering, 'the tip has its ordering')
   }
 
   /** View of the newest commit certificate that we hold; no vote at or below it. */

@@ -62,7 +62,8 @@ export function verifyAccountProof(proof: AccountProof, root: Hash): AccountVerd
 function slotNodeOf({ address, found, branches }: AccountProof): Uint8Array | null {
   if (found === null) return branches.length === 0 ? new Uint8Array(HASH_BYTES) : null
   const walk = { asked: address, found: found.address, branches }
-  if (!isWalk(walk) || bitsOf(found.address, 16) !== bitsOf(address, 16)) return null
+  if (!isWalk(walk) || found.address[0] !== address[0] || found.address[1] !== address[1])
+    return null
   if (!isAccount(found.account)) return null
   return headOfWalk(accountLeafOf(found.address, found.account), walk)
 }
@@ -91,10 +92,6 @@ function foldSlotPath(slotNode: Uint8Array, address: Uint8Array, path: readonly 
         : digest2Bytes32(node, other)
   }
   return hashOfBytes(node)
-}
-
-function bitsOf(bytes: Uint8Array, count: 16): number {
-  return ((bytes[0] ?? 0) << (count - 8)) | (bytes[1] ?? 0)
 }
 
 /** Canonical bytes of a proof, for clients. */

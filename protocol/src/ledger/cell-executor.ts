@@ -1,3 +1,4 @@
+import { must } from '../primitives/errors.ts'
 import { CELL_KEY_BYTES, cellOffsetOf } from '../wire/cell-form.ts'
 import { READ_HEADER_BYTES } from '../wire/cell-reads.ts'
 import { resultCode, type ResultCode } from '../wire/result-code.ts'
@@ -63,7 +64,7 @@ export class CellExecutor {
   }
 
   #read(row: number, position: number): ResultCode {
-    const length = row === NO_ROW ? 0 : (this.#cells.lengths[row] ?? 0)
+    const length = row === NO_ROW ? 0 : must(this.#cells.lengths[row], 'a cell has a row')
     const at = this.#readsLength
     const end = at + READ_HEADER_BYTES + length
     if (end > this.#reads.length)

@@ -1,3 +1,4 @@
+import { must } from '../primitives/errors.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import { CELL_VALUE_BYTES_MAX } from '../wire/cell-form.ts'
 import { CELLS_MAX } from './cell-limits.ts'
@@ -22,7 +23,7 @@ export class CellTable extends KeyTable {
   /** The row's value in place; a view that the next write or growth makes stale. */
   valueAt(row: Row): Uint8Array {
     const start = row * CELL_VALUE_BYTES_MAX
-    return this.values.subarray(start, start + (this.lengths[row] ?? 0))
+    return this.values.subarray(start, start + must(this.lengths[row], 'a cell has a row'))
   }
 
   /** Copies `length` bytes from `offset` of `bytes` into the row. */

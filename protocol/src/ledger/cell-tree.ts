@@ -1,3 +1,4 @@
+import { must } from '../primitives/errors.ts'
 import { HASH_BYTES, hashOfBytes, sha256, ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import type { KeyBranch } from './key-walk.ts'
 import { CELL_TAG, CELL_VALUE_HASH_BYTES } from './cell-leaf.ts'
@@ -33,7 +34,8 @@ export class CellTree {
     for (; this.#linkedCount < count; this.#linkedCount++)
       this.#head = this.#tries.insert(this.#head, this.#linkedCount)
     this.#hashLeaves()
-    for (let i = 0; i < touchedCount; i++) this.#tries.mark(this.#head, touched[i] ?? 0)
+    for (let i = 0; i < touchedCount; i++)
+      this.#tries.mark(this.#head, must(touched[i], 'a touched row is listed'))
     this.#tries.hashMarked()
     const words = new Uint32Array(HASH_WORDS)
     this.#tries.copyHash(this.#head, words, 0)
@@ -66,7 +68,7 @@ export class CellTree {
     const hasher = this.#hasher
     hasher.reserve(touchedCount)
     for (let i = 0; i < touchedCount; i++) {
-      const row = touched[i] ?? 0
+      const row = must(touched[i], 'a touched row is listed')
       const at = i * ROW_BYTES + KEY_BYTES
       copyDigest(hasher.rows, i * 16, keyWords, row * HASH_WORDS)
       const digest = sha256(this.#cells.valueAt(row))
@@ -75,6 +77,11 @@ export class CellTree {
     }
     hasher.run(touchedCount)
     for (let i = 0; i < touchedCount; i++)
-      copyDigest(leafWords, (touched[i] ?? 0) * HASH_WORDS, hasher.digests, i * HASH_WORDS)
+      copyDigest(
+        leafWords,
+        must(touched[i], 'a touched row is listed') * HASH_WORDS,
+        hasher.digests,
+        i * HASH_WORDS,
+      )
   }
 }

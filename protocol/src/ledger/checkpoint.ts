@@ -1,5 +1,6 @@
 import type { Outbox } from '../crossshard/outbox.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
+import { must } from '../primitives/errors.ts'
 import type { Roots } from '../wire/block.ts'
 import { CELL_KEY_BYTES } from '../wire/cell-form.ts'
 import { addressEntriesOf, PAGE_ROWS, valueEntriesOf } from './account-pages.ts'
@@ -106,8 +107,8 @@ export class Checkpoint {
     to: { puts: StateEntry[]; deletes: Uint8Array[] },
   ): void {
     to.puts.push(this.#pairEntry(other, outbox))
-    const from = this.#storedFrom[other] ?? 0
-    const end = this.#storedTo[other] ?? 0
+    const from = must(this.#storedFrom[other], 'a pair is of two shards')
+    const end = must(this.#storedTo[other], 'a pair is of two shards')
     for (let sequence = from; sequence < Math.min(outbox.acknowledged, end); sequence++) {
       to.deletes.push(messageKey(other, sequence))
     }
@@ -145,7 +146,9 @@ export class Checkpoint {
       .u64(outbox.acknowledged)
       .u64(outbox.outSequence)
       .u64(outbox.totalOut)
-    writer.u64(this.#pairs.inNext[other] ?? 0).u64(this.#pairs.totalIn[other] ?? 0)
+    writer
+      .u64(must(this.#pairs.inNext[other], 'a pair is of two shards'))
+      .u64(must(this.#pairs.totalIn[other], 'a pair is of two shards'))
     const value = writer.list(outbox.frontier(), (to, hash) => to.hash(hash)).finish()
     return { key: new ByteWriter(3).u8(ENTRY_KIND.pair).u16(other).finish(), value }
   }

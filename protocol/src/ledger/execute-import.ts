@@ -62,7 +62,7 @@ export function executeImport(
   }
   pairs.inNext[source] = first + count
   // mutant: uncounted-arrival
-  pairs.totalIn[source] = totalAfter(pairs.totalIn[source] ?? 0, total)
+  pairs.totalIn[source] = totalAfter(must(pairs.totalIn[source], 'a source is a shard'), total)
   pairs.touch(source)
   // mutant: early-acknowledgement
   outbox.acknowledge(bundle.pair.inNext)

@@ -88,7 +88,7 @@ export function freezeCells(table: CellTable, places: Uint8Array): FrozenTable {
     places,
     writeValue(row, { bytes }, offset) {
       const start = row * CELL_VALUE_BYTES_MAX
-      const length = lengths[row] ?? 0
+      const length = must(lengths[row], 'a cell has a row')
       bytes[offset] = length
       bytes.set(values.subarray(start, start + length), offset + 1)
     },
@@ -99,7 +99,12 @@ export function freezeCells(table: CellTable, places: Uint8Array): FrozenTable {
 export function addCellRows(table: CellTable, rows: Uint8Array): void {
   const { view } = arenaOf(rows)
   for (let at = 0; at < rows.length; at += CELL_ROW_BYTES)
-    table.setValue(table.findOrAdd(view, at), rows, at + KEY_BYTES + 1, rows[at + KEY_BYTES] ?? 0)
+    table.setValue(
+      table.findOrAdd(view, at),
+      rows,
+      at + KEY_BYTES + 1,
+      view.getUint8(at + KEY_BYTES),
+    )
 }
 
 /** `height` is the newest that was sealed. */

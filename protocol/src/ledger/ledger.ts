@@ -1,4 +1,4 @@
-import { mustHold } from '../primitives/errors.ts'
+import { must, mustHold } from '../primitives/errors.ts'
 import { arenaOf, ADDRESS_BYTES } from '../wire/transaction.ts'
 import { ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
@@ -156,7 +156,8 @@ export class Ledger {
     const batches = block.batches.map((batch) => {
       const outcome = this.#executeBatch(batch, block.height)
       resultLeaves.push(resultLeafOf(batch.digest, outcome))
-      for (const code of outcome.results) resultCounts[code] = (resultCounts[code] ?? 0) + 1
+      for (const code of outcome.results)
+        resultCounts[code] = must(resultCounts[code], 'a result has a known code') + 1
       return outcome
     })
     // mutant: deadline-in-closing
@@ -283,7 +284,7 @@ export class Ledger {
     // Exact: no partial sum exceeds the supply, which the genesis bounds by 2^53 - 1.
     let balances = 0
     for (let row = 0; row < this.#accounts.count; row++)
-      balances += this.#accounts.balances[row] ?? 0
+      balances += must(this.#accounts.balances[row], 'an account has a row')
     const totalOut = this.#pairs.outboxes.map((outbox) => BigInt(outbox?.totalOut ?? 0))
     return {
       balances: BigInt(balances),

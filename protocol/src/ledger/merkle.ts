@@ -27,8 +27,7 @@ function merkleLevelsOf(leaves: Uint8Array): Uint8Array[] {
 
 /** Root of packed leaves. */
 export function merkleRootOf(leaves: Uint8Array): Hash {
-  const levels = merkleLevelsOf(leaves)
-  return hashOfBytes(levels[levels.length - 1] ?? leaves)
+  return hashOfBytes(must(merkleLevelsOf(leaves).at(-1), 'a tree has a root'))
 }
 
 /** Siblings from leaf `index` up to the root. */

@@ -1,3 +1,4 @@
+import { must } from '../primitives/errors.ts'
 import { NONCE_WINDOW } from '../wire/result-code.ts'
 import type { AccountRow, AccountTable } from './account-table.ts'
 
@@ -8,11 +9,14 @@ export type NonceVerdict = 'fresh' | 'used' | 'ahead'
 
 /** Judges a nonce against the account's window [base, base + 64). */
 export function checkNonce(accounts: AccountTable, row: AccountRow, nonce: number): NonceVerdict {
-  const distance = nonce - (accounts.nonceBases[row] ?? 0)
+  const distance = nonce - must(accounts.nonceBases[row], 'an account has a row')
   if (distance < 0) return 'used'
   // mutant: wide-nonce-window
   if (distance >= NONCE_WINDOW) return 'ahead'
-  const word = (distance < 32 ? accounts.nonceLows[row] : accounts.nonceHighs[row]) ?? 0
+  const word = must(
+    distance < 32 ? accounts.nonceLows[row] : accounts.nonceHighs[row],
+    'an account has a row',
+  )
   return (word >>> (distance & 31)) & 1 ? 'used' : 'fresh'
 }
 
@@ -21,9 +25,10 @@ export function checkNonce(accounts: AccountTable, row: AccountRow, nonce: numbe
  * clear.
  */
 export function consumeNonce(accounts: AccountTable, row: AccountRow, nonce: number): void {
-  const distance = nonce - (accounts.nonceBases[row] ?? 0)
-  let low = accounts.nonceLows[row] ?? 0
-  let high = accounts.nonceHighs[row] ?? 0
+  const base = must(accounts.nonceBases[row], 'an account has a row')
+  const distance = nonce - base
+  let low = must(accounts.nonceLows[row], 'an account has a row')
+  let high = must(accounts.nonceHighs[row], 'an account has a row')
   if (distance < 32) low = (low | (1 << distance)) >>> 0
   else high = (high | (1 << (distance - 32))) >>> 0
   let slid = 0
@@ -35,7 +40,7 @@ export function consumeNonce(accounts: AccountTable, row: AccountRow, nonce: num
   }
   accounts.nonceLows[row] = low
   accounts.nonceHighs[row] = high
-  accounts.nonceBases[row] = (accounts.nonceBases[row] ?? 0) + slid
+  accounts.nonceBases[row] = base + slid
 }
 
 function trailingOnes(word: number): number {

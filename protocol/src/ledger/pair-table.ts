@@ -80,7 +80,7 @@ export class PairTable {
 
   /** The summaries as of an executed height; null when it is too old, or not executed. */
   recordAt(height: number): PairRecord | null {
-    const first = this.#history[0]?.height ?? 0
+    const first = must(this.#history[0], 'a ledger seals its first height').height
     return this.#history[height - first] ?? null
   }
 
@@ -92,9 +92,9 @@ export class PairTable {
     return {
       accumulator: before !== null && !isNew ? before.accumulator : outbox.root(),
       outSequence: outbox.outSequence,
-      inNext: this.inNext[other] ?? 0,
+      inNext: must(this.inNext[other], 'a pair is of two shards'),
       totalOut: outbox.totalOut,
-      totalIn: this.totalIn[other] ?? 0,
+      totalIn: must(this.totalIn[other], 'a pair is of two shards'),
       acknowledged: outbox.acknowledged,
     }
   }

@@ -1,3 +1,4 @@
+import { must } from '../primitives/errors.ts'
 import { arenaOf } from '../wire/transaction.ts'
 import type { Account } from './account-leaf.ts'
 import type { AccountProof } from './account-proof.ts'
@@ -54,8 +55,10 @@ export class StateProver {
 export function accountAt(accounts: AccountTable, row: AccountRow): Account {
   const { balances, nonceBases, nonceLows, nonceHighs } = accounts
   return {
-    balance: BigInt(balances[row] ?? 0),
-    nonceBase: nonceBases[row] ?? 0,
-    nonceBitmap: (BigInt(nonceHighs[row] ?? 0) << 32n) | BigInt(nonceLows[row] ?? 0),
+    balance: BigInt(must(balances[row], 'an account has a row')),
+    nonceBase: must(nonceBases[row], 'an account has a row'),
+    nonceBitmap:
+      (BigInt(must(nonceHighs[row], 'an account has a row')) << 32n) |
+      BigInt(must(nonceLows[row], 'an account has a row')),
   }
 }

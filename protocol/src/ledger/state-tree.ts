@@ -1,3 +1,4 @@
+import { must } from '../primitives/errors.ts'
 import { HASH_BYTES, hashOfBytes, type Hash } from '../primitives/hash.ts'
 import { slotRangeOf } from '../wire/committee.ts'
 import { ACCOUNT_TAG } from './account-leaf.ts'
@@ -25,11 +26,10 @@ export class StateTree {
   readonly #slotFirst: number
   readonly #heads: Int32Array
   /**
-   * Per depth: index of the first stored node (even, so that siblings are neighbours) and where it
-   * lies in `#nodes`.
+   * Per depth: what is added to a node's index to get its position in `#nodes`. The first stored
+   * node of a depth has an even index, so that siblings are neighbours.
    */
-  readonly #firsts: number[] = []
-  readonly #starts: number[] = []
+  readonly #offsets: number[] = []
   readonly #nodes: NodePages
   #linkedCount = 0
   /** Nodes of one depth that changed, ascending: siblings are neighbours here as in memory. */
@@ -46,8 +46,7 @@ export class StateTree {
     for (let depth = 0; depth <= SLOT_DEPTH; depth++) {
       const shift = SLOT_DEPTH - depth
       const first = (slots.first >> shift) & ~1
-      this.#firsts.push(first)
-      this.#starts.push(total)
+      this.#offsets.push(total - first)
       total += (((slots.end - 1) >> shift) | 1) - first + 1
     }
     this.#nodes = new NodePages(total)
@@ -85,8 +84,12 @@ export class StateTree {
     return this.#tries
   }
 
+  #offsetAt(depth: number): number {
+    return must(this.#offsets[depth], 'a depth of the tree')
+  }
+
   #nodeAt(depth: number, index: number): Hash {
-    const position = (this.#starts[depth] ?? 0) + index - (this.#firsts[depth] ?? 0)
+    const position = this.#offsetAt(depth) + index
     const offset = this.#nodes.offsetOf(position)
     const words = this.#nodes.wordsAt(position).subarray(offset, offset + HASH_WORDS)
     return hashOfBytes(new Uint8Array(words.buffer, words.byteOffset, HASH_BYTES))
@@ -95,6 +98,7 @@ export class StateTree {
   #linkNewRows(): void {
     for (; this.#linkedCount < this.#accounts.count; this.#linkedCount++) {
       const slot = this.#accounts.slotOf(this.#linkedCount) - this.#slotFirst
+      // A damaged checkpoint may have a slot of another shard; its roots then do not match.
       this.#heads[slot] = this.#tries.insert(this.#heads[slot] ?? 0, this.#linkedCount)
     }
   }
@@ -128,7 +132,7 @@ export class StateTree {
   /** Writes the touched slots' hashes; returns how many slots were marked. */
   #markSlots(): number {
     const accounts = this.#accounts
-    const start = (this.#starts[SLOT_DEPTH] ?? 0) - (this.#firsts[SLOT_DEPTH] ?? 0)
+    const start = this.#offsetAt(SLOT_DEPTH)
     if (this.#marked.length < accounts.touchedCount)
       this.#marked = new Int32Array(accounts.touched.length)
     let branches = false
@@ -170,8 +174,8 @@ export class StateTree {
   }
 
   #hashParents(depth: number, first: number, count: number): void {
-    const own = (this.#starts[depth] ?? 0) - (this.#firsts[depth] ?? 0)
-    const below = (this.#starts[depth + 1] ?? 0) - (this.#firsts[depth + 1] ?? 0)
+    const own = this.#offsetAt(depth)
+    const below = this.#offsetAt(depth + 1)
     const hasher = this.#hasher
     const pages = this.#nodes
     hasher.reserve(count)

@@ -126,7 +126,7 @@ export class TransactionExecutor {
 
   #creditRow(row: AccountRow, amount: number): void {
     const { balances } = this.#accounts
-    balances[row] = (balances[row] ?? 0) + amount
+    balances[row] = must(balances[row], 'an account has a row') + amount
     // mutant: untouched-credit
     this.#accounts.touch(row)
   }
@@ -134,7 +134,7 @@ export class TransactionExecutor {
   /** The rules in their fixed order: the first that applies gives the result. */
   #execute(arena: Arena, i: number, height: number): ResultCode {
     const { view } = arena
-    const offset = this.#payers.offsets[i] ?? 0
+    const offset = must(this.#payers.offsets[i], 'start of a transaction')
     // mutant: early-expiry
     if (height > view.getUint32(offset + offsetOf.validUntil)) return resultCode.expired
     const payer = this.#accounts.find(this.#payers.view, i * ADDRESS_BYTES)
@@ -187,7 +187,7 @@ export class TransactionExecutor {
     const isHere = coordinator === this.#parameters.shard
     const canSend =
       !isHere && this.#pairs.outboxOf(coordinator).capacityOf(this.#parameters.outboxWindow) > 0
-    const balance = this.#accounts.balances[payer] ?? 0
+    const balance = must(this.#accounts.balances[payer], 'an account has a row')
     // mutant: lock-on-credit
     if (deposit.amount > balance) {
       if (isHere) this.deals.onRefusal(deposit)
@@ -213,7 +213,7 @@ export class TransactionExecutor {
   /** Takes the fee, or the balance where that is less; returns what it took. */
   #payFee(payer: AccountRow, fee: number): number {
     const { balances } = this.#accounts
-    const balance = balances[payer] ?? 0
+    const balance = must(balances[payer], 'an account has a row')
     // mutant: unbounded-fee
     const paid = Math.min(fee, balance)
     if (paid === 0) return 0
@@ -224,10 +224,10 @@ export class TransactionExecutor {
   }
 
   #transfer(arena: Arena, i: number, payer: AccountRow): ResultCode {
-    const offset = this.#payers.offsets[i] ?? 0
+    const offset = must(this.#payers.offsets[i], 'start of a transaction')
     const payees = arena.view.getUint8(offset + offsetOf.payeeCount)
     const total = totalOf(arena, offset + offsetOf.items, payees)
-    const balance = this.#accounts.balances[payer] ?? 0
+    const balance = must(this.#accounts.balances[payer], 'an account has a row')
     // mutant: unspendable-coin
     if (total > balance) return resultCode.insufficient
     if (!this.#hasPlaces(arena, offset, payees)) return resultCode.full
@@ -274,14 +274,14 @@ export class TransactionExecutor {
       const destination = ownerOfSlot(slot, this.#parameters.shards)
       if (remote === 0) this.#needed.fill(0)
       remote += 1
-      this.#needed[destination] = (this.#needed[destination] ?? 0) + 1
+      this.#needed[destination] = must(this.#needed[destination], 'a destination is a shard') + 1
     }
     return remote === 0 || this.#allHaveCapacity()
   }
 
   #allHaveCapacity(): boolean {
     for (let destination = 0; destination < this.#needed.length; destination++) {
-      const needed = this.#needed[destination] ?? 0
+      const needed = must(this.#needed[destination], 'a destination is a shard')
       if (needed === 0) continue
       const outbox = this.#pairs.outboxOf(destination)
       // mutant: long-outbox
@@ -292,7 +292,7 @@ export class TransactionExecutor {
 
   /** Appends the credit of payee `index` to the outbox of its shard. */
   #send(arena: Arena, i: number, index: number): void {
-    const offset = this.#payers.offsets[i] ?? 0
+    const offset = must(this.#payers.offsets[i], 'start of a transaction')
     const item = offset + offsetOf.items + index * PAYEE_BYTES
     const { bytes, view } = arena
     const outbox = this.#pairs.outboxOf(ownerOfSlot(view.getUint16(item), this.#parameters.shards))

@@ -1,5 +1,6 @@
 import { ByteReader } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
+import { must } from '../primitives/errors.ts'
 import { bytesOfHash, domainHash } from '../primitives/hash.ts'
 import {
   ADDRESS_BYTES,
@@ -78,13 +79,14 @@ export function encodeLock(header: HeaderFields, { terms, index }: Lock): Uint8A
 
 /** Reads one whole lock that passed `checkForm`. The fields are views of its bytes. */
 export function decodeLock(transaction: Uint8Array): Lock {
+  const headerByte = (at: number) => must(transaction[at], 'a checked lock has a header')
   const reader = new ByteReader(transaction.subarray(offsetOf.items, -SIGNATURE_BYTES))
-  const payees = readParties(reader, transaction[offsetOf.payeeCount] ?? 0)
+  const payees = readParties(reader, headerByte(offsetOf.payeeCount))
   const deadline = reader.u32()
   const firstNonce = reader.u64()
-  const payers = readParties(reader, transaction[offsetOf.lockCount] ?? 0)
+  const payers = readParties(reader, headerByte(offsetOf.lockCount))
   const terms = { payers, payees, deadline, firstNonce, payload: reader.raw(reader.left) }
-  return { terms, index: transaction[offsetOf.lockIndex] ?? 0 }
+  return { terms, index: headerByte(offsetOf.lockIndex) }
 }
 
 /**

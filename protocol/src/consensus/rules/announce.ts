@@ -113,11 +113,13 @@ function batchAckOf({ author, sequence, digest }: BatchEntry): BatchAck {
 
 /** The batches on our disk and the bundles that a next block could take. */
 function* waitingOf(replica: Replica): Generator<Held> {
-  const final = must(replica.blocks.get(replica.tip.hash)?.ordering, 'the tip has its ordering')
+  const final = replica.finalOrdering
   const named = replica.parameters.isLarge ? (proposedOrdering(replica) ?? final) : null
   // mutant: silent-batches
   for (const entry of replica.batches.entries()) {
-    const isNamed = entry.sequence <= (named?.lastSequence[entry.author] ?? 0)
+    const isNamed =
+      named !== null &&
+      entry.sequence <= must(named.lastSequence[entry.author], 'an author is a member')
     if (entry.status === 'durable' && !isNamed) yield entry
   }
   for (const entry of replica.imports.foremost(final.inNext))

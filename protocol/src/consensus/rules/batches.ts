@@ -24,7 +24,7 @@ import { stopSigning } from './sign.ts'
 
 /** Last sequence of an author that the final chain has ordered. */
 function orderedOf(replica: Replica, author: number): number {
-  return replica.blocks.get(replica.tip.hash)?.ordering?.lastSequence[author] ?? 0
+  return must(replica.finalOrdering.lastSequence[author], 'an author is a member')
 }
 
 /**

@@ -1,3 +1,4 @@
+import { must } from '../../primitives/errors.ts'
 import { BATCHES_PER_BLOCK_MAX, type BatchReference } from '../../wire/block.ts'
 import type { Replica } from '../replica.ts'
 import { BatchOrder, type Ordering } from '../state/ordering.ts'
@@ -48,7 +49,7 @@ export function chooseBatches(
   const lines: AuthorLine[] = []
   for (let turn = 0; turn < authors; turn++) {
     const author = (replica.view + turn) % authors
-    const first = (ordering.lastSequence[author] ?? 0) + 1
+    const first = must(ordering.lastSequence[author], 'an author is a member') + 1
     if (replica.batches.digestsAt(author, first).length === 0) continue
     const ready = readyBatchesOf(replica, author, first)
     lines.push(new AuthorLine(ready, replica.standing.isWasteful(author)))
@@ -99,7 +100,7 @@ function readyBatchesOf(replica: Replica, author: number, first: number): BatchR
           batchAcks.membersOf(author, sequence, one).length >= parameters.quorum,
       )
     if (digest === undefined) break
-    const length = batches.get(digest)?.signed.header.length ?? 0
+    const { length } = must(batches.get(digest), 'a durable batch has an entry').signed.header
     ready.push({ author, sequence, length, digest })
   }
   return ready

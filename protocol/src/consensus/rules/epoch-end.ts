@@ -65,8 +65,7 @@ export function tryHandOver(replica: Replica): void {
   if (link === null || replica.final.deliveredHeight < link.header.height) return
   if (replica.tip.hash !== blockHashOf(link.header))
     return replica.halt(`epoch ${link.header.epoch} ends on a second chain`, [link.certificate])
-  const end = replica.blocks.get(replica.tip.hash)
-  const { inNext, acknowledged } = must(end?.ordering, 'the tip has its ordering')
+  const { inNext, acknowledged } = replica.finalOrdering
   const start = { link, inNext, acknowledged }
   const unordered = unorderedOwnBatches(replica)
   const records = startRecordsOf(replica, start)

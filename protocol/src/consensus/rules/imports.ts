@@ -6,7 +6,7 @@ import { type ImportBundle, importDigestOf, importRangeOf } from '../../wire/imp
 import type { Replica } from '../replica.ts'
 import { ImportEntry } from '../state/import-pool.ts'
 import type { Payer } from '../state/import-shares.ts'
-import { hasTaken, type Ordering } from '../state/ordering.ts'
+import { hasTaken } from '../state/ordering.ts'
 import {
   type AdmissionViolation,
   type ImportViolation,
@@ -22,10 +22,6 @@ import { trustOf } from '../parameters.ts'
  * some.
  */
 const AHEAD_MAX = 262_144
-
-function finalOrdering(replica: Replica): Ordering {
-  return must(replica.blocks.get(replica.tip.hash)?.ordering, 'the tip has its ordering')
-}
 
 /**
  * How long a member of another shard is not listened to after a bundle that proves nothing: no
@@ -107,7 +103,7 @@ function checkAdmission(
   payer: Payer,
 ): AdmissionViolation | 'old' | null {
   const { source, first, count } = range
-  const ordering = finalOrdering(replica)
+  const ordering = replica.finalOrdering
   const next = ordering.inNext[source]
   if (next === undefined || source === replica.parameters.shard) return 'unknownSource'
   if (hasTaken(ordering, range)) return 'old'
@@ -136,7 +132,10 @@ function takeChecked(
   if (payer !== null && !testing?.isLean)
     replica.imports.charge(importRangeOf(bundle), payer, replica.nowMs)
   const entry = new ImportEntry(bundle, { payer, view: replica.view, holders })
-  replica.imports.add(entry, finalOrdering(replica).inNext[entry.range.source] ?? 0)
+  replica.imports.add(
+    entry,
+    must(replica.finalOrdering.inNext[entry.range.source], 'a source is a shard'),
+  )
   replica.fetches.settle(digest)
   replica.hints.settle(digest)
   // mutant: logged-on-arrival

@@ -1,3 +1,4 @@
+import { must } from '../../primitives/errors.ts'
 import { EXECUTION_LAG_MAX, type ImportRange, type BatchReference } from '../../wire/block.ts'
 import { signersOf } from '../../wire/certificate.ts'
 import type { Proposal } from '../../wire/proposal.ts'
@@ -39,7 +40,7 @@ export function tryPrepare(replica: Replica): void {
 
 function refuseOnce(replica: Replica, entry: BlockEntry, code: BlockViolation): void {
   if (!replica.own.open(entry.view).refuse(entry.hash)) return
-  const from = entry.proposal?.header.proposer ?? 0
+  const from = must(entry.proposal, 'only the base has no proposal').header.proposer
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'proposal', code } })
 }
 

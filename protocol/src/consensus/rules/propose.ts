@@ -176,7 +176,10 @@ function chooseExecuted(
     index === replica.parameters.self ? replica.execution.height : hint,
   )
   // mutant: slowest-height
-  const ofQuorum = hints.sort((a, b) => b - a)[replica.parameters.quorum - 1] ?? 0
+  const ofQuorum = must(
+    hints.sort((a, b) => b - a)[replica.parameters.quorum - 1],
+    'each member has a hint',
+  )
   // Partials carry no hints, which a head could falsify for its whole group. The parent's
   // certificate proves as much: nobody prepares a block without the roots that it shows.
   const known = Math.max(ofQuorum, replica.parameters.hasTree ? parent.executed.height : 0)

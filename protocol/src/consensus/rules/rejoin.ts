@@ -18,7 +18,7 @@ export function askWhetherOpen(replica: Replica): void {
  * member with a whole log and an open epoch at its tip has prepared none. Silence means "maybe".
  */
 export function answerWhetherOpen(replica: Replica, to: number, nonce: number): void {
-  const isOpen = replica.blocks.get(replica.tip.hash)?.ordering?.epoch.kind === 'open'
+  const isOpen = replica.finalOrdering.epoch.kind === 'open'
   if (replica.canVote && isOpen) replica.send([to], 'sync', { kind: 'epochOpen', nonce })
 }
 

@@ -41,6 +41,7 @@ export function noticeOwnSignature(replica: Replica, certificate: Certificate): 
 /** True when the certificate, if it is valid, is news for `noticeOwnSignature`. */
 export function namesUnknownVote({ parameters, own }: Replica, certificate: Certificate): boolean {
   const { self } = parameters
+  // The certificate is not checked yet, so its bitmap may be too short.
   const isSigner = (((certificate.signers[self >> 3] ?? 0) >> (self & 7)) & 1) === 1
   return isSigner && own.isFirstUnknown(certificate)
 }

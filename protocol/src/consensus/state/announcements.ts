@@ -1,3 +1,4 @@
+import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 
 /**
@@ -40,8 +41,7 @@ export class Announcements {
     if (oldest !== undefined && atPlace.length >= DIGESTS_PER_PLACE_MAX) {
       said.splice(said.indexOf(oldest), 1)
     }
-    let at = said.length
-    while (at > 0 && (said[at - 1]?.place ?? 0) > place) at--
+    const at = said.findLastIndex((one) => one.place <= place) + 1
     said.splice(at, 0, { place, digest, isFalse: false })
     // mutant: endless-announcements-2
     if (said.length > PLACES_MAX) said.pop()
@@ -91,7 +91,7 @@ export class Announcements {
   dropThrough(last: readonly number[]): void {
     for (const [lane, members] of this.#lanes) {
       for (const [member, said] of members) {
-        const left = said.filter((one) => one.place > (last[lane] ?? 0))
+        const left = said.filter((one) => one.place > must(last[lane], 'an author is a member'))
         if (left.length === 0) members.delete(member)
         else if (left.length < said.length) members.set(member, left)
       }

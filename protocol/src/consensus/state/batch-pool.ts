@@ -165,9 +165,10 @@ export class BatchPool {
    */
   dropThrough(last: readonly number[]): void {
     for (const { digest, author, sequence } of this.#byDigest.values())
-      if (sequence <= (last[author] ?? 0)) this.remove(digest)
+      if (sequence <= must(last[author], 'an author is a member')) this.remove(digest)
     for (const [author, claims] of this.#claims)
-      for (const at of claims.keys()) if (at <= (last[author] ?? 0)) claims.delete(at)
+      for (const at of claims.keys())
+        if (at <= must(last[author], 'an author is a member')) claims.delete(at)
   }
 
   get size(): number {

@@ -1,3 +1,4 @@
+import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import { batchDigestOf, type BatchHeader } from '../../wire/batch.ts'
 import type { Chunk } from '../../wire/chunk.ts'
@@ -76,7 +77,7 @@ export class ChunkAssembler {
   dropThrough(last: readonly number[]): void {
     for (const [place, { head }] of this.#byPlace) {
       const { author, sequence } = head.signed.header
-      if (sequence <= (last[author] ?? 0)) this.#byPlace.delete(place)
+      if (sequence <= must(last[author], 'an author is a member')) this.#byPlace.delete(place)
     }
   }
 }

@@ -1,3 +1,4 @@
+import { must } from '../../primitives/errors.ts'
 import type { Roots } from '../../wire/block.ts'
 import { RECENT_HEIGHTS } from '../parameters.ts'
 
@@ -35,6 +36,7 @@ export class ExecutionState {
 
   /** A member reports its executed height; no honest member reports one that is not final. */
   hint(member: number, height: number, finalHeight: number): void {
-    if (height > (this.#hints[member] ?? 0)) this.#hints[member] = Math.min(height, finalHeight)
+    if (height > must(this.#hints[member], 'each member has a hint'))
+      this.#hints[member] = Math.min(height, finalHeight)
   }
 }

@@ -1,3 +1,4 @@
+import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import { memoize } from '../../primitives/memoize.ts'
 import {
@@ -258,7 +259,7 @@ export class ImportPool {
     for (let source = 0; source < inNext.length; source++) {
       const entries = this.#bySource.get(source)?.entries
       if (entries === undefined) continue
-      const next = inNext[source] ?? 0
+      const next = must(inNext[source], 'a source is a shard')
       found.push(...(entries.length === 1 ? entries : foremostOf(entries, next)))
     }
     return found

@@ -1,3 +1,4 @@
+import { must, mustHold } from '../../primitives/errors.ts'
 import { memoize } from '../../primitives/memoize.ts'
 import type { BatchReference, BlockBody, ImportRange } from '../../wire/block.ts'
 import type { EpochProgress } from './epoch-progress.ts'
@@ -101,7 +102,7 @@ export class ImportOrder {
     if (source < this.#source) return 'importOrder'
     if (count === 0)
       // mutant: repeated-acknowledgement
-      return acknowledged > (this.#acknowledged.values[source] ?? 0) ? null : 'importWithoutEffect'
+      return acknowledged > this.#acknowledgedBy(source) ? null : 'importWithoutEffect'
     if (first > next) return 'importOutOfSequence'
     // mutant: executed-inbox-2
     if (first + count <= next) return 'importWithoutEffect'
@@ -110,13 +111,18 @@ export class ImportOrder {
 
   /** Takes a bundle that may be next. */
   take(range: ImportRange): void {
+    mustHold(this.check(range) === null, 'only an import that may be next is taken')
     const { source, first, count, acknowledged } = range
-    const next = this.#inNext.values[source] ?? 0
+    const next = must(this.#inNext.values[source], 'a source is a shard')
     this.#surplus = count === 0 ? this.#surplusBefore(source) : this.#surplusWith(range, next)
     this.#source = source
     // mutant: stuck-inbox
     if (count > 0) this.#inNext.set(source, first + count)
-    this.#acknowledged.set(source, Math.max(this.#acknowledged.values[source] ?? 0, acknowledged))
+    this.#acknowledged.set(source, Math.max(this.#acknowledgedBy(source), acknowledged))
+  }
+
+  #acknowledgedBy(source: number): number {
+    return must(this.#acknowledged.values[source], 'a source is a shard')
   }
 
   #surplusBefore(source: number): number {
@@ -150,7 +156,9 @@ export class BatchOrder {
   }
 
   /** Takes a batch that may be next. */
-  take({ author, sequence }: BatchReference): void {
+  take(batch: BatchReference): void {
+    mustHold(this.check(batch) === null, 'only a batch that may be next is taken')
+    const { author, sequence } = batch
     // mutant: repeated-batch-2
     this.#lastSequence.set(author, sequence)
   }
@@ -211,6 +219,7 @@ export function hasTaken(
   range: ImportRange,
 ): boolean {
   const { source, first, count, acknowledged } = range
+  // A peer may announce a range of a shard that does not exist.
   return count === 0
     ? acknowledged <= (ordering.acknowledged[source] ?? 0)
     : first + count <= (ordering.inNext[source] ?? 0)
