@@ -184,8 +184,8 @@ export class PartReading {
   }
 
   /**
-   * I9 over the whole part, which `checkVoteRules` forgets as a replica does: one value per kind and
-   * view, COMMIT and SKIP never both. The bodies of blocks are outside of the proof as well.
+   * I9 over the whole part, which `checkVoteRules` forgets as a replica does: one value per kind
+   * and view, COMMIT and SKIP never both. The bodies of blocks are outside of the proof as well.
    */
   #takeVote(vote: Vote, place: RecordPlace): void {
     const { kind, view, value } = vote

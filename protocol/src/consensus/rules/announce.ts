@@ -1,3 +1,8 @@
+/**
+ * Acknowledgements of batches and bundles, by which a proposer learns what a quorum holds. Unlike
+ * the signed ones of Narwhal (Danezis et al., EuroSys 2022) they are hints, on which no vote
+ * depends. See docs/explanation/consensus.md.
+ */
 import { must } from '../../primitives/errors.ts'
 import { proposerOf } from '../../wire/committee.ts'
 import { ACKS_PER_MESSAGE_MAX, type BatchAck, type PeerMessage } from '../../wire/peer-message.ts'
@@ -126,7 +131,7 @@ function* waitingOf(replica: Replica): Generator<Held> {
     if (named === null || !hasTaken(named, entry.range)) yield entry
 }
 
-/** The ordering state after the proposal of this view, once we have judged that. */
+/** The ordering state after the proposal of this view, once we have checked that. */
 function proposedOrdering({ view, tree, blocks }: Replica): Ordering | null {
   const hash = tree.ofView.get(view)
   return (hash === undefined ? null : blocks.get(hash)?.ordering) ?? null

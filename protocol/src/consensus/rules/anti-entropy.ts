@@ -1,3 +1,8 @@
+/**
+ * R7, anti-entropy: repeat our durable messages while a view makes no progress, and answer peers
+ * that are behind. Simplex (Chan and Pass, TCC 2023) needs no such rule, because its network loses
+ * no message. It serves liveness only, so Coq has no rule for it.
+ */
 import type { Replica } from '../replica.ts'
 import { announceAgain } from './announce.ts'
 import { wantAnnounced } from './batches.ts'
@@ -36,7 +41,7 @@ export function resend(replica: Replica): void {
   }
 }
 
-/** R7: reports our position to a peer that is behind, at most once per network delay. */
+/** Sends our highest certificates to a peer that is behind, at most once per network delay. */
 export function answerBehind(replica: Replica, peer: number): void {
   const { networkDelayMs } = replica.parameters.timing
   if (!replica.catchUp.answers.take(replica.nowMs, networkDelayMs, peer)) return

@@ -1,3 +1,8 @@
+/**
+ * Batch dissemination: transactions travel ahead of the proposals that order their digests, as in
+ * Narwhal (Danezis et al., EuroSys 2022). Unlike there, acknowledgements are unsigned, and the
+ * prepare certificate proves availability. See docs/explanation/consensus.md.
+ */
 import { must } from '../../primitives/errors.ts'
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
 import {
@@ -51,8 +56,8 @@ export function ownBatchCapacity(replica: Replica): number {
 }
 
 /**
- * A pushed or fetched batch. Cheap checks first, then the author's signature, then the body off
- * this thread.
+ * A pushed or fetched batch. Checks the header, then the author's signature; the host checks the
+ * body.
  */
 export function onBatch(
   replica: Replica,

@@ -1,3 +1,8 @@
+/**
+ * Availability and order of a block's body, for R2, R3 and R6. A block names digests, as in Narwhal
+ * (Danezis et al., EuroSys 2022), so a vote has to wait for their bytes. The Coq model has no
+ * bodies; `R2_block_held` covers the block itself.
+ */
 import type { Hash } from '../../primitives/hash.ts'
 import type { BlockBody } from '../../wire/block.ts'
 import type { Replica } from '../replica.ts'

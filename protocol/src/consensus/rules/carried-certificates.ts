@@ -1,3 +1,9 @@
+/**
+ * Part of R2: the certificates that justify a proposal. In Simplex (Chan and Pass, TCC 2023) a
+ * proposal carries a notarized chain; here it carries the certificates of its parent, of a
+ * committed ancestor and of the newest skipped views.
+ * Coq (verification/proof/Rules.v): `R2_parent_certified`, `certificate_checked`.
+ */
 import type { Hash } from '../../primitives/hash.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import type { Proposal } from '../../wire/proposal.ts'
@@ -6,7 +12,7 @@ import type { CarriedCertificateViolation } from '../violation.ts'
 import { isCertificateValid } from './check-signature.ts'
 import { noticeOwnSignature } from './sign.ts'
 
-/** Why the certificates of a proposal are not those that its header needs. Checks no signature. */
+/** Null if a proposal carries the certificates that its header needs. Checks no signature. */
 export function checkCarriedCertificates(
   replica: Replica,
   proposal: Proposal,

@@ -1,3 +1,9 @@
+/**
+ * R5, and the first half of R6: a quorum of votes becomes a certificate, which moves the view.
+ * These are the notarizations and finalizations of Simplex (Chan and Pass, TCC 2023), here as one
+ * BLS signature each. Two certificates that exclude each other halt the replica.
+ * Coq (verification/proof/Rules.v): `take`, `R5_alarm`, `R6_old_ignored`.
+ */
 import { type Hash, ZERO_HASH } from '../../primitives/hash.ts'
 import { bitmapOf, type Certificate, signersOf, type VoteKind } from '../../wire/certificate.ts'
 import { proposerOf } from '../../wire/committee.ts'
@@ -10,9 +16,8 @@ import { namesUnknownVote, noticeOwnSignature } from './sign.ts'
 import { sendDownTree } from './tree-down.ts'
 
 /**
- * Takes a certificate from a peer. Returns true when it is valid (or already known), false when it
- * proves nothing. Two valid certificates that exclude each other stop the replica: more than f
- * members lied.
+ * Takes a certificate from a peer; false if it is invalid. Two valid certificates that exclude each
+ * other halt the replica, because more than f members are Byzantine.
  */
 export function acceptCertificate(replica: Replica, certificate: Certificate): boolean {
   // Also where we hold the same statement by other signers, or need it no more.
@@ -52,8 +57,8 @@ function acceptOldCertificate(replica: Replica, certificate: Certificate): boole
 }
 
 /**
- * What an old certificate cannot be true beside, as far as we hold its proof; null when it
- * contradicts nothing.
+ * The certificates that we hold against an old one (possibly none, if the final chain alone
+ * contradicts it); null if nothing contradicts it.
  */
 function contradictionOf(replica: Replica, certificate: Certificate): Certificate[] | null {
   const { kind, view, value } = certificate
@@ -213,9 +218,7 @@ function sendToNextProposer(replica: Replica, certificate: Certificate): void {
   replica.send([next], 'consensus', { kind: 'certificate', certificate })
 }
 
-/**
- * In a large committee the votes went to two collectors only; they owe everybody the certificate.
- */
+/** In a large committee only two collectors get the votes, so they send the certificate to all. */
 function shareAsCollector(replica: Replica, certificate: Certificate): void {
   const { size, self, isLarge, hasTree } = replica.parameters
   if (!isLarge || hasTree || certificate.kind === 'skip') return

@@ -1,3 +1,8 @@
+/**
+ * Signature checks for all rules. A certificate is one aggregate BLS signature, where ByzCoinX of
+ * OmniLedger (Kokoris-Kogias et al., S&P 2018) has a collective Schnorr signature (CoSi).
+ * Coq (verification/proof/Rules.v): `certificate_checked`.
+ */
 import { must } from '../../primitives/errors.ts'
 import { memoize } from '../../primitives/memoize.ts'
 import { type Certificate, signersOf, votePreimage } from '../../wire/certificate.ts'
@@ -7,7 +12,7 @@ import type { Vote } from '../../wire/peer-message.ts'
 import type { ReplicaParameters } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 
-/** What a certificate's signature has to be held against in one context. */
+/** The keys and the bytes that a certificate's signature is verified against in one context. */
 interface Statement {
   readonly committee: Committee
   readonly context: Hash
@@ -28,10 +33,7 @@ const statementOf = memoize(
   (known, { committee, context }) => known.committee === committee && known.context === context,
 )
 
-/**
- * n - f distinct members, no bit outside the committee, one aggregate signature over exactly this
- * vote.
- */
+/** True if at least n - f members of the committee signed exactly this vote. */
 export function isCertificateValid(replica: Replica, certificate: Certificate): boolean {
   const { size, quorum } = replica.parameters
   if (certificate.signers.length !== Math.ceil(size / 8)) return false
@@ -42,7 +44,7 @@ export function isCertificateValid(replica: Replica, certificate: Certificate): 
   return isSumValid(replica, certificate)
 }
 
-/** The same for any number of members: what some of the votes come to. */
+/** True if the aggregate signature is that of its signers, however few they are. */
 export function isSumValid(replica: Replica, certificate: Certificate): boolean {
   const { keys, preimage } = statementOf(certificate, replica.parameters)
   return replica.parameters.crypto.verifyAggregate(keys, preimage, certificate.signature)

@@ -1,3 +1,7 @@
+/**
+ * Part of R1: which batches an honest proposer orders. This is the project's own policy and no rule
+ * of validity, so voters do not check it. See docs/explanation/consensus.md.
+ */
 import { must } from '../../primitives/errors.ts'
 import { BATCHES_PER_BLOCK_MAX, type BatchReference } from '../../wire/block.ts'
 import type { Replica } from '../replica.ts'
@@ -36,9 +40,9 @@ class AuthorLine {
 }
 
 /**
- * Chooses the next author: the one with the fewest bytes in the block, so that all authors get the
- * same share whatever the size of their batches. Authors whose transactions mostly have no effect
- * get the capacity that the others leave. Each view begins with another author.
+ * Chooses the batches of a proposal until they reach `bytesMax` bytes. The author with the fewest
+ * bytes in the block is next, so all authors get the same share. Authors whose transactions mostly
+ * have no effect get what the others leave. Each view begins with another author.
  */
 export function chooseBatches(
   replica: Replica,

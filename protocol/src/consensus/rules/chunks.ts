@@ -1,3 +1,8 @@
+/**
+ * Erasure-coded batches, after the IDA gossip of RapidChain (Zamani et al., CCS 2018). Unlike
+ * there, a chunk takes two hops, and chunks are transport only: the hash of the body decides what a
+ * batch is. See docs/explanation/consensus.md.
+ */
 import { merkleDepthOf, rootOfPath } from '../../ledger/merkle.ts'
 import type { CoderPort } from '../../primitives/coder-port.ts'
 import { must } from '../../primitives/errors.ts'
@@ -23,7 +28,7 @@ interface Arrival {
 
 /**
  * A chunk from its author, or from the member that carries it. Only what no honest carrier sends is
- * refused: an author chooses what carriers pass on, and must not make them owe for it.
+ * refused: an author chooses what carriers pass on, and must not be able to use up their budgets.
  */
 export function onChunk(
   replica: Replica,

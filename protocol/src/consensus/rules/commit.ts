@@ -1,13 +1,16 @@
+/**
+ * R3, the finalize vote of Simplex (Chan and Pass, TCC 2023): vote COMMIT for a prepared block
+ * unless we voted SKIP in its view. Unlike the paper, the vote waits until the block and all that
+ * it names are on disk.
+ * Coq (verification/proof/Rules.v): `R3`.
+ */
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import { proposerOf } from '../../wire/committee.ts'
 import type { Replica } from '../replica.ts'
 import { missingOf, wantMissing } from './block-body.ts'
 import { castVote } from './sign.ts'
 
-/**
- * R3: we COMMIT a prepared block once the block and everything that it names are on our disk,
- * unless we skipped the view.
- */
+/** Votes COMMIT for every prepared block that R3 allows, and requests what the others miss. */
 export function tryCommitVotes(replica: Replica): void {
   if (!replica.canVote) return
   for (const certificate of preparedOf(replica)) {

@@ -1,3 +1,9 @@
+/**
+ * R0, the view change of Simplex (Chan and Pass, TCC 2023): a certificate of view v moves a replica
+ * to v + 1. Unlike the paper's fixed timeout, deadlines follow measured turns; safety does not
+ * depend on them.
+ * Coq (verification/proof/Rules.v): `R0_current_view`.
+ */
 import type { Replica } from '../replica.ts'
 
 const SKIP_DOUBLINGS_MAX = 5
@@ -15,9 +21,7 @@ const TICK_GROWTH = 1.5
  */
 const START_TIMEOUTS = 2
 
-/**
- * R0: views only rise. Arms the deadline; what the new view allows is tried at the end of the step.
- */
+/** Enters a higher view and arms its deadline. What it allows is tried at the end of the step. */
 export function enterView(
   replica: Replica,
   view: number,

@@ -1,3 +1,8 @@
+/**
+ * The handover from one epoch to the next. The last block of an epoch certifies the whole state,
+ * like a state block of OmniLedger (Kokoris-Kogias et al., S&P 2018). Unlike there, the committee
+ * stays the same. See docs/explanation/epochs.md.
+ */
 import { must } from '../../primitives/errors.ts'
 import { batchDigestOf } from '../../wire/batch.ts'
 import { blockHashOf } from '../../wire/block.ts'

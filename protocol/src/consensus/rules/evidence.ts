@@ -1,3 +1,7 @@
+/**
+ * R8, evidence of equivocation: two signatures of one member that exclude each other are logged. It
+ * is an addition to Simplex. No vote depends on it, so Coq has no rule for it.
+ */
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import type { Replica } from '../replica.ts'
 

@@ -1,3 +1,8 @@
+/**
+ * Fetching of missing blocks, bodies and certificates, for R1, R2, R3 and R6. In Simplex (Chan and
+ * Pass, TCC 2023) players forward whole notarized chains; here a replica requests what it lacks.
+ * See docs/explanation/consensus.md.
+ */
 import type { Hash } from '../../primitives/hash.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import { CERTIFICATES_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-message.ts'
@@ -24,9 +29,7 @@ export function askForMissing(replica: Replica): void {
     askForRange(replica, holdersOfCommitted(replica))
 }
 
-/**
- * A member that sent a wrong answer is not asked for the same item again. Returns what was wrong.
- */
+/** A member that sent a wrong answer is not asked for that item again. Returns the violation. */
 export function excludeHolder<Code extends Violation>(
   replica: Replica,
   hash: Hash,

@@ -1,3 +1,10 @@
+/**
+ * R6, the finalization rule of Simplex (Chan and Pass, TCC 2023): a commit certificate makes its
+ * block and all ancestors final. They go to the ledger in order of height, once their bodies are on
+ * disk.
+ * Coq (verification/proof/Rules.v): `take` keeps the committed view, and `R6` refuses votes at or
+ * below it.
+ */
 import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import { type BlockBody, blockHashOf } from '../../wire/block.ts'
@@ -9,8 +16,8 @@ import { missingOf, orderingOf, wantMissing } from './block-body.ts'
 import type { EpochLink } from '../../wire/epoch-link.ts'
 
 /**
- * R6: walks from a certified block (by default the newest) down to the final chain; what connects
- * is final.
+ * Walks from a certified block (by default the newest) down to the final chain; what connects is
+ * final.
  */
 export function connectCommitted(
   replica: Replica,

@@ -1,3 +1,8 @@
+/**
+ * Admission of bundles, the proved messages of other shards. Shards relay them to each other, where
+ * Atomix of OmniLedger (Kokoris-Kogias et al., S&P 2018) has the client carry the proofs. See
+ * docs/explanation/cross-shard.md.
+ */
 import { type BundleRejection, checkImportBundle } from '../../crossshard/check-import-bundle.ts'
 import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
@@ -96,7 +101,10 @@ function excludingSender(
   return code === null ? null : excludeHolder(replica, importDigestOf(bundle), from, code)
 }
 
-/** Why a bundle that no block names is not taken; by its place alone, whatever it proves. */
+/**
+ * Whether a bundle that no block names may be kept, by its range and its sender alone. `old`: the
+ * final chain has taken all of it.
+ */
 function checkAdmission(
   replica: Replica,
   range: ImportRange,

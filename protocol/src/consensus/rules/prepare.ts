@@ -1,3 +1,9 @@
+/**
+ * R2, the vote rule of Simplex (Chan and Pass, TCC 2023): vote PREPARE for the first proposal of
+ * the current view if its parent is certified and every view in between was skipped. The checks of
+ * time, order, execution roots and availability are additions to the paper.
+ * Coq (verification/proof/Rules.v): `R2`.
+ */
 import { must } from '../../primitives/errors.ts'
 import { EXECUTION_LAG_MAX, type ImportRange, type BatchReference } from '../../wire/block.ts'
 import { signersOf } from '../../wire/certificate.ts'
@@ -16,9 +22,7 @@ import type { BatchHeader } from '../../wire/batch.ts'
 type Verdict = 'valid' | 'wait' | BlockViolation
 
 /**
- * R2: one PREPARE in the current view, for its proposer's first proposal, when the parent is
- * justified, the roots are ours, and the block with everything it names is on our disk (the vote is
- * in the same group as the block).
+ * Votes PREPARE if the block of this view is valid. The vote is logged in one group with the block.
  */
 export function tryPrepare(replica: Replica): void {
   const { view } = replica
@@ -55,9 +59,7 @@ function isTimeAllowed(replica: Replica, entry: BlockEntry, parent: BlockEntry):
   return entry.timeMs > parent.timeMs && entry.timeMs <= latestMs
 }
 
-/**
- * Valid, a rule it breaks, or 'wait' while something that the verdict needs is still missing here.
- */
+/** Runs the checks of R2 in order, and requests what they miss. */
 function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): Verdict {
   const parent = replica.blocks.get(entry.parentHash)
   const justification = checkParent(replica, entry, proposal)

@@ -1,3 +1,9 @@
+/**
+ * R1, the leader's proposal of Simplex (Chan and Pass, TCC 2023): the proposer of a view extends
+ * the highest certified block. Unlike in the paper, a proposal orders digests, carries only the
+ * newest certificates in place of a chain, and is on disk before it is sent. Coq has no rule for
+ * it: safety holds for any proposer.
+ */
 import { must } from '../../primitives/errors.ts'
 import { bytesOfHash } from '../../primitives/hash.ts'
 import {
@@ -34,8 +40,8 @@ const EMPTY_FROM_SKIPS = 4
 const HINT_LEAD_MAX = 4
 
 /**
- * R1: once per view, on the highest certified block; at once when there is work, else after the
- * idle interval.
+ * Proposes once per view: as soon as the pace allows when there is work, else after the idle
+ * interval.
  */
 export function tryPropose(replica: Replica): void {
   const { view } = replica

@@ -1,3 +1,8 @@
+/**
+ * Catch-up for R6: a long gap in the final chain is closed by ranges of blocks, each proved by the
+ * commit certificate of its last block. It is an addition to Simplex. See
+ * docs/explanation/consensus.md.
+ */
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
 import { blockHashOf, bodyRootOf } from '../../wire/block.ts'
 import type { Certificate } from '../../wire/certificate.ts'
@@ -14,10 +19,9 @@ import { connectCommitted } from './finalize.ts'
 import { noticeOwnSignature } from './sign.ts'
 
 /**
- * Takes a range of final blocks that starts right above our tip. Its commit certificate proves the
- * last one and hashes link backwards from there, so that is the order of the checks: a lie ends at
- * the first. What else came with the blocks is checked a few at a time, because votes must not wait
- * for it.
+ * Takes a range of final blocks that starts right above our tip. The commit certificate is checked
+ * first, then the hashes backwards from it, so a forged range costs one signature check. What else
+ * came with the blocks is checked a few at a time, because votes must not wait for it.
  */
 export function onBlocks(
   replica: Replica,

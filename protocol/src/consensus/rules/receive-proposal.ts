@@ -1,3 +1,8 @@
+/**
+ * The first half of R2, the vote rule of Simplex (Chan and Pass, TCC 2023): checks a proposal's
+ * form, signature and certificates, and admits the first one of each view. prepare.ts votes on it.
+ * Coq (verification/proof/Rules.v): `R2_view_of_block`.
+ */
 import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
 import { blockHashOf, bodyRootOf, encodeBlockHeader } from '../../wire/block.ts'
 import { proposerOf } from '../../wire/committee.ts'

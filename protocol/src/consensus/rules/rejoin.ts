@@ -1,9 +1,14 @@
+/**
+ * When a validator that lost its log may vote again: from the first epoch that provably began after
+ * its process started. The rule is the project's own. The Coq model ends earlier: by its
+ * `activation_record` such a member never votes again. See docs/explanation/epochs.md.
+ */
 import type { Replica } from '../replica.ts'
 
 /**
  * A replica without an activation record may have signed anything in any epoch that existed when it
- * started. It asks the members whether the epoch that it follows is still open: peers that are
- * behind, or lie, could show it an old one as the newest.
+ * started. It asks the members whether the epoch that it follows is still open, because peers that
+ * are behind or Byzantine could show it an old one as the newest.
  */
 export function askWhetherOpen(replica: Replica): void {
   const { nonce, handover, parameters } = replica

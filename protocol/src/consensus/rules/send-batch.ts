@@ -1,3 +1,7 @@
+/**
+ * How an author sends a batch: whole, or in erasure-coded chunks after the IDA gossip of RapidChain
+ * (Zamani et al., CCS 2018) when that is faster. See docs/explanation/consensus.md.
+ */
 import { carrierOf, chunkCodeOf, encodeChunks } from '../chunk-code.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'

@@ -1,10 +1,13 @@
+/**
+ * R4, the timeout rule of Simplex (Chan and Pass, TCC 2023), whose vote for the dummy block is SKIP
+ * here: vote SKIP at the deadline unless the view is prepared or we voted COMMIT in it. Unlike the
+ * paper, the vote is on disk before it is sent.
+ * Coq (verification/proof/Rules.v): `R4`.
+ */
 import type { Replica } from '../replica.ts'
 import { castVote } from './sign.ts'
 
-/**
- * R4: the view's deadline passed without a prepare certificate. COMMIT and SKIP in one view exclude
- * each other for ever.
- */
+/** The deadline of the current view has passed: votes SKIP if R4 allows it. */
 export function onViewDeadline(replica: Replica): void {
   // mutant: skip-after-commit-1
   const { view } = replica

@@ -1,3 +1,8 @@
+/**
+ * Sends and counts the votes of R2, R3 and R4. As in Simplex (Chan and Pass, TCC 2023) they go to
+ * all members; in a large committee PREPARE and COMMIT go to two collectors instead.
+ * Coq (verification/proof/Rules.v): `durable_before_it_counts`.
+ */
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
