@@ -164,7 +164,7 @@ test('a log from before epochs is refused with one sentence, and stays as it is'
   })
   const files = new FaultyFiles(older)
   const before = files.snapshot()
-  await assert.rejects(openLog(files), isLogError('olderFormat', /format 1, from before epochs/))
+  await assert.rejects(openLog(files), isLogError('olderFormat', /format 1, which this program/))
   assert.deepEqual(files.snapshot(), before)
 })
 

@@ -8,7 +8,7 @@ import { type Chunk, chunkRootPreimage, CHUNKS_MAX } from '../wire/chunk.ts'
 import { faultyMaxOf } from '../wire/committee.ts'
 import type { ReplicaParameters } from './parameters.ts'
 
-/** In a smaller committee chunks save an author too little. */
+/** The smallest committee in which batches are erasure-coded; below it chunks save too little. */
 export const CODED_SIZE_MIN = 8
 /** Header and path of a chunk take up to 500 bytes, and each chunk is a frame at every member. */
 const CHUNK_BYTES_MIN = 1_024
@@ -24,7 +24,7 @@ export interface ChunkCode {
   readonly chunkBytes: number
 }
 
-/** The one code of a body of this length; null where it has to travel whole. */
+/** The Reed-Solomon parameters for a body of `length` bytes; null if it has to travel whole. */
 export function chunkCodeOf(
   { size, testing }: Pick<ReplicaParameters, 'size' | 'testing'>,
   length: number,
@@ -51,7 +51,7 @@ export function chunkIndexOf(code: ChunkCode, author: number, member: number): n
   return index < count && carrierOf(code, author, index) === member ? index : null
 }
 
-/** All chunks of a body by index, under a root that `crypto` signs. */
+/** Erasure-codes a batch. Returns its chunks by index, each with a Merkle path to a signed root. */
 export function encodeChunks(
   { coder, crypto }: { readonly coder: CoderPort; readonly crypto: CryptoPort },
   { count, needed, chunkBytes }: ChunkCode,

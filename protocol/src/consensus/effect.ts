@@ -8,7 +8,7 @@ import type { Proposal } from '../wire/proposal.ts'
 import type { TimerName } from './input.ts'
 import type { Violation } from './violation.ts'
 
-/** Queue of its own for each purpose, so that a flood of one never starves another. */
+/** The stream on which a message travels. Each has its own queue, so that none starves another. */
 export type Purpose = 'consensus' | 'data' | 'sync'
 
 /**
@@ -81,7 +81,7 @@ export type ServeRequest =
   | { readonly kind: 'blocks'; readonly fromHeight: number }
   | { readonly kind: 'link'; readonly epoch: number }
 
-/** For metrics and logs; nothing depends on them. */
+/** An event for metrics and logs; the protocol does not depend on what the host does with it. */
 export type Note =
   | {
       readonly kind: 'enteredView'

@@ -4,9 +4,9 @@ import type { ImportBundle } from '../wire/import-bundle.ts'
 import type { PeerMessage } from '../wire/peer-message.ts'
 
 /**
- * The replica's timers: the view's deadline, the re-send tick, the moment at which a proposer that
- * waited proposes, the next part of a range of blocks under check, and the next wait that ends in
- * the tree of votes.
+ * The replica's timers: the view's deadline, the tick that repeats messages, a delayed proposal,
+ * the next part of a range of blocks under check, the next wait in the tree of votes, and the next
+ * message of collected acknowledgements.
  */
 export type TimerName = 'view' | 'tick' | 'propose' | 'range' | 'tree' | 'acks'
 
@@ -26,14 +26,14 @@ export interface Clock {
   readonly wallMs: number
 }
 
-/** An uplink that was a limit of late, as the host measured it. */
+/** The host's estimate of its outgoing link, while that link is a bottleneck. */
 export interface Uplink {
   readonly bytesPerMs: number
   /** What waits for it now. */
   readonly backlogBytes: number
 }
 
-/** Everything that can happen to a replica. */
+/** An event that `step` hands to a replica: a message, a timer, or the completion of an effect. */
 export type Input =
   /** `nonce`: drawn at random for each start. Without one an observer stays an observer. */
   | { readonly kind: 'start'; readonly nonce?: number }

@@ -16,7 +16,7 @@ import { SKIPS_PER_PROPOSAL_MAX } from '../wire/proposal.ts'
 import type { Trust } from '../wire/check-commit.ts'
 import { fallbackMsOf, isTreeFaster } from './vote-tree.ts'
 
-/** Pace and deadlines; the genesis fixes them for a network. */
+/** Block intervals and timeouts in milliseconds; the genesis fixes them for a network. */
 export interface Timing {
   /**
    * Least time that a view gets before a SKIP vote; above idleBlockIntervalMs + 6 x networkDelayMs.
@@ -48,7 +48,7 @@ export interface BaseBlock {
   readonly roots: Roots
 }
 
-/** The configuration of a replica, fixed for its life. */
+/** The configuration of a replica; it never changes. */
 export interface ReplicaOptions {
   readonly networkId: Hash
   readonly epoch: number
@@ -139,7 +139,7 @@ export function parametersAfter(before: ReplicaParameters, end: BlockHeader): Re
   return { ...before, epoch, committee, context, base }
 }
 
-/** What checks committed headers of any shard and epoch. */
+/** What a replica needs to verify commit certificates of any shard and epoch. */
 export function trustOf({ networkId, committees, crypto }: ReplicaOptions): Trust {
   return {
     networkId,

@@ -22,7 +22,15 @@ export interface ExecutedRoots {
   readonly roots: Roots
 }
 
-/** Reads a log record by record into a replica that signed everything in it. */
+/**
+ * Rebuilds a replica from its log, so that it never contradicts what it signed before a restart.
+ * Nothing is sent or signed meanwhile. Every replica that votes is made this way, because it needs
+ * the activation record of its log.
+ * @example
+ * const recovery = new Recovery(options, [])
+ * for (const record of log) for (const effect of recovery.take(record)) run(effect)
+ * const replica = recovery.finish()
+ */
 export class Recovery {
   readonly replica: Replica
 

@@ -146,7 +146,7 @@ export class Replica {
     return this.#epoch.fetches
   }
 
-  /** What others announced and nothing waits for; apart, so that lies crowd out nothing. */
+  /** What others announced and no vote waits for; apart, so that false claims displace nothing. */
   get hints(): FetchQueue {
     return this.#epoch.hints
   }
@@ -190,14 +190,14 @@ export class Replica {
     return this.own.canVote
   }
 
-  /** True when the replica found the protocol's promises broken; it does nothing any more. */
+  /** True once the replica has seen proof of a safety violation; it then ignores all input. */
   get isHalted(): boolean {
     return this.#isHalted
   }
 
   /**
-   * Stops this process: a promise of the protocol is broken although at most f members were assumed
-   * faulty. After a restart it halts again when it meets the proof again.
+   * Stops this replica because safety is violated, which at most f faulty members cannot cause.
+   * After a restart it halts again when it meets the proof again.
    */
   halt(reason: string, certificates: readonly Certificate[]): void {
     // mutant: no-alarm

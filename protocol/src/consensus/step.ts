@@ -35,9 +35,15 @@ import { answerWhetherOpen, askWhetherOpen, onEpochOpen } from './rules/rejoin.t
 import { NOTHING_NEW, type NothingNew, type RequestViolation, type Violation } from './violation.ts'
 
 /**
- * Advances one replica by one input: the only entry point of consensus. Deterministic; the replica
- * is changed in place. The host runs the effects in order, and may step the next input before a
- * `persist` has completed.
+ * Advances a replica by one input. This is the only entry point of consensus, which is Simplex
+ * (Chan and Pass, TCC 2023) with BLS certificates; see docs/explanation/consensus.md.
+ *
+ * It is deterministic and changes the replica in place. The host runs the effects in order, and may
+ * step the next input before a `persist` has completed. A halted replica returns no effects.
+ * @throws {Defect} if an invariant of the replica is broken. A bad message gives a `refused` note.
+ * @example
+ * const replica = recovery.finish()
+ * for (const effect of step(replica, { kind: 'start' }, clock)) run(effect)
  */
 export function step(replica: Replica, input: Input, clock: Clock): readonly Effect[] {
   if (replica.isHalted) return []
@@ -104,7 +110,7 @@ function start(replica: Replica): void {
   announceAgain(replica)
 }
 
-/** What a message in vain made us read and check is its sender's debt. */
+/** Handles a message. If it was refused or useless, its cost is charged to the sender's budget. */
 function receive(replica: Replica, from: number, message: PeerMessage): void {
   const { checks, budgets, nowMs } = replica
   if (budgets.isOver(from, nowMs)) return refuse(replica, from, message.kind, 'overBudget')

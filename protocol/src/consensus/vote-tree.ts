@@ -3,8 +3,8 @@ import { proposerOf } from '../wire/committee.ts'
 /** Members that the tree never pays for, however short the delay. */
 const STAR_SIZE_MAX = 64
 /**
- * What one more member costs a collector in a round: its vote's frame, the addition of its
- * signature, and the certificate's frame. By the calibrated prices of
+ * CPU time that one more member costs a collector in a round: its vote's frame, the addition of its
+ * signature, and the certificate's frame. From the calibration of
  * docs/explanation/large-scale-simulation.md.
  */
 const VOTE_MS = 1.2

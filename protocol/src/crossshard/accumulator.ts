@@ -21,10 +21,9 @@ export function zeroNodeOf(height: number): Uint8Array {
 }
 
 /**
- * Append-only Merkle tree of fixed depth 32 over message hashes, zero-padded. Keeps the full
- * subtrees at and right of the acknowledged boundary and the left frontier, which is all that a
- * range proof above the boundary needs, for the tree of now and for every smaller one of the past:
- * a tree of size n is this one with the leaves from n on taken as zero.
+ * An append-only Merkle tree of depth 32 over the messages from one shard to another, padded with
+ * zeros. It keeps only the subtrees from the acknowledged boundary on and the frontier left of it.
+ * That suffices for range proofs above the boundary, also under the root of any earlier size.
  */
 export class Accumulator {
   /** Per height: hashes of full subtrees. */

@@ -20,7 +20,7 @@ import { messageLeavesOf } from './message-leaf.ts'
 import { rootOfRange } from './range-proof.ts'
 import { checkCommitCertificate, type CommitRejection, type Trust } from '../wire/check-commit.ts'
 
-/** Why a bundle proves nothing to us. */
+/** Why a bundle is invalid. */
 export type BundleRejection =
   | 'wrongDestination'
   | 'wrongSource'
@@ -30,7 +30,7 @@ export type BundleRejection =
   | 'badRangeProof'
   | 'badMessage'
 
-/** What the check may know: all of it is fixed by the genesis. */
+/** What `checkImportBundle` needs: the genesis committees, and the shard that receives. */
 export interface BundleContext extends Trust {
   readonly ourShard: number
 }

@@ -6,8 +6,8 @@ import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 const DOMAIN = asciiBytes('shardnet/message/v1')
 
 /**
- * Packed leaf hashes of packed messages: domainHash('shardnet/message/v1', message) each, without
- * the detour over text.
+ * The accumulator leaves of packed outbox messages: for each 96 bytes, the 32 bytes of
+ * `domainHash('shardnet/message/v1', message)`.
  */
 export function messageLeavesOf(messages: Uint8Array): Uint8Array {
   const count = messages.length / OUTBOX_MESSAGE_BYTES

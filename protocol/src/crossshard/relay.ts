@@ -36,7 +36,7 @@ export function sendersOf(size: number): number {
   return size > ALL_TO_ALL_SIZE_MAX ? SENDERS_OF_LARGE : faultyMaxOf(size) + 1
 }
 
-/** Who we are, and the pace. Times in milliseconds. */
+/** A relay's seat, the committee sizes and its timeouts in milliseconds. */
 export interface RelayParameters {
   readonly shard: number
   readonly validator: number
@@ -110,12 +110,11 @@ interface Exposed {
 }
 
 /**
- * Decides which bundles this validator pushes to other shards. Every validator of the shard runs
- * the same rule: each bundle is pushed by f + 1 of them, chosen by turns, so that one honest one is
- * among them and the others stay quiet; without an acknowledgement the next f + 1 send again from
- * the acknowledged message on. A large committee draws three senders for each attempt instead.
- * Nothing is trusted and nothing is promised here: the destination checks bundles, and orders each
- * message once.
+ * Decides which bundles this validator pushes to other shards (docs/explanation/cross-shard.md).
+ * Every validator of the shard runs the same rule: f + 1 of them in rotation push each bundle, so
+ * that one is honest. Without an acknowledgement the next f + 1 send again. A large committee draws
+ * three senders for each attempt instead. Safety does not depend on the relay: the destination
+ * checks every bundle, and orders each message once.
  */
 export class Relay {
   readonly #parameters: RelayParameters
@@ -173,7 +172,8 @@ export class Relay {
     if (route === undefined || inNext <= route.acknowledged) return
     route.acknowledged = inNext
     route.sent = Math.max(route.sent, inNext)
-    // Where all three senders failed, a liar could else fill the gap one message at a time.
+    // Where all three senders failed, a Byzantine one could otherwise fill the gap one message at a
+    // time.
     if (this.#size > ALL_TO_ALL_SIZE_MAX && inNext < route.awaited)
       route.deadlineMs = Math.min(this.#deadlineOf(route), route.latestMs)
     else this.#restartTimer(route)
@@ -314,7 +314,7 @@ export class Relay {
    */
   #drawnPlaceAt(route: Route, sequence: number): number | null {
     const { shard, validator } = this.#parameters
-    // A liar chooses where a resend begins, so that must not choose who sends it.
+    // A Byzantine sender chooses where a resend begins, so that must not choose who sends it.
     const seed = sequence === route.acknowledged && route.attempt > 0 ? route.awaited : sequence
     const turn = new Random(seed, `relay ${shard} ${route.destination} ${route.attempt}`)
     const distance = (validator + turn.below(this.#size)) % this.#size

@@ -32,15 +32,16 @@ export interface AccountProof {
   readonly cellsRoot: Hash
 }
 
-/** What a checked proof says. */
+/** The result of `verifyAccountProof`. */
 export type AccountVerdict =
   | { readonly kind: 'present'; readonly account: Account }
   | { readonly kind: 'absent' }
   | { readonly kind: 'invalid' }
 
 /**
- * Checks a proof against a state root; the caller takes the root from a certified header and asks
- * about `proof.address`.
+ * Verifies that the account at `proof.address` exists or does not exist under a state root. The
+ * caller takes the root from a certified header, and compares the address with the one it asked
+ * for.
  */
 export function verifyAccountProof(proof: AccountProof, root: Hash): AccountVerdict {
   const { address, found } = proof

@@ -32,7 +32,7 @@ export class CellExecutor {
     this.#cells = cells
   }
 
-  /** The first rule that applies gives the result: compare, then price, then room. */
+  /** The first check that fails gives the result: expected value, then fee, then capacity. */
   execute(operation: PaidOperation): ResultCode {
     const { bytes, view } = operation.arena
     const { offset } = operation

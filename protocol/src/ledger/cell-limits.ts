@@ -1,11 +1,11 @@
 /**
- * The least fee that a transaction must pay to bring a cell into being: a cell takes room on every
- * validator for ever. Writing to one that exists costs nothing beyond what the payer offers.
+ * The least fee of a transaction that creates a cell, because cells are never removed. Writing to
+ * an existing cell has no least fee.
  */
 export const CELL_CREATION_FEE = 100
 
 /**
- * Cells of a shard. With its key, hashes and places in the indices a cell takes 262 bytes, so all
- * of them are at most 17 MB of a validator's memory, and 11 MB of its checkpoint.
+ * Most cells of a shard. With its key, hashes and index entries a cell takes 262 bytes, so all of
+ * them take at most 17 MB of a validator's memory, and 11 MB of its checkpoint.
  */
 export const CELLS_MAX = 65_536

@@ -26,7 +26,7 @@ export interface CellProof {
   readonly accountsRoot: Hash
 }
 
-/** What a checked proof says. An empty value: there is no such cell. */
+/** The result of `verifyCellProof`. An empty value proves that the cell does not exist. */
 export type CellVerdict =
   | { readonly kind: 'proved'; readonly value: Uint8Array }
   | { readonly kind: 'invalid' }

@@ -7,7 +7,7 @@ import { grown, KeyTable, NO_ROW, type Row } from './key-table.ts'
 /** A shard without cells should cost nothing. */
 const FIRST_CAPACITY = 16
 /**
- * All cells of a shard as columns, found by key. A cell comes into being with its first value and
+ * All cells of a shard as columns, found by key. A cell is created with its first value and
  * is never removed.
  */
 export class CellTable extends KeyTable {

@@ -33,8 +33,9 @@ interface DealPorts {
 }
 
 /**
- * The rules of the coordinator shard (docs/explanation/cross-shard.md, "Deals"). An escrow pays out
- * what is in it and goes in the same step, so nothing is remembered of a deal that has ended.
+ * Executes deals, the atomic transfers of several parties, in their coordinator shard
+ * (docs/explanation/cross-shard.md). An escrow pays out what is in it and is removed in the same
+ * step, so nothing is remembered of a deal that has ended.
  */
 export class DealExecutor {
   readonly #parameters: LedgerParameters

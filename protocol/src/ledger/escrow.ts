@@ -11,7 +11,7 @@ import {
 } from '../wire/outbox-message.ts'
 import { PAYEE_BYTES, PAYEES_MAX, LOCKS_MAX, type Payee } from '../wire/transaction.ts'
 
-/** Places for escrows in a shard. */
+/** Most escrows that a shard holds at a time. */
 export const ESCROWS_MAX = 16_384
 /** Places are hashed, and travel in a snapshot, in groups of so many. */
 export const GROUP_PLACES = 32
@@ -20,7 +20,7 @@ const ESCROW_BYTES_MAX =
   2 + (PAYEES_MAX + LOCKS_MAX) * PAYEE_BYTES + LOCKS_MAX * OUTBOX_MESSAGE_BYTES
 export const GROUP_BYTES_MAX = GROUP_PLACES * (2 + ESCROW_BYTES_MAX)
 
-/** What was paid in for one deal, and not yet out. */
+/** The deposits of one deal, which its coordinator shard holds until the deal is decided. */
 export interface Escrow {
   /** Both are empty until the first payer's lock brings the terms. */
   readonly payees: readonly Payee[]

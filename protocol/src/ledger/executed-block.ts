@@ -26,7 +26,7 @@ export interface CommittedBlock {
   readonly batches: readonly CommittedBatch[]
 }
 
-/** What executing a block did. */
+/** The result of executing a block: the new roots, and the event for clients. */
 export interface ExecutedBlock {
   readonly height: number
   readonly roots: Roots

@@ -16,7 +16,7 @@ export const ACCOUNT_ROW_BYTES = 56
 /** Key, length (u8), value padded with zeros. */
 export const CELL_ROW_BYTES = KEY_BYTES + 1 + CELL_VALUE_BYTES_MAX
 
-/** A ledger's state after one height. */
+/** An immutable view of a ledger after one height, from which a snapshot is written. */
 export interface FrozenState {
   readonly height: number
   readonly roots: Roots

@@ -6,13 +6,14 @@ const KEY_WORDS = KEY_BYTES / 4
 
 /** A row's number; rows are never removed. */
 export type Row = number
+/** What a table's `find` returns for a key that it does not have. */
 export const NO_ROW = -1
 
 /**
- * Rows found by a key of 32 bytes through an open-addressing index, with their leaf hashes and the
- * rows that a block touched. Strangers choose the keys, so places in the index come from a hash
- * with a secret; rows are numbered as they came, which is the same everywhere. Subclasses add the
- * columns of what a row says; all columns are replaced when the table grows.
+ * A table of rows with keys of 32 bytes, an open-addressing index, leaf hashes, and the list of
+ * rows that a block touched. Clients choose the keys, so the index uses a keyed hash. Rows are
+ * numbered in order of insertion, which is the same on every validator. Subclasses add columns; all
+ * columns are replaced when the table grows.
  */
 export abstract class KeyTable {
   keyWords: Uint32Array
@@ -30,8 +31,8 @@ export abstract class KeyTable {
   #stamp = 1
 
   /**
-   * `capacity`: rows that there is memory for at first, a power of two. `rowsMax`: rows that there
-   * is room for ever.
+   * `capacity`: rows that there is memory for at first, a power of two. `rowsMax`: the most rows
+   * that it ever holds.
    */
   constructor(hash: KeyedHash, capacity: number, rowsMax: number) {
     this.#hash = hash
@@ -73,7 +74,7 @@ export abstract class KeyTable {
 
   /**
    * The row of the key at `offset`, made with columns of zeros when there was none; whoever asks
-   * for a new one saw that there is room.
+   * for a new one has checked `freeRows`.
    */
   findOrAdd(view: DataView, offset: number): Row {
     const position = this.#probe(view, offset)

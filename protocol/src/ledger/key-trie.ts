@@ -233,7 +233,7 @@ export function bitOf(bytes: Uint8Array, bit: number): number {
   return ((bytes[bit >> 3] ?? 0) >> (7 - (bit & 7))) & 1
 }
 
-/** The hash of a branch over its children's. */
+/** The hash of a crit-bit trie's branch that splits at `bit`, from its children's hashes. */
 export function branchHashOf(left: Uint8Array, right: Uint8Array, bit: number): Uint8Array {
   const row = new Uint8Array(64)
   row.set(left.subarray(0, CHILD_BYTES))

@@ -5,8 +5,8 @@ import { ADDRESS_BYTES } from '../wire/transaction.ts'
 import type { HashRows } from './row-hasher.ts'
 
 /**
- * Accounts of a shard. Each takes 210 bytes of every validator's memory for ever, and whoever pays
- * dust to addresses makes them: all together they take 440 MB, which a process has.
+ * Most accounts of a shard. Anybody creates one by paying to a new address, and each takes 210
+ * bytes of every validator's memory for ever: 440 MB in all.
  */
 export const ACCOUNTS_MAX = 2 ** 21
 
@@ -20,7 +20,7 @@ export interface LedgerParameters {
   readonly shards: number
   /** Most unacknowledged messages from this shard to one other. */
   readonly outboxWindow: number
-  /** Accounts that the shard has room for; the last place is the fee account's. */
+  /** Most accounts of the shard; the last place is the fee account's. */
   readonly accountsMax: number
   /** Places for escrows, `ESCROWS_MAX` by default. For tests, which cannot fill so many. */
   readonly escrowsMax?: number
@@ -29,8 +29,8 @@ export interface LedgerParameters {
 }
 
 /**
- * Where a shard's fees go: an ordinary account that nobody has a key for, in the shard's first
- * slot. It comes into being with the first fee.
+ * The address of a shard's fee account: an ordinary account in the shard's first slot, for which
+ * nobody has a key. The first fee creates it.
  */
 export function feeAddressOf(shard: number, shards: number): Uint8Array {
   const slot = slotRangeOf(shard, shards).first

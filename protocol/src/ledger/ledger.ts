@@ -51,9 +51,12 @@ export interface SupplyParts {
 }
 
 /**
- * A shard's executed state: accounts, cells, escrows, outboxes and what was taken from other
- * shards, with the roots that headers carry. Blocks are executed in place, in height order, once
- * they are committed; the same blocks give the same bytes everywhere.
+ * A shard's executed state: accounts, cells, escrows and outboxes, with the Merkle roots that
+ * headers carry. Committed blocks are executed in place, in order of height; the same blocks give
+ * the same bytes on every validator.
+ * @example
+ * const ledger = Ledger.genesis(parameters, accountRows, 1_000_000, new KeyedHash(a, b))
+ * const { roots, event } = ledger.executeBlock(block)
  */
 export class Ledger {
   readonly parameters: LedgerParameters
@@ -200,8 +203,8 @@ export class Ledger {
   }
 
   /**
-   * What executing a transaction with this nonce next would say, for the payer whose address is at
-   * `offset`; null when there is no such account.
+   * Checks a nonce against the window of the payer whose address is at `offset`, without using it
+   * up; null when there is no such account.
    */
   checkNonce(addresses: DataView, offset: number, nonce: number): NonceVerdict | null {
     const row = this.#accounts.find(addresses, offset)
@@ -314,7 +317,9 @@ export class Ledger {
     }
   }
 
-  /** The state of now, which later blocks do not change. Copies 24 bytes of each account. */
+  /**
+   * A view of the current state that later blocks do not change. Copies 24 bytes of each account.
+   */
   freeze(): FrozenState {
     return {
       height: this.#height,

@@ -25,7 +25,10 @@ function merkleLevelsOf(leaves: Uint8Array): Uint8Array[] {
   return levels
 }
 
-/** Root of packed leaves. */
+/**
+ * The root of a binary SHA-256 Merkle tree over packed leaves of 32 bytes, at least one. They are
+ * padded with zero hashes to a power of two.
+ */
 export function merkleRootOf(leaves: Uint8Array): Hash {
   return hashOfBytes(must(merkleLevelsOf(leaves).at(-1), 'a tree has a root'))
 }
@@ -70,7 +73,7 @@ export function merkleDepthOf(leaves: number): number {
   return Math.ceil(Math.log2(leaves))
 }
 
-/** Packs hashes as bytes. */
+/** Concatenates hashes as bytes, 32 each. */
 export function packHashes(hashes: readonly Hash[]): Uint8Array {
   const packed = new Uint8Array(hashes.length * HASH_BYTES)
   for (const [i, hash] of hashes.entries())

@@ -7,7 +7,7 @@ const PAGE_NODES = 128
 const PAGE_BITS = 7
 
 /**
- * Hashes of the nodes of a large, mostly empty tree. A page comes into being when something on it
+ * Hashes of the nodes of a large, mostly empty tree. A page is allocated when something on it
  * is written, so that a ledger with few accounts costs little to make.
  */
 export class NodePages {

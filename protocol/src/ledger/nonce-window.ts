@@ -2,12 +2,10 @@ import { must } from '../primitives/errors.ts'
 import { NONCE_WINDOW } from '../wire/result-code.ts'
 import type { AccountRow, AccountTable } from './account-table.ts'
 
-/**
- * What an account says about a nonce: usable once, below the base or used, or beyond the window.
- */
+/** `fresh`: usable once. `used`: used, or below the window. `ahead`: beyond the window. */
 export type NonceVerdict = 'fresh' | 'used' | 'ahead'
 
-/** Judges a nonce against the account's window [base, base + 64). */
+/** Checks a nonce against the account's window [base, base + 64). */
 export function checkNonce(accounts: AccountTable, row: AccountRow, nonce: number): NonceVerdict {
   const distance = nonce - must(accounts.nonceBases[row], 'an account has a row')
   if (distance < 0) return 'used'

@@ -10,7 +10,7 @@ import {
 import { copyDigest, RowHasher, type HashRows } from './row-hasher.ts'
 
 const SLOT_BYTES = 2
-/** The first half of a row, with room for the slot. */
+/** The first half of a row, with space for the slot. */
 const TAG_WORDS = new Uint32Array(Uint8Array.of(...ADDRESS_TAG, 0, 0).buffer)
 
 /**

@@ -18,8 +18,8 @@ export interface Receipt extends BatchEffects {
 }
 
 /**
- * What executing a batch came to: one result code per transaction, and the packed reads
- * (`wire/cell-reads.ts`).
+ * The outcome of a batch: one result code per transaction, and the packed values that its `get`
+ * transactions read (see `readsIn`).
  */
 export interface BatchEffects {
   readonly results: Uint8Array

@@ -33,7 +33,7 @@ export class RowHasher {
     this.#hashRows = hashRows
   }
 
-  /** Makes room for `count` rows; what was in them is lost when it has to grow. */
+  /** Allocates space for `count` rows; what was in them is lost when it has to grow. */
   reserve(count: number): void {
     if (count <= this.#capacity) return
     this.#capacity = Math.max(64, 2 ** Math.ceil(Math.log2(count)))

@@ -6,7 +6,7 @@ export class StateStoreError extends Error {
   override readonly name = 'StateStoreError'
 }
 
-/** One pair of a key-value store. */
+/** One key and value of a ledger's checkpoint. */
 export interface StateEntry {
   readonly key: Uint8Array
   readonly value: Uint8Array

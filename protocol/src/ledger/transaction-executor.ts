@@ -112,8 +112,8 @@ export class TransactionExecutor {
   }
 
   /**
-   * Adds an amount to the address at `offset`, which comes into being if need be. Cannot fail: what
-   * another shard sent to a new address of a full one goes to the fee account.
+   * Adds an amount to the address at `offset`, whose account is created if need be. Cannot fail:
+   * what another shard sent to a new address of a full one goes to the fee account.
    */
   credit(view: DataView, offset: number, amount: number): void {
     const hasPlace = this.#placesLeft() > 0 || this.#accounts.find(view, offset) !== NO_ACCOUNT
@@ -246,7 +246,7 @@ export class TransactionExecutor {
     return slot >= this.#slotFirst && slot < this.#slotEnd
   }
 
-  /** Accounts that may still come into being beside the one for fees. */
+  /** Accounts that may still be created beside the one for fees. */
   #placesLeft(): number {
     return Math.max(0, this.#accounts.freeRows - 1)
   }

@@ -6,6 +6,7 @@ import { bytesOfHash, hashOfBytes, type Hash } from '../primitives/hash.ts'
 export const LOG_FORMAT_VERSION = 2
 export const SEGMENT_HEADER_BYTES = 64
 export const GROUP_HEADER_BYTES = 24
+/** Length and checksum in front of each record. */
 export const RECORD_HEADER_BYTES = 8
 /** No segment is longer, so that a position is one safe integer. */
 export const SEGMENT_BYTES_MAX = 67_108_864
@@ -38,7 +39,7 @@ export function segmentName(number: number): string {
   return `${String(number).padStart(8, '0')}.log`
 }
 
-/** Name of the file that is to take a segment's place. */
+/** Name of the temporary file in which a repair rewrites the last segment. */
 export const NEW_SEGMENT_NAME = 'segment.new'
 
 /** Number of a segment's file name; null for any other name. */
@@ -167,7 +168,7 @@ export function positionOf(segment: number, offset: number): number {
   return segment * SEGMENT_BYTES_MAX + offset
 }
 
-/** Segment and offset of a position. */
+/** Splits a record's position into the number of its segment and its byte offset there. */
 export function placeOf(position: number): { readonly segment: number; readonly offset: number } {
   return { segment: Math.floor(position / SEGMENT_BYTES_MAX), offset: position % SEGMENT_BYTES_MAX }
 }

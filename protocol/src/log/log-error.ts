@@ -1,4 +1,4 @@
-/** What stopped the log; each is one clear sentence for the person who runs the validator. */
+/** Why the log stopped. */
 export type LogErrorCode =
   /** Bytes that were synced are wrong or missing. */
   | 'damaged'
@@ -23,8 +23,8 @@ export type LogErrorCode =
   | 'memoryFileSystem'
 
 /**
- * The world's mistake, as far as the log meets it. The validator stops with the message; it never
- * goes on past one.
+ * A failure of the disk or of the data folder. The validator stops with the message, which is
+ * written for its operator.
  */
 export class LogError extends Error {
   override readonly name = 'LogError'
@@ -44,6 +44,6 @@ export function damagedError(file: string, offset: number, what: string): LogErr
   )
 }
 
-/** What a person does about damage. */
+/** The advice at the end of every message about a damaged log. */
 export const REMEDY =
   'Move the data folder away and start the validator without it: it fetches the state from its peers and votes again from the next epoch on.'

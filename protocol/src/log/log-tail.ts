@@ -51,7 +51,7 @@ export interface PlannedGroup {
 
 /**
  * A segment that would grow above this is followed by a new one. A start after a crash writes the
- * last segment again, so that this is also the room on the disk, and the memory, that it needs.
+ * last segment again, so that this is also the disk space, and the memory, that it needs.
  */
 export const SEGMENT_FULL_BYTES = 16 * 1_048_576
 /**
@@ -74,9 +74,9 @@ export function gatheredCountOf(
 }
 
 /**
- * The end of a log: what the next group looks like, byte by byte, and where it goes. It decides and
- * does no output. Group g + 1 is planned only after g is synced, so that a later group proves that
- * the earlier one was durable.
+ * The writing end of the log (docs/reference/log-format.md). It lays records out as groups, each of
+ * which the host writes and syncs as one; it does no I/O itself. Group g + 1 is planned only after
+ * g is synced, so that a later group proves that the earlier one was durable.
  */
 export class LogTail {
   readonly #options: TailOptions
@@ -116,8 +116,8 @@ export class LogTail {
   }
 
   /**
-   * The next group; `salt` is chance, for the case that a new segment begins.
-   * @throws LogError `budget`, before anything is written.
+   * Lays out the next group. `salt` is a random u32, used if a new segment begins.
+   * @throws {LogError} `budget`, before anything is written.
    */
   plan(records: readonly Uint8Array[], salt: number, beginsSegment = false): PlannedGroup {
     mustHold(!this.#isPlanned, 'a group is planned after the one before is synced')

@@ -27,7 +27,7 @@ export interface SegmentPlace {
   readonly bytes: number
 }
 
-/** A write that a crash cut off: nobody was told that it is durable. */
+/** The bytes of a write that a crash cut off; they were never reported as durable. */
 export interface TornTail {
   readonly segment: number
   readonly offset: number
@@ -40,7 +40,7 @@ export interface OpenSegment {
   readonly bytes: number
 }
 
-/** What a folder holds, all checked; whoever drives the scan then makes its repair (`repairOf`). */
+/** The result of a scan. Before it appends, the host carries out `repairOf` this. */
 export interface RecoveredLog {
   readonly lastSequence: number
   /** Null in a fresh folder. */
@@ -53,7 +53,7 @@ export interface RecoveredLog {
   readonly isClosed: boolean
 }
 
-/** A fresh folder. */
+/** The result of scanning an empty folder. */
 export const NOTHING_RECOVERED: RecoveredLog = {
   lastSequence: 0,
   lastSegment: null,
@@ -201,7 +201,7 @@ function headerOf(
     case 'olderFormat':
       throw new LogError(
         'olderFormat',
-        `${path}: written in log format ${read.version}, from before epochs, and left as it is; start the program that wrote it, or a new testnet in another folder.`,
+        `${path}: written in log format ${read.version}, which this program does not read, and left as it is; start the program that wrote it, or a new testnet in another folder.`,
       )
     case 'newerFormat':
       throw new LogError(

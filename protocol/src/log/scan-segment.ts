@@ -33,7 +33,10 @@ export type ScanStep =
     }
   | { readonly kind: 'records'; readonly records: readonly LoggedRecord[] }
 
-/** A scan in progress; the bytes of an answer stay as they are. */
+/**
+ * A scan as a generator that does no I/O. The host answers each `read` step with `next(bytes)`, and
+ * must not change those bytes afterwards.
+ */
 export type Scan<Result> = Generator<ScanStep, Result, Uint8Array>
 
 /** A segment under reading. */

@@ -2,9 +2,11 @@ import { asciiBytes } from '../primitives/bytes.ts'
 import { bytesOfHash, hashOfBytes, type Hash } from '../primitives/hash.ts'
 import { LOG_FORMAT_VERSION, viewOf, type Checksum } from './format.ts'
 
+/** Length of an encoded shutdown mark. */
 export const SHUTDOWN_MARK_BYTES = 68
-/** File name of the mark, and of the file that becomes it. */
+/** File name of the shutdown mark. */
 export const SHUTDOWN_MARK_NAME = 'closed'
+/** The mark is written under this name, and then renamed. */
 export const SHUTDOWN_MARK_TEMPORARY_NAME = 'closed.new'
 const MAGIC = asciiBytes('shardend')
 
@@ -19,6 +21,7 @@ export interface ShutdownMark {
   readonly lastSequence: number
 }
 
+/** The content of the mark's file, with a checksum. */
 export function encodeShutdownMark(mark: ShutdownMark, checksum: Checksum): Uint8Array {
   const bytes = new Uint8Array(SHUTDOWN_MARK_BYTES)
   const view = viewOf(bytes)

@@ -5,8 +5,8 @@ interface Event {
 }
 
 /**
- * What will happen, as a binary heap by (time, order of scheduling): two events of one moment never
- * change places.
+ * The clock and event queue of a discrete-event simulation, in milliseconds. Events of the same
+ * time run in the order in which they were scheduled.
  */
 export class EventQueue {
   nowMs = 0

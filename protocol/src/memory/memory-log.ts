@@ -7,7 +7,7 @@ import { importDigestOf } from '../wire/import-bundle.ts'
 import type { LogRecord } from '../wire/log-record.ts'
 import { BLOCKS_PER_REPLY_MAX, type PeerMessage } from '../wire/peer-message.ts'
 
-/** What a validator has logged, as far as peers may ask for it. */
+/** An index over log records in memory, which answers a replica's `serve` effects. */
 export class MemoryLog {
   /** Hashes of the final blocks, from height 1. */
   readonly final: Hash[] = []

@@ -18,9 +18,9 @@ const CHECK_MS = 0.4
 const EXECUTE_MS = 0.2
 
 /**
- * A validator in memory: a replica whose effects are carried out on a disk, a clock and a chain
- * without accounts. Whoever extends it decides what varies: how messages travel, how long the disk
- * takes, and what is looked at.
+ * A validator for tests and simulations: a real replica with a disk in memory, a simulated clock
+ * and a ledger without accounts. A subclass decides how messages travel, how long a write takes and
+ * what is observed.
  */
 export abstract class MemoryReplica {
   replica: Replica

@@ -1,7 +1,10 @@
 import type { CoderPort } from '../primitives/coder-port.ts'
 import { sha256 } from '../primitives/hash.ts'
 
-/** The erasure code by its definition, byte by byte: for short bodies, and the kernel's twin. */
+/**
+ * Reed-Solomon by Lagrange interpolation, byte by byte. It is slow: for short bodies, and as the
+ * reference that the native coder is tested against.
+ */
 export const plainCoder: CoderPort = {
   interpolate: (known, wanted) => wanted.map((y) => chunkAt(known, y)),
   hash: sha256,

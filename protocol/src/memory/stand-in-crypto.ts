@@ -6,8 +6,8 @@ import { smallBytes } from '../primitives/small-copy.ts'
  * the bytes) modulo a prime, in four lanes, so sums of signatures verify under sums of keys, a
  * signer counted twice does not verify as one, and a rogue key (one that is the difference to
  * others' keys) forges exactly as it does in the real group. The public key is the secret: whoever
- * plays a validator is trusted to sign with its own key only, which is what an adversary here is
- * given.
+ * simulates a validator is trusted to sign with its own key only, which is what an adversary here
+ * is given.
  */
 const PRIME = 67_108_859
 const LANES = 4
@@ -28,7 +28,7 @@ export interface StandInKeys {
   readonly peerKey: string
 }
 
-/** Keys from chance. */
+/** Generates insecure keys for tests from `next`, a source of random 32-bit integers. */
 export function standInKeysOf(next: () => number): StandInKeys {
   const lanes = Array.from({ length: LANES }, () => 1 + (next() % (PRIME - 1)))
   const bls = lanes.map((lane) => lane.toString(16).padStart(8, '0')).join('')
@@ -36,14 +36,17 @@ export function standInKeysOf(next: () => number): StandInKeys {
   return { blsKey: bls.padEnd(BLS_KEY_DIGITS, '0'), peerKey: peer.padEnd(PEER_KEY_DIGITS, '0') }
 }
 
-/** The port of one seat. */
+/**
+ * A fast and insecure `CryptoPort` for tests, which signs with `keys`. Its signatures have the real
+ * lengths, and aggregate as those of BLS do.
+ */
 export function createStandInCrypto(keys: StandInKeys): CryptoPort {
   return portOf(keys, VOTE_SIGNATURE_BYTES)
 }
 
 /**
- * The same with votes' signatures that no format would take: for worlds that encode nothing, where
- * arrays of their size are half of the price.
+ * Like `createStandInCrypto`, with vote signatures of 16 bytes. They are cheaper but fit no wire
+ * format, so they are for simulations that encode nothing.
  */
 export function createBareStandInCrypto(keys: StandInKeys): CryptoPort {
   return portOf(keys, 4 * LANES)
@@ -99,7 +102,7 @@ function aggregate(signatures: readonly Uint8Array[], length: number): Uint8Arra
     : encodeWords([a % PRIME, b % PRIME, c % PRIME, d % PRIME], length)
 }
 
-/** A keyed hash of the message, where ed25519 stands in production; also under transactions. */
+/** The stand-in for an ed25519 signature: a keyed hash of the message, 64 bytes long. */
 export function signWith(key: string, message: Uint8Array): Uint8Array {
   return encodeWords(keyedHash(key, message), PEER_SIGNATURE_BYTES)
 }

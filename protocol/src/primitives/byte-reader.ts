@@ -2,15 +2,15 @@ import { hexOfPart } from './bytes.ts'
 import { HASH_BYTES, type Hash } from './hash.ts'
 import { smallCopyOf } from './small-copy.ts'
 
-/**
- * Bytes from outside that are not what the format says: a peer's fault, turned into a value by
- * `decodeWith`.
- */
+/** Untrusted bytes do not follow their format. `decodeWith` turns it into a value. */
 export class FormatError extends Error {
   override readonly name = 'FormatError'
 }
 
-/** Reads canonical big-endian bytes; refuses what it cannot have written. */
+/**
+ * Reads the canonical big-endian encoding that `ByteWriter` writes. Every method throws {@link
+ * FormatError} when the bytes end early or a value is out of range.
+ */
 export class ByteReader {
   readonly #bytes: Uint8Array
   #offset = 0
@@ -103,12 +103,18 @@ export class ByteReader {
   }
 }
 
-/** A decoded value, or why the bytes are none. */
+/** A decoded value, or the reason why the bytes are malformed. */
 export type Decoded<T> =
   | { readonly kind: 'value'; readonly value: T }
   | { readonly kind: 'malformed'; readonly reason: string }
 
-/** Decodes the whole of `bytes`; a byte left over is malformed too. */
+/**
+ * Decodes all of `bytes` with a `read…` function. Malformed input, which includes bytes that are
+ * left over, gives a value and no exception.
+ * @example
+ * const decoded = decodeWith(frame, readPeerMessage)
+ * if (decoded.kind === 'value') handle(decoded.value)
+ */
 export function decodeWith<T>(bytes: Uint8Array, read: (reader: ByteReader) => T): Decoded<T> {
   const reader = new ByteReader(bytes)
   try {

@@ -31,7 +31,11 @@ function refuse(type: string, value: unknown): never {
   throw new Defect(`${type} ${String(value)}`)
 }
 
-/** Builds canonical big-endian bytes; grows by doubling. One value has one encoding. */
+/**
+ * Writes the canonical big-endian encoding of docs/reference/wire-format.md into a growing buffer.
+ * A number that does not fit its field throws a `Defect`.
+ * @example const bytes = new ByteWriter().u16(shard).u64(height).finish()
+ */
 export class ByteWriter {
   #bytes: Uint8Array
   #view: DataView

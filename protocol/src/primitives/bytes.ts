@@ -19,8 +19,8 @@ export function hexOf(bytes: Uint8Array): string {
 }
 
 /**
- * The same of the bytes from `first` up to `end`. One flat string: joined ones are slow keys of a
- * map.
+ * Hexadecimal text of the bytes from `first` up to `end`. It is one flat string, because
+ * concatenated strings are slow as map keys.
  */
 export function hexOfPart(bytes: Uint8Array, first: number, end: number): string {
   const length = end - first
@@ -63,7 +63,7 @@ export function writeHex(text: string, to: Uint8Array, offset: number): void {
   if (!isHex) throw new RangeError('expected hexadecimal text of even length')
 }
 
-/** One array with all parts in order. */
+/** Concatenates the parts into a new array. */
 export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
   let length = 0
   for (const part of parts) length += part.length
@@ -76,14 +76,14 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
   return joined
 }
 
-/** True when both have the same length and content. */
+/** True when both have the same length and content. Not constant-time. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
   return true
 }
 
-/** Writes an ASCII text as bytes. */
+/** The bytes of an ASCII text. */
 export function asciiBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length)
   for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i) & 0x7f

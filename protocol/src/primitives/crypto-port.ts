@@ -1,6 +1,7 @@
 /**
- * Signatures as the core needs them: synchronous, deterministic, replaceable by a keyed hash in the
- * simulator. Keys are lower-case hexadecimal text as in the committee.
+ * The signature schemes that the host supplies, bound to one validator's secret keys. All methods
+ * are synchronous and deterministic. Public keys are lower-case hexadecimal text, as in a
+ * committee.
  */
 export interface CryptoPort {
   /**

@@ -1,17 +1,24 @@
 /**
- * Our own mistake: the process must stop, because going on could break a promise. Never caught
- * below the process edge.
+ * A broken invariant of our own code. The process must stop, because going on could violate safety;
+ * only its outermost handler catches this.
  */
 export class Defect extends Error {
   override readonly name = 'Defect'
 }
 
-/** Asserts an invariant of our own code, also in production. */
+/**
+ * Asserts an invariant of our own code, also in production. Never for what a peer or a client
+ * controls.
+ * @throws {Defect} with the message `what`.
+ */
 export function mustHold(condition: boolean, what: string): asserts condition {
   if (!condition) throw new Defect(what)
 }
 
-/** Returns the value that our own bookkeeping promises to be there. */
+/**
+ * Returns a value that an invariant says is present.
+ * @throws {Defect} with the message `what` if it is null or undefined.
+ */
 export function must<T>(value: T | undefined | null, what: string): T {
   if (value === undefined || value === null) throw new Defect(what)
   return value

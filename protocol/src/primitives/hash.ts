@@ -7,12 +7,16 @@ import { bytesOfHex, hexOf } from './bytes.ts'
  */
 export type Hash = string & { readonly brand: 'Hash' }
 
+/** Length of a SHA-256 digest. */
 export const HASH_BYTES = 32
 
 /** The value of a SKIP vote and of every absent reference. */
 export const ZERO_HASH = '00'.repeat(HASH_BYTES) as Hash
 
-/** Takes 32 bytes from a trusted source (a decoder that read exactly 32, a digest) as a hash. */
+/**
+ * Converts a digest of 32 bytes to a `Hash`; it does not hash them.
+ * @throws {RangeError} for another length.
+ */
 export function hashOfBytes(bytes: Uint8Array): Hash {
   if (bytes.length !== HASH_BYTES) throw new RangeError(`a hash has 32 bytes, not ${bytes.length}`)
   return hexOf(bytes) as Hash

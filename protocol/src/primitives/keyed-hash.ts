@@ -3,10 +3,10 @@ const FINAL_ROUNDS = 3
 const WORD_BYTES = 4
 
 /**
- * Hashes for tables whose keys strangers choose: without the secret nobody finds keys that meet at
- * one place. HalfSipHash-1-3, 32 bits under a secret of 64 (J.-P. Aumasson, D. J. Bernstein,
- * "SipHash: a fast short-input PRF", INDOCRYPT 2012). The host draws the secret anew for each
- * process, so nothing that a shard agrees on may follow from a hash: no order of rows, no result.
+ * A hash for tables whose keys an attacker chooses: without the secret nobody can find collisions.
+ * HalfSipHash-1-3, 32 bits under a secret of 64 (J.-P. Aumasson, D. J. Bernstein, "SipHash: a fast
+ * short-input PRF", INDOCRYPT 2012). The host draws the secret anew for each process, so nothing
+ * that a shard agrees on may follow from a hash: no order of rows, no result.
  */
 export class KeyedHash {
   readonly #first: number

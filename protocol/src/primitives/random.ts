@@ -1,7 +1,7 @@
 /**
- * Chance as a stream that a seed and a name give: sfc32 (Doty-Humphrey, PractRand). Not for keys.
- * Each subject draws from a stream of its own, so that one more draw in the network does not move
- * everything that a disk does.
+ * A deterministic pseudorandom generator, sfc32 (Doty-Humphrey, PractRand); not for keys. A seed
+ * and a name select a stream, so that one more draw by the simulated network does not change what a
+ * simulated disk does.
  */
 export class Random {
   #a: number
@@ -41,6 +41,7 @@ export class Random {
     return from + this.float() * (to - from)
   }
 
+  /** True with this probability, 0 to 1. */
   chance(probability: number): boolean {
     return this.float() < probability
   }

@@ -21,7 +21,10 @@ export function smallCopyOf(bytes: Uint8Array, first = 0, end = bytes.length): U
   return copy
 }
 
-/** Zeros for the caller to write, in the same way; for at most 1,024 bytes. */
+/**
+ * A zeroed array of at most 1,024 bytes, cut from a shared slab: cheaper than an allocation, but
+ * its `buffer` holds other values too.
+ */
 export function smallBytes(length: number): Uint8Array {
   if (usedBytes + length > SLAB_BYTES) {
     slab = new Uint8Array(SLAB_BYTES)

@@ -8,7 +8,7 @@ import { Budget } from './budget.ts'
 import { encodeEnvelope, type Envelope, forwardPreimage, readEnvelope } from './messages.ts'
 import { contactsToward, isSameSeat, type Membership, peerKeyOf, seatKeyOf } from './table.ts'
 
-/** Who routes, and in which network. */
+/** The genesis membership, and the seat and peer key of this validator. */
 export interface RoutingOptions extends Membership {
   readonly self: Seat
   readonly crypto: Pick<CryptoPort, 'signPeer' | 'verifyPeer'>
@@ -21,7 +21,10 @@ export interface Send {
   readonly frame: Uint8Array
 }
 
-/** What becomes of an envelope. `arrived`: the frame counts as sent directly by its origin. */
+/**
+ * What to do with a received envelope: send it on, drop it, or (`arrived`) treat its frame as sent
+ * directly by its origin.
+ */
 export type Forwarded =
   | Send
   | { readonly kind: 'arrived'; readonly origin: Seat; readonly frame: Uint8Array }
@@ -63,8 +66,10 @@ export function routeOf(
 }
 
 /**
- * One validator's part in `routing: xor`: wraps its own bundles, and passes on those of others.
- * One envelope in makes at most one out, unchanged, and only along the route that it names.
+ * Routes bundles between shards along the XOR tables, for `routing: xor`: the inter-committee
+ * routing of RapidChain (Zamani et al., CCS 2018), with the differences of
+ * docs/explanation/routing.md. It wraps this validator's bundles in signed envelopes, and passes on
+ * those of others, unchanged and only along the route that they name.
  */
 export class Forwarder {
   readonly #options: RoutingOptions
@@ -119,7 +124,7 @@ export class Forwarder {
     return before !== undefined && isSameSeat(before, from) ? route.slice(at + 1) : null
   }
 
-  /** The replica charges and silences a bundle's sender: no forwarder may lie in its name. */
+  /** The replica charges and silences a bundle's sender, so no forwarder may impersonate it. */
   #open({ origin, receiver, signature, frame }: Envelope): Forwarded {
     const { networkId, crypto } = this.#options
     const key = must(peerKeyOf(this.#options, origin), 'an origin has a seat')

@@ -53,17 +53,17 @@ const RECORDS_MAX = CONTACTS_PER_BUCKET_MAX + 2
 /** The largest bundle has 384 KiB of messages. */
 const FORWARDED_BYTES_MAX = 524_288
 
-/** Whether bytes say to be `findSeat` or `seats`. */
+/** Whether a frame has the tag of a `findSeat` or `seats` message; the rest is not checked. */
 export function isFinderFrame(frame: Uint8Array): boolean {
   return frame[1] === TAGS.findSeat || frame[1] === TAGS.seats
 }
 
-/** Whether bytes say to be an envelope. */
+/** Whether a frame has the tag of an envelope; the rest is not checked. */
 export function isForwardFrame(frame: Uint8Array): boolean {
   return frame[1] === TAGS.forward
 }
 
-/** What a seat signs of its record. */
+/** The 32 bytes that a validator signs to publish its address. */
 export function recordPreimage(
   networkId: Hash,
   record: Omit<AddressRecord, 'signature'>,
@@ -83,6 +83,7 @@ export function forwardPreimage(networkId: Hash, receiver: Seat, frame: Uint8Arr
   return bytesOfHash(domainHash('shardnet/forward/v1', writer.finish(), frame))
 }
 
+/** Encodes a request for an address, or its answer, as a frame. */
 export function encodeFinderMessage(message: FindSeat | Seats): Uint8Array {
   const writer = new ByteWriter().u8(PEER_FORMAT_VERSION).u8(TAGS[message.kind])
   writeSeat(writer, message.wanted)
@@ -90,7 +91,7 @@ export function encodeFinderMessage(message: FindSeat | Seats): Uint8Array {
   return writer.list(message.records, writeRecord).finish()
 }
 
-/** Use with `decodeWith`. */
+/** Reads a request for an address, or its answer; use with `decodeWith`. */
 export function readFinderMessage(reader: ByteReader): FindSeat | Seats {
   const tag = readTag(reader)
   const wanted = readSeat(reader)
@@ -107,7 +108,7 @@ export function encodeEnvelope({ origin, receiver, path, signature, frame }: Env
   return writer.u32(path).raw(signature).sized(frame).finish()
 }
 
-/** Use with `decodeWith`. The frame is a view of the reader's bytes. */
+/** Reads a forwarded bundle; use with `decodeWith`. Its `frame` is a view of the reader's bytes. */
 export function readEnvelope(reader: ByteReader): Envelope {
   const tag = readTag(reader)
   if (tag !== TAGS.forward) throw new FormatError(`envelope tag ${tag}`)

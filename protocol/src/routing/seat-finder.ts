@@ -53,8 +53,9 @@ interface Retry {
 }
 
 /**
- * Finds the addresses of seats by the XOR tables, and answers those who search. Times are monotonic
- * milliseconds. With a complete address book it begins no lookup, and sends nothing until asked.
+ * Peer discovery: looks up the signed addresses of seats along the XOR tables, in the manner of
+ * Kademlia, and answers the lookups of others (docs/explanation/routing.md). Times are monotonic
+ * milliseconds. With a complete address book it sends nothing until it is asked.
  */
 export class SeatFinder {
   readonly #options: FinderOptions
@@ -155,7 +156,7 @@ export class SeatFinder {
     const isGreeted = isSameSeat(from, wanted) && (this.#greetings.get(key)?.attempts ?? 0) > 0
     if (isGreeted) this.#greetings.delete(key)
     else if (lookup?.takeAnswer(from) !== true) return
-    // We compute the answerer's table ourselves, so a liar cannot lead us to its friends.
+    // We compute the answerer's table ourselves, so a Byzantine one cannot choose whom we ask next.
     const onTheWay = contactsToward(this.#options, from, wanted.shard)
     const expected = new Set([wanted, this.#options.self, ...onTheWay].map(seatKeyOf))
     for (const record of records)

@@ -18,7 +18,7 @@ export function pieceBytesOf(context: SnapshotContext): number {
   return context.pieceBytes ?? 131_072
 }
 
-/** A file is no usable snapshot. */
+/** A snapshot file is damaged, unproved, or not of this shard and format; see `code`. */
 export class SnapshotError extends Error {
   override readonly name = 'SnapshotError'
   readonly code: 'damaged' | 'otherNetwork' | 'otherShard' | 'newerFormat' | 'unproved'

@@ -41,7 +41,10 @@ interface Cutting {
   readonly manifest: ByteWriter
 }
 
-/** The file of a state that was frozen at the link's block. The work is done chunk by chunk. */
+/**
+ * Prepares the snapshot file (docs/reference/snapshot-format.md) of a state that was frozen at the
+ * link's block. The work is done as the draft's chunks are read.
+ */
 export function draftSnapshot(
   frozen: FrozenState,
   link: EpochLink,

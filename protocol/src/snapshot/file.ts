@@ -8,6 +8,7 @@ import { damagedError, SnapshotError, type SnapshotContext } from './context.ts'
 import { parseManifest, type Manifest } from './manifest.ts'
 import { lengthOf, type Piece } from './piece.ts'
 
+/** Length of the fixed header of a snapshot file. */
 export const SNAPSHOT_HEAD_BYTES = 68
 const MAGIC = asciiBytes('shardsnp')
 const FORMAT = 2
@@ -120,7 +121,7 @@ export function readSnapshotHead(front: Uint8Array, checksum: Checksum): Snapsho
         'newerFormat',
         `the snapshot has format ${format}, and this program reads only format ${FORMAT}`,
       )
-    if (format < FORMAT) throw new FormatError(`it has format ${format}, from before deals`)
+    if (format < FORMAT) throw new FormatError(`it has the older format ${format}`)
     return {
       shard: from.u16(),
       shards: from.u16(),

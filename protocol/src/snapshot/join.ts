@@ -40,9 +40,10 @@ interface Peer {
 }
 
 /**
- * Fetches a snapshot from the members of a shard. Each peer is asked for the pieces of what it
- * offered itself, peers with equal offers share the work, and the first complete offer wins. So
- * nothing that one peer does can hold up another, and one honest peer is enough.
+ * State sync: fetches a snapshot from the members of a shard, and verifies each piece against a
+ * certified epoch end. Each peer is asked for the pieces of its own offer, peers with equal offers
+ * share the work, and the first complete offer wins. So no peer can hold up another, and one honest
+ * peer is enough.
  */
 export class Join {
   readonly #options: JoinOptions

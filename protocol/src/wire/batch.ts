@@ -3,6 +3,7 @@ import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
 
+/** Length of an ed25519 signature by a validator's peer key. */
 export const PEER_SIGNATURE_BYTES = 64
 
 /**
@@ -35,6 +36,7 @@ const HEADER_BYTES = 92
 /** Length of a header with its signature. */
 export const SIGNED_BATCH_HEADER_BYTES = HEADER_BYTES + PEER_SIGNATURE_BYTES
 
+/** Writes a batch header, 92 bytes. */
 export function writeBatchHeader(writer: ByteWriter, header: BatchHeader): void {
   writer
     .hash(header.networkId)
@@ -47,6 +49,7 @@ export function writeBatchHeader(writer: ByteWriter, header: BatchHeader): void 
     .hash(header.bodyHash)
 }
 
+/** Reads a batch header; use with `decodeWith`. */
 export function readBatchHeader(reader: ByteReader): BatchHeader {
   return {
     networkId: reader.hash(),
@@ -60,11 +63,13 @@ export function readBatchHeader(reader: ByteReader): BatchHeader {
   }
 }
 
+/** Writes a batch header and its author's signature. */
 export function writeSignedBatchHeader(writer: ByteWriter, signed: SignedBatchHeader): void {
   writeBatchHeader(writer, signed.header)
   writer.raw(signed.signature)
 }
 
+/** Reads a signed batch header without verifying it; use with `decodeWith`. */
 export function readSignedBatchHeader(reader: ByteReader): SignedBatchHeader {
   return {
     header: readBatchHeader(reader),

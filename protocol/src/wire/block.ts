@@ -3,8 +3,9 @@ import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
 
-/** Most batches, and most imports, that one block may name. */
+/** Most batches that one block may name. */
 export const BATCHES_PER_BLOCK_MAX = 256
+/** Most bundles that one block may name. */
 export const IMPORTS_PER_BLOCK_MAX = 32
 /** A block this many heights above what it has executed orders nothing (back-pressure). */
 export const EXECUTION_LAG_MAX = 8
@@ -96,8 +97,10 @@ export interface BlockBody {
   readonly mark?: ClosingMark | EpochEndMark | FillerMark
 }
 
+/** The body of a block that orders nothing. */
 export const EMPTY_BODY: BlockBody = { imports: [], batches: [] }
 
+/** Writes a block header in the encoding that `blockHashOf` hashes. */
 export function writeBlockHeader(writer: ByteWriter, header: BlockHeader): void {
   writer
     .hash(header.context)
@@ -114,6 +117,7 @@ export function writeBlockHeader(writer: ByteWriter, header: BlockHeader): void 
   writer.u64(header.lastCommitted.view).hash(header.lastCommitted.hash).hash(header.bodyRoot)
 }
 
+/** Reads a block header; use with `decodeWith`. */
 export function readBlockHeader(reader: ByteReader): BlockHeader {
   return {
     context: reader.hash(),
@@ -148,6 +152,7 @@ export function readImportReference(reader: ByteReader): ImportReference {
   }
 }
 
+/** Writes a block body in the encoding that `bodyRootOf` hashes. */
 export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   writer.list(body.imports, writeImportReference)
   writer.list(body.batches, (to, item) =>
@@ -160,7 +165,7 @@ export function writeBlockBody(writer: ByteWriter, body: BlockBody): void {
   else writer.u8(3)
 }
 
-/** Most blocks of a quiet shard are empty: they share one body, and its root. */
+/** Reads a block body; use with `decodeWith`. All empty bodies are the one `EMPTY_BODY`. */
 export function readBlockBody(reader: ByteReader): BlockBody {
   const body = {
     imports: reader.list(IMPORTS_PER_BLOCK_MAX, readImportReference),

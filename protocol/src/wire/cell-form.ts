@@ -1,10 +1,7 @@
 import type { FormRejection, FormRules } from './form-rules.ts'
 import { transactionKind } from './transaction-kind.ts'
 
-/**
- * A cell's key: a slot (u16, which decides the shard) and 30 bytes that the owner of the idea
- * chooses.
- */
+/** Length of a cell's key: a slot (u16), which decides the shard, and 30 freely chosen bytes. */
 export const CELL_KEY_BYTES = 32
 /**
  * Longest value of a cell. Small enough that what a `get` reads is shorter than the `get` itself,

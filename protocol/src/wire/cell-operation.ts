@@ -27,7 +27,7 @@ export type CellOperation =
   /** A read in the order of all writes: its value is part of the result. */
   | { readonly kind: 'get'; readonly cell: Uint8Array }
 
-/** What a client decides about a transaction on a cell, before the signature. */
+/** The fields of an unsigned transaction on a cell. */
 export interface CellTransactionFields extends HeaderFields {
   readonly operation: CellOperation
   readonly payload: Uint8Array

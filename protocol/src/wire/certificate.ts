@@ -6,7 +6,9 @@ import { bytesOfHash, domainHash, ZERO_HASH, type Hash } from '../primitives/has
 /** The three votes; a certificate of each kind is a quorum of them on one value in one view. */
 export type VoteKind = 'prepare' | 'commit' | 'skip'
 
+/** Length of a compressed BLS12-381 signature (a point of G2). */
 export const BLS_SIGNATURE_BYTES = 96
+/** Length of a compressed BLS12-381 public key (a point of G1). */
 export const BLS_KEY_BYTES = 48
 const COMMITTEE_SIZE_MAX = 1024
 
@@ -93,12 +95,14 @@ export function readVoteKind(reader: ByteReader): VoteKind {
   return kind
 }
 
+/** Writes a certificate: kind, view, value, bitmap of signers and aggregate signature. */
 export function writeCertificate(writer: ByteWriter, certificate: Certificate): void {
   writeVoteKind(writer, certificate.kind)
   writer.u64(certificate.view).hash(certificate.value).u16(certificate.signers.length)
   writer.raw(certificate.signers).raw(certificate.signature)
 }
 
+/** Reads a certificate without verifying it; use with `decodeWith`. */
 export function readCertificate(reader: ByteReader): Certificate {
   const kind = readVoteKind(reader)
   const view = reader.u64()

@@ -4,7 +4,7 @@ import { blockHashOf, type BlockHeader } from './block.ts'
 import { contextHashOf, signersOf, votePreimage, type Certificate } from './certificate.ts'
 import { committeeAt, committeeHashOf, quorumOf, type Committee } from './committee.ts'
 
-/** What the check of a header may know: all of it is fixed by the genesis. */
+/** What a verifier takes from the genesis to check commit certificates, and its BLS check. */
 export interface Trust {
   readonly networkId: Hash
   /** One committee per shard, in order of shard. */
@@ -22,8 +22,9 @@ export type CommitRejection =
   | 'badSignature'
 
 /**
- * Null when a quorum of the header's committee committed exactly this header; also what a client
- * checks before a receipt.
+ * Verifies that a quorum of the header's committee committed exactly this header. Costs one
+ * aggregate signature check, after the cheap checks.
+ * @returns null if so, else the reason.
  */
 export function checkCommitCertificate(
   header: BlockHeader,

@@ -8,9 +8,9 @@ import { BATCH_BYTES_MAX } from './peer-message.ts'
 import { ADDRESS_BYTES, TAG_BYTES } from './transaction.ts'
 
 /**
- * What one committed and executed block did, in canonical bytes: every honest validator of the
- * shard makes the same ones, so that a client believes an event as soon as f + 1 validators report
- * its SHA-256.
+ * The results of one executed block, as validators stream them to clients. Every honest validator
+ * of the shard encodes the same bytes, so an event is confirmed once f + 1 validators report its
+ * SHA-256.
  */
 export interface CommitEvent {
   readonly shard: number
@@ -49,6 +49,7 @@ export interface CreditOutcome {
   readonly tags: Uint8Array
 }
 
+/** Writes a commit event in its canonical encoding. */
 export function writeCommitEvent(writer: ByteWriter, event: CommitEvent): void {
   writer.u16(event.shard).u64(event.height).u64(event.view).hash(event.blockHash).u64(event.timeMs)
   writer.list(event.batches, (to, batch) => {
@@ -62,6 +63,7 @@ export function writeCommitEvent(writer: ByteWriter, event: CommitEvent): void {
   for (const { deal, tag, code } of event.decisions) writer.raw(deal).raw(tag).u8(code)
 }
 
+/** Reads a commit event; use with `decodeWith`. Its byte fields are views of the input. */
 export function readCommitEvent(reader: ByteReader): CommitEvent {
   return {
     shard: reader.u16(),

@@ -37,21 +37,21 @@ const withEpoch = memoize(
 )
 
 /**
- * A shard's committee in an epoch, from its committee in any other: members never change. The last
- * answer is kept, so that it is hashed once.
+ * A shard's committee in an epoch, from its committee in any other: members never change. Repeated
+ * calls return the same object, so that it is hashed once.
  */
 export function committeeAt(known: Committee, epoch: number): Committee {
   return known.epoch === epoch ? known : withEpoch(known, epoch)
 }
 
-/** f: members that may be faulty. */
+/** f = ⌊(n − 1) / 3⌋: the most Byzantine members that a committee of n tolerates. */
 export function faultyMaxOf(size: number): number {
   return Math.floor((size - 1) / 3)
 }
 
 /**
- * n - f: any two such sets share an honest member, and the honest alone make one. Not 2f + 1, which
- * is too small at n = 5 and 6.
+ * The quorum n − f. Any two quorums share an honest member, and the honest members alone are one.
+ * 2f + 1 would be too small at n = 5 and 6.
  */
 export function quorumOf(size: number): number {
   mustHold(size >= 1, 'a committee has at least one member')
@@ -90,7 +90,7 @@ export function ownerOfSlot(slot: number, shards: number): number {
   return Math.floor((slot * shards) / SLOTS)
 }
 
-/** The validator whose turn a view is. */
+/** The index of the member that proposes in a view: round robin. */
 export function proposerOf(view: number, size: number): number {
   return view % size
 }

@@ -17,12 +17,15 @@ import { transactionKind } from './transaction-kind.ts'
 
 /** A deadline may lie this many heights above the block in which a deposit arrives. */
 export const DEADLINE_HEIGHTS_MAX = 1_000
-/** The least fee of a lock: it may hold one of a shard's escrows until the deadline. */
+/** The least fee of a lock transaction, which may occupy an escrow until the deadline. */
 export const LOCK_FEE = 100
 
-/** What all payers of a deal sign. The sums of payers and payees are equal. */
+/**
+ * The terms of a deal, an atomic transfer of several parties, which all payers sign. The amounts of
+ * payers and payees have the same sum.
+ */
 export interface DealTerms {
-  /** 2 to 16 different accounts. The shard of the first one decides. */
+  /** 2 to 16 different accounts. The shard of the first one is the coordinator shard. */
   readonly payers: readonly Payee[]
   /** 1 to 16. */
   readonly payees: readonly Payee[]
@@ -33,7 +36,7 @@ export interface DealTerms {
   readonly payload: Uint8Array
 }
 
-/** One payer's transaction for a deal. */
+/** A lock transaction: one payer's part of a deal, which moves its amount into the escrow. */
 export interface Lock {
   readonly terms: DealTerms
   /** The payer's place in `terms.payers`. */
@@ -44,10 +47,15 @@ export interface Lock {
 export const decisionCode = { settled: 1, refused: 2, timedOut: 3 } as const
 export type DecisionCode = (typeof decisionCode)[keyof typeof decisionCode]
 
+/** The names of the decisions, in the order of `decisionCode`. */
 export const DECISION_NAMES = ['SETTLED', 'REFUSED', 'TIMED_OUT'] as const
+/** How a deal ended, as RPC and reports show it. */
 export type DecisionName = (typeof DECISION_NAMES)[number]
 
-/** The name that people, RPC and reports see. */
+/**
+ * The name of a decision code.
+ * @throws {RangeError} for an unknown code.
+ */
 export function decisionNameOf(code: DecisionCode): DecisionName {
   const name = DECISION_NAMES[code - 1]
   if (name === undefined) throw new RangeError(`no decision has the code ${code}`)

@@ -25,7 +25,7 @@ export interface EpochLink {
   readonly certificate: Certificate
 }
 
-/** All that consensus takes from one epoch into the next. */
+/** The state that consensus carries from one epoch into the next. */
 export interface EpochStart {
   readonly link: EpochLink
   /** By shard: the next message to take from it. */
@@ -34,12 +34,14 @@ export interface EpochStart {
   readonly acknowledged: readonly number[]
 }
 
+/** Writes an epoch link: header, mark, optional filler and certificate. */
 export function writeEpochLink(writer: ByteWriter, link: EpochLink): void {
   writeBlockHeader(writer, link.header)
   writer.hash(link.mark.previous).hash(link.mark.committee).optional(link.filler, writeBlockHeader)
   writeCertificate(writer, link.certificate)
 }
 
+/** Reads an epoch link; use with `decodeWith`, and verify it with `checkEpochLink`. */
 export function readEpochLink(reader: ByteReader): EpochLink {
   return {
     header: readBlockHeader(reader),

@@ -1,4 +1,4 @@
-/** What the static check needs to know: all of it is fixed by the genesis. */
+/** The genesis parameters that `checkForm` needs. */
 export interface FormRules {
   /** First 4 bytes of the network id as a big-endian number. */
   readonly networkTag: number
@@ -8,10 +8,7 @@ export interface FormRules {
   readonly payloadBytesMax: number
 }
 
-/**
- * Why bytes are not a transaction of this network that this shard may take. Static: from the bytes
- * and the genesis alone.
- */
+/** Why `checkForm` refuses a transaction. */
 export type FormRejection =
   | 'MALFORMED'
   | 'UNSUPPORTED_VERSION'

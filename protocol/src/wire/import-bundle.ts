@@ -47,6 +47,7 @@ export interface ImportBundle {
   readonly proof: readonly Hash[]
 }
 
+/** Writes a pair's state, 72 bytes, in the encoding that `pairLeafOf` hashes. */
 export function writePairState(writer: ByteWriter, pair: PairState): void {
   writer
     .hash(pair.accumulator)
@@ -57,6 +58,7 @@ export function writePairState(writer: ByteWriter, pair: PairState): void {
     .u64(pair.acknowledged)
 }
 
+/** Reads a pair's state; use with `decodeWith`. */
 export function readPairState(reader: ByteReader): PairState {
   return {
     accumulator: reader.hash(),
@@ -77,11 +79,13 @@ function writeContent(writer: ByteWriter, bundle: ImportBundle): void {
   writer.list(bundle.proof, (to, hash) => to.hash(hash))
 }
 
+/** Writes a bundle: its certificate, then the content that `importDigestOf` hashes. */
 export function writeImportBundle(writer: ByteWriter, bundle: ImportBundle): void {
   writeCertificate(writer, bundle.certificate)
   writeContent(writer, bundle)
 }
 
+/** Reads a bundle; use with `decodeWith`, and verify it with `checkImportBundle`. */
 export function readImportBundle(reader: ByteReader): ImportBundle {
   const certificate = readCertificate(reader)
   const header = readBlockHeader(reader)
@@ -106,7 +110,7 @@ export const importDigestOf = memoize((bundle: ImportBundle): Hash => {
   return domainHash('shardnet/import/v1', writer.finish())
 })
 
-/** What a bundle brings, as the blocks that name it say it. */
+/** The source, the range of messages and the acknowledgement of a bundle, as blocks name them. */
 export function importRangeOf({ header, first, count, pair }: ImportBundle): ImportRange {
   return { source: header.shard, first, count, acknowledged: pair.inNext }
 }

@@ -19,8 +19,8 @@ import { readProposal, writeProposal, type Proposal } from './proposal.ts'
 import { readEpochLink, writeEpochLink, type EpochLink, type EpochStart } from './epoch-link.ts'
 
 /**
- * What a validator writes down before it counts. One log, so the order of records is the order of
- * events.
+ * A record of a validator's write-ahead log. There is one log, so the order of records is the order
+ * of events.
  */
 export type LogRecord =
   /** First record of every part of the log but that of the first epoch. */
@@ -50,7 +50,7 @@ export type LogRecord =
       readonly second: VoteEvidence
     }
 
-/** One side of an evidence: what was signed. */
+/** One of the two signed statements that prove an equivocation. */
 export interface VoteEvidence {
   readonly kind: VoteKind | 'proposal' | 'batch'
   readonly value: Hash

@@ -13,6 +13,7 @@ import { ADDRESS_BYTES, LOCKS_MAX, TAG_BYTES } from './transaction.ts'
  */
 export const OUTBOX_MESSAGE_BYTES = 96
 
+/** The kinds of cross-shard messages, by their first byte. */
 export const outboxMessageKind = {
   /** From a payer to the payee of that index, for a transfer or a settled deal. */
   credit: 1,
@@ -24,6 +25,7 @@ export const outboxMessageKind = {
   return: 4,
 } as const
 
+/** A decoded cross-shard message; {@link OUTBOX_MESSAGE_BYTES} has the layout. */
 export interface OutboxMessage {
   readonly kind: number
   readonly index: number
@@ -36,12 +38,13 @@ export interface OutboxMessage {
   readonly amount: number
 }
 
+/** Writes a cross-shard message, 96 bytes. */
 export function writeOutboxMessage(writer: ByteWriter, message: OutboxMessage): void {
   writer.u8(message.kind).u8(message.index).u16(message.source).u32(message.deadline)
   writer.raw(message.tag).u64(message.nonce).raw(message.from).raw(message.to).u64(message.amount)
 }
 
-/** The fields are views of the reader's bytes. */
+/** Reads a cross-shard message; its byte fields are views of the input. */
 export function readOutboxMessage(reader: ByteReader): OutboxMessage {
   return {
     kind: reader.u8(),
@@ -61,7 +64,10 @@ export function isForEscrow(kind: number): boolean {
   return kind === outboxMessageKind.deposit || kind === outboxMessageKind.refusal
 }
 
-/** Whether a shard can have sent it. Lock 0 executes in the coordinator shard and never travels. */
+/**
+ * Whether an honest shard can have sent the message. The first payer's lock transaction executes in
+ * the coordinator shard, so no deposit has index 0.
+ */
 export function isWellFormed({ kind, index, deadline, amount }: OutboxMessage): boolean {
   if ((amount === 0) !== (kind === outboxMessageKind.refusal)) return false
   if (isForEscrow(kind)) return index >= 1 && index < LOCKS_MAX

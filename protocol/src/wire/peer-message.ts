@@ -27,6 +27,7 @@ export const BATCH_BYTES_MAX = 1_048_576
 /** Largest frame between peers: a batch with its header, or a range of blocks. */
 export const FRAME_BYTES_MAX = 2_097_152
 const STATE_REQUEST_BYTES_MAX = 256
+/** Most blocks in one answer to `fetchBlocks`. */
 export const BLOCKS_PER_REPLY_MAX = 64
 /** Who asked checks them all at once, and votes wait meanwhile. */
 export const CERTIFICATES_PER_REPLY_MAX = 12
@@ -50,9 +51,7 @@ export interface Vote {
   readonly executedHeight: number
 }
 
-/**
- * Everything that validators say to each other. The channel says who speaks; nothing in here does.
- */
+/** A message between validators. It names no sender: the authenticated connection does. */
 export type PeerMessage = MessageBody & {
   /** For the kinds that name no epoch by themselves (`epochOf`); absent for 0. */
   readonly epoch?: number
@@ -110,7 +109,7 @@ export function epochOf(message: PeerMessage): number | null {
   return STAMPED.has(message.kind) ? (message.epoch ?? 0) : null
 }
 
-/** The message as a member sends it in an epoch. */
+/** Adds the sender's epoch to a message whose kind does not name one by itself. */
 export function stamped(message: PeerMessage, epoch: number): PeerMessage {
   return epoch > 0 && STAMPED.has(message.kind) ? { ...message, epoch } : message
 }
@@ -237,11 +236,13 @@ function readBatchAck(reader: ByteReader): BatchAck {
   return { author: reader.u16(), sequence: reader.u64(), digest: reader.hash() }
 }
 
+/** Writes a vote: kind, view, value, signature and executed height. */
 export function writeVote(writer: ByteWriter, vote: Vote): void {
   writeVoteKind(writer, vote.kind)
   writer.u64(vote.view).hash(vote.value).raw(vote.signature).u64(vote.executedHeight)
 }
 
+/** Reads a vote without verifying it; use with `decodeWith`. */
 export function readVote(reader: ByteReader): Vote {
   return {
     kind: readVoteKind(reader),
@@ -311,7 +312,7 @@ const READERS = new Map<number, MessageReader>([
   [TAGS.state, (from) => ({ kind: 'state', bytes: from.sized(FRAME_BYTES_MAX) })],
 ])
 
-/** Whether bytes say to be an import: what else they are is only known when they are read. */
+/** Whether a frame has the tag of an `import` message; the rest is not checked. */
 export function isImportFrame(frame: Uint8Array): boolean {
   return frame[1] === TAGS.import
 }

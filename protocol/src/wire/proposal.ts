@@ -38,6 +38,7 @@ export interface Proposal {
   readonly signature: Uint8Array
 }
 
+/** Writes a proposal: header, body, certificates and signature. */
 export function writeProposal(writer: ByteWriter, proposal: Proposal): void {
   writeBlockHeader(writer, proposal.header)
   writeBlockBody(writer, proposal.body)
@@ -47,6 +48,7 @@ export function writeProposal(writer: ByteWriter, proposal: Proposal): void {
   writer.raw(proposal.signature)
 }
 
+/** Reads a proposal without verifying it; use with `decodeWith`. */
 export function readProposal(reader: ByteReader): Proposal {
   return {
     header: readBlockHeader(reader),

@@ -18,8 +18,8 @@ export const resultCode = {
   /** An outbox that the transaction needs is full, or no escrow is free; that passes. */
   busy: 7,
   /**
-   * The shard has no room for an account or a cell that the transaction would bring into being; it
-   * gets none again.
+   * The shard has no capacity for an account or a cell that the transaction would create, and
+   * never has again.
    */
   full: 8,
   /** The money of a lock is in its deal's escrow, or on the way there. */
@@ -31,6 +31,7 @@ export const resultCode = {
   declined: 10,
 } as const
 
+/** A value of {@link resultCode}. */
 export type ResultCode = (typeof resultCode)[keyof typeof resultCode]
 
 /** True when a transaction had no effect at all: no nonce was used, and no fee paid. */
@@ -51,12 +52,16 @@ const RESULT_NAMES = [
   'LOCKED',
   'DECLINED',
 ] as const
+/** A transaction's result as RPC and reports show it. */
 export type ResultName = (typeof RESULT_NAMES)[number]
 
 /** Codes run from 0 up to this. */
 export const RESULT_CODES = RESULT_NAMES.length
 
-/** The name that people, RPC and reports see. */
+/**
+ * The name of a result code.
+ * @throws {RangeError} for an unknown code.
+ */
 export function resultNameOf(code: number): ResultName {
   const name = RESULT_NAMES[code]
   if (name === undefined) throw new RangeError(`no result has the code ${code}`)

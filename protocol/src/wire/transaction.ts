@@ -22,16 +22,23 @@ import { transactionKind } from './transaction-kind.ts'
  * The signature is over networkId || bytes before it.
  */
 const TRANSACTION_VERSION = 1
+/** Length of the header that all kinds of transactions share. */
 export const TRANSACTION_HEADER_BYTES = 64
+/** Length of a payee or a payer: address and amount (u64). */
 export const PAYEE_BYTES = 40
+/** Length of the payer's ed25519 signature, which ends a transaction. */
 export const SIGNATURE_BYTES = 64
+/** Length of an account's address; see `addressOf`. */
 export const ADDRESS_BYTES = 32
+/** Most payees of a transfer or a deal. */
 export const PAYEES_MAX = 16
+/** Longest payload of a transaction. */
 export const PAYLOAD_BYTES_MAX = 65_536
-/** Payers of a deal. */
+/** Most payers of a deal, each with one lock transaction. */
 export const LOCKS_MAX = 16
 /** A lock's data in front of the payers: deadline (u32) and the first payer's nonce (u64). */
 export const DEAL_HEAD_BYTES = 12
+/** Length of the longest transaction, the lock transaction of a largest deal. */
 export const TRANSACTION_BYTES_MAX =
   TRANSACTION_HEADER_BYTES +
   (PAYEES_MAX + LOCKS_MAX) * PAYEE_BYTES +
@@ -39,6 +46,7 @@ export const TRANSACTION_BYTES_MAX =
   PAYLOAD_BYTES_MAX +
   SIGNATURE_BYTES
 
+/** Byte offsets of the header's fields, from the start of a transaction. */
 export const offsetOf = {
   version: 0,
   kind: 1,
@@ -56,7 +64,7 @@ export const offsetOf = {
   items: TRANSACTION_HEADER_BYTES,
 } as const
 
-/** A byte range that holds transactions. */
+/** Bytes that hold transactions, with a `DataView` of the same range to read them in place. */
 export interface Arena {
   readonly bytes: Uint8Array
   readonly view: DataView
@@ -75,7 +83,7 @@ export function transactionLengthAt(arena: Arena, offset: number): number {
   return TRANSACTION_HEADER_BYTES + payees * PAYEE_BYTES + payload + SIGNATURE_BYTES
 }
 
-/** 64 bits as a number; above 2^53 - 1 the result is Infinity, which every bound refuses. */
+/** Reads a u64. Above 2^53 - 1 the result is Infinity, which every bound refuses. */
 export function amountAt(arena: Arena, offset: number): number {
   const high = arena.view.getUint32(offset)
   return high > 0x1f_ffff
@@ -84,8 +92,9 @@ export function amountAt(arena: Arena, offset: number): number {
 }
 
 /**
- * The static check of one transaction. The same answer on every validator for ever: it reads bytes
- * and genesis parameters only. Returns its length in bytes, or why it is refused.
+ * Checks the form of the transaction at `offset`, but not its signature. The verdict depends on the
+ * bytes and the genesis alone, so it is the same on every validator.
+ * @returns its length in bytes, or why it is refused.
  */
 export function checkForm(arena: Arena, offset: number, rules: FormRules): number | FormRejection {
   const length = transactionLengthAt(arena, offset)
@@ -167,7 +176,7 @@ export interface Payee {
   readonly amount: number
 }
 
-/** What a client decides about a transaction of any kind. */
+/** The fields that transactions of all kinds have. */
 export interface HeaderFields {
   readonly networkId: Hash
   readonly payerSlot: number
@@ -178,15 +187,19 @@ export interface HeaderFields {
   readonly fee: number
 }
 
-/** What a client decides about a transfer, before the signature. */
+/** The fields of an unsigned transfer. */
 export interface TransferFields extends HeaderFields {
   readonly payees: readonly Payee[]
   readonly payload: Uint8Array
 }
 
 /**
- * Encodes a transfer with its signature bytes left zero; sign `networkId || result without its last
- * 64 bytes` and put it there.
+ * Encodes a transfer whose last 64 bytes, the signature, are left zero. The payer signs the network
+ * id followed by the bytes before them, with ed25519.
+ * @example
+ * const bytes = encodeTransfer(fields)
+ * const signed = joinBytes([bytesOfHash(fields.networkId), bytes.subarray(0, -SIGNATURE_BYTES)])
+ * bytes.set(sign(signed), bytes.length - SIGNATURE_BYTES)
  */
 export function encodeTransfer(fields: TransferFields): Uint8Array {
   const length =

@@ -18,8 +18,11 @@ import { pairLeafOf, type ImportBundle } from '../../src/wire/import-bundle.ts'
 import { writeOutboxMessage, type OutboxMessage } from '../../src/wire/outbox-message.ts'
 import { NETWORK, seeded, testAccount } from '../ledger/support/world.ts'
 
+/** Shards of the network in which test bundles travel. */
 export const SHARDS = 3
+/** The shard that sends test bundles. */
 export const SOURCE = 1
+/** The shard that receives them. */
 export const OURS = 2
 
 /** Signs for a whole committee at once. */
@@ -34,6 +37,7 @@ export function fakeSignature(blsKeys: readonly string[], preimage: Uint8Array):
 const fakeVerify: BundleContext['verifyAggregate'] = (keys, preimage, signature) =>
   hexOf(fakeSignature(keys, preimage)) === hexOf(signature)
 
+/** A committee of `size` members for each shard, with the BLS keys that `keyOf` gives. */
 export function committeesOf(
   keyOf: (shard: number, index: number) => string,
   size = 4,
@@ -48,6 +52,7 @@ export function committeesOf(
   }))
 }
 
+/** A deterministic stand-in for a member's BLS public key. */
 export function fakeKey(shard: number, index: number): string {
   return hexOf(seeded(`bls ${shard} ${index}`)) + '00'.repeat(16)
 }
@@ -71,6 +76,7 @@ export function creditOf(index: number, changes: Partial<OutboxMessage> = {}): U
   return writer.finish()
 }
 
+/** What `makeBundle` varies; by default it proves messages 2 to 4 of seven credits. */
 export interface BundleOptions {
   readonly messages?: readonly Uint8Array[]
   readonly first?: number
@@ -156,6 +162,7 @@ export function certify(
   }
 }
 
+/** The context in which the receiving shard checks test bundles. */
 export function contextOf(
   committees = committeesOf(fakeKey),
   verifyAggregate = fakeVerify,

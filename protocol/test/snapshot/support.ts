@@ -29,6 +29,7 @@ import {
 const trust = contextOf()
 const PAYER = testAccount(1, SHARDS, 0)
 
+/** The snapshot context of a shard of the test network. */
 export function snapshotContextOf(
   { parameters }: Pick<Ledger, 'parameters'>,
   pieceBytes?: number,

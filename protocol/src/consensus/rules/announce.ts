@@ -34,7 +34,8 @@ export function announceImport(replica: Replica, entry: ImportEntry): void {
   const { bundle, range, isFromSource } = entry
   const { isLarge, timing } = replica.parameters
   const isSmall = bundle !== null && range.count <= PUSHED_MESSAGES_MAX
-  // A liar of the source has any number of valid bundles: members fetch within their budgets.
+  // A Byzantine member of the source has any number of valid bundles: members fetch within their
+  // budgets.
   const mayPush = () => replica.imports.pushes.take(replica.nowMs, 4 * timing.networkDelayMs)
   const isSpread = isLarge && isFromSource && (!isSmall || hasTurnToPush(replica, entry))
   const isPushed = isSpread && isSmall && mayPush()

@@ -78,7 +78,7 @@ export function onBatch(
       return excludeHolder(replica, digest, from, 'outOfWindow')
     if (!isPeerSignatureValid(replica, author, bytesOfHash(digest), signed.signature))
       return excludeHolder(replica, digest, from, 'badSignature')
-    // All of ours that are not ordered yet are here: this one was made by a life that the log does
+    // All of ours that are not ordered yet are here: this one was made in a run that the log does
     // not know, or by another process.
     if (author === replica.parameters.self) stopSigning(replica)
     if (isSecondBatch(replica, digest, signed) && !replica.fetches.isWanted(digest))

@@ -73,8 +73,8 @@ export function onImport(
 ): ImportViolation | NothingNew | null {
   const digest = importDigestOf(bundle)
   const isPushed = replica.parameters.isLarge && bundle.count <= PUSHED_MESSAGES_MAX
-  // An honest member passes on what a liar of the source chose, so it owes nothing for a small
-  // bundle that comes twice or finds no capacity.
+  // An honest member passes on what a Byzantine member of the source chose, so it is not charged
+  // for a small bundle that comes twice or finds no capacity.
   if (replica.imports.get(digest) !== undefined) return isPushed ? null : NOTHING_NEW
   if (replica.fetches.isWanted(digest))
     return excludingSender(replica, bundle, from, takeChecked(replica, bundle, null))

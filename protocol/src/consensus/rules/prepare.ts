@@ -170,7 +170,8 @@ function isSameRange(a: ImportRange, b: ImportRange): boolean {
 }
 
 /**
- * The proposer, and the quorum that certified the parent: a liar may name it and keep it to itself.
+ * The proposer, and the quorum that certified the parent: a Byzantine proposer may name it and
+ * withhold it.
  */
 function holdersOfParent(replica: Replica, { header }: Proposal): number[] {
   const certificate = replica.certificates.forParent(header.parentView)

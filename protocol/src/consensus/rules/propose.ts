@@ -118,7 +118,8 @@ export function knowsOfWork(replica: Replica): boolean {
 /**
  * An epoch is not used up in less than an idle interval. Its start makes every waiting batch spread
  * anew, so the fastest author could close each epoch before a slower batch has its quorum. Every
- * block waits for its share, not only the last one, whose proposer may always be the same liar.
+ * block waits for its share, not only the last one, whose proposer may always be the same Byzantine
+ * member.
  */
 function workDueAtMs(replica: Replica, parent: BlockEntry, { epoch }: Ordering): number {
   const { base, epochLimits, timing } = replica.parameters

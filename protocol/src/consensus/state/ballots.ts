@@ -62,7 +62,7 @@ class OwnBallot {
     this.#durable.set(vote.kind, vote)
   }
 
-  /** A vote that the log has from an earlier life of this validator. */
+  /** A vote that this validator logged before it restarted. */
   restore(vote: Vote): void {
     this.#record(vote.kind, vote.value)
     // mutant: lost-votes

@@ -85,7 +85,9 @@ export class BatchEntry {
 /** Batches that no final block has ordered yet, and those that undelivered blocks wait for. */
 export class BatchPool {
   readonly #byDigest = new Map<Hash, BatchEntry>()
-  /** Per author: sequence -> digests signed for it. More than one means that the author lies. */
+  /**
+   * Per author: sequence -> digests signed for it. More than one means that the author equivocates.
+   */
   readonly #bySequence = new Map<number, Map<number, Hash[]>>()
   /**
    * Per author: sequence -> what each proposer named there although another batch stands at the
@@ -136,8 +138,8 @@ export class BatchPool {
 
   /**
    * True when a proposer may name this batch here. Where its author signed another one too, each
-   * proposer may bring one: honest ones need no more, and a liar fills no disk with what never gets
-   * into a block.
+   * proposer may bring one: honest ones need no more, and a Byzantine one fills no disk with what
+   * never gets into a block.
    */
   mayBeNamed({ author, sequence, digest }: BatchReference, proposer: number): boolean {
     if (this.#byDigest.has(digest) || this.digestsAt(author, sequence).length === 0) return true

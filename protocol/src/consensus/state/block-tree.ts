@@ -6,7 +6,7 @@ import type { Ordering } from './ordering.ts'
 import type { BaseBlock } from '../parameters.ts'
 import { RateLimit } from './rate-limit.ts'
 
-/** What a block says of itself, and when it came. */
+/** The fields of a block that the rules read, and its time of arrival. */
 interface BlockFacts {
   readonly hash: Hash
   readonly view: number

@@ -11,7 +11,7 @@ export interface RangeCheck {
   readonly left: readonly Proposal[]
 }
 
-/** How far this replica is with closing a gap to the others, and whom it helped to close one. */
+/** The state of catching up with peers, and rate limits for helping peers that are behind. */
 export class CatchUp {
   /** Requests for blocks. */
   readonly ranges = new RateLimit()

@@ -7,7 +7,7 @@ import type { ImportRange } from '../../wire/block.ts'
  */
 export type Payer = `source ${number}` | `member ${number}`
 
-/** A bundle as its place in memory is judged. */
+/** A bundle's claim on memory: its range, and the member that is charged for it. */
 export interface Claim {
   readonly payer: Payer
   readonly range: ImportRange
@@ -20,7 +20,7 @@ export interface Claim {
 const CLAIMS_MAX = 256
 const CAPACITY_BYTES = 16 * 1_048_576
 
-/** Bytes of a bundle: header, certificate and proofs are about 1 KiB. */
+/** Estimated size of a bundle in bytes; header, certificate and proofs count as 1 KiB. */
 export function bundleBytesOf({ count }: Pick<ImportRange, 'count'>): number {
   return 1024 + count * OUTBOX_MESSAGE_BYTES
 }

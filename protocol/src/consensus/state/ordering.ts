@@ -4,8 +4,8 @@ import type { BatchReference, BlockBody, ImportRange } from '../../wire/block.ts
 import type { EpochProgress } from './epoch-progress.ts'
 
 /**
- * What later blocks need to know about the blocks before them at vote time, computed from the named
- * references alone: nothing here waits for execution (house name: ordering state).
+ * The ordering state after a block: what a voter needs to know about the chain to check the next
+ * block. It follows from the blocks' references alone, so it never waits for execution.
  */
 export interface Ordering {
   /** Last sequence named of each author; 0 before the first. */

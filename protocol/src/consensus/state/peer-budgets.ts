@@ -26,8 +26,8 @@ export function readingCostOf(message: PeerMessage): number {
 }
 
 /**
- * The cost of messages that each member sent in vain. A member that owes too much is ignored until
- * enough time has passed.
+ * A leaky bucket for each member, which its refused and useless messages fill. A member over its
+ * budget is ignored until enough time has passed. The unit is the CPU time of one ed25519 check.
  */
 export class PeerBudgets {
   readonly #spent = new Map<number, { cost: number; atMs: number }>()

@@ -7,7 +7,7 @@ const NEWEST_SHARE = 1 / 8
 
 /** What one member did with its turns. */
 interface Turns {
-  /** Skipped in a row. */
+  /** Its turns that were skipped in a row. */
   consecutiveTimeouts: number
   /** The newest view of its own that a certificate ended. */
   endedView: number
@@ -18,9 +18,9 @@ interface Turns {
 }
 
 /**
- * How the members used their turns as proposers, as this replica saw it. Deadlines follow from it
- * and nothing else does, so replicas may disagree. What holds for everybody is taken over the
- * members without the f slowest: no f of them can move it.
+ * How long each member's turns as proposer took and how many timed out, as this replica saw them.
+ * Only view deadlines follow from it, so replicas may disagree. The usual duration leaves out the f
+ * slowest members, so that f Byzantine ones cannot move it.
  */
 export class ProposerStats {
   /** By seat, from a member's first turn on. */
@@ -91,10 +91,10 @@ export class ProposerStats {
   }
 
   /**
-   * Whether the view is not worth a wait: its proposer is among the f members with most strikes,
-   * and this is no turn on probation. Those come half as often with each doubling of the strikes.
-   * They go by the number of the turn, which is the same for everybody: a member that comes back
-   * needs a turn in which all others wait, also those that counted other strikes.
+   * Whether the view is skipped without a wait: its proposer is among the f members with the most
+   * consecutive timeouts, and this is no turn on probation. Those come half as often with each
+   * doubling of the count. They go by the number of the turn, which is the same for everybody: a
+   * member that comes back needs a turn in which all others wait, whatever they counted.
    */
   isGivenUp(view: number): boolean {
     const { consecutiveTimeouts } = this.#of(view)

@@ -20,9 +20,8 @@ interface Verdict {
 }
 
 /**
- * The host's signature checks as the replica uses them. A signature is never checked twice,
- * whatever the result. The cost of all checks is counted, so that it can be charged to the member
- * that caused it.
+ * The host's signature checks with a cache of recent verdicts, valid or not. The cost of all checks
+ * is counted, so that it can be charged to the member that caused it.
  */
 export class SignatureChecks implements CryptoPort {
   readonly #port: CryptoPort

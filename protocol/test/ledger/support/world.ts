@@ -157,6 +157,7 @@ export function resultsOf(executed: ExecutedBlock): ResultName[] {
   return executed.event.batches.flatMap((batch) => Array.from(batch.results, resultNameOf))
 }
 
+/** Ledger parameters for one shard of the test network. */
 export function parametersOf(
   shard: number,
   shards: number,
