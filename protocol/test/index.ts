@@ -1,4 +1,4 @@
-/** What the tests of other rooms take of ours: a shard in memory, and forged messages. */
+/** What the tests of other packages take of ours: a shard in memory, and forged messages. */
 export { Cluster } from './consensus/cluster.ts'
 export { Forge } from './consensus/forge.ts'
 export { batchOf, blockOf, parametersOf, seeded, testAccount } from './ledger/support/world.ts'

@@ -42,7 +42,7 @@ test('authors have equal shares of a block, whatever the size of their batches',
   assert.deepEqual(countsOf(proposer(), 100 * LARGE), [8, 8, 8])
 })
 
-test('an author that orders what has no effect gets the room that others leave', () => {
+test('an author that orders what has no effect gets the capacity that others leave', () => {
   const replica = proposer()
   const roots = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }
   const execute = (height: number, idleCount: number) => {

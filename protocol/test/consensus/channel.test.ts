@@ -13,8 +13,8 @@ import { Neighbour, NEIGHBOUR } from './neighbour.ts'
 import { CLOCK, voter } from './voter.ts'
 
 const SEATS = [0, 1, 2, 3] as const
-/** The member of the neighbour shard that lies in these tests, and an honest one. */
-const LIAR = 3
+/** A Byzantine member of the neighbour shard, and an honest one. */
+const BYZANTINE = 3
 const HONEST = 0
 
 function start(sent: number): { cluster: Cluster; neighbour: Neighbour } {
@@ -68,7 +68,7 @@ test('valid bundles without messages keep no money out, also after a restart', (
   const { cluster, neighbour } = start(10)
   const flood = () => {
     for (let height = 10; height < 310; height++)
-      push(cluster, LIAR, neighbour.bundle({ count: 0, height }))
+      push(cluster, BYZANTINE, neighbour.bundle({ count: 0, height }))
   }
   flood()
   push(cluster, HONEST, neighbour.bundle({ count: 4 }))
@@ -88,7 +88,7 @@ test('a member that fills every table with bundles of its own keeps none out tha
   for (const seat of SEATS) {
     for (let at = 0; at < 260; at++) {
       const bundle = neighbour.bundle({ count: 1 + (at % 3), height: 1_000 * (seat + 1) + at })
-      push(cluster, LIAR, bundle, [seat])
+      push(cluster, BYZANTINE, bundle, [seat])
     }
   }
   push(cluster, HONEST, neighbour.bundle({ count: 500 }), [1, 2])
@@ -101,7 +101,7 @@ test('a member that fills every table with bundles of its own keeps none out tha
 
 test('an overlapping bundle that is ordered first takes nothing from one that reaches further', () => {
   const { cluster, neighbour } = start(500)
-  push(cluster, LIAR, neighbour.bundle({ count: 1 }))
+  push(cluster, BYZANTINE, neighbour.bundle({ count: 1 }))
   cluster.run(5_000)
   assert.equal(takenBy(cluster), 1)
   push(cluster, HONEST, neighbour.bundle({ count: 500 }))
@@ -111,7 +111,7 @@ test('an overlapping bundle that is ordered first takes nothing from one that re
 
 test('a disk holds no bundle that no block names, however many are pushed', () => {
   const { cluster, neighbour } = start(60)
-  for (let count = 1; count <= 60; count++) push(cluster, LIAR, neighbour.bundle({ count }))
+  for (let count = 1; count <= 60; count++) push(cluster, BYZANTINE, neighbour.bundle({ count }))
   cluster.run(5_000)
   assert.equal(takenBy(cluster), 60)
   for (const seat of SEATS) {
@@ -171,7 +171,7 @@ test('a member of another shard that pushes bundles which prove nothing costs on
   for (let at = 0; at < 3_000; at++) {
     const bundle = neighbour.bundle({ count: 1, height: 10 + at })
     const certificate = { ...bundle.certificate, signature: new Uint8Array(96) }
-    receive(LIAR, { ...bundle, certificate }, CLOCK.monotonicMs + at)
+    receive(BYZANTINE, { ...bundle, certificate }, CLOCK.monotonicMs + at)
   }
   assert.equal(checks, 3)
   const honest = neighbour.bundle({ count: 4 })
@@ -186,9 +186,9 @@ test('a member of another shard pays for messages that it brings again and again
   const before = cluster.checks
   const receive = (from: number, bundle: ImportBundle) =>
     step(replica, { kind: 'foreignImport', from, bundle }, CLOCK)
-  // Each reaches further than the ones before, so there is always room for it.
+  // Each reaches further than the ones before, so there is always capacity for it.
   for (let count = 1; count <= 300; count++)
-    receive(LIAR, neighbour.bundle({ count, height: 10 + count }))
+    receive(BYZANTINE, neighbour.bundle({ count, height: 10 + count }))
   assert(cluster.checks - before <= 160, `${cluster.checks - before} checks`)
   const honest = neighbour.bundle({ count: 300 })
   receive(HONEST, honest)

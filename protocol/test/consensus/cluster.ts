@@ -84,7 +84,7 @@ export class Machine extends MemoryReplica {
 }
 
 export interface Faults {
-  /** Chance that a message is lost. */
+  /** Probability that a message is lost. */
   readonly dropRate: number
   readonly duplicateRate: number
   readonly delayMaxMs: number
@@ -194,7 +194,7 @@ export class Cluster {
     this.queue.nowMs = endMs
   }
 
-  /** Gives a validator a body of client bytes, if it has room for another batch. */
+  /** Gives a validator a body of client bytes, if it has capacity for another batch. */
   pack(index: number, text: string): boolean {
     const machine = this.machine(index)
     if (!machine.isAlive || ownBatchCapacity(machine.replica) === 0) return false
@@ -234,8 +234,8 @@ export class Cluster {
   }
 
   /**
-   * I9: nobody signed two values of one kind in one view, or COMMIT and SKIP in one view, in any of
-   * its lives.
+   * I9: nobody signed two values of one kind in one view, or COMMIT and SKIP in one view, even
+   * across restarts.
    */
   checkOwnVotes(except: readonly number[] = []): void {
     for (const index of this.machines.keys()) {

@@ -11,7 +11,7 @@ import { CLOCK, voter } from './voter.ts'
 
 /** Aggregate signatures that one step may check: at 3 ms each, votes wait for it. */
 const CHECKS_MAX = 16
-const LIAR = 3
+const BYZANTINE = 3
 
 function numbered(number: number): Hash {
   return domainHash('test/numbered', Uint8Array.of(number >> 8, number & 0xff))
@@ -26,7 +26,7 @@ test('a page of old certificates costs nobody a check', () => {
   assert.equal(replica.committedView, 2_000)
   const old = Array.from({ length: 1_024 }, (_, at) => forge.certificate([1, 2, 3], 'skip', at + 1))
   const before = cluster.checks
-  feed({ kind: 'certificates', certificates: old }, LIAR)
+  feed({ kind: 'certificates', certificates: old }, BYZANTINE)
   assert.equal(cluster.checks, before)
 })
 
@@ -51,7 +51,7 @@ test('a range of blocks that nobody committed costs one check, whatever it carri
     signature: new Uint8Array(96),
   }
   const before = cluster.checks
-  feed({ kind: 'blocks', proposals, certificate }, LIAR)
+  feed({ kind: 'blocks', proposals, certificate }, BYZANTINE)
   assert.equal(cluster.checks - before, 1)
 })
 
@@ -64,9 +64,9 @@ test('a member that floods others with false signatures is not listened to for l
   for (let number = 0; number < 1_000; number++) {
     const signature = new Uint8Array(96).fill(number & 0xff)
     signature[0] = number >> 8
-    feed({ kind: 'certificate', certificate: { ...good, signature } }, LIAR)
+    feed({ kind: 'certificate', certificate: { ...good, signature } }, BYZANTINE)
     const vote = { kind: 'prepare', view: 1, value: numbered(number), signature } as const
-    feed({ kind: 'vote', vote: { ...vote, executedHeight: 0 } }, LIAR)
+    feed({ kind: 'vote', vote: { ...vote, executedHeight: 0 } }, BYZANTINE)
   }
   assert(cluster.checks - before < 40, `${cluster.checks - before} checks`)
   const effects = feed({ kind: 'certificate', certificate: good }, 1)
@@ -134,23 +134,26 @@ test('old certificates are looked up, not searched for', () => {
   }
   replica.certificates.commit({ view: 2 * heights, value: replica.tip.hash })
   for (let view = 4_001; view < 4_101; view++)
-    feed({ kind: 'certificate', certificate: forge.certificate([1, 2, 3], 'skip', view) }, LIAR)
+    feed(
+      { kind: 'certificate', certificate: forge.certificate([1, 2, 3], 'skip', view) },
+      BYZANTINE,
+    )
   assert(lookups <= 3_000, `${lookups} blocks looked at for 100 certificates`)
   assert(!replica.isHalted)
   const certificate = forge.certificate([1, 2, 3], 'commit', 4_001, numbered(1))
-  feed({ kind: 'certificate', certificate }, LIAR)
+  feed({ kind: 'certificate', certificate }, BYZANTINE)
   assert(
     replica.isHalted,
     'a committed block in a view that the final chain skipped is a second chain',
   )
 })
 
-test('what a member repeats is its debt, however right it is', () => {
+test('what a member repeats counts against its budget, however right it is', () => {
   const cluster = new Cluster(4, 58, [NEIGHBOUR])
   const forge = new Forge(cluster)
   const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 4_096)
   const batches = Array.from({ length: 256 }, (_, at) => ({
-    author: LIAR,
+    author: BYZANTINE,
     sequence: at + 1,
     length: 80,
     digest: numbered(at),
@@ -162,8 +165,8 @@ test('what a member repeats is its debt, however right it is', () => {
   for (const message of repeated) {
     const { replica, feed } = voter(cluster, 0)
     let heard = 0
-    while (heard < 1_000 && !replica.budgets.isOver(LIAR, CLOCK.monotonicMs)) {
-      feed(message, LIAR)
+    while (heard < 1_000 && !replica.budgets.isOver(BYZANTINE, CLOCK.monotonicMs)) {
+      feed(message, BYZANTINE)
       heard++
     }
     assert(heard < 200, `${message.kind} was read ${heard} times`)
@@ -174,9 +177,9 @@ test('a block is sent to a member that asks for it once in a while', () => {
   const cluster = new Cluster(4, 59)
   const { feed } = voter(cluster, 0)
   const proposal = new Forge(cluster).proposal(3, {})
-  feed({ kind: 'proposal', proposal }, LIAR)
+  feed({ kind: 'proposal', proposal }, BYZANTINE)
   const ask = { kind: 'fetchProposal', hash: blockHashOf(proposal.header) } as const
-  const answers = Array.from({ length: 100 }, () => feed(ask, LIAR)).flat()
+  const answers = Array.from({ length: 100 }, () => feed(ask, BYZANTINE)).flat()
   const sent = answers.filter((effect) => effect.kind === 'send' && effect.purpose === 'sync')
   assert.equal(sent.length, 1)
   assert(

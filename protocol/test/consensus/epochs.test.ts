@@ -162,7 +162,7 @@ test('a part of the log restores a replica without the parts in front of it', ()
 
 test('voters refuse every other body at the end of an epoch, and a mark before it', () => {
   const end = { kind: 'end', previous: ZERO_HASH, committee: ZERO_HASH } as const
-  const lies: ((body: BlockBody) => BlockBody | null)[] = [
+  const forgeries: ((body: BlockBody) => BlockBody | null)[] = [
     ({ mark }) => (mark ? EMPTY_BODY : null),
     ({ mark }) =>
       mark?.kind === 'end' ? { ...EMPTY_BODY, mark: { ...mark, committee: ZERO_HASH } } : null,
@@ -171,12 +171,12 @@ test('voters refuse every other body at the end of an epoch, and a mark before i
     ({ mark }) => (mark ? null : { ...EMPTY_BODY, mark: end }),
     ({ mark }) => (mark ? null : { ...EMPTY_BODY, mark: { kind: 'filler', end: ZERO_HASH } }),
   ]
-  for (const lie of lies) {
+  for (const forgery of forgeries) {
     const cluster = clusterOf(6)
     const forge = new Forge(cluster)
     cluster.tamper = (from, _, message) => {
       if (from !== 1 || message.kind !== 'proposal') return [message]
-      const body = lie(message.proposal.body)
+      const body = forgery(message.proposal.body)
       return [body ? { ...message, proposal: forge.changed(message.proposal, body) } : message]
     }
     cluster.run(12_000)
@@ -251,7 +251,7 @@ test('a wiped validator votes again, in an epoch that did not exist when it was 
   assert.ok(cluster.checkAgreement() > height + 1, 'the shard needs its votes')
 })
 
-test('a member that is behind, a liar and an old answer do not make an old epoch look open', () => {
+test('a member that is behind, a Byzantine member and an old answer do not make an old epoch look open', () => {
   const cluster = clusterOf(11)
   cluster.connected = (from, to) => from !== 0 && to !== 0
   cluster.run(20_000)

@@ -5,7 +5,7 @@ import { blockHashOf } from '../../src/wire/block.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
 
-/** The same keys on a chain of their own, as more than f liars can make one. */
+/** The same keys on a chain of their own, as more than f Byzantine members can make one. */
 function chainOf(seed: number, epochBlocks: number, durationMs: number): Cluster {
   const cluster = new Cluster(4, seed, [], { epochBlocks, epochBytes: 2 ** 30 })
   cluster.run(durationMs)

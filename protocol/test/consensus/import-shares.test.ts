@@ -43,15 +43,15 @@ const floods: Readonly<Record<string, (payer: Payer, at: number) => Claim>> = {
 }
 
 for (const [name, make] of Object.entries(floods)) {
-  test(`${name} by one member of each shard fill no room that an honest one needs`, () => {
-    const liars: readonly Payer[] = ['source 3', 'member 2']
+  test(`${name} by one member of each shard fill no capacity that an honest one needs`, () => {
+    const byzantine: readonly Payer[] = ['source 3', 'member 2']
     const { shares, held } = fill(
-      Array.from({ length: 2_000 }, (_, at) => make(liars[at % 2] ?? 'source 3', at >> 1)),
+      Array.from({ length: 2_000 }, (_, at) => make(byzantine[at % 2] ?? 'source 3', at >> 1)),
     )
-    assert.ok(held.size <= 256 + liars.length, `${held.size} are kept`)
+    assert.ok(held.size <= 256 + byzantine.length, `${held.size} are kept`)
     const honest = [claimOf('source 0', NEXT, 1), claimOf('source 0', NEXT + 1, 4_096)]
     const displaced = honest.map((claim) => shares.displacedBy(claim, NEXT))
-    assert.ok(displaced.every((claims) => claims?.every(({ payer }) => liars.includes(payer))))
+    assert.ok(displaced.every((claims) => claims?.every(({ payer }) => byzantine.includes(payer))))
     assert.deepEqual(shares.displacedBy(claimOf('member 1', 0, 0, 1), NEXT), [])
   })
 }
@@ -65,7 +65,7 @@ const drawClaim = fc
   })
   .map(({ payer, first, count, acknowledged }) => claimOf(payer, first, count, acknowledged))
 
-test('whatever comes, the room is never exceeded', () => {
+test('whatever comes, the capacity is never exceeded', () => {
   fc.assert(
     fc.property(fc.array(drawClaim, { minLength: 40, maxLength: 120 }), (claims) => {
       const held = [...fill(claims).held]

@@ -38,11 +38,11 @@ test('a batch that was lost on its way is fetched while the shard is busy', () =
 })
 
 test('a member that keeps its blocks and votes from the next proposer takes no turn from that one', () => {
-  const [liar, next] = [0, 1]
+  const [byzantine, next] = [0, 1]
   const cluster = start(62)
   const kept = new Set(['proposal', 'vote', 'certificate', 'certificates'])
   cluster.tamper = (from, to, message) =>
-    from === liar && to === next && kept.has(message.kind) ? [] : [message]
+    from === byzantine && to === next && kept.has(message.kind) ? [] : [message]
   load(cluster, [0, 1, 2, 3], 5_000)
   const before = cluster.checkAgreement()
   load(cluster, [0, 1, 2, 3], 3_000)

@@ -185,7 +185,7 @@ test('held acknowledgements leave with their timer, even if that is early by the
   assert.deepEqual([replica.heldAcks.isEmpty, countOf('acks')], [true, 1])
 })
 
-test('a member that passes on the bundles of a liar is still heard', () => {
+test('a member that passes on the bundles of a Byzantine member is still heard', () => {
   const { cluster, neighbour } = withNeighbour(20, 10_000)
   const { replica } = cluster.machine(0)
   // Valid, and never next: more of them than a table holds, each of them three times.
@@ -222,7 +222,7 @@ test('first receivers pass a bundle on although a member gave it to them first',
   assert(countOf('import') <= 2 * 20, `${countOf('import')} bundles`)
 })
 
-test('a liar of the source makes a first receiver send one bundle to all, and announce the rest', () => {
+test('a Byzantine member of the source makes a first receiver send one bundle to all, and announce the rest', () => {
   const { cluster, neighbour } = withNeighbour(20, 100)
   const countOf = countMessages(cluster)
   for (let first = 1; first <= 60; first += 2)

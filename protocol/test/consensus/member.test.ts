@@ -13,19 +13,21 @@ import { Forge } from './forge.ts'
 import { CLOCK, voter, votesIn } from './voter.ts'
 
 /** The member that does in these tests what its messages allow; the others are honest. */
-const LIAR = 3
+const BYZANTINE = 3
 
 function falseDigest(view: number, sequence: number): Hash {
   return domainHash('test/false', Uint8Array.of(view >> 8, view & 0xff, sequence & 0xff))
 }
 
-/** What a liar may name next in its own name: batches that follow the parent's order. */
+/**
+ * What a Byzantine member may name next in its own name: batches that follow the parent's order.
+ */
 function nextOf(cluster: Cluster, { header }: Proposal, count: number): BatchReference[] {
-  const parent = cluster.machine(LIAR).replica.blocks.get(header.parentHash)
-  const last = parent?.ordering?.lastSequence[LIAR] ?? 0
+  const parent = cluster.machine(BYZANTINE).replica.blocks.get(header.parentHash)
+  const last = parent?.ordering?.lastSequence[BYZANTINE] ?? 0
   return Array.from({ length: count }, (_, index) => {
     const sequence = last + 1 + index
-    return { author: LIAR, sequence, length: 80, digest: falseDigest(header.view, sequence) }
+    return { author: BYZANTINE, sequence, length: 80, digest: falseDigest(header.view, sequence) }
   })
 }
 
@@ -35,45 +37,45 @@ test('proposals that name batches of nobody keep no honest member from fetching 
   const forged = new Map<number, Proposal>()
   let lostView = 0
   cluster.tamper = (from, to, message) => {
-    if (message.kind === 'fetchBatch' && to === LIAR) return []
+    if (message.kind === 'fetchBatch' && to === BYZANTINE) return []
     if (message.kind !== 'proposal') return [message]
     const { proposal } = message
     const { view, proposer } = proposal.header
-    if (from === LIAR && proposer === LIAR) {
+    if (from === BYZANTINE && proposer === BYZANTINE) {
       const body: BlockBody = { imports: [], batches: nextOf(cluster, proposal, 256) }
       if (!forged.has(view)) forged.set(view, forge.changed(proposal, body))
       return [{ kind: 'proposal', proposal: forged.get(view) ?? proposal }]
     }
-    // One message is lost: an honest proposal to an honest member. With the liar's vote the others
-    // prepare it.
+    // One message is lost: an honest proposal to an honest member. With the Byzantine member's vote
+    // the others prepare it.
     return view === lostView && to === 0 && from === proposer ? [] : [message]
   }
   for (let turn = 0; forged.size < 20; turn++) {
-    assert(turn < 2_000, 'the liar has its turns')
+    assert(turn < 2_000, 'the Byzantine member has its turns')
     cluster.run(1_000)
   }
   const { view } = cluster.machine(1).replica
   lostView = view + 4 - ((view - 1) % 4)
   while (cluster.machine(1).replica.view <= lostView) cluster.run(100)
-  cluster.kill(LIAR)
-  const before = cluster.checkAgreement([LIAR])
+  cluster.kill(BYZANTINE)
+  const before = cluster.checkAgreement([BYZANTINE])
   cluster.run(60_000)
-  const made = cluster.checkAgreement([LIAR]) - before
+  const made = cluster.checkAgreement([BYZANTINE]) - before
   assert(made >= 10, `${made} blocks in a minute`)
 })
 
 test('a member that answers with a wrong body is asked once for it', () => {
-  const [liar, victim] = [0, 3]
+  const [byzantine, victim] = [0, 3]
   const cluster = new Cluster(4, 42)
   const asked = new Map<Hash, number>()
   cluster.tamper = (from, to, message) => {
-    if (message.kind === 'fetchBatch' && from === victim && to === liar)
+    if (message.kind === 'fetchBatch' && from === victim && to === byzantine)
       asked.set(message.digest, (asked.get(message.digest) ?? 0) + 1)
     if (message.kind !== 'batch' || to !== victim) return [message]
-    // Nobody pushes batches to the victim, so it has to fetch them; the liar answers with as many
-    // other bytes.
+    // Nobody pushes batches to the victim, so it has to fetch them; the Byzantine member answers
+    // with as many other bytes.
     if (from === message.signed.header.author) return []
-    return from === liar ? [{ ...message, body: message.body.toReversed() }] : [message]
+    return from === byzantine ? [{ ...message, body: message.body.toReversed() }] : [message]
   }
   for (let i = 0; i < 30; i++) {
     cluster.pack(1 + (i % 2), `batch ${i}`)
@@ -92,16 +94,18 @@ test('a block that orders more than the quota of an author gets no vote, and its
   const batches = new Map<Hash, PeerMessage>()
   const forged = new Map<number, Proposal>()
   cluster.tamper = (from, to, message) => {
-    if (message.kind === 'fetchBatch' && to === LIAR) {
+    if (message.kind === 'fetchBatch' && to === BYZANTINE) {
       const answer = batches.get(message.digest)
       if (answer !== undefined)
-        cluster.at(1, () => cluster.feed(from, { kind: 'message', from: LIAR, message: answer }))
+        cluster.at(1, () =>
+          cluster.feed(from, { kind: 'message', from: BYZANTINE, message: answer }),
+        )
       return []
     }
-    if (message.kind !== 'proposal' || from !== LIAR) return [message]
+    if (message.kind !== 'proposal' || from !== BYZANTINE) return [message]
     const { proposal } = message
     const { view, proposer } = proposal.header
-    if (proposer !== LIAR) return [message]
+    if (proposer !== BYZANTINE) return [message]
     if (!forged.has(view)) {
       const named = nextOf(cluster, proposal, 255).map(({ author, sequence }) => {
         const batch = forge.batch(author, sequence, `junk ${view} ${sequence}`)
@@ -114,10 +118,10 @@ test('a block that orders more than the quota of an author gets no vote, and its
     return [{ kind: 'proposal', proposal: forged.get(view) ?? proposal }]
   }
   cluster.run(30_000)
-  assert(forged.size >= 3, `${forged.size} turns of the liar`)
+  assert(forged.size >= 3, `${forged.size} turns of the Byzantine member`)
   const kept = cluster.machine(0).disk.length
   assert(kept < 300, `${kept} records on the disk of an honest member`)
-  assert(cluster.checkAgreement([LIAR]) >= 10)
+  assert(cluster.checkAgreement([BYZANTINE]) >= 10)
 })
 
 test('a proposer that names other batches for one place each time, to each member others, fills no disk', () => {
@@ -126,21 +130,24 @@ test('a proposer that names other batches for one place each time, to each membe
   const batches = new Map<Hash, PeerMessage>()
   const forged = new Map<string, Proposal>()
   cluster.tamper = (from, to, message) => {
-    if (message.kind === 'fetchBatch' && to === LIAR) {
+    if (message.kind === 'fetchBatch' && to === BYZANTINE) {
       const answer = batches.get(message.digest)
       if (answer !== undefined)
-        cluster.at(1, () => cluster.feed(from, { kind: 'message', from: LIAR, message: answer }))
+        cluster.at(1, () =>
+          cluster.feed(from, { kind: 'message', from: BYZANTINE, message: answer }),
+        )
       return []
     }
-    // The liar's own machine, which only makes its proposals here, must not find out what is signed
-    // in its name.
-    if (to === LIAR && message.kind === 'batchAck') return []
-    if (message.kind !== 'proposal' || message.proposal.header.proposer !== LIAR) return [message]
+    // The Byzantine member's own machine, which only makes its proposals here, must not find out
+    // what is signed in its name.
+    if (to === BYZANTINE && message.kind === 'batchAck') return []
+    if (message.kind !== 'proposal' || message.proposal.header.proposer !== BYZANTINE)
+      return [message]
     const name = `${message.proposal.header.view} ${to}`
     if (!forged.has(name)) {
       const [first] = nextOf(cluster, message.proposal, 1)
       assert(first)
-      const batch = forge.batch(LIAR, first.sequence, name)
+      const batch = forge.batch(BYZANTINE, first.sequence, name)
       const digest = batchDigestOf(batch.signed.header)
       batches.set(digest, batch)
       const body = { imports: [], batches: [{ ...first, digest }] }
@@ -149,7 +156,7 @@ test('a proposer that names other batches for one place each time, to each membe
     return [{ kind: 'proposal', proposal: forged.get(name) ?? message.proposal }]
   }
   cluster.run(240_000)
-  assert(forged.size >= 24, `${forged.size} proposals of the liar`)
+  assert(forged.size >= 24, `${forged.size} proposals of the Byzantine member`)
   const { batches: pool } = cluster.machine(0).replica
   assert(pool.size <= 2, `${pool.size} batches for one place`)
 })
@@ -158,9 +165,9 @@ test('blocks of heights that nobody reaches are forgotten when their views are',
   const cluster = new Cluster(4, 44)
   const forge = new Forge(cluster)
   cluster.tamper = (from, _, message) => {
-    if (message.kind !== 'proposal' || from !== LIAR) return [message]
+    if (message.kind !== 'proposal' || from !== BYZANTINE) return [message]
     const { proposal } = message
-    if (proposal.header.proposer !== LIAR) return [message]
+    if (proposal.header.proposer !== BYZANTINE) return [message]
     return [
       { kind: 'proposal', proposal: forge.changed(proposal, proposal.body, { height: 2 ** 50 }) },
     ]
@@ -172,7 +179,7 @@ test('blocks of heights that nobody reaches are forgotten when their views are',
   assert(impossible.length <= 40, `${impossible.length} blocks of an impossible height`)
 })
 
-test('a batch whose check found no room is not taken for bad, and is taken when it comes again', () => {
+test('a batch whose check found no capacity is not taken for bad, and is taken when it comes again', () => {
   const cluster = new Cluster(4, 45)
   const { replica, feed } = voter(cluster, 0)
   const batch = new Forge(cluster).batch(1, 1, 'one')

@@ -31,8 +31,8 @@ export interface BundleChoice {
 }
 
 /**
- * A shard that sent messages to ours. One liar of its committee can make every bundle that is made
- * here.
+ * A shard that sent messages to ours. One Byzantine member of its committee can make every bundle
+ * that is made here.
  */
 export class Neighbour {
   readonly #context: Hash

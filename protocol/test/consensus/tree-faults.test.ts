@@ -106,7 +106,7 @@ test('a head waits for a dead member only briefly, and sends late votes in a sec
   assert.equal(cluster.checkAgreement(), 1)
 })
 
-const LIES: Record<string, (partial: Certificate) => Certificate | null> = {
+const FORGERIES: Record<string, (partial: Certificate) => Certificate | null> = {
   'send nothing': () => null,
   'send a bad signature': (partial) => ({ ...partial, signature: partial.signature.with(3, 1) }),
   'name another block': (partial) => ({
@@ -115,14 +115,14 @@ const LIES: Record<string, (partial: Certificate) => Certificate | null> = {
   }),
 }
 
-for (const [name, lie] of Object.entries(LIES)) {
+for (const [name, forgery] of Object.entries(FORGERIES)) {
   test(`heads that ${name} and pass on no certificate cost no view`, () => {
     const cluster = createTree()
-    const liars = new Set([3, 4, 8, 9, 13, 14])
+    const byzantine = new Set([3, 4, 8, 9, 13, 14])
     cluster.tamper = (from, _to, message) => {
-      if (!liars.has(from)) return [message]
+      if (!byzantine.has(from)) return [message]
       if (message.kind !== 'partial') return message.kind === 'certificate' ? [] : [message]
-      const partial = lie(message.partial)
+      const partial = forgery(message.partial)
       return partial === null ? [] : [{ ...message, partial }]
     }
     cluster.pack(0, 'through lying heads')
@@ -131,7 +131,7 @@ for (const [name, lie] of Object.entries(LIES)) {
     assert.deepEqual(notesOf(cluster, 'skipped'), [])
     for (const { replica } of cluster.machines) {
       assert.equal(replica.blocks.get(replica.tip.hash)?.ordering?.lastSequence[0], 1)
-      assert([...replica.votes.suspects].every((suspect) => liars.has(suspect)))
+      assert([...replica.votes.suspects].every((suspect) => byzantine.has(suspect)))
     }
   })
 }

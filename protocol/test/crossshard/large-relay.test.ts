@@ -137,7 +137,7 @@ test('what the pace held back does not wait for the next block of an idle shard'
   }
 })
 
-test('a liar that lets one message pass at a time does not hold off the resend', () => {
+test('a Byzantine member that lets one message pass at a time does not hold off the resend', () => {
   const relays = new Relays(2, 40)
   // Its three senders or its two receivers are faulty.
   relays.commit(0, { outSequence: 1_000 })

@@ -35,7 +35,7 @@ const compareAndSet = (expected: Uint8Array, value: Uint8Array, key = cell): Cel
   value,
 })
 
-/** Operations of alice, one nonce after the other, each with the price of a new cell as its fee. */
+/** Operations of alice, one nonce after the other, each with the creation fee of a cell. */
 function by(operations: readonly CellOperation[], nonce = 0): TestCellTransaction[] {
   return operations.map((operation, i) => ({
     from: alice,
@@ -152,7 +152,7 @@ test('a transaction that ends STALE, AHEAD, EXPIRED or UNKNOWN neither reads nor
   assert.equal(ledger.roots.state, state)
 })
 
-test('a new cell has its price; writing to one that exists has none', () => {
+test('a new cell has a least fee; writing to one that exists has none', () => {
   const ledger = richLedger()
   const cheap = (nonce: number, operation: CellOperation) => ({ from: alice, nonce, operation })
   const executed = executeTransfers(ledger, [
@@ -165,7 +165,7 @@ test('a new cell has its price; writing to one that exists has none', () => {
   assert.deepEqual(resultsOf(executed), ['INSUFFICIENT', 'INSUFFICIENT', 'OK', 'OK', 'OK'])
 })
 
-test('who offers the price and does not have it creates nothing', () => {
+test('who offers the creation fee and does not have it creates nothing', () => {
   const ledger = genesisLedger(0, 2, { balance: CELL_CREATION_FEE - 1 })
   const executed = executeTransfers(ledger, by([put(a)]))
   assert.deepEqual(resultsOf(executed), ['INSUFFICIENT'])

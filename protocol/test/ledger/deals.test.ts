@@ -167,7 +167,7 @@ test('locks need capacity to the coordinator shard, and the first one to the pay
   assert.deepEqual(results, ['LOCKED', 'BUSY'])
 })
 
-test('the first lock is FULL when the shard has no room for a payee', () => {
+test('the first lock is FULL when the shard has no capacity for a payee', () => {
   const shards = new Shards({ accountsMax: 9 })
   const terms = termsOf([alice, bob], [testAccount(0, 3, 99)])
   assert.deepEqual(shards.submit(lockOf(alice, terms)), ['FULL'])

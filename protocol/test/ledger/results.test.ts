@@ -20,7 +20,7 @@ import {
 
 const [alice, bob, carol] = [0, 1, 2].map((index) => testAccount(0, 2, index))
 const remote = testAccount(1, 2, 0)
-const stranger = testAccount(0, 2, 99)
+const newcomer = testAccount(0, 2, 99)
 if (alice === undefined || bob === undefined || carol === undefined)
   throw new Error('accounts exist')
 
@@ -56,9 +56,9 @@ test('a transfer debits its payer, credits its payees and uses up the nonce', ()
 
 test('a payee without an account gets one', () => {
   const ledger = genesisLedger(0, 2)
-  assert.equal(ledger.accountOf(stranger.address), null)
-  executeTransfers(ledger, [{ from: alice, to: [{ address: stranger.address, amount: 7 }] }])
-  assert.deepEqual(ledger.accountOf(stranger.address), {
+  assert.equal(ledger.accountOf(newcomer.address), null)
+  executeTransfers(ledger, [{ from: alice, to: [{ address: newcomer.address, amount: 7 }] }])
+  assert.deepEqual(ledger.accountOf(newcomer.address), {
     balance: 7n,
     nonceBase: 0,
     nonceBitmap: 0n,
@@ -101,7 +101,7 @@ const traceless = [
   },
   { name: 'STALE', make: () => ({ from: alice, nonce: 0 }) },
   { name: 'AHEAD', make: () => ({ from: alice, nonce: 65 }) },
-  { name: 'UNKNOWN', make: () => ({ from: stranger, nonce: 0 }) },
+  { name: 'UNKNOWN', make: () => ({ from: newcomer, nonce: 0 }) },
 ] as const
 
 for (const { name, make } of traceless) {
@@ -134,7 +134,7 @@ test('validUntil is the last height at which a transaction executes', () => {
 test('an expired transaction of an unknown payer is EXPIRED: the first rule that applies decides', () => {
   const ledger = genesisLedger(0, 2)
   const executed = executeTransfers(ledger, [
-    { from: stranger, validUntil: 0, to: [{ address: bob.address, amount: 1 }] },
+    { from: newcomer, validUntil: 0, to: [{ address: bob.address, amount: 1 }] },
   ])
   assert.deepEqual(resultsOf(executed), ['EXPIRED'])
 })
@@ -188,7 +188,7 @@ test('a full outbox makes a transfer BUSY: nonce and fee are gone, the amount is
   assert.equal(ledger.unacknowledgedOf(1), 3)
 })
 
-test('a shard without room for another account says FULL to who needs one, and serves all others', () => {
+test('a shard without capacity for another account says FULL to who needs one, and serves all others', () => {
   // An account comes into being while fewer than 11 exist: there are three places.
   const ledger = genesisLedger(0, 2, { count: 8, accountsMax: 12 })
   const one = testAccount(0, 2, 20)

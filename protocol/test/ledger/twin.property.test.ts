@@ -32,10 +32,10 @@ type TestTransaction = TestTransfer | TestCellTransaction
 
 const SHARDS = 3
 const ACCOUNTS = 6
-const STRANGERS = 3
+const NEWCOMERS = 3
 const BALANCE = 500
 const WINDOW = 4
-/** Some strangers find a place, and some do not. */
+/** Some new accounts find a place, and some do not. */
 const ACCOUNTS_MAX = ACCOUNTS + 4
 
 interface Draw {
@@ -84,7 +84,7 @@ const drawTransaction: fc.Arbitrary<Draw> = fc.record({
   payees: fc.array(
     fc.record({
       shard: fc.nat(SHARDS - 1),
-      account: fc.nat(ACCOUNTS + STRANGERS),
+      account: fc.nat(ACCOUNTS + NEWCOMERS),
       amount: fc.integer({ min: 1, max: 300 }),
     }),
     { minLength: 1, maxLength: 4 },

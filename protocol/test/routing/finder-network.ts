@@ -28,7 +28,7 @@ export class FinderNetwork {
   readonly membership: Membership
   readonly sent: Sent[] = []
   /** What a seat sends in place of a frame; null is silence. */
-  lie: (sent: Sent, frame: Uint8Array) => Uint8Array | null = (_, frame) => frame
+  tamper: (sent: Sent, frame: Uint8Array) => Uint8Array | null = (_, frame) => frame
   nowMs = 0
   readonly #nodes = new Map<string, Node>()
   readonly #work: (() => void)[] = []
@@ -113,7 +113,7 @@ export class FinderNetwork {
     const isReached = message.kind === 'seats' || receiver?.address === node.dials.get(seatName(to))
     if (receiver === undefined || !isReached)
       return this.#run(node, node.finder.onUnreachable(to, this.nowMs))
-    const frame = this.lie(sent, honest)
+    const frame = this.tamper(sent, honest)
     if (frame !== null) this.#run(receiver, receiver.finder.onFrame(node.self, frame, this.nowMs))
   }
 }

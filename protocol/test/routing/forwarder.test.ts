@@ -13,19 +13,19 @@ const membership = membershipOf(21, 4)
 const ORIGIN = { shard: 20, validator: 1 }
 const BUNDLE = new Random(1, 'bundle').bytes(900)
 const forwarderOf = (self: Seat, of = membership) => new Forwarder(optionsOf(of, self))
-const codeOf = (fate: Forwarded) => (fate.kind === 'refused' ? fate.code : fate.kind)
+const codeOf = (outcome: Forwarded) => (outcome.kind === 'refused' ? outcome.code : outcome.kind)
 
 /** Follows an envelope to its end; `change` is what the first hop does to it. */
 function follow(first: Forwarded, of = membership, change = (frame: Uint8Array) => frame) {
   const route = [ORIGIN]
-  let fate = first
-  while (fate.kind === 'send') {
-    const frame = route.length === 2 ? change(fate.frame) : fate.frame
+  let outcome = first
+  while (outcome.kind === 'send') {
+    const frame = route.length === 2 ? change(outcome.frame) : outcome.frame
     const from = must(route.at(-1), 'a sender')
-    route.push(fate.to)
-    fate = forwarderOf(fate.to, of).onFrame(from, frame, 0)
+    route.push(outcome.to)
+    outcome = forwarderOf(outcome.to, of).onFrame(from, frame, 0)
   }
-  return { route, fate }
+  return { route, outcome }
 }
 
 /** An envelope whose route has at least three hops. */
@@ -45,8 +45,8 @@ test('a bundle reaches every shard from contact to contact, closer with each hop
   const origin = forwarderOf(ORIGIN)
   for (let shard = 0; shard < ORIGIN.shard; shard++) {
     for (const send of origin.wrap(shard, [0, 1], BUNDLE)) {
-      const { route, fate } = follow(send)
-      assert.deepEqual(fate, { kind: 'arrived', origin: ORIGIN, frame: BUNDLE })
+      const { route, outcome } = follow(send)
+      assert.deepEqual(outcome, { kind: 'arrived', origin: ORIGIN, frame: BUNDLE })
       assert.equal(route.at(-1)?.shard, shard)
       route.reduce((from, to) => {
         assert.ok(contactsOf(membership, from).some((contact) => isSameSeat(contact, to)))
@@ -60,8 +60,8 @@ test('a bundle reaches every shard from contact to contact, closer with each hop
 test('in a large committee all copies end at the validator that the relay chose', () => {
   const large = membershipOf(21, 17)
   for (const send of forwarderOf(ORIGIN, large).wrap(5, [9, 9, 9, 9], BUNDLE)) {
-    const { route, fate } = follow(send, large)
-    assert.deepEqual([route.at(-1), fate.kind], [{ shard: 5, validator: 9 }, 'arrived'])
+    const { route, outcome } = follow(send, large)
+    assert.deepEqual([route.at(-1), outcome.kind], [{ shard: 5, validator: 9 }, 'arrived'])
   }
 })
 
@@ -88,7 +88,7 @@ test('only the next seat of the route takes an envelope, and only from the seat 
 test('a forwarder cannot put other bytes under the name of the origin', () => {
   const { send, envelope } = farEnvelope()
   const forged = encodeEnvelope({ ...envelope, frame: BUNDLE.toReversed() })
-  assert.equal(codeOf(follow(send, membership, () => forged).fate), 'badSignature')
+  assert.equal(codeOf(follow(send, membership, () => forged).outcome), 'badSignature')
 })
 
 test('a forwarder cannot take a bundle to a receiver of its own choice', () => {
@@ -100,7 +100,7 @@ test('a forwarder cannot take a bundle to a receiver of its own choice', () => {
     const [, to] = routeOf(membership, { ...envelope, receiver })
     if (to === undefined || !isSameSeat(to, first)) return []
     const frame = encodeEnvelope({ ...envelope, receiver })
-    return [codeOf(follow({ kind: 'send', to, frame }).fate)]
+    return [codeOf(follow({ kind: 'send', to, frame }).outcome)]
   })
   assert.deepEqual([...new Set(codes)], ['badSignature'])
 })

@@ -127,7 +127,7 @@ for (const [clock, wallMs] of [
 
 test('a silent seat in every shard costs time, and every other seat is found', () => {
   const network = warmNetwork()
-  network.lie = ({ from }, frame) => (from.validator === 0 ? null : frame)
+  network.tamper = ({ from }, frame) => (from.validator === 0 ? null : frame)
   const wanted = seats.filter((seat) => network.addressAt(ASKER, seat) === undefined)
   for (const seat of wanted) network.search(ASKER, seat)
   assert.ok(wanted.some((seat) => network.addressAt(ASKER, seat) === undefined))
@@ -135,13 +135,13 @@ test('a silent seat in every shard costs time, and every other seat is found', (
   for (const seat of wanted) assert.equal(network.addressAt(ASKER, seat), firstAddressOf(seat))
 })
 
-test('a liar cannot forge, replay or bring in a record, and costs one check', () => {
-  const [liar] = contactsToward(membership, ASKER, FAR.shard)
-  assert.ok(liar)
+test('a Byzantine seat cannot forge, replay or bring in a record, and costs one check', () => {
+  const [byzantine] = contactsToward(membership, ASKER, FAR.shard)
+  assert.ok(byzantine)
   const wanted = FAR
-  const { finder, counts } = loneFinder([ASKER, liar])
+  const { finder, counts } = loneFinder([ASKER, byzantine])
   let nowMs = 0
-  const answer = (records: readonly AddressRecord[], from = liar) => {
+  const answer = (records: readonly AddressRecord[], from = byzantine) => {
     nowMs += 100 * TIMEOUT_MS
     finder.onNeeded(wanted, nowMs)
     finder.onUnreachable(wanted, nowMs)
@@ -150,7 +150,7 @@ test('a liar cannot forge, replay or bring in a record, and costs one check', ()
     const kinds = finder.onFrame(from, frame, nowMs).map(({ kind }) => kind)
     return [kinds.filter((kind) => kind !== 'send').join(), counts.checks]
   }
-  const forged = recordOf(FAR, 9, liar)
+  const forged = recordOf(FAR, 9, byzantine)
   assert.deepEqual(answer([forged, forged, forged]), ['malformed', 1])
   assert.deepEqual(answer([{ ...recordOf(FAR, 9), address: 'trap:1' }]), ['malformed', 1])
   assert.deepEqual(answer([{ ...recordOf(FAR, 1), version: 9 }]), ['malformed', 1])

@@ -88,15 +88,15 @@ test('a crowded slot, many cells and a large outbox come in bounded pieces', () 
   assert.deepEqual(readSnapshot(joined.file, own, TABLE_HASH).ledger.roots, large.roots)
 })
 
-test('a peer that answers first and lies in any byte of any answer costs no timeout', () => {
+test('a peer that answers first and falsifies any byte of any answer costs no timeout', () => {
   const expected = fileOf(ledgerOf({ count: 3, cells: 2, sent: 5 }), context)
   const serve = serverOf(context, expected)
   for (const index of [null, ...run(joinOf(), [serve]).pieces.keys()]) {
     const truth = must(serve(encodeStateRequest({ epoch: 1, index })), 'an answer')
     for (let at = 0; at < truth.length; at++) {
-      const liar: Serve = (request) =>
+      const byzantine: Serve = (request) =>
         indexOf(request) === index ? flipped(truth, at) : serve(request)
-      const joined = run(joinOf(), [liar, serve])
+      const joined = run(joinOf(), [byzantine, serve])
       assert.deepEqual(joined.file, expected, `byte ${at} of piece ${index}`)
       assert.ok(joined.ms < TIMEOUT_MS)
     }

@@ -82,7 +82,7 @@ const refused: readonly (readonly [string, FormRejection, Uint8Array])[] = [
   ['kind 0', 'UNSUPPORTED_KIND', changed(bytesOf(put), 1, 0)],
 ]
 
-/** Its data is long enough to give the payee room, so that only the count is wrong. */
+/** Its data is long enough to give the payee space, so that only the count is wrong. */
 function withPayee(): Uint8Array {
   const bytes = bytesOf(put, 10)
   const longer = new Uint8Array(bytes.length + 40)

@@ -146,10 +146,10 @@ export class NaiveLedger {
     if (account === undefined) throw new Error('no such payer')
     const sum = transfer.payees.reduce((total, payee) => total + payee.amount, 0n)
     if (sum > account.balance) return 'INSUFFICIENT'
-    const strangers = transfer.payees.filter(
+    const newcomers = transfer.payees.filter(
       ({ address }) => this.#ownerOf(address) === this.#shard && !this.accounts.has(address),
     ).length
-    if (strangers > 0 && this.accounts.size + strangers >= this.#accountsMax) return 'FULL'
+    if (newcomers > 0 && this.accounts.size + newcomers >= this.#accountsMax) return 'FULL'
     for (let other = 0; other < this.#shards; other++) {
       const needed = transfer.payees.filter(
         (payee) => this.#ownerOf(payee.address) === other,

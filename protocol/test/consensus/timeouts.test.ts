@@ -100,30 +100,30 @@ test('a member that comes back has its turn within sixteen rounds, and every tur
   assert(proposersOfLast(cluster, 4).has(2))
 })
 
-test('members with other counts of strikes still wait in the same turns', () => {
+test('members with other counts of consecutive timeouts still wait in the same turns', () => {
   const timeoutsMax = 40
-  const books = Array.from({ length: timeoutsMax }, (_, strikes) => {
-    const book = new ProposerStats(4, 1)
-    for (let turn = 1; turn <= strikes; turn++) book.end(4 * turn + 2, true)
-    return book
+  const members = Array.from({ length: timeoutsMax }, (_, timeouts) => {
+    const stats = new ProposerStats(4, 1)
+    for (let turn = 1; turn <= timeouts; turn++) stats.end(4 * turn + 2, true)
+    return stats
   })
   for (let turn = timeoutsMax; turn < timeoutsMax + 64; turn += 16) {
     const shared = Array.from({ length: 16 }, (_, more) => 4 * (turn + more) + 2).filter((view) =>
-      books.every((book) => !book.isGivenUp(view)),
+      members.every((stats) => !stats.isGivenUp(view)),
     )
     assert.equal(shared.length, 1)
   }
 })
 
-test('no more members are given up than may be faulty, and those with most strikes', () => {
+test('no more members are given up than may be faulty, and those with most timeouts', () => {
   const size = 7
-  const book = new ProposerStats(size, 2)
+  const stats = new ProposerStats(size, 2)
   // The seats 0 to 4 were skipped 2 to 6 times in a row.
   for (let seat = 0; seat < 5; seat++)
-    for (let turn = 1; turn <= seat + 2; turn++) book.end(size * turn + seat, true)
+    for (let turn = 1; turn <= seat + 2; turn++) stats.end(size * turn + seat, true)
   const givenUp = new Set<number>()
   for (let view = 10 * size; view < 42 * size; view++)
-    if (book.isGivenUp(view)) givenUp.add(view % size)
+    if (stats.isGivenUp(view)) givenUp.add(view % size)
   assert.deepEqual(givenUp, new Set([3, 4]))
 })
 

@@ -11,8 +11,8 @@ import { Cluster } from './cluster.ts'
 import { NEIGHBOUR } from './neighbour.ts'
 import { voter } from './voter.ts'
 
-/** The one who lies in these tests; its own process is down, the test speaks in its place. */
-const LIAR = 3
+/** The Byzantine member: its process is down, and the test sends messages in its name. */
+const BYZANTINE = 3
 const HONEST = [0, 1, 2] as const
 
 function lastSequences(cluster: Cluster): number[] {
@@ -27,7 +27,7 @@ function runHonestLoad(cluster: Cluster): void {
     cluster.run(300)
   }
   cluster.run(20_000)
-  cluster.checkAgreement([LIAR])
+  cluster.checkAgreement([BYZANTINE])
 }
 
 function falseDigest(author: number, sequence: number, salt: number): Hash {
@@ -36,7 +36,7 @@ function falseDigest(author: number, sequence: number, salt: number): Hash {
 
 test('acknowledgements of batches that nobody made keep no batch from being ordered', () => {
   const cluster = new Cluster(4, 7)
-  cluster.kill(LIAR)
+  cluster.kill(BYZANTINE)
   for (const to of HONEST) {
     for (let author = 0; author < 3; author++) {
       for (let sequence = 1; sequence <= 8; sequence++) {
@@ -44,7 +44,7 @@ test('acknowledgements of batches that nobody made keep no batch from being orde
           const digest = falseDigest(author, sequence, salt)
           cluster.feed(to, {
             kind: 'message',
-            from: LIAR,
+            from: BYZANTINE,
             message: { kind: 'batchAck', author, sequence, digest },
           })
         }
@@ -58,15 +58,15 @@ test('acknowledgements of batches that nobody made keep no batch from being orde
 test('an acknowledgement of a true digest at a wrong place does not move the batch there', () => {
   const cluster = new Cluster(4, 7)
   cluster.tamper = (from, to, message) => {
-    if (message.kind === 'batch' && from === message.signed.header.author && to !== LIAR) {
+    if (message.kind === 'batch' && from === message.signed.header.author && to !== BYZANTINE) {
       const { author, sequence } = message.signed.header
       const digest = batchDigestOf(message.signed.header)
-      const lie = { kind: 'batchAck', author, sequence: sequence + 1, digest } as const
-      cluster.feed(to, { kind: 'message', from: LIAR, message: lie })
+      const forgery = { kind: 'batchAck', author, sequence: sequence + 1, digest } as const
+      cluster.feed(to, { kind: 'message', from: BYZANTINE, message: forgery })
     }
     return [message]
   }
-  cluster.kill(LIAR)
+  cluster.kill(BYZANTINE)
   runHonestLoad(cluster)
   assert.deepEqual(lastSequences(cluster), [20, 20, 20])
 })
@@ -78,9 +78,9 @@ test('who announces an old batch at a new place is asked for it once', () => {
   let requests = 0
   cluster.tamper = (from, to, message) => {
     if (message.kind === 'batch') old ??= message
-    if (from === asker && to === LIAR && message.kind === 'fetchBatch' && old !== null) {
+    if (from === asker && to === BYZANTINE && message.kind === 'fetchBatch' && old !== null) {
       requests++
-      cluster.feed(asker, { kind: 'message', from: LIAR, message: old })
+      cluster.feed(asker, { kind: 'message', from: BYZANTINE, message: old })
     }
     return [message]
   }
@@ -88,10 +88,14 @@ test('who announces an old batch at a new place is asked for it once', () => {
   cluster.run(3_000)
   assert(old !== null)
   const { signed } = old as Extract<PeerMessage, { kind: 'batch' }>
-  cluster.kill(LIAR)
-  const lie = { author: LIAR, sequence: 1, digest: batchDigestOf(signed.header) }
+  cluster.kill(BYZANTINE)
+  const forgery = { author: BYZANTINE, sequence: 1, digest: batchDigestOf(signed.header) }
   for (let i = 0; i < 20; i++) {
-    cluster.feed(asker, { kind: 'message', from: LIAR, message: { kind: 'batchAck', ...lie } })
+    cluster.feed(asker, {
+      kind: 'message',
+      from: BYZANTINE,
+      message: { kind: 'batchAck', ...forgery },
+    })
     cluster.run(1_000)
   }
   assert.equal(requests, 1)
@@ -100,19 +104,19 @@ test('who announces an old batch at a new place is asked for it once', () => {
 test('an author with many batches for one place gets one of them onto a disk', () => {
   const cluster = new Cluster(4, 7)
   const { networkId } = cluster.optionsOf(0)
-  const member = cluster.committee.members[LIAR]
+  const member = cluster.committee.members[BYZANTINE]
   assert(member)
   const crypto = createStandInCrypto(member)
-  cluster.kill(LIAR)
+  cluster.kill(BYZANTINE)
   for (let i = 0; i < 200; i++) {
     const body = asciiBytes(`${i}`.padEnd(10_000, '.'))
     const bodyHash = createHash('sha256').update(body).digest('hex') as Hash
-    const place = { author: LIAR, sequence: 1, count: 1, length: body.length, bodyHash }
+    const place = { author: BYZANTINE, sequence: 1, count: 1, length: body.length, bodyHash }
     const header = { networkId, shard: 0, epoch: 0, ...place }
     const signature = crypto.signPeer(bytesOfHash(batchDigestOf(header)))
     cluster.feed(0, {
       kind: 'message',
-      from: LIAR,
+      from: BYZANTINE,
       message: { kind: 'batch', signed: { header, signature }, body },
     })
   }
@@ -150,11 +154,11 @@ test('false announcements do not keep a replica that is behind from catching up'
 test('a range of blocks with signatures or certificates by nobody does not get into the log', () => {
   const cluster = new Cluster(4, 3)
   cluster.run(2_000)
-  cluster.kill(LIAR)
+  cluster.kill(BYZANTINE)
   cluster.run(15_000)
   let forged = 0
   cluster.tamper = (from, to, message) => {
-    if (to !== LIAR || from !== 0 || message.kind !== 'blocks') return [message]
+    if (to !== BYZANTINE || from !== 0 || message.kind !== 'blocks') return [message]
     forged++
     return [
       {
@@ -166,11 +170,11 @@ test('a range of blocks with signatures or certificates by nobody does not get i
       },
     ]
   }
-  cluster.boot(LIAR)
+  cluster.boot(BYZANTINE)
   cluster.run(15_000)
-  const { crypto } = cluster.optionsOf(LIAR)
+  const { crypto } = cluster.optionsOf(BYZANTINE)
   const logged = cluster
-    .machine(LIAR)
+    .machine(BYZANTINE)
     .disk.flatMap((record) => (record.kind === 'proposal' ? [record.proposal] : []))
   assert(logged.length >= 5)
   for (const { header, signature } of logged) {
@@ -189,7 +193,7 @@ test('bundles that one member made up keep nobody from fetching what another one
   const announce = (from: number, digest: Hash) =>
     feed({ kind: 'importAck', reference: { ...range, digest } }, from)
   for (let salt = 0; salt < 5_000; salt++)
-    announce(LIAR, domainHash('test/false', Uint8Array.of(salt >> 8, salt & 0xff)))
+    announce(BYZANTINE, domainHash('test/false', Uint8Array.of(salt >> 8, salt & 0xff)))
   const digest = domainHash('test/true', new Uint8Array(0))
   const requests = announce(1, digest).filter(
     (effect) =>
