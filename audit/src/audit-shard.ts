@@ -5,7 +5,7 @@ import { executeEpochs, type Execution } from './execution.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FolderFacts } from './folder.ts'
 import { checkHistory, unbrokenFrom, type KeptEpoch } from './history.ts'
-import type { PlaceReader } from './place-reader.ts'
+import type { RecordReader } from './record-reader.ts'
 import { Replay, type ReplayHooks } from './replay.ts'
 import type { ShardReport } from './report.ts'
 import type { ShardRecords } from './shard-records.ts'
@@ -13,22 +13,27 @@ import { loadSnapshot, type Snapshot } from './snapshot-reader.ts'
 
 interface ShardTools {
   readonly findings: FindingLog
-  readonly reader: PlaceReader
+  readonly reader: RecordReader
   readonly hooks: ReplayHooks
 }
 
 /** Checks what one shard's folders hold, and replays it from the oldest state that allows it. */
 export function auditShard(
-  book: ShardRecords,
+  records: ShardRecords,
   folders: readonly FolderFacts[],
   tools: ShardTools,
 ): ReplayedShard & { readonly report: ShardReport } {
   const { findings, hooks } = tools
-  const { shard, context } = book.rules
+  const { shard, context } = records.rules
   if (folders.length === 0)
     findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
-  const genesis = new Replay(book.rules, hooks)
-  const kept = checkHistory(book, folders, genesisBlockHashOf(context, genesis.roots()), findings)
+  const genesis = new Replay(records.rules, hooks)
+  const kept = checkHistory(
+    records,
+    folders,
+    genesisBlockHashOf(context, genesis.roots()),
+    findings,
+  )
   if (kept.every(({ chain }) => chain.blocks.length === 0))
     findings.add({
       code: 'nothingCommitted',
@@ -36,8 +41,8 @@ export function auditShard(
       message: 'no committed block: nothing is proved',
     })
   const last = kept.at(-1)
-  const snapshot = snapshotToBeginWith(book, folders, kept)
-  const replay = snapshot === null ? genesis : new Replay(book.rules, hooks, snapshot)
+  const snapshot = snapshotToBeginWith(records, folders, kept)
+  const replay = snapshot === null ? genesis : new Replay(records.rules, hooks, snapshot)
   const epoch = snapshot === null ? 0 : snapshot.link.header.epoch + 1
   const replayedFrom = { epoch, height: replay.height }
   const replayed = unbrokenFrom(kept, epoch)
@@ -48,7 +53,7 @@ export function auditShard(
   }
   const execution = executeEpochs(replay, replayed, tools)
   const isWhole = isUnbroken && last?.ordered.length === last?.chain.blocks.length
-  const outcome = { book, kept, replayed, replay, isWhole }
+  const outcome = { records, kept, replayed, replay, isWhole }
   const report = { ...reportOf(outcome, execution, folders), replayedFrom }
   findings.checked.transactions += report.transactions
   return { ...outcome, report }
@@ -56,7 +61,7 @@ export function auditShard(
 
 /** The oldest proved one from which the blocks are complete; null if the genesis does, or none. */
 function snapshotToBeginWith(
-  book: ShardRecords,
+  records: ShardRecords,
   folders: readonly FolderFacts[],
   kept: readonly KeptEpoch[],
 ): Snapshot | null {
@@ -66,10 +71,10 @@ function snapshotToBeginWith(
     .flatMap(({ snapshots }) => snapshots)
     .toSorted((a, b) => a.link.header.epoch - b.link.header.epoch)
     .find(({ link: { header } }) => {
-      const ends = provedLinks(book.at(header.epoch)).map((link) => blockHashOf(link.header))
+      const ends = provedLinks(records.at(header.epoch)).map((link) => blockHashOf(link.header))
       return ends.includes(blockHashOf(header)) && isCompleteFrom(header.epoch + 1)
     })
-  return oldest === undefined ? null : loadSnapshot(oldest.file, book.rules)
+  return oldest === undefined ? null : loadSnapshot(oldest.file, records.rules)
 }
 
 function reportOf(

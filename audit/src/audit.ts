@@ -4,7 +4,7 @@ import { checkImports, checkSupply } from './cross-shard.ts'
 import { FindingLog } from './finding-log.ts'
 import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
 import { shardRulesOf, type NetworkFacts } from './network.ts'
-import { PlaceReader } from './place-reader.ts'
+import { RecordReader } from './record-reader.ts'
 import type { ReplayHooks } from './replay.ts'
 import type { AuditReport } from './report.ts'
 import { ShardRecords } from './shard-records.ts'
@@ -38,17 +38,17 @@ export async function auditNetwork(
 ): Promise<AuditReport> {
   const findings = new FindingLog(options.faulty ?? [])
   const verifier = options.verifier ?? ownVerifier()
-  const reader = new PlaceReader()
+  const reader = new RecordReader()
   try {
-    const books = shardRulesOf(facts).map((rules) => new ShardRecords(rules, findings))
-    const folderFacts = await readFolders(books, folders, {
+    const shardRecords = shardRulesOf(facts).map((rules) => new ShardRecords(rules, findings))
+    const folderFacts = await readFolders(shardRecords, folders, {
       findings,
       verifier,
       faulty: options.faulty ?? [],
     })
-    for (const { ballots } of books.flatMap(({ epochs }) => epochs)) await ballots.settle()
-    const shards = books.map((book) =>
-      auditShard(book, must(folderFacts[book.rules.shard], 'facts'), {
+    for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
+    const shards = shardRecords.map((records) =>
+      auditShard(records, must(folderFacts[records.rules.shard], 'facts'), {
         findings,
         reader,
         hooks: options,
@@ -82,27 +82,27 @@ interface ReadingContext {
  * they were listed.
  */
 async function readFolders(
-  books: readonly ShardRecords[],
+  shardRecords: readonly ShardRecords[],
   folders: readonly ValidatorFolder[],
   { findings, verifier, faulty }: ReadingContext,
 ): Promise<FolderFacts[][]> {
-  const facts: FolderFacts[][] = books.map(() => [])
-  const networkId = must(books[0], 'a network has a shard').rules.networkId
+  const facts: FolderFacts[][] = shardRecords.map(() => [])
+  const networkId = must(shardRecords[0], 'a network has a shard').rules.networkId
   const queue = new SignatureQueue(verifier, bytesOfHash(networkId), findings)
-  const sinks = { books, findings, checkSignatures: queue.add.bind(queue) }
+  const sinks = { shardRecords, findings, checkSignatures: queue.add.bind(queue) }
   const seats = new Set<string>()
   for (const folder of folders.toSorted((a, b) => a.shard - b.shard || a.validator - b.validator)) {
     const { shard, validator, dataDirectory } = folder
     if (faulty.some((one) => one.shard === shard && one.validator === validator)) continue
-    const book = books[shard]
+    const records = shardRecords[shard]
     const seat = `${shard} ${validator}`
-    if (book === undefined || validator >= book.rules.size || seats.has(seat)) {
+    if (records === undefined || validator >= records.rules.size || seats.has(seat)) {
       const message = `${dataDirectory} is of no seat, or of one that another folder has`
       findings.add({ code: 'folderUnexpected', shard, validator, message })
       continue
     }
     seats.add(seat)
-    facts[shard]?.push(await readFolder(folder, book, sinks))
+    facts[shard]?.push(await readFolder(folder, records, sinks))
   }
   await queue.drain()
   return facts

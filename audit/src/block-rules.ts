@@ -11,7 +11,7 @@ import { blockAt, type Chain } from './chain.ts'
 import { ClosingCheck } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
-import type { BookedBlock, ProposalCopy, EpochRecords } from './epoch-records.ts'
+import type { RecordedBlock, ProposalCopy, EpochRecords } from './epoch-records.ts'
 
 /** A block's place: what it stands on. */
 interface Parent {
@@ -28,49 +28,49 @@ type Report = (code: FindingCode, message: string) => void
  * Checks the rules that a proposal must keep: for every committed block, and for every other one
  * that a quorum PREPAREd.
  */
-export function checkBlocks(book: EpochRecords, chain: Chain, findings: FindingLog): void {
-  const { shard } = book.rules
-  const certified = [...book.ballots.certified('prepare'), ...book.ballots.certified('commit')]
+export function checkBlocks(records: EpochRecords, chain: Chain, findings: FindingLog): void {
+  const { shard } = records.rules
+  const certified = [...records.votes.certified('prepare'), ...records.votes.certified('commit')]
   const blocks = new Set(chain.blocks)
   for (const { value } of certified) {
-    const block = book.blocks.get(value)
+    const block = records.blocks.get(value)
     if (block !== undefined) blocks.add(block)
   }
-  const closing = new ClosingCheck(book.rules, chain.base)
+  const closing = new ClosingCheck(records.rules, chain.base)
   for (const block of [...blocks].toSorted((a, b) => a.header.height - b.header.height)) {
     const { height } = block.header
     const report: Report = (code, message) => findings.add({ code, shard, height, message })
-    checkIdentity(block, book, report)
-    const parent = parentOf(block, book, chain)
+    checkIdentity(block, records, report)
+    const parent = parentOf(block, records, chain)
     // A missing parent is reported where the chain is walked.
     if (parent === null) continue
     checkHeader(block, parent, report)
     for (const copy of block.copies.values())
-      checkJustification(block.header, copy, { book, chain, report })
+      checkJustification(block.header, copy, { records, chain, report })
     const misplaced = closing.take(block)
     if (misplaced !== null) report('epochEndWrong', `block ${block.hash}: ${misplaced}`)
-    if (!chain.isPruned) checkSkips(block.header, book, report)
+    if (!chain.isPruned) checkSkips(block.header, records, report)
     checkLag(block, report)
-    checkExecuted(block, { book, chain, report })
+    checkExecuted(block, { records, chain, report })
   }
 }
 
-function parentOf({ header }: BookedBlock, book: EpochRecords, chain: Chain): Parent | null {
+function parentOf({ header }: RecordedBlock, records: EpochRecords, chain: Chain): Parent | null {
   if (header.parentHash === chain.base.hash) {
     return { ...chain.base, executedHeight: chain.base.height }
   }
-  const parent = book.blocks.get(header.parentHash)
+  const parent = records.blocks.get(header.parentHash)
   if (parent === undefined) return null
   const { view, height, timeMs, executed } = parent.header
   return { hash: parent.hash, view, height, timeMs, executedHeight: executed.height }
 }
 
 function checkIdentity(
-  { hash, header, body, copies }: BookedBlock,
-  book: EpochRecords,
+  { hash, header, body, copies }: RecordedBlock,
+  records: EpochRecords,
   report: Report,
 ): void {
-  const { rules } = book
+  const { rules } = records
   if (
     header.context !== rules.context ||
     header.shard !== rules.shard ||
@@ -98,7 +98,7 @@ function checkIdentity(
   }
 }
 
-function checkHeader({ header }: BookedBlock, parent: Parent, report: Report): void {
+function checkHeader({ header }: RecordedBlock, parent: Parent, report: Report): void {
   if (header.height !== parent.height + 1)
     report('heightWrong', `height ${header.height} after ${parent.height}`)
   if (header.parentView !== parent.view || header.view <= parent.view) {
@@ -118,7 +118,7 @@ function checkHeader({ header }: BookedBlock, parent: Parent, report: Report): v
 }
 
 interface JustificationContext {
-  readonly book: EpochRecords
+  readonly records: EpochRecords
   readonly chain: Chain
   readonly report: Report
 }
@@ -131,14 +131,14 @@ function checkJustification(
   copy: ProposalCopy,
   context: JustificationContext,
 ): void {
-  const { book, chain, report } = context
+  const { records, chain, report } = context
   const { parentCertificate, commitCertificate, skipCertificates } = copy
   const isParentProved =
     header.parentHash === chain.base.hash
       ? parentCertificate === null && header.parentView === chain.base.view
       : names(parentCertificate, header.parentView, header.parentHash) &&
         parentCertificate?.kind !== 'skip' &&
-        book.ballots.isCertified(['prepare', 'commit'], header.parentView, header.parentHash)
+        records.votes.isCertified(['prepare', 'commit'], header.parentView, header.parentHash)
   if (!isParentProved)
     report('parentUnjustified', `no prepare certificate of the parent in view ${header.parentView}`)
   const { view, hash } = header.lastCommitted
@@ -147,7 +147,7 @@ function checkJustification(
       ? commitCertificate === null && view === chain.base.view
       : names(commitCertificate, view, hash) &&
         commitCertificate?.kind === 'commit' &&
-        book.ballots.isCertified(['commit'], view, hash)
+        records.votes.isCertified(['commit'], view, hash)
   if (!isCommittedProved)
     report('lastCommittedUnproved', `no commit certificate of ${hash} in view ${view}`)
   const foreign = skipCertificates.find(
@@ -165,9 +165,9 @@ function names(certificate: Certificate | null, view: number, value: Hash): bool
 }
 
 /** Every view between the parent's and this one has a verified skip certificate in some log. */
-function checkSkips(header: BlockHeader, book: EpochRecords, report: Report): void {
+function checkSkips(header: BlockHeader, records: EpochRecords, report: Report): void {
   for (let view = header.parentView + 1; view < header.view; view++) {
-    if (!book.ballots.isCertified(['skip'], view, ZERO_HASH)) {
+    if (!records.votes.isCertified(['skip'], view, ZERO_HASH)) {
       report(
         'skipMissing',
         `no skip certificate of view ${view}, between parent view ${header.parentView} and ${header.view}`,
@@ -177,11 +177,11 @@ function checkSkips(header: BlockHeader, book: EpochRecords, report: Report): vo
 }
 
 /** The named roots are of an ancestor at or below the last committed one. */
-function checkExecuted({ header }: BookedBlock, context: JustificationContext): void {
-  const { book, chain, report } = context
+function checkExecuted({ header }: RecordedBlock, context: JustificationContext): void {
+  const { records, chain, report } = context
   const { executed, lastCommitted } = header
   const isBase = lastCommitted.hash === chain.base.hash
-  const committed = isBase ? undefined : book.blocks.get(lastCommitted.hash)
+  const committed = isBase ? undefined : records.blocks.get(lastCommitted.hash)
   const committedHeight = isBase ? chain.base.height : committed?.header.height
   const isGone =
     chain.isPruned && (committedHeight ?? Infinity) > chain.base.height + chain.blocks.length
@@ -202,7 +202,7 @@ function checkExecuted({ header }: BookedBlock, context: JustificationContext): 
 }
 
 /** A block far ahead of execution orders nothing. */
-function checkLag({ header, body }: BookedBlock, report: Report): void {
+function checkLag({ header, body }: RecordedBlock, report: Report): void {
   const { executed } = header
   const isEmpty = body.imports.length === 0 && body.batches.length === 0
   if (header.height - executed.height > EXECUTION_LAG_MAX && !isEmpty) {

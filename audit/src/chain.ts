@@ -2,7 +2,7 @@ import type { Hash } from '@shardnet/protocol/primitives'
 import { blockHashOf, type EpochLink } from '@shardnet/protocol/wire'
 import type { EpochBase } from './vote-rules.ts'
 import type { FindingLog } from './finding-log.ts'
-import type { BookedBlock, EpochRecords } from './epoch-records.ts'
+import type { RecordedBlock, EpochRecords } from './epoch-records.ts'
 
 /** What the blocks of one epoch are judged against. */
 export interface ChainStart {
@@ -14,17 +14,17 @@ export interface ChainStart {
 /** The one committed chain of an epoch. */
 export interface Chain extends ChainStart {
   /** From the base's child on, without fillers. */
-  readonly blocks: readonly BookedBlock[]
+  readonly blocks: readonly RecordedBlock[]
 }
 
-export function blockAt({ base, blocks }: Chain, height: number): BookedBlock | undefined {
+export function blockAt({ base, blocks }: Chain, height: number): RecordedBlock | undefined {
   return blocks[height - base.height - 1]
 }
 
 /** The links of an epoch whose certificates hold. */
-export function provedLinks({ links, ballots }: EpochRecords): readonly EpochLink[] {
+export function provedLinks({ links, votes }: EpochRecords): readonly EpochLink[] {
   return [...links.values()].filter(({ certificate: { view, value } }) =>
-    ballots.isCertified(['commit'], view, value),
+    votes.isCertified(['commit'], view, value),
   )
 }
 
@@ -33,13 +33,17 @@ export function provedLinks({ links, ballots }: EpochRecords): readonly EpochLin
  * Two blocks at one height are a fork. The chain is the longest proved one that reaches the base
  * without a gap.
  */
-export function committedChain(book: EpochRecords, start: ChainStart, findings: FindingLog): Chain {
-  const { shard } = book.rules
-  const walk = new AncestorWalk(book, start, findings)
-  const ends = provedLinks(book).map(({ header }) => ({ ...header, value: blockHashOf(header) }))
-  let tip: BookedBlock | null = null
-  for (const { view, value } of [...book.ballots.certified('commit'), ...ends]) {
-    const block = book.blocks.get(value)
+export function committedChain(
+  records: EpochRecords,
+  start: ChainStart,
+  findings: FindingLog,
+): Chain {
+  const { shard } = records.rules
+  const walk = new AncestorWalk(records, start, findings)
+  const ends = provedLinks(records).map(({ header }) => ({ ...header, value: blockHashOf(header) }))
+  let tip: RecordedBlock | null = null
+  for (const { view, value } of [...records.votes.certified('commit'), ...ends]) {
+    const block = records.blocks.get(value)
     if (block === undefined) {
       const message = `no folder has the block ${value} committed in view ${view}`
       if (!start.isPruned) findings.add({ code: 'committedBlockMissing', shard, message })
@@ -53,8 +57,8 @@ export function committedChain(book: EpochRecords, start: ChainStart, findings: 
   }
   for (const { height, value } of ends) walk.note(height, value)
   walk.reportForks()
-  const blocks: BookedBlock[] = []
-  for (let at = tip; at !== null; at = book.blocks.get(at.header.parentHash) ?? null)
+  const blocks: RecordedBlock[] = []
+  for (let at = tip; at !== null; at = records.blocks.get(at.header.parentHash) ?? null)
     blocks.push(at)
   blocks.reverse()
   const end = blocks.findIndex(({ body }) => body.mark?.kind === 'end')
@@ -64,29 +68,29 @@ export function committedChain(book: EpochRecords, start: ChainStart, findings: 
 }
 
 /** By height, then hash: the choice must not depend on the order of folders. */
-function isHigher(block: BookedBlock, than: BookedBlock | null): boolean {
+function isHigher(block: RecordedBlock, than: RecordedBlock | null): boolean {
   if (than === null || block.header.height > than.header.height) return true
   return block.header.height === than.header.height && block.hash < than.hash
 }
 
 class AncestorWalk {
-  readonly #book: EpochRecords
+  readonly #records: EpochRecords
   readonly #start: ChainStart
   readonly #findings: FindingLog
   /** Committed blocks, and whether each reaches the base. */
   readonly #reached = new Map<Hash, boolean>()
   readonly #atHeight = new Map<number, Set<Hash>>()
 
-  constructor(book: EpochRecords, start: ChainStart, findings: FindingLog) {
-    this.#book = book
+  constructor(records: EpochRecords, start: ChainStart, findings: FindingLog) {
+    this.#records = records
     this.#start = start
     this.#findings = findings
   }
 
   /** Marks the block and its ancestors as committed. */
-  reachesBase(block: BookedBlock): boolean {
-    const path: BookedBlock[] = []
-    let at: BookedBlock = block
+  reachesBase(block: RecordedBlock): boolean {
+    const path: RecordedBlock[] = []
+    let at: RecordedBlock = block
     let reaches: boolean | undefined
     while ((reaches = this.#reached.get(at.hash)) === undefined) {
       path.push(at)
@@ -113,7 +117,7 @@ class AncestorWalk {
     for (const [height, hashes] of this.#atHeight) {
       if (hashes.size < 2) continue
       const message = `${hashes.size} committed blocks: ${[...hashes].toSorted().join(', ')}`
-      this.#findings.add({ code: 'fork', shard: this.#book.rules.shard, height, message })
+      this.#findings.add({ code: 'fork', shard: this.#records.rules.shard, height, message })
     }
   }
 
@@ -121,12 +125,12 @@ class AncestorWalk {
    * The parent block; true for the base; false when no folder has it. Heights are checked
    * with the other rules.
    */
-  #parentOf({ header }: BookedBlock): BookedBlock | boolean {
-    const { shard } = this.#book.rules
+  #parentOf({ header }: RecordedBlock): RecordedBlock | boolean {
+    const { shard } = this.#records.rules
     const { height, parentHash } = header
     const { base, isPruned } = this.#start
     if (parentHash === base.hash) return true
-    const parent = this.#book.blocks.get(parentHash)
+    const parent = this.#records.blocks.get(parentHash)
     if (parent !== undefined) return parent
     if (height === 1) {
       const message = `block 1 builds on ${parentHash}, not on the genesis block ${base.hash}: the folders are of another genesis, or of another version of shardnet`

@@ -1,6 +1,6 @@
 import type { PairState } from '@shardnet/protocol/wire'
 import { blockAt } from './chain.ts'
-import type { BookedBlock, BookedImport } from './epoch-records.ts'
+import type { RecordedBlock, RecordedImport } from './epoch-records.ts'
 import { isFillerOf } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { KeptEpoch } from './history.ts'
@@ -10,7 +10,7 @@ import type { ShardRecords } from './shard-records.ts'
 
 /** One shard after its replay. */
 export interface ReplayedShard {
-  readonly book: ShardRecords
+  readonly records: ShardRecords
   readonly kept: readonly KeptEpoch[]
   /** Those of the kept epochs that the replay executed. */
   readonly replayed: readonly KeptEpoch[]
@@ -21,11 +21,11 @@ export interface ReplayedShard {
 
 /** Every bundle that some log holds says what its source really committed and sent. */
 export function checkImports(shards: readonly ReplayedShard[], findings: FindingLog): void {
-  for (const { book } of shards) {
-    for (const bundle of book.epochs.flatMap(({ imports }) => [...imports.values()])) {
+  for (const { records } of shards) {
+    for (const bundle of records.epochs.flatMap(({ imports }) => [...imports.values()])) {
       const source = shards[bundle.header.shard]
       if (source !== undefined)
-        checkImport(bundle, { source, destination: book.rules.shard, findings })
+        checkImport(bundle, { source, destination: records.rules.shard, findings })
     }
   }
 }
@@ -36,7 +36,10 @@ interface ImportContext {
   readonly findings: FindingLog
 }
 
-function checkImport(bundle: BookedImport, { source, destination, findings }: ImportContext): void {
+function checkImport(
+  bundle: RecordedImport,
+  { source, destination, findings }: ImportContext,
+): void {
   const { header, headerHash, first, count, validator } = bundle
   const name = `import ${first} + ${count} of shard ${header.shard}`
   const at = { shard: destination, validator }
@@ -48,9 +51,9 @@ function checkImport(bundle: BookedImport, { source, destination, findings }: Im
     shown === undefined && !isReplayed && source.kept.some(({ epoch }) => epoch > header.epoch)
   const isOnChain =
     shown !== undefined && (shown.hash === headerHash || isFillerOf(header, shown.hash))
-  const isCertified = source.book
+  const isCertified = source.records
     .at(header.epoch)
-    .ballots.isCertified(['commit'], header.view, headerHash)
+    .votes.isCertified(['commit'], header.view, headerHash)
   if (!isCertified || !(isOnChain || isGone)) {
     const message = `${name}: header ${headerHash} is not on the source's committed chain`
     findings.add({ code: 'importUncommitted', ...at, message })
@@ -74,7 +77,7 @@ function checkImport(bundle: BookedImport, { source, destination, findings }: Im
 }
 
 /** The final block at the height of a bundle's header; above the end of its epoch, that end. */
-function finalBlockOf({ header }: BookedImport, { chain }: KeptEpoch): BookedBlock | undefined {
+function finalBlockOf({ header }: RecordedImport, { chain }: KeptEpoch): RecordedBlock | undefined {
   const last = chain.blocks.at(-1)
   return blockAt(chain, header.height) ?? (last?.body.mark?.kind === 'end' ? last : undefined)
 }

@@ -18,12 +18,12 @@ import {
 import { VoteIndex } from './vote-index.ts'
 import { checkBundle } from './bundle-check.ts'
 import type { FindingLog } from './finding-log.ts'
-import type { RecordPlace } from './log-reader.ts'
+import type { RecordLocation } from './log-reader.ts'
 import type { ShardRules } from './network.ts'
 import { checkBatchForm } from './transaction-form.ts'
 
 /** A block that some folder holds. Copies of one block may carry different certificates. */
-export interface BookedBlock {
+export interface RecordedBlock {
   readonly hash: Hash
   readonly header: BlockHeader
   readonly body: BlockBody
@@ -40,11 +40,11 @@ export interface ProposalCopy {
 }
 
 /** A batch that some folder holds; its body stays on disk. */
-export interface BookedBatch {
+export interface RecordedBatch {
   readonly digest: Hash
   readonly header: BatchHeader
   /** Of the body. */
-  readonly place: RecordPlace
+  readonly place: RecordLocation
   /** Offsets and lengths of its transactions; null when the body breaks a static rule. */
   readonly rows: Uint32Array | null
   /** Whether the author's signature holds. */
@@ -52,7 +52,7 @@ export interface BookedBatch {
 }
 
 /** A bundle that some folder holds; its messages stay on disk. */
-export interface BookedImport {
+export interface RecordedImport {
   readonly digest: Hash
   readonly header: BlockHeader
   readonly headerHash: Hash
@@ -62,7 +62,7 @@ export interface BookedImport {
   /** Packed leaf hashes of its messages. */
   readonly leaves: Uint8Array
   /** Of the whole record; the messages end `bytesBehindMessages` before its end. */
-  readonly place: RecordPlace
+  readonly place: RecordLocation
   readonly bytesBehindMessages: number
   readonly validator: number
 }
@@ -79,7 +79,7 @@ export interface SignatureWork {
 
 /** Where a record was read, and whose log it is. */
 interface RecordSource {
-  readonly place: RecordPlace
+  readonly place: RecordLocation
   readonly validator: number
 }
 
@@ -92,11 +92,11 @@ interface AddedBatch {
 /** Everything that the folders of one shard say of one epoch, each distinct thing once. */
 export class EpochRecords {
   readonly rules: ShardRules
-  readonly ballots: VoteIndex
-  readonly blocks = new Map<Hash, BookedBlock>()
-  readonly batches = new Map<Hash, BookedBatch>()
-  readonly imports = new Map<Hash, BookedImport>()
-  /** Links that end this epoch, by the hash that they certify; `ballots` has their signatures. */
+  readonly votes: VoteIndex
+  readonly blocks = new Map<Hash, RecordedBlock>()
+  readonly batches = new Map<Hash, RecordedBatch>()
+  readonly imports = new Map<Hash, RecordedImport>()
+  /** Links that end this epoch, by the hash that they certify; `votes` has their signatures. */
   readonly links = new Map<Hash, EpochLink>()
   readonly #findings: FindingLog
   /** Digest by author and sequence: a second one for a place is double-dealing. */
@@ -105,7 +105,7 @@ export class EpochRecords {
   constructor(rules: ShardRules, findings: FindingLog) {
     this.rules = rules
     this.#findings = findings
-    this.ballots = new VoteIndex(rules, findings)
+    this.votes = new VoteIndex(rules, findings)
   }
 
   /** Takes a proposal from a validator's log; returns the block's hash. */
@@ -127,7 +127,7 @@ export class EpochRecords {
       signature,
     })
     for (const certificate of [parentCertificate, ...skipCertificates, commitCertificate]) {
-      if (certificate !== null) this.ballots.addCertificate(certificate, validator)
+      if (certificate !== null) this.votes.addCertificate(certificate, validator)
     }
     this.#findings.checked.proposals += 1
     return blockHash
@@ -198,11 +198,11 @@ export class EpochRecords {
 
   /**
    * Takes a bundle from a validator's log; returns its digest. Its certificate belongs to the
-   * ballots of `source`, the book of its header's shard and epoch.
+   * votes of `source`, the records of its header's shard and epoch.
    */
   addImport(bundle: ImportBundle, at: RecordSource, source: EpochRecords | undefined): Hash {
     const digest = importDigestOf(bundle)
-    source?.ballots.addCertificate(bundle.certificate, undefined)
+    source?.votes.addCertificate(bundle.certificate, undefined)
     if (this.imports.has(digest)) return digest
     const { header, pair, first, count } = bundle
     const { leaves, problem } = checkBundle(bundle, this.rules, source?.rules)

@@ -7,7 +7,7 @@ import {
   type BlockHeader,
   type EpochLink,
 } from '@shardnet/protocol/wire'
-import type { BookedBlock } from './epoch-records.ts'
+import type { RecordedBlock } from './epoch-records.ts'
 import type { EpochBase } from './vote-rules.ts'
 import type { ShardRules } from './network.ts'
 
@@ -18,7 +18,7 @@ import type { ShardRules } from './network.ts'
 const BYTES_PER = { batch: 256, import: 2_048, message: 96 }
 
 /** How far a branch has come in its epoch. */
-interface Stage {
+interface BranchState {
   readonly bytes: number
   /** The height of the last block that may order something, once it is reached. */
   readonly closedAt: number | null
@@ -29,23 +29,23 @@ interface Stage {
 export class ClosingCheck {
   readonly #rules: ShardRules
   readonly #base: EpochBase
-  readonly #stages = new Map<Hash, Stage>()
+  readonly #states = new Map<Hash, BranchState>()
 
   constructor(rules: ShardRules, base: EpochBase) {
     this.#rules = rules
     this.#base = base
-    this.#stages.set(base.hash, { bytes: 0, closedAt: null, end: null })
+    this.#states.set(base.hash, { bytes: 0, closedAt: null, end: null })
   }
 
   /** Why the body may not stand at its place; null also when the parent was not taken before. */
-  take(block: BookedBlock): string | null {
-    const stage = this.#stages.get(block.header.parentHash)
-    if (stage === undefined) return null
-    this.#stages.set(block.hash, this.#after(stage, block))
-    return this.#problem(stage, block)
+  take(block: RecordedBlock): string | null {
+    const state = this.#states.get(block.header.parentHash)
+    if (state === undefined) return null
+    this.#states.set(block.hash, this.#after(state, block))
+    return this.#problem(state, block)
   }
 
-  #problem({ closedAt, end }: Stage, { header, body }: BookedBlock): string | null {
+  #problem({ closedAt, end }: BranchState, { header, body }: RecordedBlock): string | null {
     const { mark } = body
     if (end !== null) return isFillerOf(header, end) ? null : `it is no filler of the end ${end}`
     if (closedAt === null) return mark === undefined ? null : `${mark.kind} of an open epoch`
@@ -60,15 +60,15 @@ export class ClosingCheck {
     return committeeProblem(mark.committee, this.#rules)
   }
 
-  #after(stage: Stage, { hash, header, body }: BookedBlock): Stage {
-    if (body.mark?.kind === 'end') return { ...stage, end: stage.end ?? hash }
+  #after(state: BranchState, { hash, header, body }: RecordedBlock): BranchState {
+    if (body.mark?.kind === 'end') return { ...state, end: state.end ?? hash }
     const { epochBlocks, epochBytes } = this.#rules
-    if (stage.closedAt !== null || epochBlocks === 0) return stage
-    let { bytes } = stage
+    if (state.closedAt !== null || epochBlocks === 0) return state
+    let { bytes } = state
     for (const { length } of body.batches) bytes += BYTES_PER.batch + length
     for (const { count } of body.imports) bytes += BYTES_PER.import + count * BYTES_PER.message
     const isClosed = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes
-    return { ...stage, bytes, closedAt: isClosed ? header.height : null }
+    return { ...state, bytes, closedAt: isClosed ? header.height : null }
   }
 }
 

@@ -2,7 +2,7 @@ import type { Roots } from '@shardnet/protocol/wire'
 import type { FindingLog } from './finding-log.ts'
 import type { KeptEpoch } from './history.ts'
 import type { OrderedBlock } from './ordering.ts'
-import type { PlaceReader } from './place-reader.ts'
+import type { RecordReader } from './record-reader.ts'
 import { MESSAGE_BYTES } from './replay-message.ts'
 import type { Replay, ReplayBlock } from './replay.ts'
 import type { FindingCode } from './report.ts'
@@ -63,7 +63,7 @@ function checkStarts({ epoch, parts }: KeptEpoch, replay: Replay, findings: Find
 }
 
 /** Reads what a block names from the folders in which it was found. */
-function loaded({ block, imports, batches }: OrderedBlock, reader: PlaceReader): ReplayBlock {
+function loaded({ block, imports, batches }: OrderedBlock, reader: RecordReader): ReplayBlock {
   return {
     height: block.header.height,
     hasMark: block.body.mark !== undefined,
@@ -83,7 +83,7 @@ function loaded({ block, imports, batches }: OrderedBlock, reader: PlaceReader):
 
 /** What the execution of every shard shares. */
 interface ExecutionTools {
-  readonly reader: PlaceReader
+  readonly reader: RecordReader
   readonly findings: FindingLog
 }
 

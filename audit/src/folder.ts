@@ -2,7 +2,7 @@ import { basename } from 'node:path'
 import { decodeWith } from '@shardnet/protocol/primitives'
 import { readLogRecord, type EpochStart } from '@shardnet/protocol/wire'
 import { PartReading, type FolderSinks, type PartFacts } from './log-part.ts'
-import { readLog, type RecordPlace } from './log-reader.ts'
+import { readLog, type RecordLocation } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
 import type { ShardRecords } from './shard-records.ts'
 import type { SnapshotFile } from './snapshot-check.ts'
@@ -25,11 +25,11 @@ export interface FolderFacts {
 /** Reads a folder's log once, in order, and its snapshots. */
 export async function readFolder(
   { validator, dataDirectory }: ValidatorFolder,
-  book: ShardRecords,
+  records: ShardRecords,
   sinks: FolderSinks,
 ): Promise<FolderFacts> {
-  const reading = new FolderReading(validator, book, sinks)
-  const log = await readLog(dataDirectory, book.rules.networkId, (bytes, place) =>
+  const reading = new FolderReading(validator, records, sinks)
+  const log = await readLog(dataDirectory, records.rules.networkId, (bytes, place) =>
     reading.take(bytes, place),
   )
   const { checked } = sinks.findings
@@ -41,24 +41,24 @@ export async function readFolder(
   if (log.problem !== null) reading.reportUnreadable(log.problem.code, log.problem.message)
   else if (log.isPruned && reading.parts().length === 0)
     reading.reportUnreadable('logDamaged', 'the first segments are gone, and no epoch starts later')
-  const snapshots = book.snapshots.checkFolder(dataDirectory, validator)
-  for (const { link } of snapshots) book.addLink(link, validator)
+  const snapshots = records.snapshots.checkFolder(dataDirectory, validator)
+  for (const { link } of snapshots) records.addLink(link, validator)
   return { validator, parts: reading.parts(), snapshots }
 }
 
 /** Divides a log into its parts. */
 class FolderReading {
   readonly #validator: number
-  readonly #book: ShardRecords
+  readonly #records: ShardRecords
   readonly #sinks: FolderSinks
   readonly #parts: PartReading[] = []
   #epoch = 0
-  #records = 0
+  #recordCount = 0
   #isReadable = true
 
-  constructor(validator: number, book: ShardRecords, sinks: FolderSinks) {
+  constructor(validator: number, records: ShardRecords, sinks: FolderSinks) {
     this.#validator = validator
-    this.#book = book
+    this.#records = records
     this.#sinks = sinks
   }
 
@@ -71,16 +71,16 @@ class FolderReading {
     this.#report(code, message)
   }
 
-  take(bytes: Buffer, place: RecordPlace): Promise<void> | undefined {
+  take(bytes: Buffer, place: RecordLocation): Promise<void> | undefined {
     const decoded = decodeWith(bytes, readLogRecord)
-    this.#records += 1
+    this.#recordCount += 1
     if (decoded.kind === 'malformed') {
-      this.reportUnreadable('recordMalformed', `record ${this.#records}: ${decoded.reason}`)
+      this.reportUnreadable('recordMalformed', `record ${this.#recordCount}: ${decoded.reason}`)
       return undefined
     }
     const record = decoded.value
     if (record.kind === 'epochStart' || record.kind === 'link') {
-      this.#book.addLink(record.link, this.#validator)
+      this.#records.addLink(record.link, this.#validator)
       if (record.kind === 'epochStart') this.#takeStart(record)
       return undefined
     }
@@ -98,11 +98,11 @@ class FolderReading {
 
   #begin(epoch: number, start: EpochStart | null): void {
     this.#epoch = epoch
-    this.#parts.push(new PartReading(this.#validator, start, this.#book.at(epoch), this.#sinks))
+    this.#parts.push(new PartReading(this.#validator, start, this.#records.at(epoch), this.#sinks))
   }
 
   #report(code: FindingCode, message: string): void {
-    const { shard } = this.#book.rules
+    const { shard } = this.#records.rules
     this.#sinks.findings.add({ code, shard, validator: this.#validator, message })
   }
 }

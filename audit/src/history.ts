@@ -33,21 +33,24 @@ export function checkHistory(
     folders.flatMap(({ parts }) => parts),
     ({ epoch }) => epoch,
   )
-  return shard.epochs.flatMap((book) => {
-    const { epoch } = book.rules
+  return shard.epochs.flatMap((records) => {
+    const { epoch } = records.rules
     const parts = partsByEpoch.get(epoch) ?? []
     const [first] = parts
     if (first === undefined) return []
-    for (const part of parts) checkVoteRules(part, book, baseOf(part, genesisHash), findings)
-    checkWritten(book, parts, findings)
+    for (const part of parts) checkVoteRules(part, records, baseOf(part, genesisHash), findings)
+    checkWritten(records, parts, findings)
     const isPruned = folders.some((folder) => hasDropped(folder, epoch))
-    const chain = committedChain(book, { base: baseOf(first, genesisHash), isPruned }, findings)
-    checkBlocks(book, chain, findings)
+    const chain = committedChain(records, { base: baseOf(first, genesisHash), isPruned }, findings)
+    checkBlocks(records, chain, findings)
     return {
       epoch,
       chain,
-      ordered: orderChain(book, chain, first.start, findings),
-      parts: parts.map((part) => ({ ...part, height: ownHeightOf(part, chain, book, findings) })),
+      ordered: orderChain(records, chain, first.start, findings),
+      parts: parts.map((part) => ({
+        ...part,
+        height: ownHeightOf(part, chain, records, findings),
+      })),
     }
   })
 }
@@ -80,10 +83,10 @@ function checkLinks(shard: ShardRecords, genesisHash: Hash, findings: FindingLog
   const ends = new Map([[-1, new Set([genesisHash])]])
   const note = (epoch: number, hash: Hash) =>
     ends.set(epoch, (ends.get(epoch) ?? new Set<Hash>()).add(hash))
-  for (const book of shard.epochs) {
-    const { epoch } = book.rules
-    for (const hash of committedEnds(book)) note(epoch, hash)
-    for (const { header, mark } of provedLinks(book)) {
+  for (const records of shard.epochs) {
+    const { epoch } = records.rules
+    for (const hash of committedEnds(records)) note(epoch, hash)
+    for (const { header, mark } of provedLinks(records)) {
       note(epoch, blockHashOf(header))
       note(epoch - 1, mark.previous)
     }
@@ -96,8 +99,8 @@ function checkLinks(shard: ShardRecords, genesisHash: Hash, findings: FindingLog
   }
 }
 
-function committedEnds({ ballots, blocks }: EpochRecords): readonly Hash[] {
-  return ballots.certified('commit').flatMap(({ value }) => {
+function committedEnds({ votes, blocks }: EpochRecords): readonly Hash[] {
+  return votes.certified('commit').flatMap(({ value }) => {
     const mark = blocks.get(value)?.body.mark
     if (mark === undefined || mark.kind === 'closing') return []
     return mark.kind === 'end' ? value : mark.end

@@ -4,7 +4,7 @@ import type { Certificate, EpochStart, LogRecord, Vote } from '@shardnet/protoco
 import { evidenceProblem } from './evidence.ts'
 import type { FindingLog } from './finding-log.ts'
 import { describeBroken, type EpochBase, VoteRuleChecker, type RuleRecord } from './vote-rules.ts'
-import type { RecordPlace } from './log-reader.ts'
+import type { RecordLocation } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
 import type { EpochRecords, SignatureWork } from './epoch-records.ts'
 import type { ShardRecords } from './shard-records.ts'
@@ -31,11 +31,11 @@ export interface PartFacts {
   readonly history: readonly Placed[]
 }
 
-type Placed = RuleRecord & { readonly place: RecordPlace }
+type Placed = RuleRecord & { readonly place: RecordLocation }
 
 /** Where a folder's records go beside the facts. */
 export interface FolderSinks {
-  readonly books: readonly ShardRecords[]
+  readonly shardRecords: readonly ShardRecords[]
   readonly findings: FindingLog
   /** Returns a promise when there is too much work under way. */
   readonly checkSignatures: (work: SignatureWork) => Promise<void> | undefined
@@ -47,23 +47,23 @@ export interface FolderSinks {
  */
 export function checkVoteRules(
   { validator, history }: PartFacts,
-  book: EpochRecords,
+  records: EpochRecords,
   base: EpochBase,
   findings: FindingLog,
 ): void {
-  const headerOf = (hash: Hash) => book.blocks.get(hash)?.header
+  const headerOf = (hash: Hash) => records.blocks.get(hash)?.header
   const log = new VoteRuleChecker(base, headerOf)
   for (const next of history) {
     const rules = log.take(next)
     if (next.record !== 'vote' || rules.length === 0) continue
     // A parent that only a missing folder holds has no height to compare with.
     const parent = headerOf(next.value)?.parentHash
-    const hasParent = parent !== undefined && (parent === base.hash || book.blocks.has(parent))
+    const hasParent = parent !== undefined && (parent === base.hash || records.blocks.has(parent))
     const broken = rules.filter((rule) => hasParent || rule !== 'R2_height')
     if (broken.length === 0) continue
     const { file, offset } = next.place
     const message = `log/${basename(file)}, byte ${offset}: ${describeBroken(next, broken)}`
-    findings.add({ code: 'voteRuleBroken', shard: book.rules.shard, validator, message })
+    findings.add({ code: 'voteRuleBroken', shard: records.rules.shard, validator, message })
   }
 }
 
@@ -73,7 +73,7 @@ type PartRecord = Exclude<LogRecord, { kind: 'epochStart' | 'link' }>
 export class PartReading {
   readonly #validator: number
   readonly #start: EpochStart | null
-  readonly #book: EpochRecords
+  readonly #records: EpochRecords
   readonly #sinks: FolderSinks
   readonly #blocks = new Set<Hash>()
   readonly #batches = new Set<Hash>()
@@ -83,13 +83,18 @@ export class PartReading {
   readonly #votes = new Map<string, Hash>()
   readonly #history: Placed[] = []
   #votesSeen = 0
-  #records = 0
+  #recordCount = 0
   #isObserver = true
 
-  constructor(validator: number, start: EpochStart | null, book: EpochRecords, sinks: FolderSinks) {
+  constructor(
+    validator: number,
+    start: EpochStart | null,
+    records: EpochRecords,
+    sinks: FolderSinks,
+  ) {
     this.#validator = validator
     this.#start = start
-    this.#book = book
+    this.#records = records
     this.#sinks = sinks
   }
 
@@ -97,7 +102,7 @@ export class PartReading {
   facts(isReadable: boolean): PartFacts {
     return {
       validator: this.#validator,
-      epoch: this.#book.rules.epoch,
+      epoch: this.#records.rules.epoch,
       start: this.#start,
       isObserver: this.#isObserver,
       isWhole: isReadable && !this.#isObserver,
@@ -112,20 +117,20 @@ export class PartReading {
   }
 
   #report(code: FindingCode, message: string): void {
-    const { shard } = this.#book.rules
+    const { shard } = this.#records.rules
     this.#sinks.findings.add({ code, shard, validator: this.#validator, message })
   }
 
   /** Returns a promise when the caller should wait before it brings more. */
-  take(record: PartRecord, bytes: Buffer, place: RecordPlace): Promise<void> | undefined {
+  take(record: PartRecord, bytes: Buffer, place: RecordLocation): Promise<void> | undefined {
     const validator = this.#validator
-    this.#records += 1
+    this.#recordCount += 1
     switch (record.kind) {
       case 'activation':
         this.#takeActivation(record)
         return undefined
       case 'batch': {
-        const { digest, work } = this.#book.addBatch(record.signed, record.body, {
+        const { digest, work } = this.#records.addBatch(record.signed, record.body, {
           place,
           validator,
         })
@@ -134,12 +139,12 @@ export class PartReading {
       }
       case 'import': {
         const { shard, epoch } = record.bundle.header
-        const source = this.#sinks.books[shard]?.at(epoch)
-        this.#imports.add(this.#book.addImport(record.bundle, { place, validator }, source))
+        const source = this.#sinks.shardRecords[shard]?.at(epoch)
+        this.#imports.add(this.#records.addImport(record.bundle, { place, validator }, source))
         return undefined
       }
       case 'proposal': {
-        const value = this.#book.addProposal(record.proposal, bytes, validator)
+        const value = this.#records.addProposal(record.proposal, bytes, validator)
         this.#blocks.add(value)
         this.#history.push({ record: 'block', value, place })
         return undefined
@@ -157,12 +162,12 @@ export class PartReading {
   }
 
   #takeActivation(activation: Extract<LogRecord, { kind: 'activation' }>): void {
-    const { rules } = this.#book
+    const { rules } = this.#records
     const { shard, epoch } = rules
-    if (this.#records !== 1)
+    if (this.#recordCount !== 1)
       return this.#report(
         'activationWrong',
-        `activation record at place ${this.#records} of epoch ${epoch}`,
+        `activation record at place ${this.#recordCount} of epoch ${epoch}`,
       )
     if (activation.networkId !== rules.networkId)
       return this.#report('networkMismatch', `activated in network ${activation.networkId}`)
@@ -177,9 +182,9 @@ export class PartReading {
     this.#isObserver = false
   }
 
-  #takeCertificate(certificate: Certificate, place: RecordPlace): void {
+  #takeCertificate(certificate: Certificate, place: RecordLocation): void {
     const { kind, view, value } = certificate
-    if (this.#book.ballots.addCertificate(certificate, this.#validator))
+    if (this.#records.votes.addCertificate(certificate, this.#validator))
       this.#history.push({ record: 'certificate', kind, view, value, place })
   }
 
@@ -187,7 +192,7 @@ export class PartReading {
    * I9 over the whole part, which `checkVoteRules` forgets as a replica does: one value per kind
    * and view, COMMIT and SKIP never both. The bodies of blocks are outside of the proof as well.
    */
-  #takeVote(vote: Vote, place: RecordPlace): void {
+  #takeVote(vote: Vote, place: RecordLocation): void {
     const { kind, view, value } = vote
     this.#history.push({ record: 'vote', kind, view, value, place })
     this.#votesSeen += 1
@@ -206,12 +211,12 @@ export class PartReading {
     const missing = kind === 'skip' ? null : this.#missingFor(vote)
     if (missing !== null)
       this.#report('voteUnsupported', `${kind} in view ${view} before ${missing} was durable`)
-    this.#book.ballots.addVote(vote, this.#validator)
+    this.#records.votes.addVote(vote, this.#validator)
   }
 
   /** What a block names must come before a PREPARE or COMMIT for it in the log. */
   #missingFor(vote: Vote): string | null {
-    const block = this.#book.blocks.get(vote.value)
+    const block = this.#records.blocks.get(vote.value)
     if (block === undefined) return null
     const batch = block.body.batches.find(({ digest }) => !this.#batches.has(digest))
     if (batch !== undefined) return `batch ${batch.sequence} of author ${batch.author}`
@@ -222,9 +227,9 @@ export class PartReading {
 
   #takeEvidence(evidence: Extract<LogRecord, { kind: 'evidence' }>): void {
     const { findings } = this.#sinks
-    const { shard } = this.#book.rules
+    const { shard } = this.#records.rules
     findings.checked.evidence += 1
-    const problem = evidenceProblem(evidence, this.#book.rules)
+    const problem = evidenceProblem(evidence, this.#records.rules)
     if (problem !== null) {
       this.#report(
         'falseEvidence',

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib'
 import type { Hash } from '@shardnet/protocol/primitives'
 
 /** Where the bytes of a record lie, so that they need not stay in memory. */
-export interface RecordPlace {
+export interface RecordLocation {
   readonly file: string
   readonly offset: number
   readonly length: number
@@ -36,7 +36,7 @@ export interface LogReading {
 /**
  * Takes one record; what it returns is awaited before the next, which is the only back-pressure.
  */
-type RecordVisitor = (bytes: Buffer, place: RecordPlace) => Promise<void> | undefined
+type RecordVisitor = (bytes: Buffer, place: RecordLocation) => Promise<void> | undefined
 
 const SEGMENT_MAGIC = 'shardlog'
 const SEGMENT_HEADER_BYTES = 64

@@ -2,13 +2,13 @@ import type { BatchReference, EpochStart, ImportReference } from '@shardnet/prot
 import type { Chain } from './chain.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FindingCode } from './report.ts'
-import type { BookedBatch, BookedBlock, BookedImport, EpochRecords } from './epoch-records.ts'
+import type { RecordedBatch, RecordedBlock, RecordedImport, EpochRecords } from './epoch-records.ts'
 
 /** A committed block with everything it names, ready to execute. */
 export interface OrderedBlock {
-  readonly block: BookedBlock
-  readonly imports: readonly BookedImport[]
-  readonly batches: readonly BookedBatch[]
+  readonly block: RecordedBlock
+  readonly imports: readonly RecordedImport[]
+  readonly batches: readonly RecordedBatch[]
 }
 
 /**
@@ -18,12 +18,12 @@ export interface OrderedBlock {
  * in each epoch; messages go on from `start`, which is null in epoch 0.
  */
 export function orderChain(
-  book: EpochRecords,
+  records: EpochRecords,
   chain: Chain,
   start: EpochStart | null,
   findings: FindingLog,
 ): OrderedBlock[] {
-  const ordering = new OrderCheck(book, chain, start, findings)
+  const ordering = new OrderCheck(records, chain, start, findings)
   const ordered: OrderedBlock[] = []
   for (const block of chain.blocks) {
     const next = ordering.take(block)
@@ -37,7 +37,7 @@ export function orderChain(
 const REPEATED_MESSAGES_MAX = 256
 
 class OrderCheck {
-  readonly #book: EpochRecords
+  readonly #records: EpochRecords
   readonly #findings: FindingLog
   readonly #isPruned: boolean
   readonly #lastSequence: number[]
@@ -46,16 +46,16 @@ class OrderCheck {
   /** Messages that the imports of the current block repeat, less those that they add, by source. */
   readonly #surplus = new Map<number, number>()
 
-  constructor(book: EpochRecords, chain: Chain, start: EpochStart | null, findings: FindingLog) {
+  constructor(records: EpochRecords, chain: Chain, start: EpochStart | null, findings: FindingLog) {
     this.#isPruned = chain.isPruned
-    this.#book = book
+    this.#records = records
     this.#findings = findings
-    this.#lastSequence = Array.from({ length: book.rules.size }, () => 0)
-    this.#inNext = Array.from({ length: book.rules.shards }, (_, at) => start?.inNext[at] ?? 0)
+    this.#lastSequence = Array.from({ length: records.rules.size }, () => 0)
+    this.#inNext = Array.from({ length: records.rules.shards }, (_, at) => start?.inNext[at] ?? 0)
     this.#acknowledged = [...(start?.acknowledged ?? [])]
   }
 
-  take(block: BookedBlock): OrderedBlock | null {
+  take(block: RecordedBlock): OrderedBlock | null {
     const { height } = block.header
     this.#checkSources(block)
     this.#surplus.clear()
@@ -65,7 +65,7 @@ class OrderCheck {
     return isWhole ? { block, imports, batches } : null
   }
 
-  #checkSources({ header, body }: BookedBlock): void {
+  #checkSources({ header, body }: RecordedBlock): void {
     const isSorted = body.imports.every(
       ({ source }, index) => source >= (body.imports[index - 1]?.source ?? 0),
     )
@@ -73,9 +73,9 @@ class OrderCheck {
       this.#report('importOutOfSequence', header.height, 'imports are not sorted by source')
   }
 
-  #takeImport(reference: ImportReference, height: number): BookedImport | null {
+  #takeImport(reference: ImportReference, height: number): RecordedImport | null {
     const { source, first, count, acknowledged, digest } = reference
-    if (this.#inNext[source] === undefined || source === this.#book.rules.shard) {
+    if (this.#inNext[source] === undefined || source === this.#records.rules.shard) {
       this.#report('importMismatch', height, `import from shard ${source}`)
       return null
     }
@@ -86,7 +86,7 @@ class OrderCheck {
     }
     if (count > 0) this.#inNext[source] = first + count
     this.#acknowledged[source] = Math.max(this.#acknowledged[source] ?? 0, acknowledged)
-    const bundle = this.#book.imports.get(digest)
+    const bundle = this.#records.imports.get(digest)
     if (bundle === undefined) {
       this.#report('importMissing', height, `no folder has the import ${first} of shard ${source}`)
       return null
@@ -112,7 +112,7 @@ class OrderCheck {
     return surplus > REPEATED_MESSAGES_MAX ? `the block repeats ${surplus} too many` : null
   }
 
-  #takeBatch(reference: BatchReference, height: number): BookedBatch | null {
+  #takeBatch(reference: BatchReference, height: number): RecordedBatch | null {
     const { author, sequence, length, digest } = reference
     const last = this.#lastSequence[author]
     const expected = last === undefined ? 'none' : String(last + 1)
@@ -124,7 +124,7 @@ class OrderCheck {
       )
     }
     if (last !== undefined) this.#lastSequence[author] = sequence
-    const batch = this.#book.batches.get(digest)
+    const batch = this.#records.batches.get(digest)
     if (batch === undefined) {
       this.#report(
         'batchMissing',
@@ -142,6 +142,6 @@ class OrderCheck {
 
   #report(code: FindingCode, height: number, message: string): void {
     if (this.#isPruned && (code === 'batchMissing' || code === 'importMissing')) return
-    this.#findings.add({ code, shard: this.#book.rules.shard, height, message })
+    this.#findings.add({ code, shard: this.#records.rules.shard, height, message })
   }
 }

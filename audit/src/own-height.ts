@@ -27,11 +27,11 @@ interface Missing {
 export function ownHeightOf(
   facts: PartFacts,
   chain: Chain,
-  book: EpochRecords,
+  records: EpochRecords,
   findings: FindingLog,
 ): number {
-  const vouched = vouchedBy(facts, book)
-  const { shard } = book.rules
+  const vouched = vouchedBy(facts, records)
+  const { shard } = records.rules
   let own = chain.base.height + chain.blocks.length
   for (const missing of missingIn(facts, chain)) {
     own = Math.min(own, missing.height - 1)
@@ -44,14 +44,14 @@ export function ownHeightOf(
   return own
 }
 
-function vouchedBy(facts: PartFacts, book: EpochRecords): Vouched {
+function vouchedBy(facts: PartFacts, records: EpochRecords): Vouched {
   let blocks = 0
   let bodies = 0
   for (const hash of facts.prepared) {
-    const header = book.blocks.get(hash)?.header
+    const header = records.blocks.get(hash)?.header
     if (header === undefined) continue
-    blocks = Math.max(blocks, book.blocks.get(header.lastCommitted.hash)?.header.height ?? 0)
-    const parent = book.blocks.get(header.parentHash)?.header
+    blocks = Math.max(blocks, records.blocks.get(header.lastCommitted.hash)?.header.height ?? 0)
+    const parent = records.blocks.get(header.parentHash)?.header
     const executed = header.executed.height
     // The parent's height needs no new comparison.
     if (parent !== undefined && executed > parent.executed.height)

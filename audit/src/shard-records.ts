@@ -25,22 +25,22 @@ export class ShardRecords {
     return [...this.#epochs.values()].toSorted((a, b) => a.rules.epoch - b.rules.epoch)
   }
 
-  /** The book of an epoch, made empty when there is none. */
+  /** The records of an epoch; empty ones are created on first use. */
   at(epoch: number): EpochRecords {
-    const book =
+    const records =
       this.#epochs.get(epoch) ?? new EpochRecords(rulesInEpoch(this.rules, epoch), this.#findings)
-    this.#epochs.set(epoch, book)
-    return book
+    this.#epochs.set(epoch, records)
+    return records
   }
 
   /** Takes a link from a validator's log or snapshot. */
   addLink(link: EpochLink, validator: number): void {
-    const { rules, ballots, links } = this.at(link.header.epoch)
+    const { rules, votes, links } = this.at(link.header.epoch)
     const problem = linkProblem(link, rules)
     if (problem !== null) {
       const message = `link of epoch ${rules.epoch}: ${problem}`
       this.#findings.add({ code: 'linkWrong', shard: rules.shard, validator, message })
-    } else if (ballots.addCertificate(link.certificate, validator))
+    } else if (votes.addCertificate(link.certificate, validator))
       links.set(link.certificate.value, link)
   }
 }

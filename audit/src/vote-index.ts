@@ -11,7 +11,7 @@ import type { FindingLog } from './finding-log.ts'
 import type { ShardRules } from './network.ts'
 
 /** A signature, single or aggregate, on one message; each distinct one is checked once. */
-interface Ballot {
+interface SignatureEntry {
   readonly role: 'certificate' | 'vote'
   /** Whose log showed it first; absent when another shard's did. */
   readonly validator: number | undefined
@@ -24,7 +24,7 @@ interface Message {
   readonly kind: VoteKind
   readonly view: number
   readonly value: Hash
-  readonly ballots: Map<string, Ballot>
+  readonly entries: Map<string, SignatureEntry>
   isCertified: boolean
 }
 
@@ -53,13 +53,13 @@ export class VoteIndex {
     const signers = signersOf(bitmap)
     const message = this.#messageOf(certificate)
     const key = `c${hexOf(bitmap)}${hexOf(signature)}`
-    if (message.ballots.has(key)) return true
+    if (message.entries.has(key)) return true
     const problem = this.#signersProblem(bitmap, signers)
     if (problem !== null) {
       this.#report(problem.code, validator, `${describe(message)}: ${problem.message}`)
       return false
     }
-    message.ballots.set(key, { role: 'certificate', validator, signers, signature })
+    message.entries.set(key, { role: 'certificate', validator, signers, signature })
     this.#findings.checked.certificates += 1
     return true
   }
@@ -67,13 +67,13 @@ export class VoteIndex {
   /** Takes a vote from the log of its own author. */
   addVote(vote: Vote, validator: number): void {
     const message = this.#messageOf(vote)
-    const ballot: Ballot = {
+    const entry: SignatureEntry = {
       role: 'vote',
       validator,
       signers: [validator],
       signature: vote.signature,
     }
-    message.ballots.set(`v${validator}${hexOf(vote.signature)}`, ballot)
+    message.entries.set(`v${validator}${hexOf(vote.signature)}`, entry)
     this.#findings.checked.votes += 1
   }
 
@@ -82,7 +82,7 @@ export class VoteIndex {
    * other.
    */
   async settle(): Promise<void> {
-    const messages = [...this.#messages.values()].filter((message) => message.ballots.size > 0)
+    const messages = [...this.#messages.values()].filter((message) => message.entries.size > 0)
     // The next combinations are made on other threads while this one pairs.
     let combining = this.#combine(messages.slice(0, MESSAGES_PER_CHECK))
     for (let at = 0; at < messages.length; at += MESSAGES_PER_CHECK) {
@@ -114,8 +114,8 @@ export class VoteIndex {
     readonly value: Hash
     readonly signers: ReadonlySet<number>
   }> {
-    for (const { kind, view, value, ballots } of this.#messages.values()) {
-      const certificates = [...ballots.values()].filter(({ role }) => role === 'certificate')
+    for (const { kind, view, value, entries } of this.#messages.values()) {
+      const certificates = [...entries.values()].filter(({ role }) => role === 'certificate')
       if (certificates.length === 0) continue
       yield { kind, view, value, signers: new Set(certificates.flatMap(({ signers }) => signers)) }
     }
@@ -144,7 +144,7 @@ export class VoteIndex {
     const key = messageKey(kind, view, value)
     const known = this.#messages.get(key)
     if (known !== undefined) return known
-    const message: Message = { kind, view, value, ballots: new Map(), isCertified: false }
+    const message: Message = { kind, view, value, entries: new Map(), isCertified: false }
     this.#messages.set(key, message)
     return message
   }
@@ -169,32 +169,32 @@ export class VoteIndex {
     return null
   }
 
-  /** Only when many messages do not hold together is every ballot looked at alone. */
+  /** Only when many messages do not hold together is every signature looked at alone. */
   async #settleSingly(messages: readonly Message[]): Promise<void> {
     for (const message of messages) {
       if (holdTogether(await this.#combine([message]))) continue
-      for (const [key, ballot] of message.ballots) {
-        if (this.#holds(message, ballot)) continue
-        message.ballots.delete(key)
-        const code = ballot.role === 'vote' ? 'voteForged' : 'certificateForged'
-        const signers = ballot.signers.join(', ')
-        this.#report(code, ballot.validator, `${describe(message)}: the signature of ${signers}`)
+      for (const [key, entry] of message.entries) {
+        if (this.#holds(message, entry)) continue
+        message.entries.delete(key)
+        const code = entry.role === 'vote' ? 'voteForged' : 'certificateForged'
+        const signers = entry.signers.join(', ')
+        this.#report(code, entry.validator, `${describe(message)}: the signature of ${signers}`)
       }
     }
   }
 
   /**
-   * One random combination of each message's ballots; null when some signature is no point of the
+   * One random combination of each message's signatures; null when some signature is no point of the
    * group.
    */
   async #combine(messages: readonly Message[]): Promise<SignatureSet[] | null> {
     try {
       return await Promise.all(
         messages.map(async (message) => {
-          const ballots = Array.from(message.ballots.values(), ({ signers, signature }) => {
+          const entries = Array.from(message.entries.values(), ({ signers, signature }) => {
             return { pk: this.#keyOf(signers), sig: signature }
           })
-          const sum = await blst.asyncAggregateWithRandomness(ballots)
+          const sum = await blst.asyncAggregateWithRandomness(entries)
           return { msg: this.#preimageOf(message), ...sum }
         }),
       )
@@ -204,10 +204,10 @@ export class VoteIndex {
     }
   }
 
-  #holds(message: Message, ballot: Ballot): boolean {
+  #holds(message: Message, entry: SignatureEntry): boolean {
     try {
-      const signature = blst.Signature.fromBytes(ballot.signature, true, true)
-      const keys = ballot.signers.map((signer) =>
+      const signature = blst.Signature.fromBytes(entry.signature, true, true)
+      const keys = entry.signers.map((signer) =>
         must(this.#rules.blsKeys[signer], 'a signer has a key'),
       )
       const preimage = this.#preimageOf(message)
@@ -298,8 +298,8 @@ function messageKey(kind: VoteKind, view: number, value: Hash): string {
 }
 
 function certificateSigners(message: Message): readonly number[] {
-  const ballots = [...message.ballots.values()]
-  return ballots.find((ballot) => ballot.role === 'certificate')?.signers ?? []
+  const entries = [...message.entries.values()]
+  return entries.find((entry) => entry.role === 'certificate')?.signers ?? []
 }
 
 function describe(message: Message): string {

@@ -104,14 +104,14 @@ export class VoteRuleChecker {
   #takeVote(vote: Statement): readonly VoteRule[] {
     const earlier = this.#votes.get(vote.view) ?? []
     const hasVoted = (kind: VoteKind) => earlier.some((one) => one.kind === kind)
-    const verdicts = this.#judge(vote, hasVoted)
+    const verdicts = this.#check(vote, hasVoted)
     verdicts.R5_alarm = !this.#isAlarmed
     verdicts.R6_above_committed = vote.view > this.#committedView
     if (!hasVoted(vote.kind)) this.#votes.set(vote.view, [...earlier, vote])
     return (Object.keys(verdicts) as VoteRule[]).filter((rule) => verdicts[rule] === false)
   }
 
-  #judge({ kind, view, value }: Statement, hasVoted: (kind: VoteKind) => boolean): Verdicts {
+  #check({ kind, view, value }: Statement, hasVoted: (kind: VoteKind) => boolean): Verdicts {
     if (kind === 'skip')
       return {
         R0_current_view: view === this.#currentView,

@@ -13,9 +13,9 @@ import {
   testCorruptions,
 } from './support/corruption.ts'
 import { codesOf, run } from './support/run.ts'
-import { play } from './support/scenario.ts'
+import { buildNetwork } from './support/scenario.ts'
 
-/** Stories are told before their corruptions run, one test at a time. */
+/** Scenarios are built before their corruptions run, one test at a time. */
 const twiceDigest: { current: Hash | undefined } = { current: undefined }
 const resultBefore: { current: Hash | undefined } = { current: undefined }
 
@@ -24,47 +24,47 @@ testCorruptions({
     code: 'proposalForged',
     only: ['proposalForged'],
     where: { shard: 0, height: 2 },
-    story: proposal('s0h2', (one) => ({ ...one, signature: flipped(one.signature) })),
+    scenario: proposal('s0h2', (one) => ({ ...one, signature: flipped(one.signature) })),
   },
   'a block by a validator whose turn it was not': {
     code: 'proposerWrong',
-    story: header('s0h2', (one) => ({ ...one, proposer: (one.proposer + 1) % 4 })),
+    scenario: header('s0h2', (one) => ({ ...one, proposer: (one.proposer + 1) % 4 })),
   },
   'a block of another committee': {
     code: 'contextWrong',
-    story: header('s0h2', (one) => ({ ...one, context: OTHER })),
+    scenario: header('s0h2', (one) => ({ ...one, context: OTHER })),
   },
   'a body that is not the one in the header': {
     code: 'bodyRootWrong',
     only: ['bodyRootWrong'],
-    story: header('s0h2', (one) => ({ ...one, bodyRoot: OTHER })),
+    scenario: header('s0h2', (one) => ({ ...one, bodyRoot: OTHER })),
   },
   'a chain that begins at another genesis block': {
     code: 'genesisBlockWrong',
     where: { shard: 0, height: 0 },
-    story: header('s0h1', (one) => ({ ...one, parentHash: OTHER })),
+    scenario: header('s0h1', (one) => ({ ...one, parentHash: OTHER })),
   },
   'a height left out': {
     code: 'heightWrong',
-    story: header('s0h6', (one) => ({ ...one, height: 7 })),
+    scenario: header('s0h6', (one) => ({ ...one, height: 7 })),
   },
   'a view that does not ascend': {
     code: 'viewWrong',
-    story: header('s0h6', (one) => ({ ...one, parentView: one.view })),
+    scenario: header('s0h6', (one) => ({ ...one, parentView: one.view })),
   },
   'time that does not ascend': {
     code: 'timeNotAscending',
     only: ['timeNotAscending'],
-    story: header('s1h5', (one) => ({ ...one, timeMs: one.timeMs - 10_000 })),
+    scenario: header('s1h5', (one) => ({ ...one, timeMs: one.timeMs - 10_000 })),
   },
   'a block without its parent certificate': {
     code: 'parentUnjustified',
     only: ['parentUnjustified'],
-    story: proposal('s0h4', (one) => ({ ...one, parentCertificate: null })),
+    scenario: proposal('s0h4', (one) => ({ ...one, parentCertificate: null })),
   },
   'a block justified by the certificate of another block': {
     code: 'parentUnjustified',
-    story: proposal('s0h4', (one) => ({
+    scenario: proposal('s0h4', (one) => ({
       ...one,
       parentCertificate: one.commitCertificate && { ...one.commitCertificate, view: 1 },
     })),
@@ -72,7 +72,7 @@ testCorruptions({
   'a skipped view without any skip certificate': {
     code: 'skipMissing',
     only: ['voteRuleBroken', 'skipMissing'],
-    story: proposal('s0h3', (one) => ({ ...one, skipCertificates: [] })),
+    scenario: proposal('s0h3', (one) => ({ ...one, skipCertificates: [] })),
     bend: (network) =>
       rewrite(network, 0, (record) =>
         record.kind === 'certificate' && record.certificate.kind === 'skip' ? null : record,
@@ -81,7 +81,7 @@ testCorruptions({
   'a commit certificate carried in place of a skip certificate': {
     code: 'skipMissing',
     only: ['skipMissing'],
-    story: proposal('s0h3', (one) => ({
+    scenario: proposal('s0h3', (one) => ({
       ...one,
       skipCertificates: one.commitCertificate === null ? [] : [one.commitCertificate],
     })),
@@ -89,28 +89,28 @@ testCorruptions({
   'a last committed block without its commit certificate': {
     code: 'lastCommittedUnproved',
     only: ['lastCommittedUnproved'],
-    story: proposal('s0h5', (one) => ({ ...one, commitCertificate: null })),
+    scenario: proposal('s0h5', (one) => ({ ...one, commitCertificate: null })),
   },
   'a last committed block that is no ancestor': {
     code: 'lastCommittedUnproved',
-    story: header('s0h5', (one) => ({
+    scenario: header('s0h5', (one) => ({
       ...one,
       lastCommitted: { ...one.lastCommitted, hash: OTHER },
     })),
   },
   'an executed height above the committed one': {
     code: 'executedHeightWrong',
-    story: header('s0h5', (one) => ({ ...one, executed: { ...one.executed, height: 5 } })),
+    scenario: header('s0h5', (one) => ({ ...one, executed: { ...one.executed, height: 5 } })),
   },
   'an executed height that falls': {
     code: 'executedHeightWrong',
-    story: header('s0h5', (one) => ({ ...one, executed: { ...one.executed, height: 1 } })),
+    scenario: header('s0h5', (one) => ({ ...one, executed: { ...one.executed, height: 1 } })),
   },
   'a wrong state root': {
     code: 'stateRootWrong',
     only: ['stateRootWrong'],
     where: { shard: 0, height: 4 },
-    story: header('s0h4', (one) => ({
+    scenario: header('s0h4', (one) => ({
       ...one,
       executed: { ...one.executed, roots: { ...one.executed.roots, state: OTHER } },
     })),
@@ -118,7 +118,7 @@ testCorruptions({
   'a wrong outbox root': {
     code: 'outboxRootWrong',
     where: { shard: 0, height: 5 },
-    story: header('s0h5', (one) => ({
+    scenario: header('s0h5', (one) => ({
       ...one,
       executed: { ...one.executed, roots: { ...one.executed.roots, outbox: OTHER } },
     })),
@@ -127,7 +127,7 @@ testCorruptions({
     code: 'resultRootWrong',
     only: ['resultRootWrong'],
     where: { shard: 1, height: 4 },
-    story: header('s1h4', (one) => ({
+    scenario: header('s1h4', (one) => ({
       ...one,
       executed: { ...one.executed, roots: { ...one.executed.roots, result: OTHER } },
     })),
@@ -136,12 +136,12 @@ testCorruptions({
     code: 'stateRootWrong',
     where: { shard: 1, height: 4 },
     // The amount's last byte: header 64, address 32, amount 8.
-    story: { bends: { s1h3: { execute: (body) => flipped(body, 103) } } },
+    scenario: { bends: { s1h3: { execute: (body) => flipped(body, 103) } } },
   },
   'a transaction executed twice': {
     code: 'executedTwice',
     where: { shard: 0, height: 4 },
-    story: {
+    scenario: {
       bends: {
         s0h3: {
           header: (one) => {
@@ -192,7 +192,7 @@ testCorruptions({
 })
 
 test('a block may order things eight heights ahead of execution, and nothing from the ninth on', async () => {
-  const network = play()
+  const network = buildNetwork()
   const shard = network.shard(0)
   const { executed } = must(shard.blocks.at(-1), 'a block').header
   const bend = { header: (one: BlockHeader) => ({ ...one, executed }) }
@@ -207,7 +207,7 @@ test('a block may order things eight heights ahead of execution, and nothing fro
 })
 
 test('the ninth height ahead of execution is already too far', async () => {
-  const network = play()
+  const network = buildNetwork()
   const shard = network.shard(0)
   const { executed } = must(shard.blocks.at(-1), 'a block').header
   const bend = { header: (one: BlockHeader) => ({ ...one, executed }) }

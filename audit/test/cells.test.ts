@@ -9,8 +9,8 @@ import { codesOf, run } from './support/run.ts'
 const payer = { shard: 0, index: 0 }
 const [one, two] = [Buffer.from('one'), Buffer.from('two')]
 
-/** Ways to bend the story; positions are those of `operationsOf`. */
-interface Story {
+/** Ways to bend the scenario; positions are those of `operationsOf`. */
+interface Scenario {
   /** What stands in the batch in place of transaction `at`, signed by its payer. */
   readonly send?: (transactions: readonly Uint8Array[], network: FixtureNetwork) => Uint8Array[]
   /** What the committee's executors run in place of the batch. */
@@ -40,7 +40,7 @@ function transactionsOf(network: FixtureNetwork): Uint8Array[] {
 }
 
 /** One block with the operations, then a block that names its roots. */
-function play({ send, execute }: Story = {}): FixtureNetwork {
+function buildNetwork({ send, execute }: Scenario = {}): FixtureNetwork {
   const network = new FixtureNetwork({ shards: 2 })
   const shard = network.shard(0)
   const right = transactionsOf(network)
@@ -56,7 +56,7 @@ function play({ send, execute }: Story = {}): FixtureNetwork {
 }
 
 test('cells are executed again by the audit, to the same results, reads and roots', async () => {
-  const report = await run(play())
+  const report = await run(buildNetwork())
   assert.deepEqual(report.findings, [])
   const { OK, CAS_MISMATCH, INSUFFICIENT } = must(report.perShard[0], 'shard 0').results
   assert.deepEqual({ OK, CAS_MISMATCH, INSUFFICIENT }, { OK: 6, CAS_MISMATCH: 1, INSUFFICIENT: 1 })
@@ -72,7 +72,7 @@ function changed(transactions: readonly Uint8Array[], at: number, change: (one: 
 }
 
 /** What a wrong executor did, and which root gives it away. */
-const wrongExecutions: Readonly<Record<string, { codes: FindingCode[] } & Story>> = {
+const wrongExecutions: Readonly<Record<string, { codes: FindingCode[] } & Scenario>> = {
   'a put that wrote something else': {
     codes: ['stateRootWrong'],
     execute: (all) => changed(all, 5, (put) => put.fill(8, 96, 97)),
@@ -104,9 +104,9 @@ const wrongExecutions: Readonly<Record<string, { codes: FindingCode[] } & Story>
   },
 }
 
-for (const [title, { codes, ...story }] of Object.entries(wrongExecutions)) {
+for (const [title, { codes, ...scenario }] of Object.entries(wrongExecutions)) {
   test(`${title} is found as ${codes.join(' and ')}`, async () => {
-    const report = await run(play(story))
+    const report = await run(buildNetwork(scenario))
     assert.deepEqual(codesOf(report), codes)
     assert.ok(report.findings.every(({ shard, height }) => shard === 0 && height === 2))
   })
@@ -124,12 +124,12 @@ const malformed: Readonly<Record<string, { at: number; change: (one: Buffer) => 
 
 for (const [title, { at, change }] of Object.entries(malformed)) {
   test(`${title} in an ordered batch is found as transactionMalformed`, async () => {
-    const network = play({
+    const network = buildNetwork({
       send: (all, it) =>
         changed(all, at, change).map((one, position) =>
           position === at ? Buffer.from(it.signedAgain(payer, one)) : one,
         ),
-      // The executors of the story cannot run such bytes; what they came to does not matter.
+      // The executors of the scenario cannot run such bytes; what they came to does not matter.
       execute: (all) => [...all],
     })
     const codes = codesOf(await run(network))
@@ -137,7 +137,7 @@ for (const [title, { at, change }] of Object.entries(malformed)) {
   })
 }
 
-/** Lengths that a payload of one byte gives room to, so that only the rule itself refuses them. */
+/** Lengths that a payload of one byte makes space for, so that only the rule itself refuses them. */
 const fitting: Readonly<Record<string, { of: number; at: number; length: number }>> = {
   'a put that expects something': { of: 0, at: 61, length: 1 },
   'a get that writes': { of: 1, at: 62, length: 1 },
@@ -147,25 +147,25 @@ const fitting: Readonly<Record<string, { of: number; at: number; length: number 
 
 for (const [title, { of, at, length }] of Object.entries(fitting)) {
   test(`${title} in an ordered batch is found as transactionMalformed`, async () => {
-    const send: Story['send'] = (all, network) => {
+    const send: Scenario['send'] = (all, network) => {
       const operation = must(operationsOf(network)[of], 'an operation')
       const plan = { payer, nonce: 0, operation, payload: new Uint8Array(1) }
       const bytes = network.cellTransaction(plan)
       bytes[at] = length
       return [network.signedAgain(payer, bytes), ...all.slice(1)]
     }
-    const codes = codesOf(await run(play({ send, execute: (all) => [...all] })))
+    const codes = codesOf(await run(buildNetwork({ send, execute: (all) => [...all] })))
     assert.ok(codes.includes('transactionMalformed'), codes.join())
   })
 }
 
 test('a payload longer than the genesis allows, behind a value, is found as transactionMalformed', async () => {
-  const send: Story['send'] = (all, network) => {
-    const { payloadBytesMax } = network.founded.genesis.protocol
+  const send: Scenario['send'] = (all, network) => {
+    const { payloadBytesMax } = network.created.genesis.protocol
     const operation = must(operationsOf(network)[0], 'a put')
     const payload = new Uint8Array(payloadBytesMax + 1)
     return [network.cellTransaction({ payer, nonce: 0, operation, payload }), ...all.slice(1)]
   }
-  const codes = codesOf(await run(play({ send })))
+  const codes = codesOf(await run(buildNetwork({ send })))
   assert.ok(codes.includes('transactionMalformed'), codes.join())
 })

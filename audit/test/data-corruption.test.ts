@@ -16,7 +16,7 @@ const acknowledged = (imports: ImportBundle[], network: FixtureNetwork) => [
   network.shard(1).bundle(0, 1, 0),
 ]
 
-/** Stories are told before their corruptions run, one test at a time. */
+/** Scenarios are built before their corruptions run, one test at a time. */
 const firstImport: { current: Proposal['body']['imports'] | undefined } = { current: undefined }
 const liedPair: { current: PairState | undefined } = { current: undefined }
 
@@ -24,7 +24,7 @@ testCorruptions({
   'a replayed import': {
     code: 'importOutOfSequence',
     where: { shard: 1, height: 5 },
-    story: {
+    scenario: {
       bends: {
         s1h5: {
           body: (body) => ({
@@ -43,7 +43,7 @@ testCorruptions({
   },
   'an import that leaves messages out': {
     code: 'importOutOfSequence',
-    story: {
+    scenario: {
       bends: {
         s1h5: {
           body: (body) => ({
@@ -58,11 +58,11 @@ testCorruptions({
     code: 'importOutOfSequence',
     only: ['importOutOfSequence'],
     where: { shard: 0, height: 6 },
-    story: { imports: { s0h5: acknowledged, s0h6: acknowledged } },
+    scenario: { imports: { s0h5: acknowledged, s0h6: acknowledged } },
   },
   'an import that is not what the block says': {
     code: 'importMismatch',
-    story: {
+    scenario: {
       bends: {
         s1h5: {
           body: (body) => ({
@@ -76,7 +76,7 @@ testCorruptions({
   'money made by an altered message': {
     code: 'supplyBroken',
     only: ['supplyBroken', 'importUnproved', 'importNotSent'],
-    story: {
+    scenario: {
       imports: {
         s1h2: (imports) => imports.map((one) => ({ ...one, messages: flipped(one.messages, 95) })),
       },
@@ -84,7 +84,7 @@ testCorruptions({
   },
   'an import whose range proof is of other messages': {
     code: 'importUnproved',
-    story: {
+    scenario: {
       imports: {
         s1h5: (imports) =>
           imports.map((one) => ({ ...one, proof: [OTHER, ...one.proof.slice(1)] })),
@@ -93,7 +93,7 @@ testCorruptions({
   },
   'an import whose pair is not under the outbox root': {
     code: 'importUnproved',
-    story: {
+    scenario: {
       imports: { s1h5: (imports) => imports.map((one) => ({ ...one, pairPath: [OTHER] })) },
     },
   },
@@ -101,7 +101,7 @@ testCorruptions({
     code: 'importNotSent',
     only: ['importNotSent', 'outboxRootWrong'],
     where: { shard: 1, validator: 0 },
-    story: {
+    scenario: {
       batches: {
         s0h2: (batches, network) => {
           const pair = must(network.shard(0).ledger.pairAt(1, 1), 'the pair after height 1')
@@ -127,11 +127,13 @@ testCorruptions({
   },
   'an import meant for another shard': {
     code: 'importMalformed',
-    story: { imports: { s1h5: (imports) => imports.map((one) => ({ ...one, destination: 0 })) } },
+    scenario: {
+      imports: { s1h5: (imports) => imports.map((one) => ({ ...one, destination: 0 })) },
+    },
   },
   'an import proved by a header that its source never committed': {
     code: 'importUncommitted',
-    story: {
+    scenario: {
       imports: {
         s1h2: (imports, network) =>
           imports.map((one) => {
@@ -148,7 +150,7 @@ testCorruptions({
   },
   'an import with a forged certificate': {
     code: 'certificateForged',
-    story: {
+    scenario: {
       imports: {
         s1h2: (imports) =>
           imports.map((one) => ({
@@ -182,7 +184,7 @@ testCorruptions({
   'a batch sequence with a gap': {
     code: 'batchOutOfSequence',
     where: { shard: 0, height: 4 },
-    story: {
+    scenario: {
       bends: {
         s0h4: {
           body: (body) => ({
@@ -195,7 +197,7 @@ testCorruptions({
   },
   'a batch named twice': {
     code: 'batchOutOfSequence',
-    story: {
+    scenario: {
       bends: {
         s0h1: {
           body: (body) => ({ ...body, batches: [...body.batches, ...body.batches.slice(1)] }),
@@ -215,7 +217,7 @@ testCorruptions({
   },
   'a batch of another network': {
     code: 'batchHeaderWrong',
-    story: {
+    scenario: {
       batches: {
         s0h4: (_, network) => [
           network
@@ -228,7 +230,7 @@ testCorruptions({
   'a batch that its author did not sign': {
     code: 'batchForged',
     only: ['batchForged'],
-    story: {
+    scenario: {
       batches: {
         s0h4: (batches) =>
           batches.map((one) => ({
@@ -252,7 +254,7 @@ testCorruptions({
     code: 'transactionForged',
     only: ['transactionForged'],
     where: { shard: 0 },
-    story: {
+    scenario: {
       batches: {
         s0h4: (_, network) => {
           const forged = remotePayment(network)
@@ -263,7 +265,7 @@ testCorruptions({
   },
   'a transaction whose payer is of another shard': {
     code: 'transactionMalformed',
-    story: {
+    scenario: {
       batches: {
         s0h4: (_, network) => [
           network.shard(0).batch(3, [
@@ -279,7 +281,7 @@ testCorruptions({
   },
   'a batch that counts one transaction more than it has': {
     code: 'transactionMalformed',
-    story: {
+    scenario: {
       batches: {
         s0h4: (_, network) => [network.shard(0).batch(3, [remotePayment(network)], { count: 2 })],
       },

@@ -30,7 +30,7 @@ function close(shard: FixtureShard): void {
  * Epoch 0 of shard 0 closes at height 3 and ends at 5, with four open escrows. One of them has the
  * deadline 3, which passes only at height 6. There one settles and one is refused; one stays open.
  */
-function playDeals(): FixtureNetwork {
+function buildDeals(): FixtureNetwork {
   const network = new FixtureNetwork({ epochLimits: { epochBlocks: 3 } })
   const [zero, one] = [network.shard(0), network.shard(1)]
   const [late, paid, poor] = [dealOf(0, 3), dealOf(1, 6), dealOf(2, 9, 5_000_000)]
@@ -54,7 +54,7 @@ function playDeals(): FixtureNetwork {
 
 for (const epoch of [0, 1]) {
   test(`deals replayed from epoch ${epoch} come to the ledger's roots and the supply`, async () => {
-    const network = playDeals()
+    const network = buildDeals()
     if (epoch > 0) prune(network.shard(0), epoch)
     const decided: ExecutedDecision[] = []
     const report = await run(network, { onDecided: (one) => decided.push(one) })
@@ -78,7 +78,7 @@ for (const epoch of [0, 1]) {
 }
 
 test('a snapshot with another amount in an escrow is found', async () => {
-  const network = playDeals()
+  const network = buildDeals()
   const files = must(network.shard(0).snapshots[0], 'snapshots')
   const lastOfFirstEscrow = 68 + 2 + 2 + 4 * 40 + 95
   files.set(1, flipped(must(files.get(1), 'a snapshot'), lastOfFirstEscrow))

@@ -15,14 +15,14 @@ import { FixtureNetwork } from './support/fixture-network.ts'
 import type { FixtureShard } from './support/fixture-shard.ts'
 import { codesOf, run } from './support/run.ts'
 
-type Story = (shard: FixtureShard, network: FixtureNetwork) => unknown
+type Scenario = (shard: FixtureShard, network: FixtureNetwork) => unknown
 
-/** The story begins with one shard whose first block closed its epoch. */
-function finds(title: string, expected: RegExp, story: Story): void {
+/** The scenario begins with one shard whose first block closed its epoch. */
+function finds(title: string, expected: RegExp, scenario: Scenario): void {
   test(`${title} is found`, async () => {
     const network = new FixtureNetwork({ shards: 1, epochLimits: { epochBlocks: 1 } })
     network.shard(0).extend()
-    story(network.shard(0), network)
+    scenario(network.shard(0), network)
     assert.match((await run(network)).findings.map(describeFinding).join('\n'), expected)
   })
 }

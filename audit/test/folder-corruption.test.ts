@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { changeLog, flipped, testCorruptions } from './support/corruption.ts'
-import { play } from './support/scenario.ts'
+import { buildNetwork } from './support/scenario.ts'
 
 testCorruptions({
   'a flipped byte in the middle of a log': {
@@ -73,7 +73,7 @@ testCorruptions({
     code: 'networkMismatch',
     where: { shard: 0, validator: 0 },
     damage: async (written) => {
-      const other = play({}, 'cd'.repeat(16))
+      const other = buildNetwork({}, 'cd'.repeat(16))
       const directory = must(written.validators[0], 'a folder').dataDirectory
       await other.write(join(directory, 'other'))
       for (const file of ['00000001.log', 'closed']) {

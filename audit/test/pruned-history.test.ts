@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { describeReplayStart, type AuditReport } from '../src/index.ts'
 import { flipped, OTHER, rewrite } from './support/corruption.ts'
-import { commitEnd, handOver, playEpochs, prune, startOf } from './support/epochs.ts'
+import { commitEnd, handOver, buildEpochs, prune, startOf } from './support/epochs.ts'
 import { codesOf, run } from './support/run.ts'
 
 const startsOf = ({ perShard }: AuditReport) => perShard.map((one) => one.replayedFrom.epoch)
@@ -14,7 +14,7 @@ for (const cuts of [
   [1, 2],
 ]) {
   test(`shards that begin with epochs ${cuts.join(' and ')} have the exact supply`, async () => {
-    const network = playEpochs()
+    const network = buildEpochs()
     for (const [shard, epoch] of cuts.entries()) if (epoch > 0) prune(network.shard(shard), epoch)
     const report = await run(network)
     assert.deepEqual(report.findings, [])
@@ -32,7 +32,7 @@ for (const cuts of [
 }
 
 test('logs that reach the genesis only together are replayed from it', async () => {
-  const network = playEpochs()
+  const network = buildEpochs()
   const shard = network.shard(0)
   const [from, to] = [startOf(shard, 0, 1), startOf(shard, 0, 2)]
   shard.logs[0]?.splice(from, to - from)
@@ -42,7 +42,7 @@ test('logs that reach the genesis only together are replayed from it', async () 
 })
 
 test('an epoch before a gap may miss blocks, and its votes still count', async () => {
-  const network = playEpochs()
+  const network = buildEpochs()
   const shard = network.shard(0)
   const log = must(shard.logs[0], 'a log')
   // It lost its disk, heard of a commit in epoch 0, and joined in epoch 2.
@@ -62,7 +62,7 @@ test('an epoch before a gap may miss blocks, and its votes still count', async (
 })
 
 test('a pruned history without a snapshot does not pass', async () => {
-  const network = playEpochs()
+  const network = buildEpochs()
   prune(network.shard(0), 2)
   for (const files of network.shard(0).snapshots) files.clear()
   const report = await run(network)
@@ -71,7 +71,7 @@ test('a pruned history without a snapshot does not pass', async () => {
 })
 
 test('each wrong snapshot is a finding, and the replay begins with a good one', async () => {
-  const network = playEpochs()
+  const network = buildEpochs()
   const { snapshots } = network.shard(0)
   prune(network.shard(0), 1)
   const good = must(snapshots[0]?.get(1), 'a snapshot')
@@ -90,7 +90,7 @@ test('each wrong snapshot is a finding, and the replay begins with a good one', 
 })
 
 test('a snapshot whose link no quorum signed is not replayed from', async () => {
-  const network = playEpochs()
+  const network = buildEpochs()
   const shard = network.shard(0)
   const link = commitEnd(shard)
   const { signature } = shard.certificate('commit', 1, OTHER)
@@ -101,7 +101,7 @@ test('a snapshot whose link no quorum signed is not replayed from', async () => 
 })
 
 test('an import whose source block is gone needs its certificate', async () => {
-  const network = playEpochs()
+  const network = buildEpochs()
   prune(network.shard(0), 2)
   const { signature } = network.shard(0).certificate('commit', 1, OTHER)
   rewrite(network, 1, (record) => {

@@ -64,10 +64,10 @@ const turn = fc.record({
 type Turn = typeof turn extends fc.Arbitrary<infer T> ? T : never
 
 /**
- * Plays turns on three shards; each imports what the others can prove by then. The node's own
+ * Runs turns on three shards; each imports what the others can prove by then. The node's own
  * ledger gives the roots.
  */
-function play(turns: readonly Turn[]): FixtureNetwork {
+function buildNetwork(turns: readonly Turn[]): FixtureNetwork {
   const network = new FixtureNetwork({
     shards: 3,
     accounts: ACCOUNTS,
@@ -108,12 +108,12 @@ function play(turns: readonly Turn[]): FixtureNetwork {
   return network
 }
 
-test('whatever is played, the replay and the ledger agree on every root, and no money is made or lost', async () => {
+test('whatever is sent, the replay and the ledger agree on every root, and no money is made or lost', async () => {
   const results = new Set<string>()
   let messages = 0
   await fc.assert(
     fc.asyncProperty(fc.array(turn, { minLength: 6, maxLength: 14 }), async (turns) => {
-      const report = await run(play(turns))
+      const report = await run(buildNetwork(turns))
       assert.deepEqual(report.findings, [])
       assert.equal(report.supply.genesis, String(3 * ACCOUNTS * 1000))
       assert.equal(
@@ -147,7 +147,7 @@ test('whichever header of a random network lies about whichever root, the audit 
       fc.constantFrom('state', 'outbox', 'result'),
       fc.nat(2),
       async (turns, root, shard) => {
-        const network = play(turns)
+        const network = buildNetwork(turns)
         network.shard(shard).extend({
           bend: {
             header: (header) => ({

@@ -32,7 +32,7 @@ class Member extends MemoryReplica {
 
   constructor(self: number, queue: EventQueue, deliver: Deliver) {
     const network = new FixtureNetwork(OPTIONS)
-    const { genesis, keys } = network.founded
+    const { genesis, keys } = network.created
     const { ledger } = network.shard(0)
     super(
       {

@@ -8,10 +8,10 @@ import { must } from '@shardnet/protocol/primitives'
 import { rewrite } from './support/corruption.ts'
 import { FixtureNetwork } from './support/fixture-network.ts'
 import { codesOf, run } from './support/run.ts'
-import { play } from './support/scenario.ts'
+import { buildNetwork } from './support/scenario.ts'
 
 test('a valid network passes, and every check had something to check', async () => {
-  const report = await run(play())
+  const report = await run(buildNetwork())
   assert.deepEqual(report.findings, [])
   assert.equal(report.ok, true)
   assert.deepEqual(report.supply, {
@@ -65,7 +65,7 @@ test('a valid network passes, and every check had something to check', async () 
 })
 
 test('the summary says the same in small', async () => {
-  const summary = summaryOf(await run(play()))
+  const summary = summaryOf(await run(buildNetwork()))
   assert.deepEqual(
     [
       summary.ok,
@@ -80,15 +80,15 @@ test('the summary says the same in small', async () => {
 })
 
 test('the order in which folders are listed changes nothing', async () => {
-  const reversed = await run(play(), {
+  const reversed = await run(buildNetwork(), {
     damage: (written) =>
       Promise.resolve({ ...written, validators: written.validators.toReversed() }),
   })
-  assert.deepEqual(reversed, await run(play()))
+  assert.deepEqual(reversed, await run(buildNetwork()))
 })
 
 test('a write that was cut off at the end is no damage, and the validator is behind by what it lost', async () => {
-  const network = play()
+  const network = buildNetwork()
   const shard = network.shard(0)
   // A vote that was cut off left nobody: the certificates of the last view are by the others.
   rewrite(network, 0, (record) => {
@@ -117,7 +117,7 @@ test('a write that was cut off at the end is no damage, and the validator is beh
 })
 
 test('zero bytes behind the last group are a write that was cut off', async () => {
-  const report = await run(play(), {
+  const report = await run(buildNetwork(), {
     isClosed: false,
     damage: async ({ validators }) => {
       const file = join(must(validators[5], 'a folder').dataDirectory, 'log', '00000001.log')
@@ -128,7 +128,7 @@ test('zero bytes behind the last group are a write that was cut off', async () =
 })
 
 test('a folder without an activation record and without votes is an observer', async () => {
-  const network = play()
+  const network = buildNetwork()
   const observer = must(network.shard(0).logs[3], 'a log')
   network.shard(0).logs[3] = observer
     .map((group) => group.filter(({ kind }) => kind !== 'activation' && kind !== 'vote'))
@@ -160,7 +160,7 @@ test('a network of one shard has no pairs and passes', async () => {
   )
 })
 
-test('the replay judges every limit as the ledger does: at it and one beyond it', async () => {
+test('the replay checks every limit as the ledger does: at it and one beyond it', async () => {
   const network = new FixtureNetwork()
   const shard = network.shard(0)
   const pay = (index: number, nonce: number, amounts: readonly number[], to = 0) => ({
@@ -211,13 +211,15 @@ test('the verifier that is passed in sees every transaction, and is named', asyn
       return Promise.resolve(new Uint8Array(rows.length / 4).fill(1))
     },
   }
-  const report = await run(play(), { verifier })
+  const report = await run(buildNetwork(), { verifier })
   assert.deepEqual([seen, report.signatures, report.ok], [13, { by: 'counting', all: true }, true])
 })
 
 test('an account table that the genesis does not name is refused before anything is read', async () => {
   await assert.rejects(
-    run(play(), { damage: ({ accountsFile }) => writeFile(accountsFile, Buffer.alloc(64)) }),
+    run(buildNetwork(), {
+      damage: ({ accountsFile }) => writeFile(accountsFile, Buffer.alloc(64)),
+    }),
     (error) => error instanceof ConfigError,
   )
   await assert.rejects(
@@ -226,7 +228,7 @@ test('an account table that the genesis does not name is refused before anything
 })
 
 test('no folders are no proof', async () => {
-  const report = await run(play(), {
+  const report = await run(buildNetwork(), {
     damage: (written) => Promise.resolve({ ...written, validators: [] }),
   })
   assert.deepEqual([report.ok, codesOf(report)], [false, ['nothingCommitted', 'shardUncovered']])

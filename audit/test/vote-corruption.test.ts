@@ -14,7 +14,7 @@ import {
 } from './support/corruption.ts'
 import type { FixtureNetwork } from './support/fixture-network.ts'
 import { run } from './support/run.ts'
-import { play } from './support/scenario.ts'
+import { buildNetwork } from './support/scenario.ts'
 
 testCorruptions({
   'a commit certificate of another view than its block': {
@@ -65,11 +65,11 @@ testCorruptions({
   'a certificate with too few signers': {
     code: 'certificateBelowQuorum',
     where: { shard: 0, validator: 0 },
-    story: certificate('s0h2', (one) => ({ ...one, signers: Uint8Array.of(0b0011) })),
+    scenario: certificate('s0h2', (one) => ({ ...one, signers: Uint8Array.of(0b0011) })),
   },
   'a certificate that names a seat that is not there': {
     code: 'certificateMalformed',
-    story: certificate('s0h2', (one) => ({ ...one, signers: Uint8Array.of(0b11_0111) })),
+    scenario: certificate('s0h2', (one) => ({ ...one, signers: Uint8Array.of(0b11_0111) })),
   },
   'a certificate whose signature is of another value': {
     code: 'certificateForged',
@@ -85,11 +85,11 @@ testCorruptions({
   },
   'a certificate whose signature is no point': {
     code: 'certificateForged',
-    story: certificate('s1h3', (one) => ({ ...one, signature: new Uint8Array(96).fill(0xff) })),
+    scenario: certificate('s1h3', (one) => ({ ...one, signature: new Uint8Array(96).fill(0xff) })),
   },
   'a certificate that claims one signer more than signed': {
     code: 'certificateForged',
-    story: certificate('s1h3', (one) => ({ ...one, signers: Uint8Array.of(0b1111) })),
+    scenario: certificate('s1h3', (one) => ({ ...one, signers: Uint8Array.of(0b1111) })),
   },
   'two own votes of one kind in one view': {
     code: 'doubleVote',
@@ -235,7 +235,7 @@ function changeVote(
 }
 
 test('a log that is cut off, or has no activation, owes no votes', async () => {
-  const cut = await run(play(), {
+  const cut = await run(buildNetwork(), {
     damage: (written) => changeLog(written, 1, (bytes) => bytes.subarray(0, bytes.length / 2)),
   })
   assert.deepEqual(
@@ -245,7 +245,7 @@ test('a log that is cut off, or has no activation, owes no votes', async () => {
 })
 
 test('the misbehaviour of a validator that is meant to be faulty is no finding', async () => {
-  const network = play()
+  const network = buildNetwork()
   accuse(network, 1)
   const report = await run(network, { faulty: [{ shard: 0, validator: 1 }] })
   assert.deepEqual([report.findings, report.perShard[0]?.validators.length], [[], 3])

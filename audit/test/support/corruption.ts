@@ -13,7 +13,7 @@ import {
 } from '@shardnet/protocol/wire'
 import type { FixtureNetwork, WrittenNetwork } from './fixture-network.ts'
 import { codesOf, run } from './run.ts'
-import { play, type Story } from './scenario.ts'
+import { buildNetwork, type Scenario } from './scenario.ts'
 
 export const OTHER = 'ee'.repeat(32) as Hash
 
@@ -21,7 +21,7 @@ export const OTHER = 'ee'.repeat(32) as Hash
 export interface Corruption {
   readonly code: FindingCode
   readonly message?: RegExp
-  readonly story?: Story
+  readonly scenario?: Scenario
   readonly bend?: (network: FixtureNetwork) => void
   readonly damage?: (written: WrittenNetwork) => Promise<WrittenNetwork | void>
   /** All codes that may appear, when it matters that nothing else does. */
@@ -33,16 +33,16 @@ export interface Corruption {
   }
 }
 
-export const header = (name: string, change: (header: BlockHeader) => BlockHeader): Story => ({
+export const header = (name: string, change: (header: BlockHeader) => BlockHeader): Scenario => ({
   bends: { [name]: { header: change } },
 })
-export const proposal = (name: string, change: (proposal: Proposal) => Proposal): Story => ({
+export const proposal = (name: string, change: (proposal: Proposal) => Proposal): Scenario => ({
   bends: { [name]: { proposal: change } },
 })
 export const certificate = (
   name: string,
   change: (certificate: Certificate) => Certificate,
-): Story => ({
+): Scenario => ({
   bends: { [name]: { certificate: change } },
 })
 
@@ -136,7 +136,7 @@ export function accuse(network: FixtureNetwork, accused: number): void {
 export function testCorruptions(corruptions: Readonly<Record<string, Corruption>>): void {
   for (const [title, corruption] of Object.entries(corruptions)) {
     void test(`${title} is found as ${corruption.code}`, async () => {
-      const network = play(corruption.story)
+      const network = buildNetwork(corruption.scenario)
       corruption.bend?.(network)
       const report = await run(
         network,

@@ -62,7 +62,7 @@ export function prune(shard: FixtureShard, epoch: number, validators = [0, 1, 2,
  * and 16 in epoch 0. Shard 1 takes three of them in epoch 1 by a filler's header, and the fourth in
  * epoch 2. Then shard 0 sends 32, repeats a used nonce, and reads a cell of epoch 0.
  */
-export function playEpochs(): FixtureNetwork {
+export function buildEpochs(): FixtureNetwork {
   const network = new FixtureNetwork({ epochLimits: { epochBlocks: 2 } })
   const [zero, one] = [network.shard(0), network.shard(1)]
   const payer = { shard: 0, index: 0 }

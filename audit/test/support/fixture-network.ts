@@ -80,14 +80,14 @@ export interface FixtureOptions {
   readonly epochLimits?: { readonly epochBlocks?: number; readonly epochBytes?: number }
 }
 
-const FOUNDED = new Map<string, GenesisWithKeys>()
+const CREATED = new Map<string, GenesisWithKeys>()
 
-/** Founding proves the possession of every key; the same options give the same testnet. */
-function foundOnce(options: GenesisOptions): GenesisWithKeys {
+/** A genesis proves the possession of every key; the same options give the same testnet. */
+function createOnce(options: GenesisOptions): GenesisWithKeys {
   const name = JSON.stringify(options)
-  const founded = FOUNDED.get(name) ?? createGenesis(options)
-  FOUNDED.set(name, founded)
-  return founded
+  const created = CREATED.get(name) ?? createGenesis(options)
+  CREATED.set(name, created)
+  return created
 }
 
 /**
@@ -95,7 +95,7 @@ function foundOnce(options: GenesisOptions): GenesisWithKeys {
  * bent before they are written.
  */
 export class FixtureNetwork {
-  readonly founded: GenesisWithKeys
+  readonly created: GenesisWithKeys
   readonly networkId: Hash
   readonly table: Uint8Array
   readonly shards: readonly FixtureShard[]
@@ -118,7 +118,7 @@ export class FixtureNetwork {
       )
       return Buffer.concat(keys)
     })
-    this.founded = foundOnce({
+    this.created = createOnce({
       instance,
       seed: this.#seed,
       shards,
@@ -131,7 +131,7 @@ export class FixtureNetwork {
       },
       rootSecret: new Secret(new Uint8Array(32).fill(7)),
     })
-    const { genesis, keys } = this.founded
+    const { genesis, keys } = this.created
     this.networkId = networkIdOf(genesis)
     const committees = committeesOf(genesis)
     this.shards = committees.map((committee, shard) => {
@@ -155,7 +155,7 @@ export class FixtureNetwork {
   }
 
   addressOf({ shard, index }: AccountName): Uint8Array {
-    const row = 64 * (shard * this.founded.genesis.accounts.perShard + index)
+    const row = 64 * (shard * this.created.genesis.accounts.perShard + index)
     return this.table.subarray(row + 32, row + 64)
   }
 
@@ -196,7 +196,7 @@ export class FixtureNetwork {
   }
 
   #headerOf({ payer, nonce, validUntil, fee, payload }: Omit<CellPlan, 'operation'>) {
-    const row = 64 * (payer.shard * this.founded.genesis.accounts.perShard + payer.index)
+    const row = 64 * (payer.shard * this.created.genesis.accounts.perShard + payer.index)
     return {
       networkId: this.networkId,
       payerSlot: Buffer.from(this.table).readUInt16BE(row + 32),
@@ -226,7 +226,7 @@ export class FixtureNetwork {
     await mkdir(directory, { recursive: true })
     const genesisFile = join(directory, 'genesis.json')
     const accountsFile = join(directory, 'accounts.bin')
-    await writeFile(genesisFile, formatGenesis(this.founded.genesis))
+    await writeFile(genesisFile, formatGenesis(this.created.genesis))
     await writeFile(accountsFile, this.table)
     const validators: ValidatorFolder[] = []
     const groups = new Map<string, WrittenGroup[]>()

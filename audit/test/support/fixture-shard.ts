@@ -81,7 +81,7 @@ interface Tip {
 }
 
 /**
- * Most tests tell the same story up to a point: what a key signed once need not be signed again.
+ * Most tests share a scenario up to a point: what a key signed once need not be signed again.
  */
 const SIGNATURES = new Map<string, Uint8Array>()
 

@@ -2,8 +2,8 @@ import type { ImportBundle } from '@shardnet/protocol/wire'
 import { FixtureNetwork } from './fixture-network.ts'
 import type { Bend, FixtureBatch } from './fixture-shard.ts'
 
-/** Where a test bends the story. Blocks are named by shard and height, `s0h2`. */
-export interface Story {
+/** Where a test bends the scenario. Blocks are named by shard and height, `s0h2`. */
+export interface Scenario {
   readonly bends?: Readonly<Record<string, Bend>>
   readonly batches?: Readonly<
     Record<string, (batches: FixtureBatch[], network: FixtureNetwork) => FixtureBatch[]>
@@ -18,10 +18,10 @@ export interface Story {
  * transfers, every result that one can make by hand, a skipped view, an import in either direction,
  * and two messages that stay in flight.
  */
-export function play(story: Story = {}, instance = 'ab'.repeat(16)): FixtureNetwork {
+export function buildNetwork(scenario: Scenario = {}, instance = 'ab'.repeat(16)): FixtureNetwork {
   const network = new FixtureNetwork({ instance })
   const [zero, one] = [network.shard(0), network.shard(1)]
-  const player = new Player(network, story)
+  const builder = new ChainBuilder(network, scenario)
   const pay = (
     shard: number,
     index: number,
@@ -39,10 +39,10 @@ export function play(story: Story = {}, instance = 'ab'.repeat(16)): FixtureNetw
     pay(0, 1, 0, [1, 0, 50]),
     pay(0, 2, 1, [0, 3, 7], [1, 2, 9]),
   ]
-  player.extend('s0h1', [zero.batch(1, first), zero.batch(2, [pay(0, 2, 0, [1, 3, 11])])])
-  player.extend('s1h1', [one.batch(0, [pay(1, 0, 0, [0, 5, 1000]), pay(1, 1, 5, [1, 2, 3])])])
-  player.extend('s0h2', [])
-  player.extend('s1h2', [], [zero.bundle(1, 0)])
+  builder.extend('s0h1', [zero.batch(1, first), zero.batch(2, [pay(0, 2, 0, [1, 3, 11])])])
+  builder.extend('s1h1', [one.batch(0, [pay(1, 0, 0, [0, 5, 1000]), pay(1, 1, 5, [1, 2, 3])])])
+  builder.extend('s0h2', [])
+  builder.extend('s1h2', [], [zero.bundle(1, 0)])
   // Used before, too far ahead, nobody's account, more than there is, too late.
   const results = [
     pay(0, 0, 0, [0, 1, 100]),
@@ -56,27 +56,27 @@ export function play(story: Story = {}, instance = 'ab'.repeat(16)): FixtureNetw
     pay(0, 5, 0, [0, 1, 5_000_000]),
     pay(0, 6, 0, [1, 6, 77]),
   ]
-  player.extend('s0h3', [zero.batch(1, results)], [one.bundle(0, 0)], 1)
-  player.extend('s1h3', [one.batch(3, [pay(1, 4, 0, [0, 0, 13])])])
-  player.extend('s0h4', [zero.batch(0, [pay(0, 7, 0, [1, 7, 21])])])
-  player.extend('s1h4', [], [], 2)
-  player.extend('s0h5', [])
-  player.extend('s1h5', [], [zero.bundle(1, 3, 1)])
-  player.extend('s0h6', [])
+  builder.extend('s0h3', [zero.batch(1, results)], [one.bundle(0, 0)], 1)
+  builder.extend('s1h3', [one.batch(3, [pay(1, 4, 0, [0, 0, 13])])])
+  builder.extend('s0h4', [zero.batch(0, [pay(0, 7, 0, [1, 7, 21])])])
+  builder.extend('s1h4', [], [], 2)
+  builder.extend('s0h5', [])
+  builder.extend('s1h5', [], [zero.bundle(1, 3, 1)])
+  builder.extend('s0h6', [])
   return network
 }
 
-class Player {
+class ChainBuilder {
   readonly #network: FixtureNetwork
-  readonly #story: Story
+  readonly #scenario: Scenario
 
-  constructor(network: FixtureNetwork, story: Story) {
+  constructor(network: FixtureNetwork, scenario: Scenario) {
     this.#network = network
-    this.#story = story
+    this.#scenario = scenario
   }
 
   extend(name: string, batches: FixtureBatch[], imports: ImportBundle[] = [], skips = 0): void {
-    const { bends = {}, batches: changeBatches = {}, imports: changeImports = {} } = this.#story
+    const { bends = {}, batches: changeBatches = {}, imports: changeImports = {} } = this.#scenario
     const bend = bends[name]
     this.#network.shard(Number(name[1])).extend({
       batches: changeBatches[name]?.(batches, this.#network) ?? batches,

@@ -4,7 +4,7 @@ import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { LiveStats } from './live/live-stats.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
 import type { CommitRing } from './rpc/commit-ring.ts'
-import { Fresh } from './shares/fresh.ts'
+import { CachedValue } from './shares/cached-value.ts'
 import { type LookupSources, lookupsOf } from './rpc/lookups.ts'
 import type {
   CommitNotice,
@@ -39,12 +39,12 @@ export class LocalApi implements ValidatorApi {
   readonly lookups: Lookups
   readonly #parts: LocalApiParts
   /** There may be thousands, and anybody may ask. */
-  readonly #peers: Fresh<readonly PeerAnswer[]>
+  readonly #peers: CachedValue<readonly PeerAnswer[]>
   readonly #preparedListeners = new Set<(notice: PreparedNotice) => void>()
 
   constructor(parts: LocalApiParts) {
     this.#parts = parts
-    this.#peers = new Fresh(() =>
+    this.#peers = new CachedValue(() =>
       parts.network
         .peers()
         .map(({ shard, validator, address, isConnected, queuedBytes, lastError }) => {

@@ -39,10 +39,10 @@ test('those who are turned away queue up in time: each is told when the ones bef
   waits.forEach((wait, i) =>
     assert.ok(Math.abs(wait - (waits[0] ?? 0) - 1_000 * i) < 20, waits.join()),
   )
-  assert.ok(limit.turnAway(client, 1, 2_048, 45_000) < 520, 'an old promise holds nobody up')
+  assert.ok(limit.turnAway(client, 1, 2_048, 45_000) < 520, 'an old reservation holds nobody up')
 })
 
-test('a validator at rest does not judge by its leisure what it can do', () => {
+test('a validator at rest does not take its idle pace for its capacity', () => {
   assert.ok(after(2, 30).turnAway(client, 1, 2_048, 30_000) < 500)
 })
 
@@ -79,7 +79,7 @@ test('whatever leaves when: the limit stays within its bounds', () => {
 
 test('what one client sends in vain makes another one wait for its own part of the pace', () => {
   const limit = after(1_000, 30)
-  for (let i = 0; i < 100; i++) limit.turnAway(connectionOf(`stranger ${i}`), 5_000, 2_048, 30_000)
+  for (let i = 0; i < 100; i++) limit.turnAway(connectionOf(`other ${i}`), 5_000, 2_048, 30_000)
   for (let i = 0; i < 100; i++) limit.turnAway(client, 5_000, 2_048, 30_000)
   assert.equal(limit.turnAway(client, 1, 2_048, 30_000), 30_000)
   const other = connectionOf('other')
@@ -125,18 +125,18 @@ test('all connections of an address delay another address as much as one does', 
   assert.equal(secondWaitMs(limit, 'host', 0), secondWaitMs(single, 'host', 0))
 })
 
-test('no promise lasts longer than half a minute', () => {
+test('no reservation lasts longer than half a minute', () => {
   const { limit } = flooded(String, true)
   assert.equal(secondWaitMs(limit, 'host', 30_000), ALONE_MS)
 })
 
-test('promises are bounded in number, and the address with most of them loses its oldest', () => {
+test('reservations are bounded in number, and the address with most of them loses its oldest', () => {
   const { limit, connections } = flooded((index) => (index === 0 ? 'host' : 'hostile'), true)
   const [honest, hostile] = connections.slice(0, 2).map((one) => limit.turnAway(one, 1, 2_048, 0))
   assert.deepEqual({ honest, hostile }, { honest: 4_037, hostile: 375 })
 })
 
-test('several connections of one host are together promised no more than the pace', () => {
+test('several connections of one host are together granted no more than the pace', () => {
   const limit = new AdmissionLimit(8_192)
   const connections = Array.from({ length: 4 }, () => connectionOf('host'))
   const round = () => connections.map((one) => limit.turnAway(one, 512, 2_048, 0))

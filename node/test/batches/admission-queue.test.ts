@@ -88,18 +88,18 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
   return queue
 }
 
-/** Sends transactions as a client of its own; resolves with the fate of each. */
+/** Sends transactions as a client of its own; resolves with the status of each. */
 function submit(
   queue: AdmissionQueue,
   transactions: readonly Uint8Array[],
   firstReference = 0,
 ): Promise<string[]> {
-  const fates: string[] = []
+  const statuses: string[] = []
   let left = transactions.length
   return new Promise((resolve) => {
-    const settle = (reference: number, fate: string): void => {
-      fates[(reference - firstReference) >>> 0] = fate
-      if (--left === 0) resolve(fates)
+    const settle = (reference: number, status: string): void => {
+      statuses[(reference - firstReference) >>> 0] = status
+      if (--left === 0) resolve(statuses)
     }
     const answer = queue.submit({
       client: { isOpen: true, owner: 'host' },
@@ -147,7 +147,7 @@ test('what is refused among others changes nothing for them', async () => {
 })
 
 test('batches hold exactly the good transactions of a mixed frame, in their order', async () => {
-  const [owner, stranger] = [payerOf(7), payerOf(8)]
+  const [owner, unknown] = [payerOf(7), payerOf(8)]
   const known = Buffer.from(addressOf(7, owner.publicKey))
   const bodies: Uint8Array[] = []
   const queue: AdmissionQueue = openQueue(
@@ -167,16 +167,16 @@ test('batches hold exactly the good transactions of a mixed frame, in their orde
     ...[0, 1, 2, 3, 4].map((nonce) => good(nonce)),
     ['BAD_SIGNATURE', forgedBy(owner, 5)] as const,
     ...[good(6), good(7, 2), good(8, 2)],
-    ['UNKNOWN_PAYER', transferBy(stranger, 0)] as const,
+    ['UNKNOWN_PAYER', transferBy(unknown, 0)] as const,
     good(9),
     ['NONCE_TAKEN', transferBy(owner, 1)] as const,
     good(10),
   ]
   const transactions = sent.map(([, bytes]) => bytes)
-  const fates = sent.map(([fate]) => fate)
+  const statuses = sent.map(([status]) => status)
   // References wrap around in the first batch.
-  assert.deepEqual(await submit(queue, transactions, 2 ** 32 - 2), fates)
-  const packed = transactions.filter((_, index) => fates[index] === 'acknowledged')
+  assert.deepEqual(await submit(queue, transactions, 2 ** 32 - 2), statuses)
+  const packed = transactions.filter((_, index) => statuses[index] === 'acknowledged')
   assert.deepEqual(joinBytes(bodies), joinBytes(packed))
   assert.ok(bodies.every(({ length }) => length <= 600))
   assert.equal(queue.pending, 0)
@@ -200,8 +200,8 @@ test('what came too early for its nonce is packed again, and keeps its nonce', a
 test('of two transactions that the owner signed for one nonce, one is taken', async () => {
   const queue = openQueue()
   const owner = payerOf(2)
-  const fates = await submit(queue, [transferBy(owner, 5), transferBy(owner, 5)])
-  assert.deepEqual(fates, ['acknowledged', 'NONCE_TAKEN'])
+  const statuses = await submit(queue, [transferBy(owner, 5), transferBy(owner, 5)])
+  assert.deepEqual(statuses, ['acknowledged', 'NONCE_TAKEN'])
   assert.deepEqual(await submit(queue, [transferBy(owner, 5)]), ['NONCE_TAKEN'])
   queue.close()
 })
@@ -248,12 +248,12 @@ test('a batch that was signed anew for the next epoch holds its nonces until it 
 test('a renewed batch from before a restart is not taken for one that waits for the disk', async () => {
   const packed = Promise.withResolvers<void>()
   const queue = openQueue({ pack: () => packed.resolve() })
-  const fates = submit(queue, [transferBy(payerOf(6), 0)])
+  const statuses = submit(queue, [transferBy(payerOf(6), 0)])
   await packed.promise
   queue.onBatchLogged(digestOf(101), digestOf(100))
   assert.equal(queue.onBatchExecuted(digestOf(101), Uint8Array.of(0)), null)
   queue.onBatchLogged(digestOf(1), null)
-  assert.deepEqual(await fates, ['acknowledged'])
+  assert.deepEqual(await statuses, ['acknowledged'])
   queue.close()
 })
 

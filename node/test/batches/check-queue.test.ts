@@ -21,7 +21,7 @@ function runOf(client: ClientConnection, count = 1, length = 200): Unchecked {
 }
 
 /**
- * Adds as many of a client's transactions as there is room for, and at most so many; returns how
+ * Adds as many of a client's transactions as there is capacity for, and at most so many; returns how
  * many.
  */
 function fill(queue: CheckQueue, client: ClientConnection, countMax: number, bytes = 200): number {
@@ -35,7 +35,7 @@ function fill(queue: CheckQueue, client: ClientConnection, countMax: number, byt
 function prove(queue: CheckQueue, client: ClientConnection): void {
   const transaction = runOf(client)
   queue.add(transaction)
-  queue.takeStrange(10_000, 1e9)
+  queue.takeUnauthenticated(10_000, 1e9)
   queue.settle(transaction, true)
 }
 
@@ -44,11 +44,11 @@ test('with a queue full of five hundred others, a newcomer still gets in, and ha
   for (let i = 0; i < 500; i++) fill(queue, client(), 10_000)
   const newcomer = client()
   assert.ok(fill(queue, newcomer, 4) === 4)
-  const taken = queue.takeStrange(512, 1e9)
+  const taken = queue.takeUnauthenticated(512, 1e9)
   assert.ok(taken.some(({ submission }) => submission.client === newcomer))
 })
 
-test('a client has at most its part of the room, in bytes as well as in transactions', () => {
+test('a client has at most its part of the capacity, in bytes as well as in transactions', () => {
   const queue = new CheckQueue()
   assert.equal(
     fill(queue, client(), 10_000, 65_536),
@@ -59,7 +59,7 @@ test('a client has at most its part of the room, in bytes as well as in transact
   assert.equal(fill(queue, client(), 10_000), Math.ceil(2_048 / 3))
 })
 
-test('strangers get a thousand checks a second together, and take none from those who are known', () => {
+test('unauthenticated clients get a thousand checks a second together, and take none from those who are known', () => {
   const queue = new CheckQueue()
   const known = client()
   prove(queue, known)
@@ -70,7 +70,7 @@ test('strangers get a thousand checks a second together, and take none from thos
     fill(queue, known, 20)
     assert.equal(countOf(queue.takeKnown(2_048)), 20)
     queue.settle(runOf(known, 20), true)
-    const taken = queue.takeStrange(256, nowMs)
+    const taken = queue.takeUnauthenticated(256, nowMs)
     for (const transaction of taken) queue.settle(transaction, false)
     checked += countOf(taken)
   }
@@ -97,20 +97,22 @@ test('a run is cut where the turn of its client ends, and its rest comes next', 
   queue.add(runOf(second, 2))
   queue.add({ ...runOf(second, 5), reference: 50 })
   const take = (countMax: number) =>
-    queue.takeStrange(countMax, 0).map(({ reference, start, count }) => [reference, start, count])
+    queue
+      .takeUnauthenticated(countMax, 0)
+      .map(({ reference, start, count }) => [reference, start, count])
   assert.deepEqual(take(6).flat(), [...[0, 0, 3], ...[0, 0, 2], ...[50, 0, 1]])
   assert.deepEqual([queue.waiting, queue.checking], [11, 6])
   assert.deepEqual(take(99).flat(), [...[3, 600, 7], ...[51, 200, 4]])
 })
 
-test('what strangers left behind is forgotten when they hung up', () => {
+test('what unauthenticated clients left behind is forgotten when they hung up', () => {
   const queue = new CheckQueue()
   for (let i = 0; i < 1_000; i++) {
     const passing = client()
     fill(queue, passing, 100)
     passing.isOpen = false
   }
-  queue.takeStrange(0, 0)
+  queue.takeUnauthenticated(0, 0)
   assert.equal(queue.waiting, 0)
 })
 
@@ -118,7 +120,7 @@ test('what strangers left behind is forgotten when they hung up', () => {
 function fillAndProve(queue: CheckQueue, nowMs: number): Client {
   const newcomer = client()
   fill(queue, newcomer, 10_000)
-  for (const first of queue.takeStrange(1, nowMs)) queue.settle(first, true)
+  for (const first of queue.takeUnauthenticated(1, nowMs)) queue.settle(first, true)
   return newcomer
 }
 

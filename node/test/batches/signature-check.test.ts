@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { SignatureCheck } from '../../src/host/batches/signature-check.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
-test('strangers exceed the capacity for checked transactions by one job at most', async (context) => {
+test('unauthenticated clients exceed the capacity for checked transactions by one job at most', async (context) => {
   const pool = SignaturePool.start({ workers: 1, jobsMax: 16 })
   context.after(() => pool.close())
   const firstJob = Promise.withResolvers<number>()

@@ -9,7 +9,7 @@ function digestOf(index: number): Hash {
   return hashOfBytes(bytes)
 }
 
-test('bundles without messages take room too: any number of them pushes out the oldest', () => {
+test('bundles without messages take space too: any number of them pushes out the oldest', () => {
   const cache = new BodyCache<number>(1_048_576)
   for (let index = 0; index < 10_000; index++) cache.put(digestOf(index), index, 0)
   const kept = Array.from({ length: 10_000 }, (_, index) => cache.get(digestOf(index)))

@@ -32,7 +32,7 @@ function transactionOf(nonce: number): Uint8Array {
 }
 
 /**
- * A log in memory with a batch of one transaction for each height, and a book that has heard of all
+ * A log in memory with a batch of one transaction for each height, and a cache that has heard of all
  * of them.
  * @param results how many transactions each block claims to have executed.
  */
@@ -50,7 +50,7 @@ function openBook(heights: number, results = 1) {
       return records[position] ?? new Uint8Array(0)
     },
   }
-  const book = new ReceiptCache(new ChainReader(source, index), NETWORK_ID, SOME_HASH)
+  const receipts = new ReceiptCache(new ChainReader(source, index), NETWORK_ID, SOME_HASH)
   for (let height = 1; height <= heights; height++) {
     const body = transactionOf(height)
     const header = {
@@ -68,8 +68,8 @@ function openBook(heights: number, results = 1) {
     index.add(record, records.length)
     records.push(encodeLogRecord(record))
     const effects = { results: new Uint8Array(results), reads: new Uint8Array(0) }
-    // The parts of an execution that the book reads.
-    book.add({
+    // The parts of an execution that the cache reads.
+    receipts.add({
       hash: SOME_HASH,
       certificate: null,
       proposal: {
@@ -85,7 +85,7 @@ function openBook(heights: number, results = 1) {
     } as unknown as Execution)
   }
   const ask = (height: number) =>
-    book.answerFor(transactionIdOf(bytesOfHash(NETWORK_ID), transactionOf(height)), true)
+    receipts.answerFor(transactionIdOf(bytesOfHash(NETWORK_ID), transactionOf(height)), true)
   const pruneThrough = (height: number) => {
     // An epoch start behind a gap drops all in front of it.
     const start = { kind: 'epochStart', link: { header: { epoch: 0, height } } }

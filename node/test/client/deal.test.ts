@@ -30,13 +30,13 @@ const SWAP = { payers: [party(ann, 10), party(bob, 7)], payees: [party(bob, 10),
 /** A validator at height 50, at which only Ann has an account, with the nonces 0 to 3 used. */
 async function openValidator() {
   const api = new FakeApi()
-  const book = new DecisionCache()
+  const decisionCache = new DecisionCache()
   api.height = 50
-  api.lookups.shardnet_getDeal = dealLookups(api.identity, book).shardnet_getDeal
+  api.lookups.shardnet_getDeal = dealLookups(api.identity, decisionCache).shardnet_getDeal
   const account = { height: 50, balance: '9', nonceBase: 3, nonceBitmap: '0x5', proof: null }
   api.lookups.shardnet_getAccount = ({ address }) =>
     hexOf(address) === hexOf(party(ann, 1).address) ? account : null
-  return { api, book, client: new RpcClient((await startServer({}, { api })).address) }
+  return { api, decisionCache, client: new RpcClient((await startServer({}, { api })).address) }
 }
 
 test("a deal takes the first payer's next nonce and 200 heights, and its locks pass the static check", async () => {
@@ -106,10 +106,10 @@ test('a decision needs f + 1 validators: one that lies about it, or about the sh
     signal: new AbortController().signal,
     pauseMs: 1,
   }
-  at(0).book.add(decided(1, 'settled'))
+  at(0).decisionCache.add(decided(1, 'settled'))
   at(1).api.lookups.shardnet_getDeal = dealLookups(
     { ...at(1).api.identity, shard: 0 },
-    at(1).book,
+    at(1).decisionCache,
   ).shardnet_getDeal
   // The honest ones decide only after the others were heard several times.
   let asked = 0
@@ -137,20 +137,22 @@ test('another shard than the coordinator names it, and the waiting ends', async 
 })
 
 test('a validator remembers one generation of decisions at least, and two at most', () => {
-  const book = new DecisionCache(3)
+  const decisionCache = new DecisionCache(3)
   for (let number = 1; number <= 7; number++)
-    book.add(decided(number, 'timedOut', 2 ** 40 + number))
-  const known = [1, 2, 3, 4, 5, 6, 7, 8].filter((number) => book.find(dealOf(number)) !== null)
+    decisionCache.add(decided(number, 'timedOut', 2 ** 40 + number))
+  const known = [1, 2, 3, 4, 5, 6, 7, 8].filter(
+    (number) => decisionCache.find(dealOf(number)) !== null,
+  )
   assert.deepEqual(known, [4, 5, 6, 7])
-  assert.deepEqual(book.find(dealOf(4)), { decision: 'TIMED_OUT', height: 2 ** 40 + 4 })
+  assert.deepEqual(decisionCache.find(dealOf(4)), { decision: 'TIMED_OUT', height: 2 ** 40 + 4 })
 })
 
 test('refusals, which cost nothing, displace no other decision', () => {
-  const book = new DecisionCache(2)
-  book.add(decided(1, 'settled', 1))
-  for (let number = 2; number <= 9; number++) book.add(decided(number, 'refused', number))
+  const decisionCache = new DecisionCache(2)
+  decisionCache.add(decided(1, 'settled', 1))
+  for (let number = 2; number <= 9; number++) decisionCache.add(decided(number, 'refused', number))
   assert.deepEqual(
-    [1, 2, 9].map((number) => book.find(dealOf(number))?.decision),
+    [1, 2, 9].map((number) => decisionCache.find(dealOf(number))?.decision),
     ['SETTLED', undefined, 'REFUSED'],
   )
 })

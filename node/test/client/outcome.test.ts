@@ -18,7 +18,7 @@ const said = (
   receipt: string | null = null,
 ): Executed => ({ status: 'executed', height, blockHash: BLOCK, result, read, deal: null, receipt })
 
-test('an outcome is believed when enough validators say the same, whatever their receipts', () => {
+test('an outcome is confirmed when enough validators say the same, whatever their receipts', () => {
   const right = [said('OK', '6f6e65'), null, said('OK', '6f6e65', 5, 'aa')]
   assert.deepEqual(agreedOutcome(right, 2), {
     height: 5,
@@ -49,14 +49,14 @@ test('what may still change is no outcome', () => {
   assert.equal(agreedOutcome([said('STALE'), said('STALE')], 2)?.result, 'STALE')
 })
 
-test('f liars never make up an outcome, and never hide one that f + 1 tell', () => {
+test('f Byzantine validators never make up an outcome, and never hide one that f + 1 tell', () => {
   const reply = fc.constantFrom(null, said('OK', '01'), said('OK', '02'), said('CAS_MISMATCH'))
   const f = 2
   const lies = fc.array(reply, { minLength: f, maxLength: f })
   fc.assert(
-    fc.property(lies, fc.nat(f + 1), (liars, honest) => {
+    fc.property(lies, fc.nat(f + 1), (falseReplies, honest) => {
       const truth = said('OK', '03')
-      const replies = [...liars, ...Array.from({ length: honest }, () => truth)]
+      const replies = [...falseReplies, ...Array.from({ length: honest }, () => truth)]
       const outcome = agreedOutcome(replies, f + 1)
       assert.deepEqual(outcome?.read ?? null, honest === f + 1 ? Uint8Array.of(3) : null)
     }),
@@ -86,12 +86,12 @@ async function fourValidators() {
 
 const READ = said('OK', '07')
 
-test('the waiting ends with the second of four that says so; a silent and a lying one do not matter', async () => {
+test('the waiting ends with the second of four that says so; a silent and a Byzantine one do not matter', async () => {
   const { apis, running, validators } = await fourValidators()
   await running[0]?.server.stop()
-  const [, liar, first, second] = apis
-  assert.ok(liar && first && second)
-  liar.answer = said('OK', '08')
+  const [, byzantine, first, second] = apis
+  assert.ok(byzantine && first && second)
+  byzantine.answer = said('OK', '08')
   first.answer = READ
   const { signal } = new AbortController()
   const outcome = awaitOutcome(ID, { validators, signal, pauseMs: 1 })

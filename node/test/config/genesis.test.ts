@@ -35,7 +35,7 @@ function rawProblemsOf(document: unknown): readonly Problem[] {
   return []
 }
 
-test('a founded testnet reads back as it was written, and the same secret founds the same one', () => {
+test('a genesis reads back as it was written, and the same secret creates the same one', () => {
   assert.deepEqual(parseGenesis(formatGenesis(genesis)), genesis)
   assert.deepEqual(createTestGenesis().genesis, genesis)
   assert.equal(supplyOf(genesis), 20_000_000)
@@ -53,7 +53,7 @@ test('a text that was in order is not checked again, and another one is', () => 
   assert.deepEqual(parseGenesis(text), genesis)
 })
 
-test('without an instance every founding is another network with the same keys', () => {
+test('without an instance every genesis is another network with the same keys', () => {
   const rootSecret = new Secret(new Uint8Array(32))
   const accounts = { perShard: 10, balance: '1', tableHash: ZERO_HASH }
   const options = { seed: 'demo', shards: 1, validatorsPerShard: 4, accounts, rootSecret }

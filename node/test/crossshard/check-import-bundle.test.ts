@@ -245,8 +245,8 @@ for (const [name, message] of forgedMessages) {
 test('a bundle for another network, or by another committee, is refused', () => {
   const bundle = makeBundle()
   assert.equal(codeOf(bundle, { ...contextOf(), networkId: OTHER }), 'wrongContext')
-  const strangers = committeesOf((shard, index) => fakeKey(shard + 7, index))
-  assert.equal(codeOf(bundle, contextOf(strangers)), 'wrongContext')
+  const otherCommittees = committeesOf((shard, index) => fakeKey(shard + 7, index))
+  assert.equal(codeOf(bundle, contextOf(otherCommittees)), 'wrongContext')
 })
 
 test('n - f signers are needed: 4 of 5 and 5 of 6, not 2f + 1 = 3', () => {

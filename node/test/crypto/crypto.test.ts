@@ -127,7 +127,7 @@ test('an aggregate holds for exactly its signers and its message', () => {
 
 test('bytes that are no signature are refused: random, short, uncompressed, zero, outside of the subgroup', () => {
   const good = aggregateOf([0, 1, 2])
-  const strangers: [string, Uint8Array][] = [
+  const invalid: [string, Uint8Array][] = [
     ['empty', new Uint8Array()],
     ['short', good.subarray(1)],
     ['zero bytes', new Uint8Array(96)],
@@ -136,7 +136,7 @@ test('bytes that are no signature are refused: random, short, uncompressed, zero
     ['no subgroup', pointOutsideOfG2()],
     ['random', new Uint8Array(96).fill(0xab)],
   ]
-  for (const [name, bytes] of strangers) {
+  for (const [name, bytes] of invalid) {
     assert.equal(port.verifyAggregate(keysOf([0, 1, 2]), preimage, bytes), false, name)
     assert.equal(port.aggregate([bytes]), null, name)
     assert.equal(port.aggregate([good, bytes]), null, name)

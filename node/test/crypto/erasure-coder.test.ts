@@ -11,7 +11,7 @@ test('the kernel gives the chunks that the definition gives, for any indices and
   const indices = fc.shuffledSubarray(INDICES, { minLength: 2, maxLength: 14 })
   // Around the kernel's lanes of 16 bytes, and its stripes of 4,096.
   const length = fc.oneof(fc.integer({ min: 0, max: 40 }), fc.integer({ min: 4_080, max: 4_120 }))
-  const law = fc.property(indices, fc.nat(), length, fc.nat(), (all, cut, bytes, seed) => {
+  const property = fc.property(indices, fc.nat(), length, fc.nat(), (all, cut, bytes, seed) => {
     const random = new Random(seed, 'chunks')
     const wanted = all.slice(0, 1 + (cut % (all.length - 1)))
     const known = new Map(all.slice(wanted.length).map((index) => [index, random.bytes(bytes)]))
@@ -19,12 +19,12 @@ test('the kernel gives the chunks that the definition gives, for any indices and
     const chunk = random.bytes(bytes)
     assert.deepEqual(new Uint8Array(erasureCoder.hash(chunk)), plainCoder.hash(chunk))
   })
-  fc.assert(law)
+  fc.assert(property)
 })
 
 test('any k of up to 256 chunks give all others back', () => {
   const count = fc.oneof(fc.integer({ min: 2, max: 256 }), fc.constant(256))
-  const law = fc.property(count, fc.nat(), (n, seed) => {
+  const property = fc.property(count, fc.nat(), (n, seed) => {
     const random = new Random(seed, 'chunks')
     const k = 1 + random.below(n - 1)
     const data = INDICES.slice(0, k).map(() => random.bytes(50))
@@ -34,7 +34,7 @@ test('any k of up to 256 chunks give all others back', () => {
     const expected = lost.map((index) => must(all[index], 'a chunk'))
     assert.deepEqual(erasureCoder.interpolate(left, lost), expected)
   })
-  fc.assert(law)
+  fc.assert(property)
 })
 
 test('the field is that of 0x11d: the line through (0, 0) and (1, 0x80) has 0x1d at 2', () => {

@@ -47,7 +47,7 @@ export function peerOf(shard: number, validator: number, isConnected = true): Pe
 }
 
 /** A reading of shard 1 of 3, validator 0 of 4. */
-export function readingOf(book: LiveStats, changes: Partial<LiveReading> = {}): LiveReading {
+export function readingOf(stats: LiveStats, changes: Partial<LiveReading> = {}): LiveReading {
   return {
     identity: {
       networkId: domainHash('test/live', Uint8Array.of()),
@@ -66,7 +66,7 @@ export function readingOf(book: LiveStats, changes: Partial<LiveReading> = {}): 
       notReady: null,
     },
     timeMs: 5_000,
-    record: book.record,
+    record: stats.record,
     peers: [peerOf(1, 1), peerOf(1, 2, false), peerOf(1, 3), peerOf(0, 0), peerOf(2, 0, false)],
     outboxes: [
       { shard: 0, inFlight: 5 },

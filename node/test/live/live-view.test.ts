@@ -27,33 +27,33 @@ const shown = (reading: LiveReading): Shown => JSON.parse(JSON.stringify(liveVie
 
 test('committed transactions are counted by whole second, and the second under way is not shown', () => {
   let nowMs = 10_500
-  const book = new LiveStats(() => nowMs)
-  book.onExecuted(executionOf(1, 30, { stale: 4 }))
+  const stats = new LiveStats(() => nowMs)
+  stats.onExecuted(executionOf(1, 30, { stale: 4 }))
   nowMs = 11_100
-  book.onExecuted(executionOf(2, 5))
+  stats.onExecuted(executionOf(2, 5))
   nowMs = 11_900
-  book.onExecuted(executionOf(3, 5))
+  stats.onExecuted(executionOf(3, 5))
   nowMs = 12_300
-  book.onExecuted(executionOf(4, 99))
-  const { perSecond, committedTotal } = shown(readingOf(book)).throughput
+  stats.onExecuted(executionOf(4, 99))
+  const { perSecond, committedTotal } = shown(readingOf(stats)).throughput
   assert.deepEqual(perSecond, [30, 10])
   assert.equal(committedTotal, 139)
 })
 
 test('throughput covers one minute and forgets what is older', () => {
   let nowMs = 0
-  const book = new LiveStats(() => nowMs)
+  const stats = new LiveStats(() => nowMs)
   for (let second = 0; second < 200; second++) {
     nowMs = 1000 * second + 1
-    book.onExecuted(executionOf(second, 1 + (second % 2)))
+    stats.onExecuted(executionOf(second, 1 + (second % 2)))
   }
-  const { perSecond } = shown(readingOf(book)).throughput
+  const { perSecond } = shown(readingOf(stats)).throughput
   assert.equal(perSecond.length, 60)
   assert.deepEqual(new Set(perSecond), new Set([1, 2]))
-  assert.ok(book.record.committedBySecond.size <= 61)
+  assert.ok(stats.record.committedBySecond.size <= 61)
   nowMs += 60_000
   assert.deepEqual(
-    shown(readingOf(book)).throughput.perSecond.filter((value) => value > 0),
+    shown(readingOf(stats)).throughput.perSecond.filter((value) => value > 0),
     [2],
     'only the newest second is left, a minute later',
   )
@@ -61,21 +61,21 @@ test('throughput covers one minute and forgets what is older', () => {
 
 test('latency is that of the last minute, and null without any', () => {
   let nowMs = 0
-  const book = new LiveStats(() => nowMs)
-  book.onOwnBatch(9_999)
-  book.onCommitted(null)
+  const stats = new LiveStats(() => nowMs)
+  stats.onOwnBatch(9_999)
+  stats.onCommitted(null)
   nowMs = 70_000
-  for (let ms = 1; ms <= 100; ms++) book.onOwnBatch(ms)
-  const { commit, ownBatches } = shown(readingOf(book)).latency
+  for (let ms = 1; ms <= 100; ms++) stats.onOwnBatch(ms)
+  const { commit, ownBatches } = shown(readingOf(stats)).latency
   assert.equal(commit, null)
   assert.deepEqual(ownBatches, { count: 100, medianMs: 50, p99Ms: 99 })
 })
 
 test('blocks and transactions come newest first, with what failed and what came from elsewhere', () => {
-  const book = new LiveStats(() => 1000)
-  for (let height = 1; height <= 30; height++) book.onExecuted(executionOf(height, 1))
-  book.onExecuted(executionOf(31, 1, { stale: 1, importsFrom: 2 }))
-  const { blocks, transactions, shardList } = shown(readingOf(book))
+  const stats = new LiveStats(() => 1000)
+  for (let height = 1; height <= 30; height++) stats.onExecuted(executionOf(height, 1))
+  stats.onExecuted(executionOf(31, 1, { stale: 1, importsFrom: 2 }))
+  const { blocks, transactions, shardList } = shown(readingOf(stats))
   assert.equal(blocks.length, BLOCK_ROWS_MAX)
   assert.deepEqual(
     blocks.slice(0, 3).map(({ height, transactions: count }) => [height, count]),
@@ -104,9 +104,9 @@ test('blocks and transactions come newest first, with what failed and what came 
 })
 
 test('peers are those of the shard, each with its state; other shards only count', () => {
-  const book = new LiveStats(() => 1000)
-  book.onExecuted(executionOf(2, 0))
-  const { peers, shardList } = shown(readingOf(book))
+  const stats = new LiveStats(() => 1000)
+  stats.onExecuted(executionOf(2, 0))
+  const { peers, shardList } = shown(readingOf(stats))
   assert.deepEqual(
     peers.map(({ validator, isConnected, lastError, proposedHeight }) => [
       validator,
@@ -131,21 +131,21 @@ test('peers are those of the shard, each with its state; other shards only count
 })
 
 test('an answer stays below 64 KiB, whatever the size of the network and of its blocks', () => {
-  const book = new LiveStats(() => 1000)
+  const stats = new LiveStats(() => 1000)
   for (let height = 1; height < 40; height++)
-    book.onExecuted(executionOf(height, 250, { importsFrom: height }))
+    stats.onExecuted(executionOf(height, 250, { importsFrom: height }))
   const committee = Array.from({ length: 299 }, (_, index) => ({
     ...peerOf(1, index + 1, index !== 250),
     lastError: 'x'.repeat(10_000),
   }))
-  const identity = { ...readingOf(book).identity, shards: 400, validatorsPerShard: 300 }
-  const reading = readingOf(book, { identity, peers: committee })
+  const identity = { ...readingOf(stats).identity, shards: 400, validatorsPerShard: 300 }
+  const reading = readingOf(stats, { identity, peers: committee })
   assert.ok(JSON.stringify(liveView(reading)).length < 65_536)
   assert.equal(shown(reading).peers[0]?.['validator'], 251, 'who is gone is never left out')
 })
 
 test('a settled deal is one committed transaction; a lock is none, and no failure', () => {
-  const book = new LiveStats(() => 0)
+  const stats = new LiveStats(() => 0)
   const results = Uint8Array.of(
     resultCode.ok,
     resultCode.locked,
@@ -161,8 +161,8 @@ test('a settled deal is one committed transaction; a lock is none, and no failur
     credits: [{ source: 2, count: 1, tags: new Uint8Array(8) }],
     decisions: Object.values(decisionCode).map((code) => ({ code })),
   }
-  book.onExecuted({ ...executionOf(1, 0), executed: { height: 1, event, resultCounts } })
-  const { blocks, transactions, throughput } = shown(readingOf(book))
+  stats.onExecuted({ ...executionOf(1, 0), executed: { height: 1, event, resultCounts } })
+  const { blocks, transactions, throughput } = shown(readingOf(stats))
   assert.partialDeepStrictEqual(blocks[0], { transactions: 5, committed: 2, failed: 1 })
   assert.equal(throughput.committedTotal, 2)
   assert.equal(transactions.at(-1)?.['kind'], 'dealMessage')

@@ -27,9 +27,9 @@ const words: Words = await import(address.href)
 
 function data(timeMs: number, notReady: string | null = null): Record<string, unknown> {
   let nowMs = 0
-  const book = new LiveStats(() => nowMs)
-  book.onExecuted(executionOf(4, 20, { stale: 2 }))
-  book.onCommitted(0.0821)
+  const stats = new LiveStats(() => nowMs)
+  stats.onExecuted(executionOf(4, 20, { stale: 2 }))
+  stats.onCommitted(0.0821)
   nowMs = 10_000
   const status = {
     view: 9,
@@ -39,7 +39,7 @@ function data(timeMs: number, notReady: string | null = null): Record<string, un
     votesFromEpoch: 2,
     notReady,
   }
-  const reading = readingOf(book, { timeMs, status })
+  const reading = readingOf(stats, { timeMs, status })
   return JSON.parse(JSON.stringify(liveView(reading)))
 }
 

@@ -20,18 +20,22 @@ const RECOVERY_OPERATIONS_MAX = 6
 
 class Crash extends Error {}
 
-/** One life of a process on a disk: it recovers, appends and dies before operation `dieAt`. */
-interface Life {
+/** One run of a process on a disk: it recovers, appends and dies before operation `dieAt`. */
+interface ProcessRun {
   readonly files: FaultyFiles
   readonly recovered: readonly string[]
-  /** Appended and acknowledged in this life, each an append of two records. */
+  /** Appended and acknowledged in this run, each an append of two records. */
   readonly acknowledged: readonly string[]
-  /** Appended in this life, acknowledged or not. */
+  /** Appended in this run, acknowledged or not. */
   readonly appended: readonly string[]
   readonly isDead: boolean
 }
 
-async function live(files: FaultyFiles, dieAt: number, firstIndex: number): Promise<Life> {
+async function runProcess(
+  files: FaultyFiles,
+  dieAt: number,
+  firstIndex: number,
+): Promise<ProcessRun> {
   let isDead = false
   files.before = (_, index) => {
     if (index < dieAt && !isDead) return
@@ -61,39 +65,39 @@ async function live(files: FaultyFiles, dieAt: number, firstIndex: number): Prom
  * After a crash: everything acknowledged is there, nothing else than what was appended, appends
  * whole, in order.
  */
-function checkPrefix(found: readonly string[], before: readonly string[], life: Life): void {
-  const all = [...before, ...life.appended]
+function checkPrefix(found: readonly string[], before: readonly string[], run: ProcessRun): void {
+  const all = [...before, ...run.appended]
   assert.deepEqual(found, all.slice(0, found.length), 'what is there was appended, in this order')
   assert.ok(
-    found.length >= before.length + life.acknowledged.length,
+    found.length >= before.length + run.acknowledged.length,
     'what was acknowledged is there',
   )
   assert.equal(found.length % 2, 0, 'an append is there whole or not at all')
 }
 
 test('a crash before any operation, whatever the disk keeps, loses nothing that was acknowledged', async () => {
-  const whole = await live(new FaultyFiles(), Number.POSITIVE_INFINITY, 0)
+  const whole = await runProcess(new FaultyFiles(), Number.POSITIVE_INFINITY, 0)
   assert.equal(whole.isDead, false)
   const operations = whole.files.operations.length
   assert.ok(operations > 25, 'segments, groups, the mark')
   for (let dieAt = 0; dieAt <= operations; dieAt++) {
     for (const choice of [LOSES_ALL, KEEPS_ALL]) {
-      const life = await live(new FaultyFiles(), dieAt, 0)
-      await checkLifeAfter(life, choice)
+      const run = await runProcess(new FaultyFiles(), dieAt, 0)
+      await checkRestartAfter(run, choice)
     }
   }
 })
 
 /** The next process recovers, goes on, and dies anywhere in turn; the third one finds all of it. */
-async function checkLifeAfter(life: Life, choice: CrashChoice): Promise<void> {
+async function checkRestartAfter(run: ProcessRun, choice: CrashChoice): Promise<void> {
   for (let dieAt = 0; ; dieAt += dieAt < RECOVERY_OPERATIONS_MAX ? 1 : 5) {
-    const second = await live(life.files.crash(choice), dieAt, 100)
+    const second = await runProcess(run.files.crash(choice), dieAt, 100)
     if (second.recovered.length > 0 || second.appended.length > 0)
-      checkPrefix(second.recovered, [], life)
+      checkPrefix(second.recovered, [], run)
     for (const later of [LOSES_ALL, LOSES_CONTENT, KEEPS_ALL]) {
       const third = await openLog(second.files.crash(later), { segmentBytesMax: SEGMENT_BYTES_MAX })
       if (second.appended.length > 0) checkPrefix(textsOf(third.records), second.recovered, second)
-      else checkPrefix(textsOf(third.records), [], life)
+      else checkPrefix(textsOf(third.records), [], run)
       await third.log.close()
     }
     if (!second.isDead) return
@@ -101,15 +105,15 @@ async function checkLifeAfter(life: Life, choice: CrashChoice): Promise<void> {
 }
 
 test('the last write cut off at every byte is dropped whole, durably, and reported', async () => {
-  const whole = await live(new FaultyFiles(), Number.POSITIVE_INFINITY, 0)
+  const whole = await runProcess(new FaultyFiles(), Number.POSITIVE_INFINITY, 0)
   for (let dieAt = 0; dieAt < whole.files.operations.length; dieAt++) {
     const operation = whole.files.operations[dieAt]
     if (operation?.kind !== 'sync' || !operation.path.endsWith('.log')) continue
     for (let bytes = 0; bytes <= 170; bytes++) {
-      const life = await live(new FaultyFiles(), dieAt, 0)
-      const torn = life.files.crash(cutAfter(bytes))
+      const run = await runProcess(new FaultyFiles(), dieAt, 0)
+      const torn = run.files.crash(cutAfter(bytes))
       const first = await openLog(torn, { segmentBytesMax: SEGMENT_BYTES_MAX })
-      checkPrefix(textsOf(first.records), [], life)
+      checkPrefix(textsOf(first.records), [], run)
       const sizes = sizesOf(torn)
       assert.equal(first.log.bytesUsed, sizes, 'the torn bytes are gone from the file')
       if (first.log.tornTail !== null) assert.ok(first.log.tornTail.bytes <= bytes)
@@ -136,13 +140,13 @@ test('any sectors of the unsynced write may be left, in any order', async () => 
   })
   await fc.assert(
     fc.asyncProperty(choice, async ({ dieAt, kept, sector }) => {
-      const life = await live(new FaultyFiles(), dieAt, 0)
+      const run = await runProcess(new FaultyFiles(), dieAt, 0)
       const bits: boolean[] = []
-      const left = life.files.crash(
+      const left = run.files.crash(
         keepsSectors(sector, (index) => (bits[index] ??= kept.next().value ?? false)),
       )
       const { records } = await openLog(left, { segmentBytesMax: SEGMENT_BYTES_MAX })
-      checkPrefix(textsOf(records), [], life)
+      checkPrefix(textsOf(records), [], run)
     }),
     { numRuns: 400 },
   )

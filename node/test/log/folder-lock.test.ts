@@ -65,18 +65,18 @@ test('a lock of a process id that now belongs to another process, or of another 
     const text = await readFile(join(folder, 'lock'), 'utf8')
     await unlock()
     const own = JSON.parse(text) as Record<string, unknown>
-    const strangers = [
+    const otherHolders = [
       { ...own, processId: process.ppid, startedAt: '1' },
       { ...own, processId: process.ppid, bootId: 'another' },
       { ...own, processId: 2 ** 22 + 1 },
     ]
-    for (const stranger of [
-      ...strangers.map((holder) => JSON.stringify(holder)),
+    for (const other of [
+      ...otherHolders.map((holder) => JSON.stringify(holder)),
       '',
       '{"processId":',
       '7',
     ]) {
-      await writeFile(join(folder, 'lock'), stranger)
+      await writeFile(join(folder, 'lock'), other)
       const release = await lockFolder(folder)
       await release()
     }

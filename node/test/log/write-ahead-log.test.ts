@@ -31,12 +31,12 @@ test('an append resolves after the sync of its group, and the next group is writ
   const { log } = await openLog(files, { onSync: (group) => groups.push(group) })
   await log.append([recordOf(0)])
   const before = files.operations.length
-  const gate = Promise.withResolvers<void>()
+  const release = Promise.withResolvers<void>()
   const syncBegan = Promise.withResolvers<void>()
   files.before = async ({ kind }) => {
     if (kind !== 'sync') return
     syncBegan.resolve()
-    await gate.promise
+    await release.promise
   }
   let isAcknowledged = false
   const one = log.append([recordOf(1)]).finally(() => {
@@ -47,7 +47,7 @@ test('an append resolves after the sync of its group, and the next group is writ
   await new Promise((resolve) => setImmediate(resolve))
   assert.equal(isAcknowledged, false, 'nothing counts before it is durable')
   assert.deepEqual(kindsSince(files, before), ['write', 'sync'], 'the second group waits')
-  gate.resolve()
+  release.resolve()
   await Promise.all([one, ...later])
   assert.deepEqual(
     kindsSince(files, before),
@@ -95,10 +95,10 @@ test('synced resolves when everything appended so far is durable, and tells what
   const { log } = await openLog(files)
   await log.synced()
   await log.append([Buffer.from('zero')])
-  const gates = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const releases = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
   let syncs = 0
   files.before = async ({ kind }) => {
-    if (kind === 'sync') await gates[syncs++]?.promise
+    if (kind === 'sync') await releases[syncs++]?.promise
   }
   const order: string[] = []
   const first = log.append([Buffer.from('one')]).then(() => order.push('one'))
@@ -106,10 +106,10 @@ test('synced resolves when everything appended so far is durable, and tells what
   await new Promise(setImmediate)
   const second = log.append([Buffer.from('two')]).then(() => order.push('two'))
   const synced = log.synced().then(() => order.push('synced'))
-  gates[0]?.resolve()
+  releases[0]?.resolve()
   await first
   assert.deepEqual(order, ['one'])
-  gates[1]?.resolve()
+  releases[1]?.resolve()
   await Promise.all([second, synced])
   assert.deepEqual(order, ['one', 'two', 'synced'])
   files.before = async ({ kind }) => {

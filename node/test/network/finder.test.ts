@@ -35,15 +35,15 @@ const FILES = { dataDirectory: '.', genesisFile: '.', accountsFile: '.', keyFile
 
 /** The source has no contact in the target's shard; its contact `middle` has `member` there. */
 const source = { shard: 11, validator: 0 }
-const { middle, liar, member, target } = must(
+const { middle, byzantine, member, target } = must(
   [0, 1, 2, 3, 4, 5, 6, 7].flatMap((shard) => {
-    const [middle, liar] = contactsToward(membership, source, shard)
-    if (!middle || !liar || middle.shard === shard) return []
+    const [middle, byzantine] = contactsToward(membership, source, shard)
+    if (!middle || !byzantine || middle.shard === shard) return []
     const onward = contactsToward(membership, middle, shard).filter((one) => one.shard === shard)
     const validator = [0, 1, 2, 3].find((seat) => onward.every((one) => one.validator !== seat))
     const [member] = onward
     if (!member || validator === undefined) return []
-    return [{ middle, liar, member, target: { shard, validator } }]
+    return [{ middle, byzantine, member, target: { shard, validator } }]
   })[0],
   'a shard is two steps away',
 )
@@ -123,23 +123,28 @@ test('a seat that the book lacks is found in two steps, and again after it has m
   assert.equal(a.network.addresses.of(target), moved.line.address)
 })
 
-test('a liar in the table misdirects nothing, and the honest contact beside it is asked', async () => {
+test('a Byzantine validator in the table misdirects nothing, and the honest contact beside it is asked', async () => {
   const a = await start(source)
-  const { crypto } = routingOptionsOf(setupOf(liar))
-  const peerSeed = setupOf(liar).keys.peerSeed.reveal()
-  const lying = new TestPeer({ self: liar, committees: committeesOf(genesis), networkId, peerSeed })
-  await lying.network.start()
-  lying.work = async (purpose, frame) => {
+  const { crypto } = routingOptionsOf(setupOf(byzantine))
+  const peerSeed = setupOf(byzantine).keys.peerSeed.reveal()
+  const attacker = new TestPeer({
+    self: byzantine,
+    committees: committeesOf(genesis),
+    networkId,
+    peerSeed,
+  })
+  await attacker.network.start()
+  attacker.work = async (purpose, frame) => {
     const decoded = decodeWith(frame, readFinderMessage)
     if (decoded.kind !== 'value' || seatName(decoded.value.wanted) !== seatName(target)) return
-    const claim = { ...target, version: 2 ** 52, address: lying.address }
+    const claim = { ...target, version: 2 ** 52, address: attacker.address }
     const records = [{ ...claim, signature: crypto.signPeer(recordPreimage(networkId, claim)) }]
     const answer = encodeFinderMessage({ kind: 'seats', wanted: target, records })
-    lying.network.send(source, purpose, answer)
+    attacker.network.send(source, purpose, answer)
   }
-  giveBook(a, [a.line, { ...liar, address: lying.address }])
+  giveBook(a, [a.line, { ...byzantine, address: attacker.address }])
   a.finder.push(target, BUNDLE)
-  assert.deepEqual(await once(a.events, 'malformed'), [seatName(liar)])
+  assert.deepEqual(await once(a.events, 'malformed'), [seatName(byzantine)])
   assert.equal(a.network.addresses.of(target), null)
   const { d } = await startChain(a)
   await once(d.events, 'bundle')

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
-import { ForeignPlaces } from '../../src/host/network/foreign-places.ts'
+import { ForeignLinkSlots } from '../../src/host/network/foreign-link-slots.ts'
 import { protocolOf } from '../../src/host/network/purpose.ts'
 import { committeesOf, peerSeedOf, shareAddresses, TestPeer } from './fixture.ts'
 import { closed, dial, startRawPeer } from './raw-peer.ts'
@@ -110,7 +110,7 @@ test('frames in both directions count as use of a link', async () => {
 test('a newcomer outlasts half as many arrivals as there are places, whatever others send', () => {
   const names = Array.from({ length: 256 }, (_, index) => `squatter ${index}`)
   const gone: string[] = []
-  const places = new ForeignPlaces({ linksMax: 256, idleMs: HOUR_MS }, (name) => gone.push(name))
+  const places = new ForeignLinkSlots({ linksMax: 256, idleMs: HOUR_MS }, (name) => gone.push(name))
   for (const name of names) places.take(name)
   places.take('relay')
   let arrivals = 0

@@ -82,7 +82,7 @@ const manyFrames = fc
 test('dropOldest never holds more than its bytes, loses the oldest, and never a frame in part', () => {
   fc.assert(
     fc.property(manyFrames, fc.nat({ max: 120 }), (sent, taken) => {
-      // Room for a frame that is half sent and any other.
+      // Space for a frame that is half sent and any other.
       const queue = new FrameQueue(620, 'dropOldest')
       const chunks: Uint8Array[] = []
       let lost = 0
@@ -130,7 +130,7 @@ test('refuse never holds more than its bytes and loses nothing that it took', ()
 
 const noFrame = (): void => assert.fail('no frame is complete')
 
-test('a reader refuses length 0 and lengths above the maximum, and holds little for a promise', () => {
+test('a reader refuses length 0 and lengths above the maximum, and holds little for a mere length prefix', () => {
   for (const length of [0, 301, 0xffff_ffff]) {
     const prefix = Buffer.alloc(4)
     prefix.writeUInt32BE(length)
@@ -159,9 +159,9 @@ test('the muxer watch follows headers however they are cut and stops at a frame 
     const watch = new FrameHeaderWatch()
     for (let at = 0; at < honest.length; at += cut) watch.see(honest.subarray(at, at + cut))
     watch.see(header(0, STREAM_WINDOW_BYTES_MAX))
-    const liar = new FrameHeaderWatch()
-    liar.see(honest)
-    assert.throws(() => liar.see(header(0, STREAM_WINDOW_BYTES_MAX + 1)))
+    const hostile = new FrameHeaderWatch()
+    hostile.see(honest)
+    assert.throws(() => hostile.see(header(0, STREAM_WINDOW_BYTES_MAX + 1)))
   }
 })
 

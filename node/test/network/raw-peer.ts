@@ -10,7 +10,7 @@ import { NETWORK_ID, stopAfterTest } from './fixture.ts'
 
 /**
  * A libp2p node with a key of our choice and none of our rules: what a Byzantine validator or a
- * stranger would run.
+ * unauthenticated peer would run.
  */
 export async function startRawPeer(
   seed: Uint8Array,

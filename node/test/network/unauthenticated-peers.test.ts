@@ -31,8 +31,8 @@ async function assertAlive(a: TestPeer, b: TestPeer): Promise<void> {
 
 test('a key without a seat is refused after the handshake', async () => {
   const [a, b] = await startPair()
-  const stranger = await startRawPeer(randomBytes(32))
-  const connection = await dial(stranger, a.address)
+  const outsider = await startRawPeer(randomBytes(32))
+  const connection = await dial(outsider, a.address)
   await closed(connection)
   await assert.rejects(connection.newStream(protocolOf('consensus')))
   assert.equal(a.network.refusedConnections, 1)
@@ -103,24 +103,24 @@ test('garbage on the TCP port harms nobody', async () => {
   await assertAlive(a, b)
 })
 
-test('strangers who connect and say nothing keep no validator out', async () => {
+test('unauthenticated peers who connect and say nothing keep no validator out', async () => {
   const committees = committeesOf(1, 4)
   const b = new TestPeer({ self: B, committees })
   await b.network.start()
   const { host, port } = b.network.listenAddress
-  const strangers = Array.from({ length: 700 }, () => {
+  const idlers = Array.from({ length: 700 }, () => {
     const socket = createConnection({ host, port })
     socket.on('error', () => undefined)
     return socket
   })
-  await Promise.all(strangers.map((socket) => once(socket, 'connect')))
+  await Promise.all(idlers.map((socket) => once(socket, 'connect')))
   const a = new TestPeer({ self: A, committees, addressBook: [{ ...B, address: b.address }] })
   await a.network.start()
   a.network.send(B, 'data', Uint8Array.of(1))
   const errorOfB = () => a.network.peers().find(({ validator }) => validator === 1)?.lastError
   while (b.count('data', A) === 0 && errorOfB() === null) await new Promise(setImmediate)
   assert.equal(errorOfB(), null, 'the first attempt succeeds')
-  for (const socket of strangers) socket.destroy()
+  for (const socket of idlers) socket.destroy()
 })
 
 test('a committee member who sends a length that no frame has loses its stream, not our node', async () => {

@@ -70,7 +70,7 @@ const anything = fc.oneof(
   { weight: 3, arbitrary: fc.constantFrom('{}', '1e999', '-0', '{"__proto__":{}}') },
   { weight: 1, arbitrary: deep },
 )
-/** JSON-RPC, as far as chance leaves anything of it. */
+/** JSON-RPC, with random damage. */
 const requests = fc
   .tuple(fc.constantFrom(...methods), anything, anything, anything, fc.option(damage, { freq: 2 }))
   .map(([method, params, id, more, how]) => {
@@ -123,7 +123,7 @@ test('WebSocket: the same messages, as text and as bytes', async () => {
   await sendAll('/', [...bytes.map((message) => Buffer.from(message).toString('latin1')), ...bytes])
 })
 
-test('the binary stream: frames that chance had its way with', async () => {
+test('the binary stream: frames with random damage', async () => {
   const frames = sample(fc.tuple(arbitraries.clientFrame, damage), 300)
   await sendAll(
     '/stream',
@@ -134,7 +134,7 @@ test('the binary stream: frames that chance had its way with', async () => {
   )
 })
 
-test('the port of peers: messages of a committee member that chance had its way with', async () => {
+test('the port of peers: messages of a committee member with random damage', async () => {
   const keys = await loadValidatorKeys(
     join(dirname(testnet.seat(0, 1).configFile), 'validator.key'),
   )

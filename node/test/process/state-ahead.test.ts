@@ -49,7 +49,7 @@ test('a state that is ahead of its log is thrown away, and the validator follows
   const seat = testnet.seat(0, 0)
   const height = await untilExecuted(seat, HEIGHT)
   await Promise.all(testnet.seats.map((each) => testnet.kill(each)))
-  // One of four may forget what it promised: it counts as faulty, and still has to follow.
+  // One of four may forget what it signed: it counts as faulty, and still has to follow.
   keepFirstGroups(join(seat.dataDirectory, 'log', '00000001.log'), 0.4)
   await testnet.startAll()
   const { child } = seat

@@ -340,7 +340,7 @@ test('bodies above the limit, other types, other methods and other paths are ref
   assert.equal((await post(running, call('shardnet_status'))).status, 200)
 })
 
-test('probes tell life from readiness, and a scrape shows every metric', async () => {
+test('probes tell liveness from readiness, and a scrape shows every metric', async () => {
   const running = await startServer()
   const client = new RpcClient(running.address)
   running.api.notReady = 'replaying the log'

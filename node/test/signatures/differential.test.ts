@@ -19,7 +19,7 @@ import type { SignedRow } from './signed-rows.ts'
 const PARTS = ['key', 'signature', 'message'] as const
 
 /**
- * Rows of 64 different fates: honest, with one bit turned over in any part, or under another row's
+ * Rows of 64 different kinds: honest, with one bit turned over in any part, or under another row's
  * key.
  */
 function mixedRows(): SignedRow[] {
@@ -126,7 +126,7 @@ test('rows of several equations with thousands of senders, twice: the cache of k
   }
 })
 
-test('what noble says, the kernel says: 64 rows of many fates', () => {
+test('what noble says, the kernel says: 64 rows of many kinds', () => {
   const rows = mixedRows()
   const truth = rows.map((row) => nobleVerdict(row))
   assert.ok(truth.includes(0) && truth.includes(1))

@@ -54,7 +54,7 @@ test('bytes are copied, and the caller keeps them', async () => {
   const slab = Buffer.alloc(job.bytes.length + 20, 0xee)
   slab.set(job.bytes, 10)
   const bytes = slab.subarray(10, 10 + job.bytes.length)
-  // The last ones wait their turn: they too are judged by the bytes of now.
+  // The last ones wait their turn: they too are checked by the bytes of now.
   const answers = Array.from({ length: 4 }, () => pool.verify({ ...job, bytes }))
   slab.fill(0)
   for (const verdicts of await Promise.all(answers))
@@ -73,12 +73,12 @@ test('the job above the bound is answered with full, and the accepted ones with 
   assert.equal((await pool.verify(job)).length, 20)
 })
 
-test('jobs of strangers leave the room of members free', async () => {
+test('jobs of clients leave the capacity of members free', async () => {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 2 })
   const job = jobOf(signedRows(3))
-  const strangers = Array.from({ length: 5 }, () => pool.verify(job))
+  const ofClients = Array.from({ length: 5 }, () => pool.verify(job))
   assert.deepEqual(plainVerdicts(await pool.verify({ ...job, verdict: 'all' })), [1, 1, 1])
-  const answers = await Promise.all(strangers)
+  const answers = await Promise.all(ofClients)
   assert.equal(answers.filter((answer) => answer === 'full').length, 3)
 })
 

@@ -64,7 +64,7 @@ test('a key that lies in the bytes of the neighbour only is a defect, although i
   assert.throws(() => kernel.verifyTogether(jobs), Defect)
 })
 
-test('jobs under different prefixes are judged each under its own', () => {
+test('jobs under different prefixes are checked each under its own', () => {
   const rows = signedRows(4)
   const other = new Uint8Array(32).fill(1)
   const jobs = [jobOf(rows), { ...jobOf(rows), prefix: other }]
@@ -81,13 +81,13 @@ test('jobs that wait in a worker are answered each for itself, whatever lies bes
   const answers = await Promise.all(
     turns.map(async (forged) => {
       const all = Promise.all(jobsWith(forged).map((job) => pool.verify(job)))
-      const stranger = await pool.verify(each)
+      const ofClient = await pool.verify(each)
       const verdicts = (await all).filter((answer) => answer !== 'full')
-      return { forged, stranger, all: plain(verdicts) }
+      return { forged, ofClient, all: plain(verdicts) }
     }),
   )
-  for (const { forged, stranger, all } of answers) {
-    assert.deepEqual(plainVerdicts(stranger), [1, 1, 0, 1, 1])
+  for (const { forged, ofClient, all } of answers) {
+    assert.deepEqual(plainVerdicts(ofClient), [1, 1, 0, 1, 1])
     assert.deepEqual(all, verdictsWith(forged))
   }
 })

@@ -13,7 +13,7 @@ import { diskError, FaultyFiles, KEEPS_ALL } from '../log/faulty-files.ts'
 import { context, ledger, snapshotOf, startOf } from './epoch-ends.ts'
 import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
 
-async function keeperOf({
+async function managerOf({
   diskBytesMax = 2 ** 20,
   partsMax = 0,
   files = new FaultyFiles(),
@@ -29,7 +29,7 @@ async function keeperOf({
   )
   const warnings: string[] = []
   const pace = new SnapshotPace(() => true)
-  const keeper = new SnapshotManager({ context, folder, retention, log }, pace, (one) =>
+  const manager = new SnapshotManager({ context, folder, retention, log }, pace, (one) =>
     warnings.push(one),
   )
   const endEpochs = async (count: number): Promise<void> => {
@@ -40,16 +40,16 @@ async function keeperOf({
       index.addFinal({ height: header.height, hash: ZERO_HASH })
       index.add({ kind: 'epochStart', ...start }, must(position, 'a position'))
       retention.onExecuted({ header, body: { ...EMPTY_BODY, mark } } as Proposal, ledger)
-      await keeper.work()
+      await manager.work()
     }
   }
   const names = () => files.list(folder.path)
-  return { files, folder, log, retention, keeper, warnings, endEpochs, names }
+  return { files, folder, log, retention, manager, warnings, endEpochs, names }
 }
 
 for (const kind of ['create', 'write', 'sync', 'rename'])
   test(`a disk that is full at the ${kind} of a snapshot loses nothing`, async () => {
-    const { files, retention, warnings, endEpochs, names } = await keeperOf()
+    const { files, retention, warnings, endEpochs, names } = await managerOf()
     await endEpochs(3)
     const before = files.snapshot()
     files.before = (operation) => {
@@ -67,12 +67,12 @@ for (const kind of ['create', 'write', 'sync', 'rename'])
   })
 
 test('half a snapshot is removed by a stop, and by the start after a kill', async () => {
-  const { files, keeper, endEpochs, names } = await keeperOf()
+  const { files, manager, endEpochs, names } = await managerOf()
   let killed = files
   files.before = ({ kind, path }) => {
     if (kind !== 'write' || path !== '/snapshot/new') return
     killed = files.crash(KEEPS_ALL)
-    void keeper.stop()
+    void manager.stop()
   }
   await endEpochs(1)
   assert.deepEqual(await names(), [])
@@ -82,7 +82,9 @@ test('half a snapshot is removed by a stop, and by the start after a kill', asyn
 })
 
 test('a snapshot above the budget is left out with a sentence, and its log stays', async () => {
-  const { log, warnings, endEpochs, names } = await keeperOf({ diskBytesMax: snapshotOf(1).length })
+  const { log, warnings, endEpochs, names } = await managerOf({
+    diskBytesMax: snapshotOf(1).length,
+  })
   await endEpochs(3)
   assert.match(warnings.join(), /epoch 3 \(\d+ bytes\) does not fit into diskBytesMax/)
   assert.deepEqual([await names(), log.earlier.length], [[], 2])
@@ -90,7 +92,7 @@ test('a snapshot above the budget is left out with a sentence, and its log stays
 
 test('a snapshot never takes the last bytes of the disk, which the log needs', async () => {
   let free = snapshotOf(1).length + 4_096
-  const { files, warnings, endEpochs, names } = await keeperOf({ freeBytes: () => free })
+  const { files, warnings, endEpochs, names } = await managerOf({ freeBytes: () => free })
   files.before = ({ path }) => assert.notEqual(path, '/snapshot/new')
   await endEpochs(1)
   assert.match(warnings.join(), /epoch 1 \(\d+ bytes\) does not fit .* onto the disk/)
@@ -115,13 +117,13 @@ test('a start on a disk that half a snapshot has filled removes it, and nothing 
 
 test('old parts of the log never take the space of the next snapshot', async () => {
   const diskBytesMax = Math.floor(3.7 * snapshotOf(1).length)
-  const { warnings, endEpochs } = await keeperOf({ diskBytesMax, partsMax: 16 })
+  const { warnings, endEpochs } = await managerOf({ diskBytesMax, partsMax: 16 })
   await endEpochs(16)
   assert.deepEqual(warnings, [])
 })
 
 test('a snapshot that somebody removed does not hold up pruning', async () => {
-  const { files, folder, log, warnings, endEpochs } = await keeperOf()
+  const { files, folder, log, warnings, endEpochs } = await managerOf()
   await endEpochs(2)
   await files.remove(folder.pathOf(1))
   await endEpochs(1)
@@ -135,12 +137,14 @@ test('a damaged snapshot is reported once, and a peer joins from the older one',
       ['/snapshot/00000001.state', snapshotOf(1)],
       ['/snapshot/00000002.state', damaged],
     ])
-    const { keeper } = await keeperOf({ files: new FaultyFiles(contents) })
+    const { manager } = await managerOf({ files: new FaultyFiles(contents) })
     const join = new Join({ ...context, self: 1, size: 2, epochMin: 1, timeoutMs: 1 })
     const errors: unknown[] = []
     for (let nowMs = 0; nowMs < 10; nowMs++)
       for (const { bytes } of join.requests(nowMs)) {
-        const answer = await keeper.answer(bytes).catch((error: unknown) => void errors.push(error))
+        const answer = await manager
+          .answer(bytes)
+          .catch((error: unknown) => void errors.push(error))
         if (answer?.kind === 'state') join.onAnswer(0, answer.bytes, nowMs)
       }
     assert.ok(join.draft !== null)

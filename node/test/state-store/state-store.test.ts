@@ -100,7 +100,7 @@ test('any sequence of changes is what a map makes of it', async () => {
   )
 })
 
-test('what was stored is read into few arrays, however many entries strangers make', async () => {
+test('what was stored is read into few arrays, however many entries clients make', async () => {
   await withFolder(async (directory) => {
     const store = await open(directory)
     const puts = Array.from({ length: 5_000 }, (_, index) => {

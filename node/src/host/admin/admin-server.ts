@@ -6,7 +6,7 @@ import { LINK_RULES_MAX, PauseOrder } from '../../client/link-rule.ts'
 import { problemsOf } from '../../config/problems.ts'
 import type { Secret } from '../../config/secret.ts'
 import type { HostAndPort } from '../../config/shapes.ts'
-import { ownerOf, Places } from '../shares/places.ts'
+import { ownerOf, FairSlots } from '../shares/fair-slots.ts'
 import { AdminError } from './admin-error.ts'
 import type { LinkRuleStore } from './link-rule-store.ts'
 
@@ -61,7 +61,7 @@ export class AdminServer {
       },
     )
     // Clients without a token must not lock out the client that has it.
-    const places = new Places<Socket>(CONNECTIONS_MAX, (socket) => socket.destroy())
+    const places = new FairSlots<Socket>(CONNECTIONS_MAX, (socket) => socket.destroy())
     this.#http.on('connection', (socket: Socket) => {
       places.take(socket, ownerOf(socket.remoteAddress))
       socket.once('close', () => places.leave(socket))

@@ -1,5 +1,5 @@
 import type { ClientConnection } from '../rpc/validator-api.ts'
-import { RetryPromises } from './retry-promises.ts'
+import { RetrySchedule } from './retry-schedule.ts'
 
 /**
  * The capacity of the admission queue, in milliseconds of its own work: less than clients wait
@@ -35,7 +35,7 @@ export class AdmissionLimit {
   #atMs: number | null = null
   #left = 0
   #hasTurnedAway = false
-  readonly #promises = new RetryPromises()
+  readonly #retries = new RetrySchedule()
 
   constructor(countMax: number) {
     this.#countMax = countMax
@@ -74,11 +74,11 @@ export class AdmissionLimit {
     const perMs = this.#capacity ?? Math.max(this.#pace, CAPACITY_GUESSED)
     const capacityMs =
       nowMs + Math.max(RETRY_MS_MIN, perMs > 0 ? pending / perMs / 4 : RETRY_MS_MAX)
-    const { endMs, parts } = this.#promises.enter(client, nowMs)
+    const { endMs, parts } = this.#retries.enter(client, nowMs)
     const latestMs = nowMs + RETRY_MS_MAX
     const turnMs = Math.min(latestMs, Math.max(capacityMs, endMs))
     const workMs = perMs > 0 ? (count * parts) / perMs : 0
-    this.#promises.promise(client, Math.min(latestMs, turnMs + workMs))
+    this.#retries.reserve(client, Math.min(latestMs, turnMs + workMs))
     return Math.round(turnMs - nowMs)
   }
 }

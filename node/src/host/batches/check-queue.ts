@@ -95,7 +95,7 @@ export class CheckQueue {
    * The next transactions of strangers, as many as may be checked by now. Clients that disconnected
    * are forgotten, known ones only when the queue overflows.
    */
-  takeStrange(countMax: number, nowMs: number): Unchecked[] {
+  takeUnauthenticated(countMax: number, nowMs: number): Unchecked[] {
     for (const [client, { waiting }] of this.#parts) {
       if (client.isOpen || (this.isKnown(client) && !this.#isOverflowing)) continue
       this.#parts.delete(client)

@@ -18,7 +18,7 @@ const ROWS_PER_JOB_MAX = 2_048
  * The same for strangers: an invalid signature costs many times as much as a valid one among
  * others.
  */
-const STRANGE_ROWS_PER_JOB_MAX = 256
+const UNAUTHENTICATED_ROWS_PER_JOB_MAX = 256
 /** How long to wait for more transactions before those that are there are checked. */
 const GATHER_MS = 4
 /** From so many on they are not worth waiting for: each costs little more than in a larger job. */
@@ -54,7 +54,7 @@ export class SignatureCheck {
   #timer: NodeJS.Timeout | null = null
   /** The timer does not wait for more. */
   #isSoon = false
-  #isCheckingStrange = false
+  #isCheckingUnauthenticated = false
   #isClosed = false
 
   /** @param prefix what every signature covers beside the transaction. */
@@ -86,15 +86,15 @@ export class SignatureCheck {
   #begin(): void {
     const capacity = this.#ports.capacity() - this.queue.checking
     void this.#check(this.queue.takeKnown(Math.min(ROWS_PER_JOB_MAX, capacity)))
-    if (!this.#isCheckingStrange) void this.#checkStrange()
+    if (!this.#isCheckingUnauthenticated) void this.#checkUnauthenticated()
   }
 
-  async #checkStrange(): Promise<void> {
-    this.#isCheckingStrange = true
+  async #checkUnauthenticated(): Promise<void> {
+    this.#isCheckingUnauthenticated = true
     // One job beyond the capacity: known clients cannot keep strangers out, and memory is bounded.
-    const countMax = STRANGE_ROWS_PER_JOB_MAX + Math.min(0, this.#ports.capacity())
-    await this.#check(this.queue.takeStrange(countMax, performance.now()))
-    this.#isCheckingStrange = false
+    const countMax = UNAUTHENTICATED_ROWS_PER_JOB_MAX + Math.min(0, this.#ports.capacity())
+    await this.#check(this.queue.takeUnauthenticated(countMax, performance.now()))
+    this.#isCheckingUnauthenticated = false
   }
 
   async #check(runs: readonly Unchecked[]): Promise<void> {

@@ -1,7 +1,7 @@
 import type { ServeRequest } from '@shardnet/protocol/consensus'
 import { LogError } from '@shardnet/protocol/log'
 import type { PeerMessage } from '@shardnet/protocol/wire'
-import { ClientTurns } from '../shares/client-turns.ts'
+import { FairScheduler } from '../shares/fair-scheduler.ts'
 import type { ChainReader } from './chain-reader.ts'
 
 /**
@@ -39,7 +39,7 @@ interface Peer {
 export class PeerAnswers {
   readonly #reader: ChainReader
   readonly #ports: AnswerPorts
-  readonly #turns = new ClientTurns(ANSWERS)
+  readonly #turns = new FairScheduler(ANSWERS)
   readonly #peers = new Map<number, Peer>()
   readonly #reported = new Set<string>()
 

@@ -42,7 +42,7 @@ interface ExecutedLeaves {
 }
 
 /** What became of a transaction. */
-export interface TransactionFate {
+export interface TransactionStatus {
   readonly height: number
   readonly blockHash: Hash
   readonly result: ResultCode
@@ -110,7 +110,7 @@ export class ReceiptCache {
    * whole batch: it is made for those who ask for it. Rejects when a part of the log that may have
    * the answer cannot be read now; who asks again may get it.
    */
-  async answerFor(id: Hash, withReceipt: boolean): Promise<TransactionFate | null> {
+  async answerFor(id: Hash, withReceipt: boolean): Promise<TransactionStatus | null> {
     const indexing = this.#indexing.then(() => this.#catchUp())
     this.#indexing = indexing
     const unread = await indexing

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { Fresh } from '../shares/fresh.ts'
+import { CachedValue } from '../shares/cached-value.ts'
 import type { LiveReading } from '../rpc/validator-api.ts'
 import { liveView } from './live-view.ts'
 
@@ -32,11 +32,11 @@ const HEADERS = {
  */
 export class LivePage {
   readonly #files = new Map<string, Uint8Array>()
-  readonly #data: Fresh<Uint8Array>
+  readonly #data: CachedValue<Uint8Array>
 
   /** @param nowMs monotonic milliseconds. */
   constructor(read: () => LiveReading, nowMs?: () => number) {
-    this.#data = new Fresh(() => Buffer.from(JSON.stringify(liveView(read()))), nowMs)
+    this.#data = new CachedValue(() => Buffer.from(JSON.stringify(liveView(read()))), nowMs)
   }
 
   /** Whether a path is the page's or one of its parts. */

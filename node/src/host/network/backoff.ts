@@ -24,15 +24,15 @@ export class Backoff {
   }
 
   /**
-   * Milliseconds to wait after a failure at `nowMs`; `chance` in [0, 1) spreads peers that failed
+   * Milliseconds to wait after a failure at `nowMs`; `random` in [0, 1) spreads peers that failed
    * together.
    */
-  nextDelayMs(nowMs: number, chance: number): number {
+  nextDelayMs(nowMs: number, random: number): number {
     const { firstMs, maxMs, settledMs } = this.#rules
     if (this.#succeededAtMs !== null && nowMs - this.#succeededAtMs >= settledMs) this.#attempts = 0
     this.#succeededAtMs = null
     const fullMs = Math.min(maxMs, firstMs * 2 ** Math.min(this.#attempts, 20))
     this.#attempts++
-    return Math.ceil(fullMs * (0.5 + chance / 2))
+    return Math.ceil(fullMs * (0.5 + random / 2))
   }
 }

@@ -8,13 +8,13 @@ import { must, mustHold, joinBytes, bytesOfHash, type Hash } from '@shardnet/pro
 import { type Committee, FRAME_BYTES_MAX, type Seat, seatName } from '@shardnet/protocol/wire'
 import { boundedYamux } from './bounded-yamux.ts'
 import { CommitteeDirectory } from './committee-directory.ts'
-import { createGate, HANDSHAKES_MAX } from './connection-gate.ts'
-import { FOREIGN_LIMITS, ForeignPlaces, type ForeignLimits } from './foreign-places.ts'
+import { createConnectionGater, HANDSHAKES_MAX } from './connection-gater.ts'
+import { FOREIGN_LIMITS, ForeignLinkSlots, type ForeignLimits } from './foreign-link-slots.ts'
 import { InboundChannel } from './inbound-channel.ts'
 import { KnownAddresses } from './known-addresses.ts'
 import { nullLinkShaper, type LinkShaper } from './link-shaper.ts'
 import { describeError, NetworkError } from './network-error.ts'
-import { inTurns } from './handshake-turns.ts'
+import { withHandshakeLimit } from './handshake-limit.ts'
 import { lean } from './lean-noise.ts'
 import { fastNoiseCrypto } from './noise-crypto.ts'
 import { multiaddrOf, parseHostPort, type HostPort, type PeerAddress } from './peer-address.ts'
@@ -68,7 +68,7 @@ export class PeerNetwork {
   readonly #links = new Map<string, PeerLink>()
   readonly #inbound = new Map<string, InboundChannel>()
   /** Null where all validators of other shards fit: their links stay. */
-  readonly #places: ForeignPlaces | null
+  readonly #places: ForeignLinkSlots | null
   /** Validators that may be connected at once, ourselves included. */
   readonly #peersMax: number
   #isRunning = false
@@ -85,7 +85,7 @@ export class PeerNetwork {
     const { size } = this.#directory
     this.#peersMax = Math.min(size, this.#directory.sizeOf(options.self.shard) + limits.linksMax)
     this.#places =
-      size > this.#peersMax ? new ForeignPlaces(limits, (name) => this.#removeLink(name)) : null
+      size > this.#peersMax ? new ForeignLinkSlots(limits, (name) => this.#removeLink(name)) : null
   }
 
   /** Frames and bytes since the construction, by purpose. */
@@ -217,13 +217,13 @@ export class PeerNetwork {
       // Bound to the network: a validator of another one fails in the handshake, even with the same
       // keys.
       connectionEncrypters: [
-        inTurns(
+        withHandshakeLimit(
           lean(noise({ crypto: fastNoiseCrypto, prologueBytes: bytesOfHash(networkId) })),
           this.#peersMax,
         ),
       ],
       streamMuxers: [boundedYamux()],
-      connectionGater: createGate(this.#directory, () => this.#refusedConnections++),
+      connectionGater: createConnectionGater(this.#directory, () => this.#refusedConnections++),
       connectionManager: {
         maxConnections: connectionsMax,
         // Each link may be dialling.

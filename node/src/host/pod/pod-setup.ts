@@ -16,7 +16,7 @@ import { addressesIn, mountedBook } from './cluster-book.ts'
 import { mayBeActivated, type PodConfig } from './pod-config.ts'
 
 /** Where things lie in a pod; `node/src/host/pod` and the operator's StatefulSet agree on it. */
-export interface PodPlaces {
+export interface PodPaths {
   /** The validator's disk. */
   readonly data: string
   /** In memory; written by the pod itself. */
@@ -29,7 +29,7 @@ export interface PodPlaces {
   readonly peers: string
 }
 
-export const POD_PLACES: PodPlaces = {
+export const POD_PATHS: PodPaths = {
   data: '/data',
   run: '/run/shardnet',
   genesis: '/etc/shardnet/genesis',
@@ -59,7 +59,7 @@ export interface PodSetup {
 export async function setUpPod(
   config: PodConfig,
   validator: number,
-  places: PodPlaces = POD_PLACES,
+  places: PodPaths = POD_PATHS,
 ): Promise<PodSetup> {
   const text = await genesisText(config, places)
   // The validator checks the proofs when it loads what is written here.
@@ -111,7 +111,7 @@ export function wildcardOf(addresses: readonly string[]): string {
   return addresses.some(isRoutedIpv6) ? '[::]' : '0.0.0.0'
 }
 
-async function genesisText(config: PodConfig, places: PodPlaces): Promise<string> {
+async function genesisText(config: PodConfig, places: PodPaths): Promise<string> {
   const parts = Array.from({ length: config.genesisParts }, (_, part) =>
     readFile(join(places.genesis, `genesis-${part}`)),
   )
@@ -125,7 +125,7 @@ async function genesisText(config: PodConfig, places: PodPlaces): Promise<string
   }
 }
 
-async function shardSecret(places: PodPlaces): Promise<Secret> {
+async function shardSecret(places: PodPaths): Promise<Secret> {
   const text = (await readText(join(places.keys, 'secret'))).trim()
   if (/^[0-9a-f]{64}$/.test(text)) return new Secret(new Uint8Array(Buffer.from(text, 'hex')))
   const problem = { path: 'secret', expected: '64 hexadecimal characters', got: 'something else' }
@@ -135,7 +135,7 @@ async function shardSecret(places: PodPlaces): Promise<Secret> {
 interface BookSources {
   readonly genesis: Genesis
   readonly config: PodConfig
-  readonly places: PodPlaces
+  readonly places: PodPaths
 }
 
 async function writePeers(file: string, { genesis, config, places }: BookSources): Promise<void> {

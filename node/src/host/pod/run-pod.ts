@@ -6,7 +6,7 @@ import { dataFoldersOf } from '../data-folders.ts'
 import { initialise } from '../init.ts'
 import { run } from '../run.ts'
 import { ordinalOf, parsePodConfig } from './pod-config.ts'
-import { POD_PLACES, setUpPod } from './pod-setup.ts'
+import { POD_PATHS, setUpPod } from './pod-setup.ts'
 
 /** Changes of a mounted folder come as several events at once. */
 const SETTLE_MS = 200
@@ -31,7 +31,7 @@ export async function runPod(stopped: Promise<string>, die: (error: unknown) => 
     }
   }
   let timer: NodeJS.Timeout | undefined
-  watch(POD_PLACES.peers, { persistent: false }, () => {
+  watch(POD_PATHS.peers, { persistent: false }, () => {
     clearTimeout(timer)
     timer = setTimeout(() => {
       refreshPeers().catch((error: unknown) => {

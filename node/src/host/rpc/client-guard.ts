@@ -1,5 +1,5 @@
 import type { WebSocket } from 'ws'
-import type { ClientTurns } from '../shares/client-turns.ts'
+import type { FairScheduler } from '../shares/fair-scheduler.ts'
 
 /** Why the server hung up. */
 export type DisconnectReason = 'slowReader' | 'protocol' | 'tooMany' | 'failed' | 'stopping'
@@ -38,7 +38,7 @@ export interface ClientGuardOptions {
   readonly bufferBytesMax: number
   readonly pingIntervalMs: number
   /** Where its messages wait for their turn. */
-  readonly messages: ClientTurns
+  readonly messages: FairScheduler
   readonly onMessage: () => void
   /** All its messages had their turn. Pings do not count: they may come inside a message. */
   readonly onDone: () => void
@@ -119,7 +119,7 @@ export class ClientGuard {
    * Sends something to this client when it is its turn to read; one that asks for much more than it
    * gets is hung up on.
    */
-  readInTurn(reads: ClientTurns, send: () => void): void {
+  readInTurn(reads: FairScheduler, send: () => void): void {
     if (this.#readsWaiting >= READS_WAITING_MAX) return this.disconnect('tooMany')
     this.#readsWaiting++
     this.#inTurn(reads, () => {
@@ -132,7 +132,7 @@ export class ClientGuard {
    * Does something for this client when it is its turn. What goes wrong with it is owned here, and
    * ends this connection alone.
    */
-  #inTurn(turns: ClientTurns, work: () => void | Promise<void>): void {
+  #inTurn(turns: FairScheduler, work: () => void | Promise<void>): void {
     const begin = (): void | Promise<void> => (this.isOpen ? work() : undefined)
     turns.run(this, begin).catch((error: unknown) => {
       this.#options.onError(error)

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { ownerOf, Places } from '../shares/places.ts'
+import { ownerOf, FairSlots } from '../shares/fair-slots.ts'
 import type { RpcLimits } from './rpc-limits.ts'
 import type { ClientConnection } from './validator-api.ts'
 
@@ -38,7 +38,7 @@ const BUFFERS_CHECK_MS = 250
 /** Every connection of the port: who may stay, and how much may wait in them. */
 export class Connections {
   readonly #clients = new Map<Socket, HttpClient>()
-  readonly #places: Places<HttpClient>
+  readonly #places: FairSlots<HttpClient>
   readonly #hangUp: (socket: Socket) => void
   readonly #bufferBytesMax: number
   readonly #timer: NodeJS.Timeout
@@ -49,7 +49,7 @@ export class Connections {
     this.#hangUp = hangUp
     this.#bufferBytesMax = limits.bufferBytesMax
     const httpMax = Math.max(1, connectionsMax - subscribersMax - streamsMax)
-    this.#places = new Places(httpMax, ({ socket }) => hangUp(socket))
+    this.#places = new FairSlots(httpMax, ({ socket }) => hangUp(socket))
     this.#timer = setInterval(() => this.#boundBuffers(), BUFFERS_CHECK_MS)
     this.#timer.unref()
   }

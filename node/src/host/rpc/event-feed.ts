@@ -1,5 +1,5 @@
 import type { ClientGuard, Outgoing } from './client-guard.ts'
-import type { ClientTurns } from '../shares/client-turns.ts'
+import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import type { CommitNotice, Unsubscribe, ValidatorApi } from './validator-api.ts'
 
 /** Bytes in flight to one subscriber before the feed waits for it. */
@@ -10,7 +10,7 @@ export interface EventFeedParts {
   readonly guard: ClientGuard
   readonly api: ValidatorApi
   /** Each notice waits for the client's turn here: a block goes to hundreds of them. */
-  readonly reads: ClientTurns
+  readonly reads: FairScheduler
   /** 0: from now on. */
   readonly fromHeight: number
   readonly encode: (notice: CommitNotice) => Outgoing

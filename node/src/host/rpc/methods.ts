@@ -10,7 +10,7 @@ import {
   transactionIdOf,
   transactionLengthAt,
 } from '@shardnet/protocol/wire'
-import type { ClientTurns } from '../shares/client-turns.ts'
+import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import type { Json } from './json.ts'
 import { rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import type { RpcMeter } from './rpc-meter.ts'
@@ -22,7 +22,7 @@ export interface MethodContext {
   readonly api: ValidatorApi
   readonly meter: RpcMeter
   /** Whatever reads waits for its turn here. */
-  readonly reads: ClientTurns
+  readonly reads: FairScheduler
   readonly acknowledgeTimeoutMs: number
 }
 

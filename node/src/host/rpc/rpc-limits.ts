@@ -2,7 +2,7 @@
 export interface RpcLimits {
   /**
    * Open TCP connections, WebSockets included. For a newcomer above it another one is closed
-   * (`Places`).
+   * (`FairSlots`).
    */
   readonly connectionsMax: number
   /** Of these, WebSockets with subscriptions; at most an eighth. */

@@ -4,9 +4,9 @@ import type { Duplex } from 'node:stream'
 import { LivePage } from '../live/live-page.ts'
 import type { NodeCatalogue } from '../metrics/catalogue.ts'
 import type { Metrics } from '../metrics/create-metrics.ts'
-import { ClientTurns } from '../shares/client-turns.ts'
+import { FairScheduler } from '../shares/fair-scheduler.ts'
 import { Connections } from './connections.ts'
-import { Fresh } from '../shares/fresh.ts'
+import { CachedValue } from '../shares/cached-value.ts'
 import { serveHttp } from './http-routes.ts'
 import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import { createDispatch } from './methods.ts'
@@ -52,11 +52,11 @@ export class RpcServer {
   readonly #options: RpcServerOptions
   readonly #limits: RpcLimits
   readonly #meter: RpcMeter
-  readonly #messages = new ClientTurns(MESSAGES)
-  readonly #lookups = new ClientTurns(LOOKUPS, LOOKUPS_AT_ONCE_MAX)
-  readonly #notices = new ClientTurns(NOTICES)
+  readonly #messages = new FairScheduler(MESSAGES)
+  readonly #lookups = new FairScheduler(LOOKUPS, LOOKUPS_AT_ONCE_MAX)
+  readonly #notices = new FairScheduler(NOTICES)
   readonly #live: LivePage
-  readonly #scrape: Fresh<Promise<string>>
+  readonly #scrape: CachedValue<Promise<string>>
   readonly #http: Server
   readonly #connections: Connections
   readonly #webSockets: WebSockets
@@ -67,7 +67,7 @@ export class RpcServer {
     this.#limits = limits
     this.#meter = rpcMeterOf(options.metrics)
     this.#live = new LivePage(() => options.api.live())
-    this.#scrape = new Fresh(() => options.metrics.render())
+    this.#scrape = new CachedValue(() => options.metrics.render())
     this.#connections = new Connections(limits, (socket) => {
       this.#meter.disconnected('tooMany')
       socket.destroy()

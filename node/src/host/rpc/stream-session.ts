@@ -7,7 +7,7 @@ import {
 } from '../../client/stream-protocol.ts'
 import { arenaOf, transactionLengthAt } from '@shardnet/protocol/wire'
 import type { ClientGuard, Outgoing } from './client-guard.ts'
-import type { ClientTurns } from '../shares/client-turns.ts'
+import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import { EventFeed } from './event-feed.ts'
 import { ReplyCollector } from './reply-collector.ts'
 import type { RpcMeter } from './rpc-meter.ts'
@@ -18,7 +18,7 @@ export interface StreamSessionParts {
   readonly guard: ClientGuard
   readonly api: ValidatorApi
   readonly meter: RpcMeter
-  readonly reads: ClientTurns
+  readonly reads: FairScheduler
 }
 
 /** One client on the binary stream. Anything that is not the protocol ends the connection. */
@@ -26,7 +26,7 @@ export class StreamSession {
   readonly #guard: ClientGuard
   readonly #api: ValidatorApi
   readonly #meter: RpcMeter
-  readonly #reads: ClientTurns
+  readonly #reads: FairScheduler
   readonly #replies: ReplyCollector
   readonly #listener: SubmitListener
   #feed: EventFeed | null = null

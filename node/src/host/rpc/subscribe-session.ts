@@ -1,7 +1,7 @@
 import type { z } from 'zod'
 import { subscriptionMethods, type Topic } from '../../client/rpc-methods.ts'
 import type { ClientGuard, Outgoing } from './client-guard.ts'
-import type { ClientTurns } from '../shares/client-turns.ts'
+import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import { EventFeed } from './event-feed.ts'
 import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import { withParams } from './methods.ts'
@@ -16,7 +16,7 @@ export interface SubscribeSessionParts {
   readonly guard: ClientGuard
   readonly api: ValidatorApi
   readonly dispatch: RpcDispatch
-  readonly reads: ClientTurns
+  readonly reads: FairScheduler
   readonly texts: NoticeTexts
   readonly limits: RpcLimits
 }

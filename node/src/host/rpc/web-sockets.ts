@@ -4,11 +4,11 @@ import { WebSocketServer, type WebSocket } from 'ws'
 import { STREAM_PATH, SUBMIT_BYTES_MAX } from '../../client/stream-protocol.ts'
 import { ClientGuard } from './client-guard.ts'
 import type { HttpClient } from './connections.ts'
-import type { ClientTurns } from '../shares/client-turns.ts'
+import type { FairScheduler } from '../shares/fair-scheduler.ts'
 import { pathOf } from './http-routes.ts'
 import type { RpcDispatch } from './json-rpc.ts'
 import { NoticeTexts } from './notice-texts.ts'
-import { Places } from '../shares/places.ts'
+import { FairSlots } from '../shares/fair-slots.ts'
 import type { RpcLimits } from './rpc-limits.ts'
 import type { RpcMeter } from './rpc-meter.ts'
 import { StreamSession } from './stream-session.ts'
@@ -21,8 +21,8 @@ export interface WebSocketParts {
   readonly meter: RpcMeter
   readonly limits: RpcLimits
   /** Where clients wait for their turn with what they send, and with what they read. */
-  readonly messages: ClientTurns
-  readonly reads: ClientTurns
+  readonly messages: FairScheduler
+  readonly reads: FairScheduler
   readonly dispatchFor: (client: ClientConnection) => RpcDispatch
   readonly onError: (error: unknown) => void
 }
@@ -30,7 +30,7 @@ export interface WebSocketParts {
 /** WebSockets of one path. */
 interface Endpoint {
   readonly server: WebSocketServer
-  readonly places: Places<ClientGuard>
+  readonly places: FairSlots<ClientGuard>
 }
 
 const SUBMIT_FRAME_BYTES_MAX = SUBMIT_BYTES_MAX + 5
@@ -105,7 +105,7 @@ function endpointOf(messageBytesMax: number, countMax: number): Endpoint {
     autoPong: false,
     maxPayload: messageBytesMax,
   })
-  return { server, places: new Places(countMax, (guard) => guard.disconnect('tooMany')) }
+  return { server, places: new FairSlots(countMax, (guard) => guard.disconnect('tooMany')) }
 }
 
 /**

@@ -33,7 +33,7 @@ export class SnapshotHost {
   readonly #setup: NodeSetup
   readonly #chain: OpenedChain
   readonly #reports: Reports
-  readonly #keeper: SnapshotManager
+  readonly #manager: SnapshotManager
   readonly #checkpointer: Checkpointer
   readonly #joined = Promise.withResolvers<void>()
   #join: JoinHost | null = null
@@ -46,7 +46,7 @@ export class SnapshotHost {
     const pace = new SnapshotPace(
       () => this.#join !== null || isHalfOver(dueEpoch(), chain.replica),
     )
-    this.#keeper = new SnapshotManager(chain.snapshots, pace, (sentence) =>
+    this.#manager = new SnapshotManager(chain.snapshots, pace, (sentence) =>
       reports.logger.warn(sentence),
     )
     this.#checkpointer = new Checkpointer(chain, reports.onFatal)
@@ -64,7 +64,7 @@ export class SnapshotHost {
 
   /** Writes and prunes what is due, in the background. */
   work(): void {
-    this.#keeper.work().catch(this.#reports.onFatal)
+    this.#manager.work().catch(this.#reports.onFatal)
   }
 
   /** Right after each executed block. */
@@ -93,7 +93,7 @@ export class SnapshotHost {
 
   /** The answer to a `fetchState`. @throws LogError when a snapshot cannot be read. */
   answer(request: Uint8Array): Promise<PeerMessage | null> {
-    return this.#keeper.answer(request)
+    return this.#manager.answer(request)
   }
 
   /** Fetches the state: this validator has lost it, or its peers have pruned its epoch. */
@@ -127,14 +127,14 @@ export class SnapshotHost {
     const isHeld = this.#chain.snapshots.retention.isHoldingCheckpoint || this.#join !== null
     this.#join?.stop()
     this.#join = null
-    await this.#keeper.stop()
+    await this.#manager.stop()
     await this.#checkpointer.finish(isHeld)
   }
 
   async #save(draft: SnapshotDraft): Promise<void> {
     const { retention, folder } = this.#chain.snapshots
     retention.onJoined(draft)
-    await this.#keeper.work()
+    await this.#manager.work()
     if (retention.files.some(({ epoch }) => epoch >= draft.epoch))
       return this.#reports.logger.info({ epoch: draft.epoch }, 'state fetched')
     const remedy = 'free some space and start the validator again'

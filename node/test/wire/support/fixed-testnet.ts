@@ -49,7 +49,7 @@ export const accountTable = deriveAccountTable(
   deriveKeys,
 )
 
-const founded = createGenesis({
+const created = createGenesis({
   instance: '000102030405060708090a0b0c0d0e0f',
   seed: SEED,
   shards: SHARDS,
@@ -65,8 +65,8 @@ const founded = createGenesis({
 /**
  * The testnet that all vectors are of: two shards, four validators each, keys from a fixed secret.
  */
-export const genesis = founded.genesis
-const keys = founded.keys
+export const genesis = created.genesis
+const keys = created.keys
 export const networkId = networkIdOf(genesis)
 export const committees = committeesOf(genesis)
 export const context = contextOf(genesis, 0)

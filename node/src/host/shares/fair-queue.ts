@@ -36,7 +36,7 @@ const NEWCOMERS_MAX = 8
  * fair queueing, Goyal et al., 1996), so that whoever asks for little hardly waits, however much
  * others ask for. Pure: time comes from outside.
  */
-export class TurnQueue<Work> {
+export class FairQueue<Work> {
   readonly #rules: TurnRules
   /** In order of arrival, by client. */
   readonly #waiting = new Map<object, Work[]>()

@@ -6,7 +6,7 @@ const FRESH_MS = 250
  * Something that is made when somebody asks for it, and then stays for a moment: its cost does not
  * grow with those who ask.
  */
-export class Fresh<T> {
+export class CachedValue<T> {
   readonly #make: () => T
   readonly #nowMs: () => number
   #made: { readonly value: T; readonly atMs: number } | null = null

@@ -1,5 +1,5 @@
 import type { ConnectionGater, MessageStream, MultiaddrConnection, PeerId } from '@libp2p/interface'
-import { ownerOf, Places } from '../shares/places.ts'
+import { ownerOf, FairSlots } from '../shares/fair-slots.ts'
 import type { CommitteeDirectory } from './committee-directory.ts'
 
 /** Inbound connections whose other end has not authenticated yet. */
@@ -8,15 +8,18 @@ export const HANDSHAKES_MAX = 512
 /**
  * Admits connections of the committees' validators only. Connections that have not authenticated
  * yet never keep a validator out: a newcomer displaces one of the host that has most of them.
- * @param onStranger hears of each whose key has no seat.
+ * @param onUnknownKey hears of each whose key has no seat.
  */
-export function createGate(directory: CommitteeDirectory, onStranger: () => void): ConnectionGater {
-  const handshakes = new Places<MultiaddrConnection>(HANDSHAKES_MAX, (connection) =>
+export function createConnectionGater(
+  directory: CommitteeDirectory,
+  onUnknownKey: () => void,
+): ConnectionGater {
+  const handshakes = new FairSlots<MultiaddrConnection>(HANDSHAKES_MAX, (connection) =>
     connection.abort(new Error('others wait to be heard')),
   )
-  const denyStranger = (peerId: PeerId): boolean => {
+  const denyUnknownKey = (peerId: PeerId): boolean => {
     if (directory.seatOf(peerId) !== null) return false
-    onStranger()
+    onUnknownKey()
     return true
   }
   return {
@@ -29,9 +32,9 @@ export function createGate(directory: CommitteeDirectory, onStranger: () => void
     },
     denyInboundEncryptedConnection: (peerId, connection) => {
       handshakes.leave(connection)
-      return denyStranger(peerId)
+      return denyUnknownKey(peerId)
     },
-    denyOutboundEncryptedConnection: denyStranger,
+    denyOutboundEncryptedConnection: denyUnknownKey,
   }
 }
 

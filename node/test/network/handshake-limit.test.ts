@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ConnectionEncrypter, MultiaddrConnection } from '@libp2p/interface'
 import { multiaddr } from '@multiformats/multiaddr'
-import { inTurns } from '../../src/host/network/handshake-turns.ts'
+import { withHandshakeLimit } from '../../src/host/network/handshake-limit.ts'
 
 const VALIDATORS = 4
 
@@ -21,7 +21,7 @@ test('five hundred handshakes of one host do not stand in front of the first one
       return Promise.reject(new Error('nobody is there'))
     },
   } as unknown as ConnectionEncrypter
-  const limited = inTurns(() => encrypter, VALIDATORS)({})
+  const limited = withHandshakeLimit(() => encrypter, VALIDATORS)({})
   const flood = Array.from({ length: 500 }, () =>
     assert.rejects(limited.secureInbound(connectionFrom('10.0.0.1'))),
   )

@@ -1,12 +1,12 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { mustHold } from '@shardnet/protocol/primitives'
-import type { RecordPlace } from './log-reader.ts'
+import type { RecordLocation } from './log-reader.ts'
 
 /** Reads bytes again that were checked before; files stay open until `close`. */
-export class PlaceReader {
+export class RecordReader {
   readonly #files = new Map<string, number>()
 
-  read(place: RecordPlace): Buffer {
+  read(place: RecordLocation): Buffer {
     const bytes = Buffer.allocUnsafe(place.length)
     let file = this.#files.get(place.file)
     if (file === undefined) {

@@ -1,7 +1,7 @@
 import type { ConnectionEncrypter, MessageStream } from '@libp2p/interface'
-import { ClientTurns } from '../shares/client-turns.ts'
-import { ownerOf } from '../shares/places.ts'
-import { hostOf } from './connection-gate.ts'
+import { FairScheduler } from '../shares/fair-scheduler.ts'
+import { ownerOf } from '../shares/fair-slots.ts'
+import { hostOf } from './connection-gater.ts'
 
 /**
  * Processor time of one handshake on a slow core. Before its end nobody knows whether the other
@@ -16,11 +16,11 @@ const HOSTS_MAX = 1_024
  * that votes. Hosts that had few come first, and as many as may be connected are free after a
  * rest.
  */
-export function inTurns<Components>(
+export function withHandshakeLimit<Components>(
   create: (components: Components) => ConnectionEncrypter,
   validators: number,
 ): (components: Components) => ConnectionEncrypter {
-  const turns = new ClientTurns({
+  const turns = new FairScheduler({
     share: { least: SHARE, most: SHARE },
     burstMs: validators * HANDSHAKE_MS,
   })

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ClientTurns } from '../../src/host/shares/client-turns.ts'
+import { FairScheduler } from '../../src/host/shares/fair-scheduler.ts'
 
 test('what a piece of work asks for begins after it, so that its time is charged once', async () => {
   const bounds = { share: { least: 0.3, most: 0.3 }, burstMs: 50 }
-  const [messages, reads] = [new ClientTurns(bounds), new ClientTurns(bounds)]
+  const [messages, reads] = [new FairScheduler(bounds), new FairScheduler(bounds)]
   const client = {}
   const order: string[] = []
   let read: Promise<unknown> = Promise.resolve()
@@ -17,7 +17,7 @@ test('what a piece of work asks for begins after it, so that its time is charged
 })
 
 test('the work of closed connections does not wait for a turn, and so holds no memory', async () => {
-  const turns = new ClientTurns({ share: { least: 0.3, most: 0.3 }, burstMs: 50 }, 1)
+  const turns = new FairScheduler({ share: { least: 0.3, most: 0.3 }, burstMs: 50 }, 1)
   const disk = Promise.withResolvers<void>()
   const first = turns.run({}, () => disk.promise)
   let left = 0

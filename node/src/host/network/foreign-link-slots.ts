@@ -20,7 +20,7 @@ interface Place {
  * taken, the least recently used of the older half goes. The younger half is spared because peers
  * that send all the time would else have each honest newcomer closed before its first frame.
  */
-export class ForeignPlaces {
+export class ForeignLinkSlots {
   readonly #limits: ForeignLimits
   readonly #close: (name: string) => void
   /** In the order of arrival. */

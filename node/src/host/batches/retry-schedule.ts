@@ -1,18 +1,20 @@
 import type { ClientConnection } from '../rpc/validator-api.ts'
-import { Places } from '../shares/places.ts'
+import { FairSlots } from '../shares/fair-slots.ts'
 
 /** As many as the RPC port has connections by default. */
-const PROMISES_MAX = 1_024
-/** How long a promise may still count after it ended, or after its connection closed. */
+const RESERVATIONS_MAX = 1_024
+/** How long a reservation may still count after it ended, or after its connection closed. */
 const SWEEP_MS = 50
 
 /**
  * By connection that was turned away: when the turns end that it was promised. Each address has the
  * same part of the pace and divides it among its connections. Pure: time comes from outside.
  */
-export class RetryPromises {
+export class RetrySchedule {
   readonly #endsMs = new Map<ClientConnection, number>()
-  readonly #places = new Places<ClientConnection>(PROMISES_MAX, (lost) => this.#endsMs.delete(lost))
+  readonly #places = new FairSlots<ClientConnection>(RESERVATIONS_MAX, (lost) =>
+    this.#endsMs.delete(lost),
+  )
   #swept = { atMs: -Infinity, size: 0 }
 
   /**
@@ -28,7 +30,7 @@ export class RetryPromises {
   }
 
   /** Records when the turns end of the connection that has just entered. */
-  promise(client: ClientConnection, endMs: number): void {
+  reserve(client: ClientConnection, endMs: number): void {
     this.#endsMs.set(client, endMs)
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { TurnQueue } from '../../src/host/shares/turn-queue.ts'
+import { FairQueue } from '../../src/host/shares/fair-queue.ts'
 
 const RULES = { shareAt: () => 0.25, burstMs: 50 }
 
@@ -8,7 +8,7 @@ const RULES = { shareAt: () => 0.25, burstMs: 50 }
  * Lets the queue run between two times; each piece takes what its work says. Returns who was
  * served, in order.
  */
-function serve(queue: TurnQueue<number>, fromMs: number, toMs: number): object[] {
+function serve(queue: FairQueue<number>, fromMs: number, toMs: number): object[] {
   const served: object[] = []
   for (let nowMs = fromMs; nowMs < toMs;) {
     const next = queue.next(nowMs)
@@ -25,7 +25,7 @@ function serve(queue: TurnQueue<number>, fromMs: number, toMs: number): object[]
 }
 
 test('who asks for little hardly waits, however much five hundred others ask for', () => {
-  const queue = new TurnQueue<number>(RULES)
+  const queue = new FairQueue<number>(RULES)
   for (let i = 0; i < 500; i++) {
     const greedy = { name: 'greedy' }
     for (let piece = 0; piece < 10; piece++) queue.add(greedy, 10)
@@ -37,14 +37,14 @@ test('who asks for little hardly waits, however much five hundred others ask for
 })
 
 test('equals take turns', () => {
-  const queue = new TurnQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
+  const queue = new FairQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
   const [a, b] = [{ name: 'a' }, { name: 'b' }]
   for (const client of [a, b]) for (const ms of [1, 1, 1]) queue.add(client, ms)
   assert.deepEqual(serve(queue, 0, 100), [a, b, a, b, a, b])
 })
 
 test('all together get their part of the time and no more, also after a long rest', () => {
-  const queue = new TurnQueue<number>(RULES)
+  const queue = new FairQueue<number>(RULES)
   const client = {}
   for (let piece = 0; piece < 10_000; piece++) queue.add(client, 5)
   const served = serve(queue, 0, 10_000)
@@ -53,7 +53,7 @@ test('all together get their part of the time and no more, also after a long res
 })
 
 test('newcomers without end do not starve a client that was served before', () => {
-  const queue = new TurnQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
+  const queue = new FairQueue<number>({ shareAt: () => 1, burstMs: 1_000 })
   const steady = { name: 'steady' }
   for (let piece = 0; piece < 1_000; piece++) queue.add(steady, 1)
   serve(queue, 0, 100)

@@ -3,7 +3,7 @@
  * most places the holder loses its own that was silent for longest. So nobody can keep others out
  * by sitting there.
  */
-export class Places<Holder extends object> {
+export class FairSlots<Holder extends object> {
   readonly #countMax: number
   readonly #evict: (holder: Holder) => void
   /** By holder its owner; the holder that was silent for longest comes first. */

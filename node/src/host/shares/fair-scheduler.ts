@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { type ShareBounds, SpareTime } from './spare-time.ts'
-import { TurnQueue } from './turn-queue.ts'
+import { FairQueue } from './fair-queue.ts'
 
 /** What clients may have of the thread. */
 export interface TurnBounds {
@@ -27,8 +27,8 @@ let isInTurn = false
  * client's after the other's, a few milliseconds at a stretch, and never more than a part of the
  * time in all.
  */
-export class ClientTurns {
-  readonly #queue: TurnQueue<() => void>
+export class FairScheduler {
+  readonly #queue: FairQueue<() => void>
   readonly #spare: SpareTime
   readonly #atOnceMax: number
   /** Pieces that began and have not ended, because they wait for a disk or a worker. */
@@ -42,7 +42,7 @@ export class ClientTurns {
   /** @param atOnceMax pieces that may be under way, which bounds what they hold in memory. */
   constructor({ share, burstMs }: TurnBounds, atOnceMax = Infinity) {
     this.#spare = new SpareTime(share)
-    this.#queue = new TurnQueue({ shareAt: (nowMs) => this.#spare.shareAt(nowMs), burstMs })
+    this.#queue = new FairQueue({ shareAt: (nowMs) => this.#spare.shareAt(nowMs), burstMs })
     this.#atOnceMax = atOnceMax
   }
 

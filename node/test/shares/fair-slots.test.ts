@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { ownerOf, Places } from '../../src/host/shares/places.ts'
+import { ownerOf, FairSlots } from '../../src/host/shares/fair-slots.ts'
 
 interface Guest {
   readonly name: string
@@ -9,7 +9,7 @@ interface Guest {
 
 function filled(countMax: number, owners: readonly string[]) {
   const lost: string[] = []
-  const places = new Places<Guest>(countMax, ({ name }) => lost.push(name))
+  const places = new FairSlots<Guest>(countMax, ({ name }) => lost.push(name))
   const guests = owners.map((owner, at) => ({ name: `${owner}${at}` }))
   guests.forEach((guest, at) => places.take(guest, owners[at] ?? ''))
   return { places, guests, lost }
@@ -35,7 +35,7 @@ test('whatever comes, goes and speaks: never too many, and who just came is ther
   )
   fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 5 }), (all, countMax) => {
-      const places = new Places<Guest>(countMax, () => undefined)
+      const places = new FairSlots<Guest>(countMax, () => undefined)
       let latest: Guest = { name: '' }
       for (const { owner, act } of all) {
         if (act === 'take') {
