@@ -25,16 +25,16 @@ function genesisPage() {
 export const proofMethods = {
   shardnet_getGenesis: {
     text:
-      'All that the network id is the hash of: the genesis without its proofs of possession. A ' +
+      'The genesis without its proofs of possession; its hash is the network id. A ' +
       `page has whole committees with at most ${SEATS_PER_PAGE_MAX} seats together.`,
     params: z.strictObject({ fromShard: ShardNumber.default(0) }),
     result: z.lazy(genesisPage),
   },
   shardnet_getProof: {
     text:
-      'Proves an account or a cell, or its absence, to a [light client](../how-to/light-client.md). It ' +
-      'answers at once. While the state changes, no header shows `root` yet: keep the proof, and ' +
-      'ask again with its root among `earlierRoots`.',
+      'Proves an account or a cell, or its absence, to a [light ' +
+      'client](../how-to/light-client.md). If no header shows `root` yet, keep the proof and ' +
+      'ask again with that root in `earlierRoots`.',
     example: '{"kind":"account","key":"…64 digits…"}',
     params: z.strictObject({
       kind: z.enum(['account', 'cell']),

@@ -7,8 +7,8 @@ import { proofMethods } from './proof-methods.ts'
 import { amount, bits, bytes32, bytesUpTo, hash, hex, listOf, whole } from './rpc-shapes.ts'
 
 /**
- * A method, written down once: server, clients and docs/reference/rpc.md (by `npm run generate`)
- * have it from here.
+ * The one definition of a JSON-RPC method. Server, client and docs/reference/rpc.md (by `npm run
+ * generate`) derive from it.
  */
 export interface MethodDefinition<Params = z.ZodType, Result = z.ZodType> {
   /** Markdown. */
@@ -42,7 +42,7 @@ const testnet = () => {
 
 const methods = {
   shardnet_status: {
-    text: 'Who answers, and where it stands.',
+    text: "The validator's identity and progress.",
     params: z.strictObject({}),
     result: z.lazy(() =>
       z.object({
@@ -59,12 +59,12 @@ const methods = {
           .describe(
             '`epoch` for a voter; the next one for an observer that may vote then, else null',
           ),
-        notReady: z.string().nullable().describe('the sentence of `/readyz`, null when ready'),
+        notReady: z.string().nullable().describe('the reason of `/readyz`, null when ready'),
       }),
     ),
   },
   shardnet_getNetwork: {
-    text: 'What all validators of the testnet agree on.',
+    text: "The testnet's layout and parameters.",
     params: z.strictObject({}),
     result: z.lazy(() =>
       z.object({
@@ -76,7 +76,9 @@ const methods = {
     ),
   },
   shardnet_getPeers: {
-    text: 'Every other validator, as this one sees it. Where other shards have more than 256 validators, only those of them with a link.',
+    text:
+      'The other validators. Where other shards have more than 256 validators, it lists only ' +
+      'the linked ones of those.',
     params: z.strictObject({}),
     result: z.lazy(() =>
       listOf(
@@ -93,9 +95,9 @@ const methods = {
   },
   shardnet_getAccount: {
     text:
-      'An account as it was executed. A committed header whose `executed.height` is `height` ' +
-      'shows the state root that the proof is under; headers pass over some heights, so ask ' +
-      'again when none does. `shardnet_getProof` brings the header too, and proves absence.',
+      'An account in the executed state. The proof is under the state root of a header whose ' +
+      '`executed.height` is `height`; not every height has one. `shardnet_getProof` also ' +
+      'returns the header, and proves absence.',
     example: '{"address":"…64 digits…","proof":true}',
     params: z.strictObject({ address: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
@@ -113,10 +115,8 @@ const methods = {
   },
   shardnet_getCell: {
     text:
-      "A cell in this validator's state at this moment; to read in the order of all writes, " +
-      'send a `get`. Headers show the state root of `height` as for accounts. ' +
-      '`decodeCellProof` and `verifyCellProof` of `@shardnet/node/client` check the proof, of ' +
-      'the value or of its absence.',
+      'A cell in the executed state, with a proof as for accounts, which `verifyCellProof` ' +
+      'checks. For a linearizable read, send a `get` transaction.',
     example: '{"key":"…64 digits…","proof":true}',
     params: z.strictObject({ key: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
@@ -133,23 +133,21 @@ const methods = {
   ...proofMethods,
   shardnet_sendTransaction: {
     text:
-      'Sends one signed transaction. The answer comes when it is **durable in this ' +
-      "validator's log**, which is not a commit. Errors: `-32001` with the refusal in " +
-      '`data.code`, `-32005` when the queue is full, `-32006` when it was taken but not ' +
-      'durable within 10 s (it may still be).',
+      "Submits a signed transaction, and answers when it is **durable in this validator's " +
+      'log**, which is not yet a commit.',
     example: '{"transaction":"0101…"}',
     params: z.strictObject({ transaction: bytesUpTo(TRANSACTION_BYTES_MAX) }),
-    result: z.lazy(() => z.object({ id: hash, tag: hex.describe('its name in commit events') })),
+    result: z.lazy(() =>
+      z.object({ id: hash, tag: hex.describe('identifies it in commit events') }),
+    ),
   },
   shardnet_getTransaction: {
     text:
-      'What became of a transaction. The last 130,000 are remembered, of at most 4,096 blocks, ' +
-      "and none from before the validator's start or from a pruned part of its log. " +
-      'One validator may say anything: ' +
-      '`awaitOutcome` of `@shardnet/node/client` waits until f + 1 say the same, and ' +
-      '`verifyTransactionProof` checks a receipt against the committee alone. A receipt holds ' +
-      'a whole batch: who polls leaves it out. A `STALE` says nothing about a copy that was ' +
-      'executed earlier: the first result with an effect stands.',
+      "A transaction's result. A validator remembers the last 130,000 within 4,096 blocks, " +
+      'and none from before its start or from pruned epochs. `awaitOutcome` waits for f + 1 ' +
+      'equal answers; `verifyTransactionProof` checks a receipt. A receipt holds a whole ' +
+      'batch, so omit it when polling. `STALE` does not exclude that an earlier copy took ' +
+      'effect.',
     example: '{"id":"…64 digits…","receipt":false}',
     params: z.strictObject({
       id: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }),
@@ -241,48 +239,48 @@ const methods = {
 export const subscriptionMethods = {
   shardnet_subscribe: {
     text:
-      'Begins a subscription, over a WebSocket alone and at most 5 at once. Notices come as ' +
-      '`{"method": "shardnet_subscription", "params": {"subscription", "result"}}`. Commits ' +
-      'come without a gap, from `fromHeight` as far as the validator still has them (4,096 ' +
-      'events or 4 MiB in memory, and up to 16 MiB for the newest 64; at most 256 survive a ' +
-      'restart). A prepared block may still be ' +
-      'skipped, and a client that has to wait for its turn gets the newest one only.',
+      'Starts one of at most 5 subscriptions on a WebSocket. Notices arrive as `{"method": ' +
+      '"shardnet_subscription", "params": {"subscription", "result"}}`. Commits have no gaps, ' +
+      'and start at `fromHeight` if the validator still has it (4,096 events or 4 MiB, up to ' +
+      '16 MiB for the newest 64; at most 256 after a restart). A prepared block may still be ' +
+      'skipped, and a throttled client gets only the newest.',
     params: z.strictObject({
       topic: z.enum(['commits', 'prepared']),
       fromHeight: height.default(0).describe('0 begins with the next one'),
     }),
-    result: z.lazy(() => z.string().describe('its name')),
+    result: z.lazy(() => z.string().describe('the subscription id')),
     notices: {
       commits: z.lazy(() =>
         z.object({
           height: whole,
           blockHash: hash,
           digest: hash.describe('of the event'),
-          event: hex.describe(
-            'a [commit event](wire-format.md#commit-event), with results, credits and the decisions of deals',
-          ),
+          event: hex.describe('a [commit event](wire-format.md#commit-event)'),
         }),
       ),
       prepared: z.lazy(() => z.object({ height: whole, view: whole, blockHash: hash })),
     },
   },
   shardnet_unsubscribe: {
-    text: 'Ends a subscription, over its WebSocket.',
+    text: 'Ends a subscription of this WebSocket.',
     params: z.strictObject({ subscription: z.string().max(32) }),
     result: z.lazy(() => z.boolean().describe('whether there was one')),
   },
 } as const satisfies Readonly<Record<string, MethodDefinition<z.ZodObject, z.ZodLazy>>>
 
 type Methods = typeof methods
+/** The name of a JSON-RPC method, without those of subscriptions. */
 export type RpcMethod = keyof Methods
-/** What a client says, and what the server reads of it. */
+/** A method's parameters as a client sends them. */
 export type RpcParams<M extends RpcMethod> = z.input<Methods[M]['params']>
+/** A method's parameters after the server has parsed them. */
 export type ReadParams<M extends RpcMethod> = z.output<Methods[M]['params']>
-/** What the server writes, and what a client reads of it. */
+/** A method's result as the server sends it. */
 export type WrittenResult<M extends RpcMethod> = z.input<Methods[M]['result']>
+/** A method's result after the client has parsed it; amounts are bigints. */
 export type RpcReply<M extends RpcMethod> = z.output<Methods[M]['result']>
 
-/** What a validator answers over HTTP and WebSocket. */
+/** The methods that a validator serves over HTTP and WebSocket, with their schemas. */
 export const rpcMethods: {
   readonly [M in RpcMethod]: MethodDefinition<
     z.ZodType<ReadParams<M>, RpcParams<M>>,
