@@ -8,7 +8,7 @@ interface GeneratedFile {
   readonly content: string
 }
 
-/** The files of this room that are made from its code, for `npm run generate`. */
+/** The files of this package that are made from its code, for `npm run generate`. */
 export async function generate(): Promise<readonly GeneratedFile[]> {
   const vectors = Object.entries(allVectors()).map(([name, file]) => ({
     path: `docs/reference/vectors/${name}`,

@@ -12,15 +12,15 @@ import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
 import { SignatureQueue } from './signature-queue.ts'
 
 /**
- * A validator that a test made faulty on purpose: its folder says nothing, and its misbehaviour is
- * no finding.
+ * A validator that a test made Byzantine: its folder is ignored, and its misbehaviour is no
+ * finding.
  */
 export interface FaultyValidator {
   readonly shard: number
   readonly validator: number
 }
 
-/** What the caller may choose. */
+/** Options of an audit, and hooks into its replay. */
 export interface AuditOptions extends ReplayHooks {
   /** Checks transaction signatures; the audit's own, on all of them, when absent. */
   readonly verifier?: TransactionVerifier
@@ -28,8 +28,8 @@ export interface AuditOptions extends ReplayHooks {
 }
 
 /**
- * Proves or refutes the safety of a stopped network from its validators' folders. Everything that
- * is wrong with the data is a finding; it throws only for what is wrong with the audit itself.
+ * As `auditTestnet`, with the genesis given as facts instead of files. Whatever is wrong with the
+ * data is a finding; it throws only for a defect of the audit itself.
  */
 export async function auditNetwork(
   facts: NetworkFacts,

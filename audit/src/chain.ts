@@ -4,7 +4,7 @@ import type { EpochBase } from './vote-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { RecordedBlock, EpochRecords } from './epoch-records.ts'
 
-/** What the blocks of one epoch are judged against. */
+/** What the blocks of one epoch are checked against. */
 export interface ChainStart {
   readonly base: EpochBase & { readonly timeMs: number }
   /** Some folder has later epochs and not this one: what is in no folder may have been there. */

@@ -3,9 +3,10 @@ import { hexOfText, type Message } from './replay-message.ts'
 import type { Escrow } from './replay-escrows.ts'
 
 /**
- * All or nobody, judged by double entry over what enters and leaves the escrows of one coordinator
- * shard. It knows no rule of an escrow, so it finds a wrong rule that the ledger and the replay
- * share. Checks of the imports cover the rest of the way. Ids and addresses are latin1 text.
+ * Checks the atomicity of deals by double entry over what enters and leaves the escrows of one
+ * coordinator shard. It knows no rule of an escrow, so it finds a wrong rule that the ledger and
+ * the replay share. Checks of the imports cover the rest of the way. Ids and addresses are latin1
+ * text.
  */
 export class DealCheck {
   /** By deal and payer: paid in, less what was returned and the share of a settled deal. */
@@ -37,7 +38,7 @@ export class DealCheck {
     for (const one of settled?.payees ?? []) add(this.#owed, deal + addressOf(one), amountOf(one))
   }
 
-  /** One sentence for each broken promise, given the escrows that are open now. */
+  /** One sentence for each violated invariant, given the escrows that are open now. */
   problems(open: readonly Escrow[]): string[] {
     const paidIn = new Map(this.#paidIn)
     for (const { to, from, amount } of open.flatMap((escrow) => escrow.deposits))

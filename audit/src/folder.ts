@@ -7,7 +7,7 @@ import type { FindingCode } from './report.ts'
 import type { ShardRecords } from './shard-records.ts'
 import type { SnapshotFile } from './snapshot-check.ts'
 
-/** A validator's data folder as the caller names it. */
+/** The path of a validator's data folder, and the seat that it belongs to. */
 export interface ValidatorFolder {
   readonly shard: number
   readonly validator: number

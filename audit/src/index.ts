@@ -47,9 +47,13 @@ export interface AuditInput extends AuditOptions {
 }
 
 /**
- * Audits a stopped testnet from its files.
- * @throws ConfigError when the genesis or the account table cannot be used: then there is nothing
- * to compare with.
+ * Checks the safety of a stopped testnet from its validators' data folders: certificates, votes,
+ * forks, ordering, execution, cross-shard messages and the money supply. Violations are findings in
+ * the report, not exceptions.
+ * @throws ConfigError if the genesis or the account table is invalid.
+ * @example
+ * const report = await auditTestnet({ genesisFile, accountsFile, validators })
+ * if (!report.ok) console.error(report.findings.map(describeFinding).join('\n'))
  */
 export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
   const { genesisFile, accountsFile, validators, ...options } = input

@@ -12,12 +12,12 @@ import {
 } from '@shardnet/protocol/wire'
 
 /**
- * Accounts and escrows that a shard has room for: once more, from docs/explanation.
+ * Accounts and escrows that a shard can hold, restated from docs/explanation.
  */
 const ACCOUNTS_MAX = 2_097_152
 const ESCROWS_MAX = 16_384
 
-/** What the genesis says, as far as the audit needs it. */
+/** The parts of a genesis that the audit needs. */
 export interface NetworkFacts {
   readonly networkId: Hash
   /** By shard. */

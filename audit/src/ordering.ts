@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { BatchReference, EpochStart, ImportReference } from '@shardnet/protocol/wire'
 import type { Chain } from './chain.ts'
 import type { FindingLog } from './finding-log.ts'
@@ -102,7 +103,7 @@ class OrderCheck {
    * No gap; each import adds messages or an acknowledgement, and not much that was there before.
    */
   #sequenceProblem({ source, first, count, acknowledged }: ImportReference): string | null {
-    const next = this.#inNext[source] ?? 0
+    const next = must(this.#inNext[source], 'the source is a known shard')
     const known = this.#acknowledged[source] ?? 0
     if (count === 0)
       return acknowledged > known ? null : `it took ${acknowledged}, known are ${known}`

@@ -14,7 +14,7 @@ const TIMEOUTS_PER_BLOCK_MAX = 256
 
 export type DealRules = Pick<ShardRules, 'shard' | 'networkIdBytes' | 'escrowsMax'>
 
-/** The end of one deal, as the audit executed it. */
+/** The decision of one deal, as the audit's replay reached it. */
 export interface ExecutedDecision {
   /** The coordinator shard. */
   readonly shard: number

@@ -55,7 +55,7 @@ export class ReplayPayments {
     return 'OK'
   }
 
-  /** Why a transaction may not promise money to these payees now; null when it may. */
+  /** Why a transaction may not send money to these payees now; null when it may. */
   obstacleTo(payees: readonly Buffer[]): 'FULL' | 'BUSY' | null {
     const addresses = payees.map(addressOf)
     const created = addresses.filter(

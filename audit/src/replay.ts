@@ -103,8 +103,8 @@ interface Effect {
 }
 
 /**
- * The audit's own executor: the rules of the ledger once more, as plainly as they can be said, over
- * a Map and bigints. One instance executes the committed blocks of one shard in order.
+ * An independent implementation of the ledger's rules, over Maps and bigints and written for
+ * clarity. One instance executes the committed blocks of one shard in order.
  */
 export class Replay {
   readonly rules: ReplayRules
@@ -236,8 +236,8 @@ export class Replay {
     const results = new Uint8Array(rows.length / 2)
     const reads: Buffer[] = []
     for (let index = 0; index < results.length; index++) {
-      const offset = rows[2 * index] ?? 0
-      const length = rows[2 * index + 1] ?? 0
+      const offset = must(rows[2 * index], 'a row has an offset')
+      const length = must(rows[2 * index + 1], 'a row has a length')
       const transaction = body.subarray(offset, offset + length)
       const { result, read } = this.#execute(transaction, height)
       this.results[result] += 1

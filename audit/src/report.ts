@@ -1,7 +1,7 @@
 import type { Roots } from '@shardnet/protocol/wire'
 import type { ExecutedDecision } from './replay-deals.ts'
 
-/** Everything that the audit can find wrong: one code per broken promise. */
+/** Everything that the audit can find wrong: one code for each invariant. */
 export type FindingCode =
   | FolderCode
   | CertificateCode
@@ -124,10 +124,7 @@ type CrossShardCode =
   | 'importNotSent'
   | 'importedMoreThanSent'
 
-/**
- * One broken promise, or one thing that could not be checked. A finding is a value; it never
- * throws.
- */
+/** One violated invariant, or one thing that could not be checked. */
 export interface Finding {
   readonly code: FindingCode
   readonly shard: number
@@ -161,7 +158,7 @@ export interface CheckedCounts {
 /** What became of the transactions of one shard, by result. */
 type ResultCounts = Readonly<Record<string, number>>
 
-/** One shard after the audit. */
+/** What the audit established about one shard. */
 export interface ShardReport {
   readonly shard: number
   /** Committed height, proved by a commit certificate. */
@@ -216,7 +213,7 @@ export interface SupplyReport {
   readonly holds: boolean
 }
 
-/** The whole verdict: `ok` only when nothing was found and something was checked. */
+/** The result of an audit. `ok` is true only if something was checked and nothing was found. */
 export interface AuditReport {
   readonly ok: boolean
   /** Sorted by shard, height, validator, code, message. */
@@ -245,7 +242,7 @@ export interface SafetySummary {
   readonly supplyHolds: boolean
 }
 
-/** The few figures of a report that a result needs. */
+/** Condenses a report for `result.json`. */
 export function summaryOf(report: AuditReport): SafetySummary {
   const { checked, findings } = report
   const first = findings[0]
@@ -274,7 +271,7 @@ export function describeReplayStart({ perShard }: AuditReport): string | null {
   return starts.join(' and ')
 }
 
-/** One line for people. */
+/** One line, such as `fork: shard 0 height 7: …`. */
 export function describeFinding(finding: Finding): string {
   const validator = finding.validator === undefined ? '' : ` validator ${finding.validator}`
   const height = finding.height === undefined ? '' : ` height ${finding.height}`

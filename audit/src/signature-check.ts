@@ -19,7 +19,7 @@ export interface TransactionSignatures {
   readonly rows: Uint32Array
 }
 
-/** Who checks transaction signatures. */
+/** A verifier of transaction signatures, such as {@link ownVerifier} or a faster kernel. */
 export interface TransactionVerifier {
   /** For the report. */
   readonly name: string
@@ -38,9 +38,9 @@ const KEYS_KEPT_MAX = 100_000
 const verifyOffThread = promisify(verify)
 
 /**
- * The audit's own check: OpenSSL first, because what it accepts ZIP-215 accepts too (it asks for
- * more), and noble's ZIP-215 for what OpenSSL refuses. All transactions of a batch, or the first
- * `perBatchMax`.
+ * The audit's default verifier, independent of the validator's kernel. It tries OpenSSL, whose rule
+ * is stricter than ZIP-215, and then @noble/curves by ZIP-215 for what OpenSSL refuses. It checks
+ * the first `perBatchMax` transactions of each batch, by default all.
  */
 export function ownVerifier(perBatchMax: number = Number.POSITIVE_INFINITY): TransactionVerifier {
   const keys = new Map<string, KeyObject>()

@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { FindingLog } from './finding-log.ts'
 import {
   SIGNATURE_ROW_WORDS,
@@ -39,7 +40,7 @@ export class SignatureQueue {
     this.#findings.checked.transactionSignatures += count
     for (let index = 0; index < count; index++) {
       if (verdicts[index] === 1) continue
-      const key = transactionLayout.payerKey + (work.rows[2 * index] ?? 0)
+      const key = transactionLayout.payerKey + must(work.rows[2 * index], 'a row has an offset')
       const payer = Buffer.from(work.body.subarray(key, key + transactionLayout.keyBytes)).toString(
         'hex',
       )
@@ -56,8 +57,9 @@ function signaturesOf(
 ): TransactionSignatures {
   const words = new Uint32Array(count * SIGNATURE_ROW_WORDS)
   for (let index = 0; index < count; index++) {
-    const offset = rows[2 * index] ?? 0
-    const signedLength = (rows[2 * index + 1] ?? 0) - transactionLayout.signatureBytes
+    const offset = must(rows[2 * index], 'a row has an offset')
+    const signedLength =
+      must(rows[2 * index + 1], 'a row has a length') - transactionLayout.signatureBytes
     words.set(
       [offset + transactionLayout.payerKey, offset + signedLength, offset, signedLength],
       index * SIGNATURE_ROW_WORDS,

@@ -48,12 +48,12 @@ interface FormProblem {
   readonly message: string
 }
 
-/** What the form of a transaction depends on. */
+/** The parameters that the static rules of a transaction depend on. */
 export type FormFacts = Pick<ShardRules, 'networkTag' | 'slotFirst' | 'slotEnd' | 'payloadBytesMax'>
 
 /**
- * The static check of a whole body: `count` transactions, end to end, each of this network and
- * payable by this shard.
+ * The audit's own check of a batch body against the static rules: `count` transactions back to
+ * back, each of this network and with a payer in this shard.
  */
 export function checkBatchForm(
   body: Uint8Array,

@@ -32,8 +32,8 @@ interface Message {
 const MESSAGES_PER_CHECK = 64
 
 /**
- * Every certificate and own vote of one shard's committee that any folder shows. Nothing counts
- * before `settle`.
+ * All certificates and votes of one committee that the folders hold. `settle` verifies their
+ * signatures in bulk; nothing counts as certified before that.
  */
 export class VoteIndex {
   readonly #rules: ShardRules
@@ -184,8 +184,8 @@ export class VoteIndex {
   }
 
   /**
-   * One random combination of each message's signatures; null when some signature is no point of the
-   * group.
+   * One random combination of each message's signatures; null when some signature is no point of
+   * the group.
    */
   async #combine(messages: readonly Message[]): Promise<SignatureSet[] | null> {
     try {

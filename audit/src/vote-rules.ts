@@ -24,6 +24,7 @@ export const VOTE_RULES = {
   R6_above_committed: 'no vote at or below the committed view',
 } as const
 
+/** The name of a rule in {@link VOTE_RULES}. */
 export type VoteRule = keyof typeof VOTE_RULES
 
 /** What a vote or a certificate states. The value of a SKIP is ignored. */

@@ -137,7 +137,9 @@ for (const [title, { at, change }] of Object.entries(malformed)) {
   })
 }
 
-/** Lengths that a payload of one byte makes space for, so that only the rule itself refuses them. */
+/**
+ * Lengths that a payload of one byte makes space for, so that only the rule itself refuses them.
+ */
 const fitting: Readonly<Record<string, { of: number; at: number; length: number }>> = {
   'a put that expects something': { of: 0, at: 61, length: 1 },
   'a get that writes': { of: 1, at: 62, length: 1 },

@@ -17,7 +17,7 @@ const SEED_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 const KEY_BYTES = 32
 const NO_PAYLOAD = new Uint8Array(0)
 
-/** What the payer decides about each transaction. */
+/** The header fields that the payer chooses for each transaction. */
 export interface TransactionTerms {
   readonly nonce: number
   /** Last height of the payer's shard at which it may execute. */
@@ -26,12 +26,12 @@ export interface TransactionTerms {
   readonly payload?: Uint8Array
 }
 
-/** The slot of an address or of a cell's key: its first two bytes. */
+/** The slot of an address or a cell key: its first two bytes, big-endian. It decides the shard. */
 export function slotOf(address: Uint8Array): number {
   return ((address[0] ?? 0) << 8) | (address[1] ?? 0)
 }
 
-/** The first nonce of an account's window that no executed transaction has used. */
+/** The lowest nonce in an account's window that no executed transaction has used. */
 export function freeNonceOf(account: {
   readonly nonceBase: number
   readonly nonceBitmap: bigint
@@ -43,8 +43,11 @@ export function freeNonceOf(account: {
 }
 
 /**
- * Makes signed transactions of one account: bytes for `RpcClient.sendTransaction` or a stream's
- * `submit`.
+ * Builds and signs (Ed25519) the transactions of one account. Each method returns the bytes for
+ * `RpcClient.sendTransaction` or `StreamClient.submit`. It does not track nonces.
+ * @example
+ * const signer = new AccountSigner(networkId, accountSeed(seed, 0, 1), accountSlot(0, shards, 1))
+ * const bytes = signer.transfer({ nonce: 0, validUntil: 200, fee: 1 }, [{ address, amount: 10 }])
  */
 export class AccountSigner {
   /** The account's ed25519 key. */
@@ -68,6 +71,7 @@ export class AccountSigner {
     this.key = new Uint8Array(publicKey.subarray(-KEY_BYTES))
   }
 
+  /** A transfer to payees in any shards. */
   transfer(terms: TransactionTerms, payees: readonly Payee[]): Uint8Array {
     return this.#signed(encodeTransfer({ ...this.#headerOf(terms), payees }))
   }
@@ -77,7 +81,9 @@ export class AccountSigner {
     return this.#signed(encodeCellTransaction({ ...this.#headerOf(terms), operation }))
   }
 
-  /** A lock as it is given; `signLock` finds the index and checks it first. */
+  /**
+   * A lock transaction, unchecked. Prefer `signLock`, which finds the index and checks the terms.
+   */
   lock(
     terms: Omit<TransactionTerms, 'payload'>,
     lock: { readonly terms: DealTerms; readonly index: number },

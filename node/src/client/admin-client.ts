@@ -10,7 +10,7 @@ const Refusal = z.looseObject({
     .default([]),
 })
 
-/** The admin API did not do what it was asked: one sentence, for people. */
+/** A call of the admin API failed or was refused. `message` has a line for each problem. */
 export class AdminCallError extends Error {
   override readonly name = 'AdminCallError'
   /** HTTP status; null when there was no answer. */
@@ -23,8 +23,8 @@ export class AdminCallError extends Error {
 }
 
 /**
- * Asks a validator's admin API. Every call throws AdminCallError when it is not answered or
- * refused.
+ * Client of a validator's admin API, which injects link faults and pauses. Every call throws {@link
+ * AdminCallError} if it is refused, or not answered within 5 s.
  */
 export class AdminClient {
   readonly #base: string
@@ -51,7 +51,7 @@ export class AdminClient {
     return this.#call('DELETE', id === undefined ? '/v1/links' : `/v1/links/${id}`, undefined)
   }
 
-  /** Stops the validator for so long, at most a minute; the end needs nobody's help. */
+  /** Freezes the validator for `forMs`, at most a minute. It resumes by itself. */
   async pause(forMs: number): Promise<void> {
     await this.#ask('POST', '/v1/pause', { forMs })
   }

@@ -2,30 +2,31 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { RpcCallError, type RpcClient } from './rpc-client.ts'
 
-/** Whom to ask, and for how long. */
+/** The validators to poll until f + 1 of them agree, and when to give up. */
 export interface OutcomeQuestion {
   /** All validators of the shard that knows the answer, in any order, each once. */
   readonly validators: readonly RpcClient[]
   /** Ends the waiting. */
   readonly signal: AbortSignal
+  /** Between two requests to one validator; 50 by default. */
   readonly pauseMs?: number
 }
 
 const PAUSE_MS = 50
 
-/** The first reply whose word `needed` replies have; null while there is none. */
+/** The first reply whose key `needed` replies share; null while there is none. */
 export function agreedReply<Reply>(
   replies: readonly (Reply | null)[],
   needed: number,
-  wordOf: (reply: Reply) => string,
+  keyOf: (reply: Reply) => string,
 ): Reply | null {
   const counts = new Map<string, number>()
   for (const reply of replies) {
     if (reply === null) continue
-    const word = wordOf(reply)
-    const count = (counts.get(word) ?? 0) + 1
+    const key = keyOf(reply)
+    const count = (counts.get(key) ?? 0) + 1
     if (count >= needed) return reply
-    counts.set(word, count)
+    counts.set(key, count)
   }
   return null
 }

@@ -1,10 +1,7 @@
 import { readCellProof, type CellProof } from '@shardnet/protocol/ledger'
 import { decodeWith, type Decoded } from '@shardnet/protocol/primitives'
 
-/**
- * Reads the bytes that `proof` of shardnet_getCell is the hexadecimal text of; checks their form
- * only.
- */
+/** Decodes the `proof` of `shardnet_getCell` (as bytes); `verifyCellProof` verifies it. */
 export function decodeCellProof(bytes: Uint8Array): Decoded<CellProof> {
   return decodeWith(bytes, readCellProof)
 }

@@ -19,7 +19,7 @@ export interface CertifiedHeader {
   readonly certificate: Certificate
 }
 
-/** Why an answer proves nothing; docs/how-to/light-client.md explains the codes. */
+/** Why a validator's answer proves nothing. docs/how-to/light-client.md explains the codes. */
 export interface ProofProblem {
   readonly kind: 'invalid'
   readonly code:
@@ -38,7 +38,7 @@ export function invalid(code: ProofProblem['code'], reason: string): ProofProble
   return { kind: 'invalid', code, reason }
 }
 
-/** What checks the headers of all shards and epochs of a network whose genesis is trusted. */
+/** The trust anchor of a genesis: it verifies commit certificates of all shards and epochs. */
 export function trustOf(genesis: Genesis): Trust {
   const verifier = new BlsVerifier()
   return {
@@ -57,7 +57,7 @@ const PROBLEMS = {
   badSignature: invalid('badCertificate', 'a wrong signature'),
 }
 
-/** Null when a quorum of the header's shard committed it, in whatever epoch. */
+/** Verifies a commit certificate. Null if a quorum of the header's shard committed the header. */
 export function commitProblemOf(
   header: BlockHeader,
   certificate: Certificate,

@@ -20,9 +20,9 @@ import type { RpcReply } from './rpc-methods.ts'
 
 const DEFAULT_DEADLINE_HEIGHTS = 200
 
-/** What the payers of a deal want. */
+/** The input of {@link createDeal}. A deal is an atomic transfer among several parties. */
 export interface DealOrder {
-  /** 2 to 16 different accounts. The shard of the first one decides. */
+  /** 2 to 16 different accounts. The first one's shard is the coordinator. */
   readonly payers: readonly Payee[]
   /** 1 to 16, with the same sum. */
   readonly payees: readonly Payee[]
@@ -31,14 +31,14 @@ export interface DealOrder {
   readonly payload?: Uint8Array
 }
 
-/** A deal that its payers can sign. */
+/** The terms that every payer signs, and their id. */
 export interface Deal {
   /** 64 hexadecimal digits. */
   readonly id: string
   readonly terms: DealTerms
 }
 
-/** What each payer decides about its own lock. */
+/** The fields that a payer chooses for its own lock transaction. */
 export interface LockOptions {
   /** The first payer needs none: its nonce stands in the terms. */
   readonly nonce?: number
@@ -51,7 +51,7 @@ export interface LockOptions {
 /** How a deal ended, as f + 1 validators of the coordinator shard report it. */
 export type DealDecision = NonNullable<RpcReply<'shardnet_getDeal'>>
 
-/** A deal or a lock cannot be made; `message` has a line for each problem. */
+/** Invalid input for a deal or a lock transaction; `message` has a line for each problem. */
 export class DealError extends Error {
   override readonly name = 'DealError'
   readonly problems: readonly Problem[]
@@ -98,8 +98,9 @@ export async function createDeal(
 }
 
 /**
- * The signer's lock, for a validator of the signer's own shard. A payer reads the terms before it
- * signs; the id is checked against them here, as the payer will ask for the decision by it.
+ * Signs a payer's lock transaction, which moves its amount into the deal's escrow. Send it to a
+ * validator of the signer's own shard. The deal's id is checked against the terms, because the
+ * payer will ask for the decision by it.
  * @throws DealError for a lock that could only be refused or lose its fee.
  */
 export function signLock(

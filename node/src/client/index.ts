@@ -1,6 +1,6 @@
 /**
- * What other rooms use to talk to validators: JSON-RPC for people and tools, the binary stream for
- * load, faults for tests.
+ * Clients of a validator: JSON-RPC, the binary stream for load, signing, the light client, and the
+ * admin API for faults.
  */
 export { AdminCallError, AdminClient } from './admin-client.ts'
 export { LINK_RULE_MS_MAX, type LinkRule, type LinkRuleOrder } from './link-rule.ts'

@@ -33,12 +33,14 @@ const TIMEOUT_MS = 30_000
 const AGE_MS_MAX = 60_000
 const POLL_EVERY_MS = 50
 
-/** One validator, of which nothing is believed. */
+/** One untrusted validator, with the limits for its answers. */
 export interface ProofSource {
   readonly client: Pick<RpcClient, 'call'>
-  /** For all requests of one function together; 30 s by default. */
+  /** Deadline for all requests of one call together; 30 s by default. */
   readonly timeoutMs?: number
-  /** Of the header over an account or a cell, by this machine's clock; 60 s by default. */
+  /**
+   * Greatest age of the header that proves an account or cell, by the local clock; 60 s by default.
+   */
   readonly ageMsMax?: number
 }
 
@@ -46,9 +48,11 @@ export interface ProofSource {
 export type Proved<Fact> = { readonly kind: 'proved'; readonly header: BlockHeader } & Fact
 
 /**
- * Fetches the genesis with that hash. The result holds for all shards and epochs: keep it. Proofs
- * of possession are not checked: no validator starts with a wrong one in its own committee.
- * @throws RpcCallError when the validator is unreachable, as all functions here.
+ * Fetches the genesis from an untrusted validator and checks it against its hash. Keep the result:
+ * it holds for all shards and epochs. Proofs of possession are not checked, because no validator
+ * starts with a wrong one in its own committee.
+ * @param networkId the genesis hash, from a source that you trust.
+ * @throws RpcCallError if the validator is unreachable.
  */
 export function fetchTrust(
   networkId: Hash,
@@ -71,7 +75,17 @@ export function fetchTrust(
   })
 }
 
-/** The account at an address of 32 bytes; `account` is null when its absence is proved. */
+/**
+ * Fetches an account from an untrusted validator of its shard, and verifies its Merkle proof
+ * against a header with a commit certificate.
+ * @param address 32 bytes.
+ * @param trust from {@link fetchTrust} or `trustOf`.
+ * @returns `proved`, with `account: null` if it does not exist; or `invalid` with a reason.
+ * @throws RpcCallError if the validator is unreachable.
+ * @example
+ * const verdict = await verifyAccount(address, trust, { client: new RpcClient('10.0.0.7:8080') })
+ * if (verdict.kind === 'proved') console.log(verdict.account?.balance)
+ */
 export async function verifyAccount(
   address: Uint8Array,
   trust: Trust,
@@ -87,7 +101,11 @@ export async function verifyAccount(
   return { kind: 'proved', header, account: verdict.kind === 'present' ? verdict.account : null }
 }
 
-/** The cell with a key of 32 bytes; `value` is empty when it is proved that there is none. */
+/**
+ * As {@link verifyAccount}, for the cell with a key of 32 bytes. `value` is empty if the cell does
+ * not exist.
+ * @throws RpcCallError if the validator is unreachable.
+ */
 export async function verifyCell(
   key: Uint8Array,
   trust: Trust,
@@ -111,7 +129,11 @@ interface TransactionFact {
   readonly isConclusive: boolean
 }
 
-/** The result of a transaction that the validator executed lately. A result has no age. */
+/**
+ * Fetches and verifies the result of a transaction that the validator still remembers. `ageMsMax`
+ * does not apply.
+ * @throws RpcCallError if the validator is unreachable.
+ */
 export function verifyTransaction(
   id: Hash,
   trust: Trust,
@@ -142,7 +164,7 @@ type StateAnswer = Proved<{ readonly bytes: Uint8Array }>
 
 /**
  * A validator proves its present state alone, which a header shows some blocks later or never. The
- * proofs wait here and not there, so that a stranger's request leaves nothing behind.
+ * proofs wait here and not there, so that a request leaves no state in the validator.
  */
 function fetchState(
   kind: 'account' | 'cell',

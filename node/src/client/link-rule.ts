@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { SeatNumber, ShardNumber } from '../config/shapes.ts'
 
-/** Longest life of a rule: nobody leaves a testnet broken over night by accident. */
+/** The longest duration of a link rule, one day, so that a forgotten fault ends. */
 export const LINK_RULE_MS_MAX = 86_400_000
 export const LINK_RULES_MAX = 64
 const PEERS_MAX = 4_096
@@ -62,11 +62,12 @@ const fields = {
   ...effects,
 }
 
-/** A rule with the moment of its end, as it is kept and listed. */
+/** Schema of a {@link LinkRule}. */
 export const LinkRule = z.strictObject({
   ...fields,
   untilMs: z.number().min(0).describe('Milliseconds since 1970 on the clock of the validator.'),
 })
+/** A fault on a validator's links (partition, delay, loss, bandwidth), with its expiry time. */
 export type LinkRule = z.infer<typeof LinkRule>
 
 /** A rule as it is asked for: it says for how long, so that clocks need not agree. */
@@ -93,6 +94,7 @@ const LinkRuleOrder = z
       context.addIssue({ code: 'custom', path: ['reorders'], message })
     }
   })
+/** A request for a link rule. It has a duration, `forMs`, so that clocks need not agree. */
 export type LinkRuleOrder = z.input<typeof LinkRuleOrder>
 
 /** Body of `PUT /v1/links`. */

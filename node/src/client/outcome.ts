@@ -4,9 +4,7 @@ import type { RpcReply } from './rpc-methods.ts'
 
 type TransactionReply = RpcReply<'shardnet_getTransaction'>
 
-/**
- * What became of a transaction, as f + 1 validators of its shard say: an honest one is among them.
- */
+/** A transaction's result as f + 1 validators of its shard, so an honest one, report it. */
 export interface TransactionOutcome {
   readonly height: number
   readonly blockHash: string
@@ -43,9 +41,11 @@ export function agreedOutcome(
 }
 
 /**
- * Waits until f + 1 validators say the same about a transaction. Null when `signal` ends it first:
- * then the transaction may or may not have been executed, or may yet be, and a history has to call
- * it indeterminate. Validators that are silent, away or lying cost nothing but their own answers.
+ * Polls the validators of the payer's shard until f + 1 report the same result. Silent and
+ * Byzantine validators do not delay it.
+ * @param id the transaction id, 64 hexadecimal digits.
+ * @returns null if `signal` aborts first. The transaction may then have been executed, or be
+ * executed later, so a history must record it as indeterminate.
  */
 export function awaitOutcome(
   id: string,

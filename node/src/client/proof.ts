@@ -35,9 +35,9 @@ import {
 } from './commit-proof.ts'
 
 /**
- * What became of a transaction, so that a client need not believe the validator who says so: commit
- * certificate -> header -> result root -> the batch's results; and batch header -> body -> the
- * transaction's place in it.
+ * Proves a transaction's result without trust in the validator. The certificate proves the header,
+ * whose result root proves the batch's results; the batch's header proves its body, and so the
+ * transaction's position.
  */
 export interface TransactionProof {
   /** A committed block whose `executed` is at or above the height that ordered the batch. */
@@ -48,7 +48,7 @@ export interface TransactionProof {
   readonly batchBody: Uint8Array
 }
 
-/** What a checked proof says. */
+/** The result of {@link verifyTransactionProof}; `result` is a result code. */
 export type ProofVerdict =
   /** Executed at or below `height`. */
   | {
@@ -69,7 +69,7 @@ export type ProofVerdict =
 const LATER_BLOCKS_MAX = 64
 const RESULT_PATH_MAX = Math.ceil(Math.log2(BATCHES_PER_BLOCK_MAX))
 
-/** Checks that the transaction with this id was ordered and what its result was. */
+/** Verifies that the transaction with this id was executed, and returns its result. */
 export function verifyTransactionProof(
   proof: TransactionProof,
   id: Hash,
@@ -119,7 +119,7 @@ export function encodeTransactionProof(proof: TransactionProof): Uint8Array {
   return writer.sized(proof.batchBody).finish()
 }
 
-/** Reads a proof; checks its form only. */
+/** Decodes the `receipt` of `shardnet_getTransaction` (as bytes), without verifying it. */
 export function decodeTransactionProof(bytes: Uint8Array): Decoded<TransactionProof> {
   return decodeWith(bytes, readTransactionProof)
 }

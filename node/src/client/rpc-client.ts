@@ -18,7 +18,7 @@ export type RpcFailure =
   | { readonly kind: 'timeout' }
   | { readonly kind: 'badAnswer' }
 
-/** A call that failed: the other side, or the way to it. */
+/** A JSON-RPC call failed; `failure` says whether the validator or the transport did. */
 export class RpcCallError extends Error {
   override readonly name = 'RpcCallError'
   readonly failure: RpcFailure
@@ -29,13 +29,13 @@ export class RpcCallError extends Error {
   }
 }
 
-/** How to call. */
+/** Options of one call. An abort by `signal` rejects with its `AbortError`. */
 export interface RpcCallOptions {
   readonly signal?: AbortSignal
   readonly timeoutMs?: number
 }
 
-/** How a client behaves unless a call says otherwise. */
+/** Defaults for all calls of a client; `timeoutMs` is 10 s unless given. */
 export interface RpcClientOptions {
   readonly timeoutMs?: number
 }
@@ -51,7 +51,14 @@ const Response = z.object({
     .optional(),
 })
 
-/** JSON-RPC calls to one validator. Holds no connection state beyond what fetch pools. */
+/**
+ * JSON-RPC 2.0 client of one validator (docs/reference/rpc.md). It checks the shape of every
+ * answer, not its truth: see `awaitOutcome` and `verifyAccount` for that. Calls throw {@link
+ * RpcCallError}.
+ * @example
+ * const client = new RpcClient('127.0.0.1:8545')
+ * const block = await client.call('shardnet_getBlock', { height: 5 })
+ */
 export class RpcClient {
   readonly #url: string
   readonly #timeoutMs: number
@@ -63,10 +70,12 @@ export class RpcClient {
     this.#timeoutMs = options.timeoutMs ?? TIMEOUT_MS
   }
 
+  /** Calls `shardnet_status`. */
   status(options?: RpcCallOptions): Promise<RpcReply<'shardnet_status'>> {
     return this.call('shardnet_status', {}, options)
   }
 
+  /** Calls `shardnet_getAccount`; `address` is 64 hexadecimal digits. */
   account(address: string, options?: RpcCallOptions): Promise<RpcReply<'shardnet_getAccount'>> {
     return this.call('shardnet_getAccount', { address }, options)
   }
@@ -109,7 +118,7 @@ export class RpcClient {
     })
   }
 
-  /** Text of /metrics, and whether /livez and /readyz say yes. */
+  /** Fetches the metrics or a probe; `ok` is true for a status of 2xx. */
   async get(
     path: '/metrics' | '/livez' | '/readyz',
     options: RpcCallOptions = {},
@@ -172,7 +181,7 @@ export class RpcClient {
   }
 }
 
-/** Empty for a body above the bound: a stranger's answer may never end. */
+/** Empty for a body above the bound: an untrusted answer may never end. */
 async function boundedText({ body }: globalThis.Response): Promise<string> {
   const stream: AsyncIterable<Uint8Array> | null = body
   const parts: Uint8Array[] = []

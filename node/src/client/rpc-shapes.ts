@@ -28,7 +28,7 @@ export const bytesUpTo = (lengthMax: number) =>
     title: 'bytes',
   })
 
-/** Fields of results, which come from strangers: nothing in them may cost their reader much. */
+/** Fields of results, which come from untrusted validators, so all are cheap to check. */
 export const whole = z.int()
 export const hash = z
   .string()

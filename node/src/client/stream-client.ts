@@ -10,11 +10,11 @@ import {
   type ServerFrame,
 } from './stream-protocol.ts'
 
-/** Who answered, and the height that it had executed then. */
+/** The first frame of a stream: the validator's identity and its executed height. */
 export type StreamWelcome = Extract<ServerFrame, { kind: 'welcome' }>
 type DigestFrame = Omit<Extract<ServerFrame, { kind: 'eventDigest' }>, 'kind'>
 
-/** What a stream tells its owner. Calls are synchronous and in the order of the frames. */
+/** Receives the frames of a stream. Calls are synchronous and in the order of the frames. */
 export interface StreamListener {
   onRefused(refusals: readonly Refusal[]): void
   onAcknowledged(ranges: readonly ReferenceRange[]): void
@@ -30,7 +30,7 @@ export interface StreamListener {
   onClose(reason: string): void
 }
 
-/** How to connect. */
+/** Bounds the opening of a stream; `timeoutMs` is 10 s unless given. */
 export interface StreamOptions {
   readonly signal?: AbortSignal
   readonly timeoutMs?: number
@@ -45,7 +45,11 @@ const CONNECT_TIMEOUT_MS = 10_000
 /** A block's full event is the largest frame: 9 bytes per transaction. */
 const FRAME_BYTES_MAX = 67_108_864
 
-/** One binary stream to one validator. */
+/**
+ * A binary WebSocket stream to one validator, for load: it submits transactions in bulk, and
+ * receives acknowledgements and commit events (docs/reference/wire-format.md, "Client stream"). It
+ * does not reconnect.
+ */
 export class StreamClient {
   /** Who answered. */
   readonly welcome: StreamWelcome

@@ -15,11 +15,11 @@ export const SUBMIT_BYTES_MAX = 1_048_576
 /** Most entries in one REFUSED or ACKNOWLEDGED. */
 export const REPLIES_PER_FRAME_MAX = 65_535
 
-/** How much of each commit a subscriber gets. */
+/** What a subscriber gets of each commit event: nothing, its digest, or all of it. */
 export type EventDetail = 'none' | 'digests' | 'full'
 const DETAILS: readonly EventDetail[] = ['none', 'digests', 'full']
 
-/** From client to validator. */
+/** A frame of the binary stream from client to validator. */
 export type ClientFrame =
   /**
    * From `fromHeight` on as far as the validator still has it; 0 means from now on. Replaces an
@@ -44,7 +44,7 @@ export interface ReferenceRange {
   readonly count: number
 }
 
-/** From validator to client. */
+/** A frame of the binary stream from validator to client. */
 export type ServerFrame =
   /** The first frame: who answers. */
   | {
@@ -91,7 +91,7 @@ const SUBMIT_HEADER_BYTES = 5
  */
 export const EVENT_FRAME_START = Uint8Array.of(TYPES.event)
 
-/** Bytes of a client's frame. */
+/** Encodes a client's frame as one WebSocket message. */
 export function encodeClientFrame(frame: ClientFrame): Uint8Array {
   const writer = new ByteWriter(
     frame.kind === 'submit' ? SUBMIT_HEADER_BYTES + frame.transactions.length : 16,
@@ -133,7 +133,7 @@ function readClientFrame(reader: ByteReader): ClientFrame {
   }
 }
 
-/** Bytes of a validator's frame. */
+/** Encodes a validator's frame as one WebSocket message. */
 export function encodeServerFrame(frame: ServerFrame): Uint8Array {
   const writer = new ByteWriter(frame.kind === 'event' ? frame.event.length + 1 : 128)
   writer.u8(TYPES[frame.kind])

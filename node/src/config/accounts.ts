@@ -24,7 +24,7 @@ export const ACCOUNT_ROW_BYTES = KEY_BYTES + ADDRESS_BYTES
 /** Makes ed25519 public keys (32 bytes each) of seeds (32 bytes each) laid end to end. */
 export type KeyDeriver = (seeds: Uint8Array) => Uint8Array
 
-/** Which accounts a genesis has: the public seed and how many. */
+/** What the genesis accounts derive from: the public seed, and their number. */
 export interface AccountPlan {
   readonly seed: string
   readonly shards: number
@@ -47,7 +47,7 @@ function accountSeedWith(preimage: Buffer, shard: number, index: number): Uint8A
   return hash('sha256', preimage, 'buffer')
 }
 
-/** The slot of account `index`: accounts go round the slots of their shard. */
+/** The slot of account `index`; accounts are assigned round-robin to their shard's slots. */
 export function accountSlot(shard: number, shards: number, index: number): number {
   const { first, end } = slotRangeOf(shard, shards)
   return first + (index % (end - first))
@@ -79,7 +79,7 @@ export function deriveAccountTable(plan: AccountPlan, deriveKeys: KeyDeriver): U
   return table
 }
 
-/** What a genesis names its table by: `domainHash('shardnet/accounts/v1', table)`. */
+/** The `tableHash` of a genesis: `domainHash('shardnet/accounts/v1', table)`. */
 export function accountTableHashOf(table: Uint8Array): Hash {
   return createDomainHasher(TABLE_DOMAIN).update(table).digest('hex') as Hash
 }

@@ -2,7 +2,7 @@ import { UNORDERED_BATCHES_MAX } from '@shardnet/protocol/consensus'
 import { OUTBOX_MESSAGE_BYTES } from '@shardnet/protocol/wire'
 import type { ProtocolParameters } from './protocol-parameters.ts'
 
-/** What the size of a validator's folder depends on; a genesis has it. */
+/** The parameters of a genesis that the size of a data folder depends on. */
 export interface DiskFactors {
   readonly shards: number
   readonly validatorsPerShard: number
@@ -39,7 +39,7 @@ export function diskBytesNeeded({
   return KEPT * (part + snapshot) + (KEPT - 1) * unordered
 }
 
-/** The largest `epochBytes` that a budget holds, in place of the one named; it may be negative. */
+/** The largest `epochBytes` that a disk budget allows; negative if the budget is too small. */
 export function epochBytesFitting(factors: DiskFactors, diskBytesMax: number): number {
   const rest = diskBytesNeeded({ ...factors, protocol: { ...factors.protocol, epochBytes: 0 } })
   return Math.floor((diskBytesMax - rest) / KEPT)

@@ -1,10 +1,7 @@
-/**
- * The one vocabulary of faults (docs/how-to/faults.md). Each tester has a part of it: these are the
- * actions of a `Fault`, for pods and for processes.
- */
+/** The actions of a `Fault`, for pods and local processes (docs/how-to/faults.md). */
 export const FAULT_ACTIONS = ['kill', 'pause', 'partition', 'delay', 'loss', 'bandwidth'] as const
 
-/** Faults that need a hand on a validator's folder, as chaos runs and the simulator have. */
+/** Faults of a validator's data folder, which chaos runs and the simulator inject. */
 export const DISK_FAULTS = [
   'tearTail',
   'truncateTail',
@@ -13,7 +10,7 @@ export const DISK_FAULTS = [
   'failSync',
 ] as const
 
-/** Any fault; only the simulator has those that are spelt out here. */
+/** Any fault. Only the simulator injects those that are listed here by name. */
 export type FaultName =
   | (typeof FAULT_ACTIONS)[number]
   | (typeof DISK_FAULTS)[number]

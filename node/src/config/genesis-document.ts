@@ -57,4 +57,5 @@ export const GenesisDocument = z
       .describe('By shard, in order; members in the order of votes.'),
   })
   .readonly()
+/** A parsed `genesis.json`: layout, protocol parameters, accounts and committees of a testnet. */
 export type Genesis = z.infer<typeof GenesisDocument>

@@ -34,9 +34,10 @@ let checked: { readonly textHash: string; readonly genesis: Genesis } | null = n
 const proven = new WeakSet<Genesis>()
 
 /**
- * Reads a genesis and believes nothing in it: every field, every contradiction, every proof of
- * possession is checked. The same text is checked once in a process: with the committees of a
- * hundred shards the proofs take a minute.
+ * Parses an untrusted genesis file, and checks its fields, their consistency, and every BLS proof
+ * of possession. The latest text is checked only once: the proofs of a hundred shards take a
+ * minute.
+ * @param source names the file in errors.
  * @throws ConfigError with all problems at once.
  */
 export function parseGenesis(text: string, source = 'genesis'): Genesis {
@@ -70,12 +71,12 @@ export function parseUnprovenGenesis(text: string, source = 'genesis'): Genesis 
   return parsed.data
 }
 
-/** The bytes of a genesis file. */
+/** The JSON text of a genesis file. */
 export function formatGenesis(genesis: Genesis): string {
   return `${JSON.stringify(genesis, null, 2)}\n`
 }
 
-/** Hash of the genesis without its proofs, which sign it. */
+/** The network id: the hash of the genesis without its proofs of possession, which sign it. */
 export function networkIdOf(genesis: Genesis): Hash {
   const seed = new TextEncoder().encode(genesis.seed)
   const writer = new ByteWriter(256 + seed.length)
@@ -132,13 +133,13 @@ export function committeesOf(genesis: Genesis): Committee[] {
   return genesis.committees.map(({ shard }) => committeeOf(genesis, shard))
 }
 
-/** What every signature of a shard's committee is bound to. */
+/** The context hash of a shard in the first epoch, which binds its committee's signatures. */
 export function contextOf(genesis: Genesis, shard: number): Hash {
   const committeeHash = committeeHashOf(committeeOf(genesis, shard))
   return contextHashOf(networkIdOf(genesis), shard, GENESIS_EPOCH, committeeHash)
 }
 
-/** What the founder of a testnet decides. */
+/** The input of {@link createGenesis}. All validator keys derive from `rootSecret`. */
 export interface GenesisOptions {
   /** 32 hexadecimal characters; random when absent. */
   readonly instance?: string
@@ -161,7 +162,8 @@ export interface GenesisWithKeys {
 }
 
 /**
- * Founds a testnet. Same options and secret, same result.
+ * Creates the genesis and validator keys of a new testnet. With an `instance`, the same options
+ * give the same result.
  * @throws ConfigError with all problems at once.
  */
 export function createGenesis(options: GenesisOptions): GenesisWithKeys {
@@ -175,7 +177,8 @@ export function createGenesis(options: GenesisOptions): GenesisWithKeys {
 }
 
 /**
- * What a founder decides, before there is a committee.
+ * A checked genesis with defaults filled in and no committees yet, for callers that derive the keys
+ * in parallel.
  * @throws ConfigError with all problems at once.
  */
 export function draftGenesis(options: Omit<GenesisOptions, 'rootSecret'>): Genesis {
@@ -217,13 +220,13 @@ export function committeeKeysOf(
 
 type GenesisCommittee = Genesis['committees'][number]
 
-/** A committee before its proofs: they sign the network id, which rests on all committees. */
+/** A committee without proofs of possession, from which the network id can be computed. */
 export function unprovenCommittee(keys: readonly ValidatorKeys[], shard: number): GenesisCommittee {
   const members = keys.map(({ blsKey, peerKey }) => ({ blsKey, peerKey, proofOfPossession: '' }))
   return { shard, members }
 }
 
-/** The same committee with its proofs. */
+/** A committee with each member's proof of possession over the network id. */
 export function provenCommittee(
   keys: readonly ValidatorKeys[],
   shard: number,

@@ -8,7 +8,7 @@ import { Address, SeatNumber, ShardNumber, VALIDATORS_PER_SHARD_MAX } from './sh
 const MEBIBYTE = 1_048_576
 const path = () => z.string().min(1)
 
-/** What one validator process is told. Paths in the file are relative to the file's own folder. */
+/** Schema of a validator's `node.json`. Paths are relative to the file's folder. */
 export const NodeConfig = z
   .strictObject({
     format: z.literal(1).describe('Version of this document.'),
@@ -62,6 +62,7 @@ export const NodeConfig = z
       .prefault({}),
   })
   .readonly()
+/** A parsed `node.json`, with defaults filled in. */
 export type NodeConfig = z.infer<typeof NodeConfig>
 
 /** A configuration as a person writes it: fields with defaults may be left out. */
@@ -132,7 +133,7 @@ export function parseAddressBook(text: string, source = 'peers'): readonly PeerA
   return peers
 }
 
-/** The bytes of an address book. */
+/** The JSON text of an address book, `peers.json`. */
 export function formatAddressBook(peers: readonly PeerAddress[]): string {
   return `${JSON.stringify({ format: 1, peers }, null, 2)}\n`
 }

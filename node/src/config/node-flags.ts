@@ -1,8 +1,7 @@
 /**
- * Flags of Node itself that a validator's process is started with. Young objects get 2 MiB instead
- * of 32: most of a validator's memory would be room for garbage, and buffers that wait in it for a
- * late collection count as old ones and make V8 mark the whole heap
- * (docs/explanation/performance.md#memory).
+ * Node's flags for a validator's process. They limit the young generation to 2 MiB instead of 32.
+ * Otherwise most of the memory would hold garbage, and buffers that wait for a late collection
+ * would make V8 mark the whole heap (docs/explanation/performance.md#memory).
  */
 export const validatorNodeFlags: readonly string[] = ['--max-semi-space-size=2']
 

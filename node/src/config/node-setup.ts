@@ -15,7 +15,7 @@ import { loadValidatorKeys, type ValidatorKeys } from './validator-keys.ts'
 import { diskBytesNeeded } from './disk-budget.ts'
 import { networkTagOf, slotRangeOf, type FormRules } from '@shardnet/protocol/wire'
 
-/** All that a validator process is told, read and checked against itself. */
+/** A validator's configuration with its genesis, keys and address book, checked for consistency. */
 export interface NodeSetup {
   readonly config: NodeConfig
   /** Its proofs of possession count as far as `provenKeys` has checked them. */

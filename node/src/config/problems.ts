@@ -1,7 +1,7 @@
 import type { z } from 'zod'
 import { excerptOf } from './excerpt.ts'
 
-/** One thing that is wrong in what a person wrote: where, what would be right, what is there. */
+/** One error in a user's input: its path, what was expected, and what was found. */
 export interface Problem {
   /** Dotted field path, `committees[1].members[0].blsKey`; empty for the whole document. */
   readonly path: string
@@ -10,8 +10,8 @@ export interface Problem {
 }
 
 /**
- * A file or flag that cannot be used, with every problem at once. The edge prints `message` without
- * a stack trace and exits with 2.
+ * An invalid file or flag, with all of its problems. Programs print `message` without a stack trace
+ * and exit with code 2.
  */
 export class ConfigError extends Error {
   override readonly name = 'ConfigError'
@@ -40,10 +40,7 @@ function lineOf(problem: Problem): string {
 /** Whether problems may repeat what was written; not where it may be a key. */
 export type Values = 'shown' | 'hidden'
 
-/**
- * Reads JSON text.
- * @throws ConfigError when it is none.
- */
+/** Parses JSON text; `source` names it in errors. @throws ConfigError if it is not JSON. */
 export function parseJson(source: string, text: string): unknown {
   try {
     // What comes out is checked by a schema before anything uses it.
@@ -79,7 +76,7 @@ export function parseWith<T>(
   throw new ConfigError(source, problemsOf(parsed.error, value, values))
 }
 
-/** A schema's complaints as problems, in the order of the document. */
+/** Converts zod's issues to problems, in the order of the document. */
 export function problemsOf(error: z.ZodError, value: unknown, values: Values = 'shown'): Problem[] {
   return error.issues.flatMap((issue) => problemsOfIssue(issue, value, values))
 }

@@ -9,14 +9,12 @@ import {
 } from '@shardnet/protocol/wire'
 import type { Problem } from './problems.ts'
 
+/** The smallest `epochBytes` that a genesis may have. */
 export const EPOCH_BYTES_MIN = 65_536
 
 const milliseconds = (minimum: number, maximum: number) => z.int().min(minimum).max(maximum)
 
-/**
- * What all validators of a testnet must agree on, so it is part of the genesis; every field may
- * be left out.
- */
+/** Schema of the protocol parameters in a genesis. Every field has a default. */
 export const ProtocolParameters = z
   .strictObject({
     viewTimeoutMs: milliseconds(100, 600_000)
@@ -75,9 +73,10 @@ export const ProtocolParameters = z
       ),
   })
   .readonly()
+/** Timing, size limits, epoch length and routing, on which all validators must agree. */
 export type ProtocolParameters = z.infer<typeof ProtocolParameters>
 
-/** The parameters of a document that names none. */
+/** The default of every protocol parameter. */
 export const DEFAULT_PROTOCOL: ProtocolParameters = ProtocolParameters.parse({})
 
 /**
@@ -89,8 +88,8 @@ export function transferBytesMax(payloadBytesMax: number): number {
 }
 
 /**
- * What single bounds cannot say: fields that contradict each other. Takes a document as it was
- * written: each rule runs as soon as the fields that it reads are right by themselves.
+ * Finds protocol parameters that contradict each other. It takes the unparsed document, and applies
+ * each rule whose fields are valid by themselves.
  */
 export function contradictionsOf(document: unknown, path: string): Problem[] {
   return [...timeoutProblems(document, path), ...batchProblems(document, path)]

@@ -1,14 +1,10 @@
 import { z } from 'zod'
 
-/**
- * Most shards of a testnet, most validators of a shard: room for layouts like that of 2018, about
- * 100 shards of 400.
- */
+/** The most shards of a testnet. */
 export const SHARDS_MAX = 1_024
+/** The most validators of a shard. */
 export const VALIDATORS_PER_SHARD_MAX = 512
-/**
- * Fewer cannot have one faulty member: n - floor((n - 1) / 3) of n = 4 is the first quorum below n.
- */
+/** The smallest committee that tolerates a faulty member: n = 3f + 1 with f = 1. */
 export const VALIDATORS_PER_SHARD_MIN = 4
 
 /** Index of a shard. */

@@ -11,7 +11,7 @@ import { Secret } from './secret.ts'
 const SECRET_BYTES = 32
 const SALT = 'shardnet/keys/v1'
 
-/** What one validator signs with, and the public halves that its committee knows. */
+/** A validator's secret BLS and Ed25519 (peer) keys, with their public keys. */
 export interface ValidatorKeys {
   readonly shard: number
   readonly validator: number
@@ -31,9 +31,7 @@ export function createRootSecret(): Secret {
   return new Secret(randomBytes(SECRET_BYTES))
 }
 
-/**
- * The secret of one shard: whoever holds it can be every validator of that shard and of no other.
- */
+/** Derives a shard's secret, which yields the keys of all its validators and of no others. */
 export function shardSecretOf(root: Secret, shard: number): Secret {
   return derive(root, 'shard', shard)
 }

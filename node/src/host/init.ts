@@ -5,7 +5,11 @@ import { dataFoldersOf } from './data-folders.ts'
 import { WriteAheadLog } from './log/write-ahead-log.ts'
 
 /**
- * Writes the activation records of new validators; a folder that has a log already stays as it is.
+ * Writes the activation record, which lets a new validator vote, as the first record of its log. A
+ * log that has records stays as it is. Never call it for a validator that has voted and lost its
+ * folder: it could sign twice.
+ * @param configFiles the `node.json` of each validator.
+ * @throws ConfigError or LogError.
  */
 export async function initialise(configFiles: readonly string[]): Promise<void> {
   for (const file of configFiles) {

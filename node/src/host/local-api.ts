@@ -34,7 +34,7 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
 const READY_LAG_MAX = 8
 
-/** The validator as the RPC server sees it. */
+/** Implements the RPC server's `ValidatorApi` over the parts of a shard runtime. */
 export class LocalApi implements ValidatorApi {
   readonly lookups: Lookups
   readonly #parts: LocalApiParts

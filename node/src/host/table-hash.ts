@@ -3,5 +3,5 @@ import { KeyedHash } from '@shardnet/protocol/primitives'
 
 const secret = randomBytes(8)
 
-/** For the tables of this process whose keys come from others; its secret ends with the process. */
+/** A hash with a secret of this process, for tables whose keys an attacker may choose. */
 export const tableHash = new KeyedHash(secret.readInt32LE(0), secret.readInt32LE(4))

@@ -21,8 +21,8 @@ function runOf(client: ClientConnection, count = 1, length = 200): Unchecked {
 }
 
 /**
- * Adds as many of a client's transactions as there is capacity for, and at most so many; returns how
- * many.
+ * Adds as many of a client's transactions as there is capacity for, and at most so many; returns
+ * how many.
  */
 function fill(queue: CheckQueue, client: ClientConnection, countMax: number, bytes = 200): number {
   const capacity = Math.max(0, queue.capacityFor(client, CAPACITY))

@@ -32,11 +32,11 @@ function transactionOf(nonce: number): Uint8Array {
 }
 
 /**
- * A log in memory with a batch of one transaction for each height, and a cache that has heard of all
- * of them.
+ * A log in memory with a batch of one transaction for each height, and a cache that has heard of
+ * all of them.
  * @param results how many transactions each block claims to have executed.
  */
-function openBook(heights: number, results = 1) {
+function openCache(heights: number, results = 1) {
   const index = new ChainIndex()
   const records: Uint8Array[] = []
   const unreadable = new Set<number>()
@@ -95,7 +95,7 @@ function openBook(heights: number, results = 1) {
 }
 
 test('one read that failed costs one answer: others come meanwhile, and this one when the disk reads again', async () => {
-  const { ask, unreadable } = openBook(3)
+  const { ask, unreadable } = openCache(3)
   unreadable.add(1)
   await assert.rejects(ask(2), /block 2/)
   assert.equal((await ask(1))?.height, 1)
@@ -105,7 +105,7 @@ test('one read that failed costs one answer: others come meanwhile, and this one
 })
 
 test('who asks again reads the one batch that has the answer, and no other', async () => {
-  const { ask, reads } = openBook(20)
+  const { ask, reads } = openCache(20)
   await ask(7)
   reads.length = 0
   await ask(7)
@@ -113,21 +113,21 @@ test('who asks again reads the one batch that has the answer, and no other', asy
 })
 
 test('blocks are forgotten when later ones have more transactions than the index holds', async () => {
-  const { ask, reads } = openBook(40, 2 ** 12)
+  const { ask, reads } = openCache(40, 2 ** 12)
   assert.equal((await ask(9))?.height, 9)
   assert.equal(await ask(8), null)
   assert.equal(new Set(reads).size, 32)
 })
 
 test('the newest blocks stay until headers can show their results, however large they are', async () => {
-  const { ask } = openBook(20, 2 ** 15)
+  const { ask } = openCache(20, 2 ** 15)
   assert.equal((await ask(5))?.height, 5)
   assert.equal(await ask(4), null)
 })
 
 for (const isIndexed of [false, true]) {
   test(`a pruned transaction is unknown, ${isIndexed ? 'after' : 'before'} a first request`, async () => {
-    const { ask, unreadable, reads, disk, pruneThrough } = openBook(3)
+    const { ask, unreadable, reads, disk, pruneThrough } = openCache(3)
     if (isIndexed) await ask(3)
     // The file goes while it is read.
     disk.onRead = () => {

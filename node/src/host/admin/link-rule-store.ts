@@ -5,7 +5,7 @@ import { problemsOf, type Problem } from '../../config/problems.ts'
 import { LINK_RULES_MAX, LinkRuleOrders, LinkRules, type LinkRule } from '../../client/link-rule.ts'
 import type { RuleLinkShaper } from '../network/rule-link-shaper.ts'
 
-/** What an order to change links came to. */
+/** The result of a request to change link rules. */
 export type LinkOutcome =
   | { readonly kind: 'done'; readonly rules: readonly LinkRule[] }
   | { readonly kind: 'bad'; readonly problems: readonly Problem[] }

@@ -71,9 +71,9 @@ export interface AdmissionOptions {
 }
 
 /**
- * Takes clients' transactions: static rules, nonce, signature; then packs them into our own
- * batches. Everything between the socket and the batch is bounded, and what does not fit is turned
- * away before it costs a check.
+ * Admits clients' transactions: it checks format, nonce and signature, then packs them into this
+ * validator's batches. Every stage is bounded, and what does not fit is refused before it costs a
+ * check.
  */
 export class AdmissionQueue {
   readonly #options: AdmissionOptions

@@ -20,8 +20,8 @@ const BODIES_MAX = 4_096
 type CheckedBytes = Pick<Extract<Effect, { kind: 'checkBatch' }>, 'signed' | 'body'>
 
 /**
- * What the bytes alone decide: the rows of all signatures that are left to check, or why they need
- * not be.
+ * Checks a batch's body hash and the static rules of its transactions.
+ * @returns the signature rows that remain to be verified, or why the batch is invalid.
  */
 export function checkBatchFormat(
   { signed, body }: CheckedBytes,
@@ -34,7 +34,7 @@ export function checkBatchFormat(
 }
 
 /**
- * Judges batches of other authors: a pure function of their bytes and the genesis, computed off the
+ * Checks batches of other authors: a pure function of their bytes and the genesis, computed off the
  * consensus thread. It checks the signatures of a body once: at an epoch end every batch that waits
  * comes again under a new header, and at saturation these are seconds of work.
  */

@@ -18,15 +18,16 @@ interface Part {
   places: number
 }
 
-/** Checks for strangers: at once after a rest, and in each millisecond. */
+/** Token bucket of signature checks for unauthenticated clients: its burst, and its rate. */
 const TRIALS_MAX = 2_048
 const TRIALS_PER_MS = 1
 
 /**
- * Clients' transactions until their signatures are checked. All clients get equal parts of the
- * capacity and of the checks, by turns: when the queue is full, a client below its part still gets
- * in. A client without more good transactions than bad ones is a stranger, and all strangers
- * together get few checks: forging costs the others nothing. Pure: time comes from outside.
+ * Holds clients' transactions until their signatures are checked. Clients get equal shares of the
+ * capacity and are served round-robin; when the queue is full, a client below its share still gets
+ * in. A client is unauthenticated unless it has sent more valid transactions than invalid ones. All
+ * such clients share a small budget of checks, so forgeries cost the others nothing. It reads no
+ * clock.
  */
 export class CheckQueue {
   /** A client that had its turn goes to the end. */
@@ -55,8 +56,8 @@ export class CheckQueue {
   }
 
   /**
-   * Places that a client may take now. Known clients and strangers have as many each. A client
-   * takes its places along when it changes sides, so the sum is checked too: when the queue
+   * Places that a client may take now. Known and unauthenticated clients have as many each. A
+   * client takes its places along when it changes sides, so the sum is checked too: when the queue
    * overflows, all clients count as one side.
    */
   capacityFor(
@@ -92,8 +93,8 @@ export class CheckQueue {
   }
 
   /**
-   * The next transactions of strangers, as many as may be checked by now. Clients that disconnected
-   * are forgotten, known ones only when the queue overflows.
+   * The next transactions of unauthenticated clients, as many as may be checked by now. Clients
+   * that disconnected are forgotten, known ones only when the queue overflows.
    */
   takeUnauthenticated(countMax: number, nowMs: number): Unchecked[] {
     for (const [client, { waiting }] of this.#parts) {

@@ -7,8 +7,8 @@ const RESERVATIONS_MAX = 1_024
 const SWEEP_MS = 50
 
 /**
- * By connection that was turned away: when the turns end that it was promised. Each address has the
- * same part of the pace and divides it among its connections. Pure: time comes from outside.
+ * Reserves retry times for connections that were refused for lack of capacity. Each address has an
+ * equal share of the admission rate, which its connections divide. It reads no clock.
  */
 export class RetrySchedule {
   readonly #endsMs = new Map<ClientConnection, number>()

@@ -15,8 +15,8 @@ import { byteLengthOf, copyRuns, countOf, sliceOf, type Unchecked } from './unch
  */
 const ROWS_PER_JOB_MAX = 2_048
 /**
- * The same for strangers: an invalid signature costs many times as much as a valid one among
- * others.
+ * The same for unauthenticated clients: an invalid signature costs many times as much as a valid
+ * one among others.
  */
 const UNAUTHENTICATED_ROWS_PER_JOB_MAX = 256
 /** How long to wait for more transactions before those that are there are checked. */
@@ -44,8 +44,8 @@ export interface SignatureCheckPorts {
 }
 
 /**
- * Sends the signatures of clients' transactions to the workers: many at once, those of strangers
- * apart.
+ * Sends the signatures of clients' transactions to the workers: many at once, those of
+ * unauthenticated clients apart.
  */
 export class SignatureCheck {
   readonly queue = new CheckQueue()
@@ -91,7 +91,7 @@ export class SignatureCheck {
 
   async #checkUnauthenticated(): Promise<void> {
     this.#isCheckingUnauthenticated = true
-    // One job beyond the capacity: known clients cannot keep strangers out, and memory is bounded.
+    // One job beyond the capacity: known clients cannot keep new ones out, and memory is bounded.
     const countMax = UNAUTHENTICATED_ROWS_PER_JOB_MAX + Math.min(0, this.#ports.capacity())
     await this.#check(this.queue.takeUnauthenticated(countMax, performance.now()))
     this.#isCheckingUnauthenticated = false

@@ -6,8 +6,7 @@ import type { Hash } from '@shardnet/protocol/primitives'
 const ENTRY_BYTES = 1_024
 
 /**
- * Bodies that will be executed soon, so that they are not read back from the log. Bounded in bytes;
- * the oldest go first.
+ * Caches bodies until their execution, which saves reading the log. It evicts the oldest by bytes.
  */
 export class BodyCache<T> {
   readonly #entries = new Map<Hash, { readonly value: T; readonly bytes: number }>()

@@ -26,8 +26,8 @@ export interface LogPart {
 }
 
 /**
- * Where things lie in the log: positions by digest and hash, final blocks by height. Rebuilt from
- * the log at every start.
+ * In-memory index of the log: positions by digest and hash, and committed blocks by height. It is
+ * rebuilt at every start.
  */
 export class ChainIndex {
   readonly #batches = new PositionTable()

@@ -19,6 +19,7 @@ import {
   findProposal,
 } from './log-lookup.ts'
 
+/** The replica's effect for a committed block: proposal, hash and certificate. */
 export type CommitEffect = Extract<Effect, { kind: 'commit' }>
 
 /** Where bodies are that a block names. */

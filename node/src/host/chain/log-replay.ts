@@ -4,7 +4,7 @@ import { decodeWith } from '@shardnet/protocol/primitives'
 import { readLogRecord } from '@shardnet/protocol/wire'
 import type { ChainIndex } from './chain-index.ts'
 
-/** Takes a log's records, one by one, into the index and the replica. */
+/** Restores the chain index and the replica from a log's records, in order. */
 export class LogReplay {
   readonly #index: ChainIndex
   readonly #recovery: Recovery

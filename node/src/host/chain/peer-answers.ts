@@ -33,8 +33,8 @@ interface Peer {
 }
 
 /**
- * Answers other members from the log, by turns. They get damaged records from each other, so damage
- * ends nothing here.
+ * Serves other members' fetch requests from the log, with fair scheduling. A damaged record is
+ * reported and is not fatal, because they can get it from another member.
  */
 export class PeerAnswers {
   readonly #reader: ChainReader

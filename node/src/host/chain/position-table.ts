@@ -11,7 +11,7 @@ const wantedView = new DataView(wanted.buffer)
 
 /**
  * Positions in the log by hash, in 48 bytes each. A `Map` of strings takes about three times that,
- * on V8's heap, and more as room for garbage. Members can choose among the digests of their
+ * on V8's heap, and more as space for garbage. Members can choose among the digests of their
  * batches, so a hash with a secret says where each lies.
  */
 export class PositionTable {

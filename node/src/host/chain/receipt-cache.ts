@@ -41,7 +41,7 @@ interface ExecutedLeaves {
   readonly batches: readonly ({ readonly digest: Hash } & BatchEffects)[]
 }
 
-/** What became of a transaction. */
+/** The final status of an executed transaction. */
 export interface TransactionStatus {
   readonly height: number
   readonly blockHash: Hash
@@ -218,7 +218,7 @@ export class ReceiptCache {
       if (record === null) return
       let position = 0
       for (const transaction of transactionsOf(record.body)) {
-        const result = results[position] ?? 0
+        const result = must(results[position], 'each transaction has a result')
         this.#put(transactionIdOf(this.#networkId, transaction), {
           height,
           batch,

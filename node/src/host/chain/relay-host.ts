@@ -10,7 +10,7 @@ import { RelayPusher, type RelayPorts } from './relay-pusher.ts'
 
 const TICK_MS = 250
 
-/** The relay on the network, with its timer. */
+/** Connects the cross-shard relay to the peer network and a timer. */
 export class RelayHost {
   readonly #pusher: RelayPusher
   #timer: NodeJS.Timeout | null = null

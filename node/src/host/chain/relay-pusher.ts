@@ -9,7 +9,7 @@ const RESEND_FIRST_MS = 3_000
 const RESEND_MAX_MS = 12_000
 const ACKNOWLEDGE_MS = 1_000
 
-/** The world as the relay needs it. */
+/** The clock and the transport of a relay. */
 export interface RelayPorts {
   /** Monotonic milliseconds. */
   nowMs(): number

@@ -2,8 +2,8 @@ import { hexOf, ByteWriter } from '@shardnet/protocol/primitives'
 import { writeCertificate, type Certificate } from '@shardnet/protocol/wire'
 
 /**
- * The protocol found that more than f members lied, or that two kernels disagree. The message
- * carries the certificates that prove it, as hexadecimal text of their canonical bytes.
+ * The protocol found that more than f members are Byzantine, or that two kernels disagree. The
+ * message carries the certificates that prove it, as hexadecimal text of their canonical bytes.
  */
 export class HaltError extends Error {
   override readonly name = 'HaltError'

@@ -50,8 +50,8 @@ export class Pace {
   }
 
   /**
-   * What a block costs here. The f members that cost most count as much as the next one: liars
-   * could slow the shard down with messages that are a burden and no use.
+   * What a block costs here. The f members that cost most count as much as the next one: Byzantine
+   * validators could slow the shard down with messages that are a burden and no use.
    */
   get #costMs(): number {
     const costs = [...this.#members.values()].map(({ perBlockMs }) => perBlockMs)

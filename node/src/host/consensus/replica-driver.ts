@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import { must } from '@shardnet/protocol/primitives'
 import {
   ownBatchCapacity,
   type Effect,
@@ -16,7 +17,7 @@ import { isOfBlock, Pace } from './pace.ts'
 
 type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
 
-/** What the loop needs from the world around it. */
+/** The handlers of a replica's effects. */
 export interface DriverPorts {
   append(records: readonly Uint8Array[], beginsSegment: boolean): Promise<readonly number[]>
   /** A record is on disk at a position. */
@@ -30,11 +31,11 @@ export interface DriverPorts {
   needState(): void
   note(note: Note): void
   stepped(seconds: number): void
-  /** The process must stop: the log failed, or the replica found its promises broken. */
+  /** The process must stop: the log failed, or the replica found an invariant violated. */
   fatal(error: unknown): void
 }
 
-/** The one loop that owns a replica: inputs in, effects out, one at a time and in order. */
+/** The event loop of a replica: it steps inputs one at a time, and runs their effects in order. */
 export class ReplicaDriver {
   readonly replica: Replica
   readonly #ports: DriverPorts
@@ -145,7 +146,7 @@ export class ReplicaDriver {
       const positions = await this.#ports.append(encoded, records[0]?.kind === 'epochStart')
       for (const bytes of encoded) releaseBytes(bytes)
       for (const [index, record] of records.entries())
-        this.#ports.logged(record, positions[index] ?? 0)
+        this.#ports.logged(record, must(positions[index], 'each record has a position'))
       this.feed({ kind: 'persisted', id })
     } catch (error) {
       if (!this.#isStopped) this.#stopWith(error)

@@ -14,7 +14,7 @@ interface CoderFunctions {
 /** Started by the first chunk: most validators never see one. It keeps nothing between calls. */
 let functions: CoderFunctions | null = null
 
-/** The erasure code of native/src/erasure.rs. Defect: indices or lengths that the port forbids. */
+/** The Reed-Solomon code of native/src/erasure.rs. Invalid indices or lengths throw a `Defect`. */
 export const erasureCoder: CoderPort = {
   interpolate,
   hash: (chunk) => hash('sha256', chunk, 'buffer'),

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks'
-import { hexOf, type Hash } from '@shardnet/protocol/primitives'
+import { hexOf, type Hash, must } from '@shardnet/protocol/primitives'
 import {
   type BlockHeader,
   type BatchOutcome,
@@ -72,7 +72,7 @@ interface LiveEvent {
   readonly decisions: readonly Pick<Decision, 'code'>[]
 }
 
-/** What the book holds at one moment. Newest first, but for the samples. */
+/** What `LiveStats` holds at one moment. Newest first, but for the samples. */
 export interface LiveRecord {
   readonly nowMs: number
   readonly startedAtMs: number
@@ -201,7 +201,7 @@ function newestOf(event: LiveEvent, height: number): TransactionRow[] {
   const isFull = (): boolean => rows.length >= TRANSACTION_ROWS_MAX
   for (const { author, count, tags, results } of event.batches.toReversed()) {
     for (let at = count - 1; at >= 0 && !isFull(); at--) {
-      const result = resultNameOf(results[at] ?? 0)
+      const result = resultNameOf(must(results[at], 'each transaction has a result'))
       rows.push({ kind: 'ordered', tag: tagAt(tags, at), height, author, result })
     }
   }

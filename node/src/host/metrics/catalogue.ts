@@ -33,7 +33,7 @@ const log = {
     kind: 'gauge',
     name: 'shardnet_log_budget_bytes',
     isLean: true,
-    help: 'Bytes that the log may take: the budget, or what the file system has room for when that is less, without the snapshots and one more like the newest. Above it nothing is pruned, and the validator soon stops.',
+    help: 'Bytes that the log may take: the budget, or what the file system has space for when that is less, without the snapshots and one more like the newest. Above it nothing is pruned, and the validator soon stops.',
   },
 } as const satisfies MetricCatalogue
 

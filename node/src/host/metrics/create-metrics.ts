@@ -1,3 +1,4 @@
+// `prom-client` is an npm alias of its successor, @prometheus-io/client (see package.json).
 import { Counter, Gauge, Histogram, Registry } from 'prom-client'
 import { must } from '@shardnet/protocol/primitives'
 import type {
@@ -21,6 +22,7 @@ export interface CounterHandle<L extends readonly unknown[]> {
   total(value: number, ...labels: L): void
 }
 
+/** Sets a gauge. */
 export interface GaugeHandle<L extends readonly unknown[]> {
   set(value: number, ...labels: L): void
 }
@@ -35,6 +37,7 @@ export interface OpenGaugeHandle<L extends readonly unknown[], Open extends stri
   reset(): void
 }
 
+/** Records observations in a histogram. */
 export interface HistogramHandle<L extends readonly unknown[]> {
   observe(value: number, ...labels: L): void
 }
@@ -77,8 +80,12 @@ export interface MetricsOptions {
 }
 
 /**
- * Builds a registry of its own (never the global one) with every series of the profile present at
- * zero.
+ * Creates a Prometheus registry (never the global one) and typed handles for a catalogue. Every
+ * series of the profile starts at zero.
+ * @example
+ * const { handles, render } = createMetrics(catalogue, { constantLabels: { shard: '0' } })
+ * handles.height.set(42)
+ * const text = await render()
  */
 export function createMetrics<C extends MetricCatalogue>(
   catalogue: C,

@@ -6,9 +6,9 @@ import type { CommitteeDirectory } from './committee-directory.ts'
 export const HANDSHAKES_MAX = 512
 
 /**
- * Admits connections of the committees' validators only. Connections that have not authenticated
- * yet never keep a validator out: a newcomer displaces one of the host that has most of them.
- * @param onUnknownKey hears of each whose key has no seat.
+ * A libp2p connection gater that admits only the validators of the genesis. Unauthenticated peers
+ * cannot keep a validator out: a new connection evicts one of the host that has most.
+ * @param onUnknownKey is called for each peer whose key has no seat.
  */
 export function createConnectionGater(
   directory: CommitteeDirectory,

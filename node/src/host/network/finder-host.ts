@@ -9,7 +9,7 @@ const TICK_MS = 250
 const TIMEOUT_DELAYS = 10
 const TIMEOUT_MIN_MS = 1_000
 
-/** The search for addresses on the network, with its timer. */
+/** Connects address discovery (`SeatFinder`) to the peer network and a timer. */
 export class FinderHost {
   readonly #network: PeerNetwork
   readonly #finder: SeatFinder

@@ -9,7 +9,7 @@ const EMPTY = new Uint8Array(0)
 
 /**
  * Cuts a stream into frames. Beyond a first 256 KiB, memory grows with what was received, not with
- * what a prefix promises. Every frame is a fresh array that nobody else holds.
+ * what a prefix announces. Every frame is a fresh array that nobody else holds.
  */
 export class FrameReader {
   readonly #frameBytesMax: number

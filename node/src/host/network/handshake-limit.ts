@@ -12,9 +12,9 @@ const SHARE = 0.25
 const HOSTS_MAX = 1_024
 
 /**
- * Inbound handshakes by turns: a hundred strangers a second would take all the time of the thread
- * that votes. Hosts that had few come first, and as many as may be connected are free after a
- * rest.
+ * Rate-limits inbound handshakes: a hundred unauthenticated peers a second would take all of the
+ * consensus thread. Hosts that had few come first, and the burst allows one for each of
+ * `validators`.
  */
 export function withHandshakeLimit<Components>(
   create: (components: Components) => ConnectionEncrypter,

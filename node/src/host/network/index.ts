@@ -1,3 +1,3 @@
-/** The network between validators, for a member that is played by a test. */
+/** The peer network, for tests that act as a committee member. */
 export { PeerNetwork, type FrameHandler } from './peer-network.ts'
 export type { Purpose } from './purpose.ts'

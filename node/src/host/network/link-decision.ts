@@ -56,7 +56,7 @@ export interface LinkDecision {
 
 /**
  * Decides one frame. Pure. A frame is lost first (a lost one uses no bandwidth), then waits for the
- * link to have room for its bytes, then for latency and jitter. Frames of one channel stay in
+ * link to have capacity for its bytes, then for latency and jitter. Frames of one channel stay in
  * order, as on the stream that carries them, unless the condition says that jitter reorders.
  */
 export function decideFrame(

@@ -22,7 +22,7 @@ import { PeerLink, type LinkStatus } from './peer-link.ts'
 import { PURPOSES, protocolOf, purposeRules, type Purpose } from './purpose.ts'
 import { newTraffic, type Traffic } from './traffic.ts'
 
-/** What a validator's network is made of. */
+/** The identity, committees, addresses and limits of a {@link PeerNetwork}. */
 export interface PeerNetworkOptions {
   readonly self: Seat
   /** The 32-byte seed of the ed25519 peer key that the committee names for `self`. */
@@ -55,9 +55,10 @@ const PING_TIMEOUT_MS = 15_000
 const DIALS_WAITING_MIN = 500
 
 /**
- * The validators of a network as seen from one of them: authenticated, encrypted, bounded, always
- * reconnecting. A validator of another shard is dialled by the first frame to it. Where there are
- * more of them than `ForeignLimits` allows links, each link is made on use and closed again.
+ * One validator's connections to the others, over libp2p (TCP, Noise, yamux): authenticated,
+ * encrypted, with bounded queues, and reconnecting for ever. A validator of another shard is
+ * dialled at the first frame to it. Where there are more of them than `ForeignLimits` allows, links
+ * are opened on use and evicted.
  */
 export class PeerNetwork {
   readonly addresses: KnownAddresses
@@ -228,7 +229,7 @@ export class PeerNetwork {
         maxConnections: connectionsMax,
         // Each link may be dialling.
         maxDialQueueLength: Math.max(DIALS_WAITING_MIN, connectionsMax),
-        // The gate bounds both; these would turn validators away as well as strangers.
+        // The gater bounds both; these would refuse validators as well as unauthenticated peers.
         inboundConnectionThreshold: Infinity,
         maxIncomingPendingConnections: 2 * HANDSHAKES_MAX,
         reconnectRetries: 0,

@@ -1,6 +1,6 @@
 /**
- * What a validator is made of, without a process, a disk or a network around it: for a world that
- * is not this machine, which is the simulator. The decisions are the same code that `host` drives.
+ * The parts of a validator that need no process, real disk or network. The simulator and the
+ * audit's tests run the same code as `host` through them.
  */
 
 export { checkBatchFormat } from '../batches/batch-checker.ts'

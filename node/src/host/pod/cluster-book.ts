@@ -8,7 +8,7 @@ import type { PeerAddress } from '../../config/node-config.ts'
 import { parseJson, parseWith } from '../../config/problems.ts'
 import { Address, SeatNumber, ShardNumber } from '../../config/shapes.ts'
 
-/** Which validators are found by name, and the addresses of those in other clusters. */
+/** Schema of a {@link ClusterBook}. */
 export const ClusterBook = z.strictObject({
   format: z.literal(1),
   local: z.array(z.strictObject({ shard: ShardNumber, start: SeatNumber, count: z.int().min(1) })),
@@ -16,11 +16,15 @@ export const ClusterBook = z.strictObject({
     z.strictObject({ shard: ShardNumber, validator: SeatNumber, address: Address }),
   ),
 })
+/**
+ * The address book of one Kubernetes cluster: `local` validators are found by their DNS names, and
+ * those in other clusters at their `gateways`.
+ */
 export type ClusterBook = z.infer<typeof ClusterBook>
 
 /**
- * All books of a folder together: a large network has several. Null while there is none.
- * @throws ConfigError when one of them is none.
+ * Merges the JSON files of a folder, as a large network has several; null if there is none.
+ * @throws ConfigError if one of them is invalid.
  */
 export async function mountedBook(folder: string): Promise<ClusterBook | null> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.json'))
@@ -36,8 +40,8 @@ export async function mountedBook(folder: string): Promise<ClusterBook | null> {
 }
 
 /**
- * Where the validators of a network are: all by name while there is one cluster, else those at home
- * by name and those abroad by their gateways. Pure.
+ * The addresses of all validators as a pod dials them: DNS names in its own cluster, and gateways
+ * for other clusters. With a null `book`, all are local.
  * @param byName `host:port` with `{shard}` and `{validator}` in it.
  */
 export function addressesIn(

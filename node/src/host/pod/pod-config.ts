@@ -20,9 +20,10 @@ export const PodConfig = z
     diskBytesMax: z.int().min(1).describe('Budget of log and snapshots.'),
   })
   .readonly()
+/** A parsed `SHARDNET_POD`. */
 export type PodConfig = z.infer<typeof PodConfig>
 
-/** @throws ConfigError with all problems at once. */
+/** Parses the value of `SHARDNET_POD`. @throws ConfigError with all problems at once. */
 export function parsePodConfig(text: string | undefined): PodConfig {
   if (text === undefined) {
     const problem = { path: '', expected: 'the configuration of a pod', got: 'nothing' }
@@ -40,9 +41,9 @@ export function ordinalOf(podName: string): number {
 }
 
 /**
- * Whether a validator that finds an empty disk may be activated, by what `activations` of its
- * shard's Secret says: `open` (each of them), `closed`, or the numbers of those that may, with
- * blanks between them.
+ * Whether a validator with an empty disk may write its activation record, and so vote.
+ * @param activations from the shard's Secret: `open` (all may), `closed`, or the indices of those
+ * that may, separated by spaces.
  */
 export function mayBeActivated(activations: string | null, validator: number): boolean {
   return activations === 'open' || (activations ?? '').split(' ').includes(String(validator))

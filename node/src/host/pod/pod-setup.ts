@@ -15,7 +15,7 @@ import { SignatureKernel } from '../signatures/kernel.ts'
 import { addressesIn, mountedBook } from './cluster-book.ts'
 import { mayBeActivated, type PodConfig } from './pod-config.ts'
 
-/** Where things lie in a pod; `node/src/host/pod` and the operator's StatefulSet agree on it. */
+/** The mount paths of a pod, which must match the operator's StatefulSet. */
 export interface PodPaths {
   /** The validator's disk. */
   readonly data: string

@@ -48,8 +48,8 @@ export interface ClientGuardOptions {
 }
 
 /**
- * Keeps one WebSocket client from costing more than it may: its messages wait for their turn in its
- * own connection, bytes that wait for it are bounded, and it has to show that it lives.
+ * Bounds the cost of one WebSocket client: it schedules its messages fairly, limits its send
+ * buffer, and checks its liveness by pings.
  */
 export class ClientGuard {
   readonly socket: WebSocket

@@ -1,4 +1,4 @@
-import { mustHold } from '@shardnet/protocol/primitives'
+import { mustHold, must } from '@shardnet/protocol/primitives'
 import type { CommitNotice, Unsubscribe } from './validator-api.ts'
 
 /** Bounds of a ring. */
@@ -65,7 +65,7 @@ export class CommitRing {
     const { noticesMax, bytesMax, newest, newestBytesMax } = this.#rules
     for (let count = this.#notices.length; count > 1; count--) {
       if (count <= noticesMax && this.#bytes <= (count > newest ? bytesMax : newestBytesMax)) return
-      this.#bytes -= this.#notices.shift()?.event.length ?? 0
+      this.#bytes -= must(this.#notices.shift(), 'the ring is not empty').event.length
     }
   }
 }

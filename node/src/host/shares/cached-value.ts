@@ -2,10 +2,7 @@ import { performance } from 'node:perf_hooks'
 
 const FRESH_MS = 250
 
-/**
- * Something that is made when somebody asks for it, and then stays for a moment: its cost does not
- * grow with those who ask.
- */
+/** A value that is computed on demand and cached for 250 ms, however many clients ask. */
 export class CachedValue<T> {
   readonly #make: () => T
   readonly #nowMs: () => number

@@ -32,9 +32,8 @@ const AHEAD_MS = 20
 const NEWCOMERS_MAX = 8
 
 /**
- * Work that clients wait for, in a fair order: next is who had the least time so far (start-time
- * fair queueing, Goyal et al., 1996), so that whoever asks for little hardly waits, however much
- * others ask for. Pure: time comes from outside.
+ * Start-time fair queueing (Goyal et al., 1996): the client that has used least time is next, so
+ * one that asks for little hardly waits. It reads no clock.
  */
 export class FairQueue<Work> {
   readonly #rules: TurnRules

@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { type ShareBounds, SpareTime } from './spare-time.ts'
 import { FairQueue } from './fair-queue.ts'
 
-/** What clients may have of the thread. */
+/** The share of the thread's time that clients may use. */
 export interface TurnBounds {
   readonly share: ShareBounds
   /** Milliseconds that they may have at once after a rest. */
@@ -23,9 +23,8 @@ const SWEEP_EVERY = 32
 let isInTurn = false
 
 /**
- * The thread that votes also answers clients. What they make it do is cut into pieces here: one
- * client's after the other's, a few milliseconds at a stretch, and never more than a part of the
- * time in all.
+ * Runs clients' work on the consensus thread: one client after the other, a few milliseconds at a
+ * stretch, and within a bounded share of the thread's time.
  */
 export class FairScheduler {
   readonly #queue: FairQueue<() => void>

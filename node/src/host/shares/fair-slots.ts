@@ -1,7 +1,8 @@
+import { must } from '@shardnet/protocol/primitives'
 /**
- * A bounded number of places. When all are taken, a newcomer gets one at once: of the owner with
- * most places the holder loses its own that was silent for longest. So nobody can keep others out
- * by sitting there.
+ * A bounded set of holders, such as connections, each with an owner. A newcomer always gets a slot:
+ * when all are taken, the least recently active holder of the owner with most slots is evicted. So
+ * nobody keeps others out by holding slots.
  */
 export class FairSlots<Holder extends object> {
   readonly #countMax: number
@@ -54,7 +55,7 @@ export class FairSlots<Holder extends object> {
     const owner = this.#owners.get(holder)
     if (owner === undefined) return
     this.#owners.delete(holder)
-    const left = (this.#counts.get(owner) ?? 1) - 1
+    const left = must(this.#counts.get(owner), 'an owner has a count') - 1
     if (left > 0) this.#counts.set(owner, left)
     else this.#counts.delete(owner)
   }
@@ -64,7 +65,7 @@ export class FairSlots<Holder extends object> {
     let loser = newcomer
     let most = 0
     for (const [holder, owner] of this.#owners) {
-      const count = this.#counts.get(owner) ?? 0
+      const count = must(this.#counts.get(owner), 'an owner has a count')
       if (holder === newcomer || count <= most) continue
       loser = holder
       most = count
@@ -73,7 +74,7 @@ export class FairSlots<Holder extends object> {
   }
 }
 
-/** Who stands behind an address: a host has one of IPv4, but a whole network of IPv6. */
+/** The owner of an IP address for rate limits: an IPv4 address itself, or its /64 for IPv6. */
 export function ownerOf(address = ''): string {
   const plain = address.replace(/^::ffff:/, '')
   if (!plain.includes(':')) return plain

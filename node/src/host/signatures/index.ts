@@ -1,2 +1,2 @@
-/** The signature kernel for other rooms: account keys, and the checks of a safety report. */
+/** The Ed25519 kernel of native/, for deriving account keys and verifying signatures in bulk. */
 export { SignatureKernel } from './kernel.ts'

@@ -45,9 +45,9 @@ export function usableKernels(): readonly KernelName[] {
 }
 
 /**
- * One instance of the signature kernel, synchronous and single-threaded. Its memory grows to the
- * largest input it was given, at most `KERNEL_INPUT_BYTES_MAX`, with the working space below 64
- * MiB, and never shrinks.
+ * Ed25519 batch verification by the rules of ZIP-215, and key derivation (native/README.md). An
+ * instance is synchronous and single-threaded. Its memory grows with the largest input, at most
+ * `KERNEL_INPUT_BYTES_MAX`, stays below 64 MiB and never shrinks.
  */
 export class SignatureKernel {
   readonly #instance: KernelInstance
@@ -79,7 +79,7 @@ export class SignatureKernel {
   /**
    * The same verdicts as `verifyRows` for each job, from one call of the kernel when every row of
    * every job holds: large batches are cheaper per signature. A wrong row costs the jobs beside it
-   * a second check, so only jobs that name their author, and end his credit when they are wrong, go
+   * a second check, so only jobs whose author is known, and is penalised for a wrong one, go
    * together. A refusal stops an author's sequence, so dalek repeats one of our own arithmetic.
    */
   verifyTogether(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {

@@ -23,9 +23,9 @@ export class SignaturePoolError extends Error {
 }
 
 /**
- * The size of a pool. `jobsMax` bounds the accepted jobs without an answer, those in the workers
- * included. Jobs of strangers, where each row is judged, and those of members, which one wrong row
- * spoils, have the same capacity each: neither displaces the other.
+ * The size of a pool. `jobsMax` bounds the unanswered jobs, those in the workers included. Clients'
+ * jobs (a verdict for each row) and members' jobs (one verdict for all rows) each have that
+ * capacity, so neither displaces the other.
  */
 export type SignaturePoolOptions = {
   readonly workers: number
@@ -104,7 +104,7 @@ export class SignaturePool {
    * they wait for a core.
    */
   get cpuSeconds(): number {
-    return this.#lanes.reduce((sum, { cpuSeconds }) => sum + (cpuSeconds[0] ?? 0), 0)
+    return this.#lanes.reduce((sum, { cpuSeconds }) => sum + must(cpuSeconds[0], 'a counter'), 0)
   }
 
   /**

@@ -42,7 +42,7 @@ pool.on('message', (first: SignatureJob) => {
 })
 
 /**
- * Verdicts in the order of the jobs. Strangers' rows, where each is judged, never go together with
+ * Verdicts in the order of the jobs. Jobs that need a verdict for each row are never combined with
  * others.
  */
 function verdictsOf(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {

@@ -23,6 +23,7 @@ export function compileKernel(): WebAssembly.Module {
 export function createWebAssemblyInstance(): KernelInstance {
   // The artefact is ours and has no imports: native/src/webassembly.rs defines its shape.
   const functions = new WebAssembly.Instance(compileKernel()).exports as unknown as KernelFunctions
+  // `door_version` is the name under which the committed binary exports its interface version.
   mustHold(
     functions.door_version() === INTERFACE_VERSION,
     'native/kernel.wasm is of another version',

@@ -14,7 +14,7 @@ export interface SnapshotFile {
   readonly bytes: number
 }
 
-/** One act on the data folder. The next begins when it is done; a crash may follow any of them. */
+/** One operation on the data folder. The next begins when it is done; a crash may follow any. */
 export type DiskStep =
   /** These four make a new snapshot under a temporary name, and give it its own. */
   | { readonly kind: 'create' }
@@ -57,7 +57,7 @@ const PARTS_MAX = 16
  */
 const LOG_RESERVE_BYTES = 2 ** 20
 
-/** Decides which snapshots are written and what is pruned, in which order. It does no output. */
+/** Decides which snapshots are written and what is pruned, in which order. It does no I/O. */
 export class Retention {
   readonly #options: RetentionOptions
   #files: readonly SnapshotFile[]

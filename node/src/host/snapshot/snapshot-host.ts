@@ -28,7 +28,7 @@ interface Reports {
   readonly onFatal: (error: unknown) => void
 }
 
-/** How the state of a running validator gets to its disk: checkpoints, snapshots and joins. */
+/** Persists a running validator's state: checkpoints, snapshots, and joins from peers. */
 export class SnapshotHost {
   readonly #setup: NodeSetup
   readonly #chain: OpenedChain

@@ -4,7 +4,7 @@ import type { StateEntry } from '@shardnet/protocol/ledger'
 const HEAD_BYTES = 8
 
 /**
- * Entries one behind the other in few large arrays. Strangers decide how many a state has: as
+ * Entries one behind the other in few large arrays. Clients decide how many a state has: as
  * objects, those of a full shard would take more than a gigabyte, and no validator of it would come
  * back.
  */
