@@ -11,7 +11,11 @@ export interface LongTests {
 }
 
 export const longTests = [
-  { name: 'cli', paths: ['cli/test', 'verification/bench/test'], startsTestnets: true },
+  {
+    name: 'cli',
+    paths: ['cli/test', 'verification/bench/test/command.test.ts'],
+    startsTestnets: true,
+  },
   {
     name: 'processes',
     paths: ['node/test/process', 'operator/test/local', 'operator/test/run/program.test.ts'],

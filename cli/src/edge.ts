@@ -15,7 +15,7 @@ export interface ErrorReport {
  * The one place where an error becomes words and an exit code. No stack trace but for our own
  * defects.
  */
-export function reportOf(error: unknown): ErrorReport {
+export function describeError(error: unknown): ErrorReport {
   if (error instanceof CommanderError) return commanderReportOf(error)
   if (error instanceof InputError) return { code: exitCode.badInput, text: listed(error.lines) }
   if (error instanceof DocumentError)

@@ -1,13 +1,12 @@
 /** What the benches share with the command line: errors, output, and the steps of a run. */
 
-export { reportOf } from './edge.ts'
+export { describeError } from './edge.ts'
 export { exitCode } from './exit-code.ts'
 export { InputError } from './input-error.ts'
-export { peopleStream, writeJson } from './output.ts'
+export { textStream, writeJson } from './output.ts'
 export { localPlace, PROJECT_ROOT, reportsHome } from './place.ts'
 export { factsOf } from './run/facts.ts'
 export { waitForFirstBlock } from './run/first-block.ts'
 export { isInterruption, watchInterrupts } from './run/interrupt.ts'
 export { loadNetworkOf, targetsOf } from './run/load-network.ts'
-export { findPrometheus, startMonitor } from './run/monitor.ts'
 export { bytesText, tableText } from './view/format.ts'

@@ -21,7 +21,7 @@ import { addStatus } from './commands/status.ts'
 import { addUp } from './commands/up.ts'
 import { addVerify } from './commands/verify.ts'
 import type { AddCommand } from './command.ts'
-import { reportOf } from './edge.ts'
+import { describeError } from './edge.ts'
 import { exitCode } from './exit-code.ts'
 import { unknownOptions } from './unknown-options.ts'
 import { softwareVersion } from './place.ts'
@@ -80,7 +80,7 @@ try {
   if (process.argv.length === 2) program.outputHelp()
   else await program.parseAsync()
 } catch (error) {
-  const { code, text } = reportOf(error)
+  const { code, text } = describeError(error)
   if (text !== '') process.stderr.write(`shardnet: ${text}\n`)
   if (code === exitCode.badInput && text !== '') process.stderr.write('See: shardnet help\n')
   process.exitCode = code

@@ -44,6 +44,6 @@ function isWritableFolder(folder: string): boolean {
 }
 
 /** Where words for people go: standard output, unless that is taken by `--json -`. */
-export function peopleStream(json: string | undefined): NodeJS.WriteStream {
+export function textStream(json: string | undefined): NodeJS.WriteStream {
   return json === '-' ? process.stderr : process.stdout
 }

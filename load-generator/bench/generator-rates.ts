@@ -18,7 +18,7 @@ const SINK = fileURLToPath(new URL('./sink-process.ts', import.meta.url))
 /** What starts within this is the compiler's time, not the generator's. */
 const WARM_UP_MS = 2_000
 
-/** What a generator does with a sink that takes everything. */
+/** Counts, lateness against the schedule and CPU time of a run against a sink. */
 export interface GeneratorRates {
   readonly sentPerSecond: number
   readonly sent: number
@@ -26,10 +26,11 @@ export interface GeneratorRates {
   readonly committed: number
   readonly latenessP50Ms: number
   readonly latenessP99Ms: number
-  /** Processor time of the generator's process, all threads, after the warm-up. */
+  /** CPU time of the generator's process, all threads, after the warm-up. */
   readonly cpuMicrosecondsPerTransaction: number
   /** The same per second: at most one core. */
   readonly cores: number
+  /** Why the generator could not keep its schedule; empty when it could. */
   readonly reasons: readonly string[]
 }
 
@@ -37,8 +38,9 @@ const Ports = z.object({ ports: z.array(z.int()) })
 const Received = z.object({ received: z.int() })
 
 /**
- * Offers transactions that were signed before to four endpoints on loopback, at a fixed rate, and
- * looks at the generator.
+ * Measures the load generator alone: it sends presigned transfers to four endpoints on loopback
+ * that acknowledge and commit everything.
+ * @param rate transactions a second, evenly spaced.
  */
 export async function measureGeneratorRates(
   rate: number,

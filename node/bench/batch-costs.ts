@@ -17,7 +17,7 @@ import { liveKernel } from '../src/host/signatures/kernel.ts'
 import { SignaturePool } from '../src/host/signatures/signature-pool.ts'
 import { type Cost, medianCostOf } from './median-cost.ts'
 
-/** Processor time for one transfer of a batch of 1,024, in microseconds. */
+/** CPU time for one transfer of a batch of 1,024, in microseconds. */
 export interface BatchCosts {
   readonly kernel: string
   /** In the worker; the kernel has seen the senders before, as in a shard under load. */
@@ -37,7 +37,7 @@ const RULES = {
   payloadBytesMax: 0,
 }
 
-/** Takes one batch through the admission queue and the batch checker, again and again. */
+/** Measures the admission queue and the batch checker by passing one batch through them repeatedly. */
 export async function measureBatchCosts(): Promise<BatchCosts> {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 64 })
   const body = joinBytes(Array.from({ length: COUNT }, (_, payer) => transferOf(payer)))

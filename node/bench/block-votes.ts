@@ -8,7 +8,7 @@ const PHASES = 2
 const PREIMAGE_BYTES = 100
 
 /**
- * Microseconds of processor time, in all threads, that a validator of four spends on BLS for one
+ * Microseconds of CPU time, in all threads, that a validator of four spends on BLS for one
  * block: in each phase it signs a vote, and sums and checks a quorum of three.
  */
 export async function measureBlockVotes(): Promise<number> {

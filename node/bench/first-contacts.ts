@@ -10,7 +10,11 @@ const WARM_UP_CALLS = 20
 const MEASURED_CALLS = 50
 const FRAME_BYTES = 1_000
 
-/** What a validator pays for another shard when it first needs it, in processor milliseconds. */
+/**
+ * Milliseconds of CPU time for a validator's first contact with another shard: checking the proofs
+ * of possession of one committee, and a connection with its handshake (both ends).
+ * @param configFile as returned by `saveLargeNetwork`.
+ */
 export async function measureFirstContacts(configFile: string) {
   const { config, genesis, networkId } = await loadNodeSetup(configFile)
   const before = process.cpuUsage()

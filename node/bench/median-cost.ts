@@ -1,4 +1,6 @@
-/** Processor time of one round of work, in microseconds. */
+import { must } from '@shardnet/protocol/primitives'
+
+/** CPU time of one round of work, in microseconds. */
 export interface Cost {
   readonly thisThread: number
   readonly otherThreads: number
@@ -6,7 +8,7 @@ export interface Cost {
 
 const WARM_UP_GROUPS = 2
 const GROUPS = 5
-/** Enough that a group is long beside a tick of the clock that counts processor time. */
+/** Enough that a group is long beside a tick of the clock that counts CPU time. */
 const ROUNDS = 6
 
 /** Runs the work 42 times in groups; each part of the cost is the median of the warm groups. */
@@ -20,7 +22,7 @@ export async function medianCostOf(work: () => Promise<void> | void): Promise<Co
     if (group >= WARM_UP_GROUPS) costs.push({ thisThread, otherThreads: allThreads - thisThread })
   }
   const medianOf = (part: keyof Cost): number =>
-    costs.map((cost) => cost[part]).sort((a, b) => a - b)[GROUPS >> 1] ?? 0
+    must(costs.map((cost) => cost[part]).sort((a, b) => a - b)[GROUPS >> 1], 'groups have run')
   return { thisThread: medianOf('thisThread'), otherThreads: medianOf('otherThreads') }
 }
 

@@ -1,37 +1,28 @@
 import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto'
 import type { KeyObject } from 'node:crypto'
+import { must } from '@shardnet/protocol/primitives'
 import type { KernelName } from '../src/host/signatures/kernel-instance.ts'
 import { liveKernel, SignatureKernel } from '../src/host/signatures/kernel.ts'
 import { ROW_WORDS } from '../src/host/signatures/signature-job.ts'
 import type { SignatureJob } from '../src/host/signatures/signature-job.ts'
 
-/**
- * Checks per CPU-second of one batch size: with every key seen for the first time, and with every
- * key seen before.
- */
-export type BatchRate = {
-  readonly rows: number
-  readonly freshKeysPerSecond: number
-  readonly knownKeysPerSecond: number
-}
-
-/** What one core checks; all rates are per second of CPU time (user and system) of this process. */
-export type SignatureRates = {
+/** ed25519 checks per second of CPU time; the kernel gets batches of 1,024 distinct senders. */
+export interface SignatureRates {
+  /** The build of the kernel that runs on this machine. */
   readonly kernel: KernelName
-  /** 1,024 rows of as many senders, none of them in the kernel's cache of keys. */
-  readonly kernelPerSecondPerCore: number
-  /** The same of the WebAssembly build, whichever is live. */
-  readonly webAssemblyPerSecondPerCore: number
-  readonly nodeCryptoSinglePerSecond: number
-  readonly batches: readonly BatchRate[]
+  /** That build, with no sender in its cache of keys. */
+  readonly newSenders: number
+  /** That build, with every sender in the cache. */
+  readonly cachedSenders: number
+  /** The WebAssembly build, with new senders. */
+  readonly webAssembly: number
+  /** node:crypto, which checks one signature at a time. */
+  readonly nodeCrypto: number
 }
 
 const MEASURED_ROWS = 1_024
-const BATCH_SIZES = [1, 16, 64, 256, MEASURED_ROWS, 4_096] as const
-/**
- * Two and a half times what the cache holds: a sender is forgotten before his turn comes again, 97
- * in 100 times.
- */
+const SECONDS_PER_ROUND = 0.1
+/** 2.5 times what the cache holds, so that 97 % of senders are evicted before they come again. */
 const SENDERS = 40_960
 const PREFIX = new Uint8Array(32).fill(7)
 const MESSAGE_BYTES = 80
@@ -42,32 +33,25 @@ const SPKI_HEAD = Buffer.from('302a300506032b6570032100', 'hex')
 const WARM_UP_ROUNDS = 5
 const ROUNDS = 5
 
-/** Measures for about `secondsEach` of CPU per figure, the median of five rounds after warm-up. */
-export function measureSignatureRates(secondsEach = 0.5): SignatureRates {
+/** Measures each rate as the median of five rounds after a warm-up; blocks for several seconds. */
+export function measureSignatureRates(): SignatureRates {
   const signed = signRows()
   const kernel = SignatureKernel.load()
-  const batches = BATCH_SIZES.map((rows) => ({
-    rows,
-    freshKeysPerSecond: rateOf(secondsEach, rows, freshCheck(kernel, signed, rows)),
-    knownKeysPerSecond: rateOf(secondsEach, rows, () => mustAccept(kernel, jobOf(signed, rows))),
-  }))
-  const measured = batches.find(({ rows }) => rows === MEASURED_ROWS)
-  const inWebAssembly = freshCheck(SignatureKernel.load('webassembly'), signed, MEASURED_ROWS)
   return {
     kernel: liveKernel().name,
-    kernelPerSecondPerCore: measured?.freshKeysPerSecond ?? 0,
-    webAssemblyPerSecondPerCore: rateOf(secondsEach, MEASURED_ROWS, inWebAssembly),
-    nodeCryptoSinglePerSecond: nodeCryptoRate(signed, secondsEach),
-    batches,
+    newSenders: rateOf(MEASURED_ROWS, freshCheck(kernel, signed)),
+    cachedSenders: rateOf(MEASURED_ROWS, () => mustAccept(kernel, jobOf(signed, MEASURED_ROWS))),
+    webAssembly: rateOf(MEASURED_ROWS, freshCheck(SignatureKernel.load('webassembly'), signed)),
+    nodeCrypto: nodeCryptoRate(signed),
   }
 }
 
-/** Goes round and round through many more senders than the kernel remembers. */
-function freshCheck(kernel: SignatureKernel, signed: Uint8Array, rows: number): () => void {
+/** Cycles through many more senders than the kernel caches. */
+function freshCheck(kernel: SignatureKernel, signed: Uint8Array): () => void {
   let first = 0
   return () => {
-    mustAccept(kernel, jobOf(signed, rows, first))
-    first = (first + rows) % (SENDERS - rows)
+    mustAccept(kernel, jobOf(signed, MEASURED_ROWS, first))
+    first = (first + MEASURED_ROWS) % (SENDERS - MEASURED_ROWS)
   }
 }
 
@@ -106,7 +90,7 @@ function mustAccept(kernel: SignatureKernel, job: SignatureJob): void {
   if (kernel.verifyRows(job).includes(0)) throw new Error('the kernel refused an honest signature')
 }
 
-function nodeCryptoRate(signed: Uint8Array, secondsEach: number): number {
+function nodeCryptoRate(signed: Uint8Array): number {
   const checks = Array.from({ length: 256 }, (_, n) => {
     const row = signed.subarray(n * ROW_BYTES, (n + 1) * ROW_BYTES)
     const spki = Buffer.concat([SPKI_HEAD, row.subarray(0, 32)])
@@ -114,18 +98,18 @@ function nodeCryptoRate(signed: Uint8Array, secondsEach: number): number {
     const message = Buffer.concat([PREFIX, row.subarray(96)])
     return { key, message, signature: new Uint8Array(row.subarray(32, 96)) }
   })
-  return rateOf(secondsEach, checks.length, () => {
+  return rateOf(checks.length, () => {
     for (const { key, message, signature } of checks) {
       if (!verify(null, message, key, signature)) throw new Error('node:crypto refused a signature')
     }
   })
 }
 
-function rateOf(secondsEach: number, rowsEach: number, check: () => void): number {
+function rateOf(rowsEach: number, check: () => void): number {
   const rounds = Array.from({ length: WARM_UP_ROUNDS + ROUNDS }, () => {
     let seconds = 0
     let checked = 0
-    while (seconds < secondsEach / ROUNDS) {
+    while (seconds < SECONDS_PER_ROUND) {
       const checks = Math.ceil(MEASURED_ROWS / rowsEach)
       seconds += cpuSeconds(() => {
         for (let done = 0; done < checks; done++) check()
@@ -146,5 +130,5 @@ function cpuSeconds(work: () => void): number {
 
 function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b)
-  return Math.round(sorted[sorted.length >> 1] ?? 0)
+  return Math.round(must(sorted[sorted.length >> 1], 'a round was measured'))
 }

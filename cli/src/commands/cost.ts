@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { type ExitCode, exitCode } from '../exit-code.ts'
-import { peopleStream, writeJson } from '../output.ts'
+import { textStream, writeJson } from '../output.ts'
 
 /** `shardnet cost`: what a testnet costs before it is made. */
 export function addCost(program: Command, end: (code: ExitCode) => void): void {
@@ -32,6 +32,6 @@ async function cost(file: string, json: string | undefined): Promise<ExitCode> {
   }
   const section = costSectionOf(estimate, null, null)
   if (json !== undefined) writeJson(json, section)
-  if (section !== null) peopleStream(json).write(`${costText(section)}\n`)
+  if (section !== null) textStream(json).write(`${costText(section)}\n`)
   return exitCode.passed
 }

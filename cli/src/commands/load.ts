@@ -13,7 +13,7 @@ import type { SearchOnTestnet } from '../run/search.ts'
 import { type SearchFlags, searchOf, searchOfDocument } from '../search-flags.ts'
 import type { RunView } from '../view/run-view.ts'
 import { commandText } from '../command-text.ts'
-import { peopleStream, placeProblemsOf, writeJson } from '../output.ts'
+import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 
 interface LoadFlags extends DocumentFlags, SearchFlags, PriceFlags {
   readonly out?: string
@@ -66,7 +66,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   const { openRunView } = await import('../view/run-view.ts')
   const { summaryText } = await import('../view/summary.ts')
   const { exitCodeOf } = await import('@shardnet/load-generator')
-  const stream = peopleStream(flags.json)
+  const stream = textStream(flags.json)
   const view = await openRunView(stream)
   const interrupt = watchInterrupts(
     () => view.say('Ending in good order; press Ctrl-C again to end at once.'),

@@ -3,7 +3,7 @@ import { withLoadFlags, withOutputFlags, withTestnetFlags } from '../command.ts'
 import { commandText } from '../command-text.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readRun } from '../flags.ts'
-import { peopleStream, placeProblemsOf, writeJson } from '../output.ts'
+import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 
 interface MatrixFlags extends DocumentFlags {
   readonly out?: string
@@ -23,7 +23,7 @@ export function addMatrix(program: Command, end: (code: ExitCode) => void): void
 }
 
 async function matrix(file: string | undefined, flags: MatrixFlags): Promise<ExitCode> {
-  const stream = peopleStream(flags.json)
+  const stream = textStream(flags.json)
   const documents = readRun(file, flags, placeProblemsOf(flags))
   const { HISTORICAL_SHARES, planMatrix } = await import('../run/matrix-plan.ts')
   const shares = flags.shares?.split(',').map((share) => share.trim()) ?? HISTORICAL_SHARES

@@ -145,8 +145,8 @@ async function report(
 }
 
 async function print({ json }: SendFlags, outcome: object, text: string): Promise<void> {
-  const { peopleStream, writeJson } = await import('../output.ts')
+  const { textStream, writeJson } = await import('../output.ts')
   // The money has moved: whoever misses that because of a full disk would pay again.
-  peopleStream(json).write(`${text}\n`)
+  textStream(json).write(`${text}\n`)
   if (json !== undefined) writeJson(json, outcome)
 }

@@ -6,7 +6,7 @@ import { type DocumentFlags, readRun } from '../flags.ts'
 import { bytesText, shardsText } from '../view/format.ts'
 import { type PriceFlags, pricesOf } from '../price-flags.ts'
 import { commandText } from '../command-text.ts'
-import { peopleStream, placeProblemsOf, writeJson } from '../output.ts'
+import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { softwareVersion } from '../place.ts'
 import { folderBytes } from '../folder-size.ts'
 import { portsFromOf } from '../ports-from.ts'
@@ -29,7 +29,7 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
 }
 
 async function start(file: string | undefined, flags: StartFlags): Promise<ExitCode> {
-  const stream = peopleStream(flags.json)
+  const stream = textStream(flags.json)
   const { port, problems } = portsFromOf(flags.portsFrom)
   const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
   const { testnet, loadTest } = documents

@@ -84,11 +84,11 @@ async function keep(
   flags: UpFlags,
   prometheus: string | null,
 ): Promise<ExitCode> {
-  const { peopleStream } = await import('../output.ts')
+  const { textStream } = await import('../output.ts')
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
   const { waitForFirstBlock } = await import('../run/first-block.ts')
   const { addressLines } = await import('../view/addresses.ts')
-  const stream = peopleStream(flags.json)
+  const stream = textStream(flags.json)
   const say = (text: string) => void stream.write(`${text}\n`)
   const interrupt = watchInterrupts(
     () => say('Ending in good order; press Ctrl-C again to end at once.'),

@@ -3,7 +3,7 @@ import { existsSync, globSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { InputError } from '../input-error.ts'
-import { peopleStream, writeJson } from '../output.ts'
+import { textStream, writeJson } from '../output.ts'
 import { reportsHome, resolveTyped } from '../place.ts'
 import { tableText } from '../view/format.ts'
 
@@ -31,7 +31,7 @@ export async function diff(
   if (problems.length > 0) throw new InputError(problems)
   const comparison = compare(before, after, Number(share) / 100)
   if (flags.json !== undefined) writeJson(flags.json, comparison)
-  peopleStream(flags.json).write(`${comparisonText(comparison)}\n`)
+  textStream(flags.json).write(`${comparisonText(comparison)}\n`)
   return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
 }
 

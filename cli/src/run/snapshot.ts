@@ -12,7 +12,7 @@ import { exportSnapshot, importSnapshot, verifySnapshot } from '@shardnet/node/s
 import { SnapshotError } from '@shardnet/protocol/snapshot'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { flagProblem, InputError } from '../input-error.ts'
-import { isWritableFile, peopleStream, placeProblemsOf, writeJson } from '../output.ts'
+import { isWritableFile, textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { resolveTyped } from '../place.ts'
 import { readTyped, readTypedBytes } from '../typed-file.ts'
 import { parseHash } from '../typed-hash.ts'
@@ -57,7 +57,7 @@ export function runVerify(file: string, flags: SnapshotFlags): ExitCode {
     if (!(error instanceof SnapshotError) || error.code === 'newerFormat') throw error
     const { code, message: reason } = error
     if (flags.json !== undefined) writeJson(flags.json, { kind: 'invalid', code, reason })
-    peopleStream(flags.json).write(`Not proved (${code}): ${reason}.\n`)
+    textStream(flags.json).write(`Not proved (${code}): ${reason}.\n`)
     return exitCode.failed
   }
 }
@@ -130,6 +130,6 @@ function report(
     `  network ${networkId}`,
     ending,
   ]
-  peopleStream(json).write(`${lines.join('\n')}\n`)
+  textStream(json).write(`${lines.join('\n')}\n`)
   return exitCode.passed
 }

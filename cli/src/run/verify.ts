@@ -12,7 +12,7 @@ import { bytesOfHash, type Hash, hexOf } from '@shardnet/protocol/primitives'
 import { blockHashOf, type BlockHeader, ownerOfSlot } from '@shardnet/protocol/wire'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { flagProblem, InputError } from '../input-error.ts'
-import { peopleStream, placeProblemsOf, writeJson } from '../output.ts'
+import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { localPlace } from '../place.ts'
 import { testnetName } from '../testnet-name.ts'
 import { parseHash } from '../typed-hash.ts'
@@ -108,12 +108,12 @@ function accept(text: string, fact: object, header: BlockHeader, { json }: Verif
   const block = { hash: blockHashOf(header), shard, epoch, height, executedHeight, timeMs }
   if (json !== undefined) writeJson(json, { kind: 'proved', ...fact, block })
   const place = `block ${height} of shard ${shard}, epoch ${epoch}`
-  peopleStream(json).write(`${text}\nProved by ${place}, ${new Date(timeMs).toISOString()}\n`)
+  textStream(json).write(`${text}\nProved by ${place}, ${new Date(timeMs).toISOString()}\n`)
   return exitCode.passed
 }
 
 function refuse(problem: ProofProblem, { json }: VerifyFlags): ExitCode {
   if (json !== undefined) writeJson(json, problem)
-  peopleStream(json).write(`Not proved (${problem.code}): ${problem.reason}.\n`)
+  textStream(json).write(`Not proved (${problem.code}): ${problem.reason}.\n`)
   return exitCode.failed
 }

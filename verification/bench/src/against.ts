@@ -1,272 +1,173 @@
-import { execFile, execFileSync, spawn } from 'node:child_process'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { InputError, PROJECT_ROOT, tableText } from '@shardnet/cli'
+import { must } from '@shardnet/protocol/primitives'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { promisify } from 'node:util'
+import { text } from 'node:stream/consumers'
 import { z } from 'zod'
-import { exitCode, InputError, reportOf } from '@shardnet/cli'
-import { type AgainstArguments, parseAgainstArguments } from './against-arguments.ts'
-import { memoryOf } from './process-readings.ts'
+import { BenchError } from './bench-error.ts'
+import { benchHome, VALIDATORS } from './bench-testnet.ts'
+import type { AgainstCommand } from './flags.ts'
+import { git } from './git.ts'
+import { inOrderOf } from './peers/round.ts'
+import { cellText, spreadText } from './result-text.ts'
 
-const usage = `usage: npm run bench -- --against COMMIT [--repeat N] [--at-once] [--saturation | --half-load [--rate N]]
+/** A source tree, and the folder for its testnets and results. */
+interface Side {
+  readonly tree: string
+  readonly home: string
+  readonly signal: AbortSignal
+}
 
-Compares the first minute of these sources with that of a commit: both do the same in turns, so that what disturbs the machine for a while
-disturbs both. The commit is cloned into a temporary folder, and installs its packages there. Two minutes and a half for each of N pairs
-(default 3) on an idle machine.
+/** What one side measured, by the label of each figure. */
+type Measurement = Readonly<Record<string, number>>
 
---at-once compares only the processor time of a transaction, with both sides running at the same time. That shows differences of a few
-per cent on a machine whose speed changes. A minute for each pair.
+/** The measurements of the commit and of this tree that ran one after the other. */
+export type Pair = Readonly<Record<'theirs' | 'ours', Measurement>>
 
---saturation compares only cpuMicrosecondsPerTransaction of each side's own \`npm run bench -- saturation\`: in turns, or with --at-once
-at the same time. Two minutes for each pair.
-
---half-load compares only the median latency of one shard of four, in turns, with both sides at the same rate: half of what the commit
-commits at saturation, which is measured first, or --rate transactions a second. A minute and a half for each pair.
-`
-
-const root = join(import.meta.dirname, '..', '..', '..')
-const LOAD_SECONDS = 30
-/** Validators have their work for so long when their memory is read. */
-const MEMORY_AT_MS = 20_000
-const SHARED_TESTNET = ['--duration', `${LOAD_SECONDS}s`]
-const ONE_SHARD = [...SHARED_TESTNET, '--shards', '1', '--validators', '4', '--rate', '250']
-const BUSY_SHARD = ['--duration', '45s', '--shards', '1', '--validators', '4', '--rate', '500']
-
-/** What we read of a run's result.json; all versions write it. */
-const Result = z.object({
-  committedPerSecond: z.number(),
-  latency: z.object({ summary: z.object({ p50Ms: z.number() }).nullable() }),
+// Other commits write these files, so only the fields that all versions have are read.
+const Median = z.object({ median: z.number() })
+const SaturationJson = z.object({
+  figures: z.object({
+    signedCommittedPerSecond: Median,
+    cpuMicrosecondsPerTransaction: Median,
+    othersShare: Median,
+  }),
+})
+const StartJson = z.object({
+  latency: z.object({ summary: z.object({ p50Ms: z.number(), p99Ms: z.number() }) }),
   resources: z.object({ fromMs: z.number(), toMs: z.number(), cpuSeconds: z.number() }),
 })
 
-/** What we read of the JSON of a bench. */
-const Bench = z.object({
-  figures: z.object({
-    cpuMicrosecondsPerTransaction: z.object({ median: z.number() }),
-    signedCommittedPerSecond: z.object({ median: z.number() }),
-  }),
-})
+/** Above this share of the CPU, other processes are mentioned beside a run. */
+const OTHERS_SHARE_MAX = 0.1
 
-interface Run {
-  readonly firstBlockSeconds: number
-  readonly megabytes: number
-  readonly result: z.infer<typeof Result>
-}
-
-/** What one turn of one side comes to. */
-type Turn = Readonly<Record<keyof typeof figures, number>>
-
-/** By name what a figure is, and at most how much of the other side's it should be. */
-const figures = {
-  firstBlock: { text: 'first block of npm start, s', aim: 0.45 },
-  latency: { text: 'median latency of npm start, ms', aim: 0.3 },
-  cores: { text: 'cores of one shard of four at 250 transactions/s', aim: 0.65 },
-  memory: { text: 'memory of a validator of npm start, MB', aim: 0.8 },
-} as const
-
-/** Runs `shardnet start` of a clone to its end. */
-async function start(clone: string, words: readonly string[]): Promise<Run> {
-  const out = mkdtempSync(join(tmpdir(), 'shardnet-against-'))
-  const launcher = join(clone, 'cli', 'launch.cjs')
-  const child = spawn('node', [launcher, 'start', ...words, '--out', out], { cwd: clone })
-  let said = ''
-  let megabytes = 0
-  let reading: NodeJS.Timeout | undefined
-  const listen = (text: string): void => {
-    said += text
-    if (reading === undefined && said.includes('First block'))
-      reading = setTimeout(() => (megabytes = megabytesOf(clone)), MEMORY_AT_MS)
+/**
+ * Measures a commit and the working tree in interleaved pairs, each through its own launcher, and
+ * prints the comparison after every pair. The commit is cloned into a temporary folder.
+ * @throws {InputError} for an unknown commit; {BenchError} when a run of either side fails.
+ */
+export async function compareWithCommit(
+  { commit, bench, pairs: count, rate }: AgainstCommand,
+  signal: AbortSignal,
+  log: (line: string) => void,
+): Promise<void> {
+  const hash = resolveCommit(commit)
+  // The testnets of both sides lie on the same disk, wherever the clone is.
+  const home = await mkdtemp(join((await benchHome()).place.home, 'against-'))
+  const clone = await mkdtemp(join(tmpdir(), 'shardnet-commit-'))
+  const sides = {
+    theirs: { tree: clone, home, signal },
+    ours: { tree: PROJECT_ROOT, home, signal },
   }
-  child.stdout.setEncoding('utf8').on('data', listen)
-  child.stderr.setEncoding('utf8').on('data', listen)
-  await new Promise((resolve) => child.once('close', resolve))
-  clearTimeout(reading)
-  const seconds = /First block of every shard (\d+\.\d) s/.exec(said)?.[1]
-  if (seconds === undefined) throw new Error(`${clone} made no block:\n${said.slice(-2_000)}`)
-  const result = Result.parse(JSON.parse(readFileSync(join(out, 'result.json'), 'utf8')))
-  rmSync(out, { recursive: true })
-  return { firstBlockSeconds: Number(seconds), megabytes, result }
-}
-
-/** Mean memory of the validators that a clone runs now. */
-function megabytesOf(clone: string): number {
-  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name) && isValidator(name, clone))
-  return pids.reduce((sum, pid) => sum + memoryOf(Number(pid)).total, 0) / pids.length / 1e6
-}
-
-function isValidator(pid: string, clone: string): boolean {
   try {
-    const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0')
-    return (
-      words.includes('run') &&
-      words.some((word) => word.startsWith(clone) && word.includes('/host/main.'))
-    )
-  } catch {
-    return false // It ended meanwhile.
-  }
-}
-
-async function measure(clone: string): Promise<Turn> {
-  const usual = await start(clone, SHARED_TESTNET)
-  const light = await start(clone, ONE_SHARD)
-  const { fromMs, toMs, cpuSeconds } = light.result.resources
-  return {
-    firstBlock: usual.firstBlockSeconds,
-    latency: usual.result.latency.summary?.p50Ms ?? Number.NaN,
-    cores: (cpuSeconds * 1_000) / (toMs - fromMs),
-    memory: usual.megabytes,
-  }
-}
-
-/** Microseconds of all four validators. */
-async function costOf(clone: string): Promise<number> {
-  const { resources, committedPerSecond } = (await start(clone, BUSY_SHARD)).result
-  return (1e9 * resources.cpuSeconds) / (resources.toMs - resources.fromMs) / committedPerSecond
-}
-
-/** The same at saturation. */
-async function saturatedCostOf(clone: string): Promise<number> {
-  return (await saturationOf(clone)).cpuMicrosecondsPerTransaction.median
-}
-
-/** Median latency in milliseconds at a rate. */
-async function latencyOf(clone: string, rate: number): Promise<number> {
-  const words = [...SHARED_TESTNET, '--shards', '1', '--validators', '4', '--rate', String(rate)]
-  return (await start(clone, words)).result.latency.summary?.p50Ms ?? Number.NaN
-}
-
-/** By the bench of that clone. */
-async function saturationOf(clone: string): Promise<z.infer<typeof Bench>['figures']> {
-  const out = mkdtempSync(join(tmpdir(), 'shardnet-against-'))
-  const file = join(out, 'bench.json')
-  const words = [join(clone, 'cli', 'launch.cjs'), 'bench', 'saturation', '--json', file]
-  try {
-    await promisify(execFile)('node', words, { cwd: clone })
-    return Bench.parse(JSON.parse(readFileSync(file, 'utf8'))).figures
+    log(`installing ${commit}`)
+    git('clone', '--quiet', '--no-checkout', PROJECT_ROOT, clone)
+    git('-C', clone, 'checkout', '--quiet', '--detach', hash)
+    // The launcher installs packages and bundles the programs in its first run.
+    for (const side of Object.values(sides)) await launch(side, ['--version'])
+    const pairs: Pair[] = []
+    for (let number = 1; number <= count; number++) {
+      const pair = { theirs: {}, ours: {} }
+      for (const name of inOrderOf(number, ['theirs', 'ours'] as const)) {
+        log(`pair ${number} of ${count}: ${bench} of ${name === 'ours' ? 'this tree' : commit}`)
+        const side = sides[name]
+        pair[name] = await (bench === 'latency' ? latencyOf(side, rate) : saturationOf(side, log))
+      }
+      pairs.push(pair)
+      process.stdout.write(`${comparisonText(commit, pairs)}\n\n`)
+    }
   } finally {
-    rmSync(out, { recursive: true })
+    for (const folder of [clone, home]) await rm(folder, { recursive: true, force: true })
   }
 }
 
-interface CostComparison {
-  /** What is compared, with its unit. */
-  readonly text: string
-  readonly pairsMax: number
-  readonly isAtOnce: boolean
-  readonly measure: (clone: string) => Promise<number>
-}
-
-async function compareCosts(clone: string, comparison: CostComparison): Promise<void> {
-  const { text, pairsMax, isAtOnce, measure } = comparison
-  const shares: number[] = []
-  while (shares.length < pairsMax) {
-    // Each side begins every other pair, so that a drift of the machine cancels.
-    const sides = shares.length % 2 === 0 ? ([clone, root] as const) : ([root, clone] as const)
-    const costs = isAtOnce
-      ? await Promise.all(sides.map(measure))
-      : [await measure(sides[0]), await measure(sides[1])]
-    const [theirs = 0, ours = 0] = sides[0] === clone ? costs : costs.toReversed()
-    shares.push(ours / theirs)
-    const pair = `commit ${theirs.toFixed(0)}, here ${ours.toFixed(0)}`
-    const share = `share ${(ours / theirs).toFixed(3)}${meanTextOf(shares)}`
-    process.stdout.write(`${text}: ${pair}; ${share}\n`)
+function resolveCommit(commit: string): string {
+  try {
+    return git('rev-parse', '--verify', '--quiet', `${commit}^{commit}`)
+  } catch {
+    throw new InputError([`--against: expected a commit of this repository, got ${commit}`])
   }
 }
 
-/** Geometric, as the values are ratios. */
-function meanTextOf(shares: readonly number[]): string {
-  const { length } = shares
-  if (length < 2) return ''
-  const logs = shares.map(Math.log)
-  const mean = logs.reduce((sum, each) => sum + each, 0) / length
-  const variance = logs.reduce((sum, each) => sum + (each - mean) ** 2, 0) / (length - 1)
-  const error = Math.sqrt(variance / length)
-  return `, mean ${Math.exp(mean).toFixed(3)}, standard error ${error.toFixed(3)}`
-}
-
-async function compareInTurns(clone: string, pairsMax: number): Promise<void> {
-  const pairs: [Turn, Turn][] = []
-  while (pairs.length < pairsMax) {
-    pairs.push([await measure(clone), await measure(root)])
-    process.stdout.write(`${tableOf(pairs)}\n\n`)
-  }
-}
-
-function medianOf(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b)
-  const [low = 0, high = 0] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]]
-  return (low + high) / 2
-}
-
-function tableOf(pairs: readonly (readonly [Turn, Turn])[]): string {
-  const lines = Object.entries(figures).map(([name, { text, aim }]) => {
-    const key = name as keyof typeof figures
-    const [theirs, ours] = [0, 1].map((side) =>
-      medianOf(pairs.map((pair) => pair[side]?.[key] ?? 0)),
-    )
-    const shares = pairs.map(([before, now]) => now[key] / before[key])
-    const each = shares.map((share) => share.toFixed(2)).join(', ')
-    const columns = [theirs ?? 0, ours ?? 0].map((value) =>
-      value.toFixed(value > 100 ? 0 : 1).padStart(8),
-    )
-    return `${text.padEnd(50)}${columns.join('')}  ${medianOf(shares).toFixed(2)} (${each}; aim ${aim})`
+/** Runs the launcher of a side until it exits, and returns all that it printed. */
+async function launch({ tree, home, signal }: Side, args: readonly string[]): Promise<string> {
+  signal.throwIfAborted()
+  const child = spawn(process.execPath, [join(tree, 'cli', 'launch.cjs'), ...args], {
+    cwd: tree,
+    env: { ...process.env, SHARDNET_HOME: home },
+    stdio: ['ignore', 'pipe', 'pipe'],
   })
-  return [
-    'Medians'.padEnd(50) + 'commit'.padStart(8) + 'here'.padStart(8) + '  share of it',
-    ...lines,
-  ].join('\n')
+  // Not spawn's own `signal`: the child has to stop its testnet before its folder is removed.
+  const stop = (): void => void child.kill('SIGTERM')
+  signal.addEventListener('abort', stop)
+  const [output, errors] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'close'),
+  ])
+  signal.removeEventListener('abort', stop)
+  signal.throwIfAborted()
+  const printed = errors + output
+  // `start` exits with 1 when a load misses its criteria, which still leaves a latency to compare.
+  if (child.exitCode === 0 || (child.exitCode === 1 && args[0] === 'start')) return printed
+  throw new BenchError(`${args.join(' ')} failed in ${tree}:\n${printed.slice(-2_000)}`)
 }
 
-async function compare(clone: string, request: AgainstArguments): Promise<void> {
-  const { pairsMax, isAtOnce, isSaturated, isHalfLoad } = request
-  if (isHalfLoad) {
-    const rate =
-      request.rate ?? Math.round((await saturationOf(clone)).signedCommittedPerSecond.median / 2)
-    const text = `ms of median latency at ${rate} transactions/s (aim: a share of 0.5)`
-    return compareCosts(clone, { text, pairsMax, isAtOnce, measure: (at) => latencyOf(at, rate) })
-  }
-  if (!isAtOnce && !isSaturated) return compareInTurns(clone, pairsMax)
-  const text = 'µs of processor time a transaction'
-  const measure = isSaturated ? saturatedCostOf : costOf
-  return compareCosts(clone, { text, pairsMax, isAtOnce, measure })
-}
-
-async function main(words: readonly string[]): Promise<number> {
-  if (words.includes('--help')) {
-    process.stdout.write(usage)
-    return exitCode.passed
-  }
-  const request = parseAgainstArguments(words)
-  const { commit } = request
-  const git = (...args: string[]) =>
-    execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim()
-  let hash = ''
-  try {
-    hash = git('rev-parse', '--verify', '--quiet', `${commit}^{commit}`)
-  } catch {
-    throw new InputError([
-      `--against: expected a commit of this repository, got ${commit || 'nothing'}`,
-    ])
-  }
-  // The run under way hears Ctrl-C as well and ends in good order; then we clean up.
-  process.on('SIGINT', () => undefined)
-  const clone = mkdtempSync(join(tmpdir(), 'shardnet-commit-'))
-  try {
-    git('clone', '--quiet', root, clone)
-    git('-C', clone, 'checkout', '--quiet', hash)
-    // Packages, bundles and compiled code are made in the first run of each.
-    for (const side of [clone, root]) await start(side, ['--duration', '2s'])
-    await compare(clone, request)
-    return exitCode.passed
-  } finally {
-    rmSync(clone, { recursive: true, force: true })
+async function saturationOf(side: Side, log: (line: string) => void): Promise<Measurement> {
+  const file = join(side.home, 'bench.json')
+  await launch(side, ['bench', 'saturation', '--json', file])
+  const { figures } = SaturationJson.parse(JSON.parse(await readFile(file, 'utf8')))
+  const others = figures.othersShare.median
+  if (others > OTHERS_SHARE_MAX)
+    log(`other processes took ${Math.round(100 * others)} % of the CPU`)
+  return {
+    'committed/s': figures.signedCommittedPerSecond.median,
+    'CPU µs per transaction': figures.cpuMicrosecondsPerTransaction.median,
   }
 }
 
-try {
-  process.exitCode = await main(process.argv.slice(2))
-} catch (error) {
-  const { code, text } = reportOf(error)
-  process.stderr.write(`shardnet bench: ${text}\n`)
-  process.exitCode = code
+async function latencyOf(side: Side, rate: number): Promise<Measurement> {
+  // Each version gets an empty home, and so never meets the testnet of the other.
+  const home = await mkdtemp(join(side.home, 'run-'))
+  const load = `--shards 1 --validators ${VALIDATORS} --rate ${rate} --duration 30s`.split(' ')
+  const printed = await launch({ ...side, home }, ['start', ...load, '--out', home])
+  const run = StartJson.safeParse(JSON.parse(await readFile(join(home, 'result.json'), 'utf8')))
+  if (!run.success) throw new BenchError(`no latency in ${side.tree}:\n${printed.slice(-2_000)}`)
+  const { latency, resources } = run.data
+  return {
+    'p50, ms': latency.summary.p50Ms,
+    'p99, ms': latency.summary.p99Ms,
+    cores: (1_000 * resources.cpuSeconds) / (resources.toMs - resources.fromMs),
+    'first block, s': Number(/First block of every shard (\d+\.\d) s/.exec(printed)?.[1]),
+  }
+}
+
+/** For each figure the median and range of both sides, and the ratios of ours to theirs. */
+export function comparisonText(commit: string, pairs: readonly Pair[]): string {
+  const rows = Object.keys(must(pairs[0], 'a pair has run').ours).map((label) => {
+    const valueOf = (side: Measurement): number => must(side[label], 'both sides have the figure')
+    const ratios = pairs.map(({ ours, theirs }) => valueOf(ours) / valueOf(theirs))
+    return [
+      label,
+      spreadText(pairs.map(({ theirs }) => valueOf(theirs))),
+      spreadText(pairs.map(({ ours }) => valueOf(ours))),
+      meanRatioText(ratios),
+      ratios.map(cellText).join(', '),
+    ]
+  })
+  return tableText([['', commit, 'this tree', 'mean ratio', 'each pair'], ...rows])
+}
+
+/** The geometric mean, with its standard error where there are several ratios. */
+function meanRatioText(ratios: readonly number[]): string {
+  const { length } = ratios
+  const logs = ratios.map(Math.log)
+  const meanLog = logs.reduce((sum, each) => sum + each, 0) / length
+  const mean = Math.exp(meanLog)
+  if (length < 2) return mean.toFixed(3)
+  const variance = logs.reduce((sum, each) => sum + (each - meanLog) ** 2, 0) / (length - 1)
+  return `${mean.toFixed(3)} ± ${(mean * Math.sqrt(variance / length)).toFixed(3)}`
 }

@@ -1,4 +1,4 @@
-/** Something on this machine keeps a bench from its figures: one sentence, no stack trace. */
+/** A bench cannot measure on this machine. The message is printed without a stack trace. */
 export class BenchError extends Error {
   override readonly name = 'BenchError'
 }

@@ -11,14 +11,13 @@ import {
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { InputError, loadNetworkOf, localPlace, targetsOf, waitForFirstBlock } from '@shardnet/cli'
-import type { Shape } from './context.ts'
-import { cpuMicrosecondsOf } from './process-readings.ts'
+import type { TestnetSize } from './context.ts'
 
 /** Validators of the one shard that is measured. */
 export const VALIDATORS = 4
 
 /** The size of `benchDocument`. */
-export const usualShape: Shape = {
+export const defaultSize: TestnetSize = {
   shards: 1,
   validators: VALIDATORS,
   accounts: defaultTestnet().spec.genesis.accountsPerShard,
@@ -29,16 +28,11 @@ export const usualShape: Shape = {
  * local testnet is.
  */
 export interface BenchTestnet {
-  readonly place: LocalPlace
-  readonly document: Testnet
-  readonly status: TestnetStatus
   readonly network: LoadNetwork
   readonly targets: readonly Target[]
   readonly pids: readonly number[]
   /** Name of the file system that the logs lie on. */
   readonly fileSystem: string
-  /** Processor time of all validators so far. */
-  cpuMicroseconds(): number
   scrapeAll(signal: AbortSignal): Promise<readonly Scrape[]>
 }
 
@@ -58,27 +52,38 @@ export function benchDocument(): Testnet {
  * @throws LogError when the folder lies in memory, LocalError when the testnet does not come up,
  * Error when a validator died.
  */
-export function withBenchTestnet<Result>(
+export async function withBenchTestnet<Result>(
   signal: AbortSignal,
   work: (testnet: BenchTestnet) => Promise<Result>,
   document = benchDocument(),
 ): Promise<Result> {
-  return withMortalTestnet(
-    signal,
-    async (testnet, launched) => {
-      const result = await work(testnet)
-      await mustBeUnbroken(launched, testnet.status)
+  mustBeLinux()
+  const { place, fileSystem } = await benchHome()
+  const home = await mkdtemp(join(place.home, 'bench-'))
+  try {
+    const launched = launchTestnet(
+      { ...place, home },
+      { document, isEphemeral: true, portsFrom: null },
+    )
+    try {
+      const status = await launched.waitUntilReady(signal)
+      await waitForFirstBlock(status, signal)
+      const result = await work(await benchTestnetOf(status, fileSystem))
+      await mustBeUnbroken(launched, status)
       return result
-    },
-    document,
-  )
+    } finally {
+      await launched.stop()
+    }
+  } finally {
+    await rm(home, { recursive: true, force: true })
+  }
 }
 
 /** @throws {InputError} on another system. */
 export function mustBeLinux(): void {
   if (process.platform !== 'linux')
     throw new InputError([
-      'benches that start validators: expected Linux, whose /proc says what processes take; name other benches',
+      'benches that start validators: expected Linux, because CPU time and memory are read from /proc',
     ])
 }
 
@@ -92,51 +97,19 @@ export async function benchHome(): Promise<{ place: LocalPlace; fileSystem: stri
   return { place, fileSystem: (await refuseMemoryFileSystem(place.home)).name }
 }
 
-/** As `withBenchTestnet`, for work that ends validators itself. */
-export async function withMortalTestnet<Result>(
-  signal: AbortSignal,
-  work: (testnet: BenchTestnet, launched: LaunchedTestnet) => Promise<Result>,
-  document = benchDocument(),
-): Promise<Result> {
-  mustBeLinux()
-  const { place, fileSystem } = await benchHome()
-  const home = await mkdtemp(join(place.home, 'bench-'))
-  const own = { ...place, home }
-  try {
-    const launched = launchTestnet(own, { document, isEphemeral: true, portsFrom: null })
-    try {
-      const status = await launched.waitUntilReady(signal)
-      await waitForFirstBlock(status, signal)
-      return await work(
-        await benchTestnetOf({ document, place: own, fileSystem }, status),
-        launched,
-      )
-    } finally {
-      await launched.stop()
-    }
-  } finally {
-    await rm(home, { recursive: true, force: true })
-  }
-}
-
-async function benchTestnetOf(
-  known: Pick<BenchTestnet, 'document' | 'place' | 'fileSystem'>,
-  status: TestnetStatus,
-): Promise<BenchTestnet> {
+async function benchTestnetOf(status: TestnetStatus, fileSystem: string): Promise<BenchTestnet> {
   const pids = status.validators.flatMap(({ pid }) => pid ?? [])
   return {
-    ...known,
-    status,
+    fileSystem,
     network: await loadNetworkOf(status),
     targets: targetsOf(status),
     pids,
-    cpuMicroseconds: () => pids.reduce((sum, pid) => sum + cpuMicrosecondsOf(pid), 0),
     scrapeAll: (signal) =>
       Promise.all(status.validators.map(({ httpAddress }) => scrape(httpAddress, signal))),
   }
 }
 
-/** Figures of a run during which a validator died and came back would be of something else. */
+/** A restart of a validator during the run would distort every figure. */
 async function mustBeUnbroken(launched: LaunchedTestnet, begun: TestnetStatus): Promise<void> {
   const now = await launched.status()
   const died = now?.validators.find(({ pid }, index) => pid !== begun.validators[index]?.pid)

@@ -1,36 +1,33 @@
+import type { Figures } from './figures.ts'
 import type { Tables } from './tables.ts'
 import type { Timing } from './window.ts'
 
 /** The size of a testnet; validators and accounts are those of each shard. */
-export interface Shape {
+export interface TestnetSize {
   readonly shards: number
   readonly validators: number
   readonly accounts: number
 }
 
-/** What the command line chose; each bench has its own defaults for the rest. */
-export interface BenchChoices extends Partial<Timing> {
-  readonly points?: readonly Shape[]
+/** Settings from the command line; each bench has its own defaults for those that are missing. */
+export interface BenchOptions extends Partial<Timing> {
+  readonly points?: readonly TestnetSize[]
 }
 
-/** What a bench is given, and where it leaves what is not a figure. */
+/** What the runner passes to a bench. A bench returns its figures, and reports the rest here. */
 export interface BenchContext {
   readonly signal: AbortSignal
   /** From 1 to the number of `--repeat`. */
-  readonly turn: number
-  readonly choices: BenchChoices
-  /** Progress for people. */
-  readonly say: (line: string) => void
-  /** A fact that belongs beside the figures. */
+  readonly repetition: number
+  readonly options: BenchOptions
+  /** Prints a line of progress. */
+  readonly log: (line: string) => void
+  /** Adds a setting or a property of the machine to the facts of the result. */
   readonly note: (name: string, value: string) => void
-  /** Why the figures are not to be trusted. */
-  readonly object: (problem: string) => void
-  /** A target that this turn missed, beside the limits of the figures. */
-  readonly miss: (words: string) => void
-  /** The rows of all turns so far; a bench adds its own. */
+  /** Marks the figures as unreliable, which makes the command exit with 1. */
+  readonly warn: (problem: string) => void
+  /** The rows of all repetitions so far; a bench appends its own. */
   readonly tables: Tables
-  /** Checks per second of one core, of the same turn. */
-  readonly checksPerSecond: number
-  /** Committed per second at saturation, of the same turn. */
-  readonly committedPerSecond: number
+  /** What the benches before this one measured in the same repetition. */
+  readonly earlier: Figures
 }

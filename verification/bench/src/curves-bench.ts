@@ -1,18 +1,18 @@
 import { bytesText } from '@shardnet/cli'
 import { BenchError } from './bench-error.ts'
-import { mustBeLinux, usualShape, VALIDATORS } from './bench-testnet.ts'
-import type { BenchContext, Shape } from './context.ts'
+import { mustBeLinux, defaultSize, VALIDATORS } from './bench-testnet.ts'
+import type { BenchContext, TestnetSize } from './context.ts'
 import type { Figures } from './figures.ts'
 import { saturate } from './saturate.ts'
 import type { Row } from './tables.ts'
 import type { Timing } from './window.ts'
 
 /** The three curves meet in the first point. */
-const POINTS: readonly Shape[] = [
-  usualShape,
-  ...[2, 4].map((shards) => ({ ...usualShape, shards })),
-  ...[7, 16, 31].map((validators) => ({ ...usualShape, validators })),
-  { ...usualShape, accounts: 1_000_000 },
+const POINTS: readonly TestnetSize[] = [
+  defaultSize,
+  ...[2, 4].map((shards) => ({ ...defaultSize, shards })),
+  ...[7, 16, 31].map((validators) => ({ ...defaultSize, validators })),
+  { ...defaultSize, accounts: 1_000_000 },
 ]
 
 /** Generous: a point that makes the machine swap or kill would spoil the others. */
@@ -31,48 +31,48 @@ const UNMEASURED = {
 
 /** Saturation by shards, validators and accounts. A point that fails does not stop the others. */
 export async function measureCurves(context: BenchContext): Promise<Figures> {
-  const { signal, choices, say, tables } = context
+  const { signal, options, log, tables } = context
   mustBeLinux()
-  for (const point of choices.points ?? POINTS) {
+  for (const point of options.points ?? POINTS) {
     const name = `${point.shards}x${point.validators}x${point.accounts}`
-    say(`curves: ${name}`)
+    log(`curves: ${name}`)
     const row = await measurePoint(context, point, name).catch((error: unknown) => {
       signal.throwIfAborted()
       if (!(error instanceof Error)) throw error
-      context.object(`${name} has no figures: ${error.message}`)
+      context.warn(`${name} has no figures: ${error.message}`)
       return { ...point, ...UNMEASURED, problem: error.message }
     })
     tables.curves.push(row)
     // The table comes only after minutes.
     if (row.committedPerSecond !== null)
-      say(`curves: ${name} commits ${Math.round(row.committedPerSecond)}/s`)
+      log(`curves: ${name} commits ${Math.round(row.committedPerSecond)}/s`)
   }
   return {}
 }
 
 async function measurePoint(
   context: BenchContext,
-  point: Shape,
+  point: TestnetSize,
   name: string,
 ): Promise<Row<'curves'>> {
   mustFit(point, process.availableMemory())
-  const timing = { ...timingOf(point), ...context.choices }
+  const timing = { ...timingOf(point), ...context.options }
   const { saturation, accounts, result, fileSystem } = await saturate(context, point, timing)
   context.note('file system', fileSystem)
   const { warmUpMs, windowMs } = timing
   context.note(name, `${warmUpMs / 1_000} s of warm-up, a window of ${windowMs / 1_000} s`)
-  if (result.counts.lost > 0) context.object(`${name} lost ${result.counts.lost} transactions`)
+  if (result.counts.lost > 0) context.warn(`${name} lost ${result.counts.lost} transactions`)
   return { ...point, accounts, ...saturation, problem: '' }
 }
 
 /** More processes take longer until their code is compiled, and make fewer blocks. */
-function timingOf({ shards, validators }: Shape): Timing {
+function timingOf({ shards, validators }: TestnetSize): Timing {
   const isCrowded = shards * validators > 2 * VALIDATORS
   return isCrowded ? { warmUpMs: 12_000, windowMs: 15_000 } : { warmUpMs: 8_000, windowMs: 8_000 }
 }
 
 /** @throws {BenchError} when a testnet of that size and its load may need more memory. */
-export function mustFit({ shards, validators, accounts }: Shape, freeBytes: number): void {
+export function mustFit({ shards, validators, accounts }: TestnetSize, freeBytes: number): void {
   const each = VALIDATOR_BYTES + accounts * ACCOUNT_BYTES
   const bytes = shards * validators * each + GENERATOR_BYTES
   if (bytes > freeBytes)

@@ -6,16 +6,14 @@ const RATE_PER_SECOND = 25_000
 const FOR_MS = 8_000
 
 /**
- * The load generator alone: what it offers over real sockets, how late, and for how much of a core.
+ * The load generator alone against a sink: its rate, its lateness and its CPU time.
  */
-export async function measureGenerator({ signal, note, object }: BenchContext): Promise<Figures> {
+export async function measureGenerator({ signal, note, warn }: BenchContext): Promise<Figures> {
   const rates = await measureGeneratorRates(RATE_PER_SECOND, FOR_MS, signal)
   note('generator', `${RATE_PER_SECOND}/s constant for ${FOR_MS / 1_000} s, signed before`)
-  for (const reason of rates.reasons) object(reason)
-  if (rates.received < rates.sent)
-    object(`${rates.sent - rates.received} transactions never arrived`)
-  if (rates.committed < rates.sent)
-    object(`${rates.sent - rates.committed} were not seen to commit`)
+  for (const reason of rates.reasons) warn(reason)
+  if (rates.received < rates.sent) warn(`${rates.sent - rates.received} transactions never arrived`)
+  if (rates.committed < rates.sent) warn(`${rates.sent - rates.committed} were not seen to commit`)
   return {
     generatorSentPerSecond: rates.sentPerSecond,
     generatorLatenessP50Ms: rates.latenessP50Ms,

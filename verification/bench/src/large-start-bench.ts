@@ -17,7 +17,7 @@ const LAYOUT = { shards: 112, validatorsPerShard: 370, accountsPerShard: 10_000 
 const ALONE_MS = 10_000
 const Ready = z.object({ kind: z.literal('ready') })
 
-/** One real validator of the network of 2018, whose peers are all down. */
+/** Starts one real validator of a network of 41,440, whose peers are all down. */
 export async function measureLargeStart({ signal, note }: BenchContext): Promise<Figures> {
   const { home } = localPlace()
   await mkdir(home, { recursive: true })

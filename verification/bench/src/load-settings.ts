@@ -22,14 +22,14 @@ export function benchWorkload(seed: number): Workload {
  * For a closed loop on validators that all stay up. Queues are long there by design, and a copy
  * that a client sent to another validator would be checked and ordered a second time.
  */
-export const patientPauses = {
+export const longRetryPauses = {
   unansweredMs: 30_000,
   acknowledgedMs: 30_000,
   lostMs: 300,
   refusedMs: 250,
 }
 
-/** The bench judges by itself; a verdict on the run is not asked for. */
+/** No criteria for rate or latency: a bench reports them without a verdict. */
 export const benchCriteria: Criteria = {
   committedPerSecondMin: null,
   p99MaxMs: null,

@@ -2,26 +2,27 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import {
+  describeError,
   exitCode,
   isInterruption,
-  peopleStream,
-  reportOf,
+  textStream,
   watchInterrupts,
   writeJson,
 } from '@shardnet/cli'
-import { parseBenchArguments, usage } from './bench-arguments.ts'
+import { compareWithCommit } from './against.ts'
+import { type MeasureCommand, parseCommand } from './flags.ts'
+import { committedHead, record } from './record.ts'
 import { resultText } from './result-text.ts'
 import { runBenches } from './run-benches.ts'
 
-/** The rehearsal of the operator at scale needs clusters, which are a room of their own. */
+/** The operator's scale test needs Kubernetes, so it lives in e2e and parses its own flags. */
 const SCALE = join(import.meta.dirname, '..', '..', 'e2e', 'scale', 'main.ts')
 
-const AGAINST = join(import.meta.dirname, 'against.ts')
+const log = (line: string): void => void process.stderr.write(`${line}\n`)
 
-/** Runs another program to its end, as if it had been typed. */
-async function runInstead(file: string, words: readonly string[]): Promise<number> {
-  const child = spawn(process.execPath, [file, ...words], { stdio: 'inherit' })
-  // A terminal tells both of us: the child ends in good order, and we with it.
+async function runScaleTest(args: readonly string[]): Promise<number> {
+  const child = spawn(process.execPath, [SCALE, ...args], { stdio: 'inherit' })
+  // A terminal signals the child too. Either way we wait until it has shut down.
   for (const name of ['SIGINT', 'SIGTERM'] as const)
     process.on(name, () => {
       if (!process.stdin.isTTY) child.kill(name)
@@ -30,26 +31,30 @@ async function runInstead(file: string, words: readonly string[]): Promise<numbe
   return typeof code === 'number' ? code : exitCode.failed
 }
 
-async function main(): Promise<number> {
-  if (process.argv.includes('--operator')) return runInstead(SCALE, process.argv.slice(2))
-  if (process.argv.some((word) => word.startsWith('--against')))
-    return runInstead(AGAINST, process.argv.slice(2))
-  const { names, repeat, json, choices, isHelp } = parseBenchArguments(process.argv.slice(2))
-  if (isHelp) {
-    process.stdout.write(usage)
-    return exitCode.passed
+async function measure(command: MeasureCommand, signal: AbortSignal): Promise<number> {
+  // Before the run, so that nobody waits for figures that cannot be recorded.
+  const commit = command.isRecorded ? committedHead() : null
+  const result = await runBenches({ ...command, signal, log })
+  textStream(command.json).write(resultText(result))
+  if (command.json !== undefined) writeJson(command.json, result)
+  if (commit !== null) {
+    for (const file of record(command, result, commit)) log(`Recorded ${file}`)
+    log('Run `npm run generate` to update docs/reference/benchmarks.md.')
   }
-  const say = (line: string): void => void process.stderr.write(`${line}\n`)
+  return result.problems.length === 0 ? exitCode.passed : exitCode.failed
+}
+
+async function main(args: readonly string[]): Promise<number> {
+  if (args.includes('--operator')) return runScaleTest(args)
+  const command = parseCommand(args)
   const interrupt = watchInterrupts(
-    () => say('Ending in good order; press Ctrl-C again to end at once.'),
+    () => log('Shutting down; press Ctrl-C again to exit at once.'),
     () => process.exit(exitCode.interrupted),
   )
   try {
-    const result = await runBenches({ names, repeat, choices, signal: interrupt.signal, say })
-    peopleStream(json ?? undefined).write(resultText(result))
-    if (json !== null) writeJson(json, result)
-    const isGood = result.problems.length === 0 && result.missed.length === 0
-    return isGood ? exitCode.passed : exitCode.failed
+    if (command.kind === 'measure') return await measure(command, interrupt.signal)
+    await compareWithCommit(command, interrupt.signal, log)
+    return exitCode.passed
   } catch (error) {
     if (isInterruption(error, interrupt.signal)) return exitCode.interrupted
     throw error
@@ -59,9 +64,9 @@ async function main(): Promise<number> {
 }
 
 try {
-  process.exitCode = await main()
+  process.exitCode = await main(process.argv.slice(2))
 } catch (error) {
-  const { code, text } = reportOf(error)
-  process.stderr.write(`shardnet bench: ${text}\n`)
+  const { code, text } = describeError(error)
+  if (text !== '') log(`shardnet bench: ${text}`)
   process.exitCode = code
 }

@@ -1,33 +1,19 @@
 import {
   measureBatchCosts,
   measureBlockVotes,
-  measureExecutionRate,
-  measureLogRates,
-  measureNetworkRates,
+  measureExecutionCost,
+  measureLogCost,
+  measureNetworkCost,
+  measureSignatureRates,
 } from '@shardnet/node/bench'
-import { must } from '@shardnet/protocol/primitives'
 import { benchHome, VALIDATORS } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { TRANSFER_BYTES } from './load-settings.ts'
-import type { Row } from './tables.ts'
-import { targetFigureDefinitions } from './target-figures.ts'
 
 const TRANSACTIONS_PER_BLOCK = 2_000
-const NETWORK_MEGABYTES = 50
-const FRAME_BYTES = 262_144
 
-const PARTS = [
-  ['signature', 'microSignatureMicroseconds'],
-  ['execution', 'microExecutionMicroseconds'],
-  ['admission and batch form', 'microBatchMicroseconds'],
-  ['network', 'microNetworkMicroseconds'],
-  ['log', 'microLogMicroseconds'],
-  ['BLS', 'microVotesMicroseconds'],
-] as const
-type Prices = Readonly<Record<(typeof PARTS)[number][1], number>>
-
-/** Processor time in microseconds, in the units in which the parts are measured. */
+/** CPU time in microseconds, in the units in which the parts are measured. */
 export interface PartCosts {
   /** Of one transaction. */
   readonly signature: number
@@ -41,29 +27,37 @@ export interface PartCosts {
   readonly votes: number
 }
 
-/** What each part of a validator takes for one transaction, each part alone. */
-export async function measureMicro({ signal, note, tables }: BenchContext): Promise<Figures> {
+/** The signature kernel beside its WebAssembly build and node:crypto. */
+export async function measureSignatures({ note }: BenchContext): Promise<Figures> {
+  const rates = measureSignatureRates()
+  note('signature kernel', rates.kernel)
+  return {
+    kernelChecksPerSecondPerCore: rates.newSenders,
+    kernelKnownSenderChecksPerSecondPerCore: rates.cachedSenders,
+    webAssemblyChecksPerSecondPerCore: rates.webAssembly,
+    nodeCryptoChecksPerSecond: rates.nodeCrypto,
+  }
+}
+
+/** The CPU time that each part of a validator takes for one transaction, each part alone. */
+export async function measureMicro({ signal, note }: BenchContext): Promise<Figures> {
   const { place, fileSystem } = await benchHome()
   note('file system', fileSystem)
   const { kernel, ...batch } = await measureBatchCosts()
   note('signature kernel', kernel)
-  const log = (await measureLogRates(place.home)).cpuMicrosecondsPerKilobyte
+  const log = await measureLogCost(place.home)
   signal.throwIfAborted()
-  const { rates } = await measureNetworkRates(NETWORK_MEGABYTES, [FRAME_BYTES])
+  const network = await measureNetworkCost()
   signal.throwIfAborted()
-  const network = must(rates[0], 'one size was measured').cpuMicrosecondsPerKilobyte
-  const execution = measureExecutionRate(TRANSACTIONS_PER_BLOCK).cpuMicroseconds
-  const votes = await measureBlockVotes()
-  const prices = pricesOf({ ...batch, execution, network, log, votes })
-  tables.micro.push(...rowsOfPrices(prices))
-  return { ...prices, blockVotesMicroseconds: votes }
+  const execution = measureExecutionCost(TRANSACTIONS_PER_BLOCK)
+  return perTransaction({ ...batch, execution, network, log, votes: await measureBlockVotes() })
 }
 
-/** For one transaction and one validator of four, of which each admits a quarter. */
-export function pricesOf(costs: PartCosts): Prices {
+/** The costs for one transaction and one validator of four, of which each admits a quarter. */
+export function perTransaction(costs: PartCosts): Figures {
   const kilobytes = TRANSFER_BYTES / 1_000
   const others = VALIDATORS - 1
-  return {
+  const parts = {
     microSignatureMicroseconds: costs.signature,
     microExecutionMicroseconds: costs.execution,
     microBatchMicroseconds: (costs.admission + others * costs.form) / VALIDATORS,
@@ -71,22 +65,6 @@ export function pricesOf(costs: PartCosts): Prices {
     microLogMicroseconds: kilobytes * costs.log,
     microVotesMicroseconds: costs.votes / TRANSACTIONS_PER_BLOCK,
   }
-}
-
-/** A row for each part, and one for their sum. */
-export function rowsOfPrices(prices: Prices): Row<'micro'>[] {
-  const parts = PARTS.map(([part, name]) => ({
-    part,
-    microseconds: prices[name],
-    limitMicroseconds: targetFigureDefinitions[name].atMost,
-  }))
-  const all = {
-    part: 'together',
-    microseconds: parts.reduce((sum, part) => sum + part.microseconds, 0),
-    limitMicroseconds: parts.reduce((sum, part) => sum + part.limitMicroseconds, 0),
-  }
-  return [...parts, all].map((row) => ({
-    ...row,
-    isMet: row.microseconds <= row.limitMicroseconds,
-  }))
+  const total = Object.values(parts).reduce((sum, part) => sum + part, 0)
+  return { ...parts, microTotalMicroseconds: total }
 }

@@ -1,51 +1,49 @@
-import type { z } from 'zod'
 import { tableText } from '@shardnet/cli'
-import type { BenchResult } from './bench-result.ts'
-import { type FigureDefinition, figureDefinitions, figureNames } from './figures.ts'
-import { rowShapes, type TableName } from './tables.ts'
+import { type BenchResult, spreadOf } from './bench-result.ts'
+import { figureDefinitions, figureNames } from './figures.ts'
+import { rowShapes, type TableName, titleOf } from './tables.ts'
 
-/** The table that people read. */
+/** A value in a row of a table; null where nothing was measured. */
+export type Cell = string | number | null
+
+/** A result as the terminal shows it. */
 export function resultText(result: BenchResult): string {
-  const hasTurns = result.repeat > 1
-  const rows = figureNames.flatMap((name) => {
+  const figures = figureNames.flatMap((name) => {
+    const { unit, label } = figureDefinitions[name]
     const figure = result.figures[name]
-    if (figure === undefined) return []
-    const { unit, text, atMost, atLeast }: FigureDefinition = figureDefinitions[name]
-    const most = atMost === undefined ? '' : ` At most ${atMost}.`
-    const limit = atLeast === undefined ? most : ` At least ${atLeast}.`
-    const spread = hasTurns ? [`${numberText(figure.min)} – ${numberText(figure.max)}`] : []
-    return [[name, numberText(figure.median), ...spread, unit, `${text}${limit}`]]
+    return figure === undefined ? [] : [[name, spreadText(figure.values), unit, label]]
   })
   const facts = tableText(result.facts.map(({ name, value }) => [name, value]))
-  const problems = result.problems.map((problem) => `NOT TO BE TRUSTED: ${problem}`)
-  const missed = result.missed.map((words) => `MISSED: ${words}`)
-  const tables = Object.entries(result.tables ?? {}).map(([name, each]) =>
+  const problems = result.problems.map((problem) => `UNRELIABLE: ${problem}`)
+  const tables = Object.entries(result.tables).map(([name, rows]) =>
     // The keys of the tables are what their type says.
-    rowsText(name as TableName, each),
+    rowsText(name as TableName, rows),
   )
-  const parts = [facts, tableText(rows), ...tables, ...missed, ...problems]
-  return [...parts.filter((part) => part !== ''), ''].join('\n\n')
+  const parts = [facts, tableText(figures), ...tables, ...problems]
+  return `${parts.filter((part) => part !== '').join('\n\n')}\n`
 }
-
-type Cell = string | number | boolean | null
 
 /** One table under the titles of its columns; empty without rows. */
 export function rowsText(name: TableName, rows: readonly Readonly<Record<string, Cell>>[]): string {
   if (rows.length === 0) return ''
-  const columns = Object.entries<z.ZodType>(rowShapes[name].shape)
+  const columns = Object.keys(rowShapes[name].shape)
   return tableText([
-    columns.map(([, shape]) => shape.meta()?.title ?? ''),
-    ...rows.map((row) => columns.map(([key]) => cellText(row[key] ?? null))),
+    columns.map((column) => titleOf(name, column)),
+    ...rows.map((row) => columns.map((column) => cellText(row[column] ?? null))),
   ])
 }
 
-function cellText(cell: Cell): string {
-  if (typeof cell === 'number') return numberText(cell)
-  if (typeof cell === 'boolean') return cell ? 'yes' : 'NO'
-  return cell ?? '–'
+/** The median of repeated measurements, with their range if they differ: `12 (10–15)`. */
+export function spreadText(values: readonly number[]): string {
+  if (values.length === 0) return cellText(null)
+  const { min, median, max } = spreadOf(values)
+  const [low, high] = [cellText(min), cellText(max)]
+  return low === high ? low : `${cellText(median)} (${low}–${high})`
 }
 
-function numberText(value: number): string {
-  const digits = Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2
-  return value.toLocaleString('en-US', { maximumFractionDigits: digits })
+/** Numbers get thousands separators, and decimals only below 100. */
+export function cellText(cell: Cell): string {
+  if (typeof cell !== 'number') return cell ?? '–'
+  const digits = Math.abs(cell) >= 100 ? 0 : Math.abs(cell) >= 10 ? 1 : 2
+  return cell.toLocaleString('en-US', { maximumFractionDigits: digits })
 }

@@ -2,10 +2,10 @@ import { type LoadResult, runSaturation, type SaturationOptions } from '@shardne
 import type { Scrape } from '@shardnet/node/metrics'
 import { BenchError } from './bench-error.ts'
 import { benchDocument, type BenchTestnet, VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
-import type { BenchContext, Shape } from './context.ts'
-import { benchCriteria, benchWorkload, patientPauses } from './load-settings.ts'
-import { megabytesOf } from './process-readings.ts'
-import { commitsIn, type Cost, costOf, type Moment, momentOf, type Timing } from './window.ts'
+import type { BenchContext, TestnetSize } from './context.ts'
+import { benchCriteria, benchWorkload, longRetryPauses } from './load-settings.ts'
+import { pssMegabytesOf } from './process-readings.ts'
+import { commitsIn, type Cost, costOf, type Sample, takeSample, type Timing } from './window.ts'
 
 /** What transactions are signed for at first, with four validators in a shard. */
 const EXPECTED_PER_SECOND = 12_000
@@ -17,7 +17,7 @@ const START_MS_MAX = 120_000
 /** Keys of accounts are derived at the first start, and each validator hashes its state. */
 const START_MS_PER_ACCOUNT = 0.2
 
-/** What a network at its limit committed and took in the window, and its memory after it. */
+/** Throughput and CPU time of a saturated network in the window, and its memory after it. */
 export interface Saturation extends Cost {
   readonly memoryMegabytes: number
 }
@@ -25,7 +25,7 @@ export interface Saturation extends Cost {
 /** One run at saturation, with the metrics of its validators before and after. */
 export interface SaturatedRun {
   readonly result: LoadResult
-  readonly moments: readonly Moment[]
+  readonly samples: readonly Sample[]
   readonly before: readonly Scrape[]
   readonly after: readonly Scrape[]
 }
@@ -39,38 +39,38 @@ interface Attempt extends SaturatedRun {
 }
 
 /**
- * Brings up a testnet and keeps it at its limit with transfers that were signed before. Where they
+ * Brings up a testnet and saturates it with transfers that were signed before. Where they
  * run out before the end of the window, it begins again with more.
  * @throws {BenchError} when the testnet does not come up in time, or the window has fewer
  * than two commits; LocalError and LoadError as the testnet and its load do.
  */
 export async function saturate(
   context: BenchContext,
-  shape: Shape,
+  size: TestnetSize,
   timing: Timing,
 ): Promise<Attempt & { readonly saturation: Saturation }> {
-  let perSecond = (EXPECTED_PER_SECOND * VALIDATORS) / shape.validators
+  let perSecond = (EXPECTED_PER_SECOND * VALIDATORS) / size.validators
   for (;;) {
-    const attempt = await attemptAt(context, shape, timing, perSecond)
-    const { result, moments, memoryMegabytes } = attempt
+    const attempt = await attemptAt(context, size, timing, perSecond)
+    const { result, samples, memoryMegabytes } = attempt
     if (result.window.toMs >= timing.warmUpMs + timing.windowMs) {
-      const saturation = saturationOf(moments, timing, memoryMegabytes)
+      const saturation = saturationOf(samples, timing, memoryMegabytes)
       return { ...attempt, saturation }
     }
-    context.say('the signed transactions ran out before the end of the window; again with more')
+    context.log('the signed transactions ran out before the end of the window; again with more')
     // The code is cold at first, so the second half of a short run is nearer to its limit.
-    const late = costOf(moments.slice(moments.length >> 1))
+    const late = costOf(samples.slice(samples.length >> 1))
     perSecond = 1.4 * Math.max(perSecond, late?.committedPerSecond ?? 0)
   }
 }
 
 /** @throws {BenchError} when the window has fewer than two commits. */
 export function saturationOf(
-  moments: readonly Moment[],
+  samples: readonly Sample[],
   timing: Timing,
   memoryMegabytes: number,
 ): Saturation {
-  const cost = costOf(commitsIn(moments, timing))
+  const cost = costOf(commitsIn(samples, timing))
   if (cost !== null) return { ...cost, memoryMegabytes }
   const seconds = timing.windowMs / 1_000
   throw new BenchError(
@@ -79,27 +79,27 @@ export function saturationOf(
 }
 
 async function attemptAt(
-  { signal, say }: BenchContext,
-  shape: Shape,
+  { signal, log }: BenchContext,
+  size: TestnetSize,
   { warmUpMs, windowMs }: Timing,
   perSecond: number,
 ): Promise<Attempt> {
   const forMsMax = warmUpMs + windowMs
-  const inFlightMax = Math.ceil((IN_FLIGHT_MAX * VALIDATORS) / shape.validators)
+  const inFlightMax = Math.ceil((IN_FLIGHT_MAX * VALIDATORS) / size.validators)
   const transactions = Math.ceil((perSecond * forMsMax) / 1_000) + inFlightMax
-  const accounts = Math.max(shape.accounts, Math.ceil(transactions / shape.shards / NONCES))
-  return withTestnetOf({ ...shape, accounts }, signal, async (testnet) => {
+  const accounts = Math.max(size.accounts, Math.ceil(transactions / size.shards / NONCES))
+  return withTestnetOf({ ...size, accounts }, signal, async (testnet) => {
     const { pids, fileSystem } = testnet
     const before = await testnet.scrapeAll(signal)
-    const moments: Moment[] = []
-    say(`signing ${transactions} transactions`)
+    const samples: Sample[] = []
+    log(`signing ${transactions} transactions`)
     const result = await runClosedLoop(testnet, signal, {
       ...{ transactions, inFlightMax, warmUpMs, forMsMax },
-      onProgress: (progress) => moments.push(momentOf(pids, progress)),
+      onProgress: (progress) => samples.push(takeSample(pids, progress)),
     })
-    const memoryMegabytes = megabytesOf(pids).mean
+    const memoryMegabytes = pssMegabytesOf(pids).mean
     const after = await testnet.scrapeAll(signal)
-    return { result, moments, before, after, accounts, inFlightMax, fileSystem, memoryMegabytes }
+    return { result, samples, before, after, accounts, inFlightMax, fileSystem, memoryMegabytes }
   })
 }
 
@@ -111,7 +111,7 @@ export async function runClosedLoop(
   signal: AbortSignal,
   plan: LoopPlan,
 ): Promise<LoadResult> {
-  const load = { workload: benchWorkload(1), criteria: benchCriteria, pauses: patientPauses }
+  const load = { workload: benchWorkload(1), criteria: benchCriteria, pauses: longRetryPauses }
   const result = await runSaturation({ network, targets, signal, ...load, ...plan })
   signal.throwIfAborted()
   return result
@@ -119,7 +119,7 @@ export async function runClosedLoop(
 
 /** `withBenchTestnet` for any size, with a limit on the time until its first block. */
 export async function withTestnetOf<Result>(
-  { shards, validators, accounts }: Shape,
+  { shards, validators, accounts }: TestnetSize,
   signal: AbortSignal,
   work: (testnet: BenchTestnet) => Promise<Result>,
 ): Promise<Result> {

@@ -1,62 +1,62 @@
 import { bucketsBetween, quantileOf } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
+import { must } from '@shardnet/protocol/primitives'
 import { availableParallelism } from 'node:os'
+import { BenchError } from './bench-error.ts'
 import { VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { runClosedLoop, type SaturatedRun } from './saturate.ts'
-import { costOf, type Moment, momentOf } from './window.ts'
+import { costOf, type Sample, takeSample } from './window.ts'
 
 /** Enough for a window of seconds on fast cores, and within the nonces of 10,000 accounts. */
 const TRANSACTIONS = 400_000
-/** As in every earlier commit, for `--against`. */
+/** `--against` compares with the same bench of other commits, so the load must not change. */
 const IN_FLIGHT_MAX = 16_000
 const WARM_UP_MS = 4_000
 const FOR_MS_MAX = 16_000
 
-/**
- * As fast as four validators take signed transactions, and what that costs. Needs the kernel's rate
- * for the bound.
- */
+/** The peak throughput of four validators under a closed loop of presigned transfers. */
 export async function measureSaturation(context: BenchContext): Promise<Figures> {
-  const { signal, say } = context
+  const { signal, log } = context
   return withBenchTestnet(signal, async (testnet) => {
     const before = await testnet.scrapeAll(signal)
-    const moments: Moment[] = []
-    say(`saturation: signing ${TRANSACTIONS} transactions`)
+    const samples: Sample[] = []
+    log(`saturation: signing ${TRANSACTIONS} transactions`)
     const result = await runClosedLoop(testnet, signal, {
       transactions: TRANSACTIONS,
       inFlightMax: IN_FLIGHT_MAX,
       warmUpMs: WARM_UP_MS,
       forMsMax: FOR_MS_MAX,
-      onSigned: () => say('saturation: sending'),
-      onProgress: (progress) => moments.push(momentOf(testnet.pids, progress)),
+      onSigned: () => log('saturation: sending'),
+      onProgress: (progress) => samples.push(takeSample(testnet.pids, progress)),
     })
     const after = await testnet.scrapeAll(signal)
     context.note('file system', testnet.fileSystem)
     context.note('saturation', `${IN_FLIGHT_MAX} in flight, ${TRANSACTIONS} signed before`)
-    return saturationFigures(context, { result, moments, before, after })
+    return saturationFigures(context, { result, samples, before, after })
   })
 }
 
 function saturationFigures(context: BenchContext, saturated: SaturatedRun): Figures {
-  const { result, moments, before, after } = saturated
+  const { result, samples, before, after } = saturated
   const { fromMs, toMs } = result.window
-  const inWindow = moments.filter(({ elapsedMs }) => elapsedMs >= fromMs && elapsedMs <= toMs)
+  const inWindow = samples.filter(({ elapsedMs }) => elapsedMs >= fromMs && elapsedMs <= toMs)
   const cost = costOf(inWindow)
-  if (cost === null) throw new Error('nothing was committed in the measured window')
+  if (cost === null) throw new BenchError('nothing was committed in the measured window')
   const { committedPerSecond: perSecond, cpuMicroseconds: validators } = cost
   const load = cost.loadCpuMicroseconds
   checkCounts(context, saturated)
-  const { checksPerSecond } = context
+  const checksPerSecond = must(
+    context.earlier.kernelChecksPerSecondPerCore,
+    'signatures ran before',
+  )
   const bound = (availableParallelism() * checksPerSecond) / VALIDATORS
   const { summary } = result.latency
   return {
     boundPerSecond: bound,
     signedCommittedPerSecond: perSecond,
     ratioToBound: perSecond / bound,
-    ratioToBoundByProcessorTime: (VALIDATORS * 1e6) / checksPerSecond / (validators + load),
-    processorBoundPerSecond: (availableParallelism() * 1e6) / (validators + load),
     processorShare: cost.processorShare,
     othersShare: cost.othersShare,
     cpuMicrosecondsPerTransaction: validators,
@@ -100,15 +100,15 @@ function totalOf(scrapes: readonly Scrape[], name: string): number {
   return scrapes.reduce((sum, each) => sum + each.total(name), 0)
 }
 
-/** What has to hold for the figures to mean what they say. */
+/** Warns unless every validator checked every signature and no transaction was lost. */
 export function checkCounts(context: BenchContext, { result, before, after }: SaturatedRun): void {
   const { counts } = result
   const checks = checksBetween(before, after)
   if (checks < counts.committed * VALIDATORS)
-    context.object(
+    context.warn(
       `${checks} signatures were checked, fewer than ${counts.committed} committed x ${VALIDATORS}`,
     )
-  if (counts.lost > 0) context.object(`${counts.lost} transactions were lost`)
+  if (counts.lost > 0) context.warn(`${counts.lost} transactions were lost`)
   const committedEverywhere = totalOf(after, 'shardnet_ledger_results_total')
-  if (committedEverywhere === 0) context.object('no validator executed anything')
+  if (committedEverywhere === 0) context.warn('no validator executed anything')
 }

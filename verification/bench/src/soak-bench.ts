@@ -1,9 +1,9 @@
 import type { LoadProgress } from '@shardnet/load-generator'
 import { BenchError } from './bench-error.ts'
-import { usualShape } from './bench-testnet.ts'
+import { defaultSize } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
-import { megabytesOf } from './process-readings.ts'
+import { pssMegabytesOf } from './process-readings.ts'
 import { IN_FLIGHT_MAX, runClosedLoop, withTestnetOf } from './saturate.ts'
 import type { Row } from './tables.ts'
 
@@ -16,20 +16,20 @@ const READINGS = 20
  * on the same cores, so the rate is below that of `saturation`.
  */
 export async function measureSoak(context: BenchContext): Promise<Figures> {
-  const { signal, say, note } = context
-  const forMs = context.choices.windowMs ?? FOR_MS
+  const { signal, log, note } = context
+  const forMs = context.options.windowMs ?? FOR_MS
   const rows: Row<'soak'>[] = []
-  await withTestnetOf({ ...usualShape, accounts: ACCOUNTS }, signal, async (testnet) => {
+  await withTestnetOf({ ...defaultSize, accounts: ACCOUNTS }, signal, async (testnet) => {
     let last = { elapsedMs: 0, committed: 0 }
     const onProgress = ({ elapsedMs, committed }: LoadProgress): void => {
       if (rows.length === READINGS || elapsedMs < ((rows.length + 1) * forMs) / READINGS) return
-      const { mean, max } = megabytesOf(testnet.pids)
+      const { mean, max } = pssMegabytesOf(testnet.pids)
       const seconds = Math.round(elapsedMs / 1_000)
       const committedPerSecond =
         (1_000 * (committed - last.committed)) / (elapsedMs - last.elapsedMs)
       rows.push({ seconds, committedPerSecond, memoryMegabytes: mean, memoryMegabytesMax: max })
       last = { elapsedMs, committed }
-      say(`soak: ${seconds} s, ${Math.round(committedPerSecond)}/s, ${Math.round(max)} MB`)
+      log(`soak: ${seconds} s, ${Math.round(committedPerSecond)}/s, ${Math.round(max)} MB`)
     }
     const { counts } = await runClosedLoop(testnet, signal, {
       onProgress,
@@ -39,7 +39,7 @@ export async function measureSoak(context: BenchContext): Promise<Figures> {
       warmUpMs: 0,
       forMsMax: forMs,
     })
-    if (counts.lost > 0) context.object(`${counts.lost} transactions were lost`)
+    if (counts.lost > 0) context.warn(`${counts.lost} transactions were lost`)
   })
   note('soak', `${ACCOUNTS} accounts, ${IN_FLIGHT_MAX} in flight, signed while they are sent`)
   context.tables.soak.push(...rows)

@@ -2,37 +2,41 @@ import { z } from 'zod'
 
 const text = (title: string, description: string) => z.string().meta({ title, description })
 const number = (title: string, description: string) => z.number().meta({ title, description })
-const numberOrNone = (title: string, description: string) =>
+const numberOrNull = (title: string, description: string) =>
   z.number().nullable().meta({ title, description })
 
-/** What a saturated network committed and took. Null where it could not be measured. */
+const MEMORY = 'Proportional memory (PSS) of a validator, mean.'
+const OTHERS = 'Share of the CPU that other processes took.'
+
+/** Throughput and cost of a saturated network. Null where it could not be measured. */
 const saturated = {
-  committedPerSecond: numberOrNone('committed/s', 'Transactions in committed blocks a second.'),
-  cpuMicroseconds: numberOrNone('CPU µs', 'Processor time of all validators for a transaction.'),
-  loadCpuMicroseconds: numberOrNone('generator µs', 'The same of the load generator.'),
-  memoryMegabytes: numberOrNone('MB', 'Proportional memory (PSS) of a validator, mean.'),
-  processorShare: numberOrNone('busy', 'Part of the machine that validators and generator took.'),
-  othersShare: numberOrNone('others', 'Part of the machine that other processes took.'),
+  committedPerSecond: numberOrNull('committed/s', 'Transactions in committed blocks a second.'),
+  cpuMicroseconds: numberOrNull('CPU µs', 'CPU time of all validators for a transaction.'),
+  loadCpuMicroseconds: numberOrNull('generator µs', 'The same of the load generator.'),
+  memoryMegabytes: numberOrNull('MB', MEMORY),
+  processorShare: numberOrNull('busy', 'Share of the CPU that validators and generator took.'),
+  othersShare: numberOrNull('others', OTHERS),
 }
 
-/** By table its row; the title of a field heads its column. */
+/** The row of each table that a bench fills; the title of a field heads its column. */
 export const rowShapes = {
-  peers: z.strictObject({
-    pair: number('pair', 'From 1; the rows of a pair stand in the order in which they ran.'),
-    side: text('side', 'shardnet, or CometBFT with its settings.'),
-    ...saturated,
-    ratio: numberOrNone('ratio', 'Committed by shardnet in this pair over committed in this row.'),
-    target: text('target', 'What the ratio or the processor time should be; may be empty.'),
-    isMet: z.boolean().nullable().meta({ title: 'met', description: 'Null without a target.' }),
+  latency: z.strictObject({
+    load: text('load', 'light, or half of the rate at saturation.'),
+    committedPerSecond: number('committed/s', 'Transactions confirmed a second.'),
+    p50Ms: number('p50 ms', 'Median time from the scheduled sending to the confirmation.'),
+    p99Ms: number('p99 ms', 'The 99th percentile of that time.'),
+    cores: number('cores', 'CPU usage of all validators.'),
+    memoryMegabytes: number('MB', MEMORY),
+    othersShare: number('others', OTHERS),
   }),
-  micro: z.strictObject({
-    part: text('part', 'A part of a validator.'),
-    microseconds: number('µs', 'Its processor time for one transaction in one validator.'),
-    limitMicroseconds: number('limit', 'What that should be at most.'),
-    isMet: z.boolean().meta({ title: 'met', description: 'Whether it is.' }),
+  peers: z.strictObject({
+    round: number('round', 'From 1; the rows of a round stand in the order in which they ran.'),
+    system: text('system', 'shardnet, or CometBFT with its settings.'),
+    ...saturated,
+    ratio: numberOrNull('ratio', 'Rate of shardnet in this round over the rate of this row.'),
   }),
   curves: z.strictObject({
-    shards: number('shards', 'All on this machine; transfers stay inside of their shard.'),
+    shards: number('shards', 'All on this machine; transfers stay inside their shard.'),
     validators: number('validators', 'Of each shard.'),
     accounts: number('accounts', 'Of each shard.'),
     ...saturated,
@@ -41,8 +45,17 @@ export const rowShapes = {
   soak: z.strictObject({
     seconds: number('seconds', 'Since the load began.'),
     committedPerSecond: number('committed/s', 'Since the row before.'),
-    memoryMegabytes: number('MB', 'Proportional memory (PSS) of a validator, mean.'),
+    memoryMegabytes: number('MB', MEMORY),
     memoryMegabytesMax: number('largest', 'The same of the largest validator.'),
+  }),
+  threads: z.strictObject({
+    thread: text('thread', 'A kind of thread of the profiled validator.'),
+    runningMicroseconds: number('running µs', 'Its CPU time for a transaction.'),
+    runnableMicroseconds: number('runnable µs', 'Its time in the run queue for a transaction.'),
+  }),
+  waits: z.strictObject({
+    wait: text('wait', 'What the profiled validator waited for.'),
+    meanMs: number('mean ms', 'Mean duration, from its metrics.'),
   }),
 }
 
@@ -51,13 +64,21 @@ export type Row<Name extends TableName> = z.infer<(typeof rowShapes)[Name]>
 
 /** The rows of all tables; a table is empty when its bench did not run. */
 export const Tables = z.strictObject({
+  latency: z.array(rowShapes.latency),
   peers: z.array(rowShapes.peers),
-  micro: z.array(rowShapes.micro),
   curves: z.array(rowShapes.curves),
   soak: z.array(rowShapes.soak),
+  threads: z.array(rowShapes.threads),
+  waits: z.array(rowShapes.waits),
 })
 export type Tables = z.infer<typeof Tables>
 
 export function emptyTables(): Tables {
-  return { peers: [], micro: [], curves: [], soak: [] }
+  return { latency: [], peers: [], curves: [], soak: [], threads: [], waits: [] }
+}
+
+/** The heading of a column. */
+export function titleOf(table: TableName, column: string): string {
+  const shape: Readonly<Record<string, z.ZodType>> = rowShapes[table].shape
+  return shape[column]?.meta()?.title ?? column
 }

@@ -7,8 +7,8 @@ export interface Timing {
   readonly windowMs: number
 }
 
-/** Counters at one time of a load; processor times are totals so far. */
-export interface Moment {
+/** Counters at one time of a load; CPU times are totals so far. */
+export interface Sample {
   readonly elapsedMs: number
   readonly committed: number
   readonly validatorsMicroseconds: number
@@ -17,24 +17,24 @@ export interface Moment {
   readonly machineMicroseconds: number
 }
 
-/** What was committed between two moments, and what that took. */
+/** What was committed between two samples, and what that took. */
 export interface Cost {
   readonly committedPerSecond: number
-  /** Processor time of all validators for one transaction. */
+  /** CPU time of all validators for one transaction. */
   readonly cpuMicroseconds: number
   /** The same of the load generator. */
   readonly loadCpuMicroseconds: number
-  /** Part of the machine that validators and load generator took, from 0 to 1. */
+  /** Share of the CPU that validators and load generator took, from 0 to 1. */
   readonly processorShare: number
-  /** Part that other processes took. */
+  /** Share that other processes took. */
   readonly othersShare: number
 }
 
-/** Reads the processor time of these validators, of this process and of the machine, now. */
-export function momentOf(
+/** Reads the CPU time of these validators, of this process and of the machine, now. */
+export function takeSample(
   pids: readonly number[],
-  { elapsedMs, committed }: Pick<Moment, 'elapsedMs' | 'committed'>,
-): Moment {
+  { elapsedMs, committed }: Pick<Sample, 'elapsedMs' | 'committed'>,
+): Sample {
   const { user, system } = process.cpuUsage()
   return {
     elapsedMs,
@@ -46,24 +46,24 @@ export function momentOf(
 }
 
 /**
- * The moments of the window at which the count had just grown. A block may hold seconds of work, so
+ * The samples of the window at which the count had just grown. A block may hold seconds of work, so
  * a window that began or ended between two blocks would count a block too many or too few.
  */
-export function commitsIn(moments: readonly Moment[], { warmUpMs, windowMs }: Timing): Moment[] {
-  return moments.filter(
+export function commitsIn(samples: readonly Sample[], { warmUpMs, windowMs }: Timing): Sample[] {
+  return samples.filter(
     ({ elapsedMs, committed }, index) =>
       elapsedMs >= warmUpMs &&
       elapsedMs <= warmUpMs + windowMs &&
-      committed > (moments[index - 1]?.committed ?? 0),
+      committed > (samples[index - 1]?.committed ?? 0),
   )
 }
 
-/** From the first to the last of these moments; null when nothing was committed between them. */
-export function costOf(moments: readonly Moment[], cores = availableParallelism()): Cost | null {
-  const [first] = moments
-  const last = moments.at(-1)
+/** From the first to the last of these samples; null when nothing was committed between them. */
+export function costOf(samples: readonly Sample[], cores = availableParallelism()): Cost | null {
+  const [first] = samples
+  const last = samples.at(-1)
   if (first === undefined || last === undefined || last.committed === first.committed) return null
-  const grown = (name: keyof Moment): number => last[name] - first[name]
+  const grown = (name: keyof Sample): number => last[name] - first[name]
   const own = grown('validatorsMicroseconds') + grown('loadMicroseconds')
   const available = grown('elapsedMs') * 1_000 * cores
   return {

@@ -2,7 +2,7 @@ import { must } from '@shardnet/protocol/primitives'
 import { setTimeout as delay } from 'node:timers/promises'
 import { BenchError } from '../bench-error.ts'
 import { TRANSFER_BYTES } from '../load-settings.ts'
-import { type Moment, momentOf } from '../window.ts'
+import { type Sample, takeSample } from '../window.ts'
 import {
   type Chain,
   parseAcceptedCount,
@@ -46,23 +46,23 @@ export class CometbftLoad {
   }
 
   /**
-   * Loads for so long after the construction; resolves with a moment for each reading of the chain.
+   * Loads for so long after the construction; resolves with a sample for each reading of the chain.
    * @throws {BenchError} when a node does not answer, or refuses a transaction for its form.
    */
-  async run(forMs: number): Promise<readonly Moment[]> {
-    const [moments] = await Promise.all([this.#follow(forMs), this.#feed(forMs)])
+  async run(forMs: number): Promise<readonly Sample[]> {
+    const [samples] = await Promise.all([this.#follow(forMs), this.#feed(forMs)])
     if (this.#chain.committed > this.#accepted)
       throw new BenchError('CometBFT committed transactions twice; its cache is too small')
-    return moments
+    return samples
   }
 
   #elapsedMs(): number {
     return performance.now() - this.#startMs
   }
 
-  async #follow(forMs: number): Promise<Moment[]> {
+  async #follow(forMs: number): Promise<Sample[]> {
     const address = must(this.#network.rpcAddresses[0], 'a network has nodes')
-    const moments: Moment[] = []
+    const samples: Sample[] = []
     while (this.#elapsedMs() < forMs) {
       // From the newest known block on: a range that begins above the chain is an error.
       const { height } = this.#chain
@@ -70,10 +70,10 @@ export class CometbftLoad {
       const answer = await post(address, callOf('blockchain', range), this.#signal)
       this.#chain = withBlocks(this.#chain, answer)
       const progress = { elapsedMs: this.#elapsedMs(), committed: this.#chain.committed }
-      moments.push(momentOf(this.#network.pids, progress))
+      samples.push(takeSample(this.#network.pids, progress))
       await delay(POLL_EVERY_MS, undefined, { signal: this.#signal })
     }
-    return moments
+    return samples
   }
 
   async #feed(forMs: number): Promise<void> {

@@ -12,7 +12,7 @@ export interface Tuning {
   readonly settings: Settings & { readonly 'mempool.size': number }
 }
 
-/** As `cometbft testnet` writes it; the target is set against this. The mempool is kept full. */
+/** As `cometbft testnet` writes it. The mempool is kept full. */
 export const defaultTuning: Tuning = {
   name: 'CometBFT, defaults',
   inFlightMax: 5_000,
@@ -38,7 +38,7 @@ export const fastTuning: Tuning = {
 }
 
 /**
- * The fastest that we found. Mempools do not pass transactions on, so each waits until the node
+ * The fastest known tuning. Mempools do not pass transactions on, so each waits until the node
  * that took it proposes, and crosses a link only inside of a block.
  */
 export const noGossipTuning: Tuning = {

@@ -1,27 +1,25 @@
 import type { Scrape } from '@shardnet/node/metrics'
-import { must } from '@shardnet/protocol/primitives'
-import { readFileSync } from 'node:fs'
-import { benchHome, mustBeLinux, usualShape } from '../bench-testnet.ts'
+import { benchHome, defaultSize, mustBeLinux } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
 import { TRANSFER_BYTES } from '../load-settings.ts'
-import { megabytesOf } from '../process-readings.ts'
+import { pssMegabytesOf } from '../process-readings.ts'
 import { saturate, type Saturation, saturationOf } from '../saturate.ts'
 import { checkCounts } from '../saturation-bench.ts'
 import type { Timing } from '../window.ts'
 import { CometbftLoad } from './cometbft-load.ts'
 import { buildCometbft, withCometbft } from './cometbft-network.ts'
 import { defaultTuning, fastTuning, noGossipTuning, type Tuning } from './cometbft-settings.ts'
-import { inOrderOf, missOf, OUR_SIDE, ratioMinOf, rowsOfPair, type Side } from './pair.ts'
+import { inOrderOf, OUR_SYSTEM, rowsOfRound } from './round.ts'
 
 /** V8 compiles for about ten seconds of load. */
 const TIMING: Timing = { warmUpMs: 10_000, windowMs: 15_000 }
 /** Where other processes took more of the machine, a ratio says more about them than about us. */
 const OTHERS_SHARE_MAX = 0.1
-/** Where less of the machine was busy, a side waited for something else than a processor. */
+/** Where less of the machine was busy, a system waited for something else than a processor. */
 const BUSY_SHARE_MIN = 0.85
 
-/** What each side does for a transaction, so that nobody reads more into the ratio. */
+/** What each system does for a transaction, so that nobody reads more into the ratio. */
 const WORK = {
   'shardnet checks': 'the ed25519 signature of each transaction, in all four; BLS certificates',
   'CometBFT checks': 'no signature of a transaction; the ed25519 signature of each vote',
@@ -37,42 +35,43 @@ const WORK = {
   'CometBFT encrypts': 'links between validators (SecretConnection); not those of clients',
 }
 
-/** One pair: four validators of CometBFT in each tuning, and four of ours, one after the other. */
+/** One round: four validators of CometBFT in each tuning, and four of ours, one after the other. */
 export async function measurePeers(context: BenchContext): Promise<Figures> {
-  const { signal, turn, say, note } = context
+  const { signal, repetition: round, log, note } = context
   mustBeLinux()
-  const timing = { ...TIMING, ...context.choices }
+  const timing = { ...TIMING, ...context.options }
   note('file system', (await benchHome()).fileSystem)
   const program = await buildCometbft(signal)
   const { warmUpMs, windowMs } = timing
   const times = `${warmUpMs / 1_000} s of warm-up, a window of ${windowMs / 1_000} s`
   note('peers', `four validators on loopback, transactions of ${TRANSFER_BYTES} bytes, ${times}`)
-  const sides: Side[] = []
-  for (const tuning of inOrderOf(turn, [noGossipTuning, fastTuning, defaultTuning, null])) {
-    const side = tuning?.name ?? OUR_SIDE
-    say(`peers: ${side}`)
+  const systems = new Map<string, Saturation>()
+  for (const tuning of inOrderOf(round, [noGossipTuning, fastTuning, defaultTuning, null])) {
+    const system = tuning?.name ?? OUR_SYSTEM
+    log(`peers: ${system}`)
     const saturation = await (tuning === null
       ? measureOurs(context, timing)
       : measureCometbft(context, timing, program, tuning))
-    sides.push({ side, saturation })
-    say(`peers: ${side} commits ${Math.round(saturation.committedPerSecond)}/s`)
+    systems.set(system, saturation)
+    log(`peers: ${system} commits ${Math.round(saturation.committedPerSecond)}/s`)
     if (saturation.processorShare + saturation.othersShare < BUSY_SHARE_MIN)
-      note(`pair ${turn}, ${side}`, 'left processors idle: timers, queues or disks were its limit')
+      note(
+        `round ${round}, ${system}`,
+        'left processors idle: timers, queues or disks were its limit',
+      )
     if (saturation.othersShare > OTHERS_SHARE_MAX)
-      context.object(`pair ${turn}: other processes disturbed ${side}; see the column "others"`)
+      context.warn(`round ${round}: other processes disturbed ${system}; see the column "others"`)
   }
   for (const [name, value] of Object.entries(WORK)) note(name, value)
-  const rows = rowsOfPair(turn, sides, ratioMinOf(readFileSync('/proc/cpuinfo', 'latin1')))
-  context.tables.peers.push(...rows)
-  for (const row of rows) if (row.isMet === false) context.miss(missOf(row))
-  return figuresOf(sides)
+  context.tables.peers.push(...rowsOfRound(round, systems))
+  return {}
 }
 
 async function measureOurs(context: BenchContext, timing: Timing): Promise<Saturation> {
-  const run = await saturate(context, usualShape, timing)
+  const run = await saturate(context, defaultSize, timing)
   checkCounts(context, run)
   context.note(
-    `pair ${context.turn}, ${OUR_SIDE}'s load`,
+    `round ${context.repetition}, ${OUR_SYSTEM}'s load`,
     `${run.inFlightMax} in flight; ${run.accounts} accounts`,
   )
   context.note('signature kernel', liveKernelsOf(run.after))
@@ -95,27 +94,10 @@ function measureCometbft(
   const { name, settings, inFlightMax } = tuning
   return withCometbft({ program, settings, signal }, async (network, untilEnd) => {
     const values = Object.entries(settings).map(([key, value]) => `${key}=${value}`)
-    note(name, `${network.version}; ${inFlightMax} in flight; ${values.join(' ')}`)
+    note('CometBFT', network.version)
+    note(name, `${inFlightMax} in flight; ${values.join(' ')}`)
     const load = new CometbftLoad(network, tuning, untilEnd)
-    const moments = await load.run(timing.warmUpMs + timing.windowMs)
-    return saturationOf(moments, timing, megabytesOf(network.pids).mean)
+    const samples = await load.run(timing.warmUpMs + timing.windowMs)
+    return saturationOf(samples, timing, pssMegabytesOf(network.pids).mean)
   })
-}
-
-function figuresOf(sides: readonly Side[]): Figures {
-  const of = (name: string): Saturation =>
-    must(
-      sides.find(({ side }) => side === name),
-      'every side was measured',
-    ).saturation
-  const ours = of(OUR_SIDE)
-  const ratioTo = ({ name }: Tuning) => ours.committedPerSecond / of(name).committedPerSecond
-  return {
-    peersCommittedPerSecond: ours.committedPerSecond,
-    peersCpuMicrosecondsPerTransaction: ours.cpuMicroseconds,
-    cometbftCommittedPerSecond: of(defaultTuning.name).committedPerSecond,
-    ratioToCometbft: ratioTo(defaultTuning),
-    ratioToTunedCometbft: ratioTo(fastTuning),
-    ratioToCometbftWithoutGossip: ratioTo(noGossipTuning),
-  }
 }

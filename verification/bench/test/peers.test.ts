@@ -17,7 +17,7 @@ import {
   localSettingsOf,
   withSettings,
 } from '../src/peers/cometbft-settings.ts'
-import { inOrderOf, missOf, OUR_SIDE, ratioMinOf, rowsOfPair } from '../src/peers/pair.ts'
+import { inOrderOf, OUR_SYSTEM, rowsOfRound } from '../src/peers/round.ts'
 import { rowsText } from '../src/result-text.ts'
 
 /**
@@ -82,43 +82,23 @@ test('a node of CometBFT listens where it is put and dials only the others', () 
   assert.equal(settings['p2p.pex'], false)
 })
 
-function pairOf(committedPerSecond: number, cpuMicroseconds: number, ratioMin = 3) {
+test('the table of a round has a ratio for each tuning', () => {
   const rest = { loadCpuMicroseconds: 20, memoryMegabytes: 140, processorShare: 1, othersShare: 0 }
-  const sides = [
-    { side: fastTuning.name, committedPerSecond: 4_000, cpuMicroseconds: 500 },
-    { side: defaultTuning.name, committedPerSecond: 2_000, cpuMicroseconds: 1_000 },
-    { side: OUR_SIDE, committedPerSecond, cpuMicroseconds },
-  ].map(({ side, ...measured }) => ({ side, saturation: { ...measured, ...rest } }))
-  return rowsOfPair(2, sides, ratioMin)
-}
-
-test('a pair meets the target at its bounds, and each miss is named', () => {
-  const missesOf = (rows: ReturnType<typeof pairOf>) =>
-    rows.filter(({ isMet }) => isMet === false).map(missOf)
-  assert.deepEqual(missesOf(pairOf(6_000, 320)), [])
-  assert.deepEqual(missesOf(pairOf(5_980, 320.5)), [
-    'pair 2: shardnet commits 2.99 times as much as CometBFT, defaults; the target is ≥ 3 ×',
-    'pair 2: shardnet takes 320.5 µs a transaction; the target is ≤ 320 µs',
+  const systems = new Map([
+    [fastTuning.name, { committedPerSecond: 4_000, cpuMicroseconds: 500, ...rest }],
+    [defaultTuning.name, { committedPerSecond: 2_000, cpuMicroseconds: 1_000, ...rest }],
+    [OUR_SYSTEM, { committedPerSecond: 7_000, cpuMicroseconds: 330, ...rest }],
   ])
-  assert.equal(missesOf(pairOf(15_000, 100, 8)).length, 1)
-})
-
-test('the table of a pair has a ratio for each tuning, and the verdicts', () => {
-  assert.deepEqual(rowsText('peers', pairOf(7_000, 330)).split('\n'), [
-    'pair  side                committed/s  CPU µs  generator µs  MB   busy  others  ratio  target    met',
-    '2     CometBFT, tuned     4,000        500     20            140  1     0       1.75             –',
-    '2     CometBFT, defaults  2,000        1,000   20            140  1     0       3.5    ≥ 3 ×     yes',
-    '2     shardnet            7,000        330     20            140  1     0       –      ≤ 320 µs  NO',
+  assert.deepEqual(rowsText('peers', rowsOfRound(2, systems)).split('\n'), [
+    'round  system              committed/s  CPU µs  generator µs  MB   busy  others  ratio',
+    '2      CometBFT, tuned     4,000        500     20            140  1     0       1.75',
+    '2      CometBFT, defaults  2,000        1,000   20            140  1     0       3.5',
+    '2      shardnet            7,000        330     20            140  1     0       –',
   ])
 })
 
-test('a processor with IFMA has the higher target', () => {
-  assert.equal(ratioMinOf('model\t: 85\nflags\t\t: fpu avx512f avx512dq\n'), 3)
-  assert.equal(ratioMinOf('model\t: 2\nflags\t\t: fpu avx512f avx512ifma sha_ni\n'), 8)
-})
-
-test('each side begins every other pair', () => {
-  const orders = [1, 2, 3].map((turn) => inOrderOf(turn, ['C', 'S']).join(''))
+test('each system begins every other round', () => {
+  const orders = [1, 2, 3].map((round) => inOrderOf(round, ['C', 'S']).join(''))
   assert.deepEqual(orders, ['CS', 'SC', 'CS'])
 })
 

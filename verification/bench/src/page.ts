@@ -1,0 +1,40 @@
+import type { Recording } from './recording.ts'
+import { sections } from './sections.ts'
+
+const INTRODUCTION = `# Benchmarks
+
+<!-- Generated from verification/bench/results by \`npm run generate\`; do not edit. -->
+
+Repeated measurements show the median and, in brackets, the range. "CPU µs" is the CPU time of all
+validators of a shard for one transaction, and "MB" one validator's memory.
+[Measure your own machine](../how-to/benchmark.md).`
+
+const LIMITS = `## Limits
+
+- Validators and load generator share one machine, so links have no delay and more shards add no
+  throughput. Nothing was measured in a cloud.
+- Peak rates use presigned transfers. A generator that signs on the same cores reaches far less.
+- CometBFT runs \`kvstore\` and checks no transaction signatures, but answers each transaction over
+  JSON-RPC. Its defaults cap it at 5,000 a second on any machine, so name the row with a ratio.
+- The simulation has no faults and no epochs, and every link takes about 50 ms. No higher rate was
+  tried. Its CPU model may be off by a factor of two.`
+
+/** docs/reference/benchmarks.md; a section without a recording has no table. */
+export function benchmarksPage(load: (name: string) => Recording | null): string {
+  const parts = sections.flatMap(({ name, heading, text }) => {
+    const recording = load(name)
+    const body =
+      recording === null
+        ? [`Not recorded; run \`npm run bench -- ${name}\`.`]
+        : paragraphsOf(recording)
+    return [`## ${heading}`, text.replaceAll(/\s+/g, ' '), ...body]
+  })
+  return `${[INTRODUCTION, ...parts, LIMITS].join('\n\n')}\n`
+}
+
+function paragraphsOf(recording: Recording): readonly string[] {
+  const { command, commit, date, machine, columns, rows, notes } = recording
+  const lines = [columns, columns.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`)
+  const source = `Commit \`${commit}\`, ${date}, ${machine}.`
+  return ['```sh\n' + command + '\n```', lines.join('\n'), [source, ...notes].join(' ')]
+}

@@ -1,0 +1,77 @@
+import { InputError, writeJson } from '@shardnet/cli'
+import { must } from '@shardnet/protocol/primitives'
+import type { BenchResult } from './bench-result.ts'
+import type { BenchName } from './benches.ts'
+import { figureDefinitions } from './figures.ts'
+import { commandLineOf, type MeasureCommand } from './flags.ts'
+import { git } from './git.ts'
+import { type Recording, recordingFile } from './recording.ts'
+import { type Cell, cellText, spreadText } from './result-text.ts'
+import { type FigureColumns, sections, type TableColumns } from './sections.ts'
+import { titleOf } from './tables.ts'
+
+type Table = Pick<Recording, 'columns' | 'rows'>
+
+/**
+ * The short hash of HEAD.
+ * @throws {InputError} when tracked files differ from it, other than pages and recorded results.
+ */
+export function committedHead(): string {
+  const ignored = [':!*.md', ':!verification/bench/results']
+  const [changed = ''] = git('diff', '--name-only', 'HEAD', '--', '.', ...ignored).split('\n')
+  if (changed === '') return git('rev-parse', '--short=7', 'HEAD')
+  throw new InputError([`--record: expected committed sources, got a change of ${changed}`])
+}
+
+/** Replaces the recording of each bench that the command names, and returns the files. */
+export function record(command: MeasureCommand, result: BenchResult, commit: string): string[] {
+  return command.names.map((name) => {
+    const file = recordingFile(name)
+    writeJson(file, { command: commandLineOf(name, command), commit, ...recordingOf(name, result) })
+    return file
+  })
+}
+
+/** The table of one bench for the page, with the machine and any reason to distrust it. */
+export function recordingOf(
+  name: BenchName,
+  result: BenchResult,
+): Omit<Recording, 'command' | 'commit'> {
+  const shown = must(
+    sections.find((section) => section.name === name)?.shown,
+    'the bench has a section on the page',
+  )
+  const fact = (wanted: string, prefix = ''): string[] =>
+    result.facts.filter((each) => each.name === wanted).map(({ value }) => prefix + value)
+  const peer = name === 'peers' ? fact('CometBFT', 'CometBFT ') : []
+  const machine = [fact('processor'), fact('file system'), fact('Node.js', 'Node '), peer]
+  const problems = result.problems.filter((problem) => problem.startsWith(`${name}: `))
+  return {
+    date: result.startedAt.slice(0, 10),
+    machine: machine.flat().join(', '),
+    ...('figures' in shown ? figureTable(shown, result) : groupedTable(shown, result)),
+    notes: problems.map((problem) => `Unreliable${problem.slice(name.length)}.`),
+  }
+}
+
+function figureTable({ figures }: FigureColumns, result: BenchResult): Table {
+  const rows = figures.map((name) => {
+    const { values } = must(result.figures[name], 'a bench measures all of its figures')
+    const { label, unit } = figureDefinitions[name]
+    return [label, unit === 'ratio' ? spreadText(values) : `${spreadText(values)} ${unit}`]
+  })
+  return { columns: ['Figure', 'Measured'], rows }
+}
+
+/** Rows that agree in the key columns are repetitions, and become one row. */
+function groupedTable({ table, keys, values }: TableColumns, result: BenchResult): Table {
+  const all: readonly Readonly<Record<string, Cell>>[] = result.tables[table]
+  const groups = Map.groupBy(all, (row) => keys.map((key) => cellText(row[key] ?? null)).join('|'))
+  const rows = [...groups].map(([key, group]) => [
+    ...key.split('|'),
+    ...values.map((column) =>
+      spreadText(group.map((row) => row[column]).filter((cell) => typeof cell === 'number')),
+    ),
+  ])
+  return { columns: [...keys, ...values].map((column) => titleOf(table, column)), rows }
+}

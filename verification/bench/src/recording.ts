@@ -1,0 +1,34 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { z } from 'zod'
+
+/**
+ * A file of `results/`: one table of docs/reference/benchmarks.md and where it comes from.
+ * `--record` writes those of the runner's benches. The others take hours and are entered by hand.
+ */
+export const Recording = z
+  .strictObject({
+    /** What reproduces the table. */
+    command: z.string(),
+    commit: z.string().regex(/^[0-9a-f]{7,}$/),
+    date: z.iso.date(),
+    machine: z.string(),
+    columns: z.array(z.string()),
+    rows: z.array(z.array(z.string())),
+    /** Sentences below the table. */
+    notes: z.array(z.string()),
+  })
+  .refine(({ columns, rows }) => rows.every(({ length }) => length === columns.length), {
+    error: 'every row has a cell for each column',
+  })
+export type Recording = z.infer<typeof Recording>
+
+export function recordingFile(name: string): string {
+  return join(import.meta.dirname, '..', 'results', `${name}.json`)
+}
+
+/** Null when nothing is recorded under that name. @throws {ZodError} for a malformed file. */
+export function loadRecording(name: string): Recording | null {
+  const file = recordingFile(name)
+  return existsSync(file) ? Recording.parse(JSON.parse(readFileSync(file, 'utf8'))) : null
+}

@@ -1,0 +1,146 @@
+import type { FigureName } from './figures.ts'
+import type { Row, TableName } from './tables.ts'
+
+/** Single figures, a row each. */
+export interface FigureColumns {
+  readonly figures: readonly FigureName[]
+}
+
+/** Columns of one of the result's tables; `keys` identify a row over repetitions. */
+export type TableColumns = {
+  [Name in TableName]: {
+    readonly table: Name
+    readonly keys: readonly (keyof Row<Name> & string)[]
+    readonly values: readonly (keyof Row<Name> & string)[]
+  }
+}[TableName]
+
+/** A section of docs/reference/benchmarks.md. */
+interface Section {
+  /** Of its file in `results/`, and of the bench if the runner makes it. */
+  readonly name: string
+  readonly heading: string
+  /** What is measured, in two sentences. */
+  readonly text: string
+  /** What `--record` takes from a result. */
+  readonly shown?: FigureColumns | TableColumns
+}
+
+export const sections: readonly Section[] = [
+  {
+    name: 'saturation',
+    heading: 'Saturation',
+    text: `One shard of four validators commits presigned transfers as fast as it can. Each
+      validator checks every signature, executes every block and syncs every vote to disk.`,
+    shown: {
+      figures: [
+        'signedCommittedPerSecond',
+        'cpuMicrosecondsPerTransaction',
+        'blocksPerSecond',
+        'othersShare',
+      ],
+    },
+  },
+  {
+    name: 'latency',
+    heading: 'Latency',
+    text: `That shard gets Poisson arrivals at 100 a second, and at half its peak. Latency runs from
+      the scheduled sending until f + 1 validators confirm.`,
+    shown: {
+      table: 'latency',
+      keys: ['load'],
+      values: ['committedPerSecond', 'p50Ms', 'p99Ms', 'cores', 'memoryMegabytes'],
+    },
+  },
+  {
+    name: 'peers',
+    heading: 'CometBFT',
+    text: `Four validators of each system are saturated in interleaved runs
+      ([settings](../how-to/benchmark.md#compare-with-cometbft)). The ratio is shardnet's rate over
+      that of the row.`,
+    shown: {
+      table: 'peers',
+      keys: ['system'],
+      values: ['committedPerSecond', 'cpuMicroseconds', 'memoryMegabytes', 'ratio'],
+    },
+  },
+  {
+    name: 'curves',
+    heading: 'Testnet size',
+    text: `Testnets of several sizes are saturated on one machine. Validators and accounts are per
+      shard.`,
+    shown: {
+      table: 'curves',
+      keys: ['shards', 'validators', 'accounts'],
+      values: ['committedPerSecond', 'cpuMicroseconds', 'memoryMegabytes'],
+    },
+  },
+  {
+    name: 'soak',
+    heading: 'Memory',
+    text: `Four validators with 100,000 accounts stay under a closed-loop load. Their memory is read
+      20 times.`,
+    shown: { figures: ['soakMegabytesMax', 'soakMemoryGrowth'] },
+  },
+  {
+    name: 'micro',
+    heading: 'Parts of a validator',
+    text: `Each part runs alone. Figures are one validator's CPU time per transfer, in blocks of
+      2,000.`,
+    shown: {
+      figures: [
+        'microSignatureMicroseconds',
+        'microExecutionMicroseconds',
+        'microBatchMicroseconds',
+        'microNetworkMicroseconds',
+        'microLogMicroseconds',
+        'microVotesMicroseconds',
+        'microTotalMicroseconds',
+      ],
+    },
+  },
+  {
+    name: 'signatures',
+    heading: 'Signatures',
+    text: 'One core checks ed25519 signatures. The signature kernel takes batches of 1,024.',
+    shown: {
+      figures: [
+        'kernelChecksPerSecondPerCore',
+        'kernelKnownSenderChecksPerSecondPerCore',
+        'webAssemblyChecksPerSecondPerCore',
+        'nodeCryptoChecksPerSecond',
+      ],
+    },
+  },
+  {
+    name: 'generator',
+    heading: 'Load generator',
+    text: 'The generator sends 25,000 presigned transfers a second. A sink confirms them all.',
+    shown: { figures: ['generatorLatenessP99Ms', 'generatorCpuMicrosecondsPerTransaction'] },
+  },
+  {
+    name: 'large-start',
+    heading: 'Large start',
+    text: 'One real validator starts with the genesis of 41,440. Its peers are down.',
+    shown: { figures: ['largeStartSeconds', 'largeStartMegabytes', 'largeStartPeakMegabytes'] },
+  },
+  {
+    name: 'large-scale-simulation',
+    heading: 'Large-scale simulation',
+    text: `112 shards of 370 validators, 41,440 in all, are
+      [simulated](../explanation/large-scale-simulation.md), with half of the transfers crossing
+      shards. Replicas and relays are the real code; signatures and machines are modelled.`,
+  },
+  {
+    name: 'calibration',
+    heading: 'Calibration',
+    text: `Simulated testnets are compared with one real run each (\`npm start\`). Cells give the
+      simulated figure, then the real one.`,
+  },
+  {
+    name: 'operator',
+    heading: 'Operator at scale',
+    text: `The operator creates 41,440 pods on a real control plane with fake nodes. For comparison,
+      the same StatefulSets are applied by hand.`,
+  },
+]

@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { comparisonText } from '../src/against.ts'
+import { summarise } from '../src/bench-result.ts'
+import { measureCurves, mustFit } from '../src/curves-bench.ts'
+import { perTransaction } from '../src/micro-bench.ts'
+import { soakFiguresOf } from '../src/soak-bench.ts'
+import { emptyTables, Tables } from '../src/tables.ts'
+import { commitsIn, costOf } from '../src/window.ts'
+
+/** A block of 3,000 every 3 s, read each second; of two cores the sides take 1.5, 0.1 and 0.2. */
+const samples = Array.from({ length: 20 }, (_, second) => ({
+  elapsedMs: 1_000 * second,
+  committed: 3_000 * Math.floor(second / 3),
+  validatorsMicroseconds: 1_500_000 * second,
+  loadMicroseconds: 100_000 * second,
+  machineMicroseconds: 1_800_000 * second,
+}))
+
+test('a window is cut to its commits, so its ends do not change the rate', () => {
+  for (const warmUpMs of [3_000, 4_000, 5_000]) {
+    const commits = commitsIn(samples, { warmUpMs, windowMs: 10_000 })
+    assert.ok(commits.every(({ elapsedMs }) => elapsedMs >= warmUpMs))
+    assert.ok(commits.every(({ elapsedMs }) => elapsedMs <= warmUpMs + 10_000))
+    assert.deepEqual(costOf(commits, 2), {
+      committedPerSecond: 1_000,
+      cpuMicroseconds: 1_500,
+      loadCpuMicroseconds: 100,
+      processorShare: 0.8,
+      othersShare: 0.1,
+    })
+  }
+})
+
+test('a window with one commit has no rate', () => {
+  assert.equal(costOf(commitsIn(samples, { warmUpMs: 4_000, windowMs: 4_000 })), null)
+})
+
+test('the costs of the parts are those of one transaction and one validator of four', () => {
+  const costs = { signature: 45, execution: 5, admission: 10, form: 2, votes: 6_000 }
+  const figures = Object.entries(perTransaction({ ...costs, network: 20, log: 10 }))
+  assert.deepEqual(Object.fromEntries(figures.map(([name, value]) => [name, value.toFixed(2)])), {
+    microSignatureMicroseconds: '45.00',
+    microExecutionMicroseconds: '5.00',
+    microBatchMicroseconds: '4.00',
+    microNetworkMicroseconds: '2.52',
+    microLogMicroseconds: '1.68',
+    microVotesMicroseconds: '3.00',
+    microTotalMicroseconds: '61.20',
+  })
+})
+
+test('a soak reports its highest reading, and growth after the first quarter', () => {
+  const figuresOf = (megabytes: readonly number[]) =>
+    soakFiguresOf(
+      megabytes.map((mean, seconds) => ({
+        ...{ seconds, committedPerSecond: 1 },
+        ...{ memoryMegabytes: mean, memoryMegabytesMax: mean + 5 },
+      })),
+    )
+  const level = figuresOf([90, 120, 138, 142, 140, 145, 141, 139])
+  assert.deepEqual(level, { soakMegabytesMax: 150, soakMemoryGrowth: 1 })
+  assert.equal(figuresOf([80, 90, 95, 105, 110, 115, 120, 130]).soakMemoryGrowth, 1.25)
+  assert.throws(() => figuresOf([140, 140, 146]), /too short/)
+})
+
+test('a point that does not fit the memory has its reason in the table, and the next is tried', async () => {
+  assert.doesNotThrow(() => mustFit({ shards: 1, validators: 31, accounts: 10_000 }, 8e9))
+  const points = [512, 511].map((validators) => ({ shards: 256, validators, accounts: 1_000_000 }))
+  const tables = emptyTables()
+  const problems: string[] = []
+  const ignore = (): void => undefined
+  await measureCurves({
+    ...{ signal: new AbortController().signal, repetition: 1, options: { points }, tables },
+    ...{ log: ignore, note: ignore, earlier: {} },
+    warn: (problem) => problems.push(problem),
+  })
+  assert.equal(problems.length, 2)
+  for (const [index, row] of Tables.parse(tables).curves.entries()) {
+    assert.equal(row.validators, points[index]?.validators)
+    assert.equal(row.committedPerSecond, null)
+    assert.match(row.problem, /^needs .* TB of memory, and .* are free$/)
+  }
+  assert.equal(tables.curves.length, 2)
+})
+
+test('repetitions are summarised by minimum, median and maximum', () => {
+  const figures = summarise([
+    { ratioToBound: 0.5, fsyncP50Ms: 4 },
+    { ratioToBound: 0.2 },
+    { ratioToBound: 0.3, fsyncP50Ms: 2 },
+  ])
+  const ratio = { unit: 'ratio', min: 0.2, median: 0.3, max: 0.5, values: [0.5, 0.2, 0.3] }
+  assert.deepEqual(figures.ratioToBound, ratio)
+  assert.equal(figures.fsyncP50Ms?.median, 3)
+  assert.equal(figures.signedCommittedPerSecond, undefined)
+})
+
+test('a comparison with a commit has the geometric mean of the ratios of its pairs', () => {
+  const pairs = [
+    { theirs: { rate: 100 }, ours: { rate: 200 } },
+    { theirs: { rate: 300 }, ours: { rate: 150 } },
+  ]
+  assert.deepEqual(comparisonText('main', pairs).split('\n'), [
+    '      main           this tree      mean ratio     each pair',
+    'rate  200 (100–300)  175 (150–200)  1.000 ± 0.693  2, 0.5',
+  ])
+})
