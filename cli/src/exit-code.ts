@@ -1,4 +1,4 @@
-/** What the process says when it ends; the same everywhere in shardnet. */
+/** The exit codes of every shardnet command. */
 export const exitCode = {
   passed: 0,
   /** Criteria missed, or a safety check failed. */

@@ -1,6 +1,6 @@
 /** What the benches share with the command line: errors, output, and the steps of a run. */
 
-export { describeError } from './edge.ts'
+export { describeError } from './error-report.ts'
 export { exitCode } from './exit-code.ts'
 export { InputError } from './input-error.ts'
 export { textStream, writeJson } from './output.ts'

@@ -1,4 +1,4 @@
-/** What somebody typed or wrote cannot be used: every problem at once, one line each. */
+/** Invalid flags or files. Has one line for each problem, and leads to exit code 2. */
 export class InputError extends Error {
   override readonly name = 'InputError'
   readonly lines: readonly string[]

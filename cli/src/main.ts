@@ -20,7 +20,7 @@ import { addStatus } from './commands/status.ts'
 import { addUp } from './commands/up.ts'
 import { addVerify } from './commands/verify.ts'
 import type { AddCommand } from './command.ts'
-import { describeError } from './edge.ts'
+import { describeError } from './error-report.ts'
 import { exitCode } from './exit-code.ts'
 import { unknownOptions } from './unknown-options.ts'
 import { softwareVersion } from './place.ts'
@@ -72,7 +72,7 @@ for (const command of allCommands(program)) {
     .helpOption('--help', 'print this help')
 }
 
-// Whoever reads along may stop reading, as in `shardnet up --detach | head`: the work goes on.
+// A reader may close the pipe, as in `shardnet up --detach | head`: the work goes on.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error

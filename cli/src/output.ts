@@ -3,7 +3,7 @@ import { dirname } from 'node:path'
 import { flagProblem } from './input-error.ts'
 import { mayWrite, resolveTyped } from './place.ts'
 
-/** Writes JSON where `--json` says: a file, or `-` for standard output. */
+/** Writes indented JSON to a file, creating its folder, or to standard output for `-`. */
 export function writeJson(target: string, value: unknown): void {
   const text = `${JSON.stringify(value, null, 2)}\n`
   if (target === '-') {
@@ -15,7 +15,7 @@ export function writeJson(target: string, value: unknown): void {
   writeFileSync(file, text)
 }
 
-/** What is wrong with the places of a result, told before there is one. Nothing is made. */
+/** Checks before a run that `--json` and `--out` can be written; creates nothing. */
 export function placeProblemsOf({
   json,
   out,
@@ -43,7 +43,7 @@ function isWritableFolder(folder: string): boolean {
   return statSync(folder).isDirectory() && mayWrite(folder)
 }
 
-/** Where words for people go: standard output, unless that is taken by `--json -`. */
+/** The stream for human-readable output: standard output, unless `--json -` takes that. */
 export function textStream(json: string | undefined): NodeJS.WriteStream {
   return json === '-' ? process.stderr : process.stdout
 }

@@ -4,15 +4,18 @@ import { join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { LocalPlace } from '@shardnet/operator/local'
 
-/** Folder of the clone. */
+/** Absolute path of the repository. */
 export const PROJECT_ROOT = fileURLToPath(new URL('../../', import.meta.url))
 
-/** npm starts us in the clone; what people type is relative to where they typed it. */
+/** Resolves a path against the folder in which the user ran the command, which npm leaves. */
 export function resolveTyped(path: string): string {
   return resolve(process.env['INIT_CWD'] ?? process.cwd(), path)
 }
 
-/** Where testnets of this machine lie; `SHARDNET_HOME` chooses another folder. */
+/**
+ * The folder of local testnets (`.shardnet`, or `SHARDNET_HOME`), their cache of account tables,
+ * and the validator program.
+ */
 export function localPlace(): LocalPlace {
   return {
     home: typedHome() ?? join(PROJECT_ROOT, '.shardnet'),
@@ -21,7 +24,7 @@ export function localPlace(): LocalPlace {
   }
 }
 
-/** Folder of all reports. */
+/** The folder of all reports: `reports`, or one in `SHARDNET_HOME` if the clone is read-only. */
 export function reportsHome(): string {
   const folder = keepingFolder()
   // Beside testnets, a name that none of them can have.

@@ -25,8 +25,6 @@ export function latencyLimitsOf(text: string | undefined, problems: string[]): L
     else found[known] = durationMs(value)
   }
   if (found.p50 !== null && found.p99 !== null && found.p50 > found.p99)
-    problems.push(
-      '--slo: p50: expected at most p99: half of all cannot take longer than 99 % of them',
-    )
+    problems.push('--slo: p50: expected at most p99: a median cannot exceed the 99th percentile')
   return { p50MaxMs: found.p50, p99MaxMs: found.p99 }
 }

@@ -84,7 +84,7 @@ describe('start', () => {
     assert.match(readFileSync(join(place.home, 'out', 'report.html'), 'utf8'), /<html/)
   })
 
-  test('Ctrl-C ends it in good order, with a report of what was measured', async (context) => {
+  test('Ctrl-C shuts it down gracefully, with a report of what was measured', async (context) => {
     const place = await Workplace.create(context)
     const run = place.start([
       'start',
@@ -102,7 +102,7 @@ describe('start', () => {
     run.child.kill('SIGINT')
     const { code, output, errors } = await run.ended
     assert.equal(code, 130, errors)
-    assert.match(errors, /Ending in good order/)
+    assert.match(errors, /Shutting down/)
     const result = LoadResult.parse(JSON.parse(output))
     assert.equal(result.interrupted, true)
     assert.equal(result.safety.kind, 'passed')

@@ -12,7 +12,7 @@ const TIGHT = '5s'
 
 /**
  * Few blocks and batches, so that slow cores have time left: a verdict is about a testnet that has
- * room.
+ * spare capacity.
  */
 const TESTNET = `apiVersion: shardnet.dev/v1alpha1
 kind: Testnet

@@ -6,8 +6,8 @@ import { readdirSync } from 'node:fs'
 const PATH_NAME = /^(?:FILE|DIR|FOLDER|A|B)$/
 
 /**
- * Adds `shardnet completion SHELL`, which prints a script, and the hidden `shardnet complete`, which
- * that script calls for suggestions. All other commands must have been added before.
+ * Adds `shardnet completion SHELL`, which prints a script, and the hidden `shardnet complete`,
+ * which that script calls for suggestions. All other commands must have been added before.
  * @param word the last argument: the word that is being completed.
  */
 export function addCompletion(program: Command, word: string): void {

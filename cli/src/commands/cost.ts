@@ -8,7 +8,7 @@ export function addCost(program: Command, end: (code: ExitCode) => void): void {
     .command('cost')
     .argument(
       '<FILE>',
-      'YAML file: a Layout, or a Testnet with its Clusters and, if it likes, a LoadTest',
+      'YAML file: a Layout, or a Testnet with its Clusters and optionally a LoadTest',
     )
     .option('--json <FILE>', 'also write the cost to FILE; - is standard output')
     .description('estimate what a testnet costs, by the dated price table')

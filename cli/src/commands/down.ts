@@ -12,8 +12,8 @@ export function addDown(program: Command, end: (code: ExitCode) => void): void {
   program
     .command('down')
     .argument('[NAME]', 'testnet (default: the one that runs)')
-    .description('end a testnet; works after a crash of the launcher as well')
-    .option('--all', 'end all testnets of this clone')
+    .description('stop a testnet, even after its launcher crashed')
+    .option('--all', 'stop all testnets of this clone')
     .option('--check', 'then check the files of all validators, as `start` does')
     .option('--remove-data', 'then remove its data')
     .action(async (name: string | undefined, flags: DownFlags) => end(await down(name, flags)))

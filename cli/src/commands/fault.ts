@@ -10,30 +10,30 @@ interface NamedFlags {
 
 /** What each action does, and the one flag of its own. */
 const actions = [
-  ['kill', 'end validators with SIGKILL; with --for they stay down so long', []],
-  ['pause', 'stop validators where they stand (SIGSTOP), and continue them', []],
+  ['kill', 'kill validators (SIGKILL); with --for they stay down that long', []],
+  ['pause', 'suspend validators (SIGSTOP), then resume them', []],
   ['partition', 'cut validators off from all others', []],
   [
     'delay',
     'delay every message of validators',
     [
-      ['--latency <TIME>', 'how much, such as 100ms'],
-      ['--jitter <TIME>', 'up to so much more, drawn for each message; order is kept'],
+      ['--latency <TIME>', 'added latency, such as 100ms'],
+      ['--jitter <TIME>', 'random extra latency for each message; order is kept'],
     ],
   ],
   ['loss', 'drop a share of the messages of validators', [['--share <SHARE>', 'such as 5%']]],
   [
     'bandwidth',
-    'let only so much pass on each link of validators',
+    'limit the bandwidth of each link of validators',
     [['--bytes-per-second <N>', 'such as 64Ki']],
   ],
 ] as const
 
-/** `shardnet fault`: breaks a testnet that runs, always for a time. */
+/** `shardnet fault`: injects temporary faults into a running testnet. */
 export function addFault(program: Command, end: (code: ExitCode) => void): void {
   const fault = program
     .command('fault')
-    .description('kill, pause, cut off or slow validators of a running testnet; always undone')
+    .description('kill, pause, partition or slow down validators of a running testnet, for a time')
   for (const [action, summary, own] of actions) {
     const command = fault.command(action).description(summary)
     for (const [flag, value] of own) command.option(flag, value)
@@ -45,7 +45,7 @@ export function addFault(program: Command, end: (code: ExitCode) => void): void 
     fault
       .command('apply')
       .argument('<FILE>', 'YAML file with Faults')
-      .description('put the faults of a file in'),
+      .description('inject the faults of a file'),
   ).action(async (file: string, flags: NamedFlags) => end(await apply(file, flags)))
   withName(fault.command('ls').description('list the faults of a testnet')).action(
     async (flags: NamedFlags) => end(await list(flags)),
@@ -54,7 +54,7 @@ export function addFault(program: Command, end: (code: ExitCode) => void): void 
     fault
       .command('clear')
       .argument('[ID]', 'one fault (default: all)')
-      .description('end faults before their time'),
+      .description('end faults early'),
   ).action(async (id: string | undefined, flags: NamedFlags) => end(await clear(id, flags)))
 }
 
@@ -69,9 +69,9 @@ function withSelector(command: Command, action: string): Command {
   const common = command
     .option('--shard <N,…>', 'only these shards')
     .option('--validator <N,…>', 'only these indexes in each committee')
-    .option('--role <ROLE>', 'proposer (of the moment), or minority (f of each shard)')
+    .option('--role <ROLE>', 'proposer (of the current view), or minority (f of each shard)')
     .option('--all', 'every validator; a kill, pause or partition needs this or one of the above')
-    .option('--at <TIME>', 'how long from now (default: at once)')
+    .option('--at <TIME>', 'delay before it starts (default: none)')
     .option('--for <TIME>', 'how long it lasts, such as 30s')
   return isOnLinks
     ? common.option('--direction <WAY>', 'outbound, inbound or both (default: both)')

@@ -26,24 +26,24 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
     group
       .command(name)
       .argument('<NAME>', 'name of the Testnet')
-      .option('-n, --namespace <NAME>', 'where it is (default: that of the context)')
+      .option('-n, --namespace <NAME>', 'its namespace (default: that of the context)')
       .option('--context <NAME>', 'context of the kubeconfig (default: the current one)')
       .description(description)
   add('status', 'print its state, its shards and where clients find it').action(
     async (name: string, flags: PlaceFlags) => end(await status(name, flags)),
   )
-  add('logs', 'print what its validators logged last')
-    .option('--shard <N>', 'one shard alone')
-    .option('-f, --follow', 'go on until Ctrl-C')
+  add('logs', 'print the latest logs of its validators')
+    .option('--shard <N>', 'only this shard')
+    .option('-f, --follow', 'follow the logs until Ctrl-C')
     .action(async (name: string, flags: LogFlags) => end(await logs(name, flags)))
-  add('open', 'lead a port of this machine to its RPC and live page')
-    .option('--port <PORT>', 'port of this machine', '8080')
+  add('open', 'forward a local port to its RPC and live page')
+    .option('--port <PORT>', 'local port', '8080')
     .action(async (name: string, flags: PlaceFlags & { readonly port: string }) =>
       end(await open(name, flags)),
     )
 }
 
-/** What the table of `kubectl get` has no room for. */
+/** Details that the table of `kubectl get` leaves out. */
 const DETAILS = `{{with .status}}{{range .conditions}}{{printf "%-12s %-8s %s\\n" .type .status .message}}{{end}}
 {{with .endpoints}}{{printf "RPC in the cluster: %s\\n" .rpc}}{{end}}{{end}}`
 

@@ -8,7 +8,7 @@ import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readLoad } from '../flags.ts'
 import { flagProblem, InputError } from '../input-error.ts'
 import { type PriceFlags, pricesOf } from '../price-flags.ts'
-import type { Reach } from '../run/reach.ts'
+import type { TestnetAccess } from '../run/testnet-access.ts'
 import type { SearchOnTestnet } from '../run/search.ts'
 import { type SearchFlags, searchOf, searchOfDocument } from '../search-flags.ts'
 import type { RunView } from '../view/run-view.ts'
@@ -35,13 +35,10 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
       '--target <URL...>',
       'any running testnet, by the HTTP addresses of its validators: at least f + 1 of each shard',
     )
-    .option(
-      '--search',
-      'find the highest steady rate, then see the testnet recover from an overload',
-    )
+    .option('--search', 'find the highest sustainable rate, then check recovery from an overload')
     .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
     .option('--rate-max <N>', 'highest rate of a search (default: 200000)')
-    .option('--no-overload', 'search only: leave out ten times the knee')
+    .option('--no-overload', 'skip the overload (ten times the highest rate) after a search')
   withOutputFlags(withLoadFlags(command)).action(
     async (file: string | undefined, flags: LoadFlags) => {
       end(await load(file, flags))
@@ -57,7 +54,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   const loadTest = readLoad(base, typed === null ? flags : others, placeProblemsOf(flags))
   const search = typed ?? searchOfDocument(loadTest.spec.search, flags)
   const { loadInputOf } = await import('../load-input.ts')
-  loadInputOf(loadTest) // Tells what is wrong with a trace before anybody is asked.
+  loadInputOf(loadTest) // Reports problems of a trace before any validator is contacted.
   const { factsOf } = await import('../run/facts.ts')
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
   const { loadTestnet } = await import('../run/load.ts')
@@ -69,19 +66,19 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   const stream = textStream(flags.json)
   const view = await openRunView(stream)
   const interrupt = watchInterrupts(
-    () => view.say('Ending in good order; press Ctrl-C again to end at once.'),
+    () => view.say('Shutting down; press Ctrl-C again to exit at once.'),
     () => process.exit(exitCode.interrupted),
   )
   try {
-    const { reach, status } = await placeOf(loadTest, flags, interrupt.signal)
+    const { access, status } = await placeOf(loadTest, flags, interrupt.signal)
     const files = await reportFilesFor(flags.out)
     const request = {
-      reach,
+      access,
       status,
       loadTest,
       isFresh: false,
       prices,
-      facts: factsOf(reach.protocol),
+      facts: factsOf(access.protocol),
       command: commandText(process.argv.slice(2)),
       signal: interrupt.signal,
       onProgress: (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs),
@@ -116,21 +113,21 @@ async function placeOf(
   { spec }: LoadTest,
   { target, name }: LoadFlags,
   signal: AbortSignal,
-): Promise<{ readonly reach: Reach; readonly status: TestnetStatus | null }> {
-  const { reachOfStatus, reachOfUrls } = await import('../run/reach.ts')
+): Promise<{ readonly access: TestnetAccess; readonly status: TestnetStatus | null }> {
+  const { accessOfStatus, accessOfUrls } = await import('../run/testnet-access.ts')
   if (target === undefined) {
     const status = await runningStatusOf(spec.testnet)
-    return { reach: await reachOfStatus(status), status }
+    return { access: await accessOfStatus(status), status }
   }
   const problems: string[] = []
   if (name !== undefined)
     problems.push(flagProblem('--name', 'no name together with --target', name))
   if (spec.faults.length > 0) {
-    const expected = 'no faults with --target: they are put in where the testnet runs'
+    const expected = 'no faults with --target: they are injected where the testnet runs'
     problems.push(flagProblem('spec.faults', expected, String(spec.faults.length)))
   }
   if (problems.length > 0) throw new InputError(problems)
-  return { reach: await reachOfUrls(target, signal), status: null }
+  return { access: await accessOfUrls(target, signal), status: null }
 }
 
 async function runningStatusOf(name: string): Promise<TestnetStatus> {

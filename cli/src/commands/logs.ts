@@ -13,7 +13,7 @@ export function addLogs(program: Command, end: (code: ExitCode) => void): void {
     .argument('[NAME]', 'testnet (default: the one that runs)')
     .argument('[VALIDATOR]', 'one validator, such as 0/2 (shard/index); all when left out')
     .description('print the last lines of the logs of a testnet’s validators and of its supervisor')
-    .option('--follow', 'go on printing what is added')
+    .option('--follow', 'follow the logs')
     .option('--lines <N>', 'lines of each log', '20')
     .action(async (name: string | undefined, validator: string | undefined, flags: LogFlags) => {
       end(await logs(name, validator, flags))

@@ -15,7 +15,7 @@ interface MatrixFlags extends DocumentFlags {
 export function addMatrix(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('matrix')
-    .argument('[FILE]', 'YAML file with a Testnet and, if it likes, a LoadTest')
+    .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run the load for several cross-shard shares, without and with faults')
   withOutputFlags(withLoadFlags(withTestnetFlags(command)))
     .option('--shares <LIST>', 'cross-shard shares (default: 0%,30%,60%,90%)')

@@ -10,9 +10,9 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
     '--namespaces <NAMES>',
     'namespaces that the operator watches, separated by commas (default: all)',
   ],
-  ['--namespace <NAME>', 'where its Lease is (default: default)'],
+  ['--namespace <NAME>', 'namespace of its Lease (default: default)'],
   ['--lease <NAME>', 'name of its Lease'],
-  ['--lease-seconds <N>', 'how long it lasts; longer where API servers are slow (default: 15)'],
+  ['--lease-seconds <N>', 'duration of the Lease; raise it for slow API servers (default: 15)'],
   ['--identity <NAME>', 'identifies this replica (default: the name of this machine)'],
   ['--image <REF>', 'image of validators whose Testnet names none'],
   ['--workers <N>', 'objects that are reconciled at once (default: 8)'],
@@ -28,7 +28,7 @@ export function addOperator(program: Command, end: (code: ExitCode) => void): vo
     .description('run the operator against a cluster, or print what it would write')
   for (const [flag, description] of FLAGS) command.option(flag, description)
   command
-    .option('--dry-run', 'print what it would write next as a diff, and end')
+    .option('--dry-run', 'print its next writes as a diff, and exit')
     .action(async (flags: Readonly<Record<string, string | boolean>>) =>
       end(await runOperator(flags)),
     )

@@ -7,7 +7,7 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     .command('report')
     .description('list, show, fetch, compare and remove reports')
     .option('--from-cluster <NAME>', 'fetch the report of a LoadTest')
-    .option('--namespace <NAME>', 'where that LoadTest is (default: default)')
+    .option('--namespace <NAME>', 'namespace of that LoadTest (default: default)')
     .option('--out <DIR>', 'folder for it (default: reports/TIME)')
   report
     .command('ls', { isDefault: true })
@@ -27,12 +27,12 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     .command('diff')
     .argument(
       '<A>',
-      'first side: a result.json, a folder of a report or its name; several with commas or a pattern',
+      'baseline: a result.json, a folder of a report or its name; several with commas or a pattern',
     )
-    .argument('<B>', 'second side, likewise')
+    .argument('<B>', 'runs to compare with it, in the same form')
     .option('--json <FILE>', 'also write the comparison to FILE; - is standard output')
-    .option('--tolerance <SHARE>', 'change that does not matter, such as 2%', '2%')
-    .description('compare two sides of runs: exit 0 not worse, 1 worse, 2 bad input')
+    .option('--tolerance <SHARE>', 'largest change to ignore, such as 2%', '2%')
+    .description('compare two sets of runs: exit 0 not worse, 1 worse, 2 bad input')
     .action(async (a: string, b: string, flags: { json?: string; tolerance: string }) => {
       const { diff } = await import('../run/report-diff.ts')
       end(await diff(a, b, flags))
@@ -62,7 +62,7 @@ async function fetchFrom(name: string, flags: FetchFlags): Promise<ExitCode> {
 async function list(json: string | undefined): Promise<ExitCode> {
   const { listReports } = await import('../run/stored-reports.ts')
   const { reportsHome } = await import('../place.ts')
-  const { bytesText, tableText } = await import('../view/format.ts')
+  const { bytesText, latencyText, tableText } = await import('../view/format.ts')
   const { writeJson } = await import('../output.ts')
   const reports = await listReports()
   if (json !== undefined) {
@@ -86,7 +86,7 @@ async function list(json: string | undefined): Promise<ExitCode> {
     result?.name ?? '–',
     result?.verdict.kind ?? 'unreadable',
     result === null ? '–' : `${result.committedPerSecond.toFixed(1)}/s`,
-    result === null ? '–' : `${Math.round(result.latency.summary?.p99Ms ?? 0)} ms`,
+    latencyText(result?.latency.summary?.p99Ms ?? null),
     bytesText(bytes),
   ])
   process.stdout.write(

@@ -26,7 +26,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
   program
     .command('send')
     .description(
-      'send one transaction and wait until f + 1 validators of each shard it touches say that it is committed, or send a deal and wait for its decision',
+      'send a transaction or a deal (an atomic transfer of several parties), and wait until f + 1 validators of each shard involved confirm it',
     )
     .addArgument(
       new Argument('[KIND]', 'kind of the transaction')
@@ -58,7 +58,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     )
     .option(
       '--fee <N>',
-      'fee (default: 1; 100 for put and compareAndSet, the price of a new cell, and for each lock of a deal)',
+      'fee (default: 1; 100 for put and compareAndSet, the price of a new cell, and for each lock transaction of a deal)',
     )
     .option('--json <FILE>', 'write the outcome to FILE; - is standard output')
     .action(async (kind: Kind, flags: SendFlags) => end(await send(kind, flags)))

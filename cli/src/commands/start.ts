@@ -17,11 +17,11 @@ interface StartFlags extends DocumentFlags, PriceFlags {
   readonly portsFrom?: string
 }
 
-/** `shardnet start`: the whole of it, from nothing to a report. */
+/** `shardnet start`: launches a testnet, loads it, checks its files and writes a report. */
 export function addStart(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('start')
-    .argument('[FILE]', 'YAML file with a Testnet and, if it likes, a LoadTest')
+    .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
   withOutputFlags(withLoadFlags(withTestnetFlags(command)))
     .option('--ports-from <N>', 'first port to use (default: free ones)')

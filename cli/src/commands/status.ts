@@ -6,7 +6,7 @@ export function addStatus(program: Command, end: (code: ExitCode) => void): void
   program
     .command('status')
     .argument('[NAME]', 'testnet (default: the one that runs)')
-    .description('show the validators of a testnet and how far they are')
+    .description('show the validators of a testnet and their heights')
     .option('--json <FILE>', 'write it to FILE instead; - is standard output')
     .action(async (name: string | undefined, flags: { json?: string }) =>
       end(await status(name, flags.json)),

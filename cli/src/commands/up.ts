@@ -17,18 +17,18 @@ interface UpFlags extends DocumentFlags {
   readonly json?: string
 }
 
-/** `shardnet up`: makes a testnet be what a file says, and keeps it so. */
+/** `shardnet up`: launches the testnet of a file, or reconciles a running one with it. */
 export function addUp(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('up')
     .argument('[FILE]', 'YAML file with a Testnet')
     .description('launch a testnet and keep it running, or change the one that runs')
   withTestnetFlags(command)
-    .option('--detach', 'return when it is ready; shardnet down ends it')
+    .option('--detach', 'return when it is ready; shardnet down stops it')
     .option('--monitor', 'start Prometheus beside it, with dashboards’ rules and alerts')
     .option(
       '--recreate',
-      'let a change begin a new, empty network, as reshard: Recreate in FILE does',
+      'let a change start a new, empty network, as reshard: Recreate in FILE does',
     )
     .option('--ports-from <N>', 'first port to use (default: free ones)')
     .option('--json <FILE>', 'write its status to FILE; - is standard output')
@@ -41,7 +41,7 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
     problems.push(flagProblem('--monitor', 'no --detach: it ends with this command', '--detach'))
   const { testnet: typed } = readRun(file, flags, problems)
   const testnet = flags.recreate === true ? recreating(typed) : typed
-  // Whoever asks for it and has none should not have to take a testnet down again.
+  // Look for Prometheus first, so that a missing one leaves no testnet behind.
   const prometheus =
     flags.monitor === true ? (await import('../run/monitor.ts')).findPrometheus() : null
   const { isSupervised, launchTestnet } = await import('@shardnet/operator/local')
@@ -91,7 +91,7 @@ async function keep(
   const stream = textStream(flags.json)
   const say = (text: string) => void stream.write(`${text}\n`)
   const interrupt = watchInterrupts(
-    () => say('Ending in good order; press Ctrl-C again to end at once.'),
+    () => say('Shutting down; press Ctrl-C again to exit at once.'),
     () => void launched.kill().finally(() => process.exit(exitCode.interrupted)),
   )
   let isDetached = false

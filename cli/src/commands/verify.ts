@@ -7,11 +7,11 @@ import type { VerifyFlags } from '../run/verify.ts'
 export function addVerify(program: Command, end: (code: ExitCode) => void): void {
   const verify = program
     .command('verify')
-    .description('check the proof of one untrusted validator against the genesis hash')
+    .description('verify a proof from one untrusted validator against the genesis hash')
   withSourceFlags(verify.command('account'))
     .description('prove the balance of an account, or that there is none')
     .argument('<ADDRESS>', '64 hexadecimal characters')
-    .option('--max-age <TIME>', 'refuse a proof under an older block (default: 60s)')
+    .option('--max-age <TIME>', 'reject a proof whose block is older than this (default: 60s)')
     .action(async (address: string, flags: VerifyFlags) => {
       const { runAccount } = await import('../run/verify.ts')
       end(await runAccount(address, flags))

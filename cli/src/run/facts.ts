@@ -4,7 +4,10 @@ import { availableParallelism, cpus, release, totalmem, type } from 'node:os'
 import { PROJECT_ROOT, softwareVersion } from '../place.ts'
 import { bytesText } from '../view/format.ts'
 
-/** What else belongs to a run: machine, versions, protocol parameters (these are given). */
+/**
+ * Name-value pairs that describe a run: versions, commit, machine, and the given protocol
+ * parameters.
+ */
 export function factsOf(parameters: object): readonly ResultFact[] {
   const [processor] = cpus()
   const protocol = Object.entries(parameters).map(([name, value]) => [name, String(value)] as const)

@@ -14,11 +14,11 @@ import { problemsOfSelector } from '@shardnet/operator/plan'
 import { InputError } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 
-/** The faults of one load: put in when it begins, told as marks when it is over. */
+/** The faults of one load test: injected when it begins, and reported as marks when it ends. */
 export class FaultRun {
   readonly #testnet: string
   readonly #faults: readonly FaultPlan[]
-  #putting: Promise<readonly FaultStatus[]> | null = null
+  #injection: Promise<readonly FaultStatus[]> | null = null
   #startedAtMs = 0
 
   /** @throws {InputError} when the testnet has no such validators. */
@@ -44,22 +44,22 @@ export class FaultRun {
    * their times.
    */
   at(elapsedMs: number): void {
-    if (this.#faults.length === 0 || this.#putting !== null) return
+    if (this.#faults.length === 0 || this.#injection !== null) return
     this.#startedAtMs = Date.now() - elapsedMs
     const due = this.#faults.map((fault) => {
       const leftMs = Math.round(durationMs(fault.at ?? '') - elapsedMs)
       const { at: _, ...rest } = fault
       return leftMs > 0 ? { ...rest, at: `${leftMs}ms` } : rest
     })
-    this.#putting = putFaults(localPlace(), this.#testnet, due)
-    this.#putting.catch(() => undefined) // Told by marks().
+    this.#injection = putFaults(localPlace(), this.#testnet, due)
+    this.#injection.catch(() => undefined) // Told by marks().
   }
 
   /** Ends what is left of the faults and says what happened when. */
   async marks(): Promise<readonly ResultMark[]> {
-    if (this.#putting === null) return []
+    if (this.#injection === null) return []
     try {
-      const ids = new Set((await this.#putting).map(({ id }) => id))
+      const ids = new Set((await this.#injection).map(({ id }) => id))
       for (const id of ids) await clearFaults(localPlace(), this.#testnet, id)
       const known = await faultsOf(localPlace(), this.#testnet)
       return known.filter(({ id }) => ids.has(id)).flatMap((each) => this.#marksOf(each))

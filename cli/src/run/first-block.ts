@@ -3,9 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 
 const POLL_EVERY_MS = 50
 
-/**
- * Waits until every shard has committed a block. The client is loaded here, while validators start.
- */
+/** Polls the validators until every shard has committed a block. Rejects when the signal aborts. */
 export async function waitForFirstBlock(status: TestnetStatus, signal: AbortSignal): Promise<void> {
   const { RpcClient, RpcCallError } = await import('@shardnet/node/client')
   const byShard = new Map(status.validators.map(({ shard, httpAddress }) => [shard, httpAddress]))

@@ -1,8 +1,10 @@
-/** What Ctrl-C means: first an orderly end, then the end. */
+/**
+ * A handler of Ctrl-C: the first signal asks for a graceful shutdown, the second forces an exit.
+ */
 export interface Interrupt {
   /** Aborted at the first signal. */
   readonly signal: AbortSignal
-  /** Goes back to what signals meant before. */
+  /** Removes the signal handlers. */
   release(): void
 }
 
@@ -11,8 +13,9 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 const SAME_SIGNAL_MS = 300
 
 /**
- * Watches for signals. The first aborts, which everybody answers by ending in good order; the
- * second calls `onSecond`, which must not wait for anything.
+ * Handles SIGINT, SIGTERM and SIGHUP until `release` is called.
+ * @param onFirst called just before the returned signal aborts.
+ * @param onSecond called at a later signal; it must exit without waiting for anything.
  */
 export function watchInterrupts(onFirst: () => void, onSecond: () => void): Interrupt {
   const controller = new AbortController()

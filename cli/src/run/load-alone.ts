@@ -6,7 +6,7 @@ import { join } from 'node:path'
  * Puts one load at a time on a testnet of this machine: two would pay from the same accounts, and
  * each call lost what the other one took. Of a testnet that is known by its addresses (null) nobody
  * here can tell.
- * @throws {LocalError} `alreadyRunning`, with the process that has its turn.
+ * @throws {LocalError} `alreadyRunning`, with the process that holds the lock.
  */
 export async function loadAlone<T>(
   testnet: Pick<TestnetStatus, 'name' | 'folder'> | null,
@@ -16,7 +16,7 @@ export async function loadAlone<T>(
   const folder = join(testnet.folder, 'load')
   const holder = claimFolder(folder)
   if (holder !== null) {
-    const text = `Testnet ${testnet.name} carries a load already (process ${holder.pid}). Two at once would pay from the same accounts: wait for its end, or put this one on another testnet.`
+    const text = `Testnet ${testnet.name} carries a load already (process ${holder.pid}). Two at once would pay from the same accounts: wait until it ends, or load another testnet.`
     throw new LocalError('alreadyRunning', text)
   }
   try {

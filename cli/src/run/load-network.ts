@@ -21,7 +21,10 @@ export function upNetworkOf(status: TestnetStatus): UpNetwork {
   return { name, networkId, genesisFile, accountsFile, network }
 }
 
-/** What the load generator must know of a testnet. */
+/**
+ * Describes a running local testnet for the load generator, with its account table.
+ * @throws {LocalError} while the testnet has no genesis.
+ */
 export async function loadNetworkOf(status: TestnetStatus): Promise<LoadNetwork> {
   const { name, networkId, accountsFile, network } = upNetworkOf(status)
   return {
@@ -35,7 +38,7 @@ export async function loadNetworkOf(status: TestnetStatus): Promise<LoadNetwork>
   }
 }
 
-/** The endpoints of all validators. */
+/** Shard, index and HTTP address of every validator of a local testnet. */
 export function targetsOf(status: TestnetStatus): readonly Target[] {
   return status.validators.map(({ shard, validator, httpAddress }) => ({
     shard,

@@ -7,12 +7,12 @@ import { RestartWatch } from './restarts.ts'
 import { InputError } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 import { impossibleIn, loadInputOf } from '../load-input.ts'
-import { loadPlaceOf, type Reach } from './reach.ts'
+import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { announceLoad, isMonitored } from './monitor-files.ts'
 
 /** One load on one testnet that is up. */
 export interface LoadRequest {
-  readonly reach: Reach
+  readonly access: TestnetAccess
   /** Of a testnet of this machine: its supervisor puts faults in. */
   readonly status: TestnetStatus | null
   readonly loadTest: LoadTest
@@ -25,7 +25,7 @@ export interface LoadRequest {
   readonly onProgress: (progress: LoadProgress, totalMs: number) => void
 }
 
-/** Prometheus looks every five seconds. */
+/** Prometheus scrapes every five seconds. */
 const VERDICT_SHOWN_WITHIN_MS = 12_000
 
 /**
@@ -37,9 +37,9 @@ const VERDICT_SHOWN_WITHIN_MS = 12_000
 export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
   const { criteriaOf, LoadMeter, runLoad, scheduleMs, withMarks } =
     await import('@shardnet/load-generator')
-  const { reach, status, loadTest, isFresh, facts, command, prices, signal, onProgress } = request
+  const { access, status, loadTest, isFresh, facts, command, prices, signal, onProgress } = request
   const input = loadInputOf(loadTest)
-  const problems = impossibleIn(input, loadPlaceOf(reach))
+  const problems = impossibleIn(input, loadPlaceOf(access))
   if (problems.length > 0) throw new InputError(problems)
   const { workload, arrivals } = input
   const totalMs = scheduleMs(arrivals)
@@ -50,8 +50,8 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
   const restarts = status === null ? null : watchRestarts(status)
   try {
     const result = await runLoad({
-      network: reach.network,
-      targets: reach.targets,
+      network: access.network,
+      targets: access.targets,
       workload,
       arrivals,
       criteria: criteriaOf(loadTest.spec.criteria),

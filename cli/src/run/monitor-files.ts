@@ -9,13 +9,13 @@ export function monitorFolderOf({ folder }: Pick<TestnetStatus, 'folder'>): stri
   return join(folder, 'monitor')
 }
 
-/** How often Prometheus looks, in its own notation. */
+/** How often Prometheus scrapes and evaluates, in its own notation. */
 export interface MonitorPace {
   readonly scrape: string
   readonly evaluation: string
 }
 
-/** What people get. */
+/** The intervals of `up --monitor`. */
 export const defaultMonitorPace: MonitorPace = { scrape: '5s', evaluation: '5s' }
 
 /**

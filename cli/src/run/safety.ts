@@ -4,8 +4,7 @@ import type { TestnetStatus } from '@shardnet/operator/local'
 import { upNetworkOf } from './load-network.ts'
 
 /**
- * Reads every validator's files after the processes have stopped, and proves or refutes that they
- * kept their promises.
+ * Runs the audit over the files of all validators, which must have stopped.
  * @throws ConfigError when genesis or account table cannot be used.
  */
 export async function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {

@@ -2,11 +2,11 @@ import type { LoadProgress, LoadResult, ResultFact, Trial } from '@shardnet/load
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import { loadInputOf } from '../load-input.ts'
-import type { Reach } from './reach.ts'
+import type { TestnetAccess } from './testnet-access.ts'
 
 /** One search on one testnet that is up. */
 export interface SearchOnTestnet {
-  readonly reach: Reach
+  readonly access: TestnetAccess
   readonly loadTest: LoadTest
   readonly search: SearchRequest
   readonly facts: readonly ResultFact[]
@@ -24,10 +24,10 @@ export interface SearchOnTestnet {
 export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResult> {
   const { criteriaOf, runSearch, searchCriteria, searchPlanOf } =
     await import('@shardnet/load-generator')
-  const { reach, loadTest, search, facts, command, signal, onProgress, onTrial, onPhase } = request
+  const { access, loadTest, search, facts, command, signal, onProgress, onTrial, onPhase } = request
   return runSearch({
-    network: reach.network,
-    targets: reach.targets,
+    network: access.network,
+    targets: access.targets,
     workload: loadInputOf(loadTest).workload,
     criteria: searchCriteria(criteriaOf(loadTest.spec.criteria), search),
     accounts: 'used',

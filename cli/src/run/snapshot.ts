@@ -53,7 +53,7 @@ export function runVerify(file: string, flags: SnapshotFlags): ExitCode {
   try {
     return report(verifySnapshot(readTypedBytes(file), networkId), 'It is valid.', flags)
   } catch (error) {
-    // A newer format may be valid: this program cannot judge it.
+    // A newer format may be valid: this program cannot check it.
     if (!(error instanceof SnapshotError) || error.code === 'newerFormat') throw error
     const { code, message: reason } = error
     if (flags.json !== undefined) writeJson(flags.json, { kind: 'invalid', code, reason })

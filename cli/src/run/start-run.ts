@@ -10,7 +10,7 @@ import { waitForFirstBlock } from './first-block.ts'
 import { launchForRun } from './launch-for-run.ts'
 import { loadAlone } from './load-alone.ts'
 import { loadTestnet } from './load.ts'
-import { reachOfStatus } from './reach.ts'
+import { accessOfStatus } from './testnet-access.ts'
 import { checkSafety } from './safety.ts'
 import { isInterruption, watchInterrupts } from './interrupt.ts'
 
@@ -44,7 +44,7 @@ export async function startRun(request: StartRequest): Promise<FinishedRun | nul
   const { view } = request
   const launched = launchForRun(localPlace(), request)
   const interrupt = watchInterrupts(
-    () => view.say('Ending in good order; press Ctrl-C again to end at once.'),
+    () => view.say('Shutting down; press Ctrl-C again to exit at once.'),
     () => void launched.kill().finally(() => process.exit(130)),
   )
   try {
@@ -90,8 +90,8 @@ async function loadFresh(
   view.phase('Signing the first transactions')
   const onProgress = (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs)
   const { loadTest } = documents
-  const reach = await reachOfStatus(status)
-  const facts = factsOf(reach.protocol)
-  const given = { reach, status, loadTest, facts, command, prices, signal, onProgress }
+  const access = await accessOfStatus(status)
+  const facts = factsOf(access.protocol)
+  const given = { access, status, loadTest, facts, command, prices, signal, onProgress }
   return loadAlone(status, () => loadTestnet({ ...given, isFresh: true }))
 }

@@ -17,7 +17,7 @@ import { localPlace } from '../place.ts'
 import { testnetName } from '../testnet-name.ts'
 import { parseHash } from '../typed-hash.ts'
 import { upNetworkOf } from './load-network.ts'
-import { addressOf } from './reach.ts'
+import { addressOf } from './testnet-access.ts'
 import { clientOf } from './sending.ts'
 
 /** As they were typed. */

@@ -1,6 +1,6 @@
 const BYTE_UNITS = ['B', 'kB', 'MB', 'GB', 'TB'] as const
 
-/** Bytes with a unit of three digits, as disks are sold. */
+/** Bytes in decimal units with three significant digits, such as `1.50 MB`. */
 export function bytesText(bytes: number): string {
   let value = bytes
   let unit = 0

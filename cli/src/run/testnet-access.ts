@@ -7,22 +7,22 @@ import { type LoadPlace } from '../load-input.ts'
 import { localPlace } from '../place.ts'
 import { loadNetworkOf, targetsOf } from './load-network.ts'
 
-/** A testnet that a load can be put on, wherever it runs. */
-export interface Reach {
+/** What the load generator needs to load a testnet, local or remote. */
+export interface TestnetAccess {
   readonly network: LoadNetwork
   readonly targets: readonly Target[]
   readonly protocol: ProtocolParameters
 }
 
 /** A testnet of this machine. */
-export async function reachOfStatus(status: TestnetStatus): Promise<Reach> {
+export async function accessOfStatus(status: TestnetStatus): Promise<TestnetAccess> {
   const network = await loadNetworkOf(status)
   const { protocol } = must(status.network, 'a testnet that takes load has a network')
   return { network, targets: targetsOf(status), protocol }
 }
 
-/** What of a testnet bounds a load. */
-export function loadPlaceOf({ network, protocol }: Reach): LoadPlace {
+/** The properties of a testnet that limit a workload. */
+export function loadPlaceOf({ network, protocol }: TestnetAccess): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = protocol
   const { shards, accountsPerShard } = network
   return { shards, accountsPerShard, payloadBytesMax, blockIntervalMs }
@@ -33,7 +33,10 @@ export function loadPlaceOf({ network, protocol }: Reach): LoadPlace {
  * @throws {InputError} when addresses are none, or are not those of one testnet; LoadError when too
  * few answer.
  */
-export async function reachOfUrls(urls: readonly string[], signal: AbortSignal): Promise<Reach> {
+export async function accessOfUrls(
+  urls: readonly string[],
+  signal: AbortSignal,
+): Promise<TestnetAccess> {
   const addresses = addressesOf(urls)
   const { discoverNetwork } = await import('@shardnet/load-generator')
   const { SignatureKernel } = await import('@shardnet/node/signatures')

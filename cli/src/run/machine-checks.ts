@@ -5,21 +5,18 @@ import { availableParallelism, freemem, totalmem } from 'node:os'
 import { localPlace } from '../place.ts'
 import { bytesText } from '../view/format.ts'
 
-/** One thing that was looked at. */
+/** One finding of `shardnet doctor`. */
 export interface Check {
   readonly name: string
   /** `poor`: a testnet runs, with a drawback. */
   readonly verdict: 'good' | 'poor' | 'bad'
   readonly found: string
-  /** How to mend it. */
+  /** How to fix it. */
   readonly advice: string
 }
 
-/**
- * Looks at everything that a local testnet needs. Changes nothing but to make the folder of
- * testnets.
- */
-export async function examine(): Promise<readonly Check[]> {
+/** Checks everything that a local testnet needs. Only creates the folder of testnets. */
+export async function checkMachine(): Promise<readonly Check[]> {
   return [
     node(),
     processors(),
@@ -85,7 +82,7 @@ function disk(): Check {
   mkdirSync(home, { recursive: true })
   const { bavail, bsize } = statfsSync(home)
   const free = bavail * bsize
-  const advice = 'make room: shardnet ls and shardnet report show what can go'
+  const advice = 'free disk space: shardnet ls and shardnet report show what can be removed'
   return {
     name: 'disk',
     verdict: free >= DISK_BYTES_MIN ? 'good' : 'bad',
@@ -102,7 +99,7 @@ const MEMORY_FILE_SYSTEMS = new Map([
 function fileSystem(): Check {
   const found = MEMORY_FILE_SYSTEMS.get(statfsSync(localPlace().home).type)
   const advice =
-    'what is there is gone after a restart, and figures are too good: set SHARDNET_HOME to a folder on a disk'
+    'data there is lost at a reboot, and syncs cost nothing: set SHARDNET_HOME to a folder on a disk'
   return {
     name: 'file system',
     verdict: found === undefined ? 'good' : 'poor',

@@ -5,15 +5,15 @@ import { CommanderError } from 'commander'
 import { type ExitCode, exitCode } from './exit-code.ts'
 import { InputError } from './input-error.ts'
 
-/** A failure in the words of the person at the terminal. */
+/** The message and exit code of a failed command; the text is empty after `--help`. */
 export interface ErrorReport {
   readonly code: ExitCode
   readonly text: string
 }
 
 /**
- * The one place where an error becomes words and an exit code. No stack trace but for our own
- * defects.
+ * Maps any error to a message and an exit code: 2 for bad input, 3 for a failure of the platform.
+ * Only an unexpected error, which is a bug, keeps its stack trace.
  */
 export function describeError(error: unknown): ErrorReport {
   if (error instanceof CommanderError) return commanderReportOf(error)
@@ -35,7 +35,7 @@ export function describeError(error: unknown): ErrorReport {
   }
 }
 
-/** Errors of other rooms that the caller can mend, by name like those below. */
+/** Errors of other packages that mean bad input; matched by name like those below. */
 const INPUT_NAMES = new Set([
   'AccessError',
   'JoinError',
@@ -46,8 +46,8 @@ const INPUT_NAMES = new Set([
 ])
 
 /**
- * Errors of lazily loaded rooms that are one sentence already. By name, so that a report does not
- * load them.
+ * Errors of lazily loaded packages that are one sentence already. By name, so that a report does
+ * not load them.
  */
 const KNOWN_NAMES = new Set([
   'ApiError',
