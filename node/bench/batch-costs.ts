@@ -37,7 +37,9 @@ const RULES = {
   payloadBytesMax: 0,
 }
 
-/** Measures the admission queue and the batch checker by passing one batch through them repeatedly. */
+/**
+ * Measures the admission queue and the batch checker by passing one batch through them repeatedly.
+ */
 export async function measureBatchCosts(): Promise<BatchCosts> {
   await using pool = SignaturePool.start({ workers: 1, jobsMax: 64 })
   const body = joinBytes(Array.from({ length: COUNT }, (_, payer) => transferOf(payer)))

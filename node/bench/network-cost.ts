@@ -18,7 +18,8 @@ interface Setup {
 
 /**
  * Microseconds of CPU time, at both ends together, for a kilobyte in frames of 256 KiB between two
- * processes on loopback. The link is authenticated, encrypted and multiplexed as between validators.
+ * processes on loopback. The link is authenticated, encrypted and multiplexed as between
+ * validators.
  */
 export async function measureNetworkCost(): Promise<number> {
   const setup = createSetup()

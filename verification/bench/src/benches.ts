@@ -78,6 +78,6 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
 export function withNeeds(chosen: readonly BenchName[]): readonly BenchName[] {
   const chainOf = (name?: BenchName): readonly BenchName[] =>
     name === undefined ? [] : [name, ...chainOf(benches[name].needs)]
-  const wanted = chosen.flatMap((name) => chainOf(name))
-  return benchNames.filter((name) => wanted.includes(name))
+  const wanted = new Set(chosen.flatMap((name) => chainOf(name)))
+  return benchNames.filter((name) => wanted.has(name))
 }

@@ -30,7 +30,7 @@ export async function runBenches(request: BenchRequest): Promise<BenchResult> {
   const tables = emptyTables()
   const repetitions: Figures[] = []
   for (let repetition = 1; repetition <= repeat; repetition++) {
-    let figures: Figures = {}
+    const figures: Figures = {}
     for (const name of names) {
       signal.throwIfAborted()
       log(`${name}: ${benches[name].summary}${repeat > 1 ? `, ${repetition} of ${repeat}` : ''}`)
@@ -44,7 +44,7 @@ export async function runBenches(request: BenchRequest): Promise<BenchResult> {
         warn: (problem) => problems.push(`${name}: ${problem}`),
         earlier: figures,
       })
-      figures = { ...figures, ...measured }
+      Object.assign(figures, measured)
     }
     repetitions.push(figures)
   }
