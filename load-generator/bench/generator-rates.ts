@@ -8,7 +8,7 @@ import { hashOfBytes } from '@shardnet/protocol/primitives'
 import { SignatureKernel } from '@shardnet/node/signatures'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
 import type { LoadNetwork } from '../src/network.ts'
-import { runLoad } from '../src/engine/run.ts'
+import { runLoad } from '../src/runs.ts'
 import { draftBytes } from '../src/drivers/shardnet/plan-row.ts'
 import { sourceOf, type Workload } from '../src/workload/workload.ts'
 

@@ -41,13 +41,16 @@ export type { ResultFact } from './result/shapes.ts'
 export type { Verdict } from './result/verdict-shape.ts'
 export {
   runLoad,
+  runOverload,
   runSaturation,
+  runSearch,
   type LoadOptions,
   type RunOptions,
+  type RunSearchOptions,
   type SaturationOptions,
-} from './engine/run.ts'
+} from './runs.ts'
 export type { Trial } from './result/search-shape.ts'
-export { runOverload, runSearch, type RunSearchOptions, searchMsMax } from './search/run-search.ts'
+export { searchMsMax } from './search/run-search.ts'
 export { searchCriteria, searchPlanOf, searchRequestOf } from './search/search-spec.ts'
 export { ValidatorLink } from './drivers/shardnet/validator-link.ts'
 export { exitCodeOf, withMarks, withSafety } from './result/verdict.ts'

@@ -8,17 +8,21 @@ export interface Target {
   readonly httpAddress: string
 }
 
-/** What the load generator must know of a testnet; all of it is fixed by the genesis. */
-export interface LoadNetwork {
+/** The identity and size of a testnet, as a result reports them. */
+export interface NetworkFacts {
   /** The testnet's name for reports. */
   readonly name: string
   readonly networkId: Hash
   readonly shards: number
   readonly validatorsPerShard: number
   readonly accountsPerShard: number
+}
+
+/** A testnet with the accounts that a load pays from. The genesis fixes all but the name. */
+export interface LoadNetwork extends NetworkFacts {
   /** Public seed that the accounts' keys derive from. */
   readonly genesisSeed: string
-  /** Rows of 64 bytes, key (32) and address (32), shard after shard. */
+  /** Rows of 64 bytes, public key (32) and address (32), shard after shard. */
   readonly accountTable: Uint8Array
 }
 

@@ -13,7 +13,8 @@ import {
   type Phase,
 } from '../src/workload/arrivals.ts'
 import { durationMsOf, durationText } from '../src/duration.ts'
-import { NOTHING_DUE, openPace } from '../src/engine/pace.ts'
+import { NOTHING_DUE } from '../src/driver.ts'
+import { openPace } from '../src/engine/pace.ts'
 
 const rate = fc.integer({ min: 1, max: 2_000 })
 const forMs = fc.integer({ min: 1, max: 3_000 })

@@ -9,10 +9,8 @@ import {
   type CommitEvent,
 } from '@shardnet/protocol/wire'
 import { ConfirmationTracker } from '../src/drivers/shardnet/confirmation-tracker.ts'
-import {
-  FinalStatusTracker,
-  type FinalStatus,
-} from '../src/drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from '../src/counting/final-status.ts'
+import { FinalStatusTracker } from '../src/drivers/shardnet/final-status-tracker.ts'
 import { FlightTable } from '../src/drivers/shardnet/flight-table.ts'
 
 const BYTES = 168

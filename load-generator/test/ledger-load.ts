@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test'
 import { must } from '@shardnet/protocol/primitives'
 import { NonceTracker } from '../src/drivers/shardnet/nonces.ts'
 import { LoadResult } from '../src/result/result.ts'
-import { runLoad, type LoadOptions } from '../src/engine/run.ts'
+import { runLoad, type LoadOptions } from '../src/runs.ts'
 import type { Workload } from '../src/workload/workload.ts'
 import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
 

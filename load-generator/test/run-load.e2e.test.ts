@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
-import { runLoad, runSaturation, type LoadOptions } from '../src/engine/run.ts'
+import { runLoad, runSaturation, type LoadOptions } from '../src/runs.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
 

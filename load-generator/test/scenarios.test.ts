@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { FinalStatus } from '../src/drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from '../src/counting/final-status.ts'
 import { draftKind, type Draft } from '../src/workload/profiles/profile.ts'
 import { marketScenario } from '../src/workload/scenarios/market.ts'
 import { ScenarioRun } from '../src/workload/scenarios/scenario-run.ts'

@@ -1,4 +1,4 @@
-import type { FinalStatus } from '../drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from './final-status.ts'
 import { Slices, type SlicesRecord } from './slices.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
 import { Series, type SeriesRecord } from './series.ts'

@@ -1,14 +1,10 @@
+import { type DueArrivals, NOTHING_DUE } from '../driver.ts'
 import { ArrivalClock } from '../workload/arrival-clock.ts'
 import { scheduleMs, type Arrivals } from '../workload/arrivals.ts'
 import { PartClock, type SchedulePart } from '../workload/schedule-part.ts'
 
-/** Nothing is due. */
-export const NOTHING_DUE = -1
-
-/** When transactions are to be sent. */
-export interface Pace {
-  /** Takes the next one that is due now: its scheduled time, or `NOTHING_DUE`. */
-  take(nowMs: number): number
+/** When the transactions of a run are due, and when its sending ends. */
+export interface Pace extends DueArrivals {
   /** Nothing more will be sent. */
   isOver(nowMs: number): boolean
   /** Stops, and returns what was due by then and never taken. */
@@ -50,9 +46,6 @@ type Clock = Pick<ArrivalClock, 'nextMs' | 'take'>
 function takeFinite(clock: Clock): number {
   return clock.nextMs === Number.POSITIVE_INFINITY ? NOTHING_DUE : clock.take()
 }
-
-/** After the schedule: whatever is signed is due. */
-export const AT_ONCE: Pick<Pace, 'take'> = { take: (nowMs) => nowMs }
 
 /**
  * As fast as the validators accept: a transaction is due when there is capacity, until `count` have

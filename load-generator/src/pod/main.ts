@@ -18,8 +18,8 @@ import { criteriaOf } from '../result/criteria.ts'
 import { LoadMeter } from '../metrics/load-meter.ts'
 import { LoadError, type Target } from '../network.ts'
 import type { LoadResult } from '../result/result.ts'
-import { type LoadOptions, openPlan, requestOf, runPart } from '../engine/run.ts'
-import { runSearch, type RunSearchOptions } from '../search/run-search.ts'
+import { openPlan, requestOf } from '../engine/run.ts'
+import { type LoadOptions, runPart, runSearch, type RunSearchOptions } from '../runs.ts'
 import {
   searchCriteria,
   searchPlanOf,

@@ -16,7 +16,7 @@ import {
 } from '../analysis/generator-limit.ts'
 import type { LatencyHistogram } from '../counting/latency-histogram.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
-import type { LoadNetwork } from '../network.ts'
+import type { NetworkFacts } from '../network.ts'
 import type { Reading } from '../resources/reading.ts'
 import { RESULT_FORMAT, type LoadResult, type SafetyCheck } from './result.ts'
 import type { ResultFact } from './shapes.ts'
@@ -29,7 +29,7 @@ type ResultPhase = LoadResult['configuration']['arrivals']['schedule'][number]
 
 /** What a run was asked to do. */
 export interface RunRequest {
-  readonly network: Omit<LoadNetwork, 'genesisSeed' | 'accountTable'>
+  readonly network: NetworkFacts
   readonly workload: Workload
   readonly arrivals: Arrivals
   readonly criteria: Criteria

@@ -1,17 +1,16 @@
-import { readNonces } from '../drivers/shardnet/account-nonces.ts'
+import type { OpenDriver } from '../driver.ts'
 import { DRAIN_MS_MAX } from '../engine/measure.ts'
+import { type EngineOptions, mustBeNoScenario, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../network.ts'
-import { NonceTracker } from '../drivers/shardnet/nonces.ts'
 import type { LoadResult } from '../result/result.ts'
-import type { Search, Trial } from '../result/search-shape.ts'
-import { mustBeNoScenario, runLoad, type RunOptions } from '../engine/run.ts'
+import type { Overload, Search, Trial } from '../result/search-shape.ts'
 import { withVerdict } from '../result/verdict.ts'
 import { DEFAULT_OVERLOAD, overloadOf, type OverloadPlan } from './overload.ts'
 import { afterTrial, nextStep, searchResult, startSearch, type SearchOptions } from './search.ts'
 import { trialFiguresOf } from './trial-figures.ts'
 
 /** A saturation search on a testnet. */
-export interface RunSearchOptions extends RunOptions {
+export interface KneeSearchOptions extends EngineOptions {
   readonly search: SearchOptions
   /** Null leaves the overload out. */
   readonly overload?: OverloadPlan | null
@@ -25,28 +24,23 @@ const IN_FLIGHT_MAX = 400_000
 /** A trial whose transactions are signed before it begins, because no generator signs so fast. */
 const SIGNING_MS_MAX = 60_000
 
-/** Longest time that a search takes. Pure. */
+/** An upper bound on the duration of a search with its overload, in milliseconds. */
 export function searchMsMax({
   search: { trialMs, trialsMax },
   overload,
-}: Required<Pick<RunSearchOptions, 'search' | 'overload'>>): number {
+}: Required<Pick<KneeSearchOptions, 'search' | 'overload'>>): number {
   const trialsMs = trialsMax * (SIGNING_MS_MAX + trialMs + DRAIN_MS_MAX)
   if (overload === null) return trialsMs
   const { beforeMs, forMs, afterMs } = overload
   return trialsMs + SIGNING_MS_MAX + beforeMs + forMs + afterMs + OVERLOAD_DRAIN_MS_MAX
 }
 
-/**
- * Finds the highest rate that a testnet carries within an objective, then offers ten times as much
- * and sees it recover. The result's figures are those of the last trial that was met; its verdict
- * adds the overload.
- * @throws LoadError when the testnet cannot be reached, or nothing was tried at all.
- */
-export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
-  mustBeNoScenario(options, 'a search judges rates, and no invariant')
-  const { network, targets, signal } = options
-  const nonces = new NonceTracker(network.shards * network.accountsPerShard)
-  if (options.accounts === 'used') await readNonces(network, targets, nonces, signal)
+/** Runs the trials of a search through a driver, and then the overload. See `runSearch`. */
+export async function findKnee(
+  openDriver: OpenDriver,
+  options: KneeSearchOptions,
+): Promise<LoadResult> {
+  mustBeNoScenario(options, 'a search measures rates and checks no invariant')
   const startMs = performance.now()
   let state = startSearch(options.search)
   let best: LoadResult | null = null
@@ -59,7 +53,7 @@ export async function runSearch(options: RunSearchOptions): Promise<LoadResult> 
           : { limit: 'interrupted', knee: null, endedBecause: 'The search was interrupted.' }
       const result = best ?? last
       if (result === null) throw new LoadError('unreachable', 'no trial was run')
-      const overload = await overloadAfter(options, nonces, ending, performance.now() - startMs)
+      const overload = await overloadAfter(openDriver, options, ending, performance.now() - startMs)
       return withVerdict({
         ...result,
         interrupted: ending.limit === 'interrupted',
@@ -69,9 +63,8 @@ export async function runSearch(options: RunSearchOptions): Promise<LoadResult> 
     }
     const { rate, purpose } = step
     const fromMs = performance.now() - startMs
-    last = await runLoad({
+    last = await runOpenLoop(openDriver, {
       ...options,
-      nonces,
       workload: { ...options.workload, seed: options.workload.seed + state.trials.length },
       arrivals: { process: 'poisson', schedule: [{ rate, forMs: options.search.trialMs }] },
     })
@@ -86,27 +79,26 @@ export async function runSearch(options: RunSearchOptions): Promise<LoadResult> 
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 
 async function overloadAfter(
-  options: RunSearchOptions,
-  nonces: NonceTracker,
+  openDriver: OpenDriver,
+  options: KneeSearchOptions,
   { limit, knee }: Ending,
   fromMs: number,
 ): Promise<Search['overload']> {
   const plan = options.overload === undefined ? DEFAULT_OVERLOAD : options.overload
   if (plan === null || knee === null || limit === 'interrupted') return null
   options.onPhase?.(`Offering ${plan.factor} times the knee for ${plan.forMs / 1_000} s`)
-  return runOverload({ ...options, nonces }, knee.value, plan, fromMs)
+  return measureOverload(openDriver, options, { knee: knee.value, plan, fromMs })
 }
 
 /** Overloads a testnet whose knee is known, and watches it recover. */
-export async function runOverload(
-  options: RunOptions,
-  knee: number,
-  plan: OverloadPlan,
-  fromMs = 0,
-): Promise<NonNullable<Search['overload']>> {
+export async function measureOverload(
+  openDriver: OpenDriver,
+  options: EngineOptions,
+  { knee, plan, fromMs }: { knee: number; plan: OverloadPlan; fromMs: number },
+): Promise<Overload> {
   const rate = Math.max(1, Math.round(plan.factor * knee))
   const ordinary = Math.max(1, Math.round(plan.ordinaryShare * knee))
-  const result = await runLoad({
+  const result = await runOpenLoop(openDriver, {
     ...options,
     arrivals: {
       process: 'poisson',

@@ -7,18 +7,9 @@ import {
   resultNameOf,
   type CommitEvent,
   type Decision,
-  type DecisionName,
-  type ResultName,
 } from '@shardnet/protocol/wire'
+import type { FinalStatus } from '../../counting/final-status.ts'
 import { flightRole, flightState, NO_ROW, type FlightTable } from './flight-table.ts'
-
-/** How a transaction ended. `refused`: f + 1 validators would not take it, with their code. */
-export type FinalStatus =
-  | { readonly kind: 'committed' }
-  | { readonly kind: 'failed'; readonly code: ResultName | Exclude<DecisionName, 'SETTLED'> }
-  | { readonly kind: 'refused'; readonly code: string }
-  | { readonly kind: 'expired' }
-  | { readonly kind: 'lost' }
 
 /** Called as final statuses become known; rows are still filled in at that time. */
 export interface FinalStatusListener {

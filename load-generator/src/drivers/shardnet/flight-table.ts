@@ -143,15 +143,6 @@ export class FlightTable {
     return this.count + count <= this.capacity && this.#slab.hasCapacityFor(length, count)
   }
 
-  /** Rows in use, of those that hold the condition. */
-  countWhere(holds: (row: number) => boolean): number {
-    let count = 0
-    for (let row = 0; row < this.#rowsTouched; row++) {
-      if (this.state[row] !== flightState.free && holds(row)) count += 1
-    }
-    return count
-  }
-
   /** Takes a row for a transaction that is about to be sent, and its `partner` for a deal. */
   add(outgoing: OutgoingTransaction, scheduledMs: number): number {
     const row = this.#take(outgoing, scheduledMs)

@@ -5,7 +5,7 @@ import {
   SIGNATURE_BYTES,
   TRANSACTION_HEADER_BYTES,
 } from '@shardnet/protocol/wire'
-import { draftKind, type Draft } from '../../workload/profiles/profile.ts'
+import { CELL_VALUE_BYTES, draftKind, type Draft } from '../../workload/profiles/profile.ts'
 
 /** Numbers per planned transaction in a row of a plan, in the order of `planColumn`. */
 export const PLAN_COLUMNS = 16
@@ -40,9 +40,6 @@ export interface PlannedPayer {
   /** The other payer of a deal. */
   readonly second?: PlannedPayer
 }
-
-/** A cell's key takes the place of payees; its number is written in 8 bytes where there is one. */
-export const CELL_VALUE_BYTES = 8
 
 /** A lock of a deal with two payers and two payees, without its payload. */
 export const LOCK_BYTES =

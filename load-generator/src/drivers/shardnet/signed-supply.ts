@@ -115,10 +115,10 @@ export class SignedSupply {
     }
   }
 
-  /** Resolves once `count` transactions, or all that there will be, are signed. */
-  async whenReady(count: number): Promise<void> {
+  /** Resolves once all that the limits allow ahead is signed. */
+  async whenReady(): Promise<void> {
     this.fill()
-    while (this.#ready < Math.min(count, this.#untaken)) {
+    while (this.#ready < this.#untaken) {
       const { promise, resolve } = Promise.withResolvers<void>()
       this.#onReady.push(resolve)
       await promise

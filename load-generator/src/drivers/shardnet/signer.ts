@@ -22,7 +22,6 @@ import {
 } from '@shardnet/protocol/wire'
 import { ACCOUNT_ROW_BYTES } from '../../network.ts'
 import {
-  CELL_VALUE_BYTES,
   isPlannedDeal,
   PLAN_COLUMNS,
   planColumn,
@@ -30,7 +29,7 @@ import {
   plannedBytes,
   type PlanRows,
 } from './plan-row.ts'
-import { draftKind } from '../../workload/profiles/profile.ts'
+import { CELL_VALUE_BYTES, draftKind } from '../../workload/profiles/profile.ts'
 import type { SigningJob, SigningSettings } from './signing-job.ts'
 
 const KEY_BYTES = 32

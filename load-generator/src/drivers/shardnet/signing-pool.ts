@@ -16,7 +16,7 @@ export class SigningPool {
   #nextId = 0
   #isClosed = false
 
-  private constructor(network: LoadNetwork, workload: Workload, workers: number) {
+  constructor(network: LoadNetwork, workload: Workload, workers: number) {
     this.#network = network
     const workerData = settingsOf(network, workload)
     this.#workers = Array.from({ length: workers }, () => new Worker(WORKER_FILE, { workerData }))
@@ -25,10 +25,6 @@ export class SigningPool {
       worker.on('error', (error) => this.#fail(error))
       worker.on('exit', () => this.#fail(undefined))
     }
-  }
-
-  static start(network: LoadNetwork, workload: Workload, workers: number): SigningPool {
-    return new SigningPool(network, workload, workers)
   }
 
   /**

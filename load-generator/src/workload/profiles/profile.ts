@@ -13,6 +13,9 @@ const { transfer, put, compareAndSet, get, lock } = transactionKind
 export const draftKind = { transfer, put, compareAndSet, get, deal: lock } as const
 export type DraftKind = (typeof draftKind)[keyof typeof draftKind]
 
+/** A load writes numbers into cells, each in this many bytes. */
+export const CELL_VALUE_BYTES = 8
+
 /** One transaction as drawn: who does what, before nonce, validity and signature. */
 export interface Draft {
   readonly kind: DraftKind

@@ -1,7 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
-import type { FinalStatus } from '../../drivers/shardnet/final-status-tracker.ts'
-import { CELL_VALUE_BYTES } from '../../drivers/shardnet/plan-row.ts'
-import { draftKind, type Draft, type DraftSource } from '../profiles/profile.ts'
+import type { FinalStatus } from '../../counting/final-status.ts'
+import { CELL_VALUE_BYTES, draftKind, type Draft, type DraftSource } from '../profiles/profile.ts'
 import type { ScenarioResult } from '../../result/scenario-shape.ts'
 import { endOf, type Outcome, type Script, type Step, type Scenario } from './scenario.ts'
 

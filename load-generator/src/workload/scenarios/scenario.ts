@@ -1,4 +1,4 @@
-import type { FinalStatus } from '../../drivers/shardnet/final-status-tracker.ts'
+import type { FinalStatus } from '../../counting/final-status.ts'
 import type { Draft } from '../profiles/profile.ts'
 
 /** One transaction of a script. `role` names what it is for, to the check and to readers. */

@@ -1,0 +1,109 @@
+import type { Tally } from './counting/tally.ts'
+import type { ScenarioResult } from './result/scenario-shape.ts'
+import type { Arrivals } from './workload/arrivals.ts'
+import type { Share } from './workload/share.ts'
+import type { Workload } from './workload/workload.ts'
+
+/**
+ * What one run needs of a chain. The engine keeps the schedule, the clock and the counting. A
+ * driver owns the bytes, the connections and the meaning of "committed".
+ *
+ * The engine calls `prepare`, then `send` every 10 ms until the schedule ends, then `drain` every
+ * 10 ms, then `end`. It always calls `close`, also after an error. For each arrival that it takes,
+ * the driver calls the tally's `onScheduled`, `onSent` and `onFinalStatus`, each exactly once.
+ */
+export interface Driver {
+  /** Connects, and signs what has to be signed before the clock starts. */
+  prepare(): Promise<void>
+  /**
+   * Sends the arrivals that are due. An arrival that it cannot send yet stays in `due`, and its
+   * latency runs. Returns false when the driver has no more transactions to send.
+   */
+  send(due: DueArrivals): boolean
+  /** Called every 100 ms, to expire transactions and to send others again. */
+  sweep(): void
+  /** Called after the schedule. Returns true when every transaction has its final status. */
+  drain(): boolean
+  /** The confirmed height of each shard. */
+  heights(): readonly number[]
+  /** Counts what is in flight; called once for each `sweep`. */
+  inFlight(): InFlight
+  /** Reports every transaction that is still in flight as lost. */
+  end(): DriverEnd
+  /** Releases connections and threads. */
+  close(): Promise<void>
+}
+
+/**
+ * Creates the driver of one run. A search calls it for every trial, so state that has to outlive a
+ * run, such as nonces, belongs to this function.
+ * @throws {LoadError} when the chain cannot carry the demand.
+ */
+export type OpenDriver = (context: DriverContext) => Driver
+
+/** What the engine gives a driver. */
+export interface DriverContext {
+  readonly workload: Workload
+  readonly demand: Demand
+  /** The most transactions in flight; a driver may have a lower bound of its own. */
+  readonly inFlightMax: number
+  readonly tally: Tally
+  readonly clock: Clock
+  readonly signal: AbortSignal
+}
+
+/** The transactions that a run will ask for, so that a driver can sign them in time. */
+export type Demand =
+  | {
+      readonly mode: 'open'
+      readonly arrivals: Arrivals
+      /** The part of the arrivals that this generator sends. */
+      readonly share: Share
+      /** Everything is to be signed before the clock starts, even at a low rate. */
+      readonly signsBefore: boolean
+    }
+  | {
+      readonly mode: 'saturation'
+      /** Transactions to sign before the clock starts. */
+      readonly signedCount: number
+      /** Transactions of the whole run; infinity where only the time ends it. */
+      readonly totalCount: number
+    }
+
+/** The monotonic clock of a run. */
+export interface Clock {
+  readonly isStarted: boolean
+  /** Milliseconds since the start of the schedule; zero before it. */
+  nowMs(): number
+}
+
+/** What `DueArrivals.take` returns while no arrival is due. */
+export const NOTHING_DUE = -1
+
+/** The arrivals of the schedule, in order. */
+export interface DueArrivals {
+  /** Removes the next arrival if it is due, and returns its scheduled time or `NOTHING_DUE`. */
+  take(nowMs: number): number
+}
+
+/** Transactions that were sent and have no final status. */
+export interface InFlight {
+  readonly count: number
+  /** Of these, the ones that a validator holds durably and no block has ordered. */
+  readonly acknowledged: number
+  /** Of these, the ones that are debited and wait for a credit in another shard. */
+  readonly receipts: number
+}
+
+/** What a driver reports at the end of a run, beside the tally. */
+export interface DriverEnd {
+  /** The confirmed height of each shard when the driver had connected. */
+  readonly heightsFirst: readonly number[]
+  readonly connectionsLost: number
+  /** Validators that reported two different blocks for one height. */
+  readonly contradictions: number
+  /** Transactions whose payer was replaced because it had too many in flight. */
+  readonly substitutions: number
+  /** Null unless the workload is a scenario. */
+  readonly scenario: ScenarioResult | null
+}

@@ -1,0 +1,87 @@
+/** The kinds of run, each with shardnet's own driver. */
+import { shardnetDriver, type ShardnetOptions } from './drivers/shardnet/driver.ts'
+import { measure, type Measurement } from './engine/measure.ts'
+import {
+  type ClosedLoopOptions,
+  type EngineOptions,
+  type OpenLoopOptions,
+  openPlan,
+  runClosedLoop,
+  runOpenLoop,
+} from './engine/run.ts'
+import type { LoadResult } from './result/result.ts'
+import type { Overload } from './result/search-shape.ts'
+import type { OverloadPlan } from './search/overload.ts'
+import { findKnee, measureOverload, type KneeSearchOptions } from './search/run-search.ts'
+import type { Share } from './workload/share.ts'
+
+/** What every run needs: the testnet and its addresses, a workload, criteria and a signal. */
+export type RunOptions = EngineOptions & ShardnetOptions
+/** The options of {@link runLoad}. */
+export type LoadOptions = OpenLoopOptions & ShardnetOptions
+/** The options of {@link runSaturation}. */
+export type SaturationOptions = ClosedLoopOptions & ShardnetOptions
+/** The options of {@link runSearch}. */
+export type RunSearchOptions = KneeSearchOptions & ShardnetOptions
+
+/**
+ * Sends transactions by a schedule, whatever the testnet does (an open loop), and measures what a
+ * client observes. An aborted `signal` ends a started run early, with `interrupted` in its result.
+ * The result's safety is `notChecked` until the caller adds an audit with `withSafety`.
+ * @throws {LoadError} when the testnet cannot be reached or is another one.
+ * @example
+ * const result = await runLoad({
+ *   network,
+ *   targets,
+ *   workload: workloadOf(WorkloadSpec.parse({ crossShard: '30%' })),
+ *   arrivals: arrivalsOf(ArrivalsSpec.parse({ schedule: [{ rate: 500, for: '30s' }] })),
+ *   criteria: criteriaOf(CriteriaSpec.parse({ p99Max: '2s' })),
+ *   signal,
+ * })
+ * await writeFile('report.html', renderReport(result))
+ */
+export async function runLoad(options: LoadOptions): Promise<LoadResult> {
+  return runOpenLoop(shardnetDriver(options), options)
+}
+
+/**
+ * Measures the peak throughput in a closed loop: signs the transactions first, then keeps
+ * `inFlightMax` of them in flight. The figure is the result's `committedPerSecond`, over the window
+ * from the end of the warm-up until the last transaction has left.
+ * @throws {LoadError} as {@link runLoad}, for a scenario, and when the accounts' nonce windows
+ * cannot hold so many transactions.
+ */
+export async function runSaturation(options: SaturationOptions): Promise<LoadResult> {
+  return runClosedLoop(shardnetDriver(options), options)
+}
+
+/** Sends one generator's part of a schedule. `resultOfParts` makes one result of all parts. */
+export async function runPart(options: LoadOptions, share: Share): Promise<Measurement> {
+  return measure(shardnetDriver(options), options, openPlan(options, share))
+}
+
+/**
+ * Finds the knee, the highest rate that the testnet sustains within an objective, and then tests
+ * its recovery from an overload. The result has the figures of the last trial that met the
+ * objective, and the trials and the overload in `search`.
+ * @throws {LoadError} as {@link runLoad}, and for a scenario.
+ * @example
+ * const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ p99Max: '2s' })))
+ * const { search } = await runSearch({ network, targets, workload, criteria, signal, ...plan })
+ */
+export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
+  return findKnee(shardnetDriver(options), options)
+}
+
+/**
+ * Overloads a testnet and measures its goodput during and after the overload.
+ * @param knee the rate that the testnet sustains, in transactions per second.
+ * @throws {LoadError} as {@link runLoad}.
+ */
+export async function runOverload(
+  options: RunOptions,
+  knee: number,
+  plan: OverloadPlan,
+): Promise<Overload> {
+  return measureOverload(shardnetDriver(options), options, { knee, plan, fromMs: 0 })
+}
