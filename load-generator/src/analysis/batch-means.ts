@@ -1,5 +1,5 @@
 import type { Estimate } from '../result/shapes.ts'
-import { normalQuantile, studentQuantile } from './distributions.ts'
+import { CONFIDENCE, normalQuantile, studentQuantile95 } from './distributions.ts'
 import { autocorrelationOf, groupMeans, meanOf, varianceOf } from './moments.ts'
 
 /**
@@ -8,7 +8,6 @@ import { autocorrelationOf, groupMeans, meanOf, varianceOf } from './moments.ts'
  */
 const BATCHES_MAX = 30
 const BATCHES_MIN = 10
-const CONFIDENCE = 0.95
 
 /** How a window was cut into batches. */
 export interface Batching {
@@ -69,6 +68,6 @@ export function estimateOf(means: readonly number[], value = meanOf(means)): Est
   const bound = normalQuantile(0.95) / Math.sqrt(means.length)
   const widening = correlation > bound ? (1 + correlation) / (1 - correlation) : 1
   const error = Math.sqrt((varianceOf(means) * widening) / means.length)
-  const half = studentQuantile(CONFIDENCE, means.length - 1) * error
+  const half = studentQuantile95(means.length - 1) * error
   return { value, low: value - half, high: value + half, confidence: CONFIDENCE }
 }

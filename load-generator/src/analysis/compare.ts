@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { studentQuantile } from './distributions.ts'
+import { CONFIDENCE, studentQuantile95 } from './distributions.ts'
 import { meanOf, varianceOf } from './moments.ts'
 import { estimateOf } from './batch-means.ts'
 import type { LoadResult } from '../result/result.ts'
@@ -49,7 +49,6 @@ export interface NamedResult {
   readonly result: LoadResult
 }
 
-const CONFIDENCE = 0.95
 /** A change below this does not matter, however sure it is. */
 const TOLERANCE = 0.02
 const METHOD =
@@ -185,7 +184,7 @@ function sideOf(metric: MetricDefinition, results: readonly NamedResult[]): Side
     const half = (only.high - only.low) / 2
     return {
       value: only.value,
-      variance: (half / studentQuantile(CONFIDENCE, degrees)) ** 2,
+      variance: (half / studentQuantile95(degrees)) ** 2,
       degrees,
       runs: 1,
     }
@@ -208,7 +207,7 @@ function differenceOf(a: Side, b: Side): number {
   if (variance === 0) return 0
   if (!Number.isFinite(variance)) return Number.POSITIVE_INFINITY
   const degrees = variance ** 2 / (a.variance ** 2 / a.degrees + b.variance ** 2 / b.degrees)
-  return studentQuantile(CONFIDENCE, Math.max(1, Math.floor(degrees))) * Math.sqrt(variance)
+  return studentQuantile95(Math.max(1, Math.floor(degrees))) * Math.sqrt(variance)
 }
 
 function outcomeOf(
@@ -239,12 +238,7 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
     if (values.size > 1) warnings.push(`The runs differ in ${what}`)
   }
   differing('size', ({ configuration }) => [configuration.shards, configuration.validatorsPerShard])
-  differing('workload', ({ configuration: { workload } }) => ({
-    ...workload,
-    seed: 0,
-    // Results from before there were deals do not have the field.
-    settings: { deals: 0, ...workload.settings },
-  }))
+  differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
   differing('kind: some are simulated', ({ simulated = false }) => simulated)
   differing('arrivals', ({ configuration }) => configuration.arrivals)
   differing('machine', ({ configuration }) => factOf(configuration.facts, 'processor'))

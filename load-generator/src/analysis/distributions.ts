@@ -20,15 +20,18 @@ export function normalQuantile(probability: number): number {
   return (polynomial(CENTRE_TOP, r) * q) / (polynomial(CENTRE_BOTTOM, r) * r + 1)
 }
 
+/** The level of every confidence interval of the analysis. */
+export const CONFIDENCE = 0.95
+
 /**
- * Two-sided quantile of Student's t: the value that |T| stays below with that confidence.
+ * Two-sided 95 % quantile of Student's t: the value that |T| stays below with that probability.
  * Cornish–Fisher expansion of the normal quantile (Abramowitz and Stegun 26.7.5); below five
  * degrees of freedom, where it is coarse, a table.
  */
-export function studentQuantile(confidence: number, degrees: number): number {
+export function studentQuantile95(degrees: number): number {
   if (degrees < 1) throw new RangeError('an interval needs two observations')
-  const z = normalQuantile(0.5 + confidence / 2)
-  const exact = confidence === 0.95 ? TABLE_95[degrees - 1] : undefined
+  const z = normalQuantile(0.5 + CONFIDENCE / 2)
+  const exact = TABLE_95[degrees - 1]
   if (exact !== undefined) return exact
   const z2 = z * z
   const terms = [

@@ -1,4 +1,4 @@
-import { normalQuantile, twoSidedNormalTail } from './distributions.ts'
+import { CONFIDENCE, normalQuantile, twoSidedNormalTail } from './distributions.ts'
 import { medianOf } from './moments.ts'
 
 /** A monotonic trend of a series, per observation. */
@@ -32,7 +32,7 @@ const ROUNDING = 1e-12
  * 204, 1998; P. K. Sen, "Estimates of the regression coefficient based on Kendall's tau", JASA 63,
  * 1968.
  */
-export function trendOf(values: readonly number[], confidence = 0.95): TrendFound | null {
+export function trendOf(values: readonly number[]): TrendFound | null {
   const count = values.length
   if (count < 4) return null
   const slopes: number[] = []
@@ -51,7 +51,7 @@ export function trendOf(values: readonly number[], confidence = 0.95): TrendFoun
   const sigma = Math.sqrt(variance)
   const z = sigma > 0 ? (score - Math.sign(score)) / sigma : 0
   // Sen's interval: the slopes as many ranks from the middle as the score's deviation allows.
-  const reach = normalQuantile(0.5 + confidence / 2) * sigma
+  const reach = normalQuantile(0.5 + CONFIDENCE / 2) * sigma
   const at = (rank: number): number =>
     slopes[Math.max(0, Math.min(slopes.length - 1, Math.round(rank)))] ?? 0
   return {

@@ -4,7 +4,7 @@ import * as fc from 'fast-check'
 import { batchingOf, estimateOf } from '../../src/analysis/batch-means.ts'
 import {
   normalQuantile,
-  studentQuantile,
+  studentQuantile95,
   twoSidedNormalTail,
 } from '../../src/analysis/distributions.ts'
 import { meanOf } from '../../src/analysis/moments.ts'
@@ -29,8 +29,7 @@ test('quantiles and tails are those of the tables', () => {
     [29, 2.0452],
     [1_000, 1.9623],
   ] as const)
-    near(studentQuantile(0.95, degrees), expected, 0.002)
-  near(studentQuantile(0.9, 10), 1.8125, 0.001)
+    near(studentQuantile95(degrees), expected, 0.002)
 })
 
 test('MSER finds the same point as trying every one', () => {
