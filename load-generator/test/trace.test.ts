@@ -97,3 +97,9 @@ test('a file that is no trace is told in one sentence', () => {
   assert.equal(problemsOf('timeMs,kind\n1,swap\n2,swap\n').length, 1)
   assert.match(problemsOf('timeMs,kind\n"0"5,payments')[0] ?? '', /a number of milliseconds/)
 })
+
+test('a quote that is never closed is told with its line', () => {
+  assert.deepEqual(problemsOf('timeMs,kind\n1,cells\n2,"cells\n3,cells\n'), [
+    '3: timeMs a number of milliseconds and a kind, each with two quotes or none, got a stray quote',
+  ])
+})

@@ -1,3 +1,5 @@
+import { CsvError, parse } from 'csv-parse/sync'
+
 /** A recorded load: when what kind of transaction was sent. */
 export interface Trace {
   /** Milliseconds after the start, ascending. */
@@ -22,6 +24,7 @@ const FIRST_MS_MAX = 3_600_000
 const CLOCK = /^\d{4}-\d\d-\d\d|^\d\d?:\d\d/
 const FROM_START =
   'timeMs in milliseconds after the start of the load: subtract the first time from all, and multiply seconds by 1000'
+const QUOTED = 'timeMs a number of milliseconds and a kind, each with two quotes or none'
 const GOT_CHARACTERS_MAX = 40
 const PROBLEMS_MAX = 100
 
@@ -34,40 +37,42 @@ export function parseTrace(
   text: string,
   kinds: readonly string[],
 ): Trace | readonly TraceProblem[] {
-  const lines = linesOf(text)
-  const header = lines.next().value?.text ?? ''
   const problems: TraceProblem[] = []
   const problem = (line: number, expected: string, got: string): void => {
     if (problems.length < PROBLEMS_MAX)
       problems.push({ line, expected, got: JSON.stringify(got.slice(0, GOT_CHARACTERS_MAX)) })
   }
-  const isHeaded = cellsOf(header).join() === HEADER
-  if (!isHeaded) problem(1, `the header ${HEADER}`, header)
-  const rowsMax = Math.min(ROWS_MAX, lineEndsOf(text) + 1)
-  const timesMs = new Float64Array(rowsMax)
-  const places = new Uint8Array(rowsMax)
-  let rows = 0
-  let lastMs = 0
+  const timesMs: number[] = []
+  const places: number[] = []
+  let header: string | null = null
   let isTrace = false
-  for (const { line, text: row } of lines) {
-    if (rows === ROWS_MAX) return [{ line, expected: `at most ${ROWS_MAX} rows`, got: 'more' }]
-    const cells = cellsOf(row)
+  const onRow = (cells: readonly string[], line: number): void => {
     const [time = '', kind = ''] = cells
     const place = kinds.indexOf(kind)
     const timeMs = DECIMAL.test(time) ? Number(time) : Number.NaN
-    if (cells.length > 2) problem(line, 'two columns', row)
+    if (cells.length > 2) problem(line, 'two columns', cells.join())
     if (place < 0) problem(line, `kind one of ${kinds.join(', ')}`, kind)
-    const expected = expectedTime(timeMs, time, rows === 0 ? null : lastMs)
+    const lastMs = timesMs.at(-1) ?? null
+    const expected = expectedTime(timeMs, time, lastMs)
     if (expected !== null) problem(line, expected, time)
     isTrace ||= place >= 0 && expected === null
-    lastMs = Math.max(lastMs, Number.isFinite(timeMs) ? timeMs : 0)
-    timesMs[rows] = lastMs
-    places[rows] = Math.max(0, place)
-    rows += 1
+    timesMs.push(Math.max(lastMs ?? 0, Number.isFinite(timeMs) ? timeMs : 0))
+    places.push(place)
   }
-  if (rows === 0) problem(2, 'at least one row', '')
-  if (problems.length > 0) return isTrace || rows === 0 ? problems : inShort(problems, isHeaded)
-  return { timesMs: timesMs.slice(0, rows), kinds: places.slice(0, rows) }
+  const end = readRecords(text, (cells, line) => {
+    if (header !== null) return onRow(cells, line)
+    header = cells.join()
+    if (header !== HEADER) problem(line, `the header ${HEADER}`, header)
+  })
+  if (timesMs.length > ROWS_MAX && end !== null) return [end]
+  if (header === null) problem(1, `the header ${HEADER}`, '')
+  if (end !== null) problems.push(end)
+  else if (timesMs.length === 0) problem(2, 'at least one row', '')
+  if (problems.length === 0)
+    return { timesMs: Float64Array.from(timesMs), kinds: Uint8Array.from(places) }
+  return isTrace || (timesMs.length === 0 && end === null)
+    ? problems
+    : inShort(problems, header === HEADER)
 }
 
 /** Where no row can be read, all say the same; under another header, it is another kind of file. */
@@ -85,39 +90,39 @@ function expectedTime(timeMs: number, text: string, lastMs: number | null): stri
   return timeMs < (lastMs ?? 0) ? `timeMs at or after ${lastMs}, the row before` : null
 }
 
-/** Lines that hold something, one at a time: a day of load is too long for a list of texts. */
-function* linesOf(text: string): Generator<{ readonly line: number; readonly text: string }> {
-  const end = lineEndOf(text)
-  // Spreadsheets put a mark of the byte order in front.
-  let from = text.startsWith('\uFEFF') ? 1 : 0
-  for (let line = 1; from < text.length; line++) {
-    const found = text.indexOf(end, from)
-    const until = found < 0 ? text.length : found
-    const content = text.slice(from, until)
-    if (line === 1 || content.trim() !== '') yield { line, text: content }
-    from = until + 1
+/**
+ * Passes the records on one at a time, because a day of load is too long for a list of texts.
+ * Returns the problem that ended the reading early, if there is one.
+ */
+function readRecords(
+  text: string,
+  onRecord: (cells: readonly string[], line: number) => void,
+): TraceProblem | null {
+  let line = 0
+  let records = 0
+  try {
+    parse(text, {
+      bom: true,
+      trim: true,
+      record_delimiter: ['\r\n', '\n', '\r'],
+      relax_column_count: true,
+      relax_quotes: true,
+      skip_empty_lines: true,
+      to: ROWS_MAX + 2,
+      on_record: (cells, { lines }) => {
+        line = lines
+        records += 1
+        onRecord(cells, line)
+        return null
+      },
+    })
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error
+    // An open quote is noticed only at the end of the text.
+    const at = error.code === 'CSV_QUOTE_NOT_CLOSED' ? line + 1 : Number(error['lines'])
+    return { line: at, expected: QUOTED, got: 'a stray quote' }
   }
-}
-
-function lineEndOf(text: string): string {
-  return text.includes('\n') ? '\n' : '\r'
-}
-
-function lineEndsOf(text: string): number {
-  const end = lineEndOf(text)
-  let count = 0
-  for (let place = text.indexOf(end); place >= 0; place = text.indexOf(end, place + 1)) count += 1
-  return count
-}
-
-/** Cells without the quotes around them; a comma may stand within quotes, and a quote as two. */
-function cellsOf(line: string): readonly string[] {
-  if (!line.includes('"')) return line.split(',').map((cell) => cell.trim())
-  const cells = line.matchAll(/(?:^|,)(?:\s*"((?:[^"]|"")*)"\s*(?=,|$)|([^,]*))/g)
-  return Array.from(
-    cells,
-    ([, quoted, plain = '']) => quoted?.replaceAll('""', '"') ?? plain.trim(),
-  )
+  return records > ROWS_MAX + 1 ? { line, expected: `at most ${ROWS_MAX} rows`, got: 'more' } : null
 }
 
 /** Whether reading a trace found problems. */
