@@ -50,7 +50,7 @@ for (const profile of profileNames) {
       ),
     )
     const signer = new Signer({ ...settings, payloadBytesMax: payloadBytesMaxOf(workload) })
-    const signed = signer.sign({ id: 0, rows, seeds: new Uint8Array(seeds) })
+    const signed = signer.sign({ rows, seeds: new Uint8Array(seeds) })
     let offset = 0
     for (let i = 0; i < count; i++) {
       const transaction = signed.subarray(offset, offset + plannedBytes(rows, i))

@@ -4,13 +4,14 @@ import { dirname, relative, resolve } from 'node:path'
 import { projectRoot } from '../run.ts'
 
 /**
- * Packages that stay packages: add-ons, what is read as a file, and what is loaded on first use.
+ * Packages that stay packages: add-ons, what is read or started as a file, and what is loaded on first use.
  */
 export const UNBUNDLED = [
   '@chainsafe/blst',
   '@chainsafe/hashtree',
   '@marcbachmann/cel-js',
   'classic-level',
+  'tinypool',
   'uplot',
 ] as const
 

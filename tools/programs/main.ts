@@ -40,7 +40,10 @@ if (folder === undefined) throw new Error('usage: main.ts FOLDER')
 const urlOf = (path: string): string =>
   `new URL(${JSON.stringify(relative(folder, path))}, import.meta.url).href`
 
-/** Stack traces name the sources, also of what fails while it loads. */
+/**
+ * Stack traces name the sources, also of what fails while it loads. Tinypool finds the tasks of a
+ * worker in the default export.
+ */
 const mapped: Plugin = {
   name: 'mapped',
   setup(building) {
@@ -49,7 +52,7 @@ const mapped: Plugin = {
       resolveDir: projectRoot,
       contents:
         "import './tools/programs/traces.ts'\n" +
-        `await import(${JSON.stringify(path.replace('program:', './'))})`,
+        `export default await import(${JSON.stringify(path.replace('program:', './'))})`,
     }))
   },
 }

@@ -127,6 +127,11 @@ describe('the image', () => {
     assert.match(validator.stdout + validator.stderr, /run one validator until it is asked/)
   })
 
+  test('signs a transfer in the worker pool of the load generator', () => {
+    const signed = load(join(folder, NODE_IN_IMAGE), '-e', SIGNS)
+    assert.equal(signed.stdout, '168\n', signed.stderr)
+  })
+
   test('is the same each time', async () => {
     assert.deepEqual(await imageContents(), contents)
   })
@@ -189,6 +194,21 @@ const kernel = { exports: {} }
 process.dlopen(kernel, './native/addon/linux-' + process.arch + '.node')
 const key = SecretKey.fromKeygen(Buffer.alloc(32, 1)).toPublicKey();
 [process.arch, key.toHex().length - 2, typeof ClassicLevel, typeof kernel.exports.open(0)].join(' ')`
+
+/** Tinypool starts a file of its own by path, which then loads ours. */
+const SIGNS = `
+const { Tinypool } = require('tinypool')
+const table = { accountTable: new SharedArrayBuffer(64), shards: 1, accountsPerShard: 1 }
+const pool = new Tinypool({
+  filename: require.resolve('./load-generator/src/drivers/shardnet/signing-worker.js'),
+  name: 'sign',
+  maxThreads: 1,
+  execArgv: [],
+  workerData: { ...table, networkId: '00'.repeat(32), payloadBytesMax: 0, fee: 1, seed: 1 },
+})
+const rows = new Float64Array(16)
+rows.set([1, 0, 0, 0, 0, 1])
+pool.run({ rows, seeds: new Uint8Array(32) }).then(({ length }) => console.log(length))`
 
 function bytesOf(file: ImageFile): Buffer {
   if (file.kind !== 'file') return Buffer.alloc(0)

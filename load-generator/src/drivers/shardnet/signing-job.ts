@@ -17,13 +17,6 @@ export interface SigningSettings {
  * Rows of a plan with the payers' ed25519 seeds (32 bytes each) in the same order; a deal has two.
  */
 export interface SigningJob {
-  readonly id: number
   readonly rows: PlanRows
   readonly seeds: Uint8Array<ArrayBuffer>
-}
-
-/** Signed transactions laid end to end, in the order of the job's rows. */
-export interface SigningAnswer {
-  readonly id: number
-  readonly transactions: Uint8Array<ArrayBuffer>
 }

@@ -1,50 +1,53 @@
-import { Worker } from 'node:worker_threads'
 import { accountSeed } from '@shardnet/node/config'
-import { must } from '@shardnet/protocol/primitives'
+import { Tinypool } from 'tinypool'
 import { LoadError, type LoadNetwork } from '../../network.ts'
 import { isPlannedDeal, PLAN_COLUMNS, planColumn, planned, type PlanRows } from './plan-row.ts'
-import type { SigningAnswer, SigningJob, SigningSettings } from './signing-job.ts'
+import type { SigningJob, SigningSettings } from './signing-job.ts'
 import { payloadBytesMaxOf, type Workload } from '../../workload/workload.ts'
 
 const WORKER_FILE = new URL('./signing-worker.ts', import.meta.url)
+/** A worker has its next jobs at hand, and does not wait for a busy main thread to pass them. */
+const JOBS_PER_WORKER = 16
 
-/** Signs plans off the main thread, so that signing never delays a send. */
+/** Signs planned transactions in worker threads, so that signing never delays a send. */
 export class SigningPool {
   readonly #network: LoadNetwork
-  readonly #workers: readonly Worker[]
-  readonly #waiting = new Map<number, PromiseWithResolvers<Uint8Array<ArrayBuffer>>>()
-  #nextId = 0
-  #isClosed = false
+  readonly #pool: Tinypool
+  #failure: Error | null = null
 
   constructor(network: LoadNetwork, workload: Workload, workers: number) {
     this.#network = network
-    const workerData = settingsOf(network, workload)
-    this.#workers = Array.from({ length: workers }, () => new Worker(WORKER_FILE, { workerData }))
-    for (const worker of this.#workers) {
-      worker.on('message', (answer: SigningAnswer) => this.#onAnswer(answer))
-      worker.on('error', (error) => this.#fail(error))
-      worker.on('exit', () => this.#fail(undefined))
-    }
+    this.#pool = new Tinypool({
+      filename: WORKER_FILE.href,
+      name: 'sign',
+      workerData: settingsOf(network, workload),
+      minThreads: workers,
+      maxThreads: workers,
+      concurrentTasksPerWorker: JOBS_PER_WORKER,
+    })
+    // A worker that could not start had no job to reject: closing the pool rejects those that wait.
+    this.#pool.on('error', (error: Error) => {
+      this.#failure ??= error
+      void this.close()
+    })
   }
 
   /**
    * The signed transactions of a plan, laid end to end.
-   * @throws LoadError when a worker died or the pool was closed.
+   * @throws {LoadError} when a worker failed, or the pool was closed meanwhile.
    */
   async sign(rows: PlanRows): Promise<Uint8Array<ArrayBuffer>> {
-    if (this.#isClosed) throw new LoadError('signing', 'the signing pool is closed')
-    const job: SigningJob = { id: this.#nextId++, rows, seeds: this.#seedsOf(rows) }
-    const waiting = Promise.withResolvers<Uint8Array<ArrayBuffer>>()
-    this.#waiting.set(job.id, waiting)
-    must(this.#workers[job.id % this.#workers.length], 'a pool has a worker').postMessage(job, [
-      job.seeds.buffer,
-    ])
-    return await waiting.promise
+    const job: SigningJob = { rows, seeds: this.#seedsOf(rows) }
+    try {
+      if (this.#failure !== null) throw this.#failure
+      return await this.#pool.run(job, { transferList: [job.seeds.buffer] })
+    } catch (error) {
+      throw new LoadError('signing', 'a signing worker ended', { cause: this.#failure ?? error })
+    }
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true
-    await Promise.all(this.#workers.map((worker) => worker.terminate()))
+    await this.#pool.destroy()
   }
 
   #seedsOf(rows: Float64Array): Uint8Array<ArrayBuffer> {
@@ -59,20 +62,6 @@ export class SigningPool {
     }
     // A copy: the buffer is handed to a worker, and a short `Buffer` shares its own with others.
     return new Uint8Array(Buffer.concat(seeds))
-  }
-
-  #onAnswer(answer: SigningAnswer): void {
-    const waiting = must(this.#waiting.get(answer.id), 'an answer belongs to a job')
-    this.#waiting.delete(answer.id)
-    waiting.resolve(answer.transactions)
-  }
-
-  #fail(cause: unknown): void {
-    const reason = this.#isClosed ? 'the signing pool was closed' : 'a signing worker ended'
-    this.#isClosed = true
-    const error = new LoadError('signing', reason, { cause })
-    for (const waiting of this.#waiting.values()) waiting.reject(error)
-    this.#waiting.clear()
   }
 }
 
