@@ -186,11 +186,7 @@ test('a produced result is what the schema says, and comes back from its text un
 
 test('the JSON Schema describes every field of the result', () => {
   const schema = resultJsonSchema() as { properties: object; required: string[]; $schema: string }
-  // Results from before there were scenarios can still be read.
-  assert.deepEqual(
-    [...schema.required, 'scenario'].toSorted(),
-    Object.keys(exampleResult()).toSorted(),
-  )
+  assert.deepEqual(schema.required.toSorted(), Object.keys(exampleResult()).toSorted())
   assert.deepEqual(
     Object.keys(schema.properties).toSorted(),
     [...Object.keys(exampleResult()), 'simulated'].toSorted(),

@@ -30,10 +30,8 @@ const Counts = z.strictObject({
   sent: count.describe('Distinct transactions that left the generator.'),
   committed: count.describe('Committed in every shard that they touch; each once.'),
   committedCrossShard: count,
-  sentDeals: count.default(0).describe('Of those sent, deals: one for both locks.'),
-  committedDeals: count
-    .default(0)
-    .describe('Of those committed, deals: settled, and every payee paid.'),
+  sentDeals: count.describe('Of those sent, deals: one for both locks.'),
+  committedDeals: count.describe('Of those committed, deals: settled, and every payee paid.'),
   failed: count.describe(
     'Ordered by a block with another result than OK, or a deal that was REFUSED or TIMED_OUT; by code below.',
   ),
@@ -104,9 +102,7 @@ export const LoadResult = z.strictObject({
     ),
   verdict: Verdict,
   safety: Safety,
-  scenario: ScenarioResult.nullable()
-    .default(null)
-    .describe('Null for a profile without a scenario.'),
+  scenario: ScenarioResult.nullable().describe('Null for a profile without a scenario.'),
   window: Window,
   offeredPerSecond: z.number().min(0).describe('Scheduled in the window, per second.'),
   committedPerSecond: z
