@@ -1,7 +1,7 @@
 import { matrixJsonSchema } from './src/result/matrix.ts'
 import { resultJsonSchema } from './src/result/result.ts'
 
-/** The files of this room that are made from its code, for `npm run generate`. */
+/** The files of this package that are made from its code, for `npm run generate`. */
 export async function generate(): Promise<
   readonly { readonly path: string; readonly content: string }[]
 > {

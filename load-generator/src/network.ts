@@ -1,6 +1,6 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 
-/** The addresses of one validator. */
+/** One validator that a load can connect to: its position and its address. */
 export interface Target {
   readonly shard: number
   readonly validator: number
@@ -28,7 +28,9 @@ export interface LoadNetwork extends NetworkFacts {
 
 export const ACCOUNT_ROW_BYTES = 64
 
-/** A testnet, or the machine that the generator runs on, that does not let it do its work. */
+/**
+ * A run cannot start or go on because of the testnet or the generator's machine; `code` says why.
+ */
 export class LoadError extends Error {
   override readonly name = 'LoadError'
   readonly code:

@@ -36,7 +36,7 @@ export interface FakeOptions {
   readonly accountsPerShard: number
   readonly blockMs: number
   /** Validators (of every shard) whose digests and events are wrong. */
-  readonly liars?: readonly number[]
+  readonly byzantine?: readonly number[]
   /** With it, real ledgers execute, whose accounts begin with so much. */
   readonly balance?: number
 }
@@ -94,7 +94,7 @@ export class FakeTestnet {
   }
 
   async start(): Promise<void> {
-    const { shards, validatorsPerShard, blockMs, liars = [] } = this.#options
+    const { shards, validatorsPerShard, blockMs, byzantine = [] } = this.#options
     for (let shard = 0; shard < shards; shard++) {
       const committee: FakeValidator[] = []
       for (let validator = 0; validator < validatorsPerShard; validator++) {
@@ -102,7 +102,7 @@ export class FakeTestnet {
         const each = new FakeValidator(
           { networkId: this.network.networkId, shard, validator },
           chain,
-          liars.includes(validator),
+          byzantine.includes(validator),
         )
         await each.start(0)
         committee.push(each)
@@ -204,7 +204,7 @@ export class FakeValidator {
   readonly #shard: number
   readonly #validator: number
   readonly #chain: readonly Block[]
-  readonly #isLiar: boolean
+  readonly #isByzantine: boolean
   readonly #sessions = new Set<Session>()
   #pool: Pooled[] = []
   #onPooled: () => void = () => undefined
@@ -214,13 +214,13 @@ export class FakeValidator {
   constructor(
     seat: { readonly networkId: Hash; readonly shard: number; readonly validator: number },
     chain: readonly Block[],
-    isLiar: boolean,
+    isByzantine: boolean,
   ) {
     this.#networkId = seat.networkId
     this.#shard = seat.shard
     this.#validator = seat.validator
     this.#chain = chain
-    this.#isLiar = isLiar
+    this.#isByzantine = isByzantine
   }
 
   get isRunning(): boolean {
@@ -335,9 +335,9 @@ export class FakeValidator {
     send(session, { kind: 'eventDigest', height: block.height, blockHash: digest, digest })
   }
 
-  /** A liar changes the time of the block: well-formed, and not what happened. */
+  /** A Byzantine validator changes the time of the block: well-formed, and not what happened. */
   #reported(bytes: Uint8Array): Uint8Array {
-    if (!this.#isLiar) return bytes
+    if (!this.#isByzantine) return bytes
     const changed = bytes.slice()
     changed[57] = (changed[57] ?? 0) ^ 1
     return changed

@@ -126,7 +126,7 @@ function digestOf(event: CommitEvent): string {
   return hash('sha256', bytesOf(event))
 }
 
-test('one validator of four says that a block committed: nobody is confirmed alone', () => {
+test('one validator of four says that a block committed: that confirms nothing', () => {
   const tracker = new ConfirmationTracker(4, 0)
   const event = eventOf({ orders: { a: 0 } })
   tracker.reportEvent(2, 0, bytesOf(event))
@@ -137,7 +137,7 @@ test('one validator of four says that a block committed: nobody is confirmed alo
   assert.deepEqual(tracker.takeConfirmed()?.height, 1)
 })
 
-test('f + 1 agree against a liar, who told first and all of it', () => {
+test('f + 1 agree against a Byzantine validator that sent its whole event first', () => {
   const tracker = new ConfirmationTracker(4, 0)
   const lie = eventOf({ orders: { a: resultCode.ok } })
   const truth = eventOf({ orders: { a: resultCode.insufficient } })

@@ -34,7 +34,7 @@ test('every nonce that is taken is one that validators accept, whatever comes ba
           if (action === 'take') {
             const nonce = book.take(0)
             if (nonce === null) {
-              assert.ok(outstanding.length > 0, 'without anything outstanding there is room')
+              assert.ok(outstanding.length > 0, 'without anything outstanding a nonce is free')
               continue
             }
             assert.ok(account.accepts(nonce), `${nonce} at base ${account.base}`)
@@ -79,7 +79,7 @@ test('a plan never has more than 64 of one account outstanding and counts substi
   const planner = new Planner(workload, { shards: 1, accountsPerShard: 4 })
   const rows = planner.plan(1_000, [7])
   const planned = rows.length / PLAN_COLUMNS
-  assert.ok(planned > 192 && planned <= 256, 'it ends when only the payee has room')
+  assert.ok(planned > 192 && planned <= 256, 'it ends when only the payee has a free nonce')
   assert.ok(planner.substitutions > 0)
   for (let i = 0; i < rows.length; i += PLAN_COLUMNS) {
     assert.notEqual(

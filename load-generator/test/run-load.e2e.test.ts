@@ -65,15 +65,15 @@ test('a run against four honest validators a shard commits every transaction onc
   assert.ok(heights.length >= 4)
 })
 
-test('a lying validator that sends the whole events is not confirmed and is replaced', async (t) => {
-  const testnet = await fakeTestnet(t, { liars: [0] })
+test('a Byzantine validator that sends the whole events is outvoted and replaced', async (t) => {
+  const testnet = await fakeTestnet(t, { byzantine: [0] })
   const result = await load(testnet)
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.committed, result.counts.scheduled)
 })
 
 test('one validator lies and one is down: the f + 1 others are enough', async (t) => {
-  const testnet = await fakeTestnet(t, { liars: [1] })
+  const testnet = await fakeTestnet(t, { byzantine: [1] })
   await testnet.validator(0, 2).stop()
   const result = await load(testnet)
   assert.equal(result.counts.lost, 0)

@@ -19,7 +19,7 @@ function runOf(profile: ProfileName): ScenarioRun {
 }
 
 /** Executes 2,000 arrivals and what follows, ten to a block; `failure` ends one without effect. */
-function play(
+function runToEnd(
   run: ScenarioRun,
   failure: (draft: Draft) => FinalStatus | null = () => null,
 ): Draft[] {
@@ -71,7 +71,9 @@ test('a market that grants on LOCKED is caught by the deals that time out', () =
   const outcomeOf = (change: (scenario: Scenario) => Scenario) => {
     const scenario = marketScenario({ dataBytes: 0, insolvent: 0 }, { seed: 1, space, trace: null })
     const run = new ScenarioRun(change(scenario))
-    play(run, ({ kind, salt }) => (kind === draftKind.deal && salt % 4 === 0 ? TIMED_OUT : null))
+    runToEnd(run, ({ kind, salt }) =>
+      kind === draftKind.deal && salt % 4 === 0 ? TIMED_OUT : null,
+    )
     return run.result()
   }
   assert.equal(outcomeOf((scenario) => scenario).outcome, 'holds')
@@ -82,14 +84,14 @@ test('a market whose ledger settles a deal without the money is caught', () => {
   const run = new ScenarioRun(
     marketScenario({ dataBytes: 0, insolvent: 0.1 }, { seed: 1, space, trace: null }),
   )
-  play(run, ({ kind }) => (kind === draftKind.deal ? { kind: 'committed' } : null))
+  runToEnd(run, ({ kind }) => (kind === draftKind.deal ? { kind: 'committed' } : null))
   assert.match(run.result().example ?? '', /its buyer cannot pay/)
 })
 
 for (const profile of ['market', 'collectibles', 'jackpot', 'map'] as const) {
   test(`transactions that expire never break ${profile}: three times make an item undecided`, () => {
     const run = runOf(profile)
-    play(run, ({ step = 0 }) =>
+    runToEnd(run, ({ step = 0 }) =>
       Math.imul(step, step * 2_654_435_761) % 3 === 0 ? { kind: 'expired' } : null,
     )
     const { outcome, held, broken, example } = run.result()
@@ -100,7 +102,7 @@ for (const profile of ['market', 'collectibles', 'jackpot', 'map'] as const) {
 
 test('a jackpot has one winner among the bids of a block, and the others are contention', () => {
   const run = runOf('jackpot')
-  const bids = play(run).filter(({ kind }) => kind === draftKind.compareAndSet).length
+  const bids = runToEnd(run).filter(({ kind }) => kind === draftKind.compareAndSet).length
   const { outcome, held, contention } = run.result()
   // The final count is an item too.
   assert.deepEqual([outcome, held - 1, contention], ['holds', bids / 10, bids * 0.9])
@@ -119,7 +121,7 @@ test('a jackpot whose last win left no trace is caught by the final count', () =
 })
 
 test('on a map only messages over a border between two columns cross shards', () => {
-  const messages = play(runOf('map')).filter(({ kind }) => kind === draftKind.transfer)
+  const messages = runToEnd(runOf('map')).filter(({ kind }) => kind === draftKind.transfer)
   for (const { payerIndex, payeeIndex, payerShard, payeeShard } of messages) {
     assert.ok([1, 16].includes(Math.abs(payerIndex - payeeIndex)))
     assert.deepEqual([payerShard, payeeShard], [(payerIndex % 16) >> 2, (payeeIndex % 16) >> 2])

@@ -4,7 +4,8 @@ import { dirname, relative, resolve } from 'node:path'
 import { projectRoot } from '../run.ts'
 
 /**
- * Packages that stay packages: add-ons, what is read or started as a file, and what is loaded on first use.
+ * Packages that stay packages: add-ons, what is read or started as a file, and what is loaded on
+ * first use.
  */
 export const UNBUNDLED = [
   '@chainsafe/blst',

@@ -353,7 +353,8 @@ spec:
                         - open
                     process:
                       type: string
-                      description: "Gaps between arrivals: by chance, all the same, or as the file of the profile `trace` specifies."
+                      description: "Gaps between arrivals: exponentially distributed, all the same, or as the file of the profile `trace`
+                        specifies."
                       default: poisson
                       enum:
                         - poisson

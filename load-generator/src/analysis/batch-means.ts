@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { Estimate } from '../result/shapes.ts'
 import { CONFIDENCE, normalQuantile, studentQuantile95 } from './distributions.ts'
 import { autocorrelationOf, groupMeans, meanOf, varianceOf } from './moments.ts'
@@ -48,8 +49,8 @@ function areUncorrelated(means: readonly number[]): boolean {
   const correlation = autocorrelationOf(means, 1)
   if (correlation === null) return true
   const count = means.length
-  const first = means[0] ?? 0
-  const last = means.at(-1) ?? 0
+  const first = must(means[0], 'correlated means exist')
+  const last = must(means.at(-1), 'correlated means exist')
   const mean = meanOf(means)
   const ends = ((first - mean) ** 2 + (last - mean) ** 2) / (2 * varianceOf(means) * (count - 1))
   // 1 - ratio / 2, which is about normal with variance (n - 2) / (n² - 1) without correlation.

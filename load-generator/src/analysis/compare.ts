@@ -29,7 +29,10 @@ const Metric = z.strictObject({
   text: z.string(),
 })
 
-/** Two sides of runs side by side. */
+/**
+ * Schema of what `compare` returns and `report diff --json` writes: each metric's change and
+ * outcome.
+ */
 export const Comparison = z.strictObject({
   format: z.literal(COMPARISON_FORMAT),
   method: z.string(),
@@ -43,7 +46,7 @@ export const Comparison = z.strictObject({
 export type Comparison = z.infer<typeof Comparison>
 type ComparedMetric = Comparison['metrics'][number]
 
-/** A result and its name. */
+/** A result with the name, such as its file, under which a comparison lists it. */
 export interface NamedResult {
   readonly name: string
   readonly result: LoadResult

@@ -1,4 +1,7 @@
-/** Upper tail of the standard normal distribution, two-sided: chance of a |Z| at least as large. */
+/**
+ * Upper tail of the standard normal distribution, two-sided: probability of a |Z| at least as
+ * large.
+ */
 export function twoSidedNormalTail(z: number): number {
   return complementaryError(Math.abs(z) / Math.SQRT2)
 }

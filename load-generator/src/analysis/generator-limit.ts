@@ -29,14 +29,14 @@ export function generatorReasons(tally: Tally): string[] {
   return reasons
 }
 
-/** How a run's generators held the schedule. */
+/** How well the generators of a run kept to the schedule; `reasons` is empty if well enough. */
 export interface ScheduleAdherence {
   readonly reasons: readonly string[]
   readonly latenessP99Ms: number | null
   readonly unsentShare: number
 }
 
-/** One generator's. */
+/** The adherence of one generator. */
 export function adherenceOf(tally: Tally): ScheduleAdherence {
   return {
     reasons: generatorReasons(tally),
@@ -45,9 +45,7 @@ export function adherenceOf(tally: Tally): ScheduleAdherence {
   }
 }
 
-/**
- * That of several: one that could not hold its part spoils the whole, however well the others did.
- */
+/** The adherence of several generators: one that falls behind invalidates the whole run. */
 export function worstAdherence(parts: readonly ScheduleAdherence[]): ScheduleAdherence {
   const [only, ...others] = parts
   if (only !== undefined && others.length === 0) return only

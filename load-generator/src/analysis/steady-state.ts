@@ -10,7 +10,7 @@ import { truncationOf } from './truncation.ts'
 const P_VALUE_MAX = 0.01
 /**
  * … or when three pairs of values in four agree on it: a backlog that wanders off remembers so much
- * that the test alone would call anything chance.
+ * that the test alone would call any trend insignificant.
  */
 const TAU_MIN = 0.5
 /** … and when the backlog grows by more than this part of what is offered. */

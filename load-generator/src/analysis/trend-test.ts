@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import { CONFIDENCE, normalQuantile, twoSidedNormalTail } from './distributions.ts'
 import { medianOf } from './moments.ts'
 
@@ -12,7 +13,7 @@ export interface TrendFound {
    * trend.
    */
   readonly tau: number
-  /** Chance of a trend at least as clear in a series without one. */
+  /** Probability of a trend at least as clear in a series without one. */
   readonly pValue: number
 }
 
@@ -39,7 +40,7 @@ export function trendOf(values: readonly number[]): TrendFound | null {
   let score = 0
   for (const [i, earlier] of values.entries()) {
     for (let j = i + 1; j < count; j++) {
-      const difference = (values[j] ?? 0) - earlier
+      const difference = must(values[j], 'j is an index') - earlier
       score += Math.sign(difference)
       slopes.push(difference / (j - i))
     }
@@ -53,7 +54,7 @@ export function trendOf(values: readonly number[]): TrendFound | null {
   // Sen's interval: the slopes as many ranks from the middle as the score's deviation allows.
   const reach = normalQuantile(0.5 + CONFIDENCE / 2) * sigma
   const at = (rank: number): number =>
-    slopes[Math.max(0, Math.min(slopes.length - 1, Math.round(rank)))] ?? 0
+    must(slopes[Math.max(0, Math.min(slopes.length - 1, Math.round(rank)))], 'slopes exist')
   return {
     slope,
     low: at((slopes.length - reach) / 2 - 1),
@@ -125,7 +126,7 @@ function ranksOf(values: readonly number[]): number[] {
   const ranks: number[] = Array.from({ length: values.length }, () => 0)
   for (let start = 0; start < order.length;) {
     let end = start + 1
-    const limit = (order[start]?.value ?? 0) + largest * ROUNDING
+    const limit = must(order[start]?.value, 'start is an index') + largest * ROUNDING
     while (end < order.length && (order[end]?.value ?? limit) <= limit) end += 1
     for (const { index } of order.slice(start, end)) ranks[index] = (start + end + 1) / 2
     start = end

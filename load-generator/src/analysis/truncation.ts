@@ -1,3 +1,5 @@
+import { must } from '@shardnet/protocol/primitives'
+
 /** Where a series settles. */
 export interface Truncation {
   /** Batches to leave out at the start. */
@@ -24,7 +26,7 @@ export function truncationOf(means: readonly number[]): Truncation {
   let squares = 0
   const offset = means.at(-1) ?? 0
   for (let first = count - 1; first >= 0; first--) {
-    const value = (means[first] ?? 0) - offset
+    const value = must(means[first], 'first is an index') - offset
     sum += value
     squares += value * value
     const left = count - first

@@ -22,7 +22,7 @@ export interface MachineGroup {
   readonly pricePerHour: number | null
 }
 
-/** Traffic from one place to another. */
+/** Bytes sent from one machine group to another, each named by its `place`. */
 export interface LinkTraffic {
   readonly from: string
   readonly to: string
@@ -30,7 +30,7 @@ export interface LinkTraffic {
   readonly isMeasured: boolean
 }
 
-/** What is to be priced. */
+/** The machines, traffic and duration that `priced` prices. */
 export interface Bill {
   readonly machines: readonly MachineGroup[]
   readonly traffic: readonly LinkTraffic[]
@@ -39,7 +39,7 @@ export interface Bill {
   readonly committed: number | null
 }
 
-/** Something that has no price. */
+/** A field of a machine group for which the price table has no entry. */
 export interface PriceProblem {
   /** Which of the bill's machines, from 0. */
   readonly index: number
@@ -66,8 +66,8 @@ const NOT_INCLUDED =
   'Control planes, load balancers, public addresses, support and taxes are not in these figures.'
 
 /**
- * What machines, disks and traffic cost by the dated table. Pure; everything that tells a cost
- * calls this.
+ * Prices machines, disks and egress in US dollars by the price table, or lists the machines that
+ * the table does not know.
  */
 export function priced(bill: Bill): PricedBill {
   const problems = bill.machines.flatMap(problemsOf)
@@ -98,7 +98,10 @@ export function priced(bill: Bill): PricedBill {
   }
 }
 
-/** The part of `result.json` that a priced bill makes. */
+/**
+ * The `cost` section of `result.json`, from the bills before and after a run; null if neither is
+ * priced.
+ */
 export function costSectionOf(
   estimate: PricedBill | null,
   actual: PricedBill | null,

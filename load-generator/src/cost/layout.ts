@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import { z } from 'zod'
 import { checkedDurationMs, Duration } from '../duration.ts'
 import type { Bill, MachineGroup } from './cost.ts'
@@ -13,7 +14,10 @@ const Place = z.strictObject({
   pricePerHour: z.number().min(0).optional().describe('Of one machine, where the table has none.'),
 })
 
-/** Machines over clouds, and what is to run on them: enough for a price, and for nothing else. */
+/**
+ * Schema of a `Layout` document: machines in cloud regions and their load, for a cost estimate
+ * only.
+ */
 export const Layout = z.strictObject({
   kind: z.literal('Layout'),
   name: z.string().min(1).max(100),
@@ -31,7 +35,10 @@ export const Layout = z.strictObject({
 })
 export type Layout = z.infer<typeof Layout>
 
-/** The bill of a layout. Validators are dealt out to the places by their machines. */
+/**
+ * The bill of a layout, with estimated traffic. Places get validators in proportion to their
+ * machines.
+ */
 export function billOfLayout(layout: Layout): Bill {
   const runMs = checkedDurationMs(layout.for)
   const machines = layout.places.map((place, index): MachineGroup => ({
@@ -73,7 +80,7 @@ function placesByMachines(
       below += count
       if (share * total < below) return place
     }
-    return machines.at(-1)?.place ?? ''
+    return must(machines.at(-1)?.place, 'a layout has a place')
   }
   return (shard, validator) =>
     spread === 'Shards' ? at((shard + 0.5) / shards) : at((validator + 0.5) / validatorsPerShard)

@@ -41,9 +41,10 @@ export interface RegionPrices {
   readonly egressToInternet: number
 }
 
-/** Day that the table stands for: that of its newest source. */
+/** The date of the price table, as `YYYY-MM-DD`. */
 export const PRICES_AS_OF = '2026-08-21'
 
+/** The sources of the price table, each with the date of its prices. */
 export const priceSources: Readonly<Record<string, PriceSource>> = {
   awsList: {
     title:

@@ -3,7 +3,7 @@ import { endsOf, pairsOf } from '../analysis/resource-use.ts'
 import type { Reading } from '../resources/reading.ts'
 import type { LinkTraffic } from './cost.ts'
 
-/** Where a validator runs. */
+/** Returns the `place` of the machine group that a validator runs in. */
 export type PlaceOf = (shard: number, validator: number) => string
 
 /** Traffic that a load is expected to make. */

@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import {
   build,
   decodeFromCompressedBase64,
@@ -85,7 +86,8 @@ export class LatencyHistogram {
   /** Null when nothing was recorded: an absent latency is no latency of zero. */
   summary(): LatencySummary | null {
     if (this.count === 0) return null
-    const at = (percentile: number): number => this.percentileMs(percentile) ?? 0
+    const at = (percentile: number): number =>
+      must(this.percentileMs(percentile), 'a value was recorded')
     return {
       count: this.count,
       meanMs: this.#histogram.mean / 1_000,

@@ -142,7 +142,9 @@ export class Slices {
       sliceMs: this.#sliceMs,
       offered,
       committed: whole.flatMap((slice) => [...slice.committed]),
-      backlog: offered.map((count, step) => (backlog += count - (ended[step] ?? 0))),
+      backlog: offered.map(
+        (count, step) => (backlog += count - must(ended[step], 'columns are equally long')),
+      ),
       latency: whole.map((slice) => slice.latency),
       blocks: whole.map((slice) => slice.blocks),
     }
@@ -220,6 +222,9 @@ function mergedSlice(first: Slice, second: Slice): Slice {
 function mergedSteps(first: Float64Array, second: Float64Array): Float64Array {
   const all = [...first, ...second]
   return Float64Array.from({ length: STEPS_PER_SLICE }, (_, i) => {
-    return (all[2 * i] ?? 0) + (all[2 * i + 1] ?? 0)
+    return (
+      must(all[2 * i], 'two slices have ten steps') +
+      must(all[2 * i + 1], 'two slices have ten steps')
+    )
   })
 }

@@ -3,7 +3,7 @@ import { Slices, type SlicesRecord } from './slices.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
 import { Series, type SeriesRecord } from './series.ts'
 
-/** A transaction that got its final status. */
+/** A transaction at the moment, `nowMs`, at which its final status became known. */
 export interface Completion {
   readonly status: FinalStatus
   readonly payerShard: number
@@ -41,7 +41,7 @@ type Counter = (typeof counters)[number]
 export const codeCounters = ['failedByCode', 'refusedByCode', 'refusalsByCode'] as const
 export const shardCounters = ['sentByShard', 'committedByShard'] as const
 
-/** A tally as data, for whoever puts those of several generators together. */
+/** A tally as JSON data, which `Tally.add` merges into the tally of another process. */
 export interface TallyRecord {
   readonly window: MeasuredWindow
   readonly counts: Readonly<Record<Counter, number>>
@@ -53,7 +53,10 @@ export interface TallyRecord {
   readonly slices: SlicesRecord
 }
 
-/** Everything that a run counts. Pure bookkeeping: times come from outside. */
+/**
+ * The counters, latency histograms and time series of one run, in bounded memory. It has no clock:
+ * callers pass times in milliseconds since the start of the schedule.
+ */
 export class Tally {
   readonly series = new Series()
   /** What the end of the warm-up, trends and intervals are found in. */

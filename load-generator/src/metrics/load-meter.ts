@@ -10,7 +10,7 @@ const CONNECTIONS_MAX = 16
 const REQUEST_TIMEOUT_MS = 5_000
 
 /**
- * Shows a run to Prometheus: figures of the last progress, at `GET /metrics` of a port of its own.
+ * A Prometheus exporter for a run: serves its latest progress and its verdict at `GET /metrics`.
  */
 export class LoadMeter {
   readonly #metrics: Metrics<typeof loadCatalogue> = createMetrics(loadCatalogue)

@@ -1,6 +1,9 @@
 import { RunAborted } from './rendezvous.ts'
 
-/** Where a number of generators wait until all of them are there, or one of them will never be. */
+/**
+ * A barrier for the generators of one load: `over` resolves when all have arrived, and rejects when
+ * one gives up.
+ */
 export class Barrier {
   readonly over: Promise<void>
   readonly #of: number

@@ -5,14 +5,15 @@ import { SearchSpec } from '../search/search-spec.ts'
 import { GENERATORS_MAX } from '../workload/share.ts'
 import { WorkloadSpec } from '../workload/workload.ts'
 
-/** Where a load generator's pod listens: `/started`, and the other pods of the same load. */
+/** The port of a load generator pod's `GET /started`, and of the rendezvous with the other pods. */
 export const LOAD_PORT = 8_080
-/** Where it answers `GET /metrics`: to others than those whom it runs with. */
+/** The port of a load generator pod's `GET /metrics`. */
 export const LOAD_METRICS_PORT = 9_100
-/** Where its files are. */
+/** The mount of the gzipped genesis, in parts named `genesis-0`, `genesis-1` and so on. */
 export const GENESIS_FOLDER = '/etc/shardnet/genesis'
+/** The mount of the ConfigMap that holds a trace. */
 export const TRACE_FOLDER = '/etc/shardnet/trace'
-/** Which validators have names here, and where others are; missing while there is one cluster. */
+/** The mount of the validators' address book; absent when the testnet has a single cluster. */
 export const BOOK_FOLDER = '/etc/shardnet/validators'
 
 /** The exit codes of a load generator's pod. */

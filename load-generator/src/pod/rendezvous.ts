@@ -8,7 +8,7 @@ export class RunAborted extends Error {
   override readonly name = 'RunAborted'
 }
 
-/** How the generators of one load wait for each other, and put their parts together. */
+/** How the generators of one load synchronise their start and merge their counts. */
 export interface Rendezvous {
   /** Resolves when all have been started. */
   present(): Promise<void>
@@ -37,7 +37,7 @@ export const REPORT_MS_MAX = DRAIN_MS_MAX + 30_000
  */
 export const REPORT_STOPPED_MS_MAX = 5_000
 
-/** Of one generator that has nobody to wait for. */
+/** The rendezvous of a single generator, which waits for nobody. */
 export const alone: Rendezvous = {
   present: () => Promise.resolve(),
   start: () => Promise.resolve(),

@@ -8,8 +8,8 @@ const PREFIX = 'result '
 const END = 'result-end '
 
 /**
- * A result as lines of a pod's log: the one way out of a pod that needs no port, no disk and no
- * right of the pod. Pure.
+ * Encodes a result as log lines: gzip in base64 chunks, then their SHA-256. A log leaves a pod
+ * without a port, a volume or a permission.
  */
 export function resultLines(json: string): readonly string[] {
   const text = gzipSync(json).toString('base64')
@@ -17,7 +17,9 @@ export function resultLines(json: string): readonly string[] {
   return [...chunks.map((chunk) => `${PREFIX}${chunk}`), `${END}${hashOf(text)}`]
 }
 
-/** The result in a log; null when it is not there, or not all of it. */
+/**
+ * Decodes the JSON text that `resultLines` wrote into a log; null when it is missing or incomplete.
+ */
 export function resultOfLog(log: string): string | null {
   const lines = log.split('\n')
   const end = lines.find((line) => line.startsWith(END))

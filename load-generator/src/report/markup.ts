@@ -24,7 +24,7 @@ export function markup(strings: TemplateStringsArray, ...parts: readonly Part[])
 }
 
 /**
- * Takes our own text as markup: style sheets and scripts of this room, never anything from a
+ * Takes our own text as markup: style sheets and scripts of this package, never anything from a
  * result.
  */
 export function trusted(text: string): Markup {

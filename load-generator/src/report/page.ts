@@ -29,7 +29,7 @@ ${body}
   return page.text
 }
 
-/** A file of this room or of a library, by its address, as part of a page. */
+/** A file of this package or of a library, by its address, as part of a page. */
 export function assetOf(address: string): Markup {
   return trusted(readFileSync(new URL(address), 'utf8'))
 }

@@ -71,19 +71,19 @@
     ctx.restore()
   }
 
-  /** The names of the marks, over the grid; only where the one before leaves room. */
+  /** The names of the marks, over the grid; only where the one before leaves space. */
   function drawNames(plot) {
     const { ctx, bbox } = plot
     const right = bbox.left + bbox.width
-    const room = 56 * window.devicePixelRatio
+    const space = 56 * window.devicePixelRatio
     ctx.save()
     ctx.font = `${11 * window.devicePixelRatio}px system-ui, sans-serif`
     let named = Number.NEGATIVE_INFINITY
     for (const mark of marks) {
       const name = MARK_NAMES[mark.kind]
       const at = plot.valToPos(mark.atMs / 1000, 'x', true)
-      if (name === undefined || at - named < room || at > right) continue
-      const isAtRight = right - at < room
+      if (name === undefined || at - named < space || at > right) continue
+      const isAtRight = right - at < space
       ctx.fillStyle = color(MARK_COLORS[mark.kind])
       ctx.textAlign = isAtRight ? 'right' : 'left'
       ctx.fillText(name, at + (isAtRight ? -4 : 4), bbox.top + 11 * window.devicePixelRatio)
@@ -347,7 +347,7 @@
     for (const [id, make] of Object.entries(plots)) draw(id, make)
   }
 
-  // An empty plot takes no room (without scripts): give it some before it is measured.
+  // An empty plot takes no space (without scripts): give it some before it is measured.
   for (const element of document.querySelectorAll('.plot')) element.style.display = 'block'
   drawAll()
   for (const id of drawn.keys()) steer(id, document.getElementById(id))

@@ -6,8 +6,7 @@ import { figureTable, scrolling, section } from './tables.ts'
 import { VERDICT_WORDS, verdictClass } from './verdict-words.ts'
 
 /**
- * The matrix as one page beside the folders of its runs: a heat map, then every figure. Every text
- * is escaped.
+ * Renders `matrix.html`: a heat map and a table, with relative links to the reports of the runs.
  */
 export function renderMatrix(matrix: LoadMatrix): string {
   const body = markup`<header>

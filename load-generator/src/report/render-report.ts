@@ -20,7 +20,7 @@ import { steadySection } from './steady-section.ts'
 import { scenarioSection } from './scenario-section.ts'
 import { criteriaSection, figuresSection, verdictSection } from './summary-sections.ts'
 
-/** The whole report as one page that needs nothing else. Every text of the result is escaped. */
+/** Renders `report.html`: one page that loads nothing else. Every text of the result is escaped. */
 export function renderReport(result: LoadResult): string {
   const sections = sectionsOf(result)
   const body = markup`${verdictSection(result)}

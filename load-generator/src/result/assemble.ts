@@ -27,7 +27,7 @@ import { settingsOf, type Workload } from '../workload/workload.ts'
 
 type ResultPhase = LoadResult['configuration']['arrivals']['schedule'][number]
 
-/** What a run was asked to do. */
+/** The configuration of a run, as `assembleResult` analyses and reports it. */
 export interface RunRequest {
   readonly network: NetworkFacts
   readonly workload: Workload
@@ -65,7 +65,10 @@ interface Measured {
   readonly firstSlice: number
 }
 
-/** Builds `result.json` from the options and the counts of a run, and judges it. Pure. */
+/**
+ * Builds `result.json` from the counts of a run: finds the window, tests for a steady state, names
+ * the bottleneck and decides the verdict. Safety is `notChecked`, and `search` and `cost` are null.
+ */
 export function assembleResult(
   request: RunRequest,
   tally: Tally,

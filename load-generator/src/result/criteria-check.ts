@@ -10,9 +10,8 @@ import type { LoadProblem } from '../drivers/shardnet/feasibility.ts'
 const PLANNED_DRIFT_MAX = 0.05
 
 /**
- * Criteria that no run of this schedule can meet: more committed than is ever sent, or a steady
- * state that is asked for in so many words where the plan itself forbids one. Of a trace, whose
- * times stand in a file, nothing is known here. Pure.
+ * Finds criteria that no run of the schedule can meet: a committed rate above its peak, or `steady:
+ * true` with a schedule that is too short or changes its rate. Traces are not checked.
  */
 export function contradictionsOfCriteria(
   criteria: CriteriaSpec,

@@ -2,8 +2,8 @@ import { z } from 'zod'
 import { checkedDurationMs, Duration } from '../duration.ts'
 
 /**
- * What a run must show to pass, as a `LoadTest` says it. Safety and progress are no options: every
- * run is judged by them.
+ * Schema of `spec.criteria` of a `LoadTest`: what a run must show to pass. Safety and progress are
+ * required of every run, and have no field.
  */
 export const CriteriaSpec = z.strictObject({
   committedPerSecondMin: z
@@ -22,7 +22,7 @@ export const CriteriaSpec = z.strictObject({
 })
 export type CriteriaSpec = z.infer<typeof CriteriaSpec>
 
-/** What a run must show to pass, ready to compare. */
+/** What a run must show to pass. Null means that a figure is not asked for. */
 export interface Criteria {
   readonly committedPerSecondMin: number | null
   readonly p99MaxMs: number | null
@@ -30,7 +30,7 @@ export interface Criteria {
   readonly steady: boolean
 }
 
-/** The criteria of a checked specification. */
+/** Converts validated `spec.criteria`. Asking for a rate or a latency implies `steady`. */
 export function criteriaOf(spec: CriteriaSpec): Criteria {
   const asksForFigures = spec.committedPerSecondMin !== undefined || spec.p99Max !== undefined
   return {

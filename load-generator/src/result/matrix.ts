@@ -20,10 +20,11 @@ const Cell = z.strictObject({
   committed: count,
   lost: count,
 })
+/** The verdict, rates and latencies of one run of a matrix. */
 export type MatrixCell = z.infer<typeof Cell>
 
 /**
- * The figures of runs that differ in cross-shard share and in faults only: the file `matrix.json`.
+ * Schema of `matrix.json`: the figures of runs that differ only in cross-shard share and faults.
  */
 export const LoadMatrix = z.strictObject({
   format: z.literal(MATRIX_FORMAT),
@@ -34,10 +35,10 @@ export const LoadMatrix = z.strictObject({
 })
 export type LoadMatrix = z.infer<typeof LoadMatrix>
 
-/** Where a run stands in a matrix. */
+/** What distinguishes a run within a matrix, and the folder of its report. */
 export type MatrixPlace = Pick<MatrixCell, 'crossShard' | 'hasFaults' | 'folder'>
 
-/** The cell of a run. */
+/** Summarises one run for a matrix. */
 export function matrixCellOf(place: MatrixPlace, result: LoadResult): MatrixCell {
   const { verdict, counts, latency } = result
   return {
@@ -54,7 +55,7 @@ export function matrixCellOf(place: MatrixPlace, result: LoadResult): MatrixCell
   }
 }
 
-/** Puts the cells of a matrix together. */
+/** Builds the contents of `matrix.json`, in the current format. */
 export function matrixOf(matrix: Omit<LoadMatrix, 'format'>): LoadMatrix {
   return { format: MATRIX_FORMAT, ...matrix }
 }

@@ -53,7 +53,7 @@ export const Bottleneck = z
   .strictObject({
     kind: z
       .enum([...resourceKinds, 'none', 'unknown'])
-      .describe('None: every resource had room. Unknown: it was not measured.'),
+      .describe('None: every resource had capacity left. Unknown: it was not measured.'),
     text: z.string(),
     loads: z
       .array(

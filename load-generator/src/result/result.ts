@@ -87,7 +87,7 @@ const Latency = z
     'From the scheduled sending to the commit in the last shard touched, of transactions scheduled in the window.',
   )
 
-/** Everything that a run measured: the file `result.json`. */
+/** Schema of `result.json`: the configuration, figures and verdict of one run. */
 export const LoadResult = z.strictObject({
   format: z.literal(RESULT_FORMAT),
   name: z.string().describe('The testnet, as its documents name it.'),
@@ -126,7 +126,7 @@ export const LoadResult = z.strictObject({
 })
 export type LoadResult = z.infer<typeof LoadResult>
 
-/** Result of the check that reads the validators' files after they stopped. */
+/** The outcome of the audit, which reads the validators' files after they have stopped. */
 export type SafetyCheck = LoadResult['safety']
 
 /** The JSON Schema of `result.json`, for `docs/reference/result.schema.json`. */

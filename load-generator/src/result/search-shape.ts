@@ -3,7 +3,7 @@ import { count, Estimate, ms } from './shapes.ts'
 
 const perSecond = z.number().min(0)
 
-/** One stretch of load at one rate. */
+/** One trial of a search: a short run at one rate, and whether it met the objective. */
 export const Trial = z.strictObject({
   number: count.describe('From 1, in the order in which they ran.'),
   purpose: z

@@ -33,4 +33,5 @@ export const Mark = z
     text: z.string(),
   })
   .describe('Something that happened during the run.')
+/** An event on a run's time line, such as a fault, in milliseconds since its start. */
 export type ResultMark = z.infer<typeof Mark>

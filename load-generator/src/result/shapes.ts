@@ -18,6 +18,7 @@ export type Estimate = z.infer<typeof Estimate>
 
 /** Name and value of something that belongs to a run, for people. */
 export const Fact = z.strictObject({ name: z.string(), value: z.string() })
+/** A name and a value for the report, such as the processor of the machine. */
 export type ResultFact = z.infer<typeof Fact>
 
 /** Distribution of times. */

@@ -9,7 +9,7 @@ const Trend = z.strictObject({
     .number()
     .min(0)
     .max(1)
-    .describe('Chance of a trend at least as clear without one (Mann–Kendall).'),
+    .describe('Probability of a trend at least as clear without one (Mann–Kendall).'),
   isSignificant: z.boolean().describe('Clear, and large enough to matter.'),
 })
 export type Trend = z.infer<typeof Trend>
@@ -35,9 +35,7 @@ export const SteadyState = z
     reasons: z.array(z.string()).describe('The causes in sentences with their figures.'),
     isDisturbed: z
       .boolean()
-      .describe(
-        'A fault or restart fell into the window: criteria are judged with it, steady or not.',
-      ),
+      .describe('A fault or restart fell into the window: the criteria apply, steady or not.'),
     method: z.string().describe('Tests that decided, in one sentence.'),
     warmUpMs: ms.describe('Where the warm-up ended: start of the window.'),
     warmUpChosenBy: z

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 
-/** What a run can be judged by. */
+/** One criterion of a verdict: what was expected, what was measured, and whether it was met. */
 export const Criterion = z.strictObject({
   name: z.enum([
     'safety',
@@ -36,6 +36,7 @@ export const verdictKinds = [
   'undecided',
 ] as const
 
+/** Whether a run passed, the reasons if it did not, and the outcome of each criterion. */
 export const Verdict = z.strictObject({
   kind: z
     .enum(verdictKinds)

@@ -11,7 +11,8 @@ const OVERLOAD_SHARE_MIN = 0.8
 const AFTER_SHARE_MIN = 0.95
 
 /**
- * What a verdict is made of: measured figures only, so that a stored result can be judged again.
+ * The inputs of a verdict. All are in `result.json`, so a stored result's verdict can be
+ * recomputed.
  */
 export interface Evidence {
   readonly criteria: Criteria
@@ -35,11 +36,10 @@ export interface Evidence {
 }
 
 /**
- * Judges a run. A safety finding, a broken invariant, a lost transaction or a shard without
- * progress fails it whoever was slow. A run that measured nothing decides nothing. Rate and latency
- * are judged only where they are figures of the testnet: the generator held its schedule, no clock
- * jumped, and the run was steady or disturbed by a fault that it was meant to stand. Otherwise the
- * verdict says which of these it was.
+ * Decides the verdict of a run. A safety finding, a broken invariant, too many lost transactions or
+ * a shard without progress always fail it. Rate and latency are checked only if they describe the
+ * testnet: the generator kept its schedule, no clock jumped, and the run was steady or disturbed by
+ * a fault. Otherwise the verdict names which of these did not hold.
  */
 export function verdictOf(evidence: Evidence): Verdict {
   const invariants = invariantOutcomes(evidence)
@@ -80,14 +80,14 @@ export function verdictOf(evidence: Evidence): Verdict {
   return verdict('passed', [...unchecked, ...notes])
 }
 
-/** The result with the safety check's answer, judged anew. */
+/** Adds the outcome of the audit to a result and recomputes its verdict. */
 export function withSafety(result: LoadResult, safety: SafetyCheck): LoadResult {
   return withVerdict({ ...result, safety })
 }
 
 /**
- * The result with what happened during the run; a fault in the window is judged with it, steady or
- * not.
+ * Adds events to a result's time line and recomputes its verdict. With a fault or restart in the
+ * window, the criteria apply even if the run was not steady.
  */
 export function withMarks(result: LoadResult, marks: readonly ResultMark[]): LoadResult {
   const marked = { ...result, marks: [...result.marks, ...marks] }
@@ -113,15 +113,12 @@ function isMarked({ marks, window }: LoadResult, wanted: ResultMark['kind']): bo
   )
 }
 
-/** The result with the verdict that its figures deserve. */
+/** Recomputes a result's verdict from its figures, as is needed after any change to them. */
 export function withVerdict(result: LoadResult): LoadResult {
   return { ...result, verdict: verdictOf(evidenceOf(result)) }
 }
 
-/**
- * Exit code of the process for a verdict: 0 passed, 1 failed, 3 no figure of the testnet (the
- * platform was the limit).
- */
+/** The exit code for a verdict: 0 passed, 1 failed, and 3 for a run without a valid figure. */
 export function exitCodeOf(verdict: Verdict): 0 | 1 | 3 {
   switch (verdict.kind) {
     case 'passed':
@@ -193,7 +190,7 @@ function endOf({ budgetEndedTheRun, interrupted }: Evidence): string | null {
   return interrupted ? 'The run was interrupted before its schedule ended' : null
 }
 
-/** Why there is nothing to judge; null when something was measured. */
+/** Why there is nothing to check; null when something was measured. */
 function gapOf(evidence: Evidence): string | null {
   if (isIdle(evidence)) return 'Nothing was measured: the load sent no transaction'
   return evidence.committedPerSecond > 0

@@ -1,7 +1,7 @@
 /**
- * What is confirmed of the knee: a probability for each rate of a grid that is even in the
- * logarithm. Probabilistic bisection: each answer moves posterior to one side by as much as it can
- * be trusted, so that a wrong answer costs trials and not the result.
+ * The Bayesian posterior of the knee: a probability for each cell of a logarithmic grid of rates.
+ * In probabilistic bisection each trial moves probability to one side, as far as it can be trusted,
+ * so that a wrong answer costs more trials and does not spoil the result.
  *
  * M. Horstein, "Sequential transmission using noiseless feedback", IEEE Trans. Inf. Theory 9, 1963;
  * R. Waeber, P. I. Frazier, S. G. Henderson, "Bisection search with noisy responses", SIAM J.
@@ -17,13 +17,15 @@ export interface KneePosterior {
 /** Cells per factor of e: each is half a percent wide. */
 const CELLS_PER_UNIT = 200
 
-/** Nothing is known yet but the ends. */
+/** The prior: uniform in the logarithm of the rate, between the two bounds. */
 export function uniformPrior(rateMin: number, rateMax: number): KneePosterior {
   const cells = Math.max(2, Math.ceil(Math.log(rateMax / rateMin) * CELLS_PER_UNIT))
   return { rateMin, rateMax, weights: Array.from({ length: cells }, () => 0) }
 }
 
-/** One more answer: whether the rate was met, and how likely such an answer is right (0.5 to 1). */
+/**
+ * The Bayesian update after one trial. `trust`, from 0.5 to 1, is the probability that it is right.
+ */
 export function learned(
   posterior: KneePosterior,
   rate: number,

@@ -42,9 +42,9 @@ interface Margin {
 }
 
 /**
- * Judges a trial. Trust follows the narrowest margin: with an objective of 2 s a p99 of 1.9 s
- * proves little, one of 0.3 s nearly everything. When the generator could not make the rate, the
- * trial proves nothing about the testnet.
+ * Checks a trial against the objective. Its trust follows the narrowest margin: under an objective
+ * of 2 s, a p99 of 1.9 s is weak evidence and one of 0.3 s strong. A trial in which the generator
+ * fell behind is no evidence.
  */
 export function checkTrial(objective: Objective, figures: TrialFigures): TrialOutcome {
   if (figures.generatorReasons.length > 0)

@@ -4,16 +4,16 @@ import { checkedDurationMs, Duration } from '../duration.ts'
 import { DEFAULT_OVERLOAD, type OverloadPlan } from './overload.ts'
 import type { SearchOptions } from './search.ts'
 
-/** Shorter trials hold too few observations for a statement on steadiness. */
+/** The shortest trial: a shorter one has too few observations for the steady-state test. */
 export const TRIAL_MS_MIN = 8_000
 const RATE_MAX = 1_000_000
-/** The objective when none is given. */
+/** The p99 latency objective of a search that names none. */
 export const P99_MAX = '2s'
 const TRIALS_MAX = 24
 const PRECISION = 0.05
 const COMMITTED_SHARE_MIN = 0.98
 
-/** A search for the highest rate that a testnet carries, as a `LoadTest` says it. */
+/** Schema of `spec.search` of a `LoadTest`: a search for the highest sustainable rate. */
 export const SearchSpec = z.strictObject({
   rateMin: z.int().min(1).max(RATE_MAX).default(100).describe('Rate of the first trial.'),
   rateMax: z.int().min(1).max(RATE_MAX).default(200_000).describe('Highest rate of a trial.'),
@@ -29,7 +29,7 @@ export const SearchSpec = z.strictObject({
 })
 export type SearchSpec = z.infer<typeof SearchSpec>
 
-/** A search, ready to run. */
+/** The settings of a search, with rates per second and times in milliseconds. */
 export interface SearchRequest {
   readonly limits: { readonly p50MaxMs: number | null; readonly p99MaxMs: number | null }
   readonly rateMin: number
@@ -38,7 +38,7 @@ export interface SearchRequest {
   readonly hasOverload: boolean
 }
 
-/** The search of a checked specification. */
+/** Converts validated `spec.search`. Without a latency objective, `P99_MAX` applies. */
 export function searchRequestOf(spec: SearchSpec): SearchRequest {
   const { rateMin, rateMax, trial, p50Max, overload } = spec
   const p99Max = spec.p99Max ?? (p50Max === undefined ? P99_MAX : undefined)
@@ -53,12 +53,14 @@ export function searchRequestOf(spec: SearchSpec): SearchRequest {
   }
 }
 
-/** What the result of a search is judged by: its own limit is that of the run. */
+/**
+ * The criteria for the result of a search: its p99 objective, if any, replaces that of `criteria`.
+ */
 export function searchCriteria(criteria: Criteria, { limits }: SearchRequest): Criteria {
   return { ...criteria, p99MaxMs: limits.p99MaxMs ?? criteria.p99MaxMs }
 }
 
-/** What a search is run with, wherever it was asked for. */
+/** The `search` and `overload` options of `runSearch`, with the default precision and overload. */
 export function searchPlanOf({ limits, rateMin, rateMax, trialMs, hasOverload }: SearchRequest): {
   readonly search: SearchOptions
   readonly overload: OverloadPlan | null

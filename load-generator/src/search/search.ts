@@ -34,7 +34,7 @@ export type SearchStep =
 const CONFIDENCE = 0.95
 /** While nothing has been missed, the rate grows by this. */
 const RAMP_FACTOR = 2
-/** Beliefs are about the knee: it may lie a little beyond what is tried. */
+/** The prior is wider than the rates: the knee may lie a little beyond them. */
 const BEYOND = 1.3
 /** The confirming trial runs where nearly everything says that it is met. */
 const CONFIRM_PROBABILITY = 0.1

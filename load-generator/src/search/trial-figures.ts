@@ -1,7 +1,7 @@
 import type { LoadResult } from '../result/result.ts'
 import type { TrialFigures } from './objective.ts'
 
-/** What a trial is judged by, from the result of its run. */
+/** The figures of a trial, from the result of its run. */
 export function trialFiguresOf(result: LoadResult): TrialFigures {
   const { summary } = result.latency
   return {

@@ -27,8 +27,8 @@ const PhaseSpec = z.strictObject({
 })
 
 /**
- * The arrival schedule of a `LoadTest`. The rules between its fields are those of the kind:
- * operator/src/api/load-rules.ts.
+ * Schema of `spec.arrivals` of a `LoadTest`: the arrival process and the phases of the schedule.
+ * Rules that span several fields are in operator/src/api/load-rules.ts.
  */
 export const ArrivalsSpec = z.strictObject({
   mode: z
@@ -39,7 +39,7 @@ export const ArrivalsSpec = z.strictObject({
     .enum(['poisson', 'constant', 'trace'])
     .default('poisson')
     .describe(
-      'Gaps between arrivals: by chance, all the same, or as the file of the profile `trace` specifies.',
+      'Gaps between arrivals: exponentially distributed, all the same, or as the file of the profile `trace` specifies.',
     ),
   schedule: z
     .array(PhaseSpec)
@@ -57,7 +57,7 @@ export interface Burst {
   readonly forMs: number
 }
 
-/** One stretch of the schedule: at one rate, or on its way to another. */
+/** One phase of a schedule: a constant rate, a ramp, steps, or a base rate with bursts. */
 export interface Phase {
   /** Transactions per second. */
   readonly rate: number
@@ -69,7 +69,7 @@ export interface Phase {
   readonly burst?: Burst
 }
 
-/** When transactions are sent, ready to draw from. */
+/** When the transactions of a load are sent: a process over a schedule, or the times of a trace. */
 export interface Arrivals {
   readonly process: 'poisson' | 'constant' | 'trace'
   /** Empty for a trace. */
@@ -78,7 +78,7 @@ export interface Arrivals {
   readonly timesMs?: Float64Array
 }
 
-/** The arrivals of a checked specification. */
+/** Converts validated `spec.arrivals` to `Arrivals`. For a trace, `replayedLoad` adds the times. */
 export function arrivalsOf(spec: ArrivalsSpec): Arrivals {
   return { process: spec.process, schedule: spec.schedule.map(phaseOf) }
 }
@@ -118,7 +118,7 @@ export function peakRate(arrivals: Arrivals): number {
   return curveOf(arrivals.schedule).peak
 }
 
-/** Transactions that the schedule asks for, on average. */
+/** The expected number of transactions of the whole schedule; it may be a fraction. */
 export function expectedCount(arrivals: Arrivals): number {
   return arrivals.timesMs?.length ?? curveOf(arrivals.schedule).totalCount
 }

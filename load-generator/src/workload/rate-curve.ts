@@ -1,3 +1,5 @@
+import { must } from '@shardnet/protocol/primitives'
+
 /** A stretch of time in which the rate goes linearly from one value to another. */
 export interface RateSegment {
   readonly forMs: number
@@ -31,11 +33,12 @@ export class RateCurve {
     this.#startMs = new Float64Array(segments.length + 1)
     this.#startCount = new Float64Array(segments.length + 1)
     segments.forEach((segment, i) => {
-      this.#startMs[i + 1] = (this.#startMs[i] ?? 0) + segment.forMs
-      this.#startCount[i + 1] = (this.#startCount[i] ?? 0) + countOf(segment)
+      this.#startMs[i + 1] = must(this.#startMs[i], 'earlier segments are summed') + segment.forMs
+      this.#startCount[i + 1] =
+        must(this.#startCount[i], 'earlier segments are summed') + countOf(segment)
     })
-    this.totalMs = this.#startMs[segments.length] ?? 0
-    this.totalCount = this.#startCount[segments.length] ?? 0
+    this.totalMs = must(this.#startMs.at(-1), 'a curve has an end')
+    this.totalCount = must(this.#startCount.at(-1), 'a curve has an end')
   }
 
   get peak(): number {

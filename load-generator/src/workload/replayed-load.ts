@@ -2,13 +2,13 @@ import type { Arrivals } from './arrivals.ts'
 import type { Trace } from './trace.ts'
 import type { Workload } from './workload.ts'
 
-/** What is sent, and when. */
+/** A workload with its arrivals: which transactions are sent, and when. */
 export interface PlannedLoad {
   readonly workload: Workload
   readonly arrivals: Arrivals
 }
 
-/** A load that takes both from a trace. */
+/** Gives a load the profiles and the times of a parsed trace. */
 export function replayedLoad({ workload, arrivals }: PlannedLoad, trace: Trace): PlannedLoad {
   return { workload: { ...workload, trace }, arrivals: { ...arrivals, timesMs: trace.timesMs } }
 }

@@ -7,7 +7,7 @@ export interface Share {
 /** The only generator there is. */
 export const WHOLE: Share = { index: 0, of: 1 }
 
-/** Most generators of one load: each draws the whole schedule to find its own part. */
+/** The most generators of one load. It is small because each of them draws the whole schedule. */
 export const GENERATORS_MAX = 16
 
 /**

@@ -1,6 +1,6 @@
 import { CsvError, parse } from 'csv-parse/sync'
 
-/** A recorded load: when what kind of transaction was sent. */
+/** A recorded load: the time and the profile of each transaction, in two arrays of equal length. */
 export interface Trace {
   /** Milliseconds after the start, ascending. */
   readonly timesMs: Float64Array
@@ -125,7 +125,7 @@ function readRecords(
   return records > ROWS_MAX + 1 ? { line, expected: `at most ${ROWS_MAX} rows`, got: 'more' } : null
 }
 
-/** Whether reading a trace found problems. */
+/** Whether `parseTrace` returned problems instead of a trace. */
 export function hasTraceProblems(
   read: Trace | readonly TraceProblem[],
 ): read is readonly TraceProblem[] {

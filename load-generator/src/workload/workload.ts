@@ -84,9 +84,9 @@ function optional(fields: AllFields): OptionalShape {
 }
 
 /**
- * The workload of a `LoadTest`: one flat group of fields, because resources of Kubernetes cannot
- * choose among groups. Fields of the chosen profile that are left out get their fallback; those of
- * other profiles are refused.
+ * Schema of `spec.workload` of a `LoadTest`. It is one flat group of fields, because the schema of
+ * a CRD has no tagged unions. Missing fields of the chosen profile get their defaults, and fields
+ * of other profiles are refused.
  */
 export const WorkloadSpec = Flat.superRefine(checkFields, { when: () => true }).transform(completed)
 export type WorkloadSpec = z.infer<typeof WorkloadSpec>
@@ -129,8 +129,7 @@ function defined(fields: object): object {
 }
 
 /**
- * What is sent, ready to draw from. Settings of the profile that are left out are at their
- * fallback.
+ * Which transactions a load sends. Shares run from 0 to 1; missing settings take their defaults.
  */
 export type Workload = Partial<Settings<AllFields>> & {
   readonly profile: ProfileName
@@ -141,7 +140,7 @@ export type Workload = Partial<Settings<AllFields>> & {
   readonly trace?: Trace
 }
 
-/** The workload of a checked specification. The rows of a trace are the caller's to add. */
+/** Converts validated `spec.workload`. For a trace, `replayedLoad` adds the rows. */
 export function workloadOf(spec: WorkloadSpec): Workload {
   const { profile, fee, validityHeights, seed, ...written } = spec
   const settings = Object.entries(defined(written)).map(([name, value]) => {
@@ -159,7 +158,7 @@ export function settingsOf(workload: Workload): Readonly<Record<string, unknown>
   return settingsFor(profile.fields, workload)
 }
 
-/** The generator of a workload, at its start. */
+/** Creates the seeded sequence of a workload's unsigned transactions. */
 export function sourceOf(workload: Workload, space: AccountSpace): DraftSource {
   const profile: Profile = profiles[workload.profile]
   const context = { seed: workload.seed, space, trace: workload.trace ?? null }

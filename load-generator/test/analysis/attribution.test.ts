@@ -144,7 +144,7 @@ test('resources are the difference of two readings; a validator that was started
   assert.equal(resourcesOf(readings.slice(0, 1), { fromMs: 0, toMs: 1 }, 2), null)
 })
 
-test('waiting for the last final statuses does not make slices wider, and their latencies still count', () => {
+test('the wait after the last send does not make slices wider, and their latencies still count', () => {
   const slices = new Slices(1, 10_000)
   for (let timeMs = 0; timeMs < 10_000; timeMs += 50) {
     slices.offered(timeMs)

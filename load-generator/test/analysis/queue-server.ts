@@ -1,6 +1,6 @@
 /**
  * Test equipment: a server with a queue, and clients that give up waiting and send again. It shares
- * no code with what it tests, not even the source of chance.
+ * no code with what it tests, not even the source of randomness.
  */
 export interface ServerOptions {
   readonly seed: number

@@ -93,7 +93,7 @@ test('trends: a slope of one deviation in twenty observations is always found, a
   }
 })
 
-test('trends: turning the series around turns the slope around and leaves the chance', () => {
+test('trends: turning the series around turns the slope around and leaves the p-value', () => {
   const series = fc.array(fc.integer({ min: -50, max: 50 }), { minLength: 4, maxLength: 40 })
   fc.assert(
     fc.property(series, (values) => {

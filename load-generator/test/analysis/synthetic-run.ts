@@ -11,7 +11,7 @@ export function observed(served: readonly Served[], forMs: number): SliceColumns
 }
 
 /** Park–Miller, for series that need no server. */
-function chance(seed: number): () => number {
+function uniform(seed: number): () => number {
   let state = (seed * 7_919 + 17) % 2_147_483_647 || 1
   return () => {
     state = (state * 48_271) % 2_147_483_647
@@ -20,7 +20,7 @@ function chance(seed: number): () => number {
 }
 
 export function normals(seed: number): () => number {
-  const unit = chance(seed)
+  const unit = uniform(seed)
   return () => Math.sqrt(-2 * Math.log(1 - unit())) * Math.cos(2 * Math.PI * unit())
 }
 

@@ -32,10 +32,10 @@ describe('a search that a document asks for', () => {
     })
   })
 
-  test('judges its result by the limit that it searched with', () => {
+  test('checks its result against the limit that it searched with', () => {
     const criteria = criteriaOf(CriteriaSpec.parse({ p99Max: '9s', lostMax: 3 }))
-    const judged = searchCriteria(criteria, requestOf({ p99Max: '1s' }))
-    assert.deepEqual(judged, { ...criteria, p99MaxMs: 1_000 })
+    const checked = searchCriteria(criteria, requestOf({ p99Max: '1s' }))
+    assert.deepEqual(checked, { ...criteria, p99MaxMs: 1_000 })
     assert.deepEqual(searchCriteria(criteria, requestOf({ p50Max: '1s' })), criteria)
   })
 

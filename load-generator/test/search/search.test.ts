@@ -180,7 +180,7 @@ test('trials that contradict each other for ever end with the trials, and a wide
   }
 })
 
-test('posterior moves to the side that an answer names, the more the more it is trusted', () => {
+test('the posterior moves to the side that an answer names, the more the more it is trusted', () => {
   const even = uniformPrior(100, 10_000)
   assert.ok(Math.abs(quantileRate(even, 0.5) - 1_000) < 10)
   const little = learned(even, 1_000, true, 0.6)
@@ -192,7 +192,7 @@ test('posterior moves to the side that an answer names, the more the more it is 
   assert.ok(Math.abs(quantileRate(undone, 0.5) - 1_000) < 10)
 })
 
-test('a trial is judged by its worst figure, and trusted by its margin', () => {
+test('a trial is decided by its worst figure, and trusted by its margin', () => {
   const good: TrialFigures = {
     offeredPerSecond: 1_000,
     committedPerSecond: 1_000,
@@ -202,16 +202,19 @@ test('a trial is judged by its worst figure, and trusted by its margin', () => {
     generatorReasons: [],
     lost: 0,
   }
-  const judged = (change: Partial<TrialFigures>) => checkTrial(OBJECTIVE, { ...good, ...change })
-  assert.equal(judged({}).outcome, 'met')
+  const checked = (change: Partial<TrialFigures>) => checkTrial(OBJECTIVE, { ...good, ...change })
+  assert.equal(checked({}).outcome, 'met')
   assert.deepEqual(
-    [judged({ p99Ms: 2_001 }).outcome, judged({ p99Ms: 2_001 }).reason],
+    [checked({ p99Ms: 2_001 }).outcome, checked({ p99Ms: 2_001 }).reason],
     ['missed', 'p99 2s1ms'],
   )
-  assert.ok(judged({ p99Ms: 2_001 }).trust < judged({ p99Ms: 9_000 }).trust)
-  assert.match(judged({ backlogPerSecond: 400, committedPerSecond: 600 }).reason, /backlog|commits/)
-  assert.equal(judged({ lost: 1 }).outcome, 'missed')
-  assert.equal(judged({ generatorReasons: ['late'], p99Ms: 9_000 }).outcome, 'generatorLimited')
-  assert.equal(judged({ p99Ms: null }).outcome, 'missed')
-  assert.equal(judged({ offeredPerSecond: 0 }).outcome, 'unclear')
+  assert.ok(checked({ p99Ms: 2_001 }).trust < checked({ p99Ms: 9_000 }).trust)
+  assert.match(
+    checked({ backlogPerSecond: 400, committedPerSecond: 600 }).reason,
+    /backlog|commits/,
+  )
+  assert.equal(checked({ lost: 1 }).outcome, 'missed')
+  assert.equal(checked({ generatorReasons: ['late'], p99Ms: 9_000 }).outcome, 'generatorLimited')
+  assert.equal(checked({ p99Ms: null }).outcome, 'missed')
+  assert.equal(checked({ offeredPerSecond: 0 }).outcome, 'unclear')
 })

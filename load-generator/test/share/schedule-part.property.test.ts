@@ -122,7 +122,7 @@ test('parts are paced at the times of the whole, and end with it', () => {
   )
 })
 
-test('no generator signs for an account of another one, also where the drawn payer has no room', () => {
+test('no generator signs for an account of another one, also where the drawn payer has no free nonce', () => {
   const space = { shards: 2, accountsPerShard: 6 }
   const workload = workloadOf(WorkloadSpec.parse({}))
   const arrivals = { process: 'constant' as const, schedule: [{ rate: 2_000, forMs: 1_000 }] }
@@ -144,10 +144,10 @@ test('no generator signs for an account of another one, also where the drawn pay
       count += rows.length / PLAN_COLUMNS
       if (rows.length > 0) continue
       if (inFlight.length === 0) break
-      // Windows are full, or the schedule is over: what has its final status makes room.
+      // Windows are full, or the schedule is over: what has its final status frees a nonce.
       for (const [account, nonce] of inFlight.splice(0)) planner.nonces.spend(account, nonce)
     }
     assert.ok(planner.substitutions > 0, 'windows were full')
-    assert.equal(count, expected, 'what has to wait for room is not left out')
+    assert.equal(count, expected, 'what has to wait for a nonce is not left out')
   }
 })

@@ -3,7 +3,8 @@ import { decodeWith } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, readCommitEvent, type CommitEvent } from '@shardnet/protocol/wire'
 
 /**
- * How far above the next height reports are kept: bounds what a lying validator can make us hold.
+ * How far above the next height reports are kept: bounds what a Byzantine validator can make us
+ * hold.
  */
 const HEIGHTS_AHEAD_MAX = 256
 
@@ -28,9 +29,9 @@ export interface MissingHeight {
 }
 
 /**
- * A client's view of one shard. An event counts as soon as f + 1 validators reported its digest,
- * because then an honest one did. Heights follow each other without a gap, so that "in none of the
- * blocks" is a fact.
+ * Confirms the blocks of one shard. A commit event is confirmed when f + 1 validators have reported
+ * its digest, because then an honest one has. Heights are confirmed without a gap, which proves
+ * that a transaction is in none of them.
  */
 export class ConfirmationTracker {
   readonly #validators: number

@@ -183,7 +183,9 @@ export class ConnectionPool {
   }
 
   #welcomesOf(shard: number): number[] {
-    return (this.#welcomeHeights[shard] ?? []).filter((height) => height !== undefined)
+    return must(this.#welcomeHeights[shard], 'a shard of the network').filter(
+      (height) => height !== undefined,
+    )
   }
 
   #shardsWithout(

@@ -13,7 +13,9 @@ interface Answer {
   readonly network: Network
 }
 
-/** Makes (or remembers) the table of accounts that a seed stands for, with its hash. */
+/**
+ * Derives the account table of a genesis seed, or reads it from a cache, and returns its hash too.
+ */
 export type TableOf = (plan: AccountPlan) => Promise<{
   readonly table: Uint8Array
   readonly hash: string
@@ -30,10 +32,10 @@ export type Discovery =
   | { readonly kind: 'problems'; readonly problems: readonly string[] }
 
 /**
- * Asks validators for their identity and their testnet. The answers are accepted when they all
- * agree, and when the accounts of the seed have the hash that they name; f + 1 validators confirm
- * every transaction anyway.
- * @throws LoadError when validators do not answer and too few are left.
+ * Identifies a running testnet from the `host:port` of its validators. The answers must agree, come
+ * from at least f + 1 validators of each shard, and name the hash of the accounts that their seed
+ * derives; otherwise the result lists the problems.
+ * @throws {LoadError} when so many validators are unreachable that too few are left.
  */
 export async function discoverNetwork(
   addresses: readonly string[],

@@ -57,9 +57,9 @@ export interface DispatchParts {
 }
 
 /**
- * Brings transactions to validators: first to the account's home, and without a final status the
- * same bytes to the next one. One refusal is one validator's word: only f + 1 equal ones end a
- * transaction.
+ * Sends each transaction to its payer's home validator, and retries the same bytes at the next one
+ * while it has no final status. A single refusal may come from a Byzantine validator, so only f + 1
+ * permanent refusals end a transaction.
  */
 export class Dispatcher {
   readonly #parts: DispatchParts

@@ -15,14 +15,14 @@ import {
   type Workload,
 } from '../../workload/workload.ts'
 
-/** A load that cannot be made: the field of the LoadTest that would have to change. */
+/** Why a load cannot run: the path of a `LoadTest` field, what it has to be, and what it is. */
 export interface LoadProblem {
   readonly path: string
   readonly expected: string
   readonly got: string
 }
 
-/** What a load meets: the testnet's genesis, and the machine of the generator. */
+/** The facts of the genesis and of the generator's machine that bound a load. */
 export interface LoadEnvironment {
   readonly shards: number
   readonly accountsPerShard: number
@@ -34,7 +34,10 @@ export interface LoadEnvironment {
   readonly balance?: number
 }
 
-/** Everything that makes a load impossible there, at once; empty when it can be made. Pure. */
+/**
+ * Checks before a run whether a load fits the testnet (payload size, accounts, balances) and the
+ * generator (signing rate, memory). Returns all problems; none means that the load can run.
+ */
 export function problemsOfLoad(
   workload: Workload,
   arrivals: Arrivals,

@@ -30,11 +30,9 @@ const EXPIRED: FinalStatus = { kind: 'expired' }
 const LOST: FinalStatus = { kind: 'lost' }
 
 /**
- * Gives every transaction in flight exactly one final status, from confirmed events alone:
- * *committed* when its debit and all of its credits were reported, *failed* when a block ordered it
- * with another result, *expired* when the confirmed blocks passed validUntil without it, *lost*
- * when none of these came in time. A deal is committed when it is SETTLED and all of its credits
- * were reported, and failed with the name of any other decision.
+ * Derives exactly one final status for every transaction in flight from confirmed commit events. A
+ * transfer is committed when its debit and all of its credits were reported, and a deal when it is
+ * SETTLED and all of its credits were reported. See `FinalStatus` for the others.
  */
 export class FinalStatusTracker {
   readonly #flight: FlightTable

@@ -11,10 +11,10 @@ export const flightState = { free: 0, pending: 1, debited: 2, locked: 3 } as con
  */
 export const flightRole = { single: 0, deal: 1, secondLock: 2 } as const
 
-/** No row has this number. */
+/** The row number that means "no such transaction in flight". */
 export const NO_ROW = -1
 
-/** What is known of a transaction when it leaves. */
+/** A signed transaction that is about to be sent, with what is needed to follow it. */
 export interface OutgoingTransaction {
   /** Signed bytes, from `offset` on; copied. The last 64 are the signature, its first 8 the tag. */
   readonly bytes: Uint8Array

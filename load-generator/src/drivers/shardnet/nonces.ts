@@ -2,10 +2,9 @@ import { mustHold } from '@shardnet/protocol/primitives'
 import { NONCE_WINDOW } from '@shardnet/protocol/wire'
 
 /**
- * The nonces of all accounts. A nonce is taken, then either spent (a block used it up) or given
- * back (the transaction can never execute any more). At most 64 are taken or spent above the lowest
- * one that is not spent: the window that validators accept. A few bytes per account, however long
- * the run.
+ * Allocates nonces within each account's window of 64, which validators accept above the lowest
+ * unspent nonce. A nonce is taken, and then either spent by a block or given back because its
+ * transaction can never execute. Accounts are numbered `shard * accountsPerShard + index`.
  */
 export class NonceTracker {
   readonly #base: Uint32Array

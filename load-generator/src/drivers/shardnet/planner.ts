@@ -40,7 +40,7 @@ export interface PlannerOptions {
 
 /**
  * Turns what was drawn into rows that a worker signs: adds nonce and validity. Where the drawn
- * payer has 64 in flight, the next account of its shard with room pays instead, and that is
+ * payer has 64 in flight, the next account of its shard with a free nonce pays instead, and that is
  * counted: an open loop does not wait. Both payers of a deal are accounts of this generator. Its
  * deadline counts from a confirmed height, which no block lies below: it is never too far.
  */
@@ -72,7 +72,7 @@ export class Planner {
     this.nonces = options.nonces ?? new NonceTracker(space.shards * space.accountsPerShard)
   }
 
-  /** Number of an account in the nonce book. */
+  /** Number of an account in the nonce tracker. */
   accountOf(shard: number, index: number): number {
     return shard * this.#space.accountsPerShard + index
   }

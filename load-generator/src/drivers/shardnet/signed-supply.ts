@@ -24,7 +24,7 @@ export interface SupplyLimits {
   readonly totalCount: number
 }
 
-interface Lot {
+interface Chunk {
   readonly rows: Float64Array
   readonly count: number
   readonly bytes: number
@@ -48,9 +48,9 @@ const SECOND_PAYER: PayerColumns = {
   validUntil: planColumn.secondValidUntil,
 }
 
-const LOT_ROWS = 256
-/** A lot of large transactions is a short one. */
-const LOT_BYTES = 1_048_576
+const CHUNK_ROWS = 256
+/** A chunk is the job of one worker; with large transactions it has fewer rows. */
+const CHUNK_BYTES = 1_048_576
 
 /**
  * Transactions signed ahead of their time, in the order they were planned, whatever the order in
@@ -61,7 +61,7 @@ export class SignedSupply {
   readonly #sign: Sign
   readonly #limits: SupplyLimits
   readonly #heights: () => readonly number[]
-  readonly #lots: Lot[] = []
+  readonly #chunks: Chunk[] = []
   #planned = 0
   #ready = 0
   #untaken = 0
@@ -82,14 +82,14 @@ export class SignedSupply {
   }
 
   /**
-   * How many, up to `countMax`, can be taken now: lots that are signed before an earlier one must
+   * How many, up to `countMax`, can be taken now: chunks that are signed before an earlier one must
    * wait for it.
    */
   readyCount(countMax: number): number {
     let count = 0
-    for (const lot of this.#lots) {
-      if (lot.transactions === null || count >= countMax) break
-      count += lot.count - lot.taken
+    for (const chunk of this.#chunks) {
+      if (chunk.transactions === null || count >= countMax) break
+      count += chunk.count - chunk.taken
     }
     return Math.min(count, countMax)
   }
@@ -105,11 +105,11 @@ export class SignedSupply {
     for (;;) {
       const missing = this.#limits.aheadCount - this.#untaken
       const left = this.#limits.totalCount - this.#planned
-      const wanted = Math.min(LOT_ROWS, missing, left)
-      // Small lots waste a message each: wait until one is worth it, unless it is the last.
-      if (wanted <= 0 || (wanted < LOT_ROWS / 4 && wanted < left && this.#untaken > 0)) return
+      const wanted = Math.min(CHUNK_ROWS, missing, left)
+      // Small chunks waste a message each: wait until one is worth it, unless it is the last.
+      if (wanted <= 0 || (wanted < CHUNK_ROWS / 4 && wanted < left && this.#untaken > 0)) return
       if (this.#untakenBytes >= this.#limits.aheadBytes) return
-      const rows = this.#planner.plan(wanted, this.#heights(), LOT_BYTES)
+      const rows = this.#planner.plan(wanted, this.#heights(), CHUNK_BYTES)
       if (rows.length === 0) return
       this.#start(rows)
     }
@@ -126,26 +126,26 @@ export class SignedSupply {
     }
   }
 
-  /** Whether the table has room for the next transaction, with both locks if it is a deal. */
+  /** Whether the table has capacity for the next transaction, with both locks if it is a deal. */
   fitsInto(flight: FlightTable): boolean {
-    const lot = this.#lots[0]
-    if (lot === undefined) return false
-    const count = isPlannedDeal(lot.rows, lot.taken) ? 2 : 1
-    return flight.hasCapacityFor(plannedBytes(lot.rows, lot.taken) / count, count)
+    const chunk = this.#chunks[0]
+    if (chunk === undefined) return false
+    const count = isPlannedDeal(chunk.rows, chunk.taken) ? 2 : 1
+    return flight.hasCapacityFor(plannedBytes(chunk.rows, chunk.taken) / count, count)
   }
 
   /**
-   * The next transaction, as a view that is valid until lots are filled again; null while its lot
-   * is not signed.
+   * The next transaction, as a view that is valid until chunks are filled again; null while its
+   * chunk is not signed.
    */
   take(): OutgoingTransaction | null {
-    const lot = this.#lots[0]
-    if (lot === undefined || lot.transactions === null) return null
-    const { rows, taken, transactions: bytes, takenBytes: offset } = lot
+    const chunk = this.#chunks[0]
+    if (chunk === undefined || chunk.transactions === null) return null
+    const { rows, taken, transactions: bytes, takenBytes: offset } = chunk
     const length = plannedBytes(rows, taken)
-    lot.taken += 1
-    lot.takenBytes += length
-    if (lot.taken === lot.count) this.#lots.shift()
+    chunk.taken += 1
+    chunk.takenBytes += length
+    if (chunk.taken === chunk.count) this.#chunks.shift()
     this.#ready -= 1
     this.#untaken -= 1
     this.#untakenBytes -= length
@@ -184,7 +184,7 @@ export class SignedSupply {
    * planner's accounts.
    */
   dispose(): void {
-    for (const { rows, taken, count } of this.#lots.splice(0)) {
+    for (const { rows, taken, count } of this.#chunks.splice(0)) {
       for (let index = taken; index < count; index++) {
         this.#giveBack(rows, index, FIRST_PAYER)
         if (isPlannedDeal(rows, index)) this.#giveBack(rows, index, SECOND_PAYER)
@@ -203,20 +203,23 @@ export class SignedSupply {
     const count = rows.length / PLAN_COLUMNS
     let bytes = 0
     for (let i = 0; i < count; i++) bytes += plannedBytes(rows, i)
-    const lot: Lot = { rows, count, bytes, transactions: null, taken: 0, takenBytes: 0 }
-    this.#lots.push(lot)
+    const chunk: Chunk = { rows, count, bytes, transactions: null, taken: 0, takenBytes: 0 }
+    this.#chunks.push(chunk)
     this.#planned += count
     this.#untaken += count
     this.#untakenBytes += bytes
-    void this.#signLot(lot, rows)
+    void this.#signChunk(chunk, rows)
   }
 
   /** A failure is kept for the next `fill`, whose caller can act on it. */
-  async #signLot(lot: Lot, rows: PlanRows): Promise<void> {
+  async #signChunk(chunk: Chunk, rows: PlanRows): Promise<void> {
     try {
-      lot.transactions = await this.#sign(rows)
-      mustHold(lot.transactions.length === lot.bytes, 'signed lengths are those that were planned')
-      this.#ready += lot.count
+      chunk.transactions = await this.#sign(rows)
+      mustHold(
+        chunk.transactions.length === chunk.bytes,
+        'signed lengths are those that were planned',
+      )
+      this.#ready += chunk.count
     } catch (error) {
       this.#failure = error instanceof Error ? error : new LoadError('signing', String(error))
     }

@@ -186,7 +186,7 @@ export class Signer {
     if (known !== undefined) return known
     if (this.#keys.size >= KEYS_MAX)
       this.#keys.delete(must(this.#keys.keys().next().value, 'a full map has a first key'))
-    // Of all forms this one is read fastest, at half the price of DER.
+    // Of all forms this one is read fastest, at half the CPU time of DER.
     const key = createPrivateKey({
       format: 'jwk',
       key: {

@@ -1,7 +1,7 @@
 import type { Arrivals } from '../../workload/arrivals.ts'
 import { expectedCount, peakRate } from '../../workload/arrivals.ts'
 
-/** The account window, with room for retries. */
+/** The account window, less a reserve for retries. */
 const NONCES_PER_ACCOUNT = 60
 /** Signatures per second that one worker is sure to make beside busy validators. */
 export const SIGNATURES_PER_WORKER = 8_000

@@ -25,7 +25,8 @@ export interface LinkListener {
 }
 
 /**
- * The connection to one validator: connects again with growing pauses until it is closed for good.
+ * The stream to one validator. It packs queued transactions into frames, maps the references of
+ * answers back to rows, and reconnects with exponential backoff until `close`.
  */
 export class ValidatorLink {
   readonly target: Target

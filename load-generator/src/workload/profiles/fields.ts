@@ -56,7 +56,7 @@ export const crossShardField = shareField(
   '30%',
   'Share of transfers whose payee lives in another shard.',
 )
-/** Share of transfers that are deals instead: a field wherever `crossShard` is one. */
+/** Share of transfers that are deals instead; every profile with `crossShard` has it. */
 export const dealsField = shareField(
   '0%',
   'Share of transfers that are deals instead: two payers, in two shards where there are several, pay each other.',

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { checkedDurationMs, Duration } from '../../duration.ts'
-import { Random } from '@shardnet/protocol/primitives'
+import { must, Random } from '@shardnet/protocol/primitives'
 import { profileOf, type DraftSource, type Field, type SourceContext } from './profile.ts'
 import { simpleFields, simplePayloadBytesMax, simpleSources } from './simple-sources.ts'
 import { simpleProfileNames, type SimpleProfileName } from './table.ts'
@@ -99,6 +99,6 @@ class MixSource implements DraftSource {
       if (left < forMs) return weights
       left -= forMs
     }
-    return this.#phases.at(-1)?.weights ?? {}
+    return must(this.#phases.at(-1)?.weights, 'a mix has a phase')
   }
 }

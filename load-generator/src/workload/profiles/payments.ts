@@ -43,7 +43,7 @@ interface PaymentSettings {
   readonly payloadBytes: number
 }
 
-/** Draws who pays whom. */
+/** An endless, seeded sequence of unsigned transfers and deals between the genesis accounts. */
 export class PaymentSource implements DraftSource {
   readonly #space: AccountSpace
   readonly #crossShard: number

@@ -17,7 +17,7 @@ export const simpleFields = Object.assign(
   ...simpleProfileNames.map((name) => simpleProfiles[name].fields),
 ) as SimpleFields
 
-/** The source of each simple profile, in the order of their names, each with its own chance. */
+/** The source of each simple profile, in the order of their names, each with its own randomness. */
 export function simpleSources(
   settings: Readonly<Record<string, unknown>>,
   context: SourceContext,

@@ -10,6 +10,6 @@ import { payments } from './payments.ts'
 export const simpleProfiles = { payments, 'hot-account': hotAccount, cells, blob } as const
 export type SimpleProfileName = keyof typeof simpleProfiles
 
-/** Their names, in the order of the table: a trace holds places in this list. */
+/** The profiles that a mix or a trace may name. `Trace.kinds` holds indexes into this list. */
 // The keys of a constant object are what its type says.
 export const simpleProfileNames = Object.keys(simpleProfiles) as readonly SimpleProfileName[]

@@ -18,7 +18,7 @@ function jackpotScenario(context: SourceContext): Scenario {
   const builder = new StepBuilder('jackpot', context)
   const cell = { shard: context.seed % context.space.shards, cell: 0 }
   const check = roundCheck()
-  /** The open round as far as the players know; 0 before the first. */
+  /** The open round as far as the bidders know; 0 before the first. */
   let round = 0
   function* opening(): Steps {
     yield [builder.put('open', cell, 1)]

@@ -26,7 +26,7 @@ const DRAWS_MAX = 8
 const BLANK = { amount: 0, cell: 0, value: 0, expected: 0, payloadBytes: 0 }
 
 /**
- * What all scenarios work with: chance, accounts, places that one script has at a time, and steps.
+ * Builds the steps of a scenario from seeded randomness, and reserves places for running scripts.
  */
 export class StepBuilder {
   readonly space: AccountSpace
