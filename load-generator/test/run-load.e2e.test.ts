@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
-import { runLoad, runSaturation, type LoadOptions } from '../src/runs.ts'
+import { runLoad, runSaturation, runSearch, type LoadOptions } from '../src/runs.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { FakeTestnet, type FakeOptions } from './fake-testnet.ts'
 
@@ -322,3 +322,21 @@ function everyNonceOnceAndInItsWindow(testnet: FakeTestnet): void {
     }
   }
 }
+
+test('the trials of a search continue with the nonces that the one before left', async (t) => {
+  const { network, targets } = await fakeTestnet(t, { accountsPerShard: 4 })
+  const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.1 }
+  const { search, counts } = await runSearch({
+    network,
+    targets,
+    workload: { profile: 'payments', fee: 1, validityHeights: 1_000, seed: 7 },
+    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    signal: new AbortController().signal,
+    search: { objective, rateMin: 50, rateMax: 400, trialMs: 1_000, trialsMax: 2, precision: 0.05 },
+    overload: null,
+    drainMsMax: 10_000,
+  })
+  assert.equal(search?.trials.length, 2)
+  assert.ok(counts.sent > 0)
+  assert.equal(counts.committed, counts.sent)
+})
