@@ -3,21 +3,21 @@ import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { HalfCore } from './half-core.ts'
 
-/** What an attacker says of itself. */
+/** An attacker's report of its own activity. */
 export interface AttackReport {
-  /** Processor time over time, while it attacked. */
+  /** CPU time divided by elapsed time, during the attack. */
   readonly cores: number
-  /** How often it did each thing. */
+  /** How often it carried out each kind of attack. */
   readonly done: Readonly<Record<string, number>>
 }
 
-/** One thing that an attacker does over and over. Returns how often it did it this time. */
+/** One repeatable kind of attack. Returns how many messages or connections this call produced. */
 export type AttackAction = () => number
 
 const POLL_EVERY_MS = 50
 const REPORT_EVERY_MS = 500
 
-/** An attacker attacks as long as this file lies in its folder. */
+/** The attack lasts as long as this file exists. */
 export function triggerFileOf(folder: string): string {
   return join(folder, 'attack.json')
 }
@@ -26,16 +26,39 @@ function reportFileOf(folder: string): string {
   return join(folder, 'attack-report.json')
 }
 
-/** What the attacker of a folder said last; null before it began. */
+/** The attacker's latest report; null before the attack. */
 export function reportOf(folder: string): AttackReport | null {
   const file = reportFileOf(folder)
   // Written by `runAttackLoop` alone.
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as AttackReport) : null
 }
 
+/** The kinds of attack that the attacker has not carried out yet. */
+export function untriedOf({ done }: AttackReport): readonly string[] {
+  return Object.keys(done).filter((name) => done[name] === 0)
+}
+
 /**
- * Waits for the order, then does all actions by turns, on half a core, until the order is taken
- * away.
+ * Resolves when the attacker has tried every kind of attack, or after `waitMsMax`. A Byzantine
+ * validator forges one proposal per view that it leads, and once its peers have skipped two of
+ * those views they wait for it ever more rarely. So no fixed time is enough on every machine.
+ */
+export async function untilAllTried(
+  folder: string,
+  waitMsMax: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const deadlineMs = performance.now() + waitMsMax
+  while (performance.now() < deadlineMs) {
+    const latest = reportOf(folder)
+    if (latest !== null && untriedOf(latest).length === 0) return
+    await delay(POLL_EVERY_MS, undefined, { signal })
+  }
+}
+
+/**
+ * Waits for the trigger file, then runs all actions round-robin on half a core until the file is
+ * removed.
  */
 export async function runAttackLoop(
   folder: string,
@@ -60,7 +83,7 @@ export async function runAttackLoop(
   }
 }
 
-/** In one move, so that nobody reads a half. */
+/** Writes atomically, so that no reader sees a partial report. */
 function report(folder: string, said: AttackReport): void {
   const file = reportFileOf(folder)
   writeFileSync(`${file}.new`, JSON.stringify(said))

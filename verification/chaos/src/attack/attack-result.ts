@@ -1,32 +1,32 @@
 import { type CheckedFigures, prunedLines } from '../result.ts'
-import type { AttackReport } from './attack-loop.ts'
+import { type AttackReport, untriedOf } from './attack-loop.ts'
 
 export const ATTACKS = ['hostile-clients', 'hostile-member'] as const
-/** Who attacks. */
+/** The name of an attack scenario. */
 export type Attack = (typeof ATTACKS)[number]
 
-/** What was seen of an attack. */
+/** The observations of an attack scenario. */
 export interface AttackFacts {
   readonly attack: Attack
   readonly seed: number
   readonly commit: string
   /** Honest transactions that were committed in each second. */
   readonly perSecond: { readonly before: number; readonly during: number; readonly after: number }
-  /** What the attacker said of itself; null when it said nothing. */
+  /** The attacker's own report; null if it wrote none. */
   readonly attacker: AttackReport | null
   readonly checked: CheckedFigures | null
-  /** Promises that were broken, ends of validators among them. */
+  /** Violated invariants, including unexpected exits of validators. */
   readonly violations: readonly string[]
   /** Kept where there was a violation. */
   readonly folder: string | null
 }
 
-/** An attack with its verdict, for people and programs. */
+/** The result of an attack scenario, as `--json` writes it. */
 export interface AttackResult extends AttackFacts {
   readonly format: 1
-  /** Share of the committed transactions that the attack left. */
+  /** The throughput under attack, as a share of that before it. */
   readonly left: number
-  /** Why it was no attack worth the name; empty when it was. */
+  /** Why the run does not count; empty if it does. */
   readonly missing: readonly string[]
 }
 
@@ -35,8 +35,8 @@ const LEFT_MIN = 0.5
 const CORES_MAX = 0.55
 
 /**
- * Judges an attack against the time before it: what it held up is committed after it, and would
- * count for both. Pure.
+ * Compares the throughput under and after the attack with that before it. The time after is no
+ * baseline, because it includes what the attack delayed.
  */
 export function checkAttack(facts: AttackFacts): AttackResult {
   const { before, during, after } = facts.perSecond
@@ -58,15 +58,14 @@ export function checkAttack(facts: AttackFacts): AttackResult {
 
 function missingOf(attacker: AttackReport | null): readonly string[] {
   if (attacker === null) return ['the attacker did not attack']
-  const { cores, done } = attacker
-  const idle = Object.entries(done).filter(([, count]) => count === 0)
+  const { cores } = attacker
   return [
-    ...idle.map(([name]) => `the attacker came to no ${name}`),
+    ...untriedOf(attacker).map((name) => `the attacker sent no ${name}, not even in overtime`),
     ...(cores > CORES_MAX ? [`the attacker took ${cores.toFixed(2)} cores`] : []),
   ]
 }
 
-/** An attack as a person reads it. */
+/** The result as text for the terminal. */
 export function attackText(result: AttackResult): string {
   const { attack, attacker, perSecond, left, checked, violations, missing, folder } = result
   const { before, during, after } = perSecond

@@ -19,15 +19,20 @@ import { ExitWatch } from '../testnet/exit-watch.ts'
 import { Workload } from '../workload/workload.ts'
 import { StuckError, ChaosTestnet } from '../testnet/chaos-testnet.ts'
 import { type Attack, type AttackFacts, type AttackResult, checkAttack } from './attack-result.ts'
-import { type AttackReport, triggerFileOf, reportOf } from './attack-loop.ts'
+import { triggerFileOf, reportOf, untilAllTried } from './attack-loop.ts'
 
 const VALIDATORS = 4
 const ACCOUNTS_PER_SHARD = 256
 const FIRST_HEIGHT = 20
-/** `validator.ts` arms this one. */
+/** How much longer than planned an attack may last, so that every kind of attack is tried. */
+const OVERTIME_MS_MAX = 10 * 60_000
+/** The validator that `validator.ts` makes Byzantine. */
 const HOSTILE: Seat = { shard: 0, validator: VALIDATORS - 1 }
 
-/** One attack on a testnet under honest load: as long before it, during it and after it. */
+/**
+ * An attack scenario: measures the honest throughput before, under and after the attack, then
+ * checks the files.
+ */
 export class AttackRun {
   readonly #attack: Attack
   readonly #options: ChaosOptions
@@ -35,7 +40,7 @@ export class AttackRun {
   readonly #signal: AbortSignal
   readonly #folder = mkdtempSync(join(tmpdir(), 'shardnet-attack-'))
   readonly #violations: string[] = []
-  /** Of whom nothing is expected. */
+  /** Validators that the checks treat as faulty. */
   readonly #faulty: readonly Seat[]
 
   constructor(
@@ -123,16 +128,21 @@ export class AttackRun {
     status: TestnetStatus,
   ): Promise<Pick<AttackFacts, 'perSecond' | 'attacker'>> {
     const folder = this.#attackersFolder(status)
-    const before = await this.#rateOf(load, 'before the attack')
+    const partMs = this.#options.lengthMs / 3
+    const part = () => delay(partMs, undefined, { signal: this.#signal })
+    const before = await this.#rateOf(load, 'before the attack', part)
     writeFileSync(triggerFileOf(folder), JSON.stringify(status))
-    const during = await this.#rateOf(load, 'under attack')
-    const attacker: AttackReport | null = reportOf(folder)
+    const during = await this.#rateOf(load, 'under attack', async () => {
+      await part()
+      await untilAllTried(folder, OVERTIME_MS_MAX, this.#signal)
+    })
+    const attacker = reportOf(folder)
     rmSync(triggerFileOf(folder))
-    const after = await this.#rateOf(load, 'after the attack')
+    const after = await this.#rateOf(load, 'after the attack', part)
     return { perSecond: { before, during, after }, attacker }
   }
 
-  /** Where the attacker looks for its order. */
+  /** The folder of the attacker's trigger file and report. */
   #attackersFolder({ validators }: TestnetStatus): string {
     if (this.#attack === 'hostile-clients') return this.#folder
     const seat = validators.find(
@@ -142,12 +152,15 @@ export class AttackRun {
     return dirname(seat.dataDirectory)
   }
 
-  /** Honest transactions that are committed in a second, over a third of the run. */
-  async #rateOf({ client }: Workload, when: string): Promise<number> {
+  /** Honest transactions committed per second until `period` resolves. */
+  async #rateOf({ client }: Workload, when: string, period: () => Promise<void>): Promise<number> {
     const [count, sinceMs] = [client.committed, performance.now()]
-    await delay(this.#options.lengthMs / 3, undefined, { signal: this.#signal })
-    const rate = (1_000 * (client.committed - count)) / (performance.now() - sinceMs)
-    this.#say(`${rate.toFixed(1).padStart(7)} honest transactions a second ${when}`)
+    await period()
+    const seconds = (performance.now() - sinceMs) / 1_000
+    const rate = (client.committed - count) / seconds
+    this.#say(
+      `${rate.toFixed(1).padStart(7)} honest transactions a second ${when} (${seconds.toFixed(0)} s)`,
+    )
     return rate
   }
 
@@ -156,7 +169,7 @@ export class AttackRun {
     load: Workload,
     { validators }: TestnetStatus,
   ): Promise<void> {
-    this.#say('Letting everything come to rest')
+    this.#say('Waiting for pending transactions')
     const isHonest = ({ validator }: Seat) =>
       this.#faulty.every((faulty) => faulty.validator !== validator)
     try {
