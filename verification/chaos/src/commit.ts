@@ -1,9 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
-/**
- * The commit of this clone, `-dirty` when it was changed since; `unknown` where there is no git.
- */
+/** The Git commit of this clone, with `-dirty` if it has changes; `unknown` without Git. */
 export function commitOfClone(): string {
   const root = fileURLToPath(new URL('../../../', import.meta.url))
   try {

@@ -60,8 +60,8 @@ async function runScenario(
 }
 
 /**
- * A run takes minutes: where its file cannot be written any more, its result goes to standard
- * output, and this is false.
+ * Writes the result. If the file cannot be written, it prints the result instead and returns false,
+ * so that a long run is not lost.
  */
 function writeResult(file: string | null, result: object): boolean {
   const text = `${JSON.stringify(result, null, 2)}\n`

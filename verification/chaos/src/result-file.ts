@@ -2,17 +2,13 @@ import { accessSync, constants, rmSync, statSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 
 /**
- * Where `--json` points to. npm starts us in the clone; what people type is relative to where they
- * typed it.
+ * Resolves `--json` against the user's directory, because npm changes into the repository's root.
  */
 export function resultFileOf(target: string): string {
   return resolve(process.env['INIT_CWD'] ?? process.cwd(), target)
 }
 
-/**
- * Why a result cannot be written to that file, in a exitMessage; null when it can. What is there stays
- * as it is: a run that is interrupted leaves the result of the one before.
- */
+/** Why the file cannot be written; null if it can. It leaves an existing file unchanged. */
 export function problemOfResultFile(file: string): string | null {
   try {
     const found = statSync(file, { throwIfNoEntry: false })

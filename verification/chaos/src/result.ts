@@ -1,6 +1,8 @@
 import { FAULT_CLASSES, type FaultClass, missingOf, type Requirements } from './faults/schedule.ts'
 
-/** One step that was played. */
+/**
+ * A step of the schedule that has run. Times are milliseconds; `atMs` counts from the first step.
+ */
 export interface CompletedStep {
   readonly atMs: number
   readonly shard: number
@@ -13,7 +15,7 @@ export interface CompletedStep {
   readonly firstCommitMs?: number
 }
 
-/** Smallest, middle and largest of some recovery times, in milliseconds. */
+/** Minimum, median and maximum of recovery times, in milliseconds. */
 export interface Spread {
   readonly count: number
   readonly minMs: number
@@ -21,7 +23,7 @@ export interface Spread {
   readonly maxMs: number
 }
 
-/** What the safety check and the client's own checks looked at. */
+/** How much the safety check and the history checks covered. */
 export interface CheckedFigures {
   readonly sent: number
   readonly acknowledged: number
@@ -46,7 +48,7 @@ export function prunedLines(checked: CheckedFigures | null): readonly string[] {
   ]
 }
 
-/** The whole of a run, for people and programs. */
+/** The result of the scenario `faults`, as `--json` writes it. */
 export interface ChaosResult {
   readonly format: 2
   readonly seed: number
@@ -69,7 +71,7 @@ export interface ChaosResult {
   readonly folder: string | null
 }
 
-/** What a run was, before it is judged. */
+/** The observations of a run, from which `resultOf` derives its result. */
 export type RunFacts = Omit<
   ChaosResult,
   'format' | 'recovery' | 'missing' | 'isShort' | 'fired'
@@ -78,7 +80,7 @@ export type RunFacts = Omit<
   readonly fired: Readonly<Record<FaultClass, number>>
 }
 
-/** Judges a run. Pure. */
+/** Adds the recovery statistics and the unmet coverage requirements. */
 export function resultOf({ requirements, ...facts }: RunFacts): ChaosResult {
   const killed = facts.steps.filter(({ fault }) => fault === 'kill' || fault === 'killProposer')
   return {
@@ -118,7 +120,7 @@ export function exitCodeOf({
 
 const VIOLATIONS_SHOWN = 20
 
-/** The result as a person reads it. */
+/** The result as text for the terminal. */
 export function resultText(result: ChaosResult): string {
   const { seed, fired, recovery, checked, violations, missing, ranForMs, folder } = result
   const faults = FAULT_CLASSES.map((fault) => `${fault} ${fired[fault]}`).join(', ')
@@ -127,9 +129,9 @@ export function resultText(result: ChaosResult): string {
     `Faults that happened: ${faults}.`,
     checked === null
       ? 'Nothing was checked.'
-      : `Transactions: ${checked.sent} sent, ${checked.acknowledged} acknowledged, ${checked.committed} seen committed, ${checked.foundInFiles} found in the files of ${checked.validatorsRead} validators (${checked.blocks} blocks). Cells: ${checked.cellOperations} operations on ${checked.cellsChecked} cells judged. Deals: ${checked.deals?.sent ?? 0} sent, ${checked.deals?.paid ?? 0} paid.`,
+      : `Transactions: ${checked.sent} sent, ${checked.acknowledged} acknowledged, ${checked.committed} seen committed, ${checked.foundInFiles} found in the files of ${checked.validatorsRead} validators (${checked.blocks} blocks). Cells: ${checked.cellOperations} operations on ${checked.cellsChecked} cells checked. Deals: ${checked.deals?.sent ?? 0} sent, ${checked.deals?.paid ?? 0} paid.`,
     ...prunedLines(checked),
-    `Killed proposer, longest time without a block until its turn is over: ${spreadText(recovery.killedProposerLongestGap)}`,
+    `Killed proposer, longest time without a block: ${spreadText(recovery.killedProposerLongestGap)}`,
     `Killed validator to in sync: ${spreadText(recovery.restartedToInSync)}`,
     `All killed to first commit of every shard: ${spreadText(recovery.allKilledToFirstCommit)}`,
     ...verdictLines(violations, missing, result),
@@ -147,7 +149,7 @@ function verdictLines(
     const shown = violations.slice(0, VIOLATIONS_SHOWN)
     const more = violations.length - shown.length
     return [
-      `VIOLATION: ${violations.length} promises were broken (again: npm run chaos -- --seed ${seed})`,
+      `VIOLATION: ${violations.length} invariants were violated (repeat: npm run chaos -- --seed ${seed})`,
       ...shown.map((line) => `  ${line}`),
       ...(more > 0 ? [`  and ${more} more`] : []),
     ]
@@ -160,5 +162,5 @@ function verdictLines(
 function spreadText(spread: Spread | null): string {
   if (spread === null) return 'not measured'
   const { count, minMs, medianMs, maxMs } = spread
-  return `${minMs} / ${medianMs} / ${maxMs} ms (least, median, most of ${count})`
+  return `${minMs} / ${medianMs} / ${maxMs} ms (min, median, max of ${count})`
 }

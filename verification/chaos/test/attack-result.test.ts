@@ -39,9 +39,9 @@ test('a testnet on which nothing is ever committed does not pass', () => {
 })
 
 test('a validator that ended is a violation, however much was committed', () => {
-  const result = checkAttack({ ...FACTS, violations: ['attack-g1-shard-0-1 ended by itself: x'] })
+  const result = checkAttack({ ...FACTS, violations: ['attack-g1-shard-0-1 exited by itself: x'] })
   assert.equal(exitCodeOf(result), 1)
-  assert.match(attackText(result), /VIOLATION by hostile-clients:\n {2}attack-g1-shard-0-1 ended/)
+  assert.match(attackText(result), /VIOLATION by hostile-clients:\n {2}attack-g1-shard-0-1 exited/)
 })
 
 test('an attacker that was idle, did not do all of it or took more than its half core proves nothing', () => {

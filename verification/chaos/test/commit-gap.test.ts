@@ -43,7 +43,7 @@ test('in its own view it may have proposed or not: both that view and its next t
   assert.deepEqual(commitGapAfter(exit, polled), { turn: 14, gapMs: 2_300 })
 })
 
-test('the turn is one of the next round, the gap is no longer than the watch, and more looks change nothing', () => {
+test('the turn is one of the next round, the gap is no longer than the watch, and more samples change nothing', () => {
   const steps = fc.array(
     fc.record({ afterMs: fc.integer({ min: 1, max: 3_000 }), views: fc.nat(3), blocks: fc.nat(3) }),
     { minLength: 1, maxLength: 40 },

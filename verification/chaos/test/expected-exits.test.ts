@@ -21,25 +21,25 @@ function poll(orders: ExpectedExits, ...all: readonly ReportedExits[]): readonly
   return orders.poll()(all)
 }
 
-test('a kill that a step ordered is its own, a second one is not', () => {
+test('a kill that a step caused is expected, a second one is not', () => {
   const orders = new ExpectedExits()
   open(orders, 'kill')
   assert.deepEqual(poll(orders, reported('0/2', 1, KILLED)), [])
   assert.deepEqual(poll(orders, reported('0/2', 1, KILLED)), [])
   assert.deepEqual(poll(orders, reported('0/2', 2, KILLED)), [
-    '0/2 was killed, and no step ordered it',
+    '0/2 was killed, and no step caused it',
   ])
 })
 
-test('a kill without a step, or of another validator than its step hits, is nobody’s', () => {
+test('a kill without a step, or of another validator than its step hits, is unexpected', () => {
   const orders = new ExpectedExits()
   assert.deepEqual(poll(orders, reported('1/0', 1, KILLED)), [
-    '1/0 was killed, and no step ordered it',
+    '1/0 was killed, and no step caused it',
   ])
   open(orders, 'tearTail')
   for (const seat of ['0/1', '1/2'])
     assert.deepEqual(poll(orders, reported(seat, 1, KILLED)), [
-      `${seat} was killed, and no step ordered it`,
+      `${seat} was killed, and no step caused it`,
     ])
 })
 
@@ -55,7 +55,7 @@ test('the proposer may be any member of the shard, but only one; killAll hits ea
   assert.equal(poll(all, ...everybody.map((seat) => reported(seat, 2, KILLED))).length, 4)
 })
 
-test('steps that only cut off, slow or pause order no end', () => {
+test('steps that only cut off, slow or pause expect no exit', () => {
   for (const fault of ['pause', 'partition', 'delay', 'loss', 'bandwidth'] as const)
     assert.equal(
       expectedExitOf({ shard: 0, fault, victim: 2, lengthMs: 800, draws: [0, 0] }),
@@ -64,26 +64,26 @@ test('steps that only cut off, slow or pause order no end', () => {
     )
 })
 
-test('a validator ends itself only with the message of its step, as often as it is started', () => {
+test('a validator exits by itself only with the message of its step, as often as it is started', () => {
   const orders = new ExpectedExits()
   open(orders, 'fillDisk')
   assert.deepEqual(poll(orders, reported('0/2', 3, FULL)), [])
   assert.deepEqual(poll(orders, reported('0/2', 4, 'exit code 7')), [
-    '0/2 ended by itself: exit code 7',
+    '0/2 exited by itself: exit code 7',
   ])
-  assert.deepEqual(poll(orders, reported('0/1', 1, FULL)), [`0/1 ended by itself: ${FULL}`])
+  assert.deepEqual(poll(orders, reported('0/1', 1, FULL)), [`0/1 exited by itself: ${FULL}`])
 })
 
-test('an end between two looks that hides behind a later one needs an order too', () => {
+test('an exit that a later one hides between two polls must be expected too', () => {
   const orders = new ExpectedExits()
   open(orders, 'kill')
   assert.deepEqual(poll(orders, reported('0/2', 2, KILLED)), [
-    '0/2 ended, how is not known, and no step ordered it',
+    '0/2 exited for an unknown reason, and no step caused it',
   ])
   assert.equal(poll(new ExpectedExits(), reported('0/0', 1, null)).length, 1)
 })
 
-test('an order is open until a look that began after its step was over, and no longer', () => {
+test('an expectation is open until a poll that began after its step was over, and no longer', () => {
   const orders = new ExpectedExits()
   const release = open(orders, 'kill')
   const begunBefore = orders.poll()
@@ -96,11 +96,11 @@ test('an order is open until a look that began after its step was over, and no l
   assert.equal(poll(orders, reported('0/2', 2, KILLED)).length, 1)
 })
 
-test('a look that failed loses nothing: the next one takes the ends and closes the orders', () => {
+test('a failed poll loses nothing: the next one sees the exits and closes the expectations', () => {
   const orders = new ExpectedExits()
   open(orders, 'kill')()
   orders.poll()
   assert.deepEqual(poll(orders, reported('0/2', 1, KILLED), reported('0/1', 1, KILLED)), [
-    '0/1 was killed, and no step ordered it',
+    '0/1 was killed, and no step caused it',
   ])
 })

@@ -58,7 +58,7 @@ test('pruning excuses only what was seen committed below the replay and had no e
   assert.equal(check(left, found).length, 4)
 })
 
-test('a ledger that the files bear out has no violation', () => {
+test('a history that the files confirm has no violation', () => {
   const entries = [
     entry('once'),
     entry('copied'),

@@ -17,7 +17,7 @@ const SELF = 3
 const SMALL = ['fetchBlocks', 'fetchBatch', 'batchAck'] as const
 const BLOCK = domainHash('test/block', Uint8Array.of(1))
 
-/** A network that keeps what it is options. */
+/** A network that keeps what it is given. */
 class MemoryNetwork implements Network {
   readonly sent: PeerMessage[] = []
   handler: Parameters<Network['onFrame']>[0] | null = null
@@ -99,14 +99,14 @@ function armedMember() {
   return { member, network, crypto: createCrypto(own), peerKey: own.peerKey }
 }
 
-test('a member says what its validator says until it is told to lie', () => {
+test('a member passes on the messages of its validator until the attack begins', () => {
   const { network } = armedMember()
   const message: PeerMessage = { kind: 'proposal', proposal: proposalOf(7) }
   network.send({ shard: 0, validator: 1 }, 'consensus', encodePeerMessage(message))
   assert.deepEqual(network.sent, [message])
 })
 
-test('three of four of its proposals lie, under a true signature', () => {
+test('three of four of its proposals are forged, with a valid signature', () => {
   const { member, network, crypto, peerKey } = armedMember()
   member.begin()
   for (const view of [3, 7, 11, 15])

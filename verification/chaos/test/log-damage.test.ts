@@ -40,7 +40,7 @@ test('groups are found by the documented layout', (context) => {
   ])
 })
 
-test('a torn tail is behind everything durable and promises more than there is', (context) => {
+test('a torn tail is after everything durable and declares more bytes than it has', (context) => {
   for (const draw of [0, 0.3, 0.999_999]) {
     const folder = folderOf(context)
     const bytes = tearTail(folder, draw)

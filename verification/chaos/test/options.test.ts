@@ -55,7 +55,7 @@ test('a file that no result can be written to ends with 2 and one line, before a
   assert.match(stderr, /^--json: .*no-such-folder.* cannot be written \(ENOENT.*\)\n$/)
 })
 
-test('a look at the file for the result changes nothing', (context) => {
+test('checking the result file changes nothing', (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'shardnet-chaos-test-'))
   context.after(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'result.json')

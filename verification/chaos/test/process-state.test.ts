@@ -12,7 +12,7 @@ test('the letter behind the name decides, whatever the name is', () => {
   assert.equal(stateInStat(null), 'gone')
 })
 
-test('a process is seen going, stopped and gone', async () => {
+test('a process is seen running, stopped and gone', async () => {
   // It says a word when it runs, so that nobody looks before; a signal to stop is over when the
   // parent is told of it, which Node is not.
   const child = spawn(process.execPath, ['-e', 'console.log(1);setInterval(() => {}, 1e6)'], {

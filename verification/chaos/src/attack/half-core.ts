@@ -6,14 +6,14 @@ export class HalfCore {
   readonly #sinceMs = performance.now()
   readonly #before = process.cpuUsage()
 
-  /** Processor time over time. */
+  /** CPU time divided by elapsed time. */
   get cores(): number {
     return this.#usedMs / Math.max(1, performance.now() - this.#sinceMs)
   }
 
   /**
-   * Sleeps until no more than half of the time was computed. The whole thread sleeps, as what comes
-   * by itself costs time too.
+   * Sleeps until the CPU time is at most half of the elapsed time. It blocks the thread, because
+   * callbacks cost CPU time too.
    */
   rest(): void {
     const restMs = this.#usedMs / CORES - (performance.now() - this.#sinceMs)

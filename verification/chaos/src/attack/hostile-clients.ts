@@ -1,8 +1,8 @@
-// Clients that want to stop a testnet, as a process of its own. The folder of its order is its
-// argument.
+// The attacker of the scenario `hostile-clients`, a process of its own. Its argument is the folder
+// of its trigger file.
 import { encodeClientFrame, RpcClient, slotOf } from '@shardnet/node/client'
 import { ACCOUNT_ROW_BYTES, accountsOfShard } from '@shardnet/node/config'
-import { hexOf } from '@shardnet/protocol/primitives'
+import { hexOf, must } from '@shardnet/protocol/primitives'
 import { encodeTransfer, SIGNATURE_BYTES } from '@shardnet/protocol/wire'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { signingNetworkOf } from '../workload/workload.ts'
@@ -50,11 +50,11 @@ class Forger {
     this.#signature = signed.slice(-SIGNATURE_BYTES)
   }
 
-  /** Asks anybody where the payers' nonces are, for ever. */
+  /** Polls the payers' nonces forever. */
   async watch(addresses: readonly string[]): Promise<never> {
     for (let turn = 0; ; turn++) {
       const payer = turn % TRANSFER_PAYERS
-      const client = new RpcClient(addresses[turn % addresses.length] ?? '')
+      const client = new RpcClient(must(addresses[turn % addresses.length], 'a validator'))
       // Who does not answer is asked again later.
       const account = await client.account(hexOf(this.#row(payer).address)).catch(() => null)
       if (account !== null) this.#nonces.set(payer, account.nonceBase)
@@ -77,7 +77,7 @@ class Forger {
         payload: new Uint8Array(0),
       })
       transfer.set(this.#signature, transfer.length - SIGNATURE_BYTES)
-      // Another one each time, and as dear to check: only the low bytes of its second half change.
+      // Unique, yet as expensive to verify: only the low bytes of the scalar change.
       new DataView(transfer.buffer).setUint32(transfer.length - KEY_BYTES, this.#count++)
       return transfer
     })
@@ -91,14 +91,14 @@ class Forger {
   }
 }
 
-/** Does it to one validator after the other. */
+/** Applies an action to one validator after the other. */
 function roundRobin(
   addresses: readonly string[],
   actionOf: (address: string) => AttackAction,
 ): AttackAction {
   const actions = addresses.map(actionOf)
   let turn = 0
-  return () => actions[turn++ % actions.length]?.() ?? 0
+  return () => must(actions[turn++ % actions.length], 'a validator')()
 }
 
 async function prepare(order: string): Promise<ReadonlyMap<string, AttackAction>> {
@@ -107,7 +107,7 @@ async function prepare(order: string): Promise<ReadonlyMap<string, AttackAction>
   const network = signingNetworkOf(status)
   const addresses = status.validators.map(({ httpAddress }) => httpAddress)
   const payer = new Payer(network, 0, OWN_ACCOUNT)
-  const client = new RpcClient(addresses[0] ?? '')
+  const client = new RpcClient(must(addresses[0], 'a validator'))
   const own = Array.from(
     { length: OWN_TRANSACTIONS },
     () => payer.transfer(payer.address, VALID_UNTIL).bytes,
@@ -150,5 +150,5 @@ async function prepare(order: string): Promise<ReadonlyMap<string, AttackAction>
 }
 
 process.once('disconnect', () => process.exit())
-await runAttackLoop(process.argv[2] ?? '', prepare)
+await runAttackLoop(must(process.argv[2], 'the folder is the argument'), prepare)
 process.exit()

@@ -37,20 +37,20 @@ const SMALL_MESSAGES = 64
 const BUNDLE_MESSAGES = 4_096
 const IMPOSSIBLE_HEIGHT = 2 ** 50
 
-/** What a member stands in between. */
+/** The part of the peer network that the attacker intercepts. */
 export type Network = Pick<PeerNetwork, 'onFrame' | 'send'>
 type Batch = Extract<PeerMessage, { kind: 'batch' }>
 
 /**
- * One member of a committee that actions its key and its place. Its validator runs as it is, so that
- * it knows the chain; what it says is changed on the way out, and much is said that it never would.
+ * A Byzantine validator. The unchanged validator follows the chain, while this class rewrites its
+ * outgoing messages, signs them with its key, and adds floods of its own.
  */
 export class HostileMember {
   readonly #setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>
   readonly #crypto: CryptoPort
   readonly #peers: readonly Seat[]
   readonly #changes = new Map<string, number>()
-  /** Its proposals by the hash of the honest ones, so that everybody gets the same lie. */
+  /** Forged proposals by the hash of the honest ones, so that all peers get the same forgery. */
   readonly #forged = new Map<Hash, PeerMessage>()
   #network: Network | null = null
   #send: Network['send'] | null = null
@@ -71,9 +71,7 @@ export class HostileMember {
     })).filter(({ validator }) => validator !== config.validator)
   }
 
-  /**
-   * From now on the member lies. What it does by itself, beside changing what its validator says:
-   */
+  /** Starts the attack, and returns its actions by name. */
   begin(): ReadonlyMap<string, AttackAction> {
     this.#isAttacking = true
     return new Map<string, AttackAction>([
@@ -90,7 +88,7 @@ export class HostileMember {
     ])
   }
 
-  /** The validator speaks for itself again. */
+  /** Ends the attack; messages pass unchanged again. */
   end(): void {
     this.#isAttacking = false
   }
@@ -131,7 +129,7 @@ export class HostileMember {
     return frame
   }
 
-  /** Lies in an epoch that has ended would be dropped unread. */
+  /** Follows the epoch, because peers drop messages of an earlier one unread. */
   #follow(epoch: number): void {
     if (epoch <= this.#epoch) return
     this.#epoch = epoch
@@ -143,7 +141,9 @@ export class HostileMember {
     return encodePeerMessage(stamped(message, this.#epoch))
   }
 
-  /** Every fourth of its proposals is honest: who only lies is soon waited for no more. */
+  /**
+   * Every fourth proposal is honest, because peers stop waiting for a proposer that always fails.
+   */
   #forgedFrom(proposal: Proposal): PeerMessage {
     const { header, body } = proposal
     const hash = blockHashOf(header)
@@ -163,7 +163,8 @@ export class HostileMember {
   }
 
   /**
-   * Up to the quota batches that nobody has; beyond it real ones, which come at once, all together.
+   * Within the quota it names batches that it never sends; over the quota it sends them all at
+   * once.
    */
   #naming(proposal: Proposal, count: number): Proposal {
     const { validator: author } = this.#setup.config
@@ -272,7 +273,7 @@ export class HostileMember {
     return messages.reduce((sent, each) => sent + this.#toAll(encodePeerMessage(each), 1), 0)
   }
 
-  /** Nothing in them is wrong, and no honest member says them that often. */
+  /** Valid messages, at a rate that no honest validator reaches. */
   #smallMessages(): number {
     const hash = hashOfBytes(randomBytes(32))
     const { validator: author } = this.#setup.config
@@ -316,7 +317,7 @@ function messageIn(frame: Uint8Array): PeerMessage | null {
   return decoded.kind === 'value' ? decoded.value : null
 }
 
-/** Puts a member between every validator of this process, which is one, and its network. */
+/** Patches the network class of this process, so that all frames pass through `member`. */
 export function takeOver(prototype: Network, member: HostileMember): void {
   const { onFrame, send } = prototype
   prototype.onFrame = function (this: Network, handler: FrameHandler): void {

@@ -10,8 +10,8 @@ const UPGRADE = [
 ].join('\r\n')
 
 /**
- * A connection that says what it likes and reads no answer: the cheapest way to keep a validator
- * busy.
+ * A connection that sends raw bytes and discards all responses: the cheapest way to load a
+ * validator.
  */
 class RawClient {
   readonly #socket: Socket
@@ -36,7 +36,7 @@ class RawClient {
   }
 }
 
-/** So many connections to one validator; those that it closes are opened again. */
+/** A fixed number of connections to one validator, reopened when it closes them. */
 export class ConnectionPool {
   readonly #address: string
   readonly #size: number

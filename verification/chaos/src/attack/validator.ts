@@ -1,6 +1,5 @@
-// The validator's program, in which the last member of shard 0 can be turned against the others by
-// an order in its folder. The validator itself is unchanged, and so are all others. No part of what
-// is shipped.
+// Test entry point that runs the unchanged validator. A trigger file in its folder makes the last
+// validator of shard 0 Byzantine.
 import { dirname } from 'node:path'
 import { loadNodeSetup } from '@shardnet/node/config'
 

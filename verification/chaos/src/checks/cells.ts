@@ -2,7 +2,7 @@ import type { CellOperationSeen } from '../workload/cell-load.ts'
 import { checkLinearizable } from './linearizability.ts'
 import { registerModel } from './register-model.ts'
 
-/** What came of judging all cells. */
+/** The outcome of checking all cells. */
 export interface CellVerdict {
   readonly violations: readonly string[]
   readonly operations: number
@@ -10,8 +10,8 @@ export interface CellVerdict {
 }
 
 /**
- * Judges the history of every cell by itself: linearizability of each object is that of all of them
- * (Herlihy and Wing, 1990).
+ * Checks each cell's history separately, which suffices because linearizability is local (Herlihy
+ * and Wing, 1990).
  */
 export function checkCells(
   histories: ReadonlyMap<string, readonly CellOperationSeen[]>,
@@ -24,7 +24,7 @@ export function checkCells(
     const verdict = checkLinearizable(registerModel, history)
     if (verdict.kind === 'linearizable') checked++
     else if (verdict.kind === 'unknown')
-      violations.push(`cell ${name}: its history could not be judged in ${verdict.steps} steps`)
+      violations.push(`cell ${name}: its history could not be checked in ${verdict.steps} steps`)
     else violations.push(violationText(name, history, verdict.explained))
   }
   return { violations, operations, checked }

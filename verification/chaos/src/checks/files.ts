@@ -16,7 +16,7 @@ import {
 } from './history.ts'
 import { idOf } from '../workload/signer.ts'
 
-/** What the files of a stopped testnet say about a client's ledger. */
+/** The outcome of comparing a client's history with the files of a stopped testnet. */
 export interface FileVerdict extends Pick<CheckedFigures, 'pruned'> {
   readonly violations: readonly string[]
   readonly foundInFiles: number
@@ -25,9 +25,9 @@ export interface FileVerdict extends Pick<CheckedFigures, 'pruned'> {
 }
 
 /**
- * Reads every honest validator's files by the audit's own reader and executor, and holds the
- * client's ledger against them.
- * @throws ConfigError when genesis or accounts cannot be used.
+ * Replays every honest validator's files with the audit package, and compares the client's history
+ * with them.
+ * @throws {ConfigError} if the genesis or the accounts are unusable.
  */
 export async function verifyFiles(
   { genesisFile, accountsFile, validators }: TestnetStatus,
@@ -73,8 +73,7 @@ function ownHeights({ perShard }: AuditReport) {
 }
 
 /**
- * Findings of the safety check, and money that is still between two shards or in an escrow after
- * everything came to rest.
+ * Findings of the safety check, plus money that is still in flight or in escrow on an idle network.
  */
 export function auditProblems(report: AuditReport): readonly string[] {
   const problems = report.findings.map(describeFinding)

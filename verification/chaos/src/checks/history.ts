@@ -1,14 +1,14 @@
-/** What the client knows of one transaction that it signed. */
+/** What the client was told about one of its transactions. */
 export interface HistoryEntry {
   /** Hash of its bytes, hexadecimal. */
   readonly id: string
   readonly shard: number
-  /** A validator that never loses durable data said that it is durable. */
+  /** Whether a validator that never loses data acknowledged it as durable. */
   isAcknowledged: boolean
   /** Result in the first commit event that showed it with an effect; null while none did. */
   result: string | null
   height: number | null
-  /** What that event said that it read, hexadecimal; null when it is no read. */
+  /** The value read, in hexadecimal; null unless the transaction is a read. */
   read: string | null
 }
 
@@ -41,8 +41,8 @@ export interface OwnHeight {
 }
 
 /**
- * The entries that the files can bear out or refute: not those that the client saw committed at or
- * below the height at which the replay of their shard began, unless they had an effect again.
+ * The entries that the files can confirm or refute. This excludes those committed in the pruned
+ * part of the chain, unless they took effect a second time.
  */
 export function checkableEntries(
   entries: readonly HistoryEntry[],
@@ -56,9 +56,9 @@ export function checkableEntries(
 }
 
 /**
- * Holds the client's own ledger against what is in the files: everything acknowledged is there,
- * once, on every honest chain, and nothing that the client was told is different there. Returns the
- * violations; an empty ledger is one.
+ * Compares the client's history with the files: every acknowledged transaction must be on every
+ * honest chain exactly once, with the reported result. Returns the violations; a history without
+ * any acknowledgement is one.
  */
 export function checkHistory(
   entries: Iterable<HistoryEntry>,

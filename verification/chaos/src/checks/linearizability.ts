@@ -1,15 +1,15 @@
 /**
- * Whether a history of concurrent operations on one object can be told as one after another, each
- * somewhere between its call and its return. The search is that of Wing and Gong ("Testing and
- * verifying concurrent objects", 1993) with Lowe's memory of states already seen ("Testing for
- * linearizability", 2017), as Porcupine does it: one key at a time, bounded.
+ * A linearizability checker: can the concurrent operations on one object be ordered so that each
+ * takes effect between its call and its return? It uses the search of Wing and Gong ("Testing and
+ * verifying concurrent objects", 1993) with Lowe's memoization ("Testing for linearizability",
+ * 2017), like Porcupine.
  */
 
 /** One operation as its client saw it. Times are of one clock; only their order counts. */
 export interface Operation<Input, Output> {
   readonly input: Input
   /**
-   * Null when the client never heard what became of it: it may have happened at any time after its
+   * Null if the client got no response: the operation may have taken effect at any time after its
    * call, or never.
    */
   readonly output: Output | null
@@ -18,7 +18,7 @@ export interface Operation<Input, Output> {
   readonly returnedAt: number
 }
 
-/** What the object is, as a sequential machine. */
+/** The sequential specification of the object. */
 export interface SequentialModel<State, Input, Output> {
   readonly initial: State
   /**
@@ -49,7 +49,7 @@ interface Entry {
 
 const STEPS_MAX = 2_000_000
 
-/** Judges one history of one object. */
+/** Checks one history of one object. The verdict is `unknown` after `stepsMax` search steps. */
 export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   history: readonly Operation<Input, Output>[],

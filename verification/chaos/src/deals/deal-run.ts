@@ -21,7 +21,10 @@ const document = Testnet.parse({
 
 type Say = (line: string) => void
 
-/** Three shards with deals: all are killed, and one stands still beyond the deadlines. */
+/**
+ * The scenario `deals`: on three shards, kills all validators while escrows are open, then pauses
+ * one shard past the deadlines.
+ */
 export async function runDeals(options: ChaosOptions, say: Say, signal: AbortSignal) {
   const program = programFile('node/src/host/main.ts')
   const { seen, folder } = await withTemporaryTestnet(

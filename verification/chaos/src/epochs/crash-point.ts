@@ -11,13 +11,16 @@ export const CRASH_STEPS = [
 
 export type CrashStep = (typeof CRASH_STEPS)[number]
 
-/** At `step` the validator removes the order, and freezes these processes and itself. */
+/**
+ * At `step` the validator deletes the crash file, and stops these processes and itself with
+ * SIGSTOP.
+ */
 export interface CrashPoint {
   readonly step: CrashStep
   readonly pids: readonly number[]
 }
 
-/** Where a validator finds its order: beside its configuration. */
+/** The file with a validator's `CrashPoint`, beside its configuration. */
 export function crashFileOf(folder: string): string {
   return join(folder, 'crash.json')
 }

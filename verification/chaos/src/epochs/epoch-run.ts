@@ -34,7 +34,10 @@ const document = Testnet.parse({
 
 type Say = (line: string) => void
 
-/** A testnet with the smallest disks and short epochs, under load. No process of it is left. */
+/**
+ * The scenario `epochs`: runs `EpochScenario` under load on the smallest disks, then checks disk
+ * use and the files.
+ */
 export async function runEpochs(options: ChaosOptions, say: Say, signal: AbortSignal) {
   const program = fileURLToPath(new URL('validator.ts', import.meta.url))
   process.env[PROGRAM_VARIABLE] = programFile('node/src/host/main.ts')

@@ -11,7 +11,9 @@ export const WIPED: Seat = { shard: 0, validator: 3 }
 const AWAY: Seat = { shard: 1, validator: 2 }
 const STATELESS: Seat = { shard: 0, validator: 1 }
 
-/** What happens to a testnet with short epochs. Each part waits for its effect, or is stuck. */
+/**
+ * Wipes, crashes and isolates validators while logs are pruned, and waits until each votes again.
+ */
 export class EpochScenario {
   readonly #testnet: ChaosTestnet
   readonly #exits: ExitWatch

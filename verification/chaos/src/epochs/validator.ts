@@ -1,5 +1,5 @@
-// The validator's program, unchanged, on a file system that can freeze the testnet between two of
-// its calls, so that `kill -9` meets exactly that moment. No part of what is shipped.
+// Test entry point that runs the unchanged validator, and can freeze the testnet between two file
+// system calls, so that `kill -9` hits exactly that moment.
 import { existsSync, readFileSync, rmSync } from 'node:fs'
 import files from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'

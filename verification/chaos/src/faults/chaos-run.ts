@@ -37,7 +37,7 @@ const FIRST_HEIGHT = 5
 /** A run goes on past its length until it counts, but not for ever. */
 const OVERTIME_MS_MAX = 15 * 60_000
 
-/** One whole run. */
+/** The scenario `faults`: runs the seeded schedule under load, then checks the files. */
 export class ChaosRun {
   readonly #options: ChaosOptions
   readonly #say: (line: string) => void
@@ -50,7 +50,7 @@ export class ChaosRun {
   readonly #forgetful: readonly Seat[]
   readonly #lock = new ReadWriteLock()
   #startedMs = performance.now()
-  /** A lane ended: the others do no further steps, whatever the reason was. */
+  /** Set when one shard's steps have ended for any reason; the other shards then stop too. */
   #isEnding = false
 
   constructor(options: ChaosOptions, say: (line: string) => void, signal: AbortSignal) {
@@ -72,7 +72,7 @@ export class ChaosRun {
       portsFrom: null,
     })
     let checked: CheckedFigures | null = null
-    this.#say(`Everything lies in ${this.#folder} until it is proved clean`)
+    this.#say(`Files are in ${this.#folder}, which is removed after a clean run`)
     try {
       const status = await launched.waitUntilReady(this.#signal)
       checked = await this.#underLoad(launched, status)
@@ -156,10 +156,7 @@ export class ChaosRun {
     for (const outcome of outcomes) if (outcome.status === 'rejected') this.#note(outcome.reason)
   }
 
-  /**
-   * What went wrong in a step is a violation; anything else is our own mistake and goes on as it
-   * is.
-   */
+  /** Records a violation, and rethrows any other error as a bug of this harness. */
   #note(reason: unknown): void {
     if (reason instanceof InvariantViolation || reason instanceof StuckError)
       this.#violations.push(reason.message)
@@ -211,7 +208,7 @@ export class ChaosRun {
 
   /** Ends every fault, and lets the load come to its end. */
   async #drain(testnet: ChaosTestnet, load: Workload): Promise<void> {
-    this.#say('Letting everything come to rest')
+    this.#say('Waiting for pending transactions')
     load.stopSending()
     await testnet.clear(null)
     try {

@@ -1,6 +1,6 @@
 import { proposerOf } from '@shardnet/protocol/wire'
 
-/** A shard at one moment, as its furthest validator told it. */
+/** A shard at one moment, as its most advanced validator reports it. */
 export interface ShardSample {
   readonly atMs: number
   /** The view that it is in. */
@@ -9,7 +9,7 @@ export interface ShardSample {
   readonly block: { readonly height: number; readonly view: number }
 }
 
-/** A exit of a validator of that shard. */
+/** The exit of a validator of that shard. */
 export interface ProcessExit {
   /** From here on its process is gone. */
   readonly atMs: number
@@ -18,19 +18,18 @@ export interface ProcessExit {
   readonly size: number
 }
 
-/** What a exit cost its shard. */
+/** How long the exit stalled the shard. */
 export interface CommitGap {
-  /** The view in which the dead one was next to propose. */
+  /** The next view in which the killed validator was the proposer. */
   readonly turn: number
   /** The longest time without another block. */
   readonly gapMs: number
 }
 
 /**
- * The longest time that a shard was without another block, from a proposer's exit until a block of
- * its next turn or of a later view is committed. Blocks that are on their way at the exit are
- * committed without it: only in its turn nobody proposes. All looks are later than the exit. Null
- * as long as its turn is not over. Pure.
+ * The longest interval without a new block, from a proposer's exit until a block of its next view
+ * or a later one commits. The gap appears only in that view, because others propose in the views
+ * before. All samples must be later than the exit. Null while no such block is committed.
  */
 export function commitGapAfter(
   exit: ProcessExit,

@@ -55,8 +55,7 @@ export async function killAll(
   await testnet.put({ action: 'kill', selector: { all: true } })
   const goneMs = await untilGone(testnet, validators)
   const goneAtMs = Date.now()
-  // Heights that nobody answers for any more cannot be compared; a block tells by its own time that
-  // it is of after.
+  // Heights from before the kill are unknown, so the block's timestamp shows that it is newer.
   let left = shards
   await testnet.until(
     'every shard commits a block that was proposed after all were gone',
@@ -72,7 +71,7 @@ export async function killAll(
   return { victims: validators, hasFired: true, seen: 'all new processes', firstCommitMs }
 }
 
-/** Waits until the last of these processes is gone, and tells when that was. */
+/** Waits until all these processes are gone, and returns that time. */
 async function untilGone(
   testnet: ChaosTestnet,
   killed: readonly ValidatorStatus[],
@@ -87,7 +86,7 @@ async function untilGone(
   return performance.now()
 }
 
-/** Looks at a shard until the turn of its dead proposer is over. */
+/** Polls a shard until it commits past the next view of its killed proposer. */
 function gapAfter(testnet: ChaosTestnet, shard: number, exit: ProcessExit): Promise<CommitGap> {
   const polled: ShardSample[] = []
   const observe = async (): Promise<CommitGap | null> => {
@@ -100,7 +99,7 @@ function gapAfter(testnet: ChaosTestnet, shard: number, exit: ProcessExit): Prom
   return testnet.poll(`a block past the turn of ${name}`, observe, height)
 }
 
-/** Time from a exit until the validator, as another process, is in sync again. */
+/** Milliseconds from the exit until the restarted validator is in sync. */
 async function recoveryOf(
   testnet: ChaosTestnet,
   killed: ValidatorStatus,

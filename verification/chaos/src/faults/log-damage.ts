@@ -56,15 +56,14 @@ function groupsIn(bytes: Buffer): readonly Group[] {
 }
 
 /**
- * Adds what a crash leaves in the middle of a write: the beginning of one more group, of which
- * nobody was told. Nothing durable is lost. Returns how many bytes a reader has to drop.
+ * Appends a partial group of records, as a crash during a write leaves it. Nothing durable is lost.
+ * Returns how many bytes recovery must drop.
  */
 export function tearTail(dataDirectory: string, draw: number): number {
   const { file, bytes, groups } = lastSegmentOf(dataDirectory)
   const last = groups.at(-1)
   if (last === undefined) throw new Error(`${file} has no group`)
-  // Magic, next sequence and a length that promises more than there is: what a cut-off write looks
-  // like at its best.
+  // A valid magic and sequence number, and a length beyond the end of the file.
   const whole = Buffer.from(bytes.subarray(last.offset, last.end))
   whole.writeBigUInt64BE(whole.readBigUInt64BE(4) + 1n, 4)
   const length = 1 + Math.floor(draw * (whole.length - 1))
@@ -74,8 +73,8 @@ export function tearTail(dataDirectory: string, draw: number): number {
 }
 
 /**
- * Cuts the log inside of its last group, which may have been durable: votes and promises in it are
- * forgotten. Returns how many bytes of the group are left for a reader to drop.
+ * Truncates the log inside its last group, which may hold durable votes and acknowledged
+ * transactions. Returns how many bytes recovery must drop.
  */
 export function truncateTail(dataDirectory: string, draw: number): number {
   const { file, groups } = lastSegmentOf(dataDirectory)
@@ -93,7 +92,7 @@ export function flipInTheMiddle(dataDirectory: string, draws: readonly [number, 
   if (group === undefined) throw new Error(`${file} has no middle`)
   const bit = Math.floor(draws[1] * 8 * (group.end - group.offset))
   const at = group.offset + (bit >> 3)
-  bytes[at] = (bytes[at] ?? 0) ^ (1 << (bit & 7))
+  bytes[at] = bytes.readUInt8(at) ^ (1 << (bit & 7))
   writeFileSync(file, bytes)
   return at
 }

@@ -1,13 +1,13 @@
 /**
- * Steps of different shards go on beside each other; a step that hits all of them has the testnet
- * for itself: it waits for those under way, and those that come wait for it.
+ * An asynchronous readers-writer lock. Steps of different shards hold it shared; a step that hits
+ * all shards holds it exclusively.
  */
 export class ReadWriteLock {
   #shared = 0
   #isExclusive = false
   #waiting: (() => void)[] = []
 
-  /** Runs work beside others of its kind. */
+  /** Runs `work` concurrently with other shared holders. */
   async shared<T>(work: () => Promise<T>): Promise<T> {
     while (this.#isExclusive) await this.#change()
     this.#shared++

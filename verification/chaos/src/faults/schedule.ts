@@ -2,7 +2,7 @@ import { DISK_FAULTS, FAULT_ACTIONS } from '@shardnet/node/config'
 import { Random } from '@shardnet/protocol/primitives'
 
 const [KILL, ...OTHER_ACTIONS] = FAULT_ACTIONS
-/** Every way in which a run breaks things. A seed's schedule depends on their order. */
+/** All classes of fault. A seed's schedule depends on their order. */
 export const FAULT_CLASSES = [
   KILL,
   'killProposer',
@@ -12,32 +12,28 @@ export const FAULT_CLASSES = [
 ] as const
 export type FaultClass = (typeof FAULT_CLASSES)[number]
 
-/** One thing that happens to one shard. */
+/** One fault in one shard. */
 export interface Step {
   readonly shard: number
   readonly fault: FaultClass
-  /** Whom it hits; for killProposer and killAll the moment decides. */
+  /** The index of the validator; `killProposer` and `killAll` ignore it. */
   readonly victim: number
   /** How long faults with a length last. */
   readonly lengthMs: number
-  /** Draws for what the class still has to choose: [0, 1). */
+  /** Random numbers in [0, 1) for the fault's parameters. */
   readonly draws: readonly [number, number]
 }
 
 /**
- * The steps of one shard, without end, from the seed alone: no step depends on how the run goes.
- * Rules:
+ * The endless schedule of one shard, which depends on the seed alone.
  *
- * - One step at a time in a shard, and the next begins when its victim is in sync again, so that at
- *   most f = 1 of a shard's four members is down, slow, cut off or behind at once. killAll stops
- *   everybody and takes nobody's data.
- * - Every class comes once before any comes again, truncateTail last: who lost votes signs nothing
- *   any more when it finds out, so from then on the shard stands while another member is away, and
- *   goes on when that one is back. killAll is in the steps of shard 0 only, twice, and waits for
- *   the others.
- * - Losing durable data (truncateTail) hits one member of a shard for the whole run, its amnesiac:
- *   f of them, ever. The safety check treats it as faulty. All other damage is undone from a copy,
- *   or was never durable.
+ * - A step starts when the previous victim is in sync, so at most f = 1 of the four validators is
+ *   impaired at a time. `killAll` stops all, but damages no data.
+ * - Every class occurs once per round, `truncateTail` last: a validator that lost a vote stops
+ *   signing when it finds out, and its shard then stalls whenever another one is away. `killAll`
+ *   occurs twice, in the schedule of shard 0 only.
+ * - `truncateTail` always hits the same validator of a shard, its amnesiac, which the safety check
+ *   treats as faulty. All other damage is restored from a copy, or was never durable.
  */
 export function* stepsOf(seed: number, shard: number, size: number): Generator<Step, never> {
   const random = new Random(seed, `steps of shard ${shard}`)
@@ -57,7 +53,7 @@ export function* stepsOf(seed: number, shard: number, size: number): Generator<S
   }
 }
 
-/** The one member of a shard that may lose what it promised to remember. */
+/** The one validator of a shard that may lose durable data. */
 export function amnesiacOf(seed: number, shard: number, size: number): number {
   return new Random(seed, `amnesiac of shard ${shard}`).below(size)
 }
@@ -68,7 +64,7 @@ function classesOf(shard: number): readonly FaultClass[] {
   return shard === 0 ? [...others, 'killAll', 'killAll'] : others
 }
 
-/** How often each class has happened, seen by its effect and not by its order. */
+/** How often the effect of each class was observed. */
 export type FiredCounts = Readonly<Record<FaultClass, number>>
 
 /** No class has happened. */
@@ -82,7 +78,7 @@ export interface Requirements {
   readonly acknowledgedMin: number
 }
 
-/** Below this a run is the short form: it looks at everything once and does not count as a run. */
+/** A shorter run is the short form, which needs each class only once. */
 const WHOLE_RUN_MS = 180_000
 
 /** A whole run, or the short form, by its length. */

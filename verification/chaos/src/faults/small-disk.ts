@@ -13,7 +13,9 @@ import { join } from 'node:path'
 
 const CHUNK_BYTES = 1_048_576
 
-/** Whether this process may mount file systems. */
+/**
+ * Whether this process can mount a tmpfs, which usually needs root. It tries that inside `folder`.
+ */
 export function canMount(folder: string): boolean {
   const probe = join(folder, 'mount-probe')
   mkdirSync(probe, { recursive: true })
@@ -36,22 +38,23 @@ function mount(folder: string, bytes: number): void {
 }
 
 /**
- * Data folders on file systems of their own that can be full. Whatever a run does, `close` takes
- * them away.
+ * Puts validators' data folders on small tmpfs mounts, so that tests can fill their disks. It needs
+ * `canMount`, and its methods throw if `mount` or `umount` fails. Always call `close`.
+ * @example
+ * const disks = new SmallDisks()
+ * disks.mount(dataDirectory, 64 * 1_048_576)
+ * disks.fill(dataDirectory) // The validator's next write fails with ENOSPC.
  */
 export class SmallDisks {
   readonly #mounted = new Set<string>()
 
-  /**
-   * Moves a stopped validator's data folder to a disk with so much room left; one that has it
-   * already stays.
-   */
-  mount(dataDirectory: string, freeBytes: number): void {
+  /** Moves a stopped validator's data folder to a tmpfs of `sizeBytes`, unless it is on one. */
+  mount(dataDirectory: string, sizeBytes: number): void {
     if (this.#mounted.has(dataDirectory)) return
     const aside = `${dataDirectory}.before`
     renameSync(dataDirectory, aside)
     mkdirSync(dataDirectory)
-    mount(dataDirectory, freeBytes)
+    mount(dataDirectory, sizeBytes)
     this.#mounted.add(dataDirectory)
     cpSync(aside, dataDirectory, { recursive: true })
     rmSync(aside, { recursive: true, force: true })
@@ -76,7 +79,7 @@ export class SmallDisks {
     execFileSync('mount', ['-o', options, dataDirectory], { stdio: 'ignore' })
   }
 
-  /** Makes room again. */
+  /** Frees the space that `fill` took. */
   clear(dataDirectory: string): void {
     rmSync(join(dataDirectory, 'ballast'), { force: true })
   }

@@ -4,7 +4,7 @@ import type { Step } from './schedule.ts'
 import type { SmallDisks } from './small-disk.ts'
 import type { ChaosTestnet } from '../testnet/chaos-testnet.ts'
 
-/** What steps work with. */
+/** What a step needs to inject its fault. */
 export interface StepContext {
   readonly testnet: ChaosTestnet
   /** Null where this machine does not let us mount. */
@@ -14,13 +14,13 @@ export interface StepContext {
   readonly copies: string
 }
 
-/** What came of a step. */
+/** The outcome of a step. */
 export interface StepOutcome {
   /** Whom it hit. */
   readonly victims: readonly Seat[]
-  /** Seen by its effect; a step that was ordered and had none does not count. */
+  /** Whether the fault's effect was observed. Only then does the step count. */
   readonly hasFired: boolean
-  /** What was seen, for people. */
+  /** The observation, as text. */
   readonly seen: string
   /** Recovery, in milliseconds; what does not apply is left out. */
   readonly longestGapMs?: number
@@ -28,7 +28,7 @@ export interface StepOutcome {
   readonly firstCommitMs?: number
 }
 
-/** How a class of faults is played to its end. */
+/** Injects one class of fault, and waits for recovery. */
 export type StepRunner = (step: Step, tools: StepContext) => Promise<StepOutcome>
 
 export function victimOf({ shard, victim }: Step): Seat {

@@ -15,14 +15,18 @@ import { stateOfProcess } from '../testnet/process-state.ts'
 import type { FaultClass, Step } from './schedule.ts'
 import { type FaultRequest, LogSince, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
 
-/** A validator did something else than it promises about its own log. */
+/** A validator did not react to a damaged log or a failing disk as specified. */
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation'
 }
 
-const SMALL_DISK_FREE_BYTES = 512 * 1_048_576
+const SMALL_DISK_BYTES = 512 * 1_048_576
 
-/** Plays one step to its end: the victim is in sync again, or this throws. */
+/**
+ * Runs one step until its victim is in sync again.
+ * @throws {InvariantViolation} if the victim reacts wrongly.
+ * @throws {StuckError} if it does not recover.
+ */
 export async function runStep(step: Step, tools: StepContext): Promise<StepOutcome> {
   const order = expectedExitOf(step)
   const release = order === null ? null : tools.exits.expect(order)
@@ -33,10 +37,7 @@ export async function runStep(step: Step, tools: StepContext): Promise<StepOutco
   }
 }
 
-/**
- * What the `Fault` kind can do is played here under the same name, beside what only this machine's
- * disks and logs allow.
- */
+/** Every action of the `Fault` kind, plus the faults that need access to local disks and logs. */
 const runners: Readonly<Record<FaultClass | FaultRequest['action'], StepRunner>> = {
   kill: killOne,
   killProposer,
@@ -75,7 +76,7 @@ async function pause(step: Step, { testnet }: StepContext): Promise<StepOutcome>
   })
   const stoppedAtMs: number[] = []
   await testnet.until('the pause is over', async () => {
-    // Asked of the system: that the supervisor sent a signal is an order and not yet an effect.
+    // Ask the operating system: that the supervisor sent a signal does not prove its effect.
     if (pid !== null && stateOfProcess(pid) === 'stopped') stoppedAtMs.push(performance.now())
     return (await testnet.fault(id)).endedAtMs !== null
   })
@@ -170,7 +171,7 @@ async function fillDisk(step: Step, { testnet, disks }: StepContext): Promise<St
   if (disks === null) return { victims: [], hasFired: false, seen: 'no disk of its own here' }
   const { dataDirectory } = await testnet.validator(seat)
   const release = await testnet.hold(seat)
-  disks.mount(dataDirectory, SMALL_DISK_FREE_BYTES)
+  disks.mount(dataDirectory, SMALL_DISK_BYTES)
   await release()
   await testnet.untilInSync(seat)
   disks.fill(dataDirectory)
@@ -201,10 +202,7 @@ async function failSync(step: Step, { testnet }: StepContext): Promise<StepOutco
   return { victims: [seat], hasFired: true, seen: 'stopped on a failed fsync', inSyncMs }
 }
 
-/**
- * Does something that must end a validator, and waits until it ended with the exitMessage that says
- * so.
- */
+/** Runs `cause`, and waits until the validator exits with the expected message. */
 async function expectExit(
   testnet: ChaosTestnet,
   seat: Seat,

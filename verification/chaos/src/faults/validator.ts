@@ -1,6 +1,5 @@
-// The validator's program with a disk that can fail: as long as the file `fail-sync` lies beside
-// its configuration, fdatasync answers EIO, at the border between Node and the validator, and the
-// validator itself is unchanged. No part of what is shipped.
+// Test entry point that runs the unchanged validator with a failing disk: while the file
+// `fail-sync` exists beside its configuration, fdatasync fails with EIO.
 import { programFile } from '@shardnet/node/config'
 import { existsSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'

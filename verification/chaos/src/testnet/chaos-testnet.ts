@@ -16,7 +16,7 @@ import {
 } from '@shardnet/operator/local'
 import { type Seat, seatName } from '@shardnet/protocol/wire'
 
-/** A fault in the words of the `Fault` kind. */
+/** A fault, with the fields of the `Fault` kind. */
 export type FaultRequest = Pick<FaultPlan, 'action'> & Partial<FaultPlan>
 
 /** A committed block, and where its shard is meanwhile. */
@@ -30,21 +30,19 @@ export interface NewestBlock {
 
 const POLL_EVERY_MS = 100
 const ANSWER_MS = 2_000
-/** Each asking takes up to 15 s by itself. */
+/** Each attempt takes up to 15 s. */
 const ASKED_TIMES_MAX = 8
-/**
- * Nothing that should happen may take longer, on a machine that is ten times slower than a laptop.
- */
+/** The longest wait without progress; enough for a machine ten times slower than a laptop. */
 const WAIT_MS_MAX = 120_000
 
-/** Something that should happen did not, in a time that is no question of speed any more. */
+/** An expected event did not happen, and slowness cannot explain it: a liveness violation. */
 export class StuckError extends Error {
   override readonly name = 'StuckError'
 }
 
 /**
- * A testnet of real processes, as the steps of a run handle it: faults through its supervisor,
- * polling through its APIs.
+ * A handle on a local testnet: it injects faults through the supervisor and polls the validators'
+ * APIs.
  */
 export class ChaosTestnet {
   readonly name: string
@@ -83,7 +81,7 @@ export class ChaosTestnet {
     return found
   }
 
-  /** Puts one fault in; it has begun when this resolves. */
+  /** Injects a fault, and resolves when it has begun. */
   async put(fault: FaultRequest): Promise<FaultStatus> {
     const plans = [FaultPlan.parse(fault)]
     const [put] = await this.#withRetries(() => putFaults(this.#place, this.name, plans))
@@ -115,9 +113,9 @@ export class ChaosTestnet {
   }
 
   /**
-   * Waits for a fact. Its time begins anew whenever `progress` tells something else: slow is not
-   * stuck.
-   * @throws {StuckError} when it does not come.
+   * Polls until a condition holds. The timeout restarts whenever `progress` changes, so a slow
+   * machine does not fail.
+   * @throws {StuckError} after two minutes without progress.
    */
   async until(
     what: string,
@@ -151,7 +149,7 @@ export class ChaosTestnet {
     return answer
   }
 
-  /** What a validator says of itself; null when it does not answer. */
+  /** A validator's status; null if it does not answer. */
   askStatus(at: Pick<ValidatorStatus, 'httpAddress'>): Promise<RpcReply<'shardnet_status'> | null> {
     return orNull(new RpcClient(at.httpAddress).status({ timeoutMs: ANSWER_MS }))
   }

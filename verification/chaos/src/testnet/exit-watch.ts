@@ -3,17 +3,14 @@ import { StuckError, type ChaosTestnet } from './chaos-testnet.ts'
 
 const POLL_EVERY_MS = 250
 
-/**
- * Notices every end of a validator that no step of the run ordered: a validator never ends by
- * itself.
- */
+/** Polls the supervisor, and reports every exit of a validator that no step caused. */
 export class ExitWatch {
   readonly #onUnexpected: (violation: string) => void
   readonly #testnet: ChaosTestnet
-  readonly #orders = new ExpectedExits()
+  readonly #expected = new ExpectedExits()
   readonly #timer: NodeJS.Timeout
   #polling: Promise<void> | null = null
-  /** Why the last look failed. Ends are counted, so that the next one makes up for it. */
+  /** Why the last poll failed. Exits are counted, so the next poll makes up for it. */
   #pollError: string | null = null
 
   constructor(testnet: ChaosTestnet, onUnexpected: (violation: string) => void) {
@@ -22,20 +19,17 @@ export class ExitWatch {
     this.#timer = setInterval(() => void this.#poll(), POLL_EVERY_MS)
   }
 
-  /** Until the returned function is called, validators may also end as ordered. */
-  expect(order: ExpectedExit): () => void {
-    return this.#orders.open(order)
+  /** Allows these exits until the returned function is called. */
+  expect(expected: ExpectedExit): () => void {
+    return this.#expected.open(expected)
   }
 
-  /** Looks no more. */
+  /** Stops polling. */
   stop(): void {
     clearInterval(this.#timer)
   }
 
-  /**
-   * Stops with a last look at how everybody ended until now; that it cannot be had is as bad as
-   * what it might have shown.
-   */
+  /** Stops after a final poll. If that poll fails, this is reported as a violation. */
   async close(): Promise<void> {
     this.stop()
     await this.#polling
@@ -50,10 +44,10 @@ export class ExitWatch {
   }
 
   async #pollOnce(): Promise<void> {
-    const finishPoll = this.#orders.poll()
+    const finishPoll = this.#expected.poll()
     try {
       const { state, validators } = await this.#testnet.status()
-      // Without a supervisor it is the state file that answers, and that knows no reasons.
+      // Without a supervisor the status comes from the state file, which has no exit reasons.
       if (state === 'stopped') throw new StuckError('the testnet has no supervisor')
       for (const violation of finishPoll(validators)) this.#onUnexpected(violation)
       this.#pollError = null

@@ -1,6 +1,6 @@
 import type { FaultClass, Step } from '../faults/schedule.ts'
 
-/** How a validator ends by the faults that make it end itself: one exitMessage each. */
+/** The message with which a validator must exit on each fault that is fatal to it. */
 export const EXIT_MESSAGES = {
   corruptMiddle: /damage and not a cut-off write|is not what was written/,
   fillDisk: /no space left|ENOSPC/i,
@@ -21,18 +21,18 @@ const KILLS_OF: Readonly<Partial<Record<FaultClass, number>>> = {
   fillDisk: 1,
 }
 
-/** The ends that a step asks for, and no more of them. */
+/** The exits that a step may cause. */
 export interface ExpectedExit {
   /** Null: all. */
   readonly shard: number | null
   readonly validator: number | null
   readonly killsOfEach: number
   readonly killsOfAll: number
-  /** With this a victim may end itself, as often as it is started while its fault lasts. */
+  /** A victim may exit with this message, as often as it restarts during the fault. */
   readonly exitMessage: RegExp | null
 }
 
-/** What a step orders; null when nobody ends by it. Pure. */
+/** The exits that a step causes; null if it causes none. */
 export function expectedExitOf({ fault, shard, victim }: Step): ExpectedExit | null {
   const killsOfEach = KILLS_OF[fault] ?? 0
   const exitMessage =
@@ -49,12 +49,12 @@ export function expectedExitOf({ fault, shard, victim }: Step): ExpectedExit | n
   }
 }
 
-/** The ends of a validator as its supervisor reports them. */
+/** The exits of a validator, as its supervisor reports them. */
 export interface ReportedExits {
   readonly name: string
   readonly shard: number
   readonly validator: number
-  /** How often it ended until now. */
+  /** How often it has exited. */
   readonly restarts: number
   readonly lastEnd: string | null
 }
@@ -67,30 +67,29 @@ interface OpenExpectation extends ExpectedExit {
 const KILLED = /^signal SIGKILL$/
 
 /**
- * Holds the ends of validators against what the steps under way ordered. An order stays open until
- * the first look that began after its step was over: what was ordered is seen late at times, and
- * what is seen late was ordered.
+ * Matches the exits of validators with those that the running steps expect. Exits can be observed
+ * late, so an expectation stays open until the first poll that starts after its step has finished.
  */
 export class ExpectedExits {
   #open: readonly OpenExpectation[] = []
   readonly #restarts = new Map<string, number>()
 
-  /** Opens an order; the returned function says that its step is over. */
-  open(order: ExpectedExit): () => void {
-    const open: OpenExpectation = { ...order, isOver: false, kills: new Map() }
+  /** Adds an expectation. Call the returned function when its step has finished. */
+  open(expected: ExpectedExit): () => void {
+    const open: OpenExpectation = { ...expected, isOver: false, kills: new Map() }
     this.#open = [...this.#open, open]
     return () => void (open.isOver = true)
   }
 
   /**
-   * Begins a poll; the returned function takes its result, closes orders, and returns the ends
-   * that nobody ordered.
+   * Starts a poll. The returned function takes its result, closes finished expectations, and
+   * returns the unexpected exits.
    */
   poll(): (reported: readonly ReportedExits[]) => readonly string[] {
     const over = new Set(this.#open.filter(({ isOver }) => isOver))
     return (reported) => {
       const unexpected = reported.flatMap((each) => this.#unexpectedOf(each))
-      this.#open = this.#open.filter((order) => !over.has(order))
+      this.#open = this.#open.filter((expected) => !over.has(expected))
       return unexpected
     }
   }
@@ -99,8 +98,8 @@ export class ExpectedExits {
     const { name, restarts, lastEnd } = reported
     const count = restarts - (this.#restarts.get(name) ?? 0)
     this.#restarts.set(name, restarts)
-    // Only the last end is told in words: of those before it between two looks just their number is
-    // known.
+    // The supervisor reports only the reason of the last exit; earlier ones between two polls are
+    // just counted.
     return Array.from({ length: Math.max(0, count) }, (_, back) =>
       this.#unexpected(reported, back === 0 ? lastEnd : null),
     ).flat()
@@ -111,30 +110,30 @@ export class ExpectedExits {
     if (reason === null)
       return this.#hasExitMessage(reported, null) || this.#takesKill(reported)
         ? []
-        : [`${name} ended, how is not known, and no step ordered it`]
+        : [`${name} exited for an unknown reason, and no step caused it`]
     if (KILLED.test(reason))
-      return this.#takesKill(reported) ? [] : [`${name} was killed, and no step ordered it`]
-    return this.#hasExitMessage(reported, reason) ? [] : [`${name} ended by itself: ${reason}`]
+      return this.#takesKill(reported) ? [] : [`${name} was killed, and no step caused it`]
+    return this.#hasExitMessage(reported, reason) ? [] : [`${name} exited by itself: ${reason}`]
   }
 
   #hasExitMessage(reported: ReportedExits, reason: string | null): boolean {
     return this.#open.some(
-      (order) =>
-        order.exitMessage !== null &&
-        isMeant(order, reported) &&
-        (reason === null || order.exitMessage.test(reason)),
+      (expected) =>
+        expected.exitMessage !== null &&
+        isMeant(expected, reported) &&
+        (reason === null || expected.exitMessage.test(reason)),
     )
   }
 
   /**
-   * Each order kills only so often: what is beyond that was somebody else, such as a system without
-   * memory.
+   * Each expectation covers a limited number of kills. Further ones have another cause, such as the
+   * OOM killer.
    */
   #takesKill(reported: ReportedExits): boolean {
     const { name } = reported
-    const order = this.#open.find((each) => isMeant(each, reported) && killsLeft(each, name) > 0)
-    order?.kills.set(name, (order.kills.get(name) ?? 0) + 1)
-    return order !== undefined
+    const expected = this.#open.find((each) => isMeant(each, reported) && killsLeft(each, name) > 0)
+    expected?.kills.set(name, (expected.kills.get(name) ?? 0) + 1)
+    return expected !== undefined
   }
 }
 

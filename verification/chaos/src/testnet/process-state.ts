@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 
-/** What the system says of a process. A zombie is gone: it can do nothing any more. */
+/** The state of a process according to the operating system. A zombie counts as gone. */
 export type ProcessState = 'running' | 'stopped' | 'gone'
 
-/** Asks the system itself, and not who gave the order. */
+/** Asks the operating system, not the supervisor. */
 export function stateOfProcess(pid: number): ProcessState {
   return process.platform === 'linux' ? stateInStat(statOf(pid)) : stateOfLetter(letterByPs(pid))
 }

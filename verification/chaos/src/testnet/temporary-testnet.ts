@@ -6,8 +6,8 @@ import { launchTestnet, type LaunchedTestnet } from '@shardnet/operator/local'
 import { ChaosTestnet } from './chaos-testnet.ts'
 
 /**
- * Runs a play on a testnet in a temporary folder. No process of it is left; the folder stays when
- * the play found a violation or threw.
+ * Runs a scenario on a testnet in a temporary folder, and stops all its processes. The folder is
+ * kept if the scenario finds a violation or throws.
  */
 export async function withTemporaryTestnet<Seen extends { readonly violations: readonly string[] }>(
   { document, program }: { readonly document: Testnet; readonly program: string },

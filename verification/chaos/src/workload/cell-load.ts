@@ -1,14 +1,15 @@
 import type { Random } from '@shardnet/protocol/primitives'
+import { must } from '@shardnet/protocol/primitives'
 import type { RecordingClient, Outcome } from './client.ts'
 import type { Operation } from '../checks/linearizability.ts'
 import type { RegisterInput, RegisterOutput } from '../checks/register-model.ts'
 import { Payer, type SigningNetwork } from './signer.ts'
 import { TRANSFER_PAYERS } from './transfer-load.ts'
 
-/** One operation on one cell, as the process that asked for it saw it. */
+/** An operation on a cell (a key-value entry of the ledger), as its client process observed it. */
 export type CellOperationSeen = Operation<RegisterInput, RegisterOutput>
 
-/** How cells are used. */
+/** Options of a `CellLoad`. */
 export interface CellLoadOptions {
   readonly client: RecordingClient
   readonly network: SigningNetwork
@@ -38,12 +39,11 @@ interface Cell {
 type MutableOperation = { -readonly [K in keyof CellOperationSeen]: CellOperationSeen[K] }
 
 /**
- * Processes that put, compare-and-set and get a few shared cells, each as fast as its last
- * operation is committed. Keeps the history of every cell; an operation whose end nobody told stays
- * open in it.
+ * Closed-loop client processes that put, compare-and-set and get a few shared cells. Records each
+ * cell's history for the linearizability check; an operation without a response stays open in it.
  */
 export class CellLoad {
-  /** Ends of operations that no operation on a cell may have. */
+  /** Results that no cell operation may have. */
   readonly problems: string[] = []
   readonly #options: CellLoadOptions
   readonly #cells: readonly (readonly Cell[])[]
@@ -87,9 +87,9 @@ export class CellLoad {
   #next(process: Process): void {
     const { client, random } = this.#options
     const { payer } = process
-    const cells = this.#cells[payer.shard] ?? []
-    const cell = cells[random.below(cells.length)]
-    if (!this.#isRunning || cell === undefined) return
+    const cells = must(this.#cells[payer.shard], 'every shard has cells')
+    const cell = must(cells[random.below(cells.length)], 'the drawn cell exists')
+    if (!this.#isRunning) return
     const input = this.#draw(process, cell)
     const operation: MutableOperation = {
       input,
@@ -104,7 +104,7 @@ export class CellLoad {
       operation.output = this.#outputOf(input, outcome, cell.name)
       if (operation.output !== null)
         process.known.set(cell.name, knownAfter(input, operation.output))
-      // In a turn of its own: whoever told us has more to tell first.
+      // Deferred, so that the rest of the commit event is handled first.
       setImmediate(() => this.#next(process))
     })
   }
@@ -146,10 +146,7 @@ function textOf(read: string): string | null {
   return read === '' ? null : Buffer.from(read, 'hex').toString('utf8')
 }
 
-/**
- * What a process believes to be in a cell after its operation; after a mismatch it knows only that
- * it was wrong.
- */
+/** The value that a process expects in a cell after its operation; null after a mismatch. */
 function knownAfter(input: RegisterInput, output: RegisterOutput): string | null {
   if (output.kind === 'read') return output.value
   return input.kind !== 'get' && output.kind === 'done' ? input.value : null

@@ -35,11 +35,11 @@ interface PendingTransaction {
   link: ValidatorLink | null
 }
 
-/** How the client works. */
+/** Options of a `RecordingClient`. */
 export interface RecordingClientOptions {
   readonly shards: number
   readonly validators: readonly Target[]
-  /** Validators whose word is worth nothing: they may lose what they said is durable. */
+  /** Validators that may lose data, so that their acknowledgements do not count. */
   readonly forgetful: readonly Seat[]
   readonly random: Random
 }
@@ -48,26 +48,25 @@ const TICK_MS = 25
 /** Share of the ticks in which a validator that may forget is drawn like any other. */
 const FORGETFUL_SHARE = 0.3
 /**
- * Unanswered, or taken and not committed for so long, a transaction is sent to somebody else as
- * well: a copy is harmless, and one that a liar took stops its payer when 63 nonces follow it.
+ * A transaction that is not committed after this time is also sent to another validator. Duplicates
+ * are harmless, whereas one that a Byzantine validator withholds blocks its payer 63 nonces later.
  */
 const RESEND_AFTER_MS = 8_000
 
 /**
- * Sends transactions and keeps its own ledger of what it was told. Trusts acknowledgements only of
- * validators that do not lose durable data; sends the same bytes again, to others, until it hears
- * of their commit.
+ * A client that records every response in `entries`. It resends each transaction until it sees its
+ * commit, whereas the load generator keeps only totals and gives up at some point.
  */
 export class RecordingClient {
   readonly entries: HistoryEntry[] = []
-  /** Transactions that were refused for what an honest client's never are. */
+  /** Refusals that an honest client must never get. */
   readonly refusals: string[] = []
   readonly #options: RecordingClientOptions
   readonly #links: readonly ValidatorLink[]
   readonly #byTag = new Map<string, PendingTransaction>()
   /** Those of `#byTag` by the number of their entry, under which the links know them. */
   readonly #byRow = new Map<number, PendingTransaction>()
-  /** Links tell uses of a row apart by these; here each is used once. */
+  /** Links distinguish reuses of a row by its generation; here each row is used once. */
   readonly #generations: number[] = []
   readonly #heights: number[]
   /** Heights whose event was taken already, by shard. */
@@ -103,8 +102,8 @@ export class RecordingClient {
   }
 
   /**
-   * Sent, and not seen in a commit event yet. What nobody acknowledged counts too: somebody may at
-   * any time, also while the validators are stopped.
+   * Transactions sent but not yet seen committed. Unacknowledged ones count too, because they may
+   * still commit.
    */
   get underWay(): number {
     let count = 0
@@ -114,7 +113,7 @@ export class RecordingClient {
 
   /** Height of the newest event of a shard. */
   heightOf(shard: number): number {
-    return this.#heights[shard] ?? 0
+    return must(this.#heights[shard], 'the shard exists')
   }
 
   start(): void {
@@ -127,10 +126,7 @@ export class RecordingClient {
     for (const link of this.#links) link.close()
   }
 
-  /**
-   * Sends a transaction of a payer of that shard, for as long as it takes; `onOutcome` hears of its
-   * commit.
-   */
+  /** Sends a transaction to its payer's shard until it commits, and then calls `onOutcome`. */
   submit(shard: number, signed: SignedTransaction, onOutcome: (outcome: Outcome) => void): void {
     const entry: HistoryEntry = {
       id: signed.id,
@@ -207,10 +203,7 @@ export class RecordingClient {
     }
   }
 
-  /**
-   * All of one tick goes to one validator, the next tick to another; seldom to one whose word is
-   * worth nothing.
-   */
+  /** Picks the validator for this tick's transactions; less often one that may lose data. */
   #drawLink(shard: number): ValidatorLink | undefined {
     const { random } = this.#options
     const ready = this.#links.filter((link) => link.isReady && link.target.shard === shard)
@@ -227,7 +220,7 @@ export class RecordingClient {
     link.flush()
   }
 
-  /** Somebody has it; where that one never forgets, it is a promise. */
+  /** A validator has the transaction. `isDurable` is false if that is no guarantee. */
   #onTaken(row: number, isDurable: boolean): void {
     const entry = this.entries[row]
     if (isDurable && entry?.isAcknowledged === false) {
@@ -241,7 +234,7 @@ export class RecordingClient {
   }
 
   #onRefused(row: number, code: RefusalName | 'unknown'): void {
-    // A copy of what was taken before: its commit event will tell, or it is sent again later.
+    // A duplicate: either its commit event follows, or it is sent again later.
     if (code === 'NONCE_USED' || code === 'NONCE_TAKEN') return this.#onTaken(row, false)
     const pending = this.#byRow.get(row)
     // Answered, and asked again when it is overdue.
@@ -257,7 +250,7 @@ export class RecordingClient {
     const seen = this.#seenHeights[shard]
     if (seen === undefined || seen.has(height)) return
     seen.add(height)
-    this.#heights[shard] = Math.max(height, this.#heights[shard] ?? 0)
+    this.#heights[shard] = Math.max(height, this.heightOf(shard))
     for (const { count, tags, results, reads } of event.batches) {
       for (let index = 0; index < count; index++) {
         const tag = hexOf(tags.subarray(index * TAG_BYTES, (index + 1) * TAG_BYTES))

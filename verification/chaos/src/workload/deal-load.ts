@@ -3,7 +3,7 @@ import { LOCK_FEE, shardOfKey, type DealTerms } from '@shardnet/protocol/wire'
 import type { RecordingClient } from './client.ts'
 import { Payer, type SigningNetwork } from './signer.ts'
 
-/** How deals are made. */
+/** Options of a `DealLoad`. */
 export interface DealLoadOptions {
   readonly client: Pick<RecordingClient, 'heightOf' | 'submit'>
   readonly network: SigningNetwork
@@ -13,19 +13,19 @@ export interface DealLoadOptions {
   readonly balance: number
 }
 
-/** The accounts of each shard that lock, and do nothing else. */
+/** The accounts of each shard that send lock transactions and nothing else. */
 const FIRST_PAYER = 128
 const PAYERS = 32
 const IN_FLIGHT_MAX = 24
 const VALID_FOR_HEIGHTS = 9_000
 /** Short, because the end of a run waits for the last escrow, at one block a second. */
 export const DEADLINE_HEIGHTS = 20
-/** Share of deals with a payer who never comes, and of those with one who cannot pay. */
+/** Share of the deals with an absent payer, and also of those with a payer who lacks the funds. */
 const ODD_SHARE = 0.04
 
 /**
- * Deals of two or three payers in different shards. Each pays two new addresses that nobody else
- * pays, so the balances at the end show what it did, whatever decisions were reported.
+ * Deals (atomic transfers) of two or three payers in different shards. Each pays two fresh
+ * addresses, so the final balances show its outcome, whatever the validators reported.
  */
 export class DealLoad {
   readonly #options: DealLoadOptions
@@ -41,7 +41,7 @@ export class DealLoad {
     )
   }
 
-  /** Sends the locks of one deal, unless one of its payers has too many under way. */
+  /** Sends the lock transactions of one deal, unless one of its payers has too many in flight. */
   create(): void {
     const { client, random, shards, balance } = this.#options
     const coordinator = random.below(shards)
@@ -74,8 +74,8 @@ export class DealLoad {
   }
 
   /**
-   * When the network is at rest: every deal paid all its payees or none, and each payer paid its
-   * fees and its share of those that did. `balanceOf` is 0 for an address without an account.
+   * Checks, on an idle network, that every deal paid all its payees or none, and that each payer
+   * paid exactly its fees and its share. `balanceOf` is 0 for an address without an account.
    */
   async check(balanceOf: (shard: number, address: string) => Promise<number>) {
     const { shards, balance } = this.#options

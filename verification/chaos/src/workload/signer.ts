@@ -24,7 +24,7 @@ export interface SigningNetwork {
 /** A signed transaction and the two names it goes by. */
 export interface SignedTransaction {
   readonly bytes: Uint8Array
-  /** Hash of the bytes: names it in the client's ledger. */
+  /** The hash of the bytes, which identifies it in the client's history. */
   readonly id: string
   /** Names it in commit events. */
   readonly tag: string
@@ -32,7 +32,7 @@ export interface SignedTransaction {
 
 /**
  * One account of the genesis that can pay. Each of its transactions has the next nonce, unless
- * another one is options.
+ * another one is given.
  */
 export class Payer {
   readonly shard: number
@@ -82,7 +82,7 @@ function signed(bytes: Uint8Array): SignedTransaction {
   return { bytes, id: idOf(bytes), tag: hexOf(signature.subarray(0, TAG_BYTES)) }
 }
 
-/** The name of a transaction in the client's ledger. */
+/** The identifier of a transaction in the client's history. */
 export function idOf(transaction: Uint8Array): string {
   return createHash('sha256').update(transaction).digest('hex')
 }

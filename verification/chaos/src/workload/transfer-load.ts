@@ -1,9 +1,10 @@
 import { NonceTracker, PaymentSource } from '@shardnet/load-generator'
+import { must } from '@shardnet/protocol/primitives'
 import type { DealLoad } from './deal-load.ts'
 import type { RecordingClient } from './client.ts'
 import { Payer, type SigningNetwork } from './signer.ts'
 
-/** How transfers are made. */
+/** Options of a `TransferLoad`. */
 export interface TransferLoadOptions {
   readonly client: RecordingClient
   readonly network: SigningNetwork
@@ -74,9 +75,8 @@ export class TransferLoad {
     if (deals !== null && ++this.#turn % DEAL_ONE_IN === 0) return deals.create()
     const { payerShard, payerIndex, payeeShard, payeeIndex } = this.#source.next()
     const account = payerShard * TRANSFER_PAYERS + payerIndex
-    const payer = this.#payers[account]
-    const payee = this.#payers[payeeShard * TRANSFER_PAYERS + payeeIndex]
-    if (payer === undefined || payee === undefined) return
+    const payer = must(this.#payers[account], 'the payer exists')
+    const payee = must(this.#payers[payeeShard * TRANSFER_PAYERS + payeeIndex], 'the payee exists')
     if (this.#nonces.outstandingOf(account) >= IN_FLIGHT_MAX) return
     const nonce = this.#nonces.take(account)
     if (nonce === null) return

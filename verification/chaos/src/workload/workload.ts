@@ -16,12 +16,12 @@ const CROSS_SHARD = 0.3
 const IN_FLIGHT_METRIC = 'shardnet_crossshard_outbox_in_flight'
 export const ESCROWS_METRIC = 'shardnet_ledger_escrows'
 
-/** How the honest load works. */
+/** Options of a `Workload`. */
 export interface WorkloadOptions {
   readonly seed: number
   /** Transfers per second over all shards. */
   readonly rate: number
-  /** Validators whose word is worth nothing. */
+  /** Validators that the safety check treats as faulty. */
   readonly faulty: readonly Seat[]
   /** Validators that may lose what they acknowledged; by default the faulty ones. */
   readonly forgetful?: readonly Seat[]
@@ -30,8 +30,8 @@ export interface WorkloadOptions {
 }
 
 /**
- * An honest client with a ledger of what it was told: it transfers, makes deals, uses cells, and in
- * the end holds the files against its ledger.
+ * The honest load of every scenario: transfers, deals and cell operations. `verify` compares its
+ * recorded history with the validators' files.
  */
 export class Workload {
   readonly client: RecordingClient
@@ -86,9 +86,9 @@ export class Workload {
   }
 
   /**
-   * Ends the sending; waits until everything that was sent is committed, no escrow is left, and
-   * these validators are in sync. Then it reads what the deals paid.
-   * @throws {StuckError} when it does not come to that.
+   * Stops sending, and waits until every transaction is committed, no escrow is left, and these
+   * validators are in sync. Then it checks the balances of the deals.
+   * @throws {StuckError} if progress stops.
    */
   async drain(testnet: ChaosTestnet, seats: readonly Seat[]): Promise<void> {
     this.stopSending()
@@ -116,7 +116,7 @@ export class Workload {
     this.#dealVerdict = (await this.#deals?.check(balanceOf)) ?? null
   }
 
-  /** Holds everything that the client was told against the files of the stopped validators. */
+  /** Compares the client's history with the files of the stopped validators. */
   async verify(
     last: TestnetStatus,
   ): Promise<CheckedFigures & { readonly violations: readonly string[] }> {
