@@ -10,10 +10,7 @@ import { LaunchedTestnet, type Member } from './platform/launch-testnet.ts'
 import { type Monitoring, Platform } from './platform/platform.ts'
 import { preflight } from './preflight/preflight.ts'
 
-/**
- * Everything that `pulumi up` does. What can be known to be wrong is said before the first
- * resource.
- */
+/** The Pulumi program. It reports every detectable problem before it creates the first resource. */
 export async function program(): Promise<Record<string, unknown>> {
   const parsed = parseConfig(readStackConfig(), new Date().toISOString().slice(0, 10))
   if (parsed.kind === 'problems') throw new pulumi.RunError(problemsText(parsed.problems))

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
 import { threeClouds } from './example-config.ts'
-import { Worlds } from './worlds.ts'
+import { MockRunner } from './mock-runner.ts'
 
-const worlds = new Worlds()
-after(() => worlds.close())
+const runner = new MockRunner()
+after(() => runner.close())
 
 describe('EKS', () => {
   test('lets the admins of the stack in, for as long as anything runs there', async () => {
     const [aws] = threeClouds.clouds
     const admins = ['arn:aws:iam::123456789012:role/ops', 'arn:aws:iam::123456789012:user/eve']
-    const { asked, error } = await worlds.run({ ...threeClouds, clouds: [aws], admins })
+    const { asked, error } = await runner.run({ ...threeClouds, clouds: [aws], admins })
     assert.equal(error, null)
     const of = (type: string) => asked.filter((each) => each.type === type)
     const entries = of('aws:eks/accessEntry:AccessEntry')

@@ -107,7 +107,7 @@ describe('a configuration', () => {
     ['a day that is none', { ...threeClouds, expires: 'soon' }, ['expires']],
     ['a day that is past', { ...threeClouds, expires: '2026-11-30' }, ['expires']],
     [
-      'room only on spot machines',
+      'capacity only on spot machines',
       withClouds({ ...aws, machines: 1, spotMachines: 50 }),
       ['clouds'],
     ],

@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { threeClouds } from './example-config.ts'
-import { Worlds } from './worlds.ts'
+import { MockRunner } from './mock-runner.ts'
 
-const worlds = new Worlds()
-after(() => worlds.close())
+const runner = new MockRunner()
+after(() => runner.close())
 
 describe('an existing cluster', () => {
   const server = createServer((request, response) => {
@@ -52,7 +52,7 @@ describe('an existing cluster', () => {
 
   test('is used as it is: only the platform and the testnet are made', async () => {
     const file = kubeconfig('right', address(), 'right')
-    const { asked, error } = await worlds.run(configOf(file))
+    const { asked, error } = await runner.run(configOf(file))
     assert.equal(error, null)
     assert.ok(
       asked.every(({ type }) =>
@@ -71,7 +71,7 @@ describe('an existing cluster', () => {
   test('that cannot be used is named by its key, all of them at once, and nothing is made', async () => {
     const broken = join(folder, 'broken')
     writeFileSync(broken, 'not: a kubeconfig')
-    const { asked, error } = await worlds.run(
+    const { asked, error } = await runner.run(
       configOf(
         join(folder, 'missing'),
         broken,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
 import { threeClouds } from './example-config.ts'
-import { Worlds } from './worlds.ts'
+import { MockRunner } from './mock-runner.ts'
 
-const worlds = new Worlds()
-after(() => worlds.close())
+const runner = new MockRunner()
+after(() => runner.close())
 
 const [, gcp] = threeClouds.clouds
 
@@ -18,7 +18,7 @@ describe('GKE', () => {
     ] as const) {
       const clouds = [{ ...gcp, machines, spotMachines: 2 }]
       const testnet = { ...threeClouds.testnet, shards: 1 }
-      const { asked, error } = await worlds.run({ ...threeClouds, testnet, clouds })
+      const { asked, error } = await runner.run({ ...threeClouds, testnet, clouds })
       assert.equal(error, null)
       const pools = asked
         .filter(({ type }) => type === 'gcp:container/nodePool:NodePool')
@@ -31,7 +31,7 @@ describe('GKE', () => {
     }
   })
   test('has its services enabled before anything needs them', async () => {
-    const { asked, error } = await worlds.run({ ...threeClouds, clouds: [gcp] })
+    const { asked, error } = await runner.run({ ...threeClouds, clouds: [gcp] })
     assert.equal(error, null)
     const after = new Map(asked.map((each) => [`${each.type}::${each.name}`, each.after]))
     const service = 'gcp:projects/service:Service::'

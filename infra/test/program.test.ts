@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { threeClouds, threeHubs } from './example-config.ts'
-import type { Asked, WorldRun } from './world.ts'
-import { Worlds } from './worlds.ts'
+import type { Asked, MockRun } from './mock-run.ts'
+import { MockRunner } from './mock-runner.ts'
 
-const worlds = new Worlds()
-let run: WorldRun
+const runner = new MockRunner()
+let run: MockRun
 const placeOf = ({ type, name }: Asked): string => `${type}::${name}`
 const of = (type: string): readonly Asked[] => run.asked.filter((asked) => asked.type === type)
 const records = (value: unknown): readonly Record<string, unknown>[] =>
@@ -13,14 +13,14 @@ const records = (value: unknown): readonly Record<string, unknown>[] =>
 const record = (value: unknown): Record<string, unknown> => ({ ...(value as object) })
 
 before(async () => {
-  run = await worlds.run(threeClouds)
+  run = await runner.run(threeClouds)
 })
-after(() => worlds.close())
+after(() => runner.close())
 
 test('a date that stands in YAML without quotes is a date', async () => {
   const budget = { ...threeClouds.budget, from: '2026-12-01T00:00:00Z' }
   const expires = '2099-12-31 00:00:00 +0000 UTC'
-  const { error, outputs } = await worlds.run({
+  const { error, outputs } = await runner.run({
     ...threeClouds,
     budget,
     expires,
@@ -134,7 +134,7 @@ describe('three clouds', () => {
     const exits = ['198.51.100.21/32', '198.51.100.22/32', '198.51.100.23/32']
     for (const [index, config] of threeHubs.entries()) {
       const { hub } = config
-      const { asked, error } = await worlds.run(config)
+      const { asked, error } = await runner.run(config)
       assert.equal(error, null)
       const placed = asked.filter(
         ({ name, inputs }) =>
@@ -241,7 +241,7 @@ describe('three clouds', () => {
   test('pull the operators’ image as that of the validators', async () => {
     const imagePullSecrets = [{ name: 'registry' }]
     const testnet = { ...threeClouds.testnet, imagePullSecrets }
-    const { asked, error } = await worlds.run({ ...threeClouds, testnet })
+    const { asked, error } = await runner.run({ ...threeClouds, testnet })
     assert.equal(error, null)
     const operators = asked.filter(({ name }) => name.endsWith('-operator'))
     assert.equal(operators.length, 3)
@@ -277,7 +277,7 @@ describe('three clouds', () => {
 
 describe('nothing is made', () => {
   test('when the configuration is wrong: all of it is said, with the keys to set', async () => {
-    const { asked, error } = await worlds.run({
+    const { asked, error } = await runner.run({
       ...threeClouds,
       image: 'shardnet',
       owner: 'Team A',
@@ -296,7 +296,7 @@ describe('nothing is made', () => {
   }
   for (const [index, [cloud, refuse]] of Object.entries(whoami).entries()) {
     test(`when ${cloud} does not know us any more`, async () => {
-      const { asked, error } = await worlds.run(threeClouds, { refuse })
+      const { asked, error } = await runner.run(threeClouds, { refuse })
       assert.deepEqual(asked, [])
       assert.match(
         error ?? '',
@@ -309,14 +309,14 @@ describe('nothing is made', () => {
 
   test('when AWS has credentials and no region: the variable to set is named', async () => {
     const refusal = 'default_7_48_0 has a problem: missing region information\nMake sure…'
-    const { asked, error } = await worlds.run(threeClouds, { refuse: whoami.aws, refusal })
+    const { asked, error } = await runner.run(threeClouds, { refuse: whoami.aws, refusal })
     assert.deepEqual(asked, [])
     assert.match(error ?? '', /shardnet:clouds\[0\]: .*set AWS_REGION/)
   })
 
   test('when the quota of an account at AWS or GCP is too small, which they are asked for', async () => {
     const [aws, gcp, azure] = threeClouds.clouds
-    const { asked, error } = await worlds.run({
+    const { asked, error } = await runner.run({
       ...threeClouds,
       clouds: [{ ...aws, machines: 5 }, { ...gcp, machines: 9 }, azure],
     })
@@ -329,7 +329,7 @@ describe('nothing is made', () => {
   })
 
   test('when only an estimate is asked for', async () => {
-    const { asked, outputs, error } = await worlds.run({ ...threeClouds, estimateOnly: true })
+    const { asked, outputs, error } = await runner.run({ ...threeClouds, estimateOnly: true })
     assert.equal(error, null)
     assert.deepEqual(asked, [])
     assert.ok(Number(outputs['usdPerHour']) > 4)
@@ -344,15 +344,15 @@ test('a launch that failed anywhere names what failed, and the next one asks for
       testnet: { ...threeClouds.testnet, shards: 1 },
       clouds: [{ ...cloud, spotMachines: 2, spotPricePerHour: 0.1 }],
     }
-    const whole = await worlds.run(config)
+    const whole = await runner.run(config)
     assert.equal(whole.error, null)
     for (const asked of whole.asked) {
       // A component is no request to a cloud, it cannot fail.
       if (!asked.isCustom) continue
-      const failed = await worlds.run(config, { failAt: placeOf(asked) })
+      const failed = await runner.run(config, { failAt: placeOf(asked) })
       assert.match(failed.error ?? '', new RegExp(`${asked.name} cannot be made`), placeOf(asked))
     }
-    const again = await worlds.run(config)
+    const again = await runner.run(config)
     assert.equal(again.error, null)
     assert.deepEqual(again.asked.map(place).toSorted(), whole.asked.map(place).toSorted())
   }

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
 import { threeClouds, threeHubs } from './example-config.ts'
-import { Worlds } from './worlds.ts'
+import { MockRunner } from './mock-runner.ts'
 
-const worlds = new Worlds()
-after(() => worlds.close())
+const runner = new MockRunner()
+after(() => runner.close())
 const record = (value: unknown): Record<string, unknown> => ({ ...(value as object) })
 
 describe('spot machines', () => {
   test('keep validators off, and every machine of a pool has an address', async () => {
     const taint = { key: 'shardnet.dev/spot', value: 'true', effect: 'NO_SCHEDULE' }
-    const runs = await Promise.all(threeHubs.map((config) => worlds.run(config)))
+    const runs = await Promise.all(threeHubs.map((config) => runner.run(config)))
     const asked = runs.flatMap((each) => each.asked)
     const inAny = (type: string) => asked.filter((each) => each.type === type)
     for (const { name, inputs } of inAny('aws:eks/nodeGroup:NodeGroup')) {
@@ -47,7 +47,7 @@ describe('spot machines', () => {
 
   test('take the load generators, unless the load says where it runs', async () => {
     const specOf = async (load: object) => {
-      const { asked, error } = await worlds.run({ ...threeClouds, load })
+      const { asked, error } = await runner.run({ ...threeClouds, load })
       assert.equal(error, null)
       const test = asked.find(({ type }) => type.endsWith(':LoadTest'))
       return record(test?.inputs['spec'])

@@ -16,7 +16,7 @@ export interface NodePool {
   readonly countMax: number
 }
 
-/** What every cluster is told, whatever the cloud. */
+/** The inputs that the clusters of all clouds share. */
 export interface ClusterArgs {
   readonly region: string
   /** First two bytes of the network's block are 10 and this: clusters do not overlap. */
@@ -30,7 +30,7 @@ export interface ClusterArgs {
   readonly tags: Readonly<Record<string, string>>
 }
 
-/** What every cluster gives, whatever the cloud. */
+/** The outputs that the clusters of all clouds share. */
 export interface Cluster {
   readonly cloud: 'aws' | 'gcp' | 'azure' | 'other'
   readonly region: string
@@ -90,16 +90,12 @@ export const SPOT_PLACE = {
   },
 } as const
 
-/**
- * Month after month; the alert comes at four fifths, and when the forecast says that all will be
- * used.
- */
+/** Monthly budget alerts, in percent: at 80 % spent, and at a forecast of 100 %. */
 export const BUDGET_THRESHOLDS = { actual: 80, forecast: 100 } as const
 
 /**
- * The only ports that machines open to the world: all from which API servers deal out NodePorts.
- * Managed clusters fix that range, so a narrower one would shut gateways off. Nothing but gateways
- * has a NodePort here.
+ * The only ports open to the internet: the whole NodePort range. Managed clusters fix that range,
+ * so a narrower one would cut off gateways. Only gateways have NodePorts.
  */
 export const GATEWAY_PORTS = { from: 30_000, to: 32_767 } as const
 

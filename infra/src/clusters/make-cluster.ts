@@ -3,7 +3,7 @@ import { clusterNameOf, type MadeCloud, type StackConfig } from '../config/stack
 import type { Cluster, ClusterArgs } from './cluster.ts'
 import { poolsOf } from './pools.ts'
 
-/** A cluster that was there before us. */
+/** A cluster that the stack uses but did not create. */
 class ExistingCluster implements Cluster {
   readonly cloud = 'other'
   readonly ready: readonly pulumi.Resource[] = []
@@ -18,7 +18,7 @@ class ExistingCluster implements Cluster {
   }
 }
 
-/** What a cluster is told of its hub: to be it, or to let it in. */
+/** A cluster's relation to the hub: it is the hub, or must admit it. */
 type HubPart =
   | { readonly isHub: true }
   | { readonly isHub: false; readonly exit: Cluster['hubExit'] }
@@ -53,7 +53,7 @@ export async function makeCluster(
   }
 }
 
-/** First network is 10.16: lower ones are what people's own networks tend to use. */
+/** The first network is 10.16, because lower ranges are often in use. */
 const FIRST_NETWORK = 16
 
 function argsOf(

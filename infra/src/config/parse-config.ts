@@ -12,7 +12,7 @@ import {
   type CloudConfig,
 } from './stack-config.ts'
 
-/** A configuration that is right, or everything that is wrong with it. */
+/** A valid configuration, or all of its problems. */
 export type Parsed =
   | { readonly kind: 'config'; readonly config: StackConfig }
   | { readonly kind: 'problems'; readonly problems: readonly Problem[] }
@@ -90,7 +90,7 @@ function layoutProblems(config: StackConfig): readonly Problem[] {
       ? [
           {
             key: keyOf(['clouds']),
-            text: `on-demand machines have room for ${capacity} validators (${VALIDATORS_PER_VCPU} a vCPU), the testnet has ${needed}; spot machines do not count`,
+            text: `on-demand machines have capacity for ${capacity} validators (${VALIDATORS_PER_VCPU} a vCPU), the testnet has ${needed}; spot machines do not count`,
           },
         ]
       : []),
@@ -135,7 +135,7 @@ function spotProblems(config: StackConfig): readonly Problem[] {
   )
 }
 
-/** Validators that an entry has room for. */
+/** How many validators the machines of an entry of `clouds` can run. */
 export function capacityOf(cloud: CloudConfig): number {
   if (!isMade(cloud)) return cloud.validatorsMax
   return cloud.machines * vcpusOf(cloud) * VALIDATORS_PER_VCPU

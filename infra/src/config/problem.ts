@@ -28,7 +28,7 @@ export function keyOf(path: readonly PropertyKey[]): string {
   return `shardnet:${text.replace(/^\./, '')}`
 }
 
-/** What a person reads: one line each. */
+/** Formats problems, one per line. */
 export function problemsText(problems: readonly Problem[]): string {
   const lines = problems.map(({ key, text }) => `  ${key}: ${text}`)
   return `Nothing was made. The stack's configuration has ${problems.length} problem${problems.length === 1 ? '' : 's'}:\n${lines.join('\n')}`

@@ -160,13 +160,13 @@ export function isMade(cloud: CloudConfig): cloud is MadeCloud {
   return cloud.cloud !== 'existing'
 }
 
-/** What the stack says of its Testnet's `spec`. */
+/** The `spec` of the stack's Testnet. */
 export function testnetSpecOf({ image, testnet }: StackConfig): Readonly<Record<string, unknown>> {
   const { name: _name, spread: _spread, placement: _placement, ...spec } = testnet
   return { ...spec, image }
 }
 
-/** What the stack says of its LoadTest's `spec`. */
+/** The `spec` of the stack's LoadTest. */
 export function loadSpecOf(
   load: NonNullable<StackConfig['load']>,
   testnet: string,

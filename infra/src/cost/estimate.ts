@@ -1,5 +1,5 @@
-// infra/ lies outside of the root install, so the price table is reached by its path: it is plain
-// data and one pure function, and imports no package. tools/tidy/arrows.ts names this file.
+// infra/ is not a workspace, so it imports the price table by path. That module is plain data and
+// one pure function, and imports no package.
 import {
   priced,
   pricesOf,
@@ -105,7 +105,7 @@ function coresOf(cloud: string, region: string, machineType: string): number | u
   return machines.find((each) => each.machineType === machineType)?.cores
 }
 
-/** What a person reads before they agree to it. */
+/** Formats the cost estimate for the preview. */
 export function estimateText({ asOf, clusters, usdPerHour, notes }: Estimate): string {
   const money = (usd: number): string => `$${usd.toFixed(2)}`
   return [

@@ -16,10 +16,7 @@ export interface Member {
   readonly platform: Platform
 }
 
-/**
- * Tells the hub of its members, then of the testnet. Everything is removed in the opposite order:
- * first the testnet.
- */
+/** Creates the Cluster objects in the hub, then the Testnet. Deletion runs in reverse order. */
 export class LaunchedTestnet extends pulumi.ComponentResource {
   readonly testnet: CustomResource
 
@@ -84,7 +81,7 @@ export class LaunchedTestnet extends pulumi.ComponentResource {
 
 const WEIGHT_MAX = 100
 
-/** A share of the testnet by room, as a whole number from 1 to 100. */
+/** A cluster's placement weight, from 1 to 100, in proportion to its capacity. */
 function weightOf(validatorsMax: number, members: readonly Member[]): number {
   const largest = Math.max(...members.map((member) => member.validatorsMax))
   return Math.max(1, Math.round((validatorsMax / largest) * WEIGHT_MAX))

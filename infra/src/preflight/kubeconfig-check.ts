@@ -38,7 +38,7 @@ const Kubeconfig = z.looseObject({
   ),
 })
 
-/** A kubeconfig that answers, or the one sentence that says why it does not. */
+/** A working kubeconfig, or the reason why it does not work. */
 export type KubeconfigCheck =
   | { readonly kind: 'answers'; readonly text: string }
   | { readonly kind: 'problem'; readonly problem: string }

@@ -14,8 +14,8 @@ export interface Preflight {
 }
 
 /**
- * Asks every cloud who we are and what it allows, and every existing cluster for its version. All
- * at once; nothing is changed by it.
+ * Checks credentials and quotas of every cloud and the version of every existing cluster,
+ * concurrently and read-only.
  */
 export async function preflight(config: StackConfig, estimated: Estimate): Promise<Preflight> {
   const { clouds } = config
@@ -46,7 +46,7 @@ export async function preflight(config: StackConfig, estimated: Estimate): Promi
   return { problems: quotaProblems({ ...config, quotas }, estimated), kubeconfigs }
 }
 
-/** Null when the cloud knows us. Each SDK is loaded only when its cloud is used: they are heavy. */
+/** Null if the cloud accepts the credentials. The SDKs are large, so each is loaded on demand. */
 async function credentialsRefusal(
   cloud: Exclude<CloudConfig, { cloud: 'existing' }>,
 ): Promise<string | null> {

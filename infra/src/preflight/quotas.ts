@@ -60,7 +60,7 @@ async function quotaOf(cloud: MadeCloud): Promise<Quota> {
   }
 }
 
-/** Who may make machines may still not be allowed to ask for quotas: then nothing is known. */
+/** An account may lack the permission to read quotas; they are then unknown. */
 async function answersOf(
   names: Readonly<Record<string, string>>,
   ask: (name: string) => Promise<number>,

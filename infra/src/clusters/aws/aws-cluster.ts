@@ -18,7 +18,10 @@ import { awsRole, eksAdmin } from './aws-roles.ts'
 import { diskGib } from '../disk-size.ts'
 import { hubPool } from '../pools.ts'
 
-/** Network, name service, identities of pods, disks; with what their own defaults lack. */
+/**
+ * EKS add-ons for networking, DNS, pod identity and disks, with the settings that their defaults
+ * lack.
+ */
 const ADDONS = {
   'vpc-cni': {
     // Without it network policies are stored and not enforced.
@@ -40,8 +43,8 @@ export interface AwsClusterArgs extends ClusterArgs {
 }
 
 /**
- * EKS, from plain resources: each of them is seen by the tests, which the packaged component would
- * hide.
+ * An EKS cluster. It uses plain resources, because the packaged component would hide them from
+ * tests.
  */
 export class AwsCluster extends pulumi.ComponentResource implements Cluster {
   readonly cloud = 'aws'

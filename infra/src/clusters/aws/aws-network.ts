@@ -10,7 +10,7 @@ const ZONES = 3
  */
 const ZONES_WITHOUT_EKS = ['use1-az3', 'cac1-az3', 'usw1-az2']
 
-/** Where the network lies and what it lets in. */
+/** The location of the VPC and the traffic that it admits. */
 export interface AwsNetworkArgs {
   readonly networkIndex: number
   readonly hasHub: boolean

@@ -4,13 +4,13 @@ import * as iam from '@pulumi/aws/iam/index.js'
 
 const MANAGED = 'arn:aws:iam::aws:policy'
 
-/** A role that a service of AWS takes on, with policies of AWS. */
+/** An IAM role that an AWS service assumes, with AWS-managed policies. */
 export interface AwsRole {
   readonly arn: pulumi.Output<string>
   readonly attachments: readonly pulumi.Resource[]
 }
 
-/** Made before what uses it, and removed after. */
+/** Creates an IAM role. It is created before its users and deleted after them. */
 export function awsRole(
   name: string,
   service: string,

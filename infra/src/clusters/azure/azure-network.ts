@@ -12,7 +12,7 @@ import { GATEWAY_PORTS, type ClusterArgs } from '../cluster.ts'
 
 /** Role by which AKS uses a network that is not its own. */
 const NETWORK_CONTRIBUTOR = '4d97b98b-1d4f-4787-a291-c67834d212e7'
-/** Of 16 addresses, the largest that Azure gives. */
+/** A public IP prefix of 16 addresses, the largest that Azure grants. */
 const PREFIX_LENGTH = 28
 
 /** The network of a cluster, and who may use it. */

@@ -28,7 +28,7 @@ const NODE_ROLES = [
   'roles/artifactregistry.reader',
 ]
 
-/** A project that never had a cluster has none of them. */
+/** The Google Cloud APIs to enable; a new project has none of them. */
 const APIS = ['compute', 'container', 'cloudkms', 'iam', 'cloudresourcemanager', 'billingbudgets']
 /** Zones of a pool, as GKE chooses them itself. */
 const ZONES_MAX = 3
@@ -241,8 +241,8 @@ export class GcpCluster extends pulumi.ComponentResource implements Cluster {
 }
 
 /**
- * A regional pool begins with as many machines in each of its zones. So it lies in as many zones as
- * divide its count.
+ * A regional pool starts with the same number of machines in each zone, so the number of its zones
+ * must divide its size.
  */
 function nodePoolShape({ kind, count, countMax }: NodePool, zones: pulumi.Output<string[]>) {
   const nodeLocations = zones.apply((names) => {

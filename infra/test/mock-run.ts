@@ -13,8 +13,8 @@ export interface Asked {
   readonly after: readonly string[]
 }
 
-/** What became of a run of the program under mocks. */
-export interface WorldRun {
+/** The result of running the program under Pulumi's mocks. */
+export interface MockRun {
   readonly asked: readonly Asked[]
   /** Plain values. */
   readonly outputs: Readonly<Record<string, unknown>>
@@ -24,8 +24,8 @@ export interface WorldRun {
   readonly error: string | null
 }
 
-/** What can go wrong in a world. */
-export interface WorldFaults {
+/** Failures to inject into a run under mocks. */
+export interface MockFaults {
   /** The resource `type::name` cannot be made. */
   readonly failAt?: string
   /** Calls of this function are refused, as with expired credentials. */
@@ -41,8 +41,8 @@ export interface WorldFaults {
 export async function runIn(
   config: Readonly<Record<string, unknown>>,
   program: () => Promise<Record<string, unknown>>,
-  faults: WorldFaults = {},
-): Promise<WorldRun> {
+  faults: MockFaults = {},
+): Promise<MockRun> {
   const asked: Asked[] = []
   // A resource that fails is a rejection that nobody handles: under the real engine it ends the
   // process.
@@ -110,7 +110,7 @@ class RecordingMonitor extends MockMonitor {
 
   constructor(
     asked: Asked[],
-    { failAt, refuse, refusal = 'ExpiredToken: the security token is expired' }: WorldFaults,
+    { failAt, refuse, refusal = 'ExpiredToken: the security token is expired' }: MockFaults,
   ) {
     super({
       newResource: ({ type, name, inputs }) => {

@@ -1,0 +1,35 @@
+import { Worker } from 'node:worker_threads'
+import type { MockFaults, MockRun } from './mock-run.ts'
+
+/**
+ * Runs the program under mocks in a worker thread, because the test runner's promise hooks would
+ * cost more than the program.
+ */
+export class MockRunner {
+  readonly #worker = new Worker(new URL('mock-worker.ts', import.meta.url), { stdout: true })
+  readonly #waiting = new Map<number, PromiseWithResolvers<MockRun>>()
+  #nextId = 1
+
+  constructor() {
+    this.#worker.on('message', ({ id, run }: { readonly id: number; readonly run: MockRun }) => {
+      this.#waiting.get(id)?.resolve(run)
+      this.#waiting.delete(id)
+    })
+    this.#worker.on('error', (error) => {
+      for (const { reject } of this.#waiting.values()) reject(error)
+    })
+  }
+
+  /** Rejects when the worker itself fails, which is a mistake of the test. */
+  run(config: Readonly<Record<string, unknown>>, faults: MockFaults = {}): Promise<MockRun> {
+    const id = this.#nextId++
+    const waiting = Promise.withResolvers<MockRun>()
+    this.#waiting.set(id, waiting)
+    this.#worker.postMessage({ id, config, faults }, [])
+    return waiting.promise
+  }
+
+  async close(): Promise<void> {
+    await this.#worker.terminate()
+  }
+}
