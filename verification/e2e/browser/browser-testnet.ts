@@ -7,7 +7,7 @@ import { E2eError } from '../cluster/e2e-error.ts'
 
 const CLI = programFile('cli/src/main.ts')
 
-/** A testnet of real processes in a folder of its own, handled by the commands that people use. */
+/** A local testnet in a temporary folder, driven through the `shardnet` command. */
 export class BrowserTestnet {
   readonly #name: string
   readonly #home: string

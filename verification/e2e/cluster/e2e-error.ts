@@ -1,5 +1,5 @@
 /**
- * Something about this machine keeps a suite from running: one sentence with what to do, no stack
+ * This machine cannot run a suite. The message says what to do, and is printed without a stack
  * trace.
  */
 export class E2eError extends Error {

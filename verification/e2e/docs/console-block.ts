@@ -47,8 +47,7 @@ function blockBelow(page: string, heading: string): Block {
 }
 
 /**
- * What of an answer is the same in each run: its lines and their words. Figures and times are not,
- * nor is how far apart the columns of a table stand.
+ * Normalises a command's output: keeps lines and words, and drops numbers, times and column widths.
  */
 export function formOf(answer: string): string {
   const formOfLine = (line: string): string =>

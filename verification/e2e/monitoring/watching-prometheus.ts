@@ -21,7 +21,10 @@ export interface Watch {
   readonly givenRules?: string
 }
 
-/** A real Prometheus that looks every two seconds, with the generated rules at the short pace. */
+/**
+ * A real Prometheus that scrapes every two seconds, with the generated rules at shortened
+ * durations.
+ */
 export class WatchingPrometheus {
   readonly client: PrometheusClient
   readonly #processes: Processes

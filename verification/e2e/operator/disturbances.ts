@@ -30,8 +30,8 @@ export function inShortest<T>(
 export type Goldens = Readonly<Record<LifecycleScenario, Golden>>
 
 /**
- * The operator dies at one of its writes: before the API server hears of it, or after it has taken
- * effect and before the operator knows.
+ * Kills the operator at one of its writes: before the API server receives it, or after it took
+ * effect but before the response.
  */
 export function kills(goldens: Goldens): readonly Misfortune[] {
   return inShortest(goldens, ({ points }) => points, nameOf).map(({ golden, each }) => ({
@@ -45,7 +45,7 @@ export function kills(goldens: Goldens): readonly Misfortune[] {
   }))
 }
 
-/** A watch does not tell of a change, and goes on as if it had. */
+/** Drops one event from a watch, which then continues. */
 export function lostEvents(golden: Golden, events: Iterable<string>): readonly Misfortune[] {
   return [...events].map((name) => ({
     name: `lost ${name}`,

@@ -1,12 +1,12 @@
 import { Fixture } from './fixture.ts'
 
 /**
- * Lifecycles that go on beside each other, each in a namespace of its own: most of a lifecycle is waiting for
- * the cluster.
+ * Lifecycles that go on beside each other, each in a namespace of its own: most of a lifecycle is
+ * waiting for the cluster.
  */
 const LANES = 6
 
-/** Some fixtures on one cluster. Each has one lifecycle at a time. */
+/** A pool of fixtures on one cluster. Each runs one lifecycle at a time. */
 export class Lanes {
   readonly fixtures: readonly Fixture[]
   readonly #idle: Fixture[]
@@ -63,8 +63,8 @@ export interface Coverage {
 const TRIES = 3
 
 /**
- * Tries cases, in their order, until as many as wanted were come to: for one that is not, the next
- * one is taken.
+ * Tries cases in order until enough of them were reached; one whose trigger never occurs is
+ * replaced by the next.
  */
 export async function cover<T extends { readonly name: string }>(
   lanes: Lanes,

@@ -17,8 +17,8 @@ const LEFT_EVERY_MS = 500
 const LOG_LINES_SHOWN = 40
 
 /**
- * What disturbs one lifecycle of a testnet. `kill` ends the operator at once; another one goes on in its
- * place.
+ * What disturbs one lifecycle of a testnet. `kill` ends the operator at once; another one goes on
+ * in its place.
  */
 export type Disturbance = (kill: () => void) => Interference
 
@@ -28,7 +28,10 @@ export type Disturbance = (kill: () => void) => Interference
  */
 export type LifecycleScenario = 'short' | 'rolled' | 'resharded'
 
-/** The golden lifecycle of a scenario: what the testnet is, in whatever namespace, before it is removed. */
+/**
+ * The golden lifecycle of a scenario: what the testnet is, in whatever namespace, before it is
+ * removed.
+ */
 export interface Golden {
   readonly scenario: LifecycleScenario
   readonly ready: Snapshot
@@ -38,7 +41,10 @@ export interface Golden {
   readonly points: readonly KillPoint[]
 }
 
-/** One lifecycle without a disturbance, seen by `watch`. */
+/**
+ * Runs a testnet's lifecycle, from creation to deletion, without a fault: the reference for
+ * disturbed ones.
+ */
 export async function goldenLifecycle(
   fixture: Fixture,
   scenario: LifecycleScenario,
@@ -48,7 +54,10 @@ export async function goldenLifecycle(
   return { scenario, ...lived, points: killPoints(fixture.proxy.calls) }
 }
 
-/** One disturbed lifecycle; resolves with what was different when the testnet was ready. */
+/**
+ * Runs a lifecycle with one fault, and resolves with its differences from the reference once the
+ * testnet is ready.
+ */
 export async function disturbedLifecycle(
   fixture: Fixture,
   golden: Golden,
@@ -114,8 +123,8 @@ export interface LateWrite {
 }
 
 /**
- * One lifecycle in which the operator is stopped with a write on its way. Its lease runs out, another
- * one finishes the work, the write arrives, and the first one is woken.
+ * One lifecycle in which the operator is stopped with a write on its way. Its lease runs out,
+ * another one finishes the work, the write arrives, and the first one is woken.
  */
 export async function lateWriteLifecycle(
   fixture: Fixture,
@@ -144,8 +153,8 @@ export async function lateWriteLifecycle(
     const problems: string[] = []
     let status: number | null = null
     if (succession !== null) {
-      // With its last writes a lifecycle may be over before the lease is: then nobody has taken over
-      // yet.
+      // With its last writes a lifecycle may be over before the lease is: then nobody has taken
+      // over yet.
       await waitUntil('a successor', CONVERGED_MAX_MS, () => fixture.isLedByAnother(first))
       const before = await snapshotBeside(fixture, bare)
       problems.push(...differences(golden.ready, before))

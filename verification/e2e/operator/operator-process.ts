@@ -26,7 +26,7 @@ export interface OperatorOptions {
   readonly name?: string
   readonly namespace: string
   readonly token: string
-  /** Where it believes the API server to be; default: where it is. */
+  /** Where it expects the API server; default: where it is. */
   readonly url?: string
   readonly environment?: Readonly<Record<string, string>>
   /** What Node is started with instead of the operator's sources. */
@@ -41,8 +41,8 @@ const VALIDATOR_IMAGE = process.env['SHARDNET_E2E_IMAGE'] ?? 'localhost/shardnet
 let started = 0
 
 /**
- * An operator as a process beside the cluster, with the service account's rights: it can be killed
- * and stopped to the instruction, which a pod cannot.
+ * The operator as a local process with its service account's permissions. Unlike a pod, it can be
+ * killed or suspended at an exact moment.
  */
 export class OperatorProcess {
   readonly name: string

@@ -1,4 +1,4 @@
-/** A pod as its template says it, as far as its security and its room are asked about. */
+/** A pod as its template says it, as far as its security and its resources are asked about. */
 export interface PodTemplate {
   readonly securityContext?: {
     readonly runAsNonRoot?: boolean
@@ -28,8 +28,8 @@ interface ContainerTemplate {
 }
 
 /**
- * What keeps a pod from the restricted profile of Pod Security, a root that nobody writes, and a
- * bound on its memory.
+ * How a pod falls short of the restricted Pod Security profile, a read-only root file system and a
+ * memory limit.
  */
 export function looseEndsOf(pod: PodTemplate): readonly string[] {
   const { securityContext = {} } = pod

@@ -129,7 +129,7 @@ export class RightsFixture {
   }
 }
 
-/** One of the two: what it asked for, and what it was refused. */
+/** The hub or the member, with its granted and refused requests. */
 export class Part {
   readonly proxy: ApiProxy
   /**

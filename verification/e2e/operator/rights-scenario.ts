@@ -230,7 +230,7 @@ function loaded(scene: Scene): Step {
 
 function withoutCapacity(scene: Scene): Step {
   return {
-    name: 'the namespace gives no room to a pod that was there, and a Fault finds nobody to kill',
+    name: 'the namespace has no quota for a pod that was there, and a Fault finds nobody to kill',
     act: async () => {
       await scene.fill()
       await scene.api.must({ method: 'DELETE', path: `${CORE}/pods/${POD}` })

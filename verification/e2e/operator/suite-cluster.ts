@@ -14,8 +14,8 @@ export const NEXT_IMAGE = `${SHARDNET_IMAGE}-next`
 
 /**
  * A cluster with the kinds, for everything that does not break it: to start one takes more
- * processor time than a testnet's lifecycle. Its claims stay unbound, because testnets of one name come
- * and go in it.
+ * processor time than a testnet's lifecycle. Its claims stay unbound, because testnets of one name
+ * come and go in it.
  */
 export async function startFakeNodes(): Promise<Cluster> {
   const proportions = { bindsVolumes: false }

@@ -13,8 +13,8 @@ export function nameOf({ label, when }: KillPoint): string {
 }
 
 /**
- * Every write that a lifecycle made, each with the moment before it and the moment after it. Renewals of
- * the lease are left out: they come by the clock.
+ * Every write that a lifecycle made, each with the moment before it and the moment after it.
+ * Renewals of the lease are left out: they come by the clock.
  */
 export function killPoints(calls: readonly ApiCall[]): readonly KillPoint[] {
   const counter = new WriteCounter()
@@ -25,7 +25,7 @@ export function killPoints(calls: readonly ApiCall[]): readonly KillPoint[] {
   ])
 }
 
-/** Dies at a point, once. `kill` is called at that moment. */
+/** Calls `kill` once, when the operator reaches this point. */
 export function killAt({ label, when }: KillPoint, kill: () => void): Interference {
   const counter = new WriteCounter()
   const answered = new WriteCounter()
@@ -47,8 +47,8 @@ export function writesOf(calls: readonly ApiCall[]): readonly string[] {
 }
 
 /**
- * Holds a write back until `until`. `onHeld` is called when it comes, `onAnswered` when the API
- * server has judged it.
+ * Delays a write until `until`. Calls `onHeld` when it arrives, and `onAnswered` when the API
+ * server has answered.
  */
 export function holdAt(
   label: string,

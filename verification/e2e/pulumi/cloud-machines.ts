@@ -28,9 +28,9 @@ interface Machine {
 }
 
 /**
- * What a cloud does by itself once its resources are there: machines of a pool join with the labels
- * and taints that were asked for, and firewalls open what they were told to. Each cloud's own words
- * are read, so that a wrong one leaves a pod without a machine or a validator behind a closed port.
+ * Emulates what a cloud does with its resources: the machines of a pool join with the requested
+ * labels and taints, and firewalls open the requested ports. It reads each cloud's own fields, so a
+ * wrong one leaves a pod unscheduled or a port closed.
  */
 export class CloudMachines {
   readonly #clouds: RecordedClouds

@@ -24,8 +24,8 @@ export interface PulumiProject {
 }
 
 /**
- * Puts one together in an empty folder. The program is the real one, by links; its stacks' files
- * and state lie in the folder.
+ * Creates a Pulumi project in an empty folder, with links to the real program. Stack files and
+ * state stay in that folder.
  */
 export async function makeProject(folder: string): Promise<PulumiProject> {
   const tools = await ensureTools(pulumiTools)

@@ -85,9 +85,7 @@ async function filesOf(
  * fill.
  */
 function ownFiles(): readonly string[] {
-  say(
-    'control-plane: of this suite a testnet goes through its lifecycle on the cluster of KUBECONFIG.',
-  )
+  say('control-plane: only the test `lifecycle` runs on the cluster of KUBECONFIG.')
   return [join(import.meta.dirname, '..', 'suites', 'control-plane', 'lifecycle.test.ts')]
 }
 

@@ -5,9 +5,12 @@ import { buildApplicationTree } from '../image/application-tree.ts'
 import { sharingOf, startFakeNodes, startRealNodes } from '../operator/suite-cluster.ts'
 import type { SuiteName } from './suite.ts'
 
-/** What is made once for all files of a suite. A file that is run alone makes it for itself. */
+/**
+ * The cluster and the operator build that all files of a suite share. A file that runs alone
+ * creates its own.
+ */
 export class SharedSetup {
-  /** What tells the files of it. */
+  /** The environment variables by which the test files find it. */
   readonly environment: NodeJS.ProcessEnv
   readonly #cluster: Cluster | null
 

@@ -14,15 +14,15 @@ export function missedLimits({ operator, planSeconds }: ScaleRow): readonly stri
     [readyMsBehindScheduled === null, 'the Testnet did not become ready'],
     [
       steadyWrites > LIMITS.steadyWrites,
-      `half a minute of steady state had ${steadyWrites} writes, promised are none`,
+      `half a minute of steady state had ${steadyWrites} writes, the limit is 0`,
     ],
     [
       residentBytesMax > LIMITS.residentBytes,
-      `an operator took ${mebibytes(residentBytesMax)}, promised are at most ${mebibytes(LIMITS.residentBytes)}`,
+      `an operator took ${mebibytes(residentBytesMax)}, the limit is ${mebibytes(LIMITS.residentBytes)}`,
     ],
     [
       planSeconds > LIMITS.planSeconds,
-      `the plan took ${planSeconds.toFixed(1)} s, promised is at most ${LIMITS.planSeconds} s`,
+      `the plan took ${planSeconds.toFixed(1)} s, the limit is ${LIMITS.planSeconds} s`,
     ],
   ]
   return said.flatMap(([isMissed, words]) => (isMissed ? [words] : []))

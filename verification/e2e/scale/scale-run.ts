@@ -17,7 +17,7 @@ import type { Layout } from './layout.ts'
 import { processUse } from './process-use.ts'
 import { applyByHand, podTimes, type PodTimes, type SetSeen, setsOf } from './sets.ts'
 
-/** What is rehearsed. */
+/** The parameters of a scale run. */
 export interface ScaleRun extends Layout {
   readonly clusters: 1 | 3
   readonly say: (line: string) => void
@@ -72,8 +72,8 @@ interface Watched {
 }
 
 /**
- * Has operators make one Testnet true on fake nodes, and measures it.
- * @param meanwhile goes on while the Testnet only has to stand still for a minute.
+ * Lets operators reconcile one Testnet on fake nodes, and measures them.
+ * @param meanwhile runs during the minute in which the Testnet is idle.
  */
 export async function runAtScale(
   run: ScaleRun,
@@ -131,7 +131,9 @@ export async function runAtScale(
   }
 }
 
-/** The same sets, without an operator, in clusters of their own. */
+/**
+ * The baseline: the same StatefulSets, applied by hand to separate clusters without an operator.
+ */
 export class BaselineRun {
   readonly #run: ScaleRun
   readonly #clusters: Cluster[] = []

@@ -40,7 +40,7 @@ export interface PodWait {
   readonly signal: AbortSignal
 }
 
-/** Watches pods come to be, over all clusters together, until all of them have a node. */
+/** Watches the pods of all clusters until each is scheduled. */
 export async function podTimes(
   apis: readonly ApiClient[],
   { pods, maxMs, say, signal }: PodWait,

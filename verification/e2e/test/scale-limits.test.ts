@@ -29,7 +29,7 @@ const row: ScaleRow = {
 const missedBy = (change: Partial<OperatorFigures>): readonly string[] =>
   missedLimits({ ...row, operator: { ...operator, ...change } })
 
-describe('a scale run that is checked', () => {
+describe('a scale run with --check', () => {
   test('passes at its limits, however long pods took', () => {
     assert.deepEqual(missedLimits(row), [])
     assert.deepEqual(missedLimits({ ...row, createdSeconds: 9_000, scheduledSeconds: 9_000 }), [])
@@ -37,18 +37,18 @@ describe('a scale run that is checked', () => {
 
   test('fails by each write in steady state, and by a testnet that is not ready', () => {
     assert.deepEqual(missedBy({ steadyWrites: 1 }), [
-      'half a minute of steady state had 1 writes, promised are none',
+      'half a minute of steady state had 1 writes, the limit is 0',
     ])
     assert.deepEqual(missedBy({ readyMsBehindScheduled: null }), [
       'the Testnet did not become ready',
     ])
   })
 
-  test('fails above the memory and the time of a plan that are promised, and says all', () => {
+  test('fails above the memory and the time of a plan that are allowed, and reports both', () => {
     const much = { ...operator, residentBytesMax: 300 * 2 ** 20 }
     assert.deepEqual(missedLimits({ ...row, planSeconds: 1.26, operator: much }), [
-      'an operator took 300 MiB, promised are at most 256 MiB',
-      'the plan took 1.3 s, promised is at most 1 s',
+      'an operator took 300 MiB, the limit is 256 MiB',
+      'the plan took 1.3 s, the limit is 1 s',
     ])
   })
 

@@ -26,10 +26,9 @@ export interface ServerCertificate {
 }
 
 /**
- * Stands between one client and an API server: counts what passes and does what an `Interference`
- * says. Speaks plain HTTP to the client, on the loopback interface, or TLS where it is given a
- * certificate: Go's clients send credentials over nothing else. The client's credentials go through
- * unchanged.
+ * A fault-injecting proxy between one client and an API server: it records calls and applies an
+ * `Interference`. It serves plain HTTP on loopback, or TLS if given a certificate, because Go
+ * clients send credentials only over TLS. Credentials pass unchanged.
  */
 export class ApiProxy {
   interference: Interference = {}

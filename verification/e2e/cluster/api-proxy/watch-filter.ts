@@ -2,8 +2,7 @@ import { Transform, type TransformCallback } from 'node:stream'
 import type { WatchEvent, WatchAction } from './interference.ts'
 
 /**
- * Takes a watch apart into its events, one JSON document a line, and lets through what `decide`
- * says. Emits `cut`.
+ * Splits a watch stream into its JSON events, and forwards those that `decide` passes. Emits `cut`.
  */
 export class WatchFilter extends Transform {
   readonly #decide: (event: WatchEvent) => WatchAction | undefined

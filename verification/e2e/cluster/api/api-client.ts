@@ -29,7 +29,10 @@ const BUSY_MS = 500
 const BUSY_TRIES_MAX = 60
 const APPLY = 'application/apply-patch+yaml'
 
-/** A client of its own, so that tests share no code with the operator that they look at. */
+/**
+ * A minimal Kubernetes client that shares no code with the operator under test. Unlike
+ * `@kubernetes/client-node`, it sends invalid bodies unchanged and returns refusals and warnings.
+ */
 export class ApiClient {
   readonly access: ApiAccess
   readonly #agent: Agent

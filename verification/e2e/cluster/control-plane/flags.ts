@@ -38,9 +38,10 @@ export interface Proportions {
    */
   readonly bindsVolumes?: boolean
   /**
-   * For tens of thousands of pods on a small machine: a node is the first that has room, it is not
-   * given up when its heartbeats come late, and endpoints are written in batches. Nobody asks more
-   * than the machine can answer, and controllers have no more right to an answer than the operator.
+   * For tens of thousands of pods on a small machine: a node is the first that has capacity, it is
+   * not given up when its heartbeats come late, and endpoints are written in batches. Nobody asks
+   * more than the machine can answer, and controllers have no more right to an answer than the
+   * operator.
    */
   readonly isFrugal?: boolean
 }

@@ -28,7 +28,7 @@ const OWN_STAGES: readonly string[] = ['pod-delete.yaml']
 /** No stages, though in their folders. */
 const OTHER_FILES: ReadonlySet<string> = new Set(['kustomization.yaml', 'storage-class.yaml'])
 
-/** Starts kwok, which plays kubelet for every node that carries its annotation. */
+/** Starts kwok, which simulates the kubelet of every node that has its annotation. */
 export function startFakeKubelet(
   tools: string,
   processes: Processes,
@@ -70,8 +70,8 @@ export const fakeStorageClass = {
 }
 
 /**
- * Makes fake nodes and waits until all are ready. Nothing runs on them; pods that land there are
- * said to.
+ * Creates fake nodes and waits until all are ready. Their pods are reported as running, but run
+ * nothing.
  */
 export async function addFakeNodes(
   api: ApiClient,

@@ -15,7 +15,7 @@ export interface CaptureOptions {
   readonly onStart?: (pid: number) => void
 }
 
-/** Runs a program to its end and keeps what it said. */
+/** Runs a program to its end, and returns its exit code and output. */
 export function capture(
   command: string,
   words: readonly string[],

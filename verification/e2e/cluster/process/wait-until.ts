@@ -9,9 +9,8 @@ const POLL_PART = 1 / 10
 const POLL_MS = { min: 50, max: 500 } as const
 
 /**
- * Looks again and again until a condition holds. For what other programs do and tell nobody of.
- * @throws {E2eError} naming what was waited for, with what `explain` says, when it does not hold in
- * time.
+ * Polls until a condition holds.
+ * @throws {E2eError} on timeout, with what was awaited and the text of `explain`.
  */
 export async function waitUntil(
   what: string,

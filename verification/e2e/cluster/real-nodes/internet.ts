@@ -74,7 +74,9 @@ export interface PortRange {
   readonly to: number
 }
 
-/** A machine's way out for its pods, and a firewall before it that lets nobody in. */
+/**
+ * Sets up a machine's outbound path for its pods, and a firewall that denies all inbound traffic.
+ */
 export async function guardMachine(namespace: string): Promise<void> {
   const masquerade = ['-t', 'nat', '-A', 'POSTROUTING', '-o', OUTSIDE, '-j', 'MASQUERADE']
   await iptables(namespace, ...masquerade)

@@ -5,8 +5,8 @@ import { capture } from '../process/capture.ts'
 import { lanCommands, lanNames, lanRoutes, nodeCommands, type RealNode } from './addresses.ts'
 
 /**
- * Lays the network between nodes, in namespaces of its own: the machine's own gets no device, no
- * route and no rule. The names are written down first, for whoever has to clean up after us.
+ * Creates the network between nodes in network namespaces, leaving the host's devices, routes and
+ * rules alone. The names are recorded first, for cleanup after a crash.
  */
 export async function layNetwork(
   prefix: string,

@@ -175,7 +175,7 @@ describe('a testnet over two member clusters', () => {
     await demo.becomes('Ready', 'True', MAX_MS)
   })
 
-  test('does not believe for a moment, when the operator starts again, that what runs there is lost', async () => {
+  test('never reports, when the operator starts again, that what runs there is lost', async () => {
     const seen = async (): Promise<readonly string[]> => {
       const found = [await demo.becomes('Ready', 'True', MAX_MS)]
       found.push(await demo.becomes('Degraded', 'False', MAX_MS))

@@ -14,10 +14,13 @@ import {
 
 const choice = caseChoice()
 /**
- * Of kills: a lifecycle takes a few turns that another one does not, such as evictions and second looks.
+ * Of kills: some writes, such as evictions and repeated reconciles, do not occur in every
+ * lifecycle.
  */
 const MISSED_MAX = 0.1
-/** A third or later write of a Secret: how many a lifecycle makes depends on the machine's speed. */
+/**
+ * A third or later write of a Secret: how many a lifecycle makes depends on the machine's speed.
+ */
 const REPEATED = / apply secrets \S+ \((?:[3-9]|\d{2,})\)$/
 /** Late writes beside those that are always tried, for one kill or lost event. */
 const LATE_PART = 0.2
@@ -31,10 +34,9 @@ const LATE_ALWAYS = [
 ]
 
 /**
- * Lifecycles of a testnet, from nothing to nothing, in each of which something goes wrong. What there is
- * when the testnet is ready, and when it is gone, is the same as in a lifecycle in which nothing does.
- * All are on one cluster, each in a namespace with an installation, an operator and a way to the
- * API server of its own.
+ * Lifecycles of a testnet, from creation to deletion, with one fault each. The objects of the ready
+ * testnet, and those left after deletion, must equal those of a lifecycle without faults. All share
+ * one cluster; each has its own namespace, installation, operator and proxy.
  */
 describe('lifecycles of a testnet', { concurrency: true }, () => {
   let lanes: Lanes

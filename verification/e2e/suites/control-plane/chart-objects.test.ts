@@ -89,7 +89,7 @@ describe('what the chart of the operator makes', () => {
     ])
   })
 
-  test('asks an operator whether it lives and whether it could take over', async () => {
+  test('asks an operator whether it is alive and whether it could take over', async () => {
     assert.partialDeepStrictEqual(await podOf(), {
       containers: [
         {

@@ -82,7 +82,7 @@ describe('a real Prometheus on a real testnet', () => {
     assert.deepEqual(await testnet.ofPeople.ruleErrors(), [])
   })
 
-  test('ShardnetDiskFilling: a validator on a disk with little room, until the disk is enlarged', async (context) => {
+  test('ShardnetDiskFilling: a validator on a disk with little space, until the disk is enlarged', async (context) => {
     if (!canMount(tmpdir())) return context.skip('mounting needs root')
     const alert = ofValidator('ShardnetDiskFilling', '0/1')
     await resolves(alert)

@@ -153,7 +153,7 @@ describe('a testnet of real pods', () => {
     await fixture.kubectl('get', 'loadtests,faults')
     const report = await fixture.report('broken')
     // Where the killed pods are not back before the cut, no quorum is left until the load has
-    // ended. Its window then has no commit, and the verdict no rate to judge.
+    // ended. Its window then has no commit, and the verdict no rate to check.
     const expected = report.committedPerSecond > 0 ? 'Passed' : 'Undecided'
     assert.equal((await fixture.read('loadtest', 'broken'))['verdict'], expected)
     assert.ok(report.counts.sent > 1_000)
@@ -274,7 +274,7 @@ describe('a testnet of real pods', () => {
     )
   })
 
-  longTest('lives as the page for its users shows it', async () => {
+  longTest('behaves as the Kubernetes how-to shows', async () => {
     const page = await readFile(PAGE, 'utf8')
     const typed: Typed[] = []
     for (const { command } of typedIn(page, HEADING))
