@@ -12,11 +12,14 @@ interface GeneratedFile {
   readonly content: string
 }
 
-/** Helm reads only what lies in the chart's own folder. */
+/** Helm reads only files inside the chart's own folder. */
 const CHART = 'charts/shardnet-monitoring'
 const FOLDER = `${CHART}/generated`
 
-/** The files of this room that are made from its code, for `npm run generate`. */
+/**
+ * The generated files of this package: dashboards, rule files, the chart's schema and the metrics
+ * page.
+ */
 export async function generate(): Promise<readonly GeneratedFile[]> {
   const groups = recordingGroups()
   return [

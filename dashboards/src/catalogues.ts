@@ -3,9 +3,7 @@ import { catalogue, type MetricDefinition } from '@shardnet/node/metrics'
 import { METRICS_PODS } from '@shardnet/operator/labels'
 import { operatorCatalogue } from '@shardnet/operator/metrics'
 
-/**
- * Who exports metrics: the job that scrapes it, what it is called for people, and its catalogue.
- */
+/** A program that exports metrics: its scrape job, its title and its catalogue. */
 export interface Exporter {
   readonly job: string
   readonly title: string
@@ -15,11 +13,11 @@ export interface Exporter {
   readonly metrics: readonly MetricDefinition[]
 }
 
-/** Validators, by their short names in code. */
+/** The validator's metric catalogue. */
 export const validator = catalogue
-/** The load generator, likewise. */
+/** The load generator's metric catalogue. */
 export const load = loadCatalogue
-/** The operator, likewise. */
+/** The operator's metric catalogue. */
 export const operator = operatorCatalogue
 
 /** Every program of a testnet that exports metrics. */

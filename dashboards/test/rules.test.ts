@@ -116,7 +116,7 @@ describe('runbooks', () => {
     'How you know that it is over',
   ]
   for (const { name, page, severity } of alerts()) {
-    test(`${page} tells a stranger what to do about ${name}`, () => {
+    test(`${page} explains what to do about ${name}`, () => {
       const path = join(root, 'docs/how-to/runbooks', `${page}.md`)
       assert.ok(existsSync(path), `docs/how-to/runbooks/${page}.md is missing`)
       const text = readFileSync(path, 'utf8')

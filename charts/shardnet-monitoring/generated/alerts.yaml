@@ -9,7 +9,7 @@ groups:
           severity: page
         annotations:
           summary: No new block in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: A healthy shard makes a block a second even without work. Its transactions and every transfer to it wait.
+          description: A healthy shard commits a block per second even when idle. Its transactions and all transfers to it are delayed.
           runbook_url: docs/how-to/runbooks/shard-not-committing.md
       - alert: ShardnetSafetyCheckFailed
         expr: shard:shardnet_disagreement:bool > 0 or changes(shard:shardnet_supply:amount[1m]) > 0
@@ -17,8 +17,8 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: States differ, or money appeared or vanished, in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: "Two validators have different states at one height, or the supply of the shard changed. Neither may ever happen: stop the load and keep every data folder."
+          summary: State mismatch or changed supply in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          description: "Two validators have different states at one height, or the supply of the shard changed. Both are safety violations: stop the load and keep every data folder."
           runbook_url: docs/how-to/runbooks/safety-check-failed.md
       - alert: ShardnetSkipRateHigh
         expr: shard:shardnet_skips:ratio > 0.2
@@ -27,7 +27,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanizePercentage }} of the views are skipped in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}"
-          description: One silent validator of four skips a quarter of the views; more points to the network or to overload.
+          description: One unreachable validator of four causes a quarter of the views to be skipped. A higher share points to the network or to overload.
           runbook_url: docs/how-to/runbooks/skip-rate-high.md
       - alert: ShardnetValidatorLagging
         expr: instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or up{job="shardnet-validator"} == 0
@@ -36,7 +36,7 @@ groups:
           severity: warning
         annotations:
           summary: "Behind, down or not voting: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}"
-          description: It does not help its shard to a quorum. A shard of n stops when more than (n - 1) / 3 of them are in this state.
+          description: The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.
           runbook_url: docs/how-to/runbooks/validator-lagging.md
       - alert: ShardnetOutboxStuck
         expr: shard:shardnet_outbox_lag:seconds > 60
@@ -45,7 +45,7 @@ groups:
           severity: warning
         annotations:
           summary: Messages to other shards wait for {{ $value | humanizeDuration }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: "Debited amounts do not arrive. Nothing is lost: the messages are in the state of the shard and go on when the other shard answers."
+          description: "Debited amounts are not credited yet. Nothing is lost: the messages are part of the shard state and are delivered when the destination recovers."
           runbook_url: docs/how-to/runbooks/outbox-stuck.md
       - alert: ShardnetClockOffset
         expr: abs(instance:shardnet_clock_offset:seconds) > 1
@@ -54,7 +54,7 @@ groups:
           severity: warning
         annotations:
           summary: The clock is off by {{ $value | humanizeDuration }} at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: Safety does not depend on clocks, but the times in blocks do, and with them what reports say about latency.
+          description: Safety does not depend on clocks, but block timestamps and reported latencies do.
           runbook_url: docs/how-to/runbooks/clock-offset.md
       - alert: ShardnetEscrowOld
         expr: shard:shardnet_oldest_escrow_age:seconds > 1200
@@ -63,7 +63,7 @@ groups:
           severity: warning
         annotations:
           summary: A deal has held money for {{ $value | humanizeDuration }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: "No deadline is that far at a block a second. Nothing is lost: the deposits return when the shard passes the height of the deadline."
+          description: "At one block per second every deal reaches its deadline sooner. Nothing is lost: the deposits are refunded when the shard passes the deadline height."
           runbook_url: docs/how-to/runbooks/escrow-old.md
       - alert: ShardnetQueueFull
         expr: instance:shardnet_turned_away:rate > 0 or instance:shardnet_dropped_frames:rate > 0
@@ -72,7 +72,7 @@ groups:
           severity: warning
         annotations:
           summary: A queue is full at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: Clients are turned away, or frames to peers are dropped. Bounded queues are meant to do that under overload; without overload a peer or the processor is slow.
+          description: Client transactions are refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.
           runbook_url: docs/how-to/runbooks/queue-full.md
       - alert: ShardnetEventLoopLag
         expr: shardnet_process_event_loop_delay_p99_seconds > 0.5
@@ -81,7 +81,7 @@ groups:
           severity: warning
         annotations:
           summary: The event loop stalls for {{ $value | humanizeDuration }} at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: Votes leave late, views time out. The machine is too small or shared.
+          description: Votes are sent late and views time out. The machine is probably too small or shared.
           runbook_url: docs/how-to/runbooks/event-loop-lag.md
       - alert: ShardnetDiskFilling
         expr: instance:shardnet_log_used:ratio > 0.8 or (predict_linear(shardnet_log_used_bytes[30m], 14400) > shardnet_log_budget_bytes and instance:shardnet_log_used:ratio > 0.4 unless shardnet_epoch > 0)
@@ -90,7 +90,7 @@ groups:
           severity: warning
         annotations:
           summary: Log and snapshots outgrow the disk budget at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
-          description: The state has grown, the disk has less room than the budget, or the log is not pruned. At its budget a validator stops in good order.
+          description: The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget shuts down cleanly.
           runbook_url: docs/how-to/runbooks/disk-filling.md
       - alert: ShardnetOperatorNotReconciling
         expr: max by (cluster, job) (up{job="shardnet-operator"}) == 0 or max by (cluster, job) (shardnet_operator_is_leader) == 0 or max by (cluster, job) (shardnet_operator_watch_age_seconds) > 300 or sum by (cluster, job) (rate(shardnet_operator_reconcile_errors_total[5m])) > 0.5 * sum by (cluster, job) (rate(shardnet_operator_reconcile_seconds_count[5m]))
@@ -98,8 +98,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The operator of cluster {{ $labels.cluster }} does not do its work
-          description: Validators go on without it. Changes of testnets, faults, load tests and time limits wait.
+          summary: The operator of cluster {{ $labels.cluster }} is not reconciling
+          description: Validators keep running, but changes to testnets, faults, load tests and expiry are delayed.
           runbook_url: docs/how-to/runbooks/operator-not-reconciling.md
       - alert: ShardnetGeneratorLimited
         expr: shardnet_load_limited == 1 and shardnet_load_running == 1
@@ -108,7 +108,7 @@ groups:
           severity: info
         annotations:
           summary: The load generator, not testnet {{ $labels.testnet }}, limits the run
-          description: Transactions leave late or not at all. Figures of rate and latency would be those of the generator, so the run gets no verdict.
+          description: Transactions are sent late or not at all. Rate and latency would describe the generator, so the run gets no verdict.
           runbook_url: docs/how-to/runbooks/generator-limited.md
       - alert: ShardnetBudgetExceeded
         expr: testnet:shardnet_cost:total > on (testnet) group_left () testnet:shardnet_budget:total * 0.8
@@ -116,6 +116,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Testnet {{ $labels.testnet }} has used four fifths of its budget
-          description: Price per hour times age. It is an estimate; the bill of the cloud decides.
+          summary: Testnet {{ $labels.testnet }} has used 80 % of its budget
+          description: The cost is estimated as price per hour times age. The actual cloud bill may differ.
           runbook_url: docs/how-to/runbooks/budget-exceeded.md

@@ -7,7 +7,7 @@ import { operatorBoard } from './operator.ts'
 import { overview } from './overview.ts'
 import { shardBoard } from './shard.ts'
 
-/** Every dashboard, in the order in which a person reads them. */
+/** All dashboards, from the overview to the details. `dashboardOf` renders each for Grafana. */
 export const allBoards: readonly Board[] = [
   overview,
   shardBoard,

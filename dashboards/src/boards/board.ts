@@ -38,7 +38,10 @@ const TAG = 'shardnet'
 const REFRESH = '10s'
 
 /**
- * The board as Grafana reads it: with the variables, links and annotations that all boards share.
+ * Renders a board as Grafana's dashboard model, with the variables, links and annotations that all
+ * boards share.
+ * @example
+ * const files = allBoards.map((board) => JSON.stringify(dashboardOf(board)))
  */
 export function dashboardOf({ uid, title, description, rows }: Board): Dashboard {
   const builder = new DashboardBuilder(`shardnet / ${title}`)
@@ -74,7 +77,7 @@ export function dashboardOf({ uid, title, description, rows }: Board): Dashboard
 const VALIDATORS = validator.height.name
 const PLACE = 'cluster=~"$cluster", namespace=~"$namespace"'
 
-/** From the widest to the narrowest; each offers what the ones before it leave. */
+/** Chained variables: each offers only the values that the earlier ones leave. */
 const variables = [
   variable('cluster', 'Cluster', `label_values(${VALIDATORS}, cluster)`),
   variable('namespace', 'Namespace', `label_values(${VALIDATORS}{cluster=~"$cluster"}, namespace)`),
@@ -108,17 +111,17 @@ function variable(name: string, label: string, query: string) {
       .current({ selected: true, text: 'All', value: '$__all' })
 }
 
-/** What happened, drawn into every panel: faults first of all. */
+/** Events that every panel marks: restarts, scrape failures, epoch ends and injected faults. */
 function annotations(): readonly Builder<AnnotationQuery>[] {
   return [
     annotation({
       name: 'Restarts',
       colour: 'orange',
       expression: `changes(${raw(validator.startTimeSeconds)}[$__rate_interval]) > 0`,
-      text: 'shard {{shard}} {{instance}} started again',
+      text: 'shard {{shard}} {{instance}} restarted',
     }),
     annotation({
-      name: 'No answer',
+      name: 'Scrape failures',
       colour: 'red',
       expression: `${selector('up', levelLabels.instance, ['job="shardnet-validator"'])} == 0`,
       text: 'shard {{shard}} {{instance}} does not answer',
@@ -126,7 +129,7 @@ function annotations(): readonly Builder<AnnotationQuery>[] {
     annotation({
       name: 'Epoch ends',
       colour: 'green',
-      // By the middle of a shard: a validator that catches up passes old ends.
+      // The median of the shard, because a validator that catches up passes old epoch ends.
       expression: `quantile ${byLevel('by', 'shard')} (0.5, changes(${raw(validator.epoch)}[$__rate_interval])) > 0`,
       text: 'an epoch of shard {{shard}} ended',
     }),

@@ -17,9 +17,9 @@ export const consensus: Board = {
       panels: [
         plot(
           {
-            title: 'Views entered, by what ended the one before',
+            title: 'Views entered, by reason',
             description:
-              'A view ends well by a prepare certificate. Skip: it was given up. Commit: the validator learned of newer blocks from others.',
+              'Why the previous view ended. Prepare: its block was certified, which is normal. Skip: it timed out. Commit: the validator learned of newer blocks from its peers.',
             unit: 'cps',
           },
           {
@@ -33,9 +33,9 @@ export const consensus: Board = {
         ),
         plot(
           {
-            title: 'Own turns skipped',
+            title: 'Skips by proposer',
             description:
-              'Views that were skipped while this validator was to propose: a line that stands out is a validator in trouble.',
+              'Skipped views in which this validator was the proposer. A line that stands out shows a slow or unreachable validator.',
             unit: 'cps',
           },
           {
@@ -84,7 +84,7 @@ export const consensus: Board = {
         ),
         plot(
           {
-            title: 'Time of one step',
+            title: 'Consensus step time',
             description: `${validator.stepSeconds.help} Mean.`,
             unit: 's',
           },
@@ -111,11 +111,11 @@ export const consensus: Board = {
       ],
     },
     {
-      title: 'Trouble',
+      title: 'Anomalies',
       panels: [
         plot(
           {
-            title: 'Messages of peers refused',
+            title: 'Peer messages refused',
             description: validator.refusedMessages.help,
             unit: 'cps',
           },
@@ -140,7 +140,7 @@ export const consensus: Board = {
           { expression: from(instance.clockOffset), legend: 'shard {{shard}} {{instance}}' },
         ),
         plot(
-          { title: 'States that differ', description: shard.disagreement.help, unit: 'short' },
+          { title: 'State mismatch', description: shard.disagreement.help, unit: 'short' },
           {
             expression: `${from(shard.disagreement)} or vector(0)`,
             legend: 'shard {{shard}}',

@@ -24,7 +24,7 @@ export const crossShard: Board = {
           {
             title: 'Amount in flight',
             description:
-              'Sent minus received over all shards. Each shard reports it as of its own compared height, so a small negative value is a difference of moments.',
+              'Sent minus received, over all shards. The shards report at different moments, so a small negative value is harmless.',
             unit: 'short',
           },
           {
@@ -96,7 +96,7 @@ export const crossShard: Board = {
       title: 'Imports',
       panels: [
         plot(
-          { title: 'Messages taken', description: shard.imported.help, unit: 'cps' },
+          { title: 'Messages imported', description: shard.imported.help, unit: 'cps' },
           { expression: from(shard.imported), legend: 'shard {{shard}}' },
         ),
         plot(

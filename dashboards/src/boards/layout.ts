@@ -3,10 +3,7 @@ import type { Panel, RowPanel } from '@grafana/grafana-foundation-sdk/dashboard'
 /** Columns of a dashboard in Grafana's grid. */
 const COLUMNS = 24
 
-/**
- * Panels at their places: from left to right in lines of one height, so that none reaches over the
- * edge or leaves a hole beside it.
- */
+/** Positions panels from left to right, in rows of equal height, without overflow or gaps. */
 export function laidOut(panels: readonly (Panel | RowPanel)[]): (Panel | RowPanel)[] {
   let [left, top, lineHeight] = [0, 0, 0]
   return panels.map((panel) => {

@@ -11,7 +11,7 @@ export const loadTest: Board = {
   uid: 'shardnet-load-test',
   title: 'Load test',
   description:
-    'A run as clients see it: offered, committed, latency, verdict. Faults are drawn in.',
+    'A run as clients see it: offered, committed, latency, verdict. Faults appear as annotations.',
   rows: [
     {
       title: 'The run',
@@ -69,7 +69,7 @@ export const loadTest: Board = {
           {
             title: 'Offered and committed',
             description:
-              'What the schedule asks for, what clients see committed, and what validators execute. The first two part when the testnet is too slow.',
+              'The offered rate, the rate that clients see committed, and the rate that validators execute. The first two diverge when the testnet is saturated.',
             unit: 'cps',
           },
           { expression: from(recorded.load.offered), legend: '{{testnet}} offered' },
@@ -81,14 +81,18 @@ export const loadTest: Board = {
           { expression: raw(load.latency), legend: '{{testnet}} {{quantile}}' },
         ),
         plot(
-          { title: 'Without success', description: recorded.load.unsuccessful.help, unit: 'cps' },
+          {
+            title: 'Unsuccessful transactions',
+            description: recorded.load.unsuccessful.help,
+            unit: 'cps',
+          },
           { expression: from(recorded.load.unsuccessful), legend: '{{testnet}}' },
           { expression: rate(raw(load.failedDeals)), legend: '{{testnet}} deals {{decision}}' },
         ),
         plot(
           {
             title: 'In flight',
-            description: `${load.inFlight.help} Below it: ${load.receiptsInFlight.help}`,
+            description: `${load.inFlight.help} Between shards: ${load.receiptsInFlight.help}`,
             unit: 'short',
           },
           { expression: raw(load.inFlight), legend: '{{testnet}} in flight' },
@@ -101,7 +105,7 @@ export const loadTest: Board = {
         plot(
           {
             title: 'Sent and submitted',
-            description: `${load.sent.help} Against what validators receive, copies included.`,
+            description: `${load.sent.help} Submitted is what validators receive, including retries.`,
             unit: 'cps',
           },
           { expression: `rate(${raw(load.sent)}[$__rate_interval])`, legend: '{{testnet}} sent' },

@@ -24,7 +24,7 @@ export const network: Board = {
         plot(
           {
             title: 'Unauthenticated peers and broken streams',
-            description: `${validator.connectionsRefused.help} And streams: ${validator.streamsRefused.help}`,
+            description: `${validator.connectionsRefused.help} Streams: ${validator.streamsRefused.help}`,
             unit: 'cps',
           },
           {
@@ -75,7 +75,7 @@ export const network: Board = {
       title: 'Queues and faults',
       panels: [
         plot(
-          { title: 'Waiting for peers', description: validator.queuedBytes.help, unit: 'bytes' },
+          { title: 'Send queues', description: validator.queuedBytes.help, unit: 'bytes' },
           { expression: raw(validator.queuedBytes), legend: 'shard {{shard}} {{instance}}' },
         ),
         plot(
@@ -88,7 +88,7 @@ export const network: Board = {
         ),
         plot(
           {
-            title: 'Rules of the link shaper',
+            title: 'Injected link rules',
             description: validator.linkRules.help,
             unit: 'short',
           },
@@ -118,7 +118,11 @@ export const network: Board = {
           },
         ),
         plot(
-          { title: 'Transactions turned away', description: instance.turnedAway.help, unit: 'cps' },
+          {
+            title: 'Transactions refused as busy',
+            description: instance.turnedAway.help,
+            unit: 'cps',
+          },
           { expression: from(instance.turnedAway), legend: 'shard {{shard}} {{instance}}' },
         ),
         plot(
@@ -141,7 +145,7 @@ export const network: Board = {
         ),
         plot(
           {
-            title: 'Clients hung up on',
+            title: 'Clients disconnected',
             description: validator.rpcDisconnects.help,
             unit: 'cps',
           },

@@ -7,10 +7,10 @@ import { rate, raw, rawPart } from './select.ts'
 export const operatorBoard: Board = {
   uid: 'shardnet-operator',
   title: 'Operator',
-  description: 'Whether the operators of hub and members keep up with what people ask for.',
+  description: 'Health and workload of the operators in the hub and member clusters.',
   rows: [
     {
-      title: 'Does it work?',
+      title: 'Health',
       panels: [
         stat(
           {
@@ -50,7 +50,7 @@ export const operatorBoard: Board = {
       ],
     },
     {
-      title: 'How much?',
+      title: 'Workload',
       panels: [
         plot(
           {
@@ -66,7 +66,7 @@ export const operatorBoard: Board = {
         plot(
           {
             title: 'Reconcile duration, p99',
-            description: `${operator.reconcileSeconds.help} 99 of 100 are quicker.`,
+            description: `${operator.reconcileSeconds.help} 99th percentile.`,
             unit: 's',
           },
           {
@@ -82,14 +82,14 @@ export const operatorBoard: Board = {
           },
         ),
         plot(
-          { title: 'Put right', description: operator.drift.help, unit: 'cps' },
+          { title: 'Drift corrected', description: operator.drift.help, unit: 'cps' },
           {
             expression: `sum by (cluster, kind) (${rate(raw(operator.drift))})`,
             legend: '{{cluster}} {{kind}}',
           },
         ),
         plot(
-          { title: 'Watches begun anew', description: operator.watchErrors.help, unit: 'cps' },
+          { title: 'Watches restarted', description: operator.watchErrors.help, unit: 'cps' },
           {
             expression: `sum by (cluster, kind) (${rate(raw(operator.watchErrors))})`,
             legend: '{{cluster}} {{kind}}',
@@ -100,7 +100,7 @@ export const operatorBoard: Board = {
           { expression: raw(operator.residentBytes), legend: '{{cluster}} {{instance}}' },
         ),
         plot(
-          { title: 'Processor', description: operator.cpuSeconds.help, unit: 'short' },
+          { title: 'CPU', description: operator.cpuSeconds.help, unit: 'short' },
           { expression: rate(raw(operator.cpuSeconds)), legend: '{{cluster}} {{instance}}' },
         ),
       ],

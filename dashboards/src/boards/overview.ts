@@ -25,8 +25,8 @@ export const overview: Board = {
       panels: [
         stat(
           {
-            title: 'Shards that commit',
-            description: 'Part of the shards that committed a block in the last two minutes.',
+            title: 'Shards committing',
+            description: 'Share of the shards that committed a block in the last two minutes.',
             unit: 'percentunit',
           },
           {
@@ -37,8 +37,8 @@ export const overview: Board = {
         ),
         stat(
           {
-            title: 'Validators that answer',
-            description: 'Part of the validators whose metrics can be read.',
+            title: 'Validators up',
+            description: 'Share of the validators that Prometheus can scrape.',
             unit: 'percentunit',
           },
           {
@@ -52,18 +52,18 @@ export const overview: Board = {
           { expression: `sum(${from(testnet.committed)})`, legend: 'transactions' },
         ),
         stat(
-          { title: 'Order, p99', description: shard.orderP99.help, unit: 's' },
+          { title: 'Ordering latency, p99', description: shard.orderP99.help, unit: 's' },
           { expression: `max(${from(shard.orderP99)}) or vector(0)`, legend: 'p99' },
         ),
         stat(
-          { title: 'States that differ', description: shard.disagreement.help, unit: 'short' },
+          { title: 'State mismatch', description: shard.disagreement.help, unit: 'short' },
           { expression: `sum(${from(shard.disagreement)}) or vector(0)`, legend: 'shards' },
           zeroIsGood,
         ),
         stat(
           {
-            title: 'Furthest behind',
-            description: `${instance.behind.help} The worst of all.`,
+            title: 'Largest validator lag',
+            description: `${instance.behind.help} Maximum over all validators.`,
             unit: 's',
           },
           { expression: `max(${from(instance.behind)})`, legend: 'behind' },
@@ -93,7 +93,7 @@ export const overview: Board = {
           { expression: from(shard.skipShare), legend: '{{testnet}} shard {{shard}}' },
         ),
         plot(
-          { title: 'Messages between shards', description: shard.outboxLag.help, unit: 's' },
+          { title: 'Cross-shard message lag', description: shard.outboxLag.help, unit: 's' },
           { expression: from(shard.outboxLag), legend: '{{testnet}} shard {{shard}}' },
         ),
       ],
@@ -102,7 +102,7 @@ export const overview: Board = {
       title: 'What does it cost?',
       panels: [
         stat(
-          { title: 'Processor', description: testnet.cpu.help, unit: testnet.cpu.unit },
+          { title: 'CPU', description: testnet.cpu.help, unit: testnet.cpu.unit },
           { expression: `sum(${from(testnet.cpu)})`, legend: 'cores' },
         ),
         stat(
@@ -120,7 +120,7 @@ export const overview: Board = {
         stat(
           {
             title: 'Price per hour',
-            description: `${givenSeries.pricePerHour.help} Zero when nobody gave a price.`,
+            description: `${givenSeries.pricePerHour.help} Zero if no price is configured.`,
             unit: 'currencyUSD',
           },
           { expression: `sum(${from(givenSeries.pricePerHour)}) or vector(0)`, legend: 'price' },
@@ -128,13 +128,13 @@ export const overview: Board = {
         stat(
           {
             title: 'Cost so far',
-            description: `${testnet.cost.help} Zero when nobody gave a price.`,
+            description: `${testnet.cost.help} Zero if no price is configured.`,
             unit: 'currencyUSD',
           },
           { expression: `sum(${from(testnet.cost)}) or vector(0)`, legend: 'cost' },
         ),
         plot(
-          { title: 'Processor by shard', description: instance.cpu.help, unit: 'short' },
+          { title: 'CPU by shard', description: instance.cpu.help, unit: 'short' },
           {
             expression: `sum by (namespace, testnet, shard) (${from(instance.cpu)})`,
             legend: '{{testnet}} shard {{shard}}',
@@ -143,7 +143,7 @@ export const overview: Board = {
         plot(
           {
             title: 'Log budget used',
-            description: `${instance.logFull.help} The fullest of each shard.`,
+            description: `${instance.logFull.help} Maximum per shard.`,
             unit: 'percentunit',
           },
           {

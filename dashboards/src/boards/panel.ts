@@ -27,14 +27,14 @@ export interface Query {
   readonly legend: string
 }
 
-/** What every panel says. The description is for somebody who sees it for the first time. */
+/** The texts and unit that every panel needs. Write the description for a first-time reader. */
 export interface PanelText {
   readonly title: string
   readonly description: string
   readonly unit: string
 }
 
-/** Lines that divide good from bad, ascending: [value, colour]. */
+/** Colour thresholds in ascending order: [value, colour]. */
 export type Steps = readonly (readonly [from: number, colour: string])[]
 
 export const dataSource = { type: 'prometheus', uid: '${datasource}' } as const
@@ -43,7 +43,7 @@ const STAT_HEIGHT = 4
 const PLOT_HEIGHT = 8
 const WIDTH = 24
 
-/** Lines over time, half a screen wide. */
+/** A time series panel, half a screen wide. */
 export function plot(text: PanelText, ...queries: readonly Query[]): Builder<Panel> {
   const legend = new VizLegendOptionsBuilder()
     .displayMode(LegendDisplayMode.List)
@@ -64,7 +64,7 @@ export function plot(text: PanelText, ...queries: readonly Query[]): Builder<Pan
   return builder
 }
 
-/** The newest value, large; a sixth of a screen wide. */
+/** A stat panel with the latest value, a sixth of a screen wide. */
 export function stat(text: PanelText, query: Query, steps: Steps = []): Builder<Panel> {
   const builder = new StatBuilder()
     .title(text.title)

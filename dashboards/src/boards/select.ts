@@ -14,7 +14,7 @@ export function from(
   return selector(record, levelLabels[level], matchers)
 }
 
-/** An exported series, likewise. */
+/** An exported series, filtered by the board's variables and by further matchers. */
 export function raw(metric: MetricDefinition, ...matchers: readonly string[]): string {
   return rawPart(metric, 'value', ...matchers)
 }
@@ -30,7 +30,7 @@ export function rawPart(
   return selector(name, scrapeLabelsOf(metric.name), matchers)
 }
 
-/** Per second, over a time that fits the zoom of the board. */
+/** The per-second rate over Grafana's `$__rate_interval`. */
 export const rate = (series: string): string => `rate(${series}[$__rate_interval])`
 
 /** A series narrowed by the variables of some labels, and by further matchers. */

@@ -24,7 +24,7 @@ export const shardBoard: Board = {
           { expression: from(shard.heightRate), legend: 'shard {{shard}}' },
         ),
         stat(
-          { title: 'Validators that answer', description: shard.validatorsUp.help, unit: 'none' },
+          { title: 'Validators up', description: shard.validatorsUp.help, unit: 'none' },
           { expression: from(shard.validatorsUp), legend: 'shard {{shard}}' },
         ),
         stat(
@@ -36,7 +36,7 @@ export const shardBoard: Board = {
           { expression: `${from(shard.supply)} or vector(0)`, legend: 'shard {{shard}}' },
         ),
         stat(
-          { title: 'Order, p50', description: shard.orderP50.help, unit: 's' },
+          { title: 'Ordering latency, p50', description: shard.orderP50.help, unit: 's' },
           { expression: from(shard.orderP50), legend: 'shard {{shard}}' },
         ),
       ],
@@ -61,8 +61,9 @@ export const shardBoard: Board = {
         ),
         plot(
           {
-            title: 'From batch to execution',
-            description: `${shard.orderP50.help} Above it, the 99th percentile.`,
+            title: 'Ordering latency',
+            description:
+              'Time from creating a batch to executing the block that orders it: median and 99th percentile.',
             unit: 's',
           },
           { expression: from(shard.orderP50), legend: 'shard {{shard}} p50' },
@@ -104,11 +105,11 @@ export const shardBoard: Board = {
           { expression: raw(validator.height), legend: '{{instance}}' },
         ),
         plot(
-          { title: 'Behind the shard', description: instance.behind.help, unit: 's' },
+          { title: 'Lag behind the shard', description: instance.behind.help, unit: 's' },
           { expression: from(instance.behind), legend: 'shard {{shard}} {{instance}}' },
         ),
         plot(
-          { title: 'Processor', description: instance.cpu.help, unit: 'short' },
+          { title: 'CPU', description: instance.cpu.help, unit: 'short' },
           { expression: from(instance.cpu), legend: 'shard {{shard}} {{instance}}' },
         ),
         plot(
@@ -128,9 +129,9 @@ export const shardBoard: Board = {
         ),
         plot(
           {
-            title: 'Blocks committed and not executed',
+            title: 'Execution backlog',
             description:
-              'Votes do not wait for execution; more than eight blocks behind, blocks order nothing.',
+              'Blocks that are committed but not yet executed. Votes do not wait for execution, but with a backlog of more than eight, new blocks order no transactions.',
             unit: 'short',
           },
           {
@@ -140,7 +141,7 @@ export const shardBoard: Board = {
         ),
         plot(
           {
-            title: 'Time to make records durable',
+            title: 'Log fsync time',
             description: `${validator.fsyncSeconds.help} Mean.`,
             unit: 's',
           },

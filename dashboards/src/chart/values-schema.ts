@@ -13,13 +13,15 @@ const image = z.strictObject({
   digest: z
     .string()
     .regex(/^(?:sha256:[0-9a-f]{64})?$/)
-    .describe('Wins over the tag; set it where images must not change under a name.'),
+    .describe('Overrides the tag, and pins the image.'),
   pullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']),
 })
 const quantities = z.strictObject({ cpu: z.string().optional(), memory: z.string().optional() })
 const resources = z.strictObject({ requests: quantities, limits: quantities })
 const storage = z.strictObject({
-  size: z.string().describe('Of the PersistentVolumeClaim; empty: lost with the pod.'),
+  size: z
+    .string()
+    .describe('Size of the PersistentVolumeClaim. If empty, the data is lost with the pod.'),
   className: z.string(),
 })
 
@@ -37,7 +39,7 @@ const Prometheus = z.strictObject({
     .describe(
       'Entries of remote_write as Prometheus reads them. Credentials belong in files of extraSecrets.',
     ),
-  externalLabels: labels.describe('Beside `cluster`.'),
+  externalLabels: labels.describe('Labels added to every series, besides `cluster`.'),
   extraSecrets: z
     .array(z.string())
     .describe('Names of Secrets, mounted at /etc/prometheus/secrets/NAME.'),
@@ -85,7 +87,7 @@ export const ChartValues = z.strictObject({
   rules: z.strictObject({ enabled: switchValue, labels }),
   dashboards: z.strictObject({
     enabled: z.boolean(),
-    labels: labels.describe("By which Grafana's sidecar finds them."),
+    labels: labels.describe("Labels by which Grafana's sidecar finds the dashboards."),
     folder: z.string(),
   }),
   price: z

@@ -7,21 +7,21 @@ import { markdownTable } from './markdown-table.ts'
 import { sizingSection } from './sizing.ts'
 
 /**
- * `docs/reference/metrics.md`: what is exported, what Prometheus makes of it, what wakes somebody,
- * and what it costs to store.
+ * Renders `docs/reference/metrics.md`: exported metrics, recorded series, alerts and storage
+ * estimates.
  */
 export function metricsPage(groups: readonly RecordingGroup[], alerts: readonly Alert[]): string {
   return `# Metrics
 
-Made from the catalogues of the rooms and from \`dashboards/src/rules\` by \`npm run generate\`; do not edit.
+\`npm run generate\` writes this page from the metric catalogues and \`dashboards/src/rules\`; do not edit it.
 
-Answers are in the Prometheus text format. Every series exists from the start, at zero. The last word of a name is its unit (\`total\`
-for counters). A name changes only with a line in CHANGELOG.
+Metrics use the Prometheus text format and start at zero. The last word of a name is its unit (\`total\`
+for counters). Those marked _lean_ are also exported in the [lean profile](#what-it-costs-to-store).
 
 ${exporters.map(exporterSection).join('\n')}
 ## Recorded series
 
-Prometheus computes them from the ones above, each within its testnet; panels and alerts read these. The first word says what one
+Recording rules compute these per testnet, for panels and alerts. Rates cover two minutes, percentiles and shares ten. The prefix says what one
 series stands for: \`instance\` (a validator), \`shard\` (over all clusters) or \`testnet\`. The file is
 \`charts/shardnet-monitoring/generated/recording-rules.yaml\`.
 
@@ -29,7 +29,7 @@ ${markdownTable(['Name', 'Meaning'], recordedRows(groups))}
 
 ## Alerts
 
-\`page\` wakes somebody, \`warning\` waits for working hours, \`info\` needs no action. The file is
+\`page\` needs action at once, \`warning\` within working hours, and \`info\` none. The file is
 \`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`verification/e2e/monitoring\`.
 
 ${markdownTable(['Alert', 'Severity', 'For', 'Runbook'], alerts.map(alertRow))}
@@ -38,28 +38,19 @@ ${sizingSection(counts())}`
 }
 
 function exporterSection({ title, text, metrics }: Exporter): string {
-  const sections = new Map<string, MetricDefinition[]>()
-  for (const definition of metrics) {
-    const area = definition.name.split('_')[1] ?? ''
-    sections.set(area, [...(sections.get(area) ?? []), definition])
-  }
-  const tables = [...sections].map(
-    ([area, definitions]) =>
-      `### ${area}\n\n${markdownTable(['Name', 'Kind', 'Lean', 'Labels', 'Meaning'], definitions.map(metricRow))}\n`,
-  )
-  return `## ${title}\n\n${text}\n\n${tables.join('\n')}`
+  const table = markdownTable(['Name', 'Kind', 'Meaning'], metrics.map(metricRow))
+  return `## ${title}\n\n${text}\n\n${table}\n`
 }
 
 function metricRow(definition: MetricDefinition): readonly string[] {
-  const buckets =
-    definition.kind === 'histogram' ? ` Buckets: ${definition.buckets.join(', ')}.` : ''
-  return [
-    `\`${definition.name}\``,
-    definition.kind,
-    definition.isLean === true ? 'yes' : '',
-    labelsOf(definition),
-    definition.help + buckets,
+  const { name, kind, isLean, help } = definition
+  const labels = labelsOf(definition)
+  const meaning = [
+    help,
+    ...(labels === '' ? [] : [`By ${labels}.`]),
+    ...(definition.kind === 'histogram' ? [`Buckets: ${definition.buckets.join(', ')}.`] : []),
   ]
+  return [`\`${name}\``, isLean === true ? `${kind}, lean` : kind, meaning.join(' ')]
 }
 
 function labelsOf(definition: MetricDefinition): string {

@@ -1,8 +1,7 @@
 import { markdownTable } from './markdown-table.ts'
 
 /**
- * Mimir's own rule of thumb: one core and 2.5 GB hold 300,000 series in memory, and each is held
- * three times.
+ * A rule of thumb for Grafana Mimir: one core and 2.5 GB per 300,000 series, with three replicas.
  */
 const SERIES_PER_CORE = 300_000
 const GIGABYTES_PER_CORE = 2.5
@@ -17,7 +16,7 @@ interface Sized {
 
 const sizes: readonly Sized[] = [
   { name: 'a laptop', validators: 8, shards: 2, scrapeSeconds: 5 },
-  { name: 'full up to here', validators: 1_000, shards: 125, scrapeSeconds: 15 },
+  { name: 'the largest with `full`', validators: 1_000, shards: 125, scrapeSeconds: 15 },
   { name: 'the testnet of 2018', validators: 41_440, shards: 592, scrapeSeconds: 30 },
 ]
 
@@ -32,9 +31,9 @@ export function sizingSection({
   return `## What it costs to store
 
 A validator exports ${full} series (\`full\`) or ${lean} (\`lean\`). The profile is \`metrics.profile\` of its configuration: \`auto\`, the default,
-is lean above 1,000 validators, where the first seat of each shard stays full so that its percentiles are still there.
+is lean above 1,000 validators, except for the first validator of each shard, which supplies the percentiles.
 
-Active series are what a store pays for. Mimir's rule of thumb, quoted second-hand, is one core and 2.5 GB per 300,000 series, three times.
+The estimates below assume one core and 2.5 GB per 300,000 active series, with three replicas. That is a rule of thumb for Grafana Mimir, not a measurement.
 
 ${markdownTable(
   [
@@ -46,13 +45,13 @@ ${markdownTable(
     'Samples/s',
     'Cores',
     'Memory',
-    'Everything full',
+    'Without lean',
   ],
   sizes.map((size) => sizeRow(size, full, lean)),
 )}
 
 One Prometheus holds about a million series comfortably. Above that, a Prometheus in agent mode per cluster scrapes and forwards by
-remote write (\`prometheus.agent\` of the chart), with the external labels \`cluster\` and \`testnet\`; a central store runs
+remote write (\`prometheus.mode=agent\` in the chart), with the external labels \`cluster\` and \`testnet\`; a central store runs
 the rules, because a shard may live in several clusters. A scrape interval above 30 s is too long for the rules' windows of two minutes.
 `
 }

@@ -73,8 +73,8 @@ export function unitProblems(board: LintedBoard): readonly string[] {
 }
 
 /**
- * Not the linter's: Grafana moves what reaches over the edge or lies on another panel, and a board
- * then looks different from what we wrote.
+ * Not a rule of dashboard-linter: Grafana moves panels that overflow or overlap, which would change
+ * the layout.
  */
 export function layoutProblems(board: LintedBoard): readonly string[] {
   const panels = board.panels ?? []
@@ -85,7 +85,7 @@ export function layoutProblems(board: LintedBoard): readonly string[] {
       ...(gridPos.x + gridPos.w > COLUMNS
         ? [`${board.uid} / ${title}: reaches over the edge`]
         : []),
-      ...(below === undefined ? [] : [`${board.uid} / ${title}: lies on ${below.title}`]),
+      ...(below === undefined ? [] : [`${board.uid} / ${title}: overlaps ${below.title}`]),
     ]
   })
 }

@@ -1,6 +1,6 @@
 /**
- * The parts of a dashboard's JSON that the rules read. Everything may be missing: that is what they
- * look for.
+ * The parts of a Grafana dashboard's JSON that the lint rules read. Fields are optional, because
+ * the rules report the missing ones.
  */
 export interface LintedBoard {
   readonly uid?: string
@@ -56,7 +56,7 @@ export function panelsOf(board: LintedBoard): readonly LintedPanel[] {
   return (board.panels ?? []).filter(({ type }) => type !== 'row')
 }
 
-/** Every expression that Grafana sends, those of annotations included. */
+/** Every PromQL expression of a dashboard, in panels and annotations, with its location. */
 export function queriesOf(board: LintedBoard): readonly LintedQuery[] {
   const uid = board.uid ?? '?'
   const ofPanels = panelsOf(board).flatMap(({ title, targets }) =>

@@ -18,7 +18,7 @@ export interface Selector {
   readonly function: string | null
 }
 
-/** What an expression reads, and where it is no PromQL. */
+/** The selectors of a PromQL expression, and its syntax errors. */
 export interface Analysis {
   readonly selectors: readonly Selector[]
   /** Pieces of text that the grammar does not accept. */

@@ -1,20 +1,20 @@
-/** Who is woken: `page` at once, `warning` in working hours, `info` nobody. */
+/** Urgency: `page` needs action at once, `warning` within working hours, and `info` none. */
 export type Severity = 'page' | 'warning' | 'info'
 
-/** One alert. Its runbook is `docs/how-to/runbooks/<page>.md`. */
+/** A Prometheus alerting rule. Its runbook is `docs/how-to/runbooks/<page>.md`. */
 export interface Alert {
   readonly name: string
   readonly severity: Severity
-  /** How long the expression must hold. */
+  /** How long the expression must hold before the alert fires, such as `5m`. */
   readonly for: string
   readonly expression: string
-  /** One line with the place in it; Prometheus' templates are allowed. */
+  /** One line that names the affected object; it may use Prometheus templates. */
   readonly summary: string
   readonly description: string
   readonly page: string
 }
 
-/** How long alerts look and wait. Tests on a real testnet shorten it, nothing else. */
+/** The ranges and `for` times of the alerts, as Prometheus durations. Only tests shorten them. */
 export interface AlertPace {
   /** A shard without a block for this long is stuck: an idle one makes a block a second. */
   readonly silence: string
@@ -24,5 +24,5 @@ export interface AlertPace {
   readonly trend: string
 }
 
-/** What operators get. */
+/** The durations in the chart. */
 export const defaultPace: AlertPace = { silence: '1m', short: '1m', long: '5m', trend: '30m' }

@@ -9,7 +9,11 @@ const onShard = byLevel('on', 'shard')
 const ofShard = 'shard {{ $labels.shard }} of testnet {{ $labels.testnet }}'
 const ofValidator = 'validator {{ $labels.instance }} of ' + ofShard
 
-/** Every alert, the ones that wake somebody first. */
+/**
+ * All alerting rules, those of severity `page` first.
+ * @example
+ * writeFileSync('alerts.yaml', alertRuleFile(alerts()))
+ */
 export function alerts(pace: AlertPace = defaultPace): readonly Alert[] {
   return [
     ...safetyAlerts(pace),
@@ -27,11 +31,11 @@ function safetyAlerts({ silence, short }: AlertPace): readonly Alert[] {
       name: 'ShardnetShardNotCommitting',
       severity: 'page',
       for: short,
-      // Either it stands still, or nobody of a shard that has validators answers.
+      // Either the height is constant, or no validator of the shard can be scraped.
       expression: `delta(${height}[${silence}]) <= 0 or (${shard.validatorsUp.record} == 0 unless ${onShard} ${height})`,
       summary: `No new block in ${ofShard}`,
       description:
-        'A healthy shard makes a block a second even without work. Its transactions and every transfer to it wait.',
+        'A healthy shard commits a block per second even when idle. Its transactions and all transfers to it are delayed.',
       page: 'shard-not-committing',
     },
     {
@@ -39,9 +43,9 @@ function safetyAlerts({ silence, short }: AlertPace): readonly Alert[] {
       severity: 'page',
       for: '0s',
       expression: `${shard.disagreement.record} > 0 or changes(${shard.supply.record}[${short}]) > 0`,
-      summary: `States differ, or money appeared or vanished, in ${ofShard}`,
+      summary: `State mismatch or changed supply in ${ofShard}`,
       description:
-        'Two validators have different states at one height, or the supply of the shard changed. Neither may ever happen: stop the load and keep every data folder.',
+        'Two validators have different states at one height, or the supply of the shard changed. Both are safety violations: stop the load and keep every data folder.',
       page: 'safety-check-failed',
     },
   ]
@@ -56,7 +60,7 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       expression: `${shard.skipShare.record} > 0.2`,
       summary: `{{ $value | humanizePercentage }} of the views are skipped in ${ofShard}`,
       description:
-        'One silent validator of four skips a quarter of the views; more points to the network or to overload.',
+        'One unreachable validator of four causes a quarter of the views to be skipped. A higher share points to the network or to overload.',
       page: 'skip-rate-high',
     },
     {
@@ -66,7 +70,7 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       expression: `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or up{job="shardnet-validator"} == 0`,
       summary: `Behind, down or not voting: ${ofValidator}`,
       description:
-        'It does not help its shard to a quorum. A shard of n stops when more than (n - 1) / 3 of them are in this state.',
+        'The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.',
       page: 'validator-lagging',
     },
     {
@@ -76,7 +80,7 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       expression: `${shard.outboxLag.record} > 60`,
       summary: `Messages to other shards wait for {{ $value | humanizeDuration }} in ${ofShard}`,
       description:
-        'Debited amounts do not arrive. Nothing is lost: the messages are in the state of the shard and go on when the other shard answers.',
+        'Debited amounts are not credited yet. Nothing is lost: the messages are part of the shard state and are delivered when the destination recovers.',
       page: 'outbox-stuck',
     },
     {
@@ -86,7 +90,7 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       expression: `abs(${instance.clockOffset.record}) > 1`,
       summary: `The clock is off by {{ $value | humanizeDuration }} at ${ofValidator}`,
       description:
-        'Safety does not depend on clocks, but the times in blocks do, and with them what reports say about latency.',
+        'Safety does not depend on clocks, but block timestamps and reported latencies do.',
       page: 'clock-offset',
     },
   ]
@@ -103,7 +107,7 @@ function dealAlerts({ short }: AlertPace): readonly Alert[] {
       expression: `${shard.escrowAge.record} > 1200`,
       summary: `A deal has held money for {{ $value | humanizeDuration }} in ${ofShard}`,
       description:
-        'No deadline is that far at a block a second. Nothing is lost: the deposits return when the shard passes the height of the deadline.',
+        'At one block per second every deal reaches its deadline sooner. Nothing is lost: the deposits are refunded when the shard passes the deadline height.',
       page: 'escrow-old',
     },
   ]
@@ -120,7 +124,7 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       expression: `${instance.turnedAway.record} > 0 or ${instance.droppedFrames.record} > 0`,
       summary: `A queue is full at ${ofValidator}`,
       description:
-        'Clients are turned away, or frames to peers are dropped. Bounded queues are meant to do that under overload; without overload a peer or the processor is slow.',
+        'Client transactions are refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.',
       page: 'queue-full',
     },
     {
@@ -129,7 +133,8 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       for: long,
       expression: `${eventLoopDelaySeconds.name} > 0.5`,
       summary: `The event loop stalls for {{ $value | humanizeDuration }} at ${ofValidator}`,
-      description: 'Votes leave late, views time out. The machine is too small or shared.',
+      description:
+        'Votes are sent late and views time out. The machine is probably too small or shared.',
       page: 'event-loop-lag',
     },
     {
@@ -141,7 +146,7 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       expression: `${full} > 0.8 or (predict_linear(${logUsed.name}[${trend}], 14400) > ${logBudget.name} and ${full} > 0.4 unless ${epoch.name} > 0)`,
       summary: `Log and snapshots outgrow the disk budget at ${ofValidator}`,
       description:
-        'The state has grown, the disk has less room than the budget, or the log is not pruned. At its budget a validator stops in good order.',
+        'The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget shuts down cleanly.',
       page: 'disk-filling',
     },
   ]
@@ -154,9 +159,9 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
       severity: 'warning',
       for: long,
       expression: notReconciling(long),
-      summary: 'The operator of cluster {{ $labels.cluster }} does not do its work',
+      summary: 'The operator of cluster {{ $labels.cluster }} is not reconciling',
       description:
-        'Validators go on without it. Changes of testnets, faults, load tests and time limits wait.',
+        'Validators keep running, but changes to testnets, faults, load tests and expiry are delayed.',
       page: 'operator-not-reconciling',
     },
     {
@@ -166,7 +171,7 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
       expression: `${load.limited.name} == 1 and ${load.running.name} == 1`,
       summary: 'The load generator, not testnet {{ $labels.testnet }}, limits the run',
       description:
-        'Transactions leave late or not at all. Figures of rate and latency would be those of the generator, so the run gets no verdict.',
+        'Transactions are sent late or not at all. Rate and latency would describe the generator, so the run gets no verdict.',
       page: 'generator-limited',
     },
     {
@@ -174,14 +179,15 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
       severity: 'warning',
       for: short,
       expression: `${testnet.cost.record} > on (testnet) group_left () ${givenSeries.budget.record} * 0.8`,
-      summary: 'Testnet {{ $labels.testnet }} has used four fifths of its budget',
-      description: 'Price per hour times age. It is an estimate; the bill of the cloud decides.',
+      summary: 'Testnet {{ $labels.testnet }} has used 80 % of its budget',
+      description:
+        'The cost is estimated as price per hour times age. The actual cloud bill may differ.',
       page: 'budget-exceeded',
     },
   ]
 }
 
-/** Nobody answers, nobody leads, nothing was heard, or more reconciles fail than not. */
+/** No operator is up, none is the leader, a watch is stale, or most reconciles fail. */
 function notReconciling(window: string): string {
   const { isLeader, watchAge, reconcileErrors, reconcileSeconds } = operator
   const perCluster = 'by (cluster, job)'

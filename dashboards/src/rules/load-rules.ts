@@ -9,7 +9,7 @@ export function loadRules({ now }: RuleWindows) {
     offered: {
       record: 'testnet:shardnet_load_offered:rate',
       unit: 'cps',
-      help: 'Transactions per second that the schedule asked for.',
+      help: 'Transactions per second that the load generator offers.',
       expression: `sum ${byTestnet} (rate(${load.scheduled.name}[${now}]))`,
     },
     committed: {
@@ -27,10 +27,7 @@ export function loadRules({ now }: RuleWindows) {
   } as const satisfies Record<string, RecordingRule>
 }
 
-/**
- * Series that nobody measures: whoever deploys says them (the chart's `price` values). Panels that
- * read them say so when there are none.
- */
+/** Series that are configured, not measured: the chart's `price` values. */
 export const givenSeries = {
   pricePerHour: {
     record: 'testnet:shardnet_price:per_hour',
@@ -40,6 +37,6 @@ export const givenSeries = {
   budget: {
     record: 'testnet:shardnet_budget:total',
     unit: 'currencyUSD',
-    help: 'What the testnet may cost in all.',
+    help: 'Total budget of the testnet.',
   },
 } as const

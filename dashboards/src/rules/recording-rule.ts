@@ -23,7 +23,7 @@ export const levelLabels: Readonly<Record<Level, readonly string[]>> = {
   testnet: ['namespace', 'testnet', 'job'],
 }
 
-/** Takes series together, or matches them, that are of one shard, or of one testnet. */
+/** A PromQL `by` or `on` clause with the labels of a level. */
 export function byLevel(word: 'by' | 'on', level: Level, ...more: readonly string[]): string {
   return `${word} (${[...levelLabels[level], ...more].join(', ')})`
 }
@@ -34,9 +34,9 @@ export function levelOf(name: string): Level | undefined {
   return level === 'instance' || level === 'shard' || level === 'testnet' ? level : undefined
 }
 
-/** Over how long rates are taken. A window needs four scrapes in it. */
+/** The ranges of the recording rules, as Prometheus durations. Each must span four scrapes. */
 export interface RuleWindows {
-  /** What happens now: for a scrape interval up to a quarter of it. */
+  /** The range of rates. */
   readonly now: string
   /** Percentiles and shares, which need more events. */
   readonly steady: string

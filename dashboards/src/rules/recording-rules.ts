@@ -8,7 +8,7 @@ export interface RecordingGroup {
   readonly rules: readonly RecordingRule[]
 }
 
-/** Every series that Prometheus computes for a testnet. */
+/** All recording rules, in evaluation order. `recordingRuleFile` renders them for Prometheus. */
 export function recordingGroups(windows: RuleWindows = defaultWindows): readonly RecordingGroup[] {
   // One group: several would be evaluated side by side and read each other's last values.
   return [

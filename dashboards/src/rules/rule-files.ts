@@ -4,7 +4,7 @@ import type { RecordingGroup } from './recording-rules.ts'
 
 const HEAD = '# Made by `npm run generate` from dashboards/src/rules; do not edit.\n'
 
-/** A rule file for Prometheus, and for `spec` of a PrometheusRule. */
+/** Renders recording rules as YAML: a Prometheus rule file, or the `spec` of a PrometheusRule. */
 export function recordingRuleFile(groups: readonly RecordingGroup[]): string {
   return file(
     groups.map(({ name, rules }) => ({
@@ -15,8 +15,8 @@ export function recordingRuleFile(groups: readonly RecordingGroup[]): string {
 }
 
 /**
- * As `recordingRuleFile`. Runbooks are named by their path in the project; the chart puts its
- * address before it.
+ * Renders alerts as a Prometheus rule file. Each `runbook_url` is a path in the repository, which
+ * the chart prefixes with `runbookBase`.
  */
 export function alertRuleFile(alerts: readonly Alert[]): string {
   return file([

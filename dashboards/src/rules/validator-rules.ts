@@ -4,9 +4,7 @@ import { byLevel, type RecordingRule, type RuleWindows } from './recording-rule.
 const byShard = byLevel('by', 'shard')
 const onShard = byLevel('on', 'shard')
 const byTestnet = byLevel('by', 'testnet')
-/**
- * The middle of what the validators of a shard say: one that catches up or lies does not move it.
- */
+/** The median over a shard's validators, which one lagging or Byzantine validator cannot move. */
 const middle = (by: string, expression: string): string => `quantile ${by} (0.5, ${expression})`
 
 /** Series of one validator. They come after the series of its shard, which they read. */
@@ -22,25 +20,25 @@ export function instanceRules({ now }: RuleWindows) {
     clockOffset: {
       record: 'instance:shardnet_clock_offset:seconds',
       unit: 's',
-      help: "How far a validator's clock is ahead of the middle of its shard.",
+      help: "How far a validator's clock is ahead of its shard's median.",
       expression: `${headerAge.name} - ${onShard} group_left () ${middle(byShard, headerAge.name)}`,
     },
     logFull: {
       record: 'instance:shardnet_log_used:ratio',
       unit: 'percentunit',
-      help: 'Part that is used of what snapshots leave to the log. It falls when the log is pruned; from 1 on the validator runs out of disk.',
+      help: 'Used share of the log budget. It falls when the log is pruned; at 1 the validator runs out of disk.',
       expression: `${logUsed.name} / ${logBudget.name}`,
     },
     cpu: {
       record: 'instance:shardnet_cpu:rate',
       unit: 'short',
-      help: 'Processor cores that a validator uses.',
+      help: 'CPU cores that a validator uses.',
       expression: `sum without (mode) (rate(${cpuSeconds.name}[${now}]))`,
     },
     turnedAway: {
       record: 'instance:shardnet_turned_away:rate',
       unit: 'cps',
-      help: 'Transactions per second turned away because the queue was full.',
+      help: 'Transactions per second refused because the admission queue was full.',
       expression: `rate(${busy.name}[${now}])`,
     },
     droppedFrames: {
@@ -81,19 +79,19 @@ function chainRules({ now, steady }: RuleWindows) {
     validatorsUp: {
       record: 'shard:shardnet_validators_up:sum',
       unit: 'short',
-      help: 'Validators of a shard that answer.',
+      help: 'Validators of a shard that Prometheus can scrape.',
       expression: `sum ${byShard} (up{job="shardnet-validator"})`,
     },
     validators: {
       record: 'shard:shardnet_validators:count',
       unit: 'short',
-      help: 'Validators of a shard that there should be.',
+      help: 'Expected number of validators of a shard.',
       expression: `count ${byShard} (up{job="shardnet-validator"})`,
     },
     results: {
       record: 'shard:shardnet_results:rate',
       unit: 'cps',
-      help: 'Transactions per second that blocks of a shard order, by what became of them.',
+      help: 'Transactions per second that blocks of a shard order, by result.',
       expression: middle(byLevel('by', 'shard', 'result'), `rate(${results.name}[${now}])`),
     },
     submitted: {
@@ -105,7 +103,7 @@ function chainRules({ now, steady }: RuleWindows) {
     skipShare: {
       record: 'shard:shardnet_skips:ratio',
       unit: 'percentunit',
-      help: 'Part of the views of a shard that ended without a block.',
+      help: 'Share of the views of a shard that ended without a block.',
       // Right after a standstill the two slopes are of different moments; a share is never above 1.
       expression: `clamp_max(${middle(byShard, `sum without (proposer) (rate(${skips.name}[${steady}]))`)} / clamp_min(${middle(byShard, `deriv(${view.name}[${steady}])`)}, 0.01), 1)`,
     },
@@ -122,25 +120,25 @@ function latencyRules({ steady }: RuleWindows) {
     certificateP50: {
       record: 'shard:shardnet_certificate_seconds:p50',
       unit: 's',
-      help: 'From holding a proposal to its certificate, half are quicker.',
+      help: 'Median time from a proposal to its certificate.',
       expression: percentile('0.5', byCertificate, certificateSeconds.name),
     },
     certificateP99: {
       record: 'shard:shardnet_certificate_seconds:p99',
       unit: 's',
-      help: 'From holding a proposal to its certificate, 99 of 100 are quicker.',
+      help: 'Time from a proposal to its certificate, 99th percentile.',
       expression: percentile('0.99', byCertificate, certificateSeconds.name),
     },
     orderP50: {
       record: 'shard:shardnet_order_seconds:p50',
       unit: 's',
-      help: 'From making a batch to the execution of the block that orders it, half are quicker.',
+      help: 'Median time from creating a batch to executing its block.',
       expression: percentile('0.5', byBucket, batchOrderSeconds.name),
     },
     orderP99: {
       record: 'shard:shardnet_order_seconds:p99',
       unit: 's',
-      help: 'From making a batch to the execution of the block that orders it, 99 of 100 are quicker.',
+      help: 'Time from creating a batch to executing its block, 99th percentile.',
       expression: percentile('0.99', byBucket, batchOrderSeconds.name),
     },
   } as const satisfies Record<string, RecordingRule>
@@ -154,13 +152,13 @@ function safetyRules() {
     disagreement: {
       record: 'shard:shardnet_disagreement:bool',
       unit: 'short',
-      help: '1 when two validators of a shard have different states at the same height. It must never be.',
+      help: '1 when two validators of a shard have different states at the same height, which is a safety violation.',
       expression: `max ${byShard} ${fingerprints} != bool ${onShard} min ${byShard} ${fingerprints}`,
     },
     supply: {
       record: 'shard:shardnet_supply:amount',
       unit: 'short',
-      help: 'Balances and escrows of a shard plus what it sent minus what it received: never changes.',
+      help: 'Balances and escrows of a shard plus what it sent minus what it received. It must be constant.',
       expression: middle(byShard, `(${supply.name} > 0)`),
     },
   } as const satisfies Record<string, RecordingRule>
@@ -185,7 +183,7 @@ function outboxRules({ now }: RuleWindows) {
     imported: {
       record: 'shard:shardnet_imported:rate',
       unit: 'cps',
-      help: 'Messages per second that a shard takes from others.',
+      help: 'Messages per second that a shard imports from others.',
       expression: middle(byShard, `rate(${importedMessages.name}[${now}])`),
     },
     sentAmount: {
@@ -209,7 +207,7 @@ function dealRules({ now }: RuleWindows) {
     decisions: {
       record: 'shard:shardnet_decisions:rate',
       unit: 'cps',
-      help: 'Deals per second that a shard decides, by how they ended.',
+      help: 'Deals per second that a shard decides, by decision.',
       expression: middle(byLevel('by', 'shard', 'decision'), `rate(${decisions.name}[${now}])`),
     },
     committed: {
@@ -234,31 +232,31 @@ export function testnetRules({ now }: RuleWindows) {
     committed: {
       record: 'testnet:shardnet_committed:rate',
       unit: 'cps',
-      help: 'Transactions per second executed with result OK, and settled deals; each counts once, in the shard that paid or decided.',
+      help: 'Transactions per second executed with result OK, and settled deals; each counts once, in its payer or coordinator shard.',
       expression: `sum ${byTestnet} (shard:shardnet_committed:rate)`,
     },
     shards: {
       record: 'testnet:shardnet_shards:count',
       unit: 'short',
-      help: 'Shards of which a validator is known.',
+      help: 'Shards with at least one known validator.',
       expression: `count ${byTestnet} (shard:shardnet_validators:count)`,
     },
     shardsCommitting: {
       record: 'testnet:shardnet_shards_committing:count',
       unit: 'short',
-      help: 'Shards that committed a block in the last moments.',
+      help: 'Shards that committed a block within the rate window.',
       expression: `sum ${byTestnet} (shard:shardnet_height:rate > bool 0)`,
     },
     supply: {
       record: 'testnet:shardnet_supply:amount',
       unit: 'short',
-      help: 'Sum over the shards of balances and escrows plus sent minus received: the supply of the genesis, always.',
+      help: 'Sum over the shards of balances and escrows plus sent minus received. It must equal the genesis supply.',
       expression: `sum ${byTestnet} (shard:shardnet_supply:amount)`,
     },
     cpu: {
       record: 'testnet:shardnet_cpu:rate',
       unit: 'short',
-      help: 'Processor cores that all validators use.',
+      help: 'CPU cores that all validators use.',
       expression: `sum ${byTestnet} (instance:shardnet_cpu:rate)`,
     },
     memory: {
@@ -270,7 +268,7 @@ export function testnetRules({ now }: RuleWindows) {
     disk: {
       record: 'testnet:shardnet_log_used_bytes:sum',
       unit: 'bytes',
-      help: 'Disk that the logs of all validators take.',
+      help: 'Disk space used by the logs of all validators.',
       expression: `sum ${byTestnet} (${logUsed.name})`,
     },
     traffic: {

@@ -9,7 +9,7 @@ const TYPES = fileURLToPath(import.meta.resolve('./written-board.ts'))
 const FLAGS = [
   ...['--noEmit', '--strict', '--skipLibCheck', '--pretty', 'false'],
   ...['--module', 'nodenext', '--target', 'es2024', '--allowImportingTsExtensions'],
-  // Else it takes in what lies around the folder.
+  // Otherwise the compiler includes files around the folder.
   ...['--ignoreConfig', '--types', 'node', '--typeRoots', join(ROOT, 'node_modules', '@types')],
 ]
 
