@@ -7,14 +7,22 @@ export const OperatorConfig = z.strictObject({
   role: z
     .enum(['hub', 'member', 'both'], { error: 'hub, member or both' })
     .default('both')
-    .describe('What it does: hub plans Testnets, member makes Shards true, both is one cluster.'),
+    .describe('hub reconciles Testnets, member reconciles Shards, both does both in one cluster.'),
   namespaces: z
     .string()
     .default('')
     .transform((text) => text.split(',').filter((name) => name !== ''))
     .describe('Namespaces that the operator watches, separated by commas; none means all of them.'),
-  namespace: z.string().min(1).default('default').describe('Where its Lease is.'),
-  lease: z.string().min(1).default('shardnet-operator').describe('Name of its Lease.'),
+  namespace: z
+    .string()
+    .min(1)
+    .default('default')
+    .describe('Namespace of the leader election Lease.'),
+  lease: z
+    .string()
+    .min(1)
+    .default('shardnet-operator')
+    .describe('Name of the leader election Lease.'),
   leaseSeconds: z.coerce
     .number()
     .int()
@@ -51,11 +59,11 @@ export const OperatorConfig = z.strictObject({
     .string()
     .min(1)
     .default(join(tmpdir(), 'shardnet-operator'))
-    .describe('Where tables of accounts are kept.'),
+    .describe('Folder in which account tables are cached.'),
   dryRun: z
     .union([z.boolean(), z.stringbool()])
     .default(false)
-    .describe('Print what would be written, once, and end.'),
+    .describe('Print the pending writes as a diff and exit.'),
 })
 export type OperatorConfig = z.infer<typeof OperatorConfig>
 

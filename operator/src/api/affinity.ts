@@ -54,8 +54,8 @@ export function some<Item extends z.ZodType>(item: Item) {
 
 function expression(operators: readonly [string, ...string[]]) {
   return z.strictObject({
-    key: labelKey().describe('Key that is compared.'),
-    operator: oneOf(operators).describe('How it is compared with the values.'),
+    key: labelKey().describe('Label key that the requirement applies to.'),
+    operator: oneOf(operators).describe('Relation of the label to the values.'),
     values: some(z.string().max(VALUE_CHARACTERS_MAX))
       .optional()
       .describe('Values; none with Exists and DoesNotExist, one with Gt and Lt.'),
@@ -65,46 +65,52 @@ function expression(operators: readonly [string, ...string[]]) {
 const OF_LABELS = ['In', 'NotIn', 'Exists', 'DoesNotExist'] as const
 
 const LabelSelector = z.strictObject({
-  matchLabels: byKey(labelValue()).optional().describe('Labels with their values.'),
-  matchExpressions: some(expression(OF_LABELS)).optional().describe('Conditions; all must hold.'),
+  matchLabels: byKey(labelValue())
+    .optional()
+    .describe('Labels that must have exactly these values.'),
+  matchExpressions: some(expression(OF_LABELS))
+    .optional()
+    .describe('Label requirements; all must be met.'),
 } satisfies FieldsOf<V1LabelSelector>)
 
 const OfNode = some(expression([...OF_LABELS, 'Gt', 'Lt'])).optional()
 
 const NodeSelectorTerm = z.strictObject({
-  matchExpressions: OfNode.describe('Conditions on the labels of a machine; all must hold.'),
-  matchFields: OfNode.describe('Conditions on its fields, of which there is metadata.name.'),
+  matchExpressions: OfNode.describe('Requirements on node labels; all must be met.'),
+  matchFields: OfNode.describe('Requirements on node fields; only metadata.name is supported.'),
 } satisfies FieldsOf<V1NodeSelectorTerm>)
 
 const PodAffinityTerm = z.strictObject({
-  topologyKey: labelKey().describe('Label of machines: those with the same value are one place.'),
-  labelSelector: LabelSelector.optional().describe('The pods that are meant.'),
+  topologyKey: labelKey().describe('Node label that defines a topology domain, such as a zone.'),
+  labelSelector: LabelSelector.optional().describe('Selects the pods that the term refers to.'),
   matchLabelKeys: some(labelKey())
     .optional()
-    .describe('Labels in which they are the same as the new pod.'),
+    .describe('Labels whose values must equal those of the new pod.'),
   mismatchLabelKeys: some(labelKey())
     .optional()
-    .describe('Labels in which they differ from the new pod.'),
+    .describe('Labels whose values must differ from those of the new pod.'),
   namespaces: some(z.string().max(VALUE_CHARACTERS_MAX))
     .optional()
-    .describe('Their namespaces; that of the new pod when left out.'),
-  namespaceSelector: LabelSelector.optional().describe('Their namespaces, by label.'),
+    .describe('Namespaces of those pods; by default that of the new pod.'),
+  namespaceSelector: LabelSelector.optional().describe(
+    'Selects the namespaces of those pods by label.',
+  ),
 } satisfies FieldsOf<V1PodAffinityTerm>)
 
-const weight = () => wholeNumber(1, 100).describe('Weight beside other preferences.')
+const weight = () => wholeNumber(1, 100).describe('Weight relative to other preferences.')
 
 const PodAffinity = z.strictObject({
   requiredDuringSchedulingIgnoredDuringExecution: some(PodAffinityTerm)
     .optional()
-    .describe('What must hold for a pod to be placed.'),
+    .describe('Requirements that must be met to schedule the pod.'),
   preferredDuringSchedulingIgnoredDuringExecution: some(
     z.strictObject({
       weight: weight(),
-      podAffinityTerm: PodAffinityTerm.describe('What is preferred.'),
+      podAffinityTerm: PodAffinityTerm.describe('The preferred term.'),
     }),
   )
     .optional()
-    .describe('What should hold.'),
+    .describe('Preferences that the scheduler tries to meet.'),
 } satisfies FieldsOf<V1PodAffinity>)
 
 const NodeAffinity = z.strictObject({
@@ -112,24 +118,26 @@ const NodeAffinity = z.strictObject({
     .strictObject({
       nodeSelectorTerms: some(NodeSelectorTerm)
         .min(1)
-        .describe('Descriptions of machines; one must fit.'),
+        .describe('Node selector terms; at least one must match.'),
     })
     .optional()
-    .describe('What must hold for a pod to be placed.'),
+    .describe('Requirements that must be met to schedule the pod.'),
   preferredDuringSchedulingIgnoredDuringExecution: some(
     z.strictObject({
       weight: weight(),
-      preference: NodeSelectorTerm.describe('What is preferred.'),
+      preference: NodeSelectorTerm.describe('The preferred term.'),
     }),
   )
     .optional()
-    .describe('What should hold.'),
+    .describe('Preferences that the scheduler tries to meet.'),
 } satisfies FieldsOf<V1NodeAffinity>)
 
 export const Affinity = z.strictObject({
-  nodeAffinity: NodeAffinity.optional().describe('Which machines.'),
-  podAffinity: PodAffinity.optional().describe('Near which pods.'),
-  podAntiAffinity: PodAffinity.optional().describe('Away from which pods.'),
+  nodeAffinity: NodeAffinity.optional().describe('Nodes on which the pods are scheduled.'),
+  podAffinity: PodAffinity.optional().describe('Pods with which these pods are co-located.'),
+  podAntiAffinity: PodAffinity.optional().describe(
+    'Pods with which these pods are not co-located.',
+  ),
 } satisfies FieldsOf<V1Affinity>)
 
 /** One taint, or some, that a pod puts up with. */
@@ -137,12 +145,12 @@ export const Toleration = z.strictObject({
   key: labelKey().optional().describe('Key of the taint; all taints when left out, with Exists.'),
   operator: oneOf(['Exists', 'Equal'])
     .optional()
-    .describe('Whether the value counts: Equal when left out.'),
+    .describe('Exists matches any value; the default is Equal.'),
   value: labelValue().optional().describe('Value of the taint, with Equal.'),
   effect: oneOf(['NoSchedule', 'PreferNoSchedule', 'NoExecute'])
     .optional()
     .describe('Effect of the taint; any when left out.'),
   tolerationSeconds: wholeNumber(0, 2_147_483_647)
     .optional()
-    .describe('How long a pod stays, with NoExecute; for ever when left out.'),
+    .describe('Seconds until a NoExecute taint evicts the pod; by default never.'),
 } satisfies FieldsOf<V1Toleration>)

@@ -8,28 +8,34 @@ const Spec = z.strictObject({
       name: resourceName().describe('Name of the Secret.'),
       key: textLike(/^[-._a-zA-Z0-9]+$/, 253, 'a key of a Secret')
         .default('kubeconfig')
-        .describe('Key in it.'),
+        .describe('Key of the kubeconfig in the Secret.'),
     })
     .optional()
-    .describe('How to reach the cluster; left out for the one that runs the operator.'),
-  cloud: oneOf(['aws', 'gcp', 'azure', 'other']).default('other').describe('Who runs it.'),
+    .describe('Secret with the kubeconfig of the cluster; omit it for the hub’s own cluster.'),
+  cloud: oneOf(['aws', 'gcp', 'azure', 'other'])
+    .default('other')
+    .describe('Cloud provider of the cluster.'),
   region: textLike(/^[-a-z0-9]+$/, 63, 'the name of a region')
     .optional()
-    .describe('Where it is.'),
+    .describe('Cloud region of the cluster.'),
   capacity: z
-    .strictObject({ validators: wholeNumber(0, 100_000).describe('Most validators placed here.') })
+    .strictObject({
+      validators: wholeNumber(0, 100_000).describe(
+        'Maximum number of validators, over all testnets.',
+      ),
+    })
     .optional()
-    .describe('What it has room for.'),
+    .describe('Limits on what is placed in the cluster.'),
   pricePerHour: textLike(/^[0-9]+(\.[0-9]{1,6})?$/, 16, 'an amount such as "1.25"')
     .optional()
-    .describe('Price of an hour of it, in US dollars.'),
+    .describe('Hourly price of the cluster in US dollars.'),
 })
 
 /** A cluster that takes shards. */
 export const Cluster = z.strictObject({
-  apiVersion: z.literal(API_VERSION).describe('Version of the kind.'),
-  kind: z.literal('Cluster').describe('The kind.'),
+  apiVersion: z.literal(API_VERSION).describe('API group and version.'),
+  kind: z.literal('Cluster').describe('Kind of the object.'),
   metadata: Metadata.describe('Name that `placement.clusters` uses.'),
-  spec: Spec.prefault({}).describe('How to reach it and what it offers.'),
+  spec: Spec.prefault({}).describe('Access to the cluster, its capacity and its price.'),
 })
 export type Cluster = z.infer<typeof Cluster>

@@ -12,20 +12,27 @@ export function moment() {
 /** `metadata.generation` of the specification that a statement is about. */
 export function observedGeneration() {
   return wholeNumber(0, GENERATION_MAX).describe(
-    'Generation of the specification that this status is about.',
+    'The metadata.generation that this status describes.',
   )
 }
 
 /** A statement about an object, as all kinds of Kubernetes make them. */
 export const Condition = z.strictObject({
-  type: textLike(/^[A-Z][A-Za-z]*$/, 64, 'a type of condition').describe('What it is about.'),
-  status: oneOf(['True', 'False', 'Unknown']).describe('Whether it holds.'),
+  type: textLike(/^[A-Z][A-Za-z]*$/, 64, 'a type of condition').describe(
+    'Type of the condition, in CamelCase.',
+  ),
+  status: oneOf(['True', 'False', 'Unknown']).describe(
+    'Status of the condition: True, False or Unknown.',
+  ),
   observedGeneration: observedGeneration(),
   lastTransitionTime: moment().describe('When `status` last changed.'),
   reason: textLike(/^[A-Z][A-Za-z]*$/, 128, 'a reason in one word').describe(
-    'Why, as one word for programs.',
+    'Machine-readable cause of the status, in CamelCase.',
   ),
-  message: z.string().max(1_024).describe('Why, and what to do, in words for people.'),
+  message: z
+    .string()
+    .max(1_024)
+    .describe('Human-readable cause, with the next step if there is one.'),
 })
 export type Condition = z.infer<typeof Condition>
 
@@ -36,5 +43,5 @@ export function conditions() {
     .max(8)
     .optional()
     .meta({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['type'] })
-    .describe('What holds of the object now.')
+    .describe('Latest observations of the state of the object.')
 }

@@ -15,40 +15,40 @@ const Selector = z.strictObject({
   all: z
     .boolean({ error: 'true or false' })
     .optional()
-    .describe('Every validator. A kill, pause or partition names its victims, or sets this field.'),
+    .describe('Selects every validator. A kill, pause or partition needs this or another field.'),
   shards: z
     .array(wholeNumber(0, SHARDS_MAX - 1))
     .max(64)
     .optional()
-    .describe('Only these shards; all when left out.'),
+    .describe('Indexes of the selected shards; by default all.'),
   validators: z
     .array(wholeNumber(0, VALIDATORS_PER_SHARD_MAX - 1))
     .max(64)
     .optional()
-    .describe('Only these indexes in each committee; all when left out.'),
+    .describe('Indexes of the selected validators in each committee; by default all.'),
   role: oneOf(['Proposer', 'FaultyMinority'])
     .optional()
-    .describe('The proposer of the moment, or f validators of each shard.'),
+    .describe('Selects the current proposer, or f validators, of each selected shard.'),
 })
 
 const fields = {
-  action: oneOf(FAULT_ACTIONS).describe('What is done.'),
-  selector: Selector.prefault({}).describe('To which validators.'),
-  at: duration().optional().describe('How long after the start; at once when left out.'),
+  action: oneOf(FAULT_ACTIONS).describe('The fault to inject.'),
+  selector: Selector.prefault({}).describe('Selects the affected validators.'),
+  at: duration().optional().describe('Delay until the fault is injected; by default none.'),
   for: duration()
     .optional()
-    .describe('How long; a kill needs none, with one the validator stays down so long.'),
-  latency: duration().optional().describe('Delay of each message (delay).'),
+    .describe('Duration of the fault. Optional for kill, where it keeps the validator down.'),
+  latency: duration().optional().describe('Delay added to each message (action delay).'),
   jitter: duration()
     .optional()
-    .describe('Up to so much more delay, drawn for each message; order is kept (delay).'),
-  share: percent().optional().describe('Share of messages that are dropped (loss).'),
+    .describe('Maximum random extra delay per message; order is preserved (action delay).'),
+  share: percent().optional().describe('Percentage of messages that are dropped (action loss).'),
   bytesPerSecond: quantity()
     .optional()
-    .describe('Bytes that pass each second on each link (bandwidth).'),
+    .describe('Limit of each link in bytes per second (action bandwidth).'),
   direction: oneOf(['Both', 'Outbound', 'Inbound'])
     .optional()
-    .describe('Which messages of the validators suffer; both when left out (faults of links).'),
+    .describe('Direction of the affected messages in a network fault; by default Both.'),
 }
 
 /** One fault inside a LoadTest. */
@@ -57,11 +57,11 @@ export type FaultPlan = z.infer<typeof FaultPlan>
 
 /** One fault on a running testnet; always undone. */
 export const Fault = z.strictObject({
-  apiVersion: z.literal(API_VERSION).describe('Version of the kind.'),
-  kind: z.literal('Fault').describe('The kind.'),
+  apiVersion: z.literal(API_VERSION).describe('API group and version.'),
+  kind: z.literal('Fault').describe('Kind of the object.'),
   metadata: Metadata.describe('Name of the fault.'),
   spec: z
-    .strictObject({ testnet: resourceName().describe('Testnet that suffers it.'), ...fields })
-    .describe('What happens to whom, and for how long.'),
+    .strictObject({ testnet: resourceName().describe('Name of the target Testnet.'), ...fields })
+    .describe('The fault, its targets and its duration.'),
 })
 export type Fault = z.infer<typeof Fault>

@@ -24,13 +24,13 @@ const searchRules: readonly Rule[] = [
   {
     at: ['spec', 'search', 'trial'],
     cel: `duration(self) >= duration('${TRIAL_MS_MIN}ms')`,
-    message: `at least ${TRIAL_MS_MIN / 1_000}s: less says nothing on steadiness`,
+    message: `at least ${TRIAL_MS_MIN / 1_000}s: a shorter trial cannot show a steady state`,
     broken: { spec: searching({ trial: `${TRIAL_MS_MIN - 1}ms` }) },
   },
   {
     at: ['spec', 'search'],
     cel: '!has(self.p50Max) || !has(self.p99Max) || duration(self.p50Max) <= duration(self.p99Max)',
-    message: 'at most p99Max: half of all cannot take longer than 99 % of them',
+    message: 'at most p99Max: the median cannot exceed the 99th percentile',
     field: '.p50Max',
     broken: { spec: searching({ p50Max: '2s', p99Max: '1s' }) },
   },
@@ -39,7 +39,7 @@ const searchRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: '!has(self.search) || self.generators == 1',
-    message: '1 with search: one generator judges each trial before it begins the next one',
+    message: '1 with search: one generator evaluates each trial before it begins the next one',
     field: '.generators',
     broken: { spec: searching({}, { generators: 2 }) },
   },
@@ -53,7 +53,7 @@ const searchRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: `!has(self.search) || !(${IS_SCENARIO})`,
-    message: 'none with a scenario: a search judges rates, and no invariant',
+    message: 'none with a scenario: a search measures rates and checks no invariant',
     field: '.search',
     reason: 'FieldValueForbidden',
     broken: { spec: searching({}, { workload: { profile: 'jackpot' } }) },
@@ -61,7 +61,7 @@ const searchRules: readonly Rule[] = [
   {
     at: ['spec'],
     cel: '!has(self.search) || size(self.faults) == 0',
-    message: 'none with search: it has many runs, and none that they would be timed by',
+    message: 'none with search: its trials have no common start to time them from',
     field: '.faults',
     reason: 'FieldValueForbidden',
     broken: { spec: searching({}, { faults: [{ action: 'kill', selector: { all: true } }] }) },

@@ -12,40 +12,40 @@ import { Metadata } from './metadata.ts'
 import { PodFields } from './pod.ts'
 
 const Spec = z.strictObject({
-  testnet: resourceName().describe('Testnet that takes the load.'),
-  workload: WorkloadSpec.prefault({}).describe('What the transactions are.'),
+  testnet: resourceName().describe('Name of the target Testnet.'),
+  workload: WorkloadSpec.prefault({}).describe('The mix of transactions to send.'),
   arrivals: ArrivalsSpec.prefault({ schedule: [{ rate: 500, for: '30s' }] }).describe(
-    'When the transactions come.',
+    'Arrival process and rate schedule.',
   ),
   criteria: CriteriaSpec.prefault({}).describe(
-    'What the run must reach to pass; safety and progress always count.',
+    'Pass criteria; safety and progress are always checked.',
   ),
   search: SearchSpec.optional().describe(
-    'A search for the highest rate that the testnet carries, in place of the arrivals. By one generator, without faults.',
+    'Searches for the highest sustainable rate instead of following arrivals. Needs one generator and no faults.',
   ),
   generators: wholeNumber(1, GENERATORS_MAX)
     .default(1)
     .describe(
-      'Pods that share the load, each with accounts of its own: together they send what one would. In a cluster only.',
+      'Number of load generator pods. They divide the accounts and the schedule. Kubernetes only.',
     ),
   traceConfigMap: resourceName()
     .optional()
     .describe(
-      'ConfigMap that has `workload.file` of the profile `trace` as a key. In a cluster only.',
+      'ConfigMap with the key that `workload.file` names, for the profile `trace`. Kubernetes only.',
     ),
   faults: z
     .array(FaultPlan)
     .max(100, { error: 'at most 100 faults' })
     .default([])
-    .describe('Faults that are put in while the load runs; their times count from its start.'),
+    .describe('Faults to inject during the load; their times count from its start.'),
   ...PodFields.shape,
 })
 
 /** One load test of one testnet, with its verdict. */
 export const LoadTest = z.strictObject({
-  apiVersion: z.literal(API_VERSION).describe('Version of the kind.'),
-  kind: z.literal('LoadTest').describe('The kind.'),
+  apiVersion: z.literal(API_VERSION).describe('API group and version.'),
+  kind: z.literal('LoadTest').describe('Kind of the object.'),
   metadata: Metadata.describe('Name of the load test.'),
-  spec: Spec.describe('The load and what is expected of it.'),
+  spec: Spec.describe('The load and its pass criteria.'),
 })
 export type LoadTest = z.infer<typeof LoadTest>

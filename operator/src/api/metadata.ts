@@ -10,8 +10,11 @@ export const Metadata = z.strictObject({
     'a namespace: at most 63 small letters, digits and dashes, as text',
   )
     .optional()
-    .describe('Namespace in a cluster; means nothing on a laptop.'),
+    .describe('Kubernetes namespace; ignored for a local testnet.'),
   labels: z.record(z.string(), z.string()).optional().describe('Labels for selecting objects.'),
-  annotations: z.record(z.string(), z.string()).optional().describe('Notes of tools and people.'),
+  annotations: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe('Arbitrary metadata for tools and people.'),
 })
 export type Metadata = z.infer<typeof Metadata>

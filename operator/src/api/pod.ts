@@ -5,14 +5,14 @@ import { quantity, textLike } from './field.ts'
 const ANNOTATION_CHARACTERS_MAX = 16_384
 
 const Amounts = z.strictObject({
-  cpu: quantity().optional().describe('Processor time, in cores.'),
-  memory: quantity().optional().describe('Memory.'),
+  cpu: quantity().optional().describe('CPU in cores, such as "500m".'),
+  memory: quantity().optional().describe('Memory in bytes, such as "512Mi".'),
 })
 
 /** Processor time and memory of a pod. */
 export const Resources = z.strictObject({
-  requests: Amounts.optional().describe('What each pod is promised.'),
-  limits: Amounts.optional().describe('What each pod may take at most.'),
+  requests: Amounts.optional().describe('Resources reserved for each pod.'),
+  limits: Amounts.optional().describe('Most resources that each pod may use.'),
 })
 
 /** Name of an object whose kind allows dots in it. */
@@ -26,11 +26,9 @@ export function objectName(kind: string) {
  */
 export const PodFields = z.object({
   resources: Resources.prefault({}).describe(
-    'Processor time and memory of each pod. Without requests it is the first to go where memory runs out.',
+    'CPU and memory of each pod. Pods without requests are evicted first under memory pressure.',
   ),
-  priorityClassName: objectName('PriorityClass')
-    .optional()
-    .describe('PriorityClass of the pods in a cluster: who makes room for whom.'),
+  priorityClassName: objectName('PriorityClass').optional().describe('PriorityClass of the pods.'),
   imagePullSecrets: some(
     z.strictObject({ name: objectName('Secret').describe('Name of the Secret.') }),
   )
@@ -38,14 +36,16 @@ export const PodFields = z.object({
     .describe('Secrets for the registry of the image, in the namespace of the pods.'),
   nodeSelector: byKey(labelValue())
     .optional()
-    .describe('Labels that a machine must have to run the pods.'),
-  tolerations: some(Toleration)
-    .optional()
-    .describe('Taints of machines that the pods put up with.'),
-  affinity: Affinity.optional().describe('Which machines and neighbours the pods need or prefer.'),
+    .describe('Labels that a node must have to run the pods.'),
+  tolerations: some(Toleration).optional().describe('Node taints that the pods tolerate.'),
+  affinity: Affinity.optional().describe(
+    'Node affinity, pod affinity and pod anti-affinity of the pods.',
+  ),
   podMetadata: z
     .strictObject({
-      labels: byKey(labelValue()).optional().describe('Labels, beside those of the operator.'),
+      labels: byKey(labelValue())
+        .optional()
+        .describe('Labels in addition to those of the operator.'),
       annotations: byKey(z.string().max(ANNOTATION_CHARACTERS_MAX))
         .optional()
         .describe('Annotations.'),

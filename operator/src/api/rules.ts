@@ -47,7 +47,7 @@ function victimRules({ at, within }: FaultPlace): readonly Rule[] {
       cel:
         "!(self.action in ['kill', 'pause', 'partition']) || " +
         `(has(self.selector.all) && self.selector.all) || ${areSome('self.selector')}`,
-      message: 'whom it hits: shards, validators or a role, or `all: true`',
+      message: 'a target: shards, validators or a role, or `all: true`',
       field: '.selector',
       reason: 'FieldValueRequired',
       broken: { spec: within({ action: 'kill', selector: {} }) },
@@ -55,7 +55,7 @@ function victimRules({ at, within }: FaultPlace): readonly Rule[] {
     {
       at: [...at, 'selector'],
       cel: `!has(self.all) || !self.all || !(${areSome('self')})`,
-      message: 'not true beside shards, validators or role, which choose some',
+      message: 'not true together with shards, validators or role',
       field: '.all',
       broken: { spec: within({ action: 'kill', selector: { all: true, shards: [0] } }) },
     },
@@ -214,7 +214,7 @@ const shardRules: readonly Rule[] = [
   {
     at: ['spec', 'network'],
     cel: 'self == oldSelf',
-    message: 'a shard belongs to one network for ever',
+    message: 'the network of a Shard cannot change',
     reason: 'FieldValueForbidden',
     broken: {
       before: shardSpec({}),
@@ -224,7 +224,7 @@ const shardRules: readonly Rule[] = [
   {
     at: ['spec', 'ordinals'],
     cel: 'self == oldSelf',
-    message: 'the disks of validators do not move: another part is another Shard',
+    message: 'the ordinals of a Shard cannot change, because volumes do not move',
     reason: 'FieldValueForbidden',
     broken: {
       before: shardSpec({}),

@@ -8,7 +8,7 @@ import { ValidatorPod } from './testnet.ts'
 /** What the genesis is made from. */
 export const NetworkOfShard = z.strictObject({
   generation: wholeNumber(1, 2_147_483_647).describe(
-    'Counts the networks that this testnet has been.',
+    'Generation of the network; each recreation increments it.',
   ),
   seed: z.string().max(64).describe('Public seed of the accounts.'),
   shards: wholeNumber(1, SHARDS_MAX).describe('Shards of the network.'),
@@ -17,39 +17,37 @@ export const NetworkOfShard = z.strictObject({
   accounts: z
     .strictObject({
       perShard: wholeNumber(1, 1_000_000).describe('Funded accounts of each shard.'),
-      balance: z.string().max(16).describe('Balance of each, as text.'),
+      balance: z.string().max(16).describe('Initial balance of each account, in decimal digits.'),
     })
     .describe('State at height 0.'),
 })
 
 const Spec = z.strictObject({
-  testnet: resourceName().describe('Testnet that this belongs to.'),
+  testnet: resourceName().describe('Name of the owning Testnet.'),
   shard: wholeNumber(0, SHARDS_MAX - 1).describe('Index of the shard.'),
   cluster: resourceName()
     .optional()
-    .describe('Cluster that runs this part; left out for the operator’s own.'),
+    .describe('Cluster that runs these validators; absent for the hub’s own.'),
   ordinals: z
     .strictObject({
       start: wholeNumber(0, VALIDATORS_PER_SHARD_MAX - 1).describe(
-        'Committee index of the first validator here.',
+        'Committee index of the first validator in this cluster.',
       ),
-      count: wholeNumber(1, VALIDATORS_PER_SHARD_MAX).describe('Validators here.'),
+      count: wholeNumber(1, VALIDATORS_PER_SHARD_MAX).describe(
+        'Number of validators in this cluster.',
+      ),
     })
     .describe(
       'Part of the committee that runs here; a pod’s ordinal is its index in the committee.',
     ),
   network: NetworkOfShard.describe('The network, the same in every Shard of a generation.'),
-  networkId: z
-    .string()
-    .max(64)
-    .optional()
-    .describe('Identity of the network; left out on a laptop, where files say it.'),
+  networkId: z.string().max(64).optional().describe('Network id; absent for a local testnet.'),
   maxUnavailable: wholeNumber(0, faultyMaxOf(VALIDATORS_PER_SHARD_MAX))
     .optional()
-    .describe('Validators here that may be taken down at a time; all parts together at most f.'),
+    .describe('Disruption budget in this cluster; those of one shard add up to at most f.'),
   gateways: wholeNumber(0, VALIDATORS_PER_SHARD_MAX)
     .optional()
-    .describe('Validators here that other clusters reach, from the first on.'),
+    .describe('Number of validators, from the first ordinal on, that other clusters can reach.'),
   ...ValidatorPod.shape,
 })
 
@@ -64,9 +62,9 @@ const ShardMetadata = Metadata.extend({
 
 /** The part of one shard in one cluster: written by the operator, never by people. */
 export const Shard = z.strictObject({
-  apiVersion: z.literal(API_VERSION).describe('Version of the kind.'),
-  kind: z.literal('Shard').describe('The kind.'),
+  apiVersion: z.literal(API_VERSION).describe('API group and version.'),
+  kind: z.literal('Shard').describe('Kind of the object.'),
   metadata: ShardMetadata.describe('Name of the shard.'),
-  spec: Spec.describe('What the member cluster is asked for.'),
+  spec: Spec.describe('Desired validators in the member cluster.'),
 })
 export type Shard = z.infer<typeof Shard>

@@ -11,31 +11,31 @@ export const STATUS_NAMES_MAX = 8
 
 const ClusterPart = z.strictObject({
   name: z.string().max(63).describe('Name of the Cluster; empty for the operator’s own.'),
-  validators: wholeNumber(0, COUNT_MAX).describe('Validators that run there.'),
-  readyValidators: wholeNumber(0, COUNT_MAX).describe('Those of them that are ready.'),
+  validators: wholeNumber(0, COUNT_MAX).describe('Validators placed in the cluster.'),
+  readyValidators: wholeNumber(0, COUNT_MAX).describe('Ready validators in the cluster.'),
   reachable: z.boolean().describe('Whether the operator reaches its API server.'),
 })
 
 const WorstShard = z.strictObject({
   shard: wholeNumber(0, COUNT_MAX).describe('Index of the shard.'),
-  readyValidators: wholeNumber(0, COUNT_MAX).describe('Its ready validators.'),
-  message: z.string().max(512).describe('What the shard reports about itself.'),
+  readyValidators: wholeNumber(0, COUNT_MAX).describe('Ready validators of the shard.'),
+  message: z.string().max(512).describe('Message of the Shard’s Ready condition.'),
 })
 
 const Endpoints = z.strictObject({
   rpc: z
     .string()
     .max(256)
-    .describe('Any ready validator of the network that serves; stays the same for good.'),
+    .describe('URL of any ready validator of the serving network; it never changes.'),
   validators: z
     .string()
     .max(256)
-    .describe('Each validator of it, once {shard} and {validator} are replaced by their numbers.'),
+    .describe('URL template of one validator: replace {shard} and {validator} by their indexes.'),
 })
 
 /** How an object is, for people who look at a table; programs read conditions. */
 function state(words: string) {
-  return z.string().max(160).optional().describe(`In words: ${words}.`)
+  return z.string().max(160).optional().describe(`Summary for kubectl get: ${words}.`)
 }
 
 /**
@@ -49,39 +49,47 @@ export const TestnetStatus = z.strictObject({
   ),
   generation: wholeNumber(0, 2_147_483_647)
     .optional()
-    .describe('Which network of this testnet serves: each recreation counts one up.'),
-  networkId: z.string().max(64).optional().describe('Identity of that network.'),
+    .describe('Generation of the serving network; each recreation increments it.'),
+  networkId: z.string().max(64).optional().describe('Id of the serving network.'),
   endpoints: Endpoints.optional().describe(
-    'Where clients in the cluster find the RPC. Left out where no validators are in it, or another Service has the name.',
+    'In-cluster RPC addresses. Absent if no validator runs in this cluster or another Service has the name.',
   ),
-  image: z.string().max(512).optional().describe('Image of its validators.'),
-  shards: wholeNumber(0, COUNT_MAX).optional().describe('Shards of that network.'),
-  validators: wholeNumber(0, COUNT_MAX).optional().describe('Validators of that network.'),
-  readyValidators: wholeNumber(0, COUNT_MAX).optional().describe('Those that are ready.'),
-  ready: z.string().max(32).optional().describe('Ready validators of all, such as 8/8.'),
+  image: z.string().max(512).optional().describe('Image of the validators.'),
+  shards: wholeNumber(0, COUNT_MAX).optional().describe('Number of shards of the serving network.'),
+  validators: wholeNumber(0, COUNT_MAX)
+    .optional()
+    .describe('Number of validators of the serving network.'),
+  readyValidators: wholeNumber(0, COUNT_MAX).optional().describe('Number of ready validators.'),
+  ready: z.string().max(32).optional().describe('Ready and desired validators, such as 8/8.'),
   selector: z
     .string()
     .max(256)
     .optional()
     .describe('Label selector of the validators’ pods, for the scale subresource.'),
-  height: wholeNumber(0, HEIGHT_MAX).optional().describe('Height of the lowest shard.'),
+  height: wholeNumber(0, HEIGHT_MAX).optional().describe('Lowest block height among the shards.'),
   committedPerSecond: wholeNumber(0, 1_000_000_000)
     .optional()
-    .describe('Transactions that all shards execute each second, as far as anybody measured it.'),
+    .describe('Transactions executed per second, summed over the shards that report a rate.'),
   p99: z
     .string()
     .max(16)
     .optional()
-    .describe('Time in which 99 % of batches are committed, in the slowest shard.'),
-  costPerHour: z.string().max(24).optional().describe('Price of an hour, in US dollars.'),
-  lastCommitTime: moment().optional().describe('When a transaction was last seen executed.'),
+    .describe('99th percentile of batch commit latency in the slowest shard.'),
+  costPerHour: z
+    .string()
+    .max(24)
+    .optional()
+    .describe('Hourly price of the clusters in use, in US dollars.'),
+  lastCommitTime: moment()
+    .optional()
+    .describe('When the operator last observed an executed transaction.'),
   ended: z.string().max(256).optional().describe('Why the testnet was taken down.'),
   clusters: z
     .array(ClusterPart)
     .max(64)
     .optional()
     .meta({ 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] })
-    .describe('What runs where.'),
+    .describe('Validators by cluster.'),
   worstShards: z
     .array(WorstShard)
     .max(STATUS_NAMES_MAX)
@@ -104,40 +112,42 @@ const Gateway = z.strictObject({
 /** What a member cluster found of its part of a shard. */
 export const ShardStatus = z.strictObject({
   observedGeneration: observedGeneration().optional(),
-  validators: wholeNumber(0, COUNT_MAX).optional().describe('Validators that should run here.'),
-  readyValidators: wholeNumber(0, COUNT_MAX).optional().describe('Those that are ready.'),
+  validators: wholeNumber(0, COUNT_MAX).optional().describe('Desired validators in this cluster.'),
+  readyValidators: wholeNumber(0, COUNT_MAX).optional().describe('Number of ready validators.'),
   updatedValidators: wholeNumber(0, COUNT_MAX)
     .optional()
-    .describe('Those that run the wanted image and settings.'),
-  ready: z.string().max(32).optional().describe('Ready validators of all, such as 4/4.'),
+    .describe('Validators that run the desired image and settings.'),
+  ready: z.string().max(32).optional().describe('Ready and desired validators, such as 4/4.'),
   activated: z
     .boolean()
     .optional()
     .describe(
-      'Whether all validators were ready once. From then on an empty disk votes only from a later epoch.',
+      'Whether all validators have been ready at once. Afterwards a validator on an empty disk votes only from a later epoch.',
     ),
   defaultImage: z
     .string()
     .max(512)
     .optional()
     .describe(
-      'What its validators run while spec.image names nothing: the image of the operator when all of them were ready for the first time.',
+      'Image used while spec.image is unset: the operator’s default when all validators first became ready.',
     ),
   draining: z
     .boolean()
     .optional()
     .describe(
-      'Whether validators are on cordoned machines or deleted claims, as far as their part of a shard has no budget of its own for it.',
+      'Whether the Shard needs to borrow disruption budget, for a cordoned node or a deleted volume claim.',
     ),
-  height: wholeNumber(0, HEIGHT_MAX).optional().describe('Height of its newest committed block.'),
+  height: wholeNumber(0, HEIGHT_MAX).optional().describe('Height of the newest committed block.'),
   lag: wholeNumber(0, HEIGHT_MAX)
     .optional()
     .describe('Blocks by which the slowest scraped validator is behind the fastest.'),
   committedPerSecond: wholeNumber(0, 1_000_000_000)
     .optional()
-    .describe('Transactions that it executes each second.'),
-  p99: z.string().max(16).optional().describe('Time in which 99 % of batches are committed.'),
-  lastCommitTime: moment().optional().describe('When a transaction was last seen executed.'),
+    .describe('Transactions executed per second.'),
+  p99: z.string().max(16).optional().describe('99th percentile of batch commit latency.'),
+  lastCommitTime: moment()
+    .optional()
+    .describe('When the operator last observed an executed transaction.'),
   gateways: z
     .array(Gateway)
     .max(VALIDATORS_PER_SHARD_MAX)
@@ -152,8 +162,8 @@ export type ShardStatus = z.infer<typeof ShardStatus>
 export const ClusterStatus = z.strictObject({
   observedGeneration: observedGeneration().optional(),
   version: z.string().max(64).optional().describe('Version of its API server.'),
-  validators: wholeNumber(0, COUNT_MAX).optional().describe('Validators placed there.'),
-  lastSeenTime: moment().optional().describe('When it last answered.'),
+  validators: wholeNumber(0, COUNT_MAX).optional().describe('Validators placed in the cluster.'),
+  lastSeenTime: moment().optional().describe('When its API server last answered.'),
   conditions: conditions(),
 })
 export type ClusterStatus = z.infer<typeof ClusterStatus>
@@ -161,19 +171,21 @@ export type ClusterStatus = z.infer<typeof ClusterStatus>
 /** What became of a load test. */
 export const LoadTestStatus = z.strictObject({
   observedGeneration: observedGeneration().optional(),
-  state: state('Waiting and for what, Starting, Running and how much of it is done, or Ended'),
-  generators: wholeNumber(0, 1_000).optional().describe('Pods that share the rate.'),
+  state: state('Waiting with the reason, Starting, Running with the progress, or Ended'),
+  generators: wholeNumber(0, 1_000).optional().describe('Number of load generator pods.'),
   startTime: moment().optional().describe('When the load began.'),
-  completionTime: moment().optional().describe('When the result was there.'),
-  rate: wholeNumber(0, 1_000_000_000).optional().describe('Highest wanted rate.'),
+  completionTime: moment().optional().describe('When the load test ended.'),
+  rate: wholeNumber(0, 1_000_000_000)
+    .optional()
+    .describe('Peak target rate in transactions per second.'),
   committedPerSecond: wholeNumber(0, 1_000_000_000)
     .optional()
-    .describe('Committed transactions per second in the window.'),
+    .describe('Committed transactions per second in the measurement window.'),
   knee: wholeNumber(0, 1_000_000_000)
     .optional()
-    .describe('Highest rate that the testnet carried, of a search.'),
-  p50: z.string().max(16).optional().describe('Latency of half of the committed transactions.'),
-  p99: z.string().max(16).optional().describe('Latency of 99 % of the committed transactions.'),
+    .describe('Highest sustainable rate that a search found, in transactions per second.'),
+  p50: z.string().max(16).optional().describe('Median latency of committed transactions.'),
+  p99: z.string().max(16).optional().describe('99th percentile latency of committed transactions.'),
   verdict: z
     .string()
     .max(32)
@@ -181,7 +193,7 @@ export const LoadTestStatus = z.strictObject({
     .describe(
       'Passed, Failed, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.',
     ),
-  message: z.string().max(1_024).optional().describe('The verdict in words.'),
+  message: z.string().max(1_024).optional().describe('Reasons for the verdict.'),
   result: resourceName()
     .optional()
     .describe(
@@ -198,16 +210,16 @@ export const FaultStatus = z.strictObject({
     .string()
     .max(64)
     .optional()
-    .describe('The Testnet that it is for. It never hits a later one of that name.'),
-  startTime: moment().optional().describe('When the fault was put in.'),
+    .describe('UID of the target Testnet. A later Testnet of the same name is never affected.'),
+  startTime: moment().optional().describe('When the fault was injected.'),
   endTime: moment().optional().describe('When it was undone.'),
   targets: z
     .array(z.string().max(63))
     .max(SHARDS_MAX)
     .optional()
     .meta({ 'x-kubernetes-list-type': 'atomic' })
-    .describe('Validators that suffer it, as shard/validator: the first 64, or all proposers.'),
-  count: wholeNumber(0, COUNT_MAX).optional().describe('How many validators suffer it.'),
+    .describe('Affected validators, as shard/validator: the first 64, or all proposers.'),
+  count: wholeNumber(0, COUNT_MAX).optional().describe('Number of affected validators.'),
   state: z.string().max(32).optional().describe('Waiting, Active, Undone or Failed.'),
   conditions: conditions(),
 })

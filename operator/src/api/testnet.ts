@@ -27,12 +27,14 @@ const TestnetGenesis = z.strictObject({
     .describe('Funded accounts of each shard at height 0.'),
   balance: textLike(/^[1-9][0-9]*$/, 16, 'a positive whole number as text, such as "1000000"')
     .default('1000000')
-    .describe('Balance of each of these accounts.'),
+    .describe('Initial balance of each funded account.'),
 })
 
 const PlacementCluster = z.strictObject({
   name: resourceName().describe('Name of a Cluster object.'),
-  weight: wholeNumber(1, 100).default(1).describe('Share of the testnet that this cluster takes.'),
+  weight: wholeNumber(1, 100)
+    .default(1)
+    .describe('Relative share of the validators placed in this cluster.'),
 })
 
 function eachOnce(clusters: readonly { name: string }[], context: z.RefinementCtx): void {
@@ -47,7 +49,7 @@ const Placement = z.strictObject({
   spread: oneOf(['Shards', 'Validators'])
     .default('Shards')
     .describe(
-      'What is dealt out over the clusters: whole shards, or at most f validators of a shard each.',
+      'Shards keeps each shard in one cluster. Validators places at most f validators of a shard in each cluster.',
     ),
   clusters: z
     .array(PlacementCluster)
@@ -63,13 +65,13 @@ const Placement = z.strictObject({
 const Storage = z.strictObject({
   size: quantity()
     .default('10Gi')
-    .describe('Disk of each validator; it stops in good order before it is full.'),
+    .describe('Volume size of each validator. A validator stops cleanly before its disk is full.'),
   className: objectName('StorageClass')
     .optional()
-    .describe('StorageClass of the disks; that of the cluster when left out.'),
+    .describe('StorageClass of the volumes; by default that of the cluster.'),
   retention: oneOf(['Delete', 'Retain'])
     .default('Delete')
-    .describe('What becomes of the disks when the testnet is deleted.'),
+    .describe('Whether the volumes are deleted with the testnet.'),
 })
 
 /**
@@ -82,7 +84,9 @@ export const ValidatorPod = z.object({
     .min(1, { error: 'the reference of an image' })
     .max(512, { error: 'the reference of an image of at most 512 characters' })
     .optional()
-    .describe('Image of the validators in a cluster; on a laptop the clone itself is run.'),
+    .describe(
+      'Container image of the validators; by default the operator’s. Ignored for a local testnet.',
+    ),
   ...PodFields.shape,
   storage: Storage.prefault({}).describe('Disk of each validator.'),
 })
@@ -105,7 +109,7 @@ const TestnetProtocol = z
       .unwrap()
       .optional()
       .describe(
-        'An epoch closes earlier when its blocks have ordered this many bytes. Left out, it is chosen when the network is made: 512 MiB, or less to fit storage.size.',
+        'An epoch closes earlier when its blocks have ordered this many bytes. By default it is chosen at genesis: 512 MiB, or less to fit storage.size.',
       ),
   })
   .readonly()
@@ -131,20 +135,22 @@ const TestnetSpec = z.strictObject({
   paused: z
     .boolean({ error: 'true or false' })
     .default(false)
-    .describe('While true, nothing is started, stopped or changed.'),
+    .describe('While true, the operator starts, stops and changes nothing. Deletion still works.'),
   ttl: duration()
     .optional()
-    .describe('Age at which the testnet is taken down, whoever is still there.'),
+    .describe('Age at which the network and its ledger are removed, even if in use.'),
   idleAfter: duration()
     .optional()
-    .describe('Time without a committed transaction after which it is taken down.'),
+    .describe(
+      'Time without a committed transaction after which the network and its ledger are removed.',
+    ),
 })
 
 /** One sharded network: what people edit, on a laptop and in a cluster alike. */
 export const Testnet = z.strictObject({
-  apiVersion: z.literal(API_VERSION).describe('Version of the kind.'),
-  kind: z.literal('Testnet').describe('The kind.'),
+  apiVersion: z.literal(API_VERSION).describe('API group and version.'),
+  kind: z.literal('Testnet').describe('Kind of the object.'),
   metadata: Metadata.describe('Name of the testnet.'),
-  spec: TestnetSpec.prefault({}).describe('The network that is wanted.'),
+  spec: TestnetSpec.prefault({}).describe('Desired state of the testnet.'),
 })
 export type Testnet = z.infer<typeof Testnet>

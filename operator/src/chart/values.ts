@@ -8,17 +8,19 @@ const anything = z.record(z.string(), z.unknown())
 /** The values of the chart `shardnet-operator`: what `values.yaml` may say. */
 const OperatorValues = z.strictObject({
   role: z.enum(['hub', 'member', 'both']).describe('hub, member, or both in one cluster.'),
-  replicas: z.int().min(1).max(5).describe('Operators; one of them writes, the others wait.'),
+  replicas: z.int().min(1).max(5).describe('Operator replicas; one leads and the others stand by.'),
   image: z
     .strictObject({
-      repository: text('Where the image is.').min(1),
-      tag: text('Its version; the chart’s own when empty.'),
-      digest: text('Its digest, which wins over the tag.').regex(/^(sha256:[0-9a-f]{64})?$/),
-      pullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).describe('When it is fetched.'),
+      repository: text('Image repository.').min(1),
+      tag: text('Image tag; the chart’s appVersion when empty.'),
+      digest: text('Image digest; it overrides the tag.').regex(/^(sha256:[0-9a-f]{64})?$/),
+      pullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).describe('Image pull policy.'),
     })
     .describe('Image of the operator.'),
   validatorImage: text('Image of validators whose Testnet names none; the operator’s when empty.'),
-  imagePullSecrets: z.array(z.strictObject({ name: z.string() })).describe('For the image.'),
+  imagePullSecrets: z
+    .array(z.strictObject({ name: z.string() }))
+    .describe('Secrets for pulling the image.'),
   namespaces: z
     .array(z.string().max(63))
     .max(100)
@@ -27,33 +29,33 @@ const OperatorValues = z.strictObject({
     ),
   gateways: z
     .boolean()
-    .describe('Testnets over several clusters: may read the addresses of machines.'),
+    .describe('Lets the operator read nodes, for testnets over several clusters.'),
   hubAccess: z
     .boolean()
-    .describe('A member: an account shardnet-hub, by which the hub of another cluster reaches it.'),
+    .describe(
+      'In a member: creates the service account shardnet-hub for the hub of another cluster.',
+    ),
   nodePorts: text('Range of NodePorts of the member clusters.').regex(/^\d{1,5}-\d{1,5}$/),
-  leaseSeconds: z
-    .int()
-    .min(5)
-    .max(600)
-    .describe('How long the lease of the one that writes lasts.'),
+  leaseSeconds: z.int().min(5).max(600).describe('Duration of the leader’s Lease in seconds.'),
   workers: z.int().min(1).max(64).describe('Objects reconciled at once.'),
   logLevel: z.enum(['debug', 'info', 'warn', 'error']).describe('How much the operator logs.'),
   extraEnv: z
     .array(z.looseObject({ name: z.string(), value: z.string().optional() }))
-    .describe('Variables of its pods, as Kubernetes writes them: NODE_OPTIONS, for instance.'),
-  resources: Resources.describe('Processor time and memory of an operator.'),
-  podDisruptionBudget: z.boolean().describe('Keep one operator through drains of machines.'),
+    .describe('Additional environment variables of the operator, such as NODE_OPTIONS.'),
+  resources: Resources.describe('CPU and memory of each replica.'),
+  podDisruptionBudget: z.boolean().describe('Keeps one replica running while nodes are drained.'),
   metricsService: z.boolean().describe('A Service in front of /metrics.'),
-  serviceAccount: z.strictObject({ annotations: strings }).describe('Its account.'),
+  serviceAccount: z
+    .strictObject({ annotations: strings })
+    .describe('Service account of the operator.'),
   podAnnotations: strings.describe('Added to the pods.'),
   podLabels: strings.describe('Added to the pods.'),
-  nodeSelector: strings.describe('Machines that it may run on.'),
-  tolerations: z.array(anything).describe('Taints that it tolerates.'),
-  affinity: anything.describe('Where it likes to run.'),
-  priorityClassName: text('Its priority.'),
+  nodeSelector: strings.describe('Labels that a node must have to run the operator.'),
+  tolerations: z.array(anything).describe('Node taints that the operator tolerates.'),
+  affinity: anything.describe('Affinity of the operator’s pods.'),
+  priorityClassName: text('PriorityClass of the operator’s pods.'),
   // Set by Helm itself, whatever the chart says.
-  global: anything.optional().describe('Values of a chart around this one.'),
+  global: anything.optional().describe('Global values of a parent chart.'),
 })
 
 /** The schema that Helm checks values with. */

@@ -44,7 +44,7 @@ export const operatorCatalogue = {
   reconcileErrors: {
     kind: 'counter',
     name: 'shardnet_operator_reconcile_errors_total',
-    help: 'Reconciles that failed, by whether another one is worth it without a change.',
+    help: 'Failed reconciles: transient, or terminal until something is changed.',
     labels: { controller: controllers, error: ['transient', 'terminal'] },
   },
   queueDepth: {
@@ -56,20 +56,20 @@ export const operatorCatalogue = {
   watchAge: {
     kind: 'gauge',
     name: 'shardnet_operator_watch_age_seconds',
-    help: 'Since anything was heard of a kind, by member cluster (none: the own one); bookmarks come every minute or so.',
+    help: 'Time since the last list, event or bookmark, by kind and member cluster (empty for the own one).',
     labels: { kind: kinds },
     openLabel: 'member',
   },
   watchErrors: {
     kind: 'counter',
     name: 'shardnet_operator_watch_errors_total',
-    help: 'Lists and watches that failed and were begun anew.',
+    help: 'Lists and watches that failed and were restarted.',
     labels: { kind: kinds },
   },
   apiCalls: {
     kind: 'counter',
     name: 'shardnet_operator_api_calls_total',
-    help: 'Requests to API servers by verb and answer.',
+    help: 'Requests to API servers by verb and status code.',
     labels: {
       verb: ['get', 'list', 'watch', 'create', 'patch', 'update', 'delete'],
       code: [...COUNTED_CODES, 'other', 'none'],
@@ -78,23 +78,23 @@ export const operatorCatalogue = {
   drift: {
     kind: 'counter',
     name: 'shardnet_operator_drift_total',
-    help: 'Objects of ours that were found changed by somebody else and put right, by kind.',
+    help: 'Managed objects that somebody else changed and the operator restored, by kind.',
     labels: { kind: kinds },
   },
   isLeader: {
     kind: 'gauge',
     name: 'shardnet_operator_is_leader',
-    help: 'Whether this operator is the one that writes.',
+    help: '1 if this replica is the leader, else 0.',
   },
   residentBytes: {
     kind: 'gauge',
     name: 'shardnet_operator_resident_bytes',
-    help: 'Memory of the process.',
+    help: 'Resident memory of the process.',
   },
   cpuSeconds: {
     kind: 'counter',
     name: 'shardnet_operator_cpu_seconds_total',
-    help: 'Processor time of the process.',
+    help: 'CPU time of the process.',
   },
 } as const satisfies MetricCatalogue
 

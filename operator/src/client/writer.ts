@@ -10,7 +10,7 @@ export class LeaseLostError extends Error {
   override readonly name = 'LeaseLostError'
 
   constructor() {
-    super('this operator does not hold the lease any more')
+    super('this operator has lost the leader lease')
   }
 }
 

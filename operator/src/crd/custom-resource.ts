@@ -40,28 +40,29 @@ export const namesOfKind: Readonly<Record<Document['kind'], Names>> = {
   Testnet: {
     plural: 'testnets',
     shortNames: ['tn'],
-    description: 'A sharded network of validators: what people edit. The operator makes it true.',
+    description: 'A sharded BFT network of validators, which the operator creates and maintains.',
   },
   Shard: {
     plural: 'shards',
     shortNames: [],
-    description: 'The part of one shard in one cluster. Written by the operator, never by people.',
+    description:
+      'The validators of one shard in one cluster. Managed by the operator; do not edit.',
   },
   LoadTest: {
     plural: 'loadtests',
     shortNames: ['lt'],
-    description: 'One run of load against a testnet, with its figures and its verdict.',
+    description: 'One load test against a testnet, with its measurements and verdict.',
   },
   Fault: {
     plural: 'faults',
     shortNames: [],
-    description: 'Something that goes wrong with validators on purpose, and is always undone.',
+    description: 'A fault injected into validators. It is always undone.',
   },
   Cluster: {
     plural: 'clusters',
     // Other operators have `clusters` too, and `kubectl get clusters` may mean theirs.
     shortNames: ['tnc'],
-    description: 'A cluster that takes validators of testnets.',
+    description: 'A member cluster in which the hub can place validators.',
   },
 }
 
@@ -90,8 +91,8 @@ function makeSchema(kind: Document['kind']): StructuralSchema {
     type: 'object',
     description: namesOfKind[kind].description,
     properties: {
-      apiVersion: { type: 'string', description: 'Version of this kind.' },
-      kind: { type: 'string', description: 'The kind.' },
+      apiVersion: { type: 'string', description: 'API group and version.' },
+      kind: { type: 'string', description: 'Kind of the object.' },
       metadata: {
         type: 'object',
         properties: {
@@ -101,7 +102,7 @@ function makeSchema(kind: Document['kind']): StructuralSchema {
       spec,
       status: {
         ...structuralSchema(jsonSchema(statusOfKind[kind]), `${kind}.status`),
-        description: 'What the operator found; written by it alone.',
+        description: 'Observed state, written only by the operator.',
       },
     },
     required: spec.default === undefined ? ['spec'] : undefined,

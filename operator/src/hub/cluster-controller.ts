@@ -124,7 +124,12 @@ export class ClusterController {
       const unknown = informers.filter(({ isSynced }) => !isSynced).map(({ kind }) => kind)
       member.isReachable = unknown.length === 0
       if (member.isReachable) {
-        return { type: 'Ready', status: 'True', reason: 'Reachable', message: 'It answers.' }
+        return {
+          type: 'Ready',
+          status: 'True',
+          reason: 'Reachable',
+          message: 'The API server is reachable.',
+        }
       }
       return unreachable(
         `It answers, but does not list every ${unknown.join(', ')}: ` +
@@ -132,7 +137,9 @@ export class ClusterController {
       )
     } catch (error) {
       member.isReachable = false
-      return unreachable(`It cannot be reached: ${errorMessage(error)}. What runs there goes on.`)
+      return unreachable(
+        `It cannot be reached: ${errorMessage(error)}. Its validators keep running.`,
+      )
     }
   }
 
@@ -166,7 +173,7 @@ export class ClusterController {
     })
     for (const { status, reason, message } of changed) {
       const type = status === 'True' ? 'Normal' : 'Warning'
-      await events.report(object, { type, reason, action: 'Reach', note: message })
+      await events.report(object, { type, reason, action: 'Connect', note: message })
     }
   }
 }

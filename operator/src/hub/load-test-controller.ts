@@ -247,7 +247,7 @@ export class LoadTestController {
     const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
     if (text === null && step === 'pollResult') return POLL_FAST_MS
     if (text === null || parsed?.success !== true) {
-      const why = 'The load generator ended without a whole result in its log.'
+      const why = 'The load generator ended without a complete result in its log.'
       return this.#end(test, { kind: 'end', verdict: 'Error', why })
     }
     const result = withMarks(parsed.data, await this.#marks(test, parsed.data))

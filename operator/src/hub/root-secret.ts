@@ -58,7 +58,8 @@ export async function readRoot(
     }
     const owner = object.metadata.ownerReferences?.[0]?.uid
     // Of a testnet that was deleted: its garbage goes soon, and its keys are not ours.
-    if (owner !== metadata.uid) throw new RangeError(`Secret ${rootSecretName(name)} is another's`)
+    if (owner !== metadata.uid)
+      throw new RangeError(`Secret ${rootSecretName(name)} belongs to another Testnet`)
     const hex = Buffer.from(object.data?.[KEY] ?? '', 'base64').toString()
     const retired = Number(object.metadata.annotations?.[RETIRED] ?? 0)
     const secret = new Secret(new Uint8Array(Buffer.from(hex, 'hex')))

@@ -231,7 +231,7 @@ export class TestnetController {
       action: 'Recreate',
       note:
         older.isEnding === true
-          ? `A new, empty generation of the network is made: the removal of generation ${generation} had begun.`
+          ? `A new, empty generation of the network is being created: the removal of generation ${generation} had begun.`
           : `A new, empty generation of the network replaces generation ${generation} once it is ready: ` +
             'the ledger is not carried over.',
     })

@@ -32,7 +32,7 @@ export function unclaimedFaultsRole(options: RoleOptions): Role {
     const status = { state: 'Waiting', observedGeneration: generation, conditions: merged }
     faults.note(await writer.applyStatus(object, status))
     const { reason, message: note } = NO_MEMBER
-    await events.report(object, { type: 'Warning', reason, action: 'Break', note })
+    await events.report(object, { type: 'Warning', reason, action: 'Inject', note })
     return null
   }
   const queue = controllerQueue({ ...options, name: 'fault', reconcile })

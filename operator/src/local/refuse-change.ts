@@ -35,6 +35,6 @@ export function refuseOldData(folder: TestnetFolder, known: readonly GenerationS
     .map(({ network }) => generationFiles(folder, network).genesisFile)
     .some((file) => existsSync(file) && /"format":\s*[12]\b/.test(readFileSync(file, 'utf8')))
   if (!isOld) return
-  const message = `Testnet ${folder.name} is from before deals, and its data is left as it is: start it with the version that made it, take another name, or remove ${folder.root}.`
+  const message = `Testnet ${folder.name} has an older genesis format, and its data is left as it is: start it with the version that made it, take another name, or remove ${folder.root}.`
   throw new LocalError('unsupported', message)
 }

@@ -92,7 +92,7 @@ export class FaultController {
         await this.#pods.undo(action.steps, place)
         const { status } = observed
         if (!action.isDeleted) {
-          return this.#report(object, endOf({ status, nowMs: Date.now() }, 'It is over.'))
+          return this.#report(object, endOf({ status, nowMs: Date.now() }, 'The fault has ended.'))
         }
         return this.#removeFinalizer(object)
       }
@@ -122,7 +122,7 @@ export class FaultController {
     })
     this.#options.faults.note(written)
     const report = (type: 'Warning' | 'Normal', reason: string, note: string): Promise<void> =>
-      this.#options.events.report(object, { type, reason, action: 'Break', note })
+      this.#options.events.report(object, { type, reason, action: 'Inject', note })
     const isGood = ['Waiting', 'Active', 'Undone'].includes(condition.reason)
     await report(isGood ? 'Normal' : 'Warning', condition.reason, condition.message)
     for (const note of warnings) await report('Warning', 'NoQuorum', note)

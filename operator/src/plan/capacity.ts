@@ -51,7 +51,7 @@ export function capacityBlockers(
     ]
     const text = beside.length === 0 ? '' : ` beside ${beside.join(' and ')}`
     const message =
-      `Cluster "${name ?? ''}" has room for ${capacity} validators, and ${wanted} are wanted${text}: ` +
+      `Cluster "${name ?? ''}" has capacity for ${capacity} validators, and ${wanted} are wanted${text}: ` +
       `raise its capacity, or delete ${others === 0 ? 'the testnet first' : 'a testnet there'}.`
     return [{ reason: 'InsufficientCapacity', message }]
   })

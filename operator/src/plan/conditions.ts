@@ -24,7 +24,8 @@ export function kstatusConditions({
   readonly moving: Cause | null
   readonly stuck: Cause | null
 }): readonly ConditionUpdate[] {
-  const cause = stuck ?? moving ?? { reason: 'UpToDate', message: 'Everything is as it is wanted.' }
+  const cause = stuck ??
+    moving ?? { reason: 'UpToDate', message: 'The object matches its specification.' }
   const { reason, message } = cause
   const isMoving = stuck === null && moving !== null
   return [

@@ -22,11 +22,11 @@ export function failureBlocker({ cluster, status, message }: FailedStep): Blocke
 function adviceOf(status: number, cluster: string | null): string {
   if (status === 403) {
     return cluster === null
-      ? 'Upgrade the operator’s chart, whose Roles name its rights, or raise the quota that is named. '
+      ? 'Upgrade the operator’s chart, whose Roles grant its permissions, or raise the quota that is named. '
       : 'Upgrade the chart there with --set hubAccess=true, or raise the quota that is named. '
   }
   if (status === 404) {
-    return 'The namespace has to be there, and the kinds: install the chart shardnet-crds. '
+    return 'The namespace and the CRDs must exist: install the chart shardnet-crds. '
   }
   return ''
 }

@@ -129,9 +129,9 @@ function lostFault(observed: ObservedFault): FaultReport | null {
   const { fault, status, createdMs, nowMs, testnet } = observed
   const name = `testnet "${fault.spec.testnet}"`
   if (status.testnetUid !== undefined)
-    return testnet === null ? failure(status, `The ${name} that it was for is gone.`) : null
+    return testnet === null ? failure(status, `The target ${name} was deleted.`) : null
   if ((testnet?.sinceMs ?? nowMs) - createdMs < TESTNET_WITHIN_MS) return null
-  return failure(status, `No validator of ${name} was here within ten minutes.`)
+  return failure(status, `No validator of ${name} appeared in this cluster within ten minutes.`)
 }
 
 function begin(observed: ObservedFault): FaultAction {

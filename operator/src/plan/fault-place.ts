@@ -25,8 +25,8 @@ export function noValidatorsHere(testnet: string): ConditionUpdate {
     status: 'Unknown',
     reason: 'NoValidatorsHere',
     message:
-      `No validator of testnet "${testnet}" runs in this cluster, and a Fault hits only those beside it: ` +
-      'create it in the cluster where they run. It begins by itself should any come here within ten minutes.',
+      `No validator of testnet "${testnet}" runs in this cluster, and a Fault affects only its own cluster: ` +
+      'create it in the cluster where they run. It begins if validators appear here within ten minutes.',
   }
 }
 
@@ -36,6 +36,6 @@ export const NO_MEMBER: ConditionUpdate = {
   status: 'Unknown',
   reason: 'NoMember',
   message:
-    'No operator with the member role is at work in this cluster, so nobody puts the Fault in. Create it in the cluster where ' +
+    'No operator with the member role is running in this cluster, so the Fault is not injected. Create it in the cluster where ' +
     'the validators run; if that is this one, upgrade the chart here with --set role=both. It begins by itself if that is done within ten minutes.',
 }

@@ -41,11 +41,11 @@ export function faultMoment(
 export function progressOf(failures: readonly string[], steps: number): ConditionUpdate {
   const [first] = failures
   const of = { type: 'Succeeded', status: 'Unknown' } as const
-  if (first === undefined) return { ...of, reason: 'Active', message: 'The fault is in.' }
+  if (first === undefined) return { ...of, reason: 'Active', message: 'The fault is active.' }
   return {
     ...of,
     reason: 'Injecting',
-    message: `${failures.length} of ${steps} validators are not hit yet, which is tried again every second: ${first}`,
+    message: `${failures.length} of ${steps} validators are not affected yet; retrying every second: ${first}`,
   }
 }
 

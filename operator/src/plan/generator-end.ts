@@ -59,7 +59,7 @@ export function endOfLoad(
   const isOwn = exitCode !== null && exitCode >= loadExitCode.failed && exitCode < 128
   if (isOwn && reason === 'Error') return { verdict: 'Error', why: `${name} failed: ${message}` }
   const code = exitCode === null ? '' : `, exit code ${exitCode}`
-  return { verdict: 'Aborted', why: `${name} was ended before its time (${reason}${code}).` }
+  return { verdict: 'Aborted', why: `${name} was terminated early (${reason}${code}).` }
 }
 
 const WORDS_CHARACTERS_MAX = 600

@@ -122,17 +122,17 @@ function removalBlocker(
     return null
   if (snapshot.observed.isDeleted !== true) return clusterBlocker(name, snapshot)
   const reason = found === undefined ? 'ClusterUnknown' : 'ClusterUnreachable'
-  const why = found === undefined ? 'There is no' : 'The end waits for what is there:'
+  const why = found === undefined ? 'There is no' : 'Deletion is waiting:'
   const away = found === undefined ? ' any more, and validators were there' : ' cannot be reached'
   const message =
-    `${why} Cluster "${name ?? ''}"${away}. It goes on by itself when it is back. To leave behind what is there: ` +
+    `${why} Cluster "${name ?? ''}"${away}. Deletion continues when the cluster is back. To leave behind what is there: ` +
     `kubectl annotate testnet ${desired.metadata.name} shardnet.dev/abandon-clusters=${name ?? ''}`
   return { reason, message }
 }
 
 const NO_CAPACITY: Blocker = {
   reason: 'InsufficientCapacity',
-  message: 'The clusters have no room for the network.',
+  message: 'The clusters lack capacity for the network.',
 }
 
 function applyBlocker(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Blocker | null {

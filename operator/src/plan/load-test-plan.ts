@@ -137,7 +137,7 @@ function waiting(why: string): LoadTestStep {
 }
 
 function afterAnother(name: string): string {
-  return `It begins when LoadTest ${name} has ended: both would pay from the same accounts, and each miss what the other one took.`
+  return `It begins when LoadTest ${name} has ended: both would send from the same accounts and disturb each other.`
 }
 
 function beyond(shard: number): string {

@@ -114,12 +114,12 @@ function unscheduled(pod: string, message: string): PodProblem {
   if (/PersistentVolumeClaim/i.test(message)) {
     return {
       reason: 'VolumeUnbound',
-      message: `The disk of ${pod} is not there: ${short(message)} Check spec.storage.className and \`kubectl get storageclass\`.`,
+      message: `The volume of ${pod} is not bound: ${short(message)} Check spec.storage.className and \`kubectl get storageclass\`.`,
     }
   }
   return {
     reason: 'Unschedulable',
-    message: `No machine takes ${pod}: ${short(message)} Add machines, or ask for less in spec.resources.`,
+    message: `${pod} cannot be scheduled: ${short(message)} Add nodes, or ask for less in spec.resources.`,
   }
 }
 
@@ -128,7 +128,7 @@ function problemOfContainer(pod: string, container: ContainerReport): PodProblem
   if (IMAGE_REASONS.has(reason)) {
     return {
       reason: 'ImageCannotStart',
-      message: `The image of ${pod} cannot be had (${reason}): ${short(message)} Check spec.image of the Testnet.`,
+      message: `The image of ${pod} cannot be pulled (${reason}): ${short(message)} Check spec.image of the Testnet.`,
     }
   }
   if (START_REASONS.has(reason)) {
@@ -165,7 +165,7 @@ export function disksCannotGrow({ spec }: Shard, words: string): PodProblem {
   return {
     reason: 'DisksCannotGrow',
     message:
-      `The disks of this shard do not grow to ${size}, and its validators work on with what they have: ${short(words)} ` +
+      `The disks of this shard cannot grow to ${size}, so its validators keep their current size: ${short(words)} ` +
       `${which} needs allowVolumeExpansion: true, and a provisioner that can do it. Else make a testnet of another name.`,
   }
 }

@@ -184,10 +184,15 @@ export function shardConditions({
       reason: isUpdated && isReady ? 'UpToDate' : isRollOut ? 'RollingOut' : 'StartingValidators',
       message: isUpdated
         ? `${count}.`
-        : `${set?.updated ?? 0} of ${wanted} validators run what is wanted.`,
+        : `${set?.updated ?? 0} of ${wanted} validators are up to date.`,
     },
     podProblem === null
-      ? { type: 'Degraded', status: 'False', reason: 'AsExpected', message: 'Nothing is missing.' }
+      ? {
+          type: 'Degraded',
+          status: 'False',
+          reason: 'AsExpected',
+          message: 'No problem was found.',
+        }
       : {
           type: 'Degraded',
           status: 'True',

@@ -53,7 +53,7 @@ const KEYS_WITHIN_MS = 10_000
 
 const KEYS_MISSING: PodProblem = {
   reason: 'KeysMissing',
-  message: 'The Secret with the keys is not there; the hub applies it again when it is reached.',
+  message: 'The Secret with the keys is missing; the hub restores it once it reaches this cluster.',
 }
 
 const IMAGE_MISSING: PodProblem = {

@@ -152,8 +152,8 @@ function steadyCondition(
     status: isSteady ? 'True' : 'False',
     reason: isSteady ? 'Stable' : 'Changing',
     message: isSteady
-      ? 'All validators are ready and nothing has changed for a minute: figures can be trusted.'
-      : 'Something changed within the last minute, or has yet to.',
+      ? 'All validators are ready and nothing has changed for a minute: measurements can be trusted.'
+      : 'The testnet has not yet been ready and unchanged for a minute.',
   }
 }
 
@@ -163,7 +163,7 @@ function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate 
   const creation = hub.actions.find((action) => action.kind === 'createNetwork')
   if (creation !== undefined) {
     const { generation, shards: count, validatorsPerShard } = creation.network
-    const message = `Keys and genesis of generation ${generation} are being made, for ${count * validatorsPerShard} validators.`
+    const message = `Keys and genesis of generation ${generation} are being generated, for ${count * validatorsPerShard} validators.`
     return { type: 'Progressing', status: 'True', reason: 'CreatingGenesis', message }
   }
   if (planned?.status === 'True') return planned
@@ -178,7 +178,7 @@ function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate 
         status.updatedValidators !== plan.ordinals.count),
   )
   if (rolling.length === 0) {
-    const message = planned?.message ?? 'Everything is as it is wanted.'
+    const message = planned?.message ?? 'The object matches its specification.'
     return { type: 'Progressing', status: 'False', reason: 'UpToDate', message }
   }
   const [first] = rolling
@@ -215,14 +215,14 @@ function degradedCondition({ hub }: StatusSnapshot, obstacle: Cause | null): Con
     return { type: 'Degraded', status: 'True', reason, message }
   }
   const planned = hub.plan.conditions.find(({ type }) => type === 'Degraded')
-  const fine = { type: 'Degraded', reason: 'AsExpected', message: 'Nothing is missing.' }
+  const fine = { type: 'Degraded', reason: 'AsExpected', message: 'No problem was found.' }
   return planned ?? { ...fine, status: 'False' }
 }
 
 function noMember({ cluster }: ShardPlan): Cause {
   const place = cluster === null ? "the hub's own cluster" : `Cluster "${cluster}"`
   const role = cluster === null ? 'both' : 'member'
-  const message = `no operator with the member role is at work in ${place}: install or upgrade the chart there with --set role=${role}.`
+  const message = `no operator with the member role is running in ${place}: install or upgrade the chart there with --set role=${role}.`
   return { reason: 'NoMember', message }
 }
 

@@ -30,7 +30,7 @@ function imageEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   const { image: to } = after
   const isSameNetwork = before.generation === after.generation
   if (from === undefined || to === undefined || from === to || !isSameNetwork) return []
-  const note = `The validators are replaced, a few at a time: image ${from} gives way to ${to}.`
+  const note = `The validators are replaced, a few at a time: the image changes from ${from} to ${to}.`
   return [{ type: 'Normal', reason: 'ImageChanged', action: 'RollOut', note }]
 }
 
@@ -49,7 +49,7 @@ function endEvents({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): reado
     if (restMs <= 0 || restMs > WARNING_MS) return []
     const note =
       `The testnet and its ledger are removed within ten minutes, at the end of its ${field} of ${length}. ` +
-      `To keep them, raise spec.${field} or take it out.`
+      `To keep them, raise spec.${field} or remove it.`
     return [{ type: 'Warning', reason: 'EndsSoon', action: 'TakeDown', note }]
   })
 }

@@ -132,7 +132,7 @@ function worstOf(shards: readonly ReportedShard[]): TestnetStatus['worstShards']
       return {
         shard: plan.shard,
         readyValidators: status.readyValidators ?? 0,
-        message: (ready?.message ?? 'Nothing is known of it yet.').slice(0, 512),
+        message: (ready?.message ?? 'The Shard has no status yet.').slice(0, 512),
       }
     })
 }

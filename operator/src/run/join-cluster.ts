@@ -68,7 +68,7 @@ export async function joinCluster(
         isReached: false,
         words:
           ready === undefined || !isNew
-            ? `No hub has reconciled it: is an operator with role hub or both at work in namespace ${namespace} of context ${hub.context}?`
+            ? `No hub has reconciled it: is an operator with role hub or both running in namespace ${namespace} of context ${hub.context}?`
             : ready.message,
       }
     await delay(POLL_EVERY_MS)

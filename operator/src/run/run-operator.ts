@@ -82,7 +82,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
     // A member that is away comes back without us: to start anew would only stop what goes on
     // elsewhere.
     notLive: () =>
-      session.oldestWatchMs > WATCH_AGE_MS_MAX ? 'nothing was heard of the API server' : null,
+      session.oldestWatchMs > WATCH_AGE_MS_MAX ? 'the watches of the API server are silent' : null,
     notReady: () => (session.isSynced ? null : 'the first lists are not complete'),
     metrics: () => {
       metrics.handles.isLeader.set(mayWrite() ? 1 : 0)
@@ -173,7 +173,7 @@ async function hasKinds(
       const cause = error instanceof OperatorError ? error.cause : error
       const isTransient = isApiError(cause) && cause.isTransient && cause.status !== 401
       if (!isTransient || performance.now() + pauseMs > endMs) throw error
-      logger.warn({ retryMs: pauseMs }, `the API server is waited for: ${errorMessage(error)}`)
+      logger.warn({ retryMs: pauseMs }, `waiting for the API server: ${errorMessage(error)}`)
       const waited = new Promise<null>((resolve) => setTimeout(resolve, pauseMs, null))
       if ((await Promise.race([stopped, waited])) !== null) return false
     }

@@ -123,7 +123,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
   [
     loadTest('{testnet: demo, generators: 2, search: {}}'),
     'spec.generators',
-    /1 with search: one generator judges each trial/,
+    /1 with search: one generator evaluates each trial/,
     5,
   ],
   [
@@ -217,7 +217,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
     /no jitter with action loss/,
     5,
   ],
-  [fault('{testnet: demo, action: kill}'), 'spec.selector', /whom it hits/, 5],
+  [fault('{testnet: demo, action: kill}'), 'spec.selector', /a target: shards/, 5],
   [
     fault('{testnet: demo, action: kill, selector: {all: true}, share: 5%}'),
     'spec.share',

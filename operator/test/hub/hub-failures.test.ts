@@ -54,5 +54,8 @@ test('what cannot be kept right in one cluster is told, and kept right in the ot
   refuse(servers, policies, { status: 404, body: { reason: 'NotFound', message } })
   for (const name of CLUSTERS) servers[name].remove(policies)
   await waitUntil(() => servers.west.get(policies) !== undefined, 'the policy in the west')
-  await waitUntil(() => degradedOf(servers).includes('namespace has to be there'), 'what failed')
+  await waitUntil(
+    () => degradedOf(servers).includes('namespace and the CRDs must exist'),
+    'what failed',
+  )
 })

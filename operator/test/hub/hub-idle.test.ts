@@ -43,9 +43,9 @@ test('a testnet of which all shards told that they were idle is taken down, says
     }
     return [east.get(SHARDS.east), west.get(SHARDS.west)].every((shard) => shard === undefined)
   }, 'the end of both shards')
-  const condition = (): string => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
+  const statusNow = (): string => JSON.stringify(hub.get(TESTNET)?.['status'] ?? {})
   // The last word comes from a look that found nothing any more.
-  await waitUntil(() => condition().includes('"state":"Ended"'), 'its end')
-  assert.match(condition(), /"ended":"it committed nothing for its idleAfter of 100ms"/)
+  await waitUntil(() => statusNow().includes('"state":"Ended"'), 'its end')
+  assert.match(statusNow(), /"ended":"it committed nothing for its idleAfter of 100ms"/)
   assert.equal(east.get(SHARDS.east), undefined)
 })

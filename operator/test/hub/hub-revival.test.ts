@@ -44,9 +44,9 @@ test('an edit is told of before anything is done about it, because keys of a lar
   const { metadata } = object
   const spec = { ...(object['spec'] as object), shards: 3 }
   hub.put(TESTNET, { ...object, metadata: { ...metadata, generation: 2 }, spec })
-  const condition = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
-  await waitUntil(() => condition().observedGeneration === 2, 'that it is known')
-  assert.partialDeepStrictEqual(condition(), { state: 'Replacing 0/12', generation: 1, shards: 2 })
+  const statusNow = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
+  await waitUntil(() => statusNow().observedGeneration === 2, 'that it is known')
+  assert.partialDeepStrictEqual(statusNow(), { state: 'Replacing 0/12', generation: 1, shards: 2 })
 })
 
 test('a network that was recorded before epochs is not replaced for their parameters', async (context) => {

@@ -68,7 +68,7 @@ test('a testnet from before epochs is refused, and its state stays as it was', a
   mkdirSync(dirname(genesisFile), { recursive: true })
   writeFileSync(genesisFile, '{\n  "format": 1\n}')
   writeFileSync(folder.stateFile, text)
-  const refusal = { code: 'unsupported', message: /from before deals/ }
+  const refusal = { code: 'unsupported', message: /older genesis format/ }
   assert.throws(() => launchTestnet(place, { document, ...KEPT }), refusal)
   assert.equal(readFileSync(folder.stateFile, 'utf8'), text)
 })

@@ -112,7 +112,7 @@ test('a Fault that found no testnet for ten minutes fails, and one that comes la
     const nowMs = CREATED + 600_000
     const forgotten = reportOf(planFaultAction(observed(spec, { ...NOWHERE, nowMs })))
     assert.equal(forgotten.status.state, 'Failed')
-    assert.match(forgotten.condition.message, /"demo" was here within ten minutes/)
+    assert.match(forgotten.condition.message, /"demo" appeared in this cluster within ten minutes/)
     const late = { testnet: { uid: 'two', sinceMs: nowMs }, nowMs: nowMs + 1_000 }
     assert.equal(reportOf(planFaultAction(observed(spec, late))).status.state, 'Failed')
     const unseen = observed(spec, { nowMs: CREATED + 3_600_000 })

@@ -174,7 +174,7 @@ function shardsOf(actions: readonly Action[]): readonly number[] {
   return actions.flatMap((action) => (action.kind === 'applyShard' ? [action.shard.shard] : []))
 }
 
-test('without room for both generations nothing is begun, and the reason says what to do', () => {
+test('without capacity for both generations nothing is begun, and the reason says what to do', () => {
   const placement = { clusters: [{ name: 'a' }] }
   const two = testnetWith({ shards: 2, placement })
   const three = testnetWith({ shards: 3, placement })
@@ -188,7 +188,7 @@ test('without room for both generations nothing is begun, and the reason says wh
   assert.deepEqual(actions, [])
   assert.match(
     blockers[0]?.message ?? '',
-    /room for 19.*12 are wanted beside 8.*raise its capacity/,
+    /capacity for 19.*12 are wanted beside 8.*raise its capacity/,
   )
   const grown = full.map((cluster) => ({ ...cluster, capacity: cluster.name === 'a' ? 20 : null }))
   const later = settleKilled(three, snapshot, grown)
@@ -205,7 +205,7 @@ test('room that other testnets have is not given twice; what is there already st
   assert.deepEqual(held.actions, [])
   assert.match(
     held.blockers[0]?.message ?? '',
-    /room for 19.*8 are wanted beside 12 of other testnets/,
+    /capacity for 19.*8 are wanted beside 12 of other testnets/,
   )
   const snapshot = settleKilled(testnet, NOTHING_OBSERVED, beside(11))
   assert.deepEqual(planHub(testnet, hubSnapshot(snapshot, beside(12))).blockers, [])

@@ -17,31 +17,27 @@ test('a testnet warns once in its last ten minutes, whatever ends it', () => {
     ['ttl', 'ageMs'],
     ['idleAfter', 'idleMs'],
   ] as const) {
-    const condition = (passedMs: number, more: object = {}): readonly string[] =>
+    const notesOf = (passedMs: number, more: object = {}): readonly string[] =>
       testnetEvents(
         testnetWith({ [field]: '1h', ...more }),
         { ...NOTHING_OBSERVED, [clock]: passedMs },
         NO_CHANGE,
       ).map(({ note }) => note)
-    assert.deepEqual(condition(HOUR_MS - 600_001), [])
-    const [first = ''] = condition(HOUR_MS - 600_000)
+    assert.deepEqual(notesOf(HOUR_MS - 600_001), [])
+    const [first = ''] = notesOf(HOUR_MS - 600_000)
     assert.match(first, new RegExp(`ten minutes, at the end of its ${field} of 1h`))
-    assert.deepEqual(
-      condition(HOUR_MS - 1),
-      [first],
-      'by the same words the recorder knows it again',
-    )
-    assert.deepEqual(condition(HOUR_MS), [], 'its end has an event of its own')
-    assert.deepEqual(condition(HOUR_MS - 1, { paused: true }), [])
+    assert.deepEqual(notesOf(HOUR_MS - 1), [first], 'by the same words the recorder knows it again')
+    assert.deepEqual(notesOf(HOUR_MS), [], 'its end has an event of its own')
+    assert.deepEqual(notesOf(HOUR_MS - 1, { paused: true }), [])
   }
 })
 
 test('another image is told with the one before, and that of another network is none', () => {
-  const condition = (before: object, after: object): readonly string[] =>
+  const notesOf = (before: object, after: object): readonly string[] =>
     testnetEvents(testnetWith({}), NOTHING_OBSERVED, { before, after }).map(({ note }) => note)
   const old = { generation: 1, image: 'a' }
-  assert.match(condition(old, { generation: 1, image: 'b' }).join(), /image a gives way to b\.$/)
-  assert.deepEqual(condition(old, old), [])
-  assert.deepEqual(condition(old, { generation: 2, image: 'b' }), [])
-  assert.deepEqual(condition({}, old), [])
+  assert.match(notesOf(old, { generation: 1, image: 'b' }).join(), /image changes from a to b\.$/)
+  assert.deepEqual(notesOf(old, old), [])
+  assert.deepEqual(notesOf(old, { generation: 2, image: 'b' }), [])
+  assert.deepEqual(notesOf({}, old), [])
 })
