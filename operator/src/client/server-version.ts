@@ -34,11 +34,9 @@ function versionIn(text: string): readonly [major: number, minor: number] | null
   try {
     const parsed: unknown = JSON.parse(text)
     if (typeof parsed !== 'object' || parsed === null) return null
-    const [major, minor] = ['major', 'minor'].map((name) =>
-      Number.parseInt(String(Reflect.get(parsed, name)), 10),
-    )
-    const isVersion = Number.isInteger(major) && Number.isInteger(minor)
-    return isVersion ? [major ?? 0, minor ?? 0] : null
+    const numberOf = (name: string) => Number.parseInt(String(Reflect.get(parsed, name)), 10)
+    const version = [numberOf('major'), numberOf('minor')] as const
+    return version.every(Number.isInteger) ? version : null
   } catch {
     return null
   }

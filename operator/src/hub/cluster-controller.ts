@@ -156,7 +156,7 @@ export class ClusterController {
     const seen = Date.parse(before.lastSeenTime ?? '')
     const isSeenTimeOld = !(nowMs - seen < SEEN_EVERY_MS)
     const changed = changedConditions(old, [update])
-    const wasSeen = (member?.seenAtMs ?? 0) > 0
+    const wasSeen = member !== null && member.seenAtMs > 0
     // Of a cluster that was not listed yet, what was known of it before is all that anybody knows.
     const validators =
       member?.shards.isSynced === true
@@ -168,7 +168,7 @@ export class ClusterController {
       observedGeneration: generation,
       ...(member?.version === null || member === null ? {} : { version: member.version }),
       ...(validators === undefined ? {} : { validators }),
-      ...(wasSeen ? { lastSeenTime: momentText(member?.seenAtMs ?? 0) } : {}),
+      ...(wasSeen ? { lastSeenTime: momentText(member.seenAtMs) } : {}),
       conditions: mergeConditions(old, [update], generation, nowMs),
     })
     for (const { status, reason, message } of changed) {

@@ -6,14 +6,11 @@ import {
   withMarks,
 } from '@shardnet/load-generator'
 import { resultOfLog } from '@shardnet/load-generator/pod'
-import type { Fault } from '../api/fault.ts'
-import { API_VERSION } from '../api/field.ts'
 import { documentOf, problemsOfObject, statusOf } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
 import { FaultStatus, LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
-import { faultName } from '../objects/fault-name.ts'
+import { faultName, loadFaults } from '../objects/load-faults.ts'
 import type { KubernetesObject, OwnerReference } from '../objects/kubernetes-object.ts'
-import { LABEL } from '../objects/labels.ts'
 import { loadJobName, loadObjects } from '../objects/load-job.ts'
 import { resultConfigMap, resultName } from '../objects/result-config-map.ts'
 import { endOfLoad, failedGenerators } from '../plan/generator-end.ts'
@@ -211,28 +208,11 @@ export class LoadTestController {
 
   /** All generators have started the load together: the times of its faults count from here. */
   async #recordStart(test: RunningTest): Promise<number | null> {
-    await this.#applyFaults(test)
+    for (const fault of loadFaults(test.loadTest, contextOf(test.object)))
+      await this.#writer.apply(fault)
     const begun = { ...test.status, startTime: momentText(Date.now()) }
     await this.#report(test, begun, unknown(RUNNING))
     return POLL_MS
-  }
-
-  /** Faults of a load test are Faults like others, which go with it. */
-  async #applyFaults({ object, loadTest }: RunningTest): Promise<void> {
-    const { namespace = '', name } = object.metadata
-    for (const [index, fault] of loadTest.spec.faults.entries()) {
-      await this.#writer.apply({
-        apiVersion: API_VERSION,
-        kind: 'Fault',
-        metadata: {
-          name: faultName(name, index),
-          namespace,
-          labels: { [LABEL.loadTest]: name, [LABEL.testnet]: loadTest.spec.testnet },
-          ownerReferences: [ownerOf(object)],
-        },
-        spec: { testnet: loadTest.spec.testnet, ...fault },
-      } satisfies Fault & KubernetesObject)
-    }
   }
 
   async #collectResult(

@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import { addressBookConfigMaps, addressBooks } from '../objects/address-book-config-map.ts'
 import type { BuildContext } from '../objects/build-context.ts'
 import { driftOf } from '../objects/drift.ts'
@@ -58,7 +59,7 @@ export class NetworkReconciler {
       await genesisCache.of(network, snapshot),
       this.#contextIn(own, snapshot),
     )
-    if (first !== undefined) await apply(own.networks.configMaps, own, first)
+    await apply(own.networks.configMaps, own, must(first, 'a genesis has a first part'))
   }
 
   /**

@@ -1,6 +1,7 @@
 import { initialise } from '@shardnet/node/activation'
 import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
+import { must } from '@shardnet/protocol/primitives'
 import type { Action } from '../plan/action.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ObservedTestnet } from '../plan/observed.ts'
@@ -169,11 +170,12 @@ export class LocalBackend {
   async #newSeats(shard: ShardPlan): Promise<SetState['validators']> {
     const { start, count } = shard.ordinals
     const ports = await this.#newPorts(3 * count)
+    const portAt = (index: number) => must(ports[index], 'each validator has three ports')
     return Array.from({ length: count }, (_, index) => ({
       validator: start + index,
-      p2pPort: ports[2 * index] ?? 0,
-      httpPort: ports[2 * index + 1] ?? 0,
-      adminPort: ports[2 * count + index] ?? 0,
+      p2pPort: portAt(2 * index),
+      httpPort: portAt(2 * index + 1),
+      adminPort: portAt(2 * count + index),
       isActivated: false,
       process: null,
       restarts: 0,

@@ -1,4 +1,5 @@
 import { AdminClient, RpcClient } from '@shardnet/node/client'
+import { must } from '@shardnet/protocol/primitives'
 import { proposerOf } from '@shardnet/protocol/wire'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
@@ -68,7 +69,7 @@ export class PodFaults {
   async proposers({ parts, namespace }: FaultPlace): Promise<ReadonlyMap<number, number>> {
     const views = await Promise.all(parts.map((shard) => newestView(shard, namespace)))
     const known = parts.flatMap(({ shard, network }, index) => {
-      const view = views[index] ?? 0
+      const view = must(views[index], 'each part was asked for its view')
       return view === 0 ? [] : [[shard, proposerOf(view, network.validatorsPerShard)] as const]
     })
     return new Map(known)

@@ -1,4 +1,5 @@
 import { Secret } from '@shardnet/node/config'
+import { must } from '@shardnet/protocol/primitives'
 import { stringify } from 'yaml'
 import { Testnet } from '../api/testnet.ts'
 import { hubShard } from '../plan/hub-shard.ts'
@@ -41,8 +42,7 @@ export function goldenTestnet(): Testnet {
 export function goldenObjects(): readonly KubernetesObject[] {
   const testnet = goldenTestnet()
   const { shards: parts } = planTestnet(testnet, NOTHING_OBSERVED)
-  const [shard] = parts
-  if (shard === undefined) return []
+  const shard = must(parts[0], 'a testnet has a shard')
   const object = hubShard(shard, { testnet, networkId: '00'.repeat(32), parts })
   const nothing = new Secret(new Uint8Array(32))
   const book = {

@@ -22,7 +22,7 @@ export function placementOf(testnet: Testnet): readonly Part[] {
   const { shards, placement } = testnet.spec
   if (placement.clusters.length > 0 && placement.spread === 'Validators')
     return spreadValidators(testnet)
-  const clusters = dealt(placement.clusters, shards)
+  const clusters = weightedRoundRobin(placement.clusters, shards)
   return Array.from({ length: shards }, (_, shard) =>
     wholeShard(testnet, shard, clusters[shard] ?? null),
   )
@@ -51,14 +51,14 @@ interface Weighted {
  * Smooth weighted round robin: the shares are right after any number of turns, and turns do not
  * clump.
  */
-function dealt(clusters: readonly Weighted[], turns: number): readonly string[] {
+function weightedRoundRobin(clusters: readonly Weighted[], turns: number): readonly string[] {
   const total = clusters.reduce((sum, cluster) => sum + cluster.weight, 0)
-  const credit = clusters.map(() => 0)
+  const candidates = clusters.map((cluster) => ({ ...cluster, credit: 0 }))
   return Array.from({ length: clusters.length === 0 ? 0 : turns }, () => {
-    clusters.forEach((cluster, index) => (credit[index] = (credit[index] ?? 0) + cluster.weight))
-    const winner = credit.indexOf(Math.max(...credit))
-    credit[winner] = (credit[winner] ?? 0) - total
-    return clusters[winner]?.name ?? ''
+    for (const candidate of candidates) candidate.credit += candidate.weight
+    const winner = candidates.reduce((best, each) => (each.credit > best.credit ? each : best))
+    winner.credit -= total
+    return winner.name
   })
 }
 
@@ -68,38 +68,33 @@ function spreadValidators(testnet: Testnet): readonly Part[] {
   const cap = survivesOneCluster(testnet)
     ? faultyMax(validatorsPerShard)
     : Math.ceil(validatorsPerShard / placement.clusters.length)
-  const counts = cappedCounts(placement.clusters, validatorsPerShard, cap)
+  const shares = cappedShares(placement.clusters, validatorsPerShard, cap)
   return Array.from({ length: shards }, (_, shard) => {
     let start = 0
-    return placement.clusters.flatMap((cluster, index) => {
-      const count = counts[index] ?? 0
-      const part = { shard, cluster: cluster.name, ordinals: { start, count } }
+    return shares.flatMap(({ name, count }) => {
+      const part = { shard, cluster: name, ordinals: { start, count } }
       start += count
       return count === 0 ? [] : [part]
     })
   }).flat()
 }
 
-function cappedCounts(
+/** Gives each next validator to the cluster that is then least full relative to its weight. */
+function cappedShares(
   clusters: readonly Weighted[],
   validators: number,
   cap: number,
-): readonly number[] {
-  const counts = clusters.map(() => 0)
+): readonly Share[] {
+  const shares = clusters.map((cluster): Share => ({ ...cluster, count: 0 }))
+  const loadOf = ({ count, weight }: Share): number =>
+    count >= cap ? Number.POSITIVE_INFINITY : (count + 1) / weight
   for (let placed = 0; placed < validators; placed++) {
-    let best = 0
-    clusters.forEach((cluster, index) => {
-      if (loadOf(cluster, counts[index] ?? 0, cap) < loadOf(clusters[best], counts[best] ?? 0, cap))
-        best = index
-    })
-    counts[best] = (counts[best] ?? 0) + 1
+    const emptiest = shares.reduce((best, each) => (loadOf(each) < loadOf(best) ? each : best))
+    emptiest.count += 1
   }
-  return counts
+  return shares
 }
 
-/** How full a cluster would be, against its weight, with one more. */
-function loadOf(cluster: Weighted | undefined, count: number, cap: number): number {
-  return cluster === undefined || count >= cap
-    ? Number.POSITIVE_INFINITY
-    : (count + 1) / cluster.weight
+interface Share extends Weighted {
+  count: number
 }

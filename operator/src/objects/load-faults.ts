@@ -1,0 +1,36 @@
+import { createHash } from 'node:crypto'
+import type { Fault } from '../api/fault.ts'
+import { API_VERSION } from '../api/field.ts'
+import type { LoadTest } from '../api/load-test.ts'
+import { type BuildContext, metadataOf } from './build-context.ts'
+import type { KubernetesObject } from './kubernetes-object.ts'
+import { LABEL } from './labels.ts'
+
+const NAME_CHARACTERS_MAX = 32
+const HASH_CHARACTERS = 6
+
+/** The `faults` of a LoadTest as ordinary Fault objects, which it owns. */
+export function loadFaults(
+  { metadata: { name }, spec: { testnet, faults } }: LoadTest,
+  context: BuildContext,
+): readonly KubernetesObject[] {
+  const labels = { [LABEL.loadTest]: name, [LABEL.testnet]: testnet }
+  return faults.map((fault, index): Fault & KubernetesObject => ({
+    apiVersion: API_VERSION,
+    kind: 'Fault',
+    metadata: metadataOf(faultName(name, index), labels, context),
+    spec: { testnet, ...fault },
+  }))
+}
+
+/**
+ * Name of a fault of a load test. What does not fit is told apart by its hash: another load test
+ * may begin alike.
+ */
+export function faultName(loadTest: string, index: number): string {
+  const end = `-fault-${index}`
+  const available = NAME_CHARACTERS_MAX - end.length
+  if (loadTest.length <= available) return `${loadTest}${end}`
+  const hash = createHash('sha256').update(loadTest).digest('hex').slice(0, HASH_CHARACTERS)
+  return `${loadTest.slice(0, available - HASH_CHARACTERS - 1)}-${hash}${end}`
+}
