@@ -7,7 +7,7 @@ interface GeneratedFile {
   readonly content: string
 }
 
-/** The files of this room that are made from its code, for `npm run generate`. */
+/** The files of this package that are generated from its code, for `npm run generate`. */
 export async function generate(): Promise<readonly GeneratedFile[]> {
   const schemas = (['Testnet', 'LoadTest'] as const).map((kind) => ({
     path: `docs/reference/${kind.toLowerCase()}.schema.json`,

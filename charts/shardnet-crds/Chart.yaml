@@ -1,6 +1,6 @@
 apiVersion: v2
 name: shardnet-crds
-description: The kinds of shardnet.dev. Upgraded by itself, because Helm never upgrades what lies in crds/.
+description: The CustomResourceDefinitions of shardnet.dev, as templates so that Helm upgrades them.
 type: application
 version: 0.1.0
 appVersion: 0.1.0

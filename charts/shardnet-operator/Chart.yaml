@@ -1,6 +1,6 @@
 apiVersion: v2
 name: shardnet-operator
-description: The operator that makes Testnets true, on one cluster or many.
+description: The operator that runs shardnet Testnets on one cluster or many.
 type: application
 version: 0.1.0
 appVersion: 0.1.0

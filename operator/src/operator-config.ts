@@ -78,8 +78,9 @@ export class OperatorConfigError extends Error {
 }
 
 /**
- * The configuration of variables and flags; flags win.
- * @throws {OperatorConfigError} with all problems at once.
+ * Reads the configuration from `SHARDNET_*` variables and from flags, keyed by field name. Flags
+ * take precedence.
+ * @throws {OperatorConfigError} with all problems.
  */
 export function operatorConfig(
   environment: Readonly<Record<string, string | undefined>>,

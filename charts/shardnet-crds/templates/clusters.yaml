@@ -55,14 +55,14 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A cluster that takes validators of testnets.
+          description: A member cluster in which the hub can place validators.
           properties:
             apiVersion:
               type: string
-              description: Version of this kind.
+              description: API group and version.
             kind:
               type: string
-              description: The kind.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -72,13 +72,13 @@ spec:
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
             spec:
               type: object
-              description: How to reach it and what it offers.
+              description: Access to the cluster, its capacity and its price.
               default:
                 cloud: other
               properties:
                 kubeconfigSecret:
                   type: object
-                  description: How to reach the cluster; left out for the one that runs the operator.
+                  description: Secret with the kubeconfig of the cluster; omit it for the hub’s own cluster.
                   required:
                     - name
                   properties:
@@ -91,7 +91,7 @@ spec:
                           message: a name of at most 32 small letters, digits and dashes that starts with a letter
                     key:
                       type: string
-                      description: Key in it.
+                      description: Key of the kubeconfig in the Secret.
                       default: kubeconfig
                       maxLength: 253
                       x-kubernetes-validations:
@@ -99,7 +99,7 @@ spec:
                           message: a key of a Secret
                 cloud:
                   type: string
-                  description: Who runs it.
+                  description: Cloud provider of the cluster.
                   default: other
                   enum:
                     - aws
@@ -108,37 +108,37 @@ spec:
                     - other
                 region:
                   type: string
-                  description: Where it is.
+                  description: Cloud region of the cluster.
                   maxLength: 63
                   x-kubernetes-validations:
                     - rule: self.matches("^[-a-z0-9]+$")
                       message: the name of a region
                 capacity:
                   type: object
-                  description: What it has room for.
+                  description: Limits on what is placed in the cluster.
                   required:
                     - validators
                   properties:
                     validators:
                       type: integer
-                      description: Most validators placed here.
+                      description: Maximum number of validators, over all testnets.
                       minimum: 0
                       maximum: 100000
                       format: int32
                 pricePerHour:
                   type: string
-                  description: Price of an hour of it, in US dollars.
+                  description: Hourly price of the cluster in US dollars.
                   maxLength: 16
                   x-kubernetes-validations:
                     - rule: self.matches("^[0-9]+(\\.[0-9]{1,6})?$")
                       message: an amount such as "1.25"
             status:
               type: object
-              description: What the operator found; written by it alone.
+              description: Observed state, written only by the operator.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the specification that this status is about.
+                  description: The metadata.generation that this status describes.
                   minimum: 0
                   format: int64
                 version:
@@ -147,18 +147,18 @@ spec:
                   maxLength: 64
                 validators:
                   type: integer
-                  description: Validators placed there.
+                  description: Validators placed in the cluster.
                   minimum: 0
                   maximum: 1000000
                   format: int32
                 lastSeenTime:
                   type: string
-                  description: When it last answered.
+                  description: When its API server last answered.
                   format: date-time
                   maxLength: 40
                 conditions:
                   type: array
-                  description: What holds of the object now.
+                  description: Latest observations of the state of the object.
                   maxItems: 8
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -175,21 +175,21 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 64
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a type of condition
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation of the specification that this status is about.
+                        description: The metadata.generation that this status describes.
                         minimum: 0
                         format: int64
                       lastTransitionTime:
@@ -199,12 +199,12 @@ spec:
                         maxLength: 40
                       reason:
                         type: string
-                        description: Why, as one word for programs.
+                        description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a reason in one word
                       message:
                         type: string
-                        description: Why, and what to do, in words for people.
+                        description: Human-readable cause, with the next step if there is one.
                         maxLength: 1024

@@ -51,16 +51,16 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Something that goes wrong with validators on purpose, and is always undone.
+          description: A fault injected into validators. It is always undone.
           required:
             - spec
           properties:
             apiVersion:
               type: string
-              description: Version of this kind.
+              description: API group and version.
             kind:
               type: string
-              description: The kind.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -70,7 +70,7 @@ spec:
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
             spec:
               type: object
-              description: What happens to whom, and for how long.
+              description: The fault, its targets and its duration.
               required:
                 - testnet
                 - action
@@ -80,7 +80,7 @@ spec:
                   reason: FieldValueForbidden
                 - rule: "!(self.action in ['kill', 'pause', 'partition']) || (has(self.selector.all) && self.selector.all) ||
                     has(self.selector.shards) || has(self.selector.validators) || has(self.selector.role)"
-                  message: "whom it hits: shards, validators or a role, or `all: true`"
+                  message: "a target: shards, validators or a role, or `all: true`"
                   fieldPath: .selector
                   reason: FieldValueRequired
                 - rule: self.action != 'delay' || has(self.latency)
@@ -122,14 +122,14 @@ spec:
               properties:
                 testnet:
                   type: string
-                  description: Testnet that suffers it.
+                  description: Name of the target Testnet.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                       message: a name of at most 32 small letters, digits and dashes that starts with a letter
                 action:
                   type: string
-                  description: What is done.
+                  description: The fault to inject.
                   enum:
                     - kill
                     - pause
@@ -139,19 +139,19 @@ spec:
                     - bandwidth
                 selector:
                   type: object
-                  description: To which validators.
+                  description: Selects the affected validators.
                   default: {}
                   x-kubernetes-validations:
                     - rule: "!has(self.all) || !self.all || !(has(self.shards) || has(self.validators) || has(self.role))"
-                      message: not true beside shards, validators or role, which choose some
+                      message: not true together with shards, validators or role
                       fieldPath: .all
                   properties:
                     all:
                       type: boolean
-                      description: Every validator. A kill, pause or partition names its victims, or sets this field.
+                      description: Selects every validator. A kill, pause or partition needs this or another field.
                     shards:
                       type: array
-                      description: Only these shards; all when left out.
+                      description: Indexes of the selected shards; by default all.
                       maxItems: 64
                       items:
                         type: integer
@@ -160,7 +160,7 @@ spec:
                         format: int32
                     validators:
                       type: array
-                      description: Only these indexes in each committee; all when left out.
+                      description: Indexes of the selected validators in each committee; by default all.
                       maxItems: 64
                       items:
                         type: integer
@@ -169,13 +169,13 @@ spec:
                         format: int32
                     role:
                       type: string
-                      description: The proposer of the moment, or f validators of each shard.
+                      description: Selects the current proposer, or f validators, of each selected shard.
                       enum:
                         - Proposer
                         - FaultyMinority
                 at:
                   type: string
-                  description: How long after the start; at once when left out.
+                  description: Delay until the fault is injected; by default none.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -184,7 +184,7 @@ spec:
                       message: a length of time above zero
                 for:
                   type: string
-                  description: How long; a kill needs none, with one the validator stays down so long.
+                  description: Duration of the fault. Optional for kill, where it keeps the validator down.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -195,7 +195,7 @@ spec:
                       message: a length of time above zero
                 latency:
                   type: string
-                  description: Delay of each message (delay).
+                  description: Delay added to each message (action delay).
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -206,7 +206,7 @@ spec:
                       message: a length of time above zero
                 jitter:
                   type: string
-                  description: Up to so much more delay, drawn for each message; order is kept (delay).
+                  description: Maximum random extra delay per message; order is preserved (action delay).
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -217,7 +217,7 @@ spec:
                       message: a length of time above zero
                 share:
                   type: string
-                  description: Share of messages that are dropped (loss).
+                  description: Percentage of messages that are dropped (action loss).
                   maxLength: 8
                   x-kubernetes-validations:
                     - rule: self.matches("^(100(\\.0+)?|[1-9]?[0-9](\\.[0-9]{1,4})?)%$")
@@ -225,7 +225,7 @@ spec:
                     - rule: self.matches('[1-9]')
                       message: a share above zero
                 bytesPerSecond:
-                  description: Bytes that pass each second on each link (bandwidth).
+                  description: Limit of each link in bytes per second (action bandwidth).
                   maxLength: 20
                   x-kubernetes-int-or-string: true
                   x-kubernetes-validations:
@@ -236,27 +236,27 @@ spec:
                       message: a quantity from "1" to "10G"
                 direction:
                   type: string
-                  description: Which messages of the validators suffer; both when left out (faults of links).
+                  description: Direction of the affected messages in a network fault; by default Both.
                   enum:
                     - Both
                     - Outbound
                     - Inbound
             status:
               type: object
-              description: What the operator found; written by it alone.
+              description: Observed state, written only by the operator.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the specification that this status is about.
+                  description: The metadata.generation that this status describes.
                   minimum: 0
                   format: int64
                 testnetUid:
                   type: string
-                  description: The Testnet that it is for. It never hits a later one of that name.
+                  description: UID of the target Testnet. A later Testnet of the same name is never affected.
                   maxLength: 64
                 startTime:
                   type: string
-                  description: When the fault was put in.
+                  description: When the fault was injected.
                   format: date-time
                   maxLength: 40
                 endTime:
@@ -266,7 +266,7 @@ spec:
                   maxLength: 40
                 targets:
                   type: array
-                  description: "Validators that suffer it, as shard/validator: the first 64, or all proposers."
+                  description: "Affected validators, as shard/validator: the first 64, or all proposers."
                   maxItems: 1024
                   x-kubernetes-list-type: atomic
                   items:
@@ -274,7 +274,7 @@ spec:
                     maxLength: 63
                 count:
                   type: integer
-                  description: How many validators suffer it.
+                  description: Number of affected validators.
                   minimum: 0
                   maximum: 1000000
                   format: int32
@@ -284,7 +284,7 @@ spec:
                   maxLength: 32
                 conditions:
                   type: array
-                  description: What holds of the object now.
+                  description: Latest observations of the state of the object.
                   maxItems: 8
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -301,21 +301,21 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 64
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a type of condition
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation of the specification that this status is about.
+                        description: The metadata.generation that this status describes.
                         minimum: 0
                         format: int64
                       lastTransitionTime:
@@ -325,12 +325,12 @@ spec:
                         maxLength: 40
                       reason:
                         type: string
-                        description: Why, as one word for programs.
+                        description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a reason in one word
                       message:
                         type: string
-                        description: Why, and what to do, in words for people.
+                        description: Human-readable cause, with the next step if there is one.
                         maxLength: 1024

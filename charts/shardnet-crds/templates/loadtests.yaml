@@ -67,16 +67,16 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: One run of load against a testnet, with its figures and its verdict.
+          description: One load test against a testnet, with its measurements and verdict.
           required:
             - spec
           properties:
             apiVersion:
               type: string
-              description: Version of this kind.
+              description: API group and version.
             kind:
               type: string
-              description: The kind.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -86,22 +86,22 @@ spec:
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
             spec:
               type: object
-              description: The load and what is expected of it.
+              description: The load and its pass criteria.
               required:
                 - testnet
               x-kubernetes-validations:
                 - rule: "!has(self.search) || self.generators == 1"
-                  message: "1 with search: one generator judges each trial before it begins the next one"
+                  message: "1 with search: one generator evaluates each trial before it begins the next one"
                   fieldPath: .generators
                 - rule: "!(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map']) || self.generators == 1"
                   message: "1 with a scenario: its next steps depend on outcomes that one generator has seen"
                   fieldPath: .generators
                 - rule: "!has(self.search) || !(self.workload.profile in ['market', 'collectibles', 'jackpot', 'map'])"
-                  message: "none with a scenario: a search judges rates, and no invariant"
+                  message: "none with a scenario: a search measures rates and checks no invariant"
                   fieldPath: .search
                   reason: FieldValueForbidden
                 - rule: "!has(self.search) || size(self.faults) == 0"
-                  message: "none with search: it has many runs, and none that they would be timed by"
+                  message: "none with search: its trials have no common start to time them from"
                   fieldPath: .faults
                   reason: FieldValueForbidden
                 - rule: "!has(self.search) || self.workload.profile != 'trace'"
@@ -120,14 +120,14 @@ spec:
               properties:
                 testnet:
                   type: string
-                  description: Testnet that takes the load.
+                  description: Name of the target Testnet.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                       message: a name of at most 32 small letters, digits and dashes that starts with a letter
                 workload:
                   type: object
-                  description: What the transactions are.
+                  description: The mix of transactions to send.
                   default:
                     profile: payments
                     fee: 1
@@ -333,7 +333,7 @@ spec:
                       format: int64
                 arrivals:
                   type: object
-                  description: When the transactions come.
+                  description: Arrival process and rate schedule.
                   default:
                     schedule:
                       - rate: 500
@@ -444,7 +444,7 @@ spec:
                                     message: a length of time above zero
                 criteria:
                   type: object
-                  description: What the run must reach to pass; safety and progress always count.
+                  description: Pass criteria; safety and progress are always checked.
                   default:
                     lostMax: 0
                   properties:
@@ -473,15 +473,14 @@ spec:
                       description: Whether the run must be steady, and the generator fast enough; true when a rate or a latency is asked for.
                 search:
                   type: object
-                  description: A search for the highest rate that the testnet carries, in place of the arrivals. By one generator, without
-                    faults.
+                  description: Searches for the highest sustainable rate instead of following arrivals. Needs one generator and no faults.
                   x-kubernetes-validations:
                     - rule: self.rateMin < self.rateMax
                       message: more than rateMin, the first rate
                       fieldPath: .rateMax
                     - rule: (!has(self.p50Max) || !has(self.p99Max) || duration(self.p50Max) <= duration(self.p99Max)) ||
                         !self.p50Max.matches('^([0-9]+(ms|s|m|h))*$') || !self.p99Max.matches('^([0-9]+(ms|s|m|h))*$')
-                      message: "at most p99Max: half of all cannot take longer than 99 % of them"
+                      message: "at most p99Max: the median cannot exceed the 99th percentile"
                       fieldPath: .p50Max
                   properties:
                     rateMin:
@@ -507,7 +506,7 @@ spec:
                         - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                           message: a duration such as 30s, 5m or 1h30m
                         - rule: (duration(self) >= duration('8000ms')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
-                          message: "at least 8s: less says nothing on steadiness"
+                          message: "at least 8s: a shorter trial cannot show a steady state"
                     p50Max:
                       type: string
                       description: Most latency of half of the transactions of a trial.
@@ -532,22 +531,21 @@ spec:
                       default: true
                 generators:
                   type: integer
-                  description: "Pods that share the load, each with accounts of its own: together they send what one would. In a cluster
-                    only."
+                  description: Number of load generator pods. They divide the accounts and the schedule. Kubernetes only.
                   default: 1
                   minimum: 1
                   maximum: 16
                   format: int32
                 traceConfigMap:
                   type: string
-                  description: ConfigMap that has `workload.file` of the profile `trace` as a key. In a cluster only.
+                  description: ConfigMap with the key that `workload.file` names, for the profile `trace`. Kubernetes only.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                       message: a name of at most 32 small letters, digits and dashes that starts with a letter
                 faults:
                   type: array
-                  description: Faults that are put in while the load runs; their times count from its start.
+                  description: Faults to inject during the load; their times count from its start.
                   default: []
                   maxItems: 100
                   items:
@@ -557,7 +555,7 @@ spec:
                     x-kubernetes-validations:
                       - rule: "!(self.action in ['kill', 'pause', 'partition']) || (has(self.selector.all) && self.selector.all) ||
                           has(self.selector.shards) || has(self.selector.validators) || has(self.selector.role)"
-                        message: "whom it hits: shards, validators or a role, or `all: true`"
+                        message: "a target: shards, validators or a role, or `all: true`"
                         fieldPath: .selector
                         reason: FieldValueRequired
                       - rule: self.action != 'delay' || has(self.latency)
@@ -599,7 +597,7 @@ spec:
                     properties:
                       action:
                         type: string
-                        description: What is done.
+                        description: The fault to inject.
                         enum:
                           - kill
                           - pause
@@ -609,19 +607,19 @@ spec:
                           - bandwidth
                       selector:
                         type: object
-                        description: To which validators.
+                        description: Selects the affected validators.
                         default: {}
                         x-kubernetes-validations:
                           - rule: "!has(self.all) || !self.all || !(has(self.shards) || has(self.validators) || has(self.role))"
-                            message: not true beside shards, validators or role, which choose some
+                            message: not true together with shards, validators or role
                             fieldPath: .all
                         properties:
                           all:
                             type: boolean
-                            description: Every validator. A kill, pause or partition names its victims, or sets this field.
+                            description: Selects every validator. A kill, pause or partition needs this or another field.
                           shards:
                             type: array
-                            description: Only these shards; all when left out.
+                            description: Indexes of the selected shards; by default all.
                             maxItems: 64
                             items:
                               type: integer
@@ -630,7 +628,7 @@ spec:
                               format: int32
                           validators:
                             type: array
-                            description: Only these indexes in each committee; all when left out.
+                            description: Indexes of the selected validators in each committee; by default all.
                             maxItems: 64
                             items:
                               type: integer
@@ -639,13 +637,13 @@ spec:
                               format: int32
                           role:
                             type: string
-                            description: The proposer of the moment, or f validators of each shard.
+                            description: Selects the current proposer, or f validators, of each selected shard.
                             enum:
                               - Proposer
                               - FaultyMinority
                       at:
                         type: string
-                        description: How long after the start; at once when left out.
+                        description: Delay until the fault is injected; by default none.
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -654,7 +652,7 @@ spec:
                             message: a length of time above zero
                       for:
                         type: string
-                        description: How long; a kill needs none, with one the validator stays down so long.
+                        description: Duration of the fault. Optional for kill, where it keeps the validator down.
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -665,7 +663,7 @@ spec:
                             message: a length of time above zero
                       latency:
                         type: string
-                        description: Delay of each message (delay).
+                        description: Delay added to each message (action delay).
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -676,7 +674,7 @@ spec:
                             message: a length of time above zero
                       jitter:
                         type: string
-                        description: Up to so much more delay, drawn for each message; order is kept (delay).
+                        description: Maximum random extra delay per message; order is preserved (action delay).
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -687,7 +685,7 @@ spec:
                             message: a length of time above zero
                       share:
                         type: string
-                        description: Share of messages that are dropped (loss).
+                        description: Percentage of messages that are dropped (action loss).
                         maxLength: 8
                         x-kubernetes-validations:
                           - rule: self.matches("^(100(\\.0+)?|[1-9]?[0-9](\\.[0-9]{1,4})?)%$")
@@ -695,7 +693,7 @@ spec:
                           - rule: self.matches('[1-9]')
                             message: a share above zero
                       bytesPerSecond:
-                        description: Bytes that pass each second on each link (bandwidth).
+                        description: Limit of each link in bytes per second (action bandwidth).
                         maxLength: 20
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -706,14 +704,14 @@ spec:
                             message: a quantity from "1" to "10G"
                       direction:
                         type: string
-                        description: Which messages of the validators suffer; both when left out (faults of links).
+                        description: Direction of the affected messages in a network fault; by default Both.
                         enum:
                           - Both
                           - Outbound
                           - Inbound
                 resources:
                   type: object
-                  description: Processor time and memory of each pod. Without requests it is the first to go where memory runs out.
+                  description: CPU and memory of each pod. Pods without requests are evicted first under memory pressure.
                   default: {}
                   x-kubernetes-validations:
                     - rule: (!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) ||
@@ -729,17 +727,17 @@ spec:
                   properties:
                     requests:
                       type: object
-                      description: What each pod is promised.
+                      description: Resources reserved for each pod.
                       properties:
                         cpu:
-                          description: Processor time, in cores.
+                          description: CPU in cores, such as "500m".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
                             - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                         memory:
-                          description: Memory.
+                          description: Memory in bytes, such as "512Mi".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
@@ -747,17 +745,17 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                     limits:
                       type: object
-                      description: What each pod may take at most.
+                      description: Most resources that each pod may use.
                       properties:
                         cpu:
-                          description: Processor time, in cores.
+                          description: CPU in cores, such as "500m".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
                             - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                         memory:
-                          description: Memory.
+                          description: Memory in bytes, such as "512Mi".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
@@ -765,7 +763,7 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                 priorityClassName:
                   type: string
-                  description: "PriorityClass of the pods in a cluster: who makes room for whom."
+                  description: PriorityClass of the pods.
                   maxLength: 253
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
@@ -788,7 +786,7 @@ spec:
                             message: the name of a Secret
                 nodeSelector:
                   type: object
-                  description: Labels that a machine must have to run the pods.
+                  description: Labels that a node must have to run the pods.
                   maxProperties: 32
                   additionalProperties:
                     type: string
@@ -801,7 +799,7 @@ spec:
                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                 tolerations:
                   type: array
-                  description: Taints of machines that the pods put up with.
+                  description: Node taints that the pods tolerate.
                   maxItems: 16
                   items:
                     type: object
@@ -820,7 +818,7 @@ spec:
                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                       operator:
                         type: string
-                        description: "Whether the value counts: Equal when left out."
+                        description: Exists matches any value; the default is Equal.
                         enum:
                           - Exists
                           - Equal
@@ -840,27 +838,27 @@ spec:
                           - NoExecute
                       tolerationSeconds:
                         type: integer
-                        description: How long a pod stays, with NoExecute; for ever when left out.
+                        description: Seconds until a NoExecute taint evicts the pod; by default never.
                         minimum: 0
                         maximum: 2147483647
                         format: int32
                 affinity:
                   type: object
-                  description: Which machines and neighbours the pods need or prefer.
+                  description: Node affinity, pod affinity and pod anti-affinity of the pods.
                   properties:
                     nodeAffinity:
                       type: object
-                      description: Which machines.
+                      description: Nodes on which the pods are scheduled.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: object
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           required:
                             - nodeSelectorTerms
                           properties:
                             nodeSelectorTerms:
                               type: array
-                              description: Descriptions of machines; one must fit.
+                              description: Node selector terms; at least one must match.
                               minItems: 1
                               maxItems: 16
                               items:
@@ -868,7 +866,7 @@ spec:
                                 properties:
                                   matchExpressions:
                                     type: array
-                                    description: Conditions on the labels of a machine; all must hold.
+                                    description: Requirements on node labels; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -878,14 +876,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -902,7 +900,7 @@ spec:
                                             maxLength: 63
                                   matchFields:
                                     type: array
-                                    description: Conditions on its fields, of which there is metadata.name.
+                                    description: Requirements on node fields; only metadata.name is supported.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -912,14 +910,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -936,7 +934,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -946,17 +944,17 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               preference:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 properties:
                                   matchExpressions:
                                     type: array
-                                    description: Conditions on the labels of a machine; all must hold.
+                                    description: Requirements on node labels; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -966,14 +964,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -990,7 +988,7 @@ spec:
                                             maxLength: 63
                                   matchFields:
                                     type: array
-                                    description: Conditions on its fields, of which there is metadata.name.
+                                    description: Requirements on node fields; only metadata.name is supported.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1000,14 +998,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1024,11 +1022,11 @@ spec:
                                             maxLength: 63
                     podAffinity:
                       type: object
-                      description: Near which pods.
+                      description: Pods with which these pods are co-located.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           maxItems: 16
                           items:
                             type: object
@@ -1037,18 +1035,18 @@ spec:
                             properties:
                               topologyKey:
                                 type: string
-                                description: "Label of machines: those with the same value are one place."
+                                description: Node label that defines a topology domain, such as a zone.
                                 maxLength: 317
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                     message: a key such as "disk" or "topology.kubernetes.io/zone"
                               labelSelector:
                                 type: object
-                                description: The pods that are meant.
+                                description: Selects the pods that the term refers to.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -1061,7 +1059,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1071,14 +1069,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1093,7 +1091,7 @@ spec:
                                             maxLength: 63
                               matchLabelKeys:
                                 type: array
-                                description: Labels in which they are the same as the new pod.
+                                description: Labels whose values must equal those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -1103,7 +1101,7 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               mismatchLabelKeys:
                                 type: array
-                                description: Labels in which they differ from the new pod.
+                                description: Labels whose values must differ from those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -1113,18 +1111,18 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               namespaces:
                                 type: array
-                                description: Their namespaces; that of the new pod when left out.
+                                description: Namespaces of those pods; by default that of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
                                   maxLength: 63
                               namespaceSelector:
                                 type: object
-                                description: Their namespaces, by label.
+                                description: Selects the namespaces of those pods by label.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -1137,7 +1135,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1147,14 +1145,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1169,7 +1167,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -1179,30 +1177,30 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               podAffinityTerm:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 required:
                                   - topologyKey
                                 properties:
                                   topologyKey:
                                     type: string
-                                    description: "Label of machines: those with the same value are one place."
+                                    description: Node label that defines a topology domain, such as a zone.
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   labelSelector:
                                     type: object
-                                    description: The pods that are meant.
+                                    description: Selects the pods that the term refers to.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1215,7 +1213,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1225,14 +1223,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1247,7 +1245,7 @@ spec:
                                                 maxLength: 63
                                   matchLabelKeys:
                                     type: array
-                                    description: Labels in which they are the same as the new pod.
+                                    description: Labels whose values must equal those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1257,7 +1255,7 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   mismatchLabelKeys:
                                     type: array
-                                    description: Labels in which they differ from the new pod.
+                                    description: Labels whose values must differ from those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1267,18 +1265,18 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   namespaces:
                                     type: array
-                                    description: Their namespaces; that of the new pod when left out.
+                                    description: Namespaces of those pods; by default that of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
                                       maxLength: 63
                                   namespaceSelector:
                                     type: object
-                                    description: Their namespaces, by label.
+                                    description: Selects the namespaces of those pods by label.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1291,7 +1289,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1301,14 +1299,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1323,11 +1321,11 @@ spec:
                                                 maxLength: 63
                     podAntiAffinity:
                       type: object
-                      description: Away from which pods.
+                      description: Pods with which these pods are not co-located.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           maxItems: 16
                           items:
                             type: object
@@ -1336,18 +1334,18 @@ spec:
                             properties:
                               topologyKey:
                                 type: string
-                                description: "Label of machines: those with the same value are one place."
+                                description: Node label that defines a topology domain, such as a zone.
                                 maxLength: 317
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                     message: a key such as "disk" or "topology.kubernetes.io/zone"
                               labelSelector:
                                 type: object
-                                description: The pods that are meant.
+                                description: Selects the pods that the term refers to.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -1360,7 +1358,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1370,14 +1368,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1392,7 +1390,7 @@ spec:
                                             maxLength: 63
                               matchLabelKeys:
                                 type: array
-                                description: Labels in which they are the same as the new pod.
+                                description: Labels whose values must equal those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -1402,7 +1400,7 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               mismatchLabelKeys:
                                 type: array
-                                description: Labels in which they differ from the new pod.
+                                description: Labels whose values must differ from those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -1412,18 +1410,18 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               namespaces:
                                 type: array
-                                description: Their namespaces; that of the new pod when left out.
+                                description: Namespaces of those pods; by default that of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
                                   maxLength: 63
                               namespaceSelector:
                                 type: object
-                                description: Their namespaces, by label.
+                                description: Selects the namespaces of those pods by label.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -1436,7 +1434,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1446,14 +1444,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1468,7 +1466,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -1478,30 +1476,30 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               podAffinityTerm:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 required:
                                   - topologyKey
                                 properties:
                                   topologyKey:
                                     type: string
-                                    description: "Label of machines: those with the same value are one place."
+                                    description: Node label that defines a topology domain, such as a zone.
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   labelSelector:
                                     type: object
-                                    description: The pods that are meant.
+                                    description: Selects the pods that the term refers to.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1514,7 +1512,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1524,14 +1522,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1546,7 +1544,7 @@ spec:
                                                 maxLength: 63
                                   matchLabelKeys:
                                     type: array
-                                    description: Labels in which they are the same as the new pod.
+                                    description: Labels whose values must equal those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1556,7 +1554,7 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   mismatchLabelKeys:
                                     type: array
-                                    description: Labels in which they differ from the new pod.
+                                    description: Labels whose values must differ from those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1566,18 +1564,18 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   namespaces:
                                     type: array
-                                    description: Their namespaces; that of the new pod when left out.
+                                    description: Namespaces of those pods; by default that of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
                                       maxLength: 63
                                   namespaceSelector:
                                     type: object
-                                    description: Their namespaces, by label.
+                                    description: Selects the namespaces of those pods by label.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1590,7 +1588,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1600,14 +1598,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1626,7 +1624,7 @@ spec:
                   properties:
                     labels:
                       type: object
-                      description: Labels, beside those of the operator.
+                      description: Labels in addition to those of the operator.
                       maxProperties: 32
                       additionalProperties:
                         type: string
@@ -1655,20 +1653,20 @@ spec:
                           message: a key such as "disk" or "topology.kubernetes.io/zone"
             status:
               type: object
-              description: What the operator found; written by it alone.
+              description: Observed state, written only by the operator.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the specification that this status is about.
+                  description: The metadata.generation that this status describes.
                   minimum: 0
                   format: int64
                 state:
                   type: string
-                  description: "In words: Waiting and for what, Starting, Running and how much of it is done, or Ended."
+                  description: "Summary for kubectl get: Waiting with the reason, Starting, Running with the progress, or Ended."
                   maxLength: 160
                 generators:
                   type: integer
-                  description: Pods that share the rate.
+                  description: Number of load generator pods.
                   minimum: 0
                   maximum: 1000
                   format: int32
@@ -1679,34 +1677,34 @@ spec:
                   maxLength: 40
                 completionTime:
                   type: string
-                  description: When the result was there.
+                  description: When the load test ended.
                   format: date-time
                   maxLength: 40
                 rate:
                   type: integer
-                  description: Highest wanted rate.
+                  description: Peak target rate in transactions per second.
                   minimum: 0
                   maximum: 1000000000
                   format: int32
                 committedPerSecond:
                   type: integer
-                  description: Committed transactions per second in the window.
+                  description: Committed transactions per second in the measurement window.
                   minimum: 0
                   maximum: 1000000000
                   format: int32
                 knee:
                   type: integer
-                  description: Highest rate that the testnet carried, of a search.
+                  description: Highest sustainable rate that a search found, in transactions per second.
                   minimum: 0
                   maximum: 1000000000
                   format: int32
                 p50:
                   type: string
-                  description: Latency of half of the committed transactions.
+                  description: Median latency of committed transactions.
                   maxLength: 16
                 p99:
                   type: string
-                  description: Latency of 99 % of the committed transactions.
+                  description: 99th percentile latency of committed transactions.
                   maxLength: 16
                 verdict:
                   type: string
@@ -1714,7 +1712,7 @@ spec:
                   maxLength: 32
                 message:
                   type: string
-                  description: The verdict in words.
+                  description: Reasons for the verdict.
                   maxLength: 1024
                 result:
                   type: string
@@ -1725,7 +1723,7 @@ spec:
                       message: a name of at most 32 small letters, digits and dashes that starts with a letter
                 conditions:
                   type: array
-                  description: What holds of the object now.
+                  description: Latest observations of the state of the object.
                   maxItems: 8
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -1742,21 +1740,21 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 64
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a type of condition
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation of the specification that this status is about.
+                        description: The metadata.generation that this status describes.
                         minimum: 0
                         format: int64
                       lastTransitionTime:
@@ -1766,12 +1764,12 @@ spec:
                         maxLength: 40
                       reason:
                         type: string
-                        description: Why, as one word for programs.
+                        description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a reason in one word
                       message:
                         type: string
-                        description: Why, and what to do, in words for people.
+                        description: Human-readable cause, with the next step if there is one.
                         maxLength: 1024

@@ -66,16 +66,16 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: The part of one shard in one cluster. Written by the operator, never by people.
+          description: The validators of one shard in one cluster. Managed by the operator; do not edit.
           required:
             - spec
           properties:
             apiVersion:
               type: string
-              description: Version of this kind.
+              description: API group and version.
             kind:
               type: string
-              description: The kind.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -85,7 +85,7 @@ spec:
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
             spec:
               type: object
-              description: What the member cluster is asked for.
+              description: Desired validators in the member cluster.
               required:
                 - testnet
                 - shard
@@ -101,7 +101,7 @@ spec:
               properties:
                 testnet:
                   type: string
-                  description: Testnet that this belongs to.
+                  description: Name of the owning Testnet.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
@@ -114,7 +114,7 @@ spec:
                   format: int32
                 cluster:
                   type: string
-                  description: Cluster that runs this part; left out for the operator’s own.
+                  description: Cluster that runs these validators; absent for the hub’s own.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
@@ -127,18 +127,18 @@ spec:
                     - count
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: "the disks of validators do not move: another part is another Shard"
+                      message: the ordinals of a Shard cannot change, because volumes do not move
                       reason: FieldValueForbidden
                   properties:
                     start:
                       type: integer
-                      description: Committee index of the first validator here.
+                      description: Committee index of the first validator in this cluster.
                       minimum: 0
                       maximum: 511
                       format: int32
                     count:
                       type: integer
-                      description: Validators here.
+                      description: Number of validators in this cluster.
                       minimum: 1
                       maximum: 512
                       format: int32
@@ -154,12 +154,12 @@ spec:
                     - accounts
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: a shard belongs to one network for ever
+                      message: the network of a Shard cannot change
                       reason: FieldValueForbidden
                   properties:
                     generation:
                       type: integer
-                      description: Counts the networks that this testnet has been.
+                      description: Generation of the network; each recreation increments it.
                       minimum: 1
                       maximum: 2147483647
                       format: int32
@@ -274,47 +274,47 @@ spec:
                           format: int32
                         balance:
                           type: string
-                          description: Balance of each, as text.
+                          description: Initial balance of each account, in decimal digits.
                           maxLength: 16
                 networkId:
                   type: string
-                  description: Identity of the network; left out on a laptop, where files say it.
+                  description: Network id; absent for a local testnet.
                   maxLength: 64
                 maxUnavailable:
                   type: integer
-                  description: Validators here that may be taken down at a time; all parts together at most f.
+                  description: Disruption budget in this cluster; those of one shard add up to at most f.
                   minimum: 0
                   maximum: 170
                   format: int32
                 gateways:
                   type: integer
-                  description: Validators here that other clusters reach, from the first on.
+                  description: Number of validators, from the first ordinal on, that other clusters can reach.
                   minimum: 0
                   maximum: 512
                   format: int32
                 image:
                   type: string
-                  description: Image of the validators in a cluster; on a laptop the clone itself is run.
+                  description: Container image of the validators; by default the operator’s. Ignored for a local testnet.
                   minLength: 1
                   maxLength: 512
                 resources:
                   type: object
-                  description: Processor time and memory of each pod. Without requests it is the first to go where memory runs out.
+                  description: CPU and memory of each pod. Pods without requests are evicted first under memory pressure.
                   default: {}
                   properties:
                     requests:
                       type: object
-                      description: What each pod is promised.
+                      description: Resources reserved for each pod.
                       properties:
                         cpu:
-                          description: Processor time, in cores.
+                          description: CPU in cores, such as "500m".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
                             - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                         memory:
-                          description: Memory.
+                          description: Memory in bytes, such as "512Mi".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
@@ -322,17 +322,17 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                     limits:
                       type: object
-                      description: What each pod may take at most.
+                      description: Most resources that each pod may use.
                       properties:
                         cpu:
-                          description: Processor time, in cores.
+                          description: CPU in cores, such as "500m".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
                             - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                         memory:
-                          description: Memory.
+                          description: Memory in bytes, such as "512Mi".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
@@ -340,7 +340,7 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                 priorityClassName:
                   type: string
-                  description: "PriorityClass of the pods in a cluster: who makes room for whom."
+                  description: PriorityClass of the pods.
                   maxLength: 253
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
@@ -363,7 +363,7 @@ spec:
                             message: the name of a Secret
                 nodeSelector:
                   type: object
-                  description: Labels that a machine must have to run the pods.
+                  description: Labels that a node must have to run the pods.
                   maxProperties: 32
                   additionalProperties:
                     type: string
@@ -376,7 +376,7 @@ spec:
                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                 tolerations:
                   type: array
-                  description: Taints of machines that the pods put up with.
+                  description: Node taints that the pods tolerate.
                   maxItems: 16
                   items:
                     type: object
@@ -390,7 +390,7 @@ spec:
                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                       operator:
                         type: string
-                        description: "Whether the value counts: Equal when left out."
+                        description: Exists matches any value; the default is Equal.
                         enum:
                           - Exists
                           - Equal
@@ -410,27 +410,27 @@ spec:
                           - NoExecute
                       tolerationSeconds:
                         type: integer
-                        description: How long a pod stays, with NoExecute; for ever when left out.
+                        description: Seconds until a NoExecute taint evicts the pod; by default never.
                         minimum: 0
                         maximum: 2147483647
                         format: int32
                 affinity:
                   type: object
-                  description: Which machines and neighbours the pods need or prefer.
+                  description: Node affinity, pod affinity and pod anti-affinity of the pods.
                   properties:
                     nodeAffinity:
                       type: object
-                      description: Which machines.
+                      description: Nodes on which the pods are scheduled.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: object
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           required:
                             - nodeSelectorTerms
                           properties:
                             nodeSelectorTerms:
                               type: array
-                              description: Descriptions of machines; one must fit.
+                              description: Node selector terms; at least one must match.
                               minItems: 1
                               maxItems: 16
                               items:
@@ -438,7 +438,7 @@ spec:
                                 properties:
                                   matchExpressions:
                                     type: array
-                                    description: Conditions on the labels of a machine; all must hold.
+                                    description: Requirements on node labels; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -448,14 +448,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -472,7 +472,7 @@ spec:
                                             maxLength: 63
                                   matchFields:
                                     type: array
-                                    description: Conditions on its fields, of which there is metadata.name.
+                                    description: Requirements on node fields; only metadata.name is supported.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -482,14 +482,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -506,7 +506,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -516,17 +516,17 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               preference:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 properties:
                                   matchExpressions:
                                     type: array
-                                    description: Conditions on the labels of a machine; all must hold.
+                                    description: Requirements on node labels; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -536,14 +536,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -560,7 +560,7 @@ spec:
                                             maxLength: 63
                                   matchFields:
                                     type: array
-                                    description: Conditions on its fields, of which there is metadata.name.
+                                    description: Requirements on node fields; only metadata.name is supported.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -570,14 +570,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -594,11 +594,11 @@ spec:
                                             maxLength: 63
                     podAffinity:
                       type: object
-                      description: Near which pods.
+                      description: Pods with which these pods are co-located.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           maxItems: 16
                           items:
                             type: object
@@ -607,18 +607,18 @@ spec:
                             properties:
                               topologyKey:
                                 type: string
-                                description: "Label of machines: those with the same value are one place."
+                                description: Node label that defines a topology domain, such as a zone.
                                 maxLength: 317
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                     message: a key such as "disk" or "topology.kubernetes.io/zone"
                               labelSelector:
                                 type: object
-                                description: The pods that are meant.
+                                description: Selects the pods that the term refers to.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -631,7 +631,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -641,14 +641,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -663,7 +663,7 @@ spec:
                                             maxLength: 63
                               matchLabelKeys:
                                 type: array
-                                description: Labels in which they are the same as the new pod.
+                                description: Labels whose values must equal those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -673,7 +673,7 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               mismatchLabelKeys:
                                 type: array
-                                description: Labels in which they differ from the new pod.
+                                description: Labels whose values must differ from those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -683,18 +683,18 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               namespaces:
                                 type: array
-                                description: Their namespaces; that of the new pod when left out.
+                                description: Namespaces of those pods; by default that of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
                                   maxLength: 63
                               namespaceSelector:
                                 type: object
-                                description: Their namespaces, by label.
+                                description: Selects the namespaces of those pods by label.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -707,7 +707,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -717,14 +717,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -739,7 +739,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -749,30 +749,30 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               podAffinityTerm:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 required:
                                   - topologyKey
                                 properties:
                                   topologyKey:
                                     type: string
-                                    description: "Label of machines: those with the same value are one place."
+                                    description: Node label that defines a topology domain, such as a zone.
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   labelSelector:
                                     type: object
-                                    description: The pods that are meant.
+                                    description: Selects the pods that the term refers to.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -785,7 +785,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -795,14 +795,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -817,7 +817,7 @@ spec:
                                                 maxLength: 63
                                   matchLabelKeys:
                                     type: array
-                                    description: Labels in which they are the same as the new pod.
+                                    description: Labels whose values must equal those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -827,7 +827,7 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   mismatchLabelKeys:
                                     type: array
-                                    description: Labels in which they differ from the new pod.
+                                    description: Labels whose values must differ from those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -837,18 +837,18 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   namespaces:
                                     type: array
-                                    description: Their namespaces; that of the new pod when left out.
+                                    description: Namespaces of those pods; by default that of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
                                       maxLength: 63
                                   namespaceSelector:
                                     type: object
-                                    description: Their namespaces, by label.
+                                    description: Selects the namespaces of those pods by label.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -861,7 +861,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -871,14 +871,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -893,11 +893,11 @@ spec:
                                                 maxLength: 63
                     podAntiAffinity:
                       type: object
-                      description: Away from which pods.
+                      description: Pods with which these pods are not co-located.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           maxItems: 16
                           items:
                             type: object
@@ -906,18 +906,18 @@ spec:
                             properties:
                               topologyKey:
                                 type: string
-                                description: "Label of machines: those with the same value are one place."
+                                description: Node label that defines a topology domain, such as a zone.
                                 maxLength: 317
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                     message: a key such as "disk" or "topology.kubernetes.io/zone"
                               labelSelector:
                                 type: object
-                                description: The pods that are meant.
+                                description: Selects the pods that the term refers to.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -930,7 +930,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -940,14 +940,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -962,7 +962,7 @@ spec:
                                             maxLength: 63
                               matchLabelKeys:
                                 type: array
-                                description: Labels in which they are the same as the new pod.
+                                description: Labels whose values must equal those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -972,7 +972,7 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               mismatchLabelKeys:
                                 type: array
-                                description: Labels in which they differ from the new pod.
+                                description: Labels whose values must differ from those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -982,18 +982,18 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               namespaces:
                                 type: array
-                                description: Their namespaces; that of the new pod when left out.
+                                description: Namespaces of those pods; by default that of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
                                   maxLength: 63
                               namespaceSelector:
                                 type: object
-                                description: Their namespaces, by label.
+                                description: Selects the namespaces of those pods by label.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -1006,7 +1006,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1016,14 +1016,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1038,7 +1038,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -1048,30 +1048,30 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               podAffinityTerm:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 required:
                                   - topologyKey
                                 properties:
                                   topologyKey:
                                     type: string
-                                    description: "Label of machines: those with the same value are one place."
+                                    description: Node label that defines a topology domain, such as a zone.
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   labelSelector:
                                     type: object
-                                    description: The pods that are meant.
+                                    description: Selects the pods that the term refers to.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1084,7 +1084,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1094,14 +1094,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1116,7 +1116,7 @@ spec:
                                                 maxLength: 63
                                   matchLabelKeys:
                                     type: array
-                                    description: Labels in which they are the same as the new pod.
+                                    description: Labels whose values must equal those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1126,7 +1126,7 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   mismatchLabelKeys:
                                     type: array
-                                    description: Labels in which they differ from the new pod.
+                                    description: Labels whose values must differ from those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1136,18 +1136,18 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   namespaces:
                                     type: array
-                                    description: Their namespaces; that of the new pod when left out.
+                                    description: Namespaces of those pods; by default that of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
                                       maxLength: 63
                                   namespaceSelector:
                                     type: object
-                                    description: Their namespaces, by label.
+                                    description: Selects the namespaces of those pods by label.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1160,7 +1160,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1170,14 +1170,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1196,7 +1196,7 @@ spec:
                   properties:
                     labels:
                       type: object
-                      description: Labels, beside those of the operator.
+                      description: Labels in addition to those of the operator.
                       maxProperties: 32
                       additionalProperties:
                         type: string
@@ -1225,7 +1225,7 @@ spec:
                     retention: Delete
                   properties:
                     size:
-                      description: Disk of each validator; it stops in good order before it is full.
+                      description: Volume size of each validator. A validator stops cleanly before its disk is full.
                       default: 10Gi
                       maxLength: 20
                       x-kubernetes-int-or-string: true
@@ -1234,64 +1234,63 @@ spec:
                           message: a quantity such as "500m", "512Mi" or "10Gi"
                     className:
                       type: string
-                      description: StorageClass of the disks; that of the cluster when left out.
+                      description: StorageClass of the volumes; by default that of the cluster.
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
                           message: the name of a StorageClass
                     retention:
                       type: string
-                      description: What becomes of the disks when the testnet is deleted.
+                      description: Whether the volumes are deleted with the testnet.
                       default: Delete
                       enum:
                         - Delete
                         - Retain
             status:
               type: object
-              description: What the operator found; written by it alone.
+              description: Observed state, written only by the operator.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the specification that this status is about.
+                  description: The metadata.generation that this status describes.
                   minimum: 0
                   format: int64
                 validators:
                   type: integer
-                  description: Validators that should run here.
+                  description: Desired validators in this cluster.
                   minimum: 0
                   maximum: 1000000
                   format: int32
                 readyValidators:
                   type: integer
-                  description: Those that are ready.
+                  description: Number of ready validators.
                   minimum: 0
                   maximum: 1000000
                   format: int32
                 updatedValidators:
                   type: integer
-                  description: Those that run the wanted image and settings.
+                  description: Validators that run the desired image and settings.
                   minimum: 0
                   maximum: 1000000
                   format: int32
                 ready:
                   type: string
-                  description: Ready validators of all, such as 4/4.
+                  description: Ready and desired validators, such as 4/4.
                   maxLength: 32
                 activated:
                   type: boolean
-                  description: Whether all validators were ready once. From then on an empty disk votes only from a later epoch.
+                  description: Whether all validators have been ready at once. Afterwards a validator on an empty disk votes only from a
+                    later epoch.
                 defaultImage:
                   type: string
-                  description: "What its validators run while spec.image names nothing: the image of the operator when all of them were
-                    ready for the first time."
+                  description: "Image used while spec.image is unset: the operator’s default when all validators first became ready."
                   maxLength: 512
                 draining:
                   type: boolean
-                  description: Whether validators are on cordoned machines or deleted claims, as far as their part of a shard has no
-                    budget of its own for it.
+                  description: Whether the Shard needs to borrow disruption budget, for a cordoned node or a deleted volume claim.
                 height:
                   type: integer
-                  description: Height of its newest committed block.
+                  description: Height of the newest committed block.
                   minimum: 0
                   format: int64
                 lag:
@@ -1301,17 +1300,17 @@ spec:
                   format: int64
                 committedPerSecond:
                   type: integer
-                  description: Transactions that it executes each second.
+                  description: Transactions executed per second.
                   minimum: 0
                   maximum: 1000000000
                   format: int32
                 p99:
                   type: string
-                  description: Time in which 99 % of batches are committed.
+                  description: 99th percentile of batch commit latency.
                   maxLength: 16
                 lastCommitTime:
                   type: string
-                  description: When a transaction was last seen executed.
+                  description: When the operator last observed an executed transaction.
                   format: date-time
                   maxLength: 40
                 gateways:
@@ -1343,7 +1342,7 @@ spec:
                         maxLength: 260
                 conditions:
                   type: array
-                  description: What holds of the object now.
+                  description: Latest observations of the state of the object.
                   maxItems: 8
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -1360,21 +1359,21 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 64
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a type of condition
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation of the specification that this status is about.
+                        description: The metadata.generation that this status describes.
                         minimum: 0
                         format: int64
                       lastTransitionTime:
@@ -1384,12 +1383,12 @@ spec:
                         maxLength: 40
                       reason:
                         type: string
-                        description: Why, as one word for programs.
+                        description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a reason in one word
                       message:
                         type: string
-                        description: Why, and what to do, in words for people.
+                        description: Human-readable cause, with the next step if there is one.
                         maxLength: 1024

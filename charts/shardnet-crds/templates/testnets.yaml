@@ -76,14 +76,14 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "A sharded network of validators: what people edit. The operator makes it true."
+          description: A sharded BFT network of validators, which the operator creates and maintains.
           properties:
             apiVersion:
               type: string
-              description: Version of this kind.
+              description: API group and version.
             kind:
               type: string
-              description: The kind.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -93,7 +93,7 @@ spec:
                   pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
             spec:
               type: object
-              description: The network that is wanted.
+              description: Desired state of the testnet.
               default:
                 shards: 2
                 validatorsPerShard: 4
@@ -247,8 +247,8 @@ spec:
                       format: int32
                     epochBytes:
                       type: integer
-                      description: "An epoch closes earlier when its blocks have ordered this many bytes. Left out, it is chosen when the
-                        network is made: 512 MiB, or less to fit storage.size."
+                      description: "An epoch closes earlier when its blocks have ordered this many bytes. By default it is chosen at genesis:
+                        512 MiB, or less to fit storage.size."
                       minimum: 65536
                       maximum: 1099511627776
                       format: int64
@@ -290,7 +290,7 @@ spec:
                           reason: FieldValueForbidden
                     balance:
                       type: string
-                      description: Balance of each of these accounts.
+                      description: Initial balance of each funded account.
                       default: "1000000"
                       maxLength: 16
                       x-kubernetes-validations:
@@ -308,7 +308,7 @@ spec:
                   properties:
                     spread:
                       type: string
-                      description: "What is dealt out over the clusters: whole shards, or at most f validators of a shard each."
+                      description: Shards keeps each shard in one cluster. Validators places at most f validators of a shard in each cluster.
                       default: Shards
                       enum:
                         - Shards
@@ -335,7 +335,7 @@ spec:
                                 message: a name of at most 32 small letters, digits and dashes that starts with a letter
                           weight:
                             type: integer
-                            description: Share of the testnet that this cluster takes.
+                            description: Relative share of the validators placed in this cluster.
                             default: 1
                             minimum: 1
                             maximum: 100
@@ -357,12 +357,12 @@ spec:
                     - Recreate
                 image:
                   type: string
-                  description: Image of the validators in a cluster; on a laptop the clone itself is run.
+                  description: Container image of the validators; by default the operator’s. Ignored for a local testnet.
                   minLength: 1
                   maxLength: 512
                 resources:
                   type: object
-                  description: Processor time and memory of each pod. Without requests it is the first to go where memory runs out.
+                  description: CPU and memory of each pod. Pods without requests are evicted first under memory pressure.
                   default: {}
                   x-kubernetes-validations:
                     - rule: (!has(self.requests) || !has(self.limits) || !has(self.requests.cpu) || !has(self.limits.cpu) ||
@@ -378,17 +378,17 @@ spec:
                   properties:
                     requests:
                       type: object
-                      description: What each pod is promised.
+                      description: Resources reserved for each pod.
                       properties:
                         cpu:
-                          description: Processor time, in cores.
+                          description: CPU in cores, such as "500m".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
                             - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                         memory:
-                          description: Memory.
+                          description: Memory in bytes, such as "512Mi".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
@@ -396,17 +396,17 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                     limits:
                       type: object
-                      description: What each pod may take at most.
+                      description: Most resources that each pod may use.
                       properties:
                         cpu:
-                          description: Processor time, in cores.
+                          description: CPU in cores, such as "500m".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
                             - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                         memory:
-                          description: Memory.
+                          description: Memory in bytes, such as "512Mi".
                           maxLength: 20
                           x-kubernetes-int-or-string: true
                           x-kubernetes-validations:
@@ -414,7 +414,7 @@ spec:
                               message: a quantity such as "500m", "512Mi" or "10Gi"
                 priorityClassName:
                   type: string
-                  description: "PriorityClass of the pods in a cluster: who makes room for whom."
+                  description: PriorityClass of the pods.
                   maxLength: 253
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
@@ -437,7 +437,7 @@ spec:
                             message: the name of a Secret
                 nodeSelector:
                   type: object
-                  description: Labels that a machine must have to run the pods.
+                  description: Labels that a node must have to run the pods.
                   maxProperties: 32
                   additionalProperties:
                     type: string
@@ -450,7 +450,7 @@ spec:
                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                 tolerations:
                   type: array
-                  description: Taints of machines that the pods put up with.
+                  description: Node taints that the pods tolerate.
                   maxItems: 16
                   items:
                     type: object
@@ -469,7 +469,7 @@ spec:
                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                       operator:
                         type: string
-                        description: "Whether the value counts: Equal when left out."
+                        description: Exists matches any value; the default is Equal.
                         enum:
                           - Exists
                           - Equal
@@ -489,27 +489,27 @@ spec:
                           - NoExecute
                       tolerationSeconds:
                         type: integer
-                        description: How long a pod stays, with NoExecute; for ever when left out.
+                        description: Seconds until a NoExecute taint evicts the pod; by default never.
                         minimum: 0
                         maximum: 2147483647
                         format: int32
                 affinity:
                   type: object
-                  description: Which machines and neighbours the pods need or prefer.
+                  description: Node affinity, pod affinity and pod anti-affinity of the pods.
                   properties:
                     nodeAffinity:
                       type: object
-                      description: Which machines.
+                      description: Nodes on which the pods are scheduled.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: object
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           required:
                             - nodeSelectorTerms
                           properties:
                             nodeSelectorTerms:
                               type: array
-                              description: Descriptions of machines; one must fit.
+                              description: Node selector terms; at least one must match.
                               minItems: 1
                               maxItems: 16
                               items:
@@ -517,7 +517,7 @@ spec:
                                 properties:
                                   matchExpressions:
                                     type: array
-                                    description: Conditions on the labels of a machine; all must hold.
+                                    description: Requirements on node labels; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -527,14 +527,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -551,7 +551,7 @@ spec:
                                             maxLength: 63
                                   matchFields:
                                     type: array
-                                    description: Conditions on its fields, of which there is metadata.name.
+                                    description: Requirements on node fields; only metadata.name is supported.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -561,14 +561,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -585,7 +585,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -595,17 +595,17 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               preference:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 properties:
                                   matchExpressions:
                                     type: array
-                                    description: Conditions on the labels of a machine; all must hold.
+                                    description: Requirements on node labels; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -615,14 +615,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -639,7 +639,7 @@ spec:
                                             maxLength: 63
                                   matchFields:
                                     type: array
-                                    description: Conditions on its fields, of which there is metadata.name.
+                                    description: Requirements on node fields; only metadata.name is supported.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -649,14 +649,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -673,11 +673,11 @@ spec:
                                             maxLength: 63
                     podAffinity:
                       type: object
-                      description: Near which pods.
+                      description: Pods with which these pods are co-located.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           maxItems: 16
                           items:
                             type: object
@@ -686,18 +686,18 @@ spec:
                             properties:
                               topologyKey:
                                 type: string
-                                description: "Label of machines: those with the same value are one place."
+                                description: Node label that defines a topology domain, such as a zone.
                                 maxLength: 317
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                     message: a key such as "disk" or "topology.kubernetes.io/zone"
                               labelSelector:
                                 type: object
-                                description: The pods that are meant.
+                                description: Selects the pods that the term refers to.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -710,7 +710,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -720,14 +720,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -742,7 +742,7 @@ spec:
                                             maxLength: 63
                               matchLabelKeys:
                                 type: array
-                                description: Labels in which they are the same as the new pod.
+                                description: Labels whose values must equal those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -752,7 +752,7 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               mismatchLabelKeys:
                                 type: array
-                                description: Labels in which they differ from the new pod.
+                                description: Labels whose values must differ from those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -762,18 +762,18 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               namespaces:
                                 type: array
-                                description: Their namespaces; that of the new pod when left out.
+                                description: Namespaces of those pods; by default that of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
                                   maxLength: 63
                               namespaceSelector:
                                 type: object
-                                description: Their namespaces, by label.
+                                description: Selects the namespaces of those pods by label.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -786,7 +786,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -796,14 +796,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -818,7 +818,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -828,30 +828,30 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               podAffinityTerm:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 required:
                                   - topologyKey
                                 properties:
                                   topologyKey:
                                     type: string
-                                    description: "Label of machines: those with the same value are one place."
+                                    description: Node label that defines a topology domain, such as a zone.
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   labelSelector:
                                     type: object
-                                    description: The pods that are meant.
+                                    description: Selects the pods that the term refers to.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -864,7 +864,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -874,14 +874,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -896,7 +896,7 @@ spec:
                                                 maxLength: 63
                                   matchLabelKeys:
                                     type: array
-                                    description: Labels in which they are the same as the new pod.
+                                    description: Labels whose values must equal those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -906,7 +906,7 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   mismatchLabelKeys:
                                     type: array
-                                    description: Labels in which they differ from the new pod.
+                                    description: Labels whose values must differ from those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -916,18 +916,18 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   namespaces:
                                     type: array
-                                    description: Their namespaces; that of the new pod when left out.
+                                    description: Namespaces of those pods; by default that of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
                                       maxLength: 63
                                   namespaceSelector:
                                     type: object
-                                    description: Their namespaces, by label.
+                                    description: Selects the namespaces of those pods by label.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -940,7 +940,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -950,14 +950,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -972,11 +972,11 @@ spec:
                                                 maxLength: 63
                     podAntiAffinity:
                       type: object
-                      description: Away from which pods.
+                      description: Pods with which these pods are not co-located.
                       properties:
                         requiredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What must hold for a pod to be placed.
+                          description: Requirements that must be met to schedule the pod.
                           maxItems: 16
                           items:
                             type: object
@@ -985,18 +985,18 @@ spec:
                             properties:
                               topologyKey:
                                 type: string
-                                description: "Label of machines: those with the same value are one place."
+                                description: Node label that defines a topology domain, such as a zone.
                                 maxLength: 317
                                 x-kubernetes-validations:
                                   - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                     message: a key such as "disk" or "topology.kubernetes.io/zone"
                               labelSelector:
                                 type: object
-                                description: The pods that are meant.
+                                description: Selects the pods that the term refers to.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -1009,7 +1009,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1019,14 +1019,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1041,7 +1041,7 @@ spec:
                                             maxLength: 63
                               matchLabelKeys:
                                 type: array
-                                description: Labels in which they are the same as the new pod.
+                                description: Labels whose values must equal those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -1051,7 +1051,7 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               mismatchLabelKeys:
                                 type: array
-                                description: Labels in which they differ from the new pod.
+                                description: Labels whose values must differ from those of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
@@ -1061,18 +1061,18 @@ spec:
                                       message: a key such as "disk" or "topology.kubernetes.io/zone"
                               namespaces:
                                 type: array
-                                description: Their namespaces; that of the new pod when left out.
+                                description: Namespaces of those pods; by default that of the new pod.
                                 maxItems: 16
                                 items:
                                   type: string
                                   maxLength: 63
                               namespaceSelector:
                                 type: object
-                                description: Their namespaces, by label.
+                                description: Selects the namespaces of those pods by label.
                                 properties:
                                   matchLabels:
                                     type: object
-                                    description: Labels with their values.
+                                    description: Labels that must have exactly these values.
                                     maxProperties: 32
                                     additionalProperties:
                                       type: string
@@ -1085,7 +1085,7 @@ spec:
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   matchExpressions:
                                     type: array
-                                    description: Conditions; all must hold.
+                                    description: Label requirements; all must be met.
                                     maxItems: 16
                                     items:
                                       type: object
@@ -1095,14 +1095,14 @@ spec:
                                       properties:
                                         key:
                                           type: string
-                                          description: Key that is compared.
+                                          description: Label key that the requirement applies to.
                                           maxLength: 317
                                           x-kubernetes-validations:
                                             - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                               message: a key such as "disk" or "topology.kubernetes.io/zone"
                                         operator:
                                           type: string
-                                          description: How it is compared with the values.
+                                          description: Relation of the label to the values.
                                           enum:
                                             - In
                                             - NotIn
@@ -1117,7 +1117,7 @@ spec:
                                             maxLength: 63
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
-                          description: What should hold.
+                          description: Preferences that the scheduler tries to meet.
                           maxItems: 16
                           items:
                             type: object
@@ -1127,30 +1127,30 @@ spec:
                             properties:
                               weight:
                                 type: integer
-                                description: Weight beside other preferences.
+                                description: Weight relative to other preferences.
                                 minimum: 1
                                 maximum: 100
                                 format: int32
                               podAffinityTerm:
                                 type: object
-                                description: What is preferred.
+                                description: The preferred term.
                                 required:
                                   - topologyKey
                                 properties:
                                   topologyKey:
                                     type: string
-                                    description: "Label of machines: those with the same value are one place."
+                                    description: Node label that defines a topology domain, such as a zone.
                                     maxLength: 317
                                     x-kubernetes-validations:
                                       - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                         message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   labelSelector:
                                     type: object
-                                    description: The pods that are meant.
+                                    description: Selects the pods that the term refers to.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1163,7 +1163,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1173,14 +1173,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1195,7 +1195,7 @@ spec:
                                                 maxLength: 63
                                   matchLabelKeys:
                                     type: array
-                                    description: Labels in which they are the same as the new pod.
+                                    description: Labels whose values must equal those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1205,7 +1205,7 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   mismatchLabelKeys:
                                     type: array
-                                    description: Labels in which they differ from the new pod.
+                                    description: Labels whose values must differ from those of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
@@ -1215,18 +1215,18 @@ spec:
                                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                                   namespaces:
                                     type: array
-                                    description: Their namespaces; that of the new pod when left out.
+                                    description: Namespaces of those pods; by default that of the new pod.
                                     maxItems: 16
                                     items:
                                       type: string
                                       maxLength: 63
                                   namespaceSelector:
                                     type: object
-                                    description: Their namespaces, by label.
+                                    description: Selects the namespaces of those pods by label.
                                     properties:
                                       matchLabels:
                                         type: object
-                                        description: Labels with their values.
+                                        description: Labels that must have exactly these values.
                                         maxProperties: 32
                                         additionalProperties:
                                           type: string
@@ -1239,7 +1239,7 @@ spec:
                                             message: a key such as "disk" or "topology.kubernetes.io/zone"
                                       matchExpressions:
                                         type: array
-                                        description: Conditions; all must hold.
+                                        description: Label requirements; all must be met.
                                         maxItems: 16
                                         items:
                                           type: object
@@ -1249,14 +1249,14 @@ spec:
                                           properties:
                                             key:
                                               type: string
-                                              description: Key that is compared.
+                                              description: Label key that the requirement applies to.
                                               maxLength: 317
                                               x-kubernetes-validations:
                                                 - rule: self.matches("^([a-z0-9]([-.a-z0-9]*[a-z0-9])?\\/)?[A-Za-z0-9]([-_.A-Za-z0-9]{0,61}[A-Za-z0-9])?$")
                                                   message: a key such as "disk" or "topology.kubernetes.io/zone"
                                             operator:
                                               type: string
-                                              description: How it is compared with the values.
+                                              description: Relation of the label to the values.
                                               enum:
                                                 - In
                                                 - NotIn
@@ -1275,7 +1275,7 @@ spec:
                   properties:
                     labels:
                       type: object
-                      description: Labels, beside those of the operator.
+                      description: Labels in addition to those of the operator.
                       maxProperties: 32
                       additionalProperties:
                         type: string
@@ -1315,7 +1315,7 @@ spec:
                       reason: FieldValueForbidden
                   properties:
                     size:
-                      description: Disk of each validator; it stops in good order before it is full.
+                      description: Volume size of each validator. A validator stops cleanly before its disk is full.
                       default: 10Gi
                       maxLength: 20
                       x-kubernetes-int-or-string: true
@@ -1327,25 +1327,25 @@ spec:
                           reason: FieldValueForbidden
                     className:
                       type: string
-                      description: StorageClass of the disks; that of the cluster when left out.
+                      description: StorageClass of the volumes; by default that of the cluster.
                       maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$")
                           message: the name of a StorageClass
                     retention:
                       type: string
-                      description: What becomes of the disks when the testnet is deleted.
+                      description: Whether the volumes are deleted with the testnet.
                       default: Delete
                       enum:
                         - Delete
                         - Retain
                 paused:
                   type: boolean
-                  description: While true, nothing is started, stopped or changed.
+                  description: While true, the operator starts, stops and changes nothing. Deletion still works.
                   default: false
                 ttl:
                   type: string
-                  description: Age at which the testnet is taken down, whoever is still there.
+                  description: Age at which the network and its ledger are removed, even if in use.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -1354,7 +1354,7 @@ spec:
                       message: a length of time above zero
                 idleAfter:
                   type: string
-                  description: Time without a committed transaction after which it is taken down.
+                  description: Time without a committed transaction after which the network and its ledger are removed.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
@@ -1363,69 +1363,68 @@ spec:
                       message: a length of time above zero
             status:
               type: object
-              description: What the operator found; written by it alone.
+              description: Observed state, written only by the operator.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the specification that this status is about.
+                  description: The metadata.generation that this status describes.
                   minimum: 0
                   format: int64
                 state:
                   type: string
-                  description: "In words: Starting, Available, Updating, Replacing, Unavailable, Degraded, Paused, Ends in …, Ending or
-                    Ended."
+                  description: "Summary for kubectl get: Starting, Available, Updating, Replacing, Unavailable, Degraded, Paused, Ends in
+                    …, Ending or Ended."
                   maxLength: 160
                 generation:
                   type: integer
-                  description: "Which network of this testnet serves: each recreation counts one up."
+                  description: Generation of the serving network; each recreation increments it.
                   minimum: 0
                   maximum: 2147483647
                   format: int32
                 networkId:
                   type: string
-                  description: Identity of that network.
+                  description: Id of the serving network.
                   maxLength: 64
                 endpoints:
                   type: object
-                  description: Where clients in the cluster find the RPC. Left out where no validators are in it, or another Service has
-                    the name.
+                  description: In-cluster RPC addresses. Absent if no validator runs in this cluster or another Service has the name.
                   required:
                     - rpc
                     - validators
                   properties:
                     rpc:
                       type: string
-                      description: Any ready validator of the network that serves; stays the same for good.
+                      description: URL of any ready validator of the serving network; it never changes.
                       maxLength: 256
                     validators:
                       type: string
-                      description: Each validator of it, once {shard} and {validator} are replaced by their numbers.
+                      description: "URL template of one validator: replace {shard} and {validator} by their indexes."
                       maxLength: 256
                 image:
                   type: string
-                  description: Image of its validators.
+                  description: Image of the validators.
                   maxLength: 512
                 shards:
                   type: integer
-                  description: Shards of that network.
+                  description: Number of shards of the serving network.
                   minimum: 0
                   maximum: 1000000
                   format: int32
                 validators:
                   type: integer
-                  description: Validators of that network.
+                  description: Number of validators of the serving network.
                   minimum: 0
                   maximum: 1000000
                   format: int32
                 readyValidators:
                   type: integer
-                  description: Those that are ready.
+                  description: Number of ready validators.
                   minimum: 0
                   maximum: 1000000
                   format: int32
                 ready:
                   type: string
-                  description: Ready validators of all, such as 8/8.
+                  description: Ready and desired validators, such as 8/8.
                   maxLength: 32
                 selector:
                   type: string
@@ -1433,26 +1432,26 @@ spec:
                   maxLength: 256
                 height:
                   type: integer
-                  description: Height of the lowest shard.
+                  description: Lowest block height among the shards.
                   minimum: 0
                   format: int64
                 committedPerSecond:
                   type: integer
-                  description: Transactions that all shards execute each second, as far as anybody measured it.
+                  description: Transactions executed per second, summed over the shards that report a rate.
                   minimum: 0
                   maximum: 1000000000
                   format: int32
                 p99:
                   type: string
-                  description: Time in which 99 % of batches are committed, in the slowest shard.
+                  description: 99th percentile of batch commit latency in the slowest shard.
                   maxLength: 16
                 costPerHour:
                   type: string
-                  description: Price of an hour, in US dollars.
+                  description: Hourly price of the clusters in use, in US dollars.
                   maxLength: 24
                 lastCommitTime:
                   type: string
-                  description: When a transaction was last seen executed.
+                  description: When the operator last observed an executed transaction.
                   format: date-time
                   maxLength: 40
                 ended:
@@ -1461,7 +1460,7 @@ spec:
                   maxLength: 256
                 clusters:
                   type: array
-                  description: What runs where.
+                  description: Validators by cluster.
                   maxItems: 64
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -1480,13 +1479,13 @@ spec:
                         maxLength: 63
                       validators:
                         type: integer
-                        description: Validators that run there.
+                        description: Validators placed in the cluster.
                         minimum: 0
                         maximum: 1000000
                         format: int32
                       readyValidators:
                         type: integer
-                        description: Those of them that are ready.
+                        description: Ready validators in the cluster.
                         minimum: 0
                         maximum: 1000000
                         format: int32
@@ -1513,17 +1512,17 @@ spec:
                         format: int32
                       readyValidators:
                         type: integer
-                        description: Its ready validators.
+                        description: Ready validators of the shard.
                         minimum: 0
                         maximum: 1000000
                         format: int32
                       message:
                         type: string
-                        description: What the shard reports about itself.
+                        description: Message of the Shard’s Ready condition.
                         maxLength: 512
                 conditions:
                   type: array
-                  description: What holds of the object now.
+                  description: Latest observations of the state of the object.
                   maxItems: 8
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
@@ -1540,21 +1539,21 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 64
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a type of condition
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       observedGeneration:
                         type: integer
-                        description: Generation of the specification that this status is about.
+                        description: The metadata.generation that this status describes.
                         minimum: 0
                         format: int64
                       lastTransitionTime:
@@ -1564,12 +1563,12 @@ spec:
                         maxLength: 40
                       reason:
                         type: string
-                        description: Why, as one word for programs.
+                        description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
                         x-kubernetes-validations:
                           - rule: self.matches("^[A-Z][A-Za-z]*$")
                             message: a reason in one word
                       message:
                         type: string
-                        description: Why, and what to do, in words for people.
+                        description: Human-readable cause, with the next step if there is one.
                         maxLength: 1024

@@ -7,7 +7,7 @@ metadata:
   labels: {{- include "shardnet.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
-  # A new operator is ready, with everything it has to know, before an old one ends.
+  # A new replica has synced its informers before an old one stops.
   strategy: { type: RollingUpdate, rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
   selector:
     matchLabels: {{- include "shardnet.selector" . | nindent 6 }}

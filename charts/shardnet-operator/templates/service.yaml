@@ -7,7 +7,7 @@ metadata:
   namespace: {{ .Release.Namespace | quote }}
   labels: {{- include "shardnet.labels" . | nindent 4 }}
 spec:
-  # Each operator has figures of its own.
+  # Each operator has metrics of its own.
   clusterIP: None
   selector: {{- include "shardnet.selector" . | nindent 4 }}
   ports:

@@ -11,7 +11,7 @@ import { z } from 'zod'
 import { oneOf, textLike, wholeNumber } from './field.ts'
 
 /**
- * Kubernetes' own shapes, as far as 1.31 has them. What only its API server can judge, it judges.
+ * Kubernetes' own shapes, as far as 1.31 has them. The API server validates the rest.
  */
 
 const KEY_CHARACTERS_MAX = 317

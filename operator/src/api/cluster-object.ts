@@ -14,10 +14,7 @@ export interface ServedObject {
   readonly [field: string]: unknown
 }
 
-/**
- * Copies of a collection are looked at over and over; each state of an object is an object of its
- * own.
- */
+/** Reconciles read the same cached objects repeatedly; every new version is a new key. */
 const documents = new WeakMap<ServedObject, Document | null>()
 
 /**

@@ -31,11 +31,13 @@ const Spec = z.strictObject({
     .describe('Hourly price of the cluster in US dollars.'),
 })
 
-/** A cluster that takes shards. */
+/** Schema of a `Cluster`: a member cluster in which the hub can place validators. */
 export const Cluster = z.strictObject({
   apiVersion: z.literal(API_VERSION).describe('API group and version.'),
   kind: z.literal('Cluster').describe('Kind of the object.'),
   metadata: Metadata.describe('Name that `placement.clusters` uses.'),
   spec: Spec.prefault({}).describe('Access to the cluster, its capacity and its price.'),
 })
+
+/** A value that passed the schema {@link Cluster}. */
 export type Cluster = z.infer<typeof Cluster>

@@ -9,14 +9,14 @@ export function moment() {
   return z.string().max(40).meta({ format: 'date-time' })
 }
 
-/** `metadata.generation` of the specification that a statement is about. */
+/** `metadata.generation` of the specification that a status describes. */
 export function observedGeneration() {
   return wholeNumber(0, GENERATION_MAX).describe(
     'The metadata.generation that this status describes.',
   )
 }
 
-/** A statement about an object, as all kinds of Kubernetes make them. */
+/** A status condition in the shape of Kubernetes' `metav1.Condition`. */
 export const Condition = z.strictObject({
   type: textLike(/^[A-Z][A-Za-z]*$/, 64, 'a type of condition').describe(
     'Type of the condition, in CamelCase.',

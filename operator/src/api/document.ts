@@ -11,7 +11,7 @@ import { rulesOfKind } from './rules.ts'
 import { Shard } from './shard.ts'
 import { Testnet } from './testnet.ts'
 
-/** Any object of our API group. */
+/** A validated object of any kind in `shardnet.dev/v1alpha1`, with its defaults filled in. */
 export type Document = Testnet | LoadTest | Fault | Cluster | Shard
 
 /** The schema of each kind. */
@@ -28,7 +28,7 @@ export function isKind(text: unknown): text is Document['kind'] {
   return typeof text === 'string' && Object.hasOwn(schemaOfKind, text)
 }
 
-/** Whether a check found problems. */
+/** Narrows the result of {@link checkDocument} to its list of problems. */
 export function hasProblems(
   found: Document | readonly FieldProblem[],
 ): found is readonly FieldProblem[] {
@@ -36,9 +36,11 @@ export function hasProblems(
 }
 
 /**
- * A value as the document that it is, defaults filled in, or everything that is wrong with it.
- * @param isServed whether it comes from an API server. That has evaluated the rules, and keeps what
- * was stored before there was a rule.
+ * Validates a value against the schema and the CEL rules of its `kind`.
+ * @param isServed true for an object read from an API server, which has evaluated the rules already
+ * and may hold objects that are older than a rule.
+ * @returns the document with its defaults, or all of its problems.
+ * @example const found = checkDocument(JSON.parse(text)); if (!hasProblems(found)) use(found)
  */
 export function checkDocument(
   value: unknown,

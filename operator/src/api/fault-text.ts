@@ -1,6 +1,6 @@
 import type { FaultPlan } from './fault.ts'
 
-/** A fault in a few words: `delay 100ms for 10s`. */
+/** A short label of a fault for logs and reports, such as `delay 100ms for 10s`. */
 export function faultText(fault: FaultPlan): string {
   const { action, latency, jitter, share, bytesPerSecond, direction } = fault
   const parts = [

@@ -51,11 +51,16 @@ const fields = {
     .describe('Direction of the affected messages in a network fault; by default Both.'),
 }
 
-/** One fault inside a LoadTest. */
+/**
+ * Schema of a fault without its testnet: action, selector, timing and parameters. It is an entry of
+ * a LoadTest's `faults`, and the rest of a Fault's `spec`.
+ */
 export const FaultPlan = z.strictObject(fields)
+
+/** A value that passed the schema {@link FaultPlan}. */
 export type FaultPlan = z.infer<typeof FaultPlan>
 
-/** One fault on a running testnet; always undone. */
+/** Schema of a `Fault`: one fault that is injected into a running testnet and always undone. */
 export const Fault = z.strictObject({
   apiVersion: z.literal(API_VERSION).describe('API group and version.'),
   kind: z.literal('Fault').describe('Kind of the object.'),
@@ -64,4 +69,6 @@ export const Fault = z.strictObject({
     .strictObject({ testnet: resourceName().describe('Name of the target Testnet.'), ...fields })
     .describe('The fault, its targets and its duration.'),
 })
+
+/** A value that passed the schema {@link Fault}. */
 export type Fault = z.infer<typeof Fault>

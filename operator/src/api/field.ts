@@ -1,21 +1,18 @@
 import { z } from 'zod'
 import { QUANTITY } from './quantity.ts'
 
-/** Version of every kind in this folder. */
+/** The `apiVersion` of all five kinds. */
 export const API_VERSION = 'shardnet.dev/v1alpha1'
 
-/**
- * A whole number in a range, told as one expectation whichever way a value misses it. int32 in the
- * CRD.
- */
+/** An integer from `min` to `max`, with the same error message for every violation. */
 export function wholeNumber(min: number, max: number) {
   const error = `a whole number from ${min} to ${max}`
   return z.int({ error }).min(min, { error }).max(max, { error })
 }
 
 /**
- * Text that matches a pattern, with the expectation in words: for files, for API servers
- * (crd/custom-resource.ts) and, by the name that they know it by, for editors.
+ * A string that matches a pattern. `expectation` is the error message in files, in the CRD's
+ * validation rule, and in editors (`patternErrorMessage`).
  */
 export function textLike(pattern: RegExp, lengthMax: number, expectation: string) {
   return z
@@ -51,7 +48,9 @@ export function quantity() {
   return z.union([textLike(QUANTITY, 20, error), z.int().min(0)], { error })
 }
 
-/** A share of the whole, as text: specs hold no floats. */
+/**
+ * A percentage such as `12.5%`. It is text because Kubernetes APIs avoid floating-point numbers.
+ */
 export function percent() {
   return textLike(/^(100(\.0+)?|[1-9]?[0-9](\.[0-9]{1,4})?)%$/, 8, 'a share from "0%" to "100%"')
 }

@@ -2,8 +2,8 @@ import { z } from 'zod'
 import { type Document, schemaOfKind } from './document.ts'
 
 /**
- * The JSON Schema of what people may write in a document of a kind: fields with a default may be
- * left out. The CRD of the kind comes from the same schema.
+ * The JSON Schema (draft 2020-12) of a kind's input, for editors: fields with a default are
+ * optional. It does not include the CEL rules.
  */
 export function jsonSchemaOf(kind: Document['kind']): z.core.JSONSchema.BaseSchema {
   return {

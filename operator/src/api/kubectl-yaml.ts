@@ -9,8 +9,9 @@ const FRACTION = /^\.[0-9](?:_?[0-9])*(?:[eE][-+]?[0-9]+)?$/
 const BASED_END = 2n ** 64n
 
 /**
- * What kubectl makes of a scalar without quotes: YAML 1.1 as sigs.k8s.io/yaml reads it, which
- * leaves out times and numbers of base 60. Whatever matches none of these is text.
+ * Custom tags that make the `yaml` package read unquoted scalars as kubectl does: YAML 1.1 as
+ * implemented by sigs.k8s.io/yaml, without timestamps and base-60 numbers. Use them with `schema:
+ * 'failsafe'`.
  */
 export const kubectlTags: Tags = [
   scalar('null', /^(?:~|null|Null|NULL)?$/, () => null),

@@ -41,11 +41,13 @@ const Spec = z.strictObject({
   ...PodFields.shape,
 })
 
-/** One load test of one testnet, with its verdict. */
+/** Schema of a `LoadTest`: workload, arrival schedule, faults and pass criteria of one run. */
 export const LoadTest = z.strictObject({
   apiVersion: z.literal(API_VERSION).describe('API group and version.'),
   kind: z.literal('LoadTest').describe('Kind of the object.'),
   metadata: Metadata.describe('Name of the load test.'),
   spec: Spec.describe('The load and its pass criteria.'),
 })
+
+/** A value that passed the schema {@link LoadTest}. */
 export type LoadTest = z.infer<typeof LoadTest>

@@ -12,10 +12,7 @@ import { errorMessage } from '../error-message.ts'
 import { checkDocument, type Document, hasProblems, isKind } from './document.ts'
 import { kubectlTags, lateMergesOf } from './kubectl-yaml.ts'
 
-/**
- * A problem in a file: the field, and the line it stands in (or the line of what it is missing
- * from).
- */
+/** A validation problem with its file and line. For a missing field, the line is its parent's. */
 export interface DocumentProblem extends Problem {
   readonly source: string
   /** Counted from 1. */
@@ -24,7 +21,7 @@ export interface DocumentProblem extends Problem {
   readonly document: string
 }
 
-/** Everything that is wrong with a file that people wrote, at once. */
+/** All problems of a manifest file; the message has one line for each. */
 export class DocumentError extends Error {
   override readonly name = 'DocumentError'
   readonly problems: readonly DocumentProblem[]
@@ -35,7 +32,7 @@ export class DocumentError extends Error {
   }
 }
 
-/** One line for one problem. */
+/** Formats a problem as `file:line: Kind name: path: expected …, got …`. */
 export function problemText(problem: DocumentProblem): string {
   const place = [`${problem.source}:${problem.line}`, problem.document, problem.path]
   return `${place.filter((part) => part !== '').join(': ')}: expected ${problem.expected}, got ${problem.got}`
@@ -56,9 +53,11 @@ const FILE_CHARACTERS_MAX = 1_000_000
 const YAML = { schema: 'failsafe', customTags: kubectlTags, prettyErrors: false } as const
 
 /**
- * Reads the documents of one file as kubectl does: what is empty is skipped, and a list is what it
- * holds.
- * @throws {DocumentError} with all problems of all documents of the file.
+ * Parses and validates a YAML file as kubectl reads it: empty documents are skipped, a `List` is
+ * flattened, and `status` and server-set metadata are dropped.
+ * @param source the file name for error messages.
+ * @throws {DocumentError} with all problems of all documents.
+ * @example const documents = parseDocuments(await readFile(file, 'utf8'), file)
  */
 export function parseDocuments(text: string, source: string): readonly Sourced[] {
   const file = { source, line: 1, document: '', path: '' }

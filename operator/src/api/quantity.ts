@@ -17,12 +17,12 @@ const BYTES_OF: Readonly<Record<string, number>> = {
   Ti: 2 ** 40,
 }
 
-/** Bytes of a quantity of storage or memory that the schema accepted. */
+/** Bytes of a validated Kubernetes quantity such as `512Mi`, rounded down. */
 export function quantityBytes(quantity: Quantity): number {
   return Math.floor(quantityOf(quantity))
 }
 
-/** What a quantity that the schema accepted comes to, parts of one included: `500m` is a half. */
+/** The numeric value of a validated quantity: `500m` is 0.5. */
 export function quantityOf(quantity: Quantity): number {
   const [, count = '0', unit = ''] = /^([0-9.]+)([A-Za-z]*)$/.exec(String(quantity)) ?? []
   return Number(count) * (BYTES_OF[unit] ?? 1)

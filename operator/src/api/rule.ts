@@ -1,6 +1,6 @@
 /**
- * A rule over several fields, over a field and its old value, or over what a text means. It stands
- * once, in CEL: API servers get it with the kind, broken-rules.ts evaluates it for files.
+ * A validation rule that a field's schema cannot express. It is written once, in CEL: API servers
+ * get it with the CRD, and broken-rules.ts evaluates it for files.
  */
 export interface Rule {
   /** Where it stands: names from the object's root, `[]` for each entry of a list. */

@@ -149,7 +149,7 @@ function lengthRules({ at, within }: FaultPlace): readonly Rule[] {
   ]
 }
 
-/** What was started with one specification cannot be judged by another. */
+/** What was started with one specification cannot be evaluated by another. */
 function unchanged(kind: string, before: object, spec: object): Rule {
   return {
     at: ['spec'],

@@ -9,7 +9,7 @@ import { API_VERSION } from './field.ts'
 import { LoadTest } from './load-test.ts'
 import { Testnet } from './testnet.ts'
 
-/** What one run needs: a testnet, and the load it takes. */
+/** The documents of one run: a Testnet and the LoadTest to run against it. */
 export interface RunDocuments {
   readonly testnet: Testnet
   readonly loadTest: LoadTest
@@ -27,7 +27,7 @@ export function defaultTestnet(): Testnet {
   })
 }
 
-/** The load of `npm start` without a file: criteria that a slow machine does not miss. */
+/** The default LoadTest for the named testnet: 500 transactions per second for 30 seconds. */
 export function defaultLoadTest(testnet: string): LoadTest {
   return LoadTest.parse({
     apiVersion: API_VERSION,
@@ -38,8 +38,9 @@ export function defaultLoadTest(testnet: string): LoadTest {
 }
 
 /**
- * The testnet and the load of a file. A file without a LoadTest gets the default load; its Faults
- * join those of the load, so that they too count from its start.
+ * Parses a file with one Testnet, at most one LoadTest and any Faults. Without a LoadTest the
+ * default one is used. Faults are appended to its `faults`, so their times count from the start of
+ * the load.
  * @throws {DocumentError} with all problems.
  */
 export function parseRunDocuments(text: string, source: string): RunDocuments {
@@ -86,8 +87,8 @@ function faultPlansIn(
 }
 
 /**
- * The Faults of a file, each with the testnet that it names.
- * @throws {DocumentError} with all problems; a file with anything else is one.
+ * Parses a file of Faults; each comes with the name of its testnet.
+ * @throws {DocumentError} with all problems, including any document of another kind.
  */
 export function parseFaults(
   text: string,
@@ -109,7 +110,7 @@ export function parseFaults(
 }
 
 /**
- * The one LoadTest of a file.
+ * Parses the single LoadTest of a file, and appends the file's Faults to its `faults`.
  * @throws {DocumentError} with all problems.
  */
 export function parseLoadTest(text: string, source: string): LoadTest {

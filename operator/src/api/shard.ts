@@ -60,11 +60,16 @@ const ShardMetadata = Metadata.extend({
   ).describe('Name of the object, unique among its kind.'),
 })
 
-/** The part of one shard in one cluster: written by the operator, never by people. */
+/**
+ * Schema of a `Shard`: the validators of one shard in one cluster. The hub writes it and the member
+ * reconciles it.
+ */
 export const Shard = z.strictObject({
   apiVersion: z.literal(API_VERSION).describe('API group and version.'),
   kind: z.literal('Shard').describe('Kind of the object.'),
   metadata: ShardMetadata.describe('Name of the shard.'),
   spec: Spec.describe('Desired validators in the member cluster.'),
 })
+
+/** A value that passed the schema {@link Shard}. */
 export type Shard = z.infer<typeof Shard>

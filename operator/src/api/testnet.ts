@@ -12,7 +12,7 @@ import {
 import { Metadata } from './metadata.ts'
 import { objectName, PodFields } from './pod.ts'
 
-/** Most validators of a testnet: 2018 had 41,440. */
+/** Upper limit of validators in one testnet. */
 export const VALIDATORS_MAX = 65_536
 
 /** State at height 0. */
@@ -92,9 +92,7 @@ export const ValidatorPod = z.object({
 })
 export type ValidatorPod = z.infer<typeof ValidatorPod>
 
-/**
- * Nobody reads it, but documents have it, and kubectl refuses a field that a kind does not know.
- */
+/** Accepted and ignored, because kubectl would refuse documents that still have the field. */
 const Network = z.strictObject({
   links: oneOf(['none']).optional().describe('Deprecated: without effect.'),
 })
@@ -146,11 +144,16 @@ const TestnetSpec = z.strictObject({
     ),
 })
 
-/** One sharded network: what people edit, on a laptop and in a cluster alike. */
+/**
+ * Schema of a `Testnet`: the desired sharded network, local or on Kubernetes. `Testnet.parse` fills
+ * in defaults but skips the CEL rules; `checkDocument` does both.
+ */
 export const Testnet = z.strictObject({
   apiVersion: z.literal(API_VERSION).describe('API group and version.'),
   kind: z.literal('Testnet').describe('Kind of the object.'),
   metadata: Metadata.describe('Name of the testnet.'),
   spec: TestnetSpec.prefault({}).describe('Desired state of the testnet.'),
 })
+
+/** A value that passed the schema {@link Testnet}. */
 export type Testnet = z.infer<typeof Testnet>

@@ -4,7 +4,7 @@ import type { Wire } from '../api/wire.ts'
 /** Who has a right: a hub in its own cluster, a member in its own, and a hub in a member's. */
 type Holder = 'hub' | 'member' | 'hubRemote'
 
-/** One line of the operator's rights: what it may do with one resource, for whom, and why. */
+/** One RBAC permission of the operator: the resource, the verbs, who needs it and why. */
 export interface Right {
   readonly holders: readonly Holder[]
   /** Cluster rights are asked for only with gateways. */
@@ -110,7 +110,7 @@ const both: readonly Right[] = [
   },
 ]
 
-/** Everything that the operator may do, and nothing that it need not. */
+/** All permissions of the operator; the chart's Roles are generated from this table. */
 export const rights: readonly Right[] = [...hub, ...hubEverywhere, ...member, ...both]
 
 /** `what` is `group/resource`, where a resource of the core group has nothing before the stroke. */

@@ -40,7 +40,13 @@ const METHOD_OF = {
 const ANSWER_MS = 30_000
 const BODY_BYTES_MAX = 256 * 2 ** 20
 
-/** One API server, by plain requests: every object is JSON, whatever its kind. */
+/**
+ * A client of one API server that sends and receives plain JSON for every kind. The generated
+ * clients of `@kubernetes/client-node` have one method per kind and verb, and convert objects to
+ * their models. The controllers need one path for all kinds, with server-side apply, a deadline and
+ * size limit on each response, `Retry-After`, and a metric per request. The library still supplies
+ * kubeconfigs, authentication and types.
+ */
 export class ApiClient {
   readonly #access: ClusterAccess
   readonly #options: ApiClientOptions

@@ -1,4 +1,4 @@
-/** What an API server says instead of the answer, or what came instead of an API server. */
+/** A failed request: an error status from the API server, or no response (`status` 0). */
 export class ApiError extends Error {
   override readonly name = 'ApiError'
   /** HTTP status; 0 when there was no answer. */
@@ -51,8 +51,8 @@ export function isApiError(error: unknown, status?: number): error is ApiError {
 }
 
 /**
- * Whether no NodePort is left: the API server calls that an internal error of its own, and only its
- * words tell.
+ * Whether the NodePort range is exhausted. The API server reports an internal error, so only the
+ * message identifies it.
  */
 export function isWithoutNodePort(error: unknown): error is ApiError {
   return error instanceof ApiError && /failed to allocate a nodePort/i.test(error.message)

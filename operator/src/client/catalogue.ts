@@ -16,7 +16,10 @@ const kinds = [
   'PersistentVolumeClaim',
 ] as const
 
-/** Answers that are counted by themselves; others are `other`, and no answer is `none`. */
+/**
+ * HTTP statuses with their own value of the label `code`; the rest are `other`, no response is
+ * `none`.
+ */
 export const COUNTED_CODES = [
   '200',
   '201',
@@ -32,7 +35,7 @@ export const COUNTED_CODES = [
   '503',
 ] as const
 
-/** Every metric of the operator, as data. */
+/** Names, types, labels and help texts of the operator's Prometheus metrics. */
 export const operatorCatalogue = {
   reconcileSeconds: {
     kind: 'histogram',
@@ -98,4 +101,5 @@ export const operatorCatalogue = {
   },
 } as const satisfies MetricCatalogue
 
+/** The type of {@link operatorCatalogue}, from which typed metric handles are derived. */
 export type OperatorCatalogue = typeof operatorCatalogue

@@ -34,8 +34,8 @@ const CONNECTIONS_MAX = 32
 let accesses = 0
 
 /**
- * The access that the current context of a kubeconfig gives that came out of a Secret: it may
- * neither run programs nor point at files.
+ * Access by the current context of an untrusted kubeconfig from a Secret, which may neither run
+ * programs nor name files.
  * @throws {AccessError}
  */
 export function accessOfKubeconfig(text: string): ClusterAccess {
@@ -149,7 +149,7 @@ function accessOf(config: KubeConfig): ClusterAccess {
   }
 }
 
-/** Keeps connections open from request to request; certificates that change open new ones. */
+/** Reuses one keep-alive HTTP agent, and replaces it when the TLS credentials change. */
 class AgentCache {
   readonly #isPlain: boolean
   readonly #isProxied: boolean

@@ -18,12 +18,10 @@ export interface SessionOptions {
   readonly onError: (what: string, error: ApiError) => void
 }
 
-/** Objects that the operator wrote; of others' it keeps no copy. */
+/** Label selector of the objects that the operator manages; it caches no others. */
 export const OURS = `app.kubernetes.io/managed-by=${MANAGED_BY}`
 
-/**
- * What one process has to do with one cluster: its client, its writers, its copies of collections.
- */
+/** The operator's connection to one cluster: its API client, writers and informers. */
 export class ClusterSession {
   readonly client: ApiClient
   readonly #options: SessionOptions
@@ -47,13 +45,13 @@ export class ClusterSession {
     return new Writer({ client: this.client, manager, mayWrite, onStale, instead })
   }
 
-  /** Reads an object anew into whatever copies there are of its kind. */
+  /** Rereads an object into the informers of its kind. */
   async #refresh({ kind, metadata }: Named): Promise<void> {
     const informers = this.#informers.filter((each) => each.kind === kind)
     await Promise.all(informers.map((each) => each.refresh(metadata)))
   }
 
-  /** Follows a collection; started by the caller once its listeners are there. */
+  /** Creates informers for a resource. They run after `start`, so listeners can be added first. */
   follow(
     resource: Resource,
     choice: Pick<KindInformersOptions, 'labelSelector' | 'project'> = {},

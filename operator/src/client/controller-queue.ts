@@ -19,7 +19,7 @@ export interface ControllerQueueOptions {
 /** A refused request is not worth repeating at once: somebody has to change something first. */
 const TERMINAL_MS = 30_000
 
-/** The queue of one controller, with its metrics and its words about errors. */
+/** The work queue of one controller, with reconcile metrics, error logs and retry delays. */
 export function controllerQueue(options: ControllerQueueOptions): WorkQueue {
   const { name: controller, workers, metrics, logger, reconcile } = options
   const handles = metrics.handles

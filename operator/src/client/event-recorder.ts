@@ -14,7 +14,7 @@ export interface EventRecorderOptions {
   readonly onError: (error: unknown) => void
 }
 
-/** Something worth telling the person who runs `kubectl describe`. */
+/** The content of a Kubernetes Event, as `kubectl describe` shows it. */
 export interface EventInput {
   readonly type: 'Normal' | 'Warning'
   /** CamelCase. */
@@ -29,7 +29,8 @@ const SAME_AGAIN_MS = 600_000
 const REMEMBERED_MAX = 4_096
 
 /**
- * Writes events. The same one is told once in ten minutes, and a failure to tell it stops nothing.
+ * Writes Events. An identical one is written at most once in ten minutes, and a failed write is
+ * only passed to `onError`.
  */
 export class EventRecorder {
   readonly #options: EventRecorderOptions

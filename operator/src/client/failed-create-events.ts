@@ -12,16 +12,13 @@ interface Asked {
 }
 
 const KEPT_MS_MIN = 2_000
-/**
- * An API server reads all events of a namespace for each answer: it is asked for a small part of
- * its time.
- */
+/** The list scans all Events of a namespace, so it is cached twenty times as long as it took. */
 const KEPT_PER_MS_ASKED = 20
 const EVENTS_MAX = '500'
 
 /**
- * Why owners of pods get none made, in the API server's words: one question for all those of a kind
- * in a namespace.
+ * Reads the `FailedCreate` Events that say why a StatefulSet or Job gets no pods. One cached list
+ * serves all owners of that kind in a namespace.
  */
 export class FailedCreateEvents {
   readonly #client: ApiClient

@@ -46,9 +46,10 @@ const TIMING: InformerTiming = {
 const PAGE = '500'
 
 /**
- * A copy of a collection that follows the API server: list, then watch, again and again. Failed
- * lists, watches that end, fall silent or are too old lead to the next attempt, never to an end;
- * what was missed meanwhile comes out of the list.
+ * A cache of one collection, kept current by list and watch. A failed list, or a watch that fails,
+ * falls silent or expires (410), is retried with back-off until `stop`. The informer of
+ * `@kubernetes/client-node` is not used because it stops after a failed list or watch, and has
+ * neither paging nor periodic resync.
  */
 export class Informer {
   readonly #options: InformerOptions
@@ -102,9 +103,8 @@ export class Informer {
   }
 
   /**
-   * Takes the answer to a write of ours, so that the next look does not rest on what was before it.
-   * It is told of at once: the event that would tell of it may be lost with its watch, and the list
-   * after it holds nothing new then.
+   * Stores the response to our own write, so that the next reconcile sees it. Listeners are called
+   * at once, because the watch event may be lost and a relist would show no difference.
    */
   note(object: KubernetesObject): void {
     const { project = (each) => each, onChange, resource } = this.#options
@@ -116,14 +116,14 @@ export class Informer {
     if (this.#list.put(kept)) onChange(keyOf(kept), kept)
   }
 
-  /** Whether objects of that namespace are in the copy. */
+  /** Whether objects of that namespace are cached. */
   covers(namespace: string): boolean {
     return this.#options.namespace === null || this.#options.namespace === namespace
   }
 
   /**
-   * Reads one object anew: an event that told of it may have been lost, and nothing more comes of
-   * an object that is gone. By a list, which is the right that a copy needs anyway.
+   * Rereads one object whose watch event may have been lost. It uses a list, the only permission
+   * that an informer has.
    */
   async refresh(namespace: string, name: string): Promise<void> {
     const { client, resource, labelSelector, onChange, onError } = this.#options
@@ -143,7 +143,7 @@ export class Informer {
       const gone = this.#list.removeAt(key, page.metadata?.resourceVersion ?? '')
       if (gone !== undefined) onChange(key, gone)
     } catch (error) {
-      // The copy stays as it is; whoever asked looks again anyway.
+      // The cache stays as it is; the caller reconciles again anyway.
       onError(asApiError(error))
     }
   }
@@ -302,18 +302,13 @@ interface Failure {
   readonly message?: string
 }
 
-/**
- * Items of a list do not say their kind, and who wrote which field is often longer than the fields.
- */
+/** Adds the kind, which list items lack, and drops `managedFields` to save memory. */
 function completed(object: KubernetesObject, { apiVersion, kind }: Resource): KubernetesObject {
   const { managedFields: _written, ...metadata } = object.metadata as ServedMetadata
   return { ...object, apiVersion, kind, metadata }
 }
 
-/**
- * In a dry run nobody answers: what was there, with what would be written. Its uid is in what it
- * owns.
- */
+/** In a dry run there is no response: merges the planned write into the cached object. */
 function changed(known: KubernetesObject, planned: KubernetesObject): KubernetesObject {
   return { ...known, ...planned, metadata: { ...known.metadata, ...planned.metadata } }
 }

@@ -18,7 +18,7 @@ export interface KindInformersOptions {
 
 type Listener = (key: string, object: KubernetesObject) => void
 
-/** One kind of object in some namespaces of one cluster. */
+/** The informers of one kind in one cluster: one per namespace, or one for all. */
 export class KindInformers {
   readonly kind: string
   readonly #informers: readonly Informer[]

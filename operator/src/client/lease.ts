@@ -39,9 +39,10 @@ const LEASE_SECONDS = 15
 type LeaseSpec = Wire<V1LeaseSpec>
 
 /**
- * One of several operators writes: the one that holds a Lease. Times are measured on our own clock
- * from what we saw, so clocks of machines need not agree. The clock goes on while a process is
- * stopped: one that is woken up too late finds that it is not the holder any more before it writes.
+ * Leader election on a `coordination.k8s.io` Lease, by the algorithm of client-go. Expiry is
+ * measured on the local monotonic clock, so clocks need not agree, and a leader that was suspended
+ * sees that it lost the lease before it writes again. `@kubernetes/client-node` has no leader
+ * election, and `@codedependant/kubernetes-leader-election` needs the client's version 1.
  */
 export class Lease {
   readonly #options: LeaseOptions

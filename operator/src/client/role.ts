@@ -13,7 +13,7 @@ export interface RoleOptions {
   readonly defaultImage: string
 }
 
-/** What a role has to offer to the process that runs it. */
+/** A group of controllers, as the operator process starts and stops it. */
 export interface Role {
   /** Adds everything there is to its queues: when the lease was taken, all may have changed. */
   readonly begin: () => void
@@ -22,7 +22,9 @@ export interface Role {
   readonly stop: () => Promise<void>
 }
 
-/** One controller with its queue. Nothing is added before it began: until then others write. */
+/**
+ * One controller with its queue. It ignores keys until `begin`, which is called on becoming leader.
+ */
 export class Controlled implements Role {
   readonly #queue: WorkQueue
   readonly #reconcile: (key: string) => Promise<number | null>

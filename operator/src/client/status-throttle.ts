@@ -1,6 +1,6 @@
 import { type StatusChange, writeAtMs } from '../plan/status-writing.ts'
 
-/** Keeps a controller from writing the figures of its objects too often. */
+/** Limits how often a status is written in which only measurements changed. */
 export class StatusThrottle {
   readonly #now: () => number
   readonly #writtenAt = new Map<string, number>()

@@ -13,8 +13,8 @@ export class WatchedList {
   }
 
   /**
-   * Takes an object unless this state of it or a newer one is known: our own writes come back
-   * before the watch tells of them. Returns whether it is news.
+   * Stores an object unless this or a newer version is cached: our own writes return before their
+   * watch events. Returns whether the cache changed.
    */
   put(object: KubernetesObject): boolean {
     const known = this.#objects.get(keyOf(object))

@@ -30,8 +30,8 @@ const BACK_OFF_MS_MAX = 300_000
 const PAUSE_MS = 1_000
 
 /**
- * Keys of objects that want a look. A key is in it once, however often it is added, and is never
- * worked on twice at a time: what is added meanwhile is done afterwards.
+ * A deduplicating queue of object keys, like client-go's workqueue. A key is never processed twice
+ * at a time: one that is added meanwhile runs again afterwards.
  */
 export class WorkQueue {
   readonly #options: WorkQueueOptions
@@ -121,10 +121,7 @@ export class WorkQueue {
   }
 }
 
-/**
- * Twice as long after each failure in a row, with some chance so that keys that fail together do
- * not come together.
- */
+/** Exponential back-off in milliseconds, with jitter so that keys that fail together spread out. */
 export function exponential(_error: unknown, failures: number): number {
   const base = Math.min(BACK_OFF_MS_MAX, BACK_OFF_MS * 2 ** Math.min(failures - 1, 30))
   return base * (0.75 + Math.random() / 2)

@@ -29,8 +29,7 @@ export interface WriterOptions {
   /** Whether we may write at this moment. */
   readonly mayWrite: () => boolean
   /**
-   * Told of an object that is not what a write rested on, before the write fails: the copy of it is
-   * behind.
+   * Called before a write fails with 404 or 409, because the cached object is stale.
    */
   readonly onStale: (object: Named) => Promise<void>
   /** In a dry run, told instead of writing. */
@@ -58,8 +57,7 @@ const APPLY = 'application/apply-patch+yaml'
 const NO_VERSION = '1'
 
 /**
- * What makes the API server refuse a write that rests on another state: a newer one, or an object
- * made anew.
+ * Preconditions that make a write fail if the object was changed or recreated since it was read.
  */
 function fenceOf(found: ObjectMetadata | null | undefined): Partial<ObjectMetadata> {
   if (found === undefined) return {}
@@ -76,7 +74,10 @@ function sameUid({ uid }: Pick<ObjectMetadata, 'uid'>): Wire<V1DeleteOptions> {
   return uid === undefined ? {} : { preconditions: { uid } }
 }
 
-/** The only one that writes. Every write asks first whether it still may. */
+/**
+ * Makes the controllers' writes. Each first checks that this replica is still the leader, and
+ * throws {@link LeaseLostError} if not.
+ */
 export class Writer {
   readonly #options: WriterOptions
 
@@ -90,10 +91,9 @@ export class Writer {
   }
 
   /**
-   * Server-side apply. With `found`, the write counts only while the object is the one that was
-   * looked at, or while there is none where `found` is null: a decision on an old state changes
-   * nothing, however late it arrives. Without it, the object has to be the same whoever writes it
-   * and whenever.
+   * Server-side apply. With `found`, the write succeeds only if the object still has that version,
+   * or with null if it does not exist; a late write based on stale state changes nothing. Omit
+   * `found` only for objects that every writer would build identically.
    */
   async apply(object: KubernetesObject, found?: ObjectMetadata | null): Promise<KubernetesObject> {
     const body = { ...object, metadata: { ...object.metadata, ...fenceOf(found) } }

@@ -26,7 +26,9 @@ import {
   type Validation,
 } from './structural-schema.ts'
 
+/** The API group of all five kinds. */
 export const API_GROUP = 'shardnet.dev'
+/** The only served and stored version. */
 export const API_VERSION_NAME = 'v1alpha1'
 
 interface Names {
@@ -35,7 +37,7 @@ interface Names {
   readonly description: string
 }
 
-/** How each kind is called in addresses and on the command line. */
+/** Plural, short names and description of each kind. */
 export const namesOfKind: Readonly<Record<Document['kind'], Names>> = {
   Testnet: {
     plural: 'testnets',
@@ -160,8 +162,8 @@ function unlessUnreadable(cel: string): string {
 }
 
 /**
- * A schema whose patterns are rules with the words of what they ask for: an API server answers a
- * pattern with the pattern.
+ * Replaces each pattern by a CEL rule with a readable message: an API server's own error only
+ * quotes the pattern.
  */
 function inWords(schema: StructuralSchema): StructuralSchema {
   const { pattern, patternErrorMessage: message, items, properties, ...rest } = schema
@@ -195,7 +197,7 @@ const SELECTABLE: Partial<Record<Document['kind'], readonly string[]>> = {
   Fault: ['.spec.testnet'],
 }
 
-/** The CustomResourceDefinition of a kind. */
+/** The CustomResourceDefinition of a kind, with its schema, CEL rules and printer columns. */
 export function customResourceOf(kind: Document['kind']): Manifest<V1CustomResourceDefinition> {
   const { plural, shortNames } = namesOfKind[kind]
   const scale: Wire<V1CustomResourceSubresourceScale> = {

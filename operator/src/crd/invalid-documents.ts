@@ -10,7 +10,7 @@ export type UncheckedDocument = Pick<Document, 'apiVersion' | 'kind' | 'metadata
   readonly spec: unknown
 }
 
-/** A document that the API server has to refuse, with what it has to say about it. */
+/** A test case: a document that the API server must refuse, with the expected field and message. */
 export interface InvalidDocument {
   /** What is wrong, in words: the name of a test. */
   readonly title: string
@@ -26,9 +26,8 @@ export interface InvalidDocument {
 type Path = readonly (string | number)[]
 
 /**
- * Every way in which a document of a kind can be wrong by one thing: each field missing, of the
- * wrong type, below, above, with an unknown sibling, and each rule broken once. From the schema
- * itself, so that none is forgotten.
+ * Generates from a kind's schema every document with exactly one error: a missing, unknown,
+ * mistyped or out-of-range field, or a broken rule.
  */
 export function invalidDocuments(kind: Document['kind']): readonly InvalidDocument[] {
   const schema = schemaOf(kind)
@@ -37,7 +36,7 @@ export function invalidDocuments(kind: Document['kind']): readonly InvalidDocume
   return [...found, ...brokenRules(kind)]
 }
 
-/** The least valid document of a kind. */
+/** A minimal valid document of a kind. */
 export function validDocument(kind: Document['kind']): UncheckedDocument {
   return documentWith(kind, validSpec(kind))
 }

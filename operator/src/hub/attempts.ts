@@ -9,8 +9,7 @@ interface Failure {
 }
 
 /**
- * Steps of one look that do not rest on each other: one that fails is remembered, and keeps none of
- * the others back.
+ * Runs the independent steps of one reconcile: a failure is recorded and does not stop the others.
  */
 export class Attempts {
   readonly #failures: Failure[] = []
@@ -28,7 +27,7 @@ export class Attempts {
     }
   }
 
-  /** What somebody has to mend, once each. What passes by itself is not told. */
+  /** The distinct failures that need a person; transient errors are left out. */
   get blockers(): readonly Blocker[] {
     const blockers = this.#failures.filter(({ error }) => !isTransient(error)).map(blockerOf)
     return blockers.filter(

@@ -6,8 +6,8 @@ import { capacityTaken } from '../plan/capacity.ts'
 import type { KnownCluster } from './hub-snapshot.ts'
 
 /**
- * Which testnet has how much room in which cluster. Written in the same turn in which a plan is
- * made: two that are planned at once would both find the room empty.
+ * Tracks the cluster capacity that each testnet uses. A plan reserves it synchronously, or two
+ * concurrent reconciles would both find it free.
  */
 export class CapacityTracker {
   readonly #taken = new Map<string, ReadonlyMap<string | null, number>>()
@@ -33,8 +33,7 @@ export class CapacityTracker {
   }
 
   /**
-   * Notes what a plan that is carried out takes; of one that is held for want of room, only what is
-   * there counts.
+   * Reserves the capacity of a plan. For a blocked or ending testnet only existing Shards count.
    */
   take(key: string, { plan, blockers }: HubPlan, observed: ObservedTestnet): void {
     const isBlocked = blockers.some(

@@ -32,7 +32,10 @@ const ANSWER_MS = 5_000
 /** `lastSeenTime` is written this seldom while nothing else changes. */
 const SEEN_EVERY_MS = 300_000
 
-/** Keeps the access to each member cluster, and says whether it can be reached. */
+/**
+ * Reconciles Clusters: connects to each member, reports whether it is reachable, and manages the
+ * finalizer.
+ */
 export class ClusterController {
   readonly #options: ClusterControllerOptions
 

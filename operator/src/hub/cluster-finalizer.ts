@@ -7,15 +7,12 @@ import { placedClusters, usedClusters } from '../plan/used-clusters.ts'
 import { abandonedBy, uidOf } from './hub-snapshot.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 
-/**
- * Keeps a Cluster until nothing of any testnet is left in it: without it nobody could take that
- * out.
- */
+/** Keeps a Cluster while a testnet uses it: the hub needs its credentials to clean up there. */
 export const CLUSTER_FINALIZER = 'shardnet.dev/cluster'
 /** Lets a Cluster go although something of a testnet is there, which stays. */
 export const ABANDON_CLUSTER = 'shardnet.dev/abandon'
 
-/** Whether a Cluster that is being deleted is none of ours any more. */
+/** Whether a Cluster is being deleted and our finalizer is already removed. */
 export function hasLeft({ metadata }: KubernetesObject): boolean {
   const isOurs = metadata.finalizers?.includes(CLUSTER_FINALIZER) ?? false
   return metadata.deletionTimestamp !== undefined && !isOurs

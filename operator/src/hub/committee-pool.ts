@@ -13,9 +13,7 @@ import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 
-/**
- * What one thread of a crew is told; the network's id, which rests on the keys of all, comes later.
- */
+/** The input of one worker. The network id depends on the keys of all workers and is sent later. */
 export interface CommitteeJob {
   /** Hexadecimal text. */
   readonly rootSecret: string
@@ -25,23 +23,20 @@ export interface CommitteeJob {
 
 export type Committee = Genesis['committees'][number]
 
-/** What is made of a draft's committees as they come, in the order of their shards. */
+/** Consumes the committees with their proofs of possession, in shard order. */
 type CommitteesUse<Result> = (networkId: Hash, proven: AsyncIterable<Committee>) => Promise<Result>
 
-/** A thread is there after as long as the keys and proofs of some hundred validators take. */
+/** Starting a worker costs as much as the keys and proofs of a few hundred validators. */
 const VALIDATORS_PER_THREAD_MIN = 500
 const THREADS_MAX = 8
 
-/**
- * Founding makes much that is short-lived: a thread left to itself lets 50 MB of it lie before it
- * collects.
- */
+/** Key derivation makes much short-lived garbage: without a limit each worker accumulates 50 MB. */
 export const THREAD_MEMORY = { maxYoungGenerationSizeMb: 4 }
 
 /**
- * The committees of a draft with their keys and proofs, which are 2 ms of a core for each
- * validator: on all cores. They are handed on one by one, since those of a large network are 20 MB,
- * and more as they go from thread to thread.
+ * Derives the keys and proofs of possession of all committees in a worker pool; each validator
+ * takes about 2 ms of CPU time. Committees are streamed to `use`, because those of the largest
+ * network take 20 MB.
  */
 export async function buildCommittees<Result>(
   draft: Genesis,
@@ -77,10 +72,7 @@ async function networkIdBy(pool: readonly CommitteeWorker[], draft: Genesis): Pr
   return networkIdOf({ ...draft, committees })
 }
 
-/**
- * A shard's committee comes from the thread whose turn it is; each keeps to the order of its
- * shards.
- */
+/** Shards are assigned to workers round robin, and each worker answers in shard order. */
 async function* provenBy(
   pool: readonly CommitteeWorker[],
   networkId: Hash,
@@ -93,7 +85,7 @@ async function* provenBy(
   }
 }
 
-/** One thread of a crew, and what it said that nobody has read yet. */
+/** One worker thread, with a queue of its messages. */
 class CommitteeWorker {
   readonly #worker: Worker
   readonly #answers: AsyncIterator<unknown[], undefined>
@@ -122,14 +114,14 @@ class CommitteeWorker {
 
   async #next(): Promise<unknown> {
     const { value } = await this.#answers.next()
-    return must(value, 'a thread of a crew answers before it ends')[0]
+    return must(value, 'a worker answers before it ends')[0]
   }
 }
 
 /**
- * The work of one thread: its committees, and what proves them once the network has its id. A turn
- * of the event loop comes behind each, because what the native library holds of a key is given back
- * in such a turn only.
+ * The work of one thread: its committees without proofs, and a generator that adds the proofs once
+ * the network id is known. It yields to the event loop after each committee, because native key
+ * memory is freed only then.
  */
 export async function deriveCommittees(
   job: CommitteeJob,

@@ -7,13 +7,13 @@ import { ensureRoot } from './root-secret.ts'
 
 const CACHED_MAX = 4
 
-/** Networks that were founded lately: founding again gives the same, but takes time. */
+/** Caches the most recently built geneses. Building one is deterministic but slow. */
 export class GenesisCache {
   readonly #own: MemberCluster
   readonly #cacheFolder: string
   readonly #cached = new Map<string, NetworkGenesis>()
 
-  /** @param cacheFolder where tables of accounts are kept between foundings */
+  /** @param cacheFolder where account tables are cached on disk */
   constructor(own: MemberCluster, cacheFolder: string) {
     this.#own = own
     this.#cacheFolder = cacheFolder

@@ -9,10 +9,7 @@ import { type Committee, buildCommittees, THREAD_MEMORY } from './committee-pool
 import type { NetworkGenesis } from '../objects/genesis-config-map.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 
-/**
- * What a network is founded from. The same values found the same network, however often it is
- * tried.
- */
+/** The inputs of a genesis. Equal inputs give the same genesis, so building it can be retried. */
 export interface GenesisJob {
   readonly network: NetworkPlan
   /** Hexadecimal text. */
@@ -29,15 +26,15 @@ export function instanceOf(testnetUid: string, generation: number): string {
   return createHash('sha256').update(words).digest('hex').slice(0, INSTANCE_CHARACTERS)
 }
 
-/** What the admin APIs of one shard's validators ask for. */
+/** The bearer token of the admin API of one shard's validators. */
 export function adminTokenOf(rootSecret: Secret, shard: number): Secret {
   const mac = createHmac('sha256', rootSecret.reveal()).update(`shardnet/admin/${shard}`)
   return new Secret(new Uint8Array(mac.digest()))
 }
 
 /**
- * Founds a network in a thread of its own: thousands of keys take seconds, in which the lease has
- * to be renewed.
+ * Builds a genesis in a worker thread: thousands of keys take seconds, during which the main thread
+ * has to renew the lease.
  */
 export function buildGenesisInWorker(job: GenesisJob): Promise<NetworkGenesis> {
   return new Promise((resolve, reject) => {
@@ -49,7 +46,7 @@ export function buildGenesisInWorker(job: GenesisJob): Promise<NetworkGenesis> {
   })
 }
 
-/** The work itself. */
+/** Builds the account table and the gzipped genesis; the genesis worker calls it. */
 export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
   const { network, rootSecret, instance, cacheFolder } = job
   const { seed, shards, validatorsPerShard, protocol, accounts } = network

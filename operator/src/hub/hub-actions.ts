@@ -24,10 +24,7 @@ export interface HubActionsOptions {
   readonly networks: NetworkReconciler
 }
 
-/**
- * What is being removed is removed once more after so long without a change: then the API server
- * says that it is gone.
- */
+/** A deletion is repeated after this long without a change, in case its watch event was lost. */
 const ASK_AGAIN_MS = 30_000
 /**
  * A member reads keys again after a pause: what it reports of them until then may be older than
@@ -35,13 +32,13 @@ const ASK_AGAIN_MS = 30_000
  */
 const KEYS_READ_WITHIN_MS = 30_000
 /**
- * For keys that are put back. The manager that made the first ones would take away what they say of
- * activations.
+ * Field manager for restored keys. Applying as the original manager would remove the `activations`
+ * key that it owns.
  */
 const KEYS_MANAGER = 'shardnet-hub-keys'
 
 /**
- * Carries the hub's actions out. Each may be done again, from any point at which it was stopped.
+ * Executes the actions of a hub plan. Each is idempotent and can be repeated after an interruption.
  */
 export class HubActions {
   readonly #options: HubActionsOptions
@@ -102,7 +99,8 @@ export class HubActions {
     if (found === undefined) await this.#networks.reconcile(member, shard.network, snapshot)
     const { metadata } = snapshot.object
     const { configMaps } = this.#options.own.networks
-    // Recorded before any Shard is applied: founding takes minutes where there are many validators.
+    // Recorded before any Shard is applied: a genesis takes minutes where there are many
+    // validators.
     const recorded = networkIdOf(shard.network, metadata.namespace ?? '', configMaps)
     const networkId =
       recorded ?? (await this.#options.genesisCache.of(shard.network, snapshot)).networkId
@@ -154,7 +152,7 @@ export class HubActions {
       await member.writer.apply(withActivations(keys, 'open'), null)
     } catch (error) {
       if (!isApiError(error, 409)) throw error
-      // Left by whoever was here before: what it says of activations is for the member to judge.
+      // Left by whoever was here before: what it says of activations is for the member to decide.
       await member.writer.apply(keys)
     }
     this.#noteKeys(owner)

@@ -64,7 +64,7 @@ export interface HubSources {
   readonly idle: IdleWatch
 }
 
-/** Gathers it from the copies. */
+/** Collects the observed state of a testnet from the informer caches of all clusters. */
 export function snapshotOf(
   object: KubernetesObject,
   desired: Testnet,
@@ -122,8 +122,8 @@ interface IdleFacts extends Pick<TestnetSnapshot, 'desired' | 'shards'> {
 }
 
 /**
- * Clusters that a testnet leaves behind as they are: of one that goes alone, because it asks for
- * nothing any more.
+ * Clusters that the annotation of a deleted testnet excludes from cleanup. It is ignored before
+ * deletion.
  */
 export function abandonedBy({ metadata }: KubernetesObject): ReadonlySet<string | null> {
   const isGoing = metadata.deletionTimestamp !== undefined

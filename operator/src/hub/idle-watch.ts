@@ -7,8 +7,8 @@ interface Reported {
 }
 
 /**
- * Remembers since when each testnet has been seen idle. In this process alone: nobody knows what
- * went on while no hub looked, so that one that begins, begins anew.
+ * Tracks how long each testnet has been idle. The state is in memory only: a new leader counts from
+ * zero, because it cannot know what happened before.
  */
 export class IdleWatch {
   readonly #seen = new Map<string, Idleness>()

@@ -52,10 +52,7 @@ export function isOwnedBy({ metadata }: KubernetesObject, owner: ObjectMetadata)
  */
 const PODS_MADE_WITHIN_MS = 5_000
 
-/**
- * The look that validators have, at the pods of a Job; and at the Job itself, which may not be let
- * make any.
- */
+/** Why the pods of a load Job do not start, or are not created; null if no cause is known. */
 export async function problemOfLoad(
   client: ApiClient,
   failedCreates: FailedCreateEvents,
@@ -78,10 +75,7 @@ export function hasEnded({ isOurs, isComplete, failure }: ObservedJob): boolean 
   return isOurs && (isComplete || failure !== null)
 }
 
-/**
- * A Job as load tests are planned from it. Why its pods do not start is for those to ask who want
- * to know.
- */
+/** A Job as input to `planLoadTest`. `podProblem` is left null; `problemOfLoad` finds it. */
 export function jobOf(object: KubernetesObject, loadTest: KubernetesObject): ObservedJob {
   const status = (object['status'] ?? {}) as Wire<V1JobStatus>
   const trueCondition = (type: string) =>

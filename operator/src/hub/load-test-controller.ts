@@ -61,7 +61,7 @@ const POLL_MS = 10_000
 /** While its generators start or end, or are too busy to say that they go on. */
 const POLL_FAST_MS = 2_000
 
-/** Runs load tests: a Job each, its result kept beside the LoadTest when the pods are gone. */
+/** Reconciles LoadTests: runs a Job for each, and stores its result in a ConfigMap. */
 export class LoadTestController {
   readonly #options: LoadTestControllerOptions
   readonly #writer: Writer

@@ -4,7 +4,7 @@ import { type ClusterSession, OURS } from '../client/cluster-session.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { RESOURCES } from '../client/resource.ts'
 
-/** Copies of what networks have in a cluster beside their Shards. */
+/** Informers for the objects that belong to a network and not to one Shard. */
 export interface NetworkInformers {
   readonly configMaps: KindInformers
   readonly networkPolicies: KindInformers
@@ -17,14 +17,14 @@ export function followNetworks(session: ClusterSession): NetworkInformers {
   }
 }
 
-/** Whether a ConfigMap says what is wanted, by a copy of it. */
+/** Whether a cached ConfigMap has the wanted `data`, compared by digest. */
 export function hasSameData(wanted: KubernetesObject, cached: KubernetesObject): boolean {
   return digestOf(wanted) === cached['dataDigest']
 }
 
 /**
- * What a ConfigMap says is kept as its digest. The bytes of a genesis are as large as everything
- * else together, and never looked at again: it cannot change.
+ * Caches only a digest of a ConfigMap's data. A genesis is large and immutable, so its bytes are
+ * dropped.
  */
 function digested(object: KubernetesObject): KubernetesObject {
   const { binaryData: _binary, data: _data, ...rest } = object

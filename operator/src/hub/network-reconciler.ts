@@ -33,13 +33,10 @@ export interface NetworkReconcilerOptions {
 }
 
 const ENDING_MANAGER = 'shardnet-hub-ending'
-/** Of testnets that were removed: more than writes can be on their way of. */
+/** How many deleted testnets are remembered, to clean up late writes for them. */
 const REMOVED_MAX = 1_000
 
-/**
- * Keeps what a network has in each cluster beside its Shards: genesis, network policy, address
- * book.
- */
+/** Reconciles the genesis, NetworkPolicy and address books of a network in each cluster. */
 export class NetworkReconciler {
   readonly #options: NetworkReconcilerOptions
   /** Uids of testnets that were removed while we looked. */
@@ -191,8 +188,8 @@ export class NetworkReconciler {
   }
 
   /**
-   * Takes out of other clusters what came there after its network was removed: a write that was on
-   * its way when its operator was deposed. Owners do not reach there.
+   * Deletes objects that reached a member cluster after their network was removed, such as a late
+   * write of a former leader. Owner references do not work across clusters.
    */
   async removeOrphans(
     { object, clusters, hub }: TestnetSnapshot,
@@ -265,7 +262,7 @@ export class NetworkReconciler {
   }
 }
 
-/** Rests on the copy: what came there meanwhile is looked at again. */
+/** Conditional on the cached version: a conflict leads to another reconcile. */
 async function apply(
   informers: KindInformers,
   { writer }: MemberCluster,

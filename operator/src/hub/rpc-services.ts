@@ -38,7 +38,7 @@ export async function reconcileRpcService(
   } catch (error) {
     if (!isApiError(error, 409)) throw error
     try {
-      // The copy was behind, and was read anew.
+      // The cache was stale, and has been refreshed.
       await apply()
     } catch (again) {
       // A Service of this name that is not ours belongs to somebody: it stays, and the testnet runs

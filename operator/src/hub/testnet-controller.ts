@@ -47,7 +47,7 @@ export interface TestnetControllerOptions {
 const FINALIZER = 'shardnet.dev/testnet'
 const SOON_MS = 2_000
 
-/** The hub's part: turns each Testnet into Shards of clusters, and says what became of it. */
+/** Reconciles Testnets: applies their Shards to the member clusters and reports the status. */
 export class TestnetController {
   readonly #options: TestnetControllerOptions
   readonly #actions: HubActions
@@ -287,7 +287,7 @@ export class TestnetController {
     return Math.min(nextPollMs(snapshot.desired, conditions), waitMs)
   }
 
-  /** Writes a status that is news at once, and one of which only figures differ not too often. */
+  /** Writes significant changes at once, and throttles those of measurements alone. */
   async #write(
     object: KubernetesObject,
     before: TestnetStatus,
@@ -325,9 +325,8 @@ export class TestnetController {
 }
 
 /**
- * Whether the status is of another specification, network or end. Then it is written before
- * anything is done: keys of a large network take minutes, and what is left of one that goes could
- * not say why.
+ * Whether the status describes another specification, network or ending. It is then written before
+ * acting, because a large genesis takes minutes and a removal destroys the evidence of its cause.
  */
 function isStatusOutdated(
   { object, before }: TestnetSnapshot,

@@ -12,7 +12,10 @@ import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
 const UNCLAIMED_MS = 15_000
 const MANAGER = 'shardnet-hub'
 
-/** For a hub that is no member: says of Faults that no member takes why nothing happens. */
+/**
+ * For a hub without the member role: sets the condition `NoMember` on Faults that no member has
+ * picked up.
+ */
 export function unclaimedFaultsRole(options: RoleOptions): Role {
   const { session, events } = options
   const faults = session.follow(RESOURCES.faults)

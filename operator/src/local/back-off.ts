@@ -1,6 +1,6 @@
 const FIRST_MS = 250
 const LONGEST_MS = 30_000
-/** A process that ran this long had started well: the next death is a new story. */
+/** A process that ran this long resets the back-off. */
 const SETTLED_MS = 10_000
 
 /** How long a dead validator stays down, by how often it died one time after another. */

@@ -3,8 +3,9 @@ import { join } from 'node:path'
 import { isRunning, ownIdentity, ProcessIdentity } from './process-identity.ts'
 
 /**
- * A folder of a testnet belongs to one process at a time: to a launcher while it prepares it, then
- * to the supervisor. A claim whose owner is gone is free.
+ * Takes the exclusive lock on a testnet's folder, creating the folder if needed. The lock of a
+ * process that has exited is taken over; it never expires by time.
+ * @returns null on success, else the running process that holds the lock.
  */
 export function claimFolder(
   folder: string,
@@ -20,7 +21,7 @@ export function claimFolder(
   }
 }
 
-/** Hands a claim of this process on to another process. */
+/** Atomically transfers this process's lock on a folder to another process. */
 export function passClaim(folder: string, heir: ProcessIdentity): void {
   const file = claimFile(folder)
   const own = `${file}.${heir.pid}.new`
@@ -28,12 +29,12 @@ export function passClaim(folder: string, heir: ProcessIdentity): void {
   renameSync(own, file)
 }
 
-/** Gives a claim back. */
+/** Releases the lock on a folder. Only its holder may call this. */
 export function releaseClaim(folder: string): void {
   rmSync(claimFile(folder), { force: true })
 }
 
-/** Who holds a folder now, or null. */
+/** The running process that holds the lock on a folder, or null. */
 export function holderOf(folder: string): ProcessIdentity | null {
   const holder = readClaim(claimFile(folder))
   return holder !== null && isRunning(holder) ? holder : null

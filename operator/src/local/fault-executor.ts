@@ -120,7 +120,7 @@ async function proposerAmong(validators: readonly ValidatorStatus[]): Promise<nu
 
 /**
  * A process of its own that continues a paused validator when nobody else does: when the supervisor
- * was killed, the validator has to run to see that its life line is gone.
+ * was killed, the validator has to run to see that its IPC channel is closed.
  */
 function watchPause(pid: number, forMs: number): void {
   const seconds = Math.ceil(forMs / 1_000) + WATCHDOG_EXTRA_SECONDS

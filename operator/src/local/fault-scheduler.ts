@@ -40,9 +40,8 @@ const OBSERVE_MS_MAX = 5_000
 const BEGIN_MS_MAX = 3_000
 
 /**
- * The faults of one testnet: each begins at its time, is tried again on validators that cannot be
- * reached, and is undone at its deadline, whatever became of the command that asked for it. Dies
- * with its supervisor, as do all of its validators.
+ * Schedules the faults of a local testnet: injects each at its time, retries unreachable
+ * validators, and undoes it at its deadline, even if the requesting command has exited.
  */
 export class FaultScheduler {
   readonly #ports: FaultPorts

@@ -4,7 +4,7 @@ import { FaultPlan } from '../api/fault.ts'
 /** Most faults that one request may ask for, and that a supervisor remembers. */
 export const FAULTS_MAX = 1_000
 
-/** One fault as the supervisor knows it. Times are milliseconds since 1970. */
+/** The state of one fault of a local testnet. Times are Unix milliseconds. */
 export const FaultStatus = z.strictObject({
   id: z.string(),
   fault: FaultPlan,
@@ -20,4 +20,6 @@ export const FaultStatus = z.strictObject({
   /** What people should know: it stops a shard, or some of its validators could not be hit. */
   notes: z.array(z.string()),
 })
+
+/** A value that passed the schema {@link FaultStatus}. */
 export type FaultStatus = z.infer<typeof FaultStatus>

@@ -7,9 +7,9 @@ import type { LocalPlace } from './local-place.ts'
 import { knownFolder } from './take-down.ts'
 
 /**
- * Puts faults into a running testnet, at their times. They end by themselves, also when the caller
- * is gone by then.
- * @throws {LocalError} when the testnet does not run or has no such validators.
+ * Schedules faults in a running local testnet; `at` counts from this call. The supervisor undoes
+ * them even if the caller exits.
+ * @throws {LocalError} when the testnet is not running or lacks a selected validator.
  */
 export function putFaults(
   place: LocalPlace,
@@ -20,14 +20,17 @@ export function putFaults(
 }
 
 /**
- * All faults that a testnet's supervisor remembers. @throws {LocalError} when the testnet does not
- * run.
+ * The scheduled, active and recent faults of a local testnet.
+ * @throws {LocalError} when the testnet is not running.
  */
 export function faultsOf(place: LocalPlace, name: string): Promise<readonly FaultStatus[]> {
   return ask(place, name, { kind: 'listFaults' })
 }
 
-/** Ends a fault before its time, or all. @throws {LocalError} when there is none of that id. */
+/**
+ * Undoes one fault early, or all if `id` is null, and returns the state of all.
+ * @throws {LocalError} when the testnet is not running or has no fault of that id.
+ */
 export function clearFaults(
   place: LocalPlace,
   name: string,

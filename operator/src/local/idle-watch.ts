@@ -8,8 +8,8 @@ const POLLS_PER_TIME = 5
 const POLL_EVERY_MS_MAX = 30_000
 
 /**
- * Knows for how long a testnet committed no transaction. Looks only where somebody asked to be
- * told.
+ * Measures how long a local testnet has executed no transaction. It polls only if `idleAfter` is
+ * set.
  */
 export class IdleWatch {
   #busyAtMs = performance.now()
@@ -27,8 +27,7 @@ export class IdleWatch {
     const endpoints = new Map(ready.map(({ shard, httpAddress }) => [shard, httpAddress]))
     const counts = await Promise.all([...endpoints.values()].map(resultsOf))
     const results = counts.reduce((sum, count) => sum + count, 0)
-    // One that does not answer, or another one of the shard that lags, tells less: only more is
-    // news.
+    // A silent or lagging validator reports less, so only an increase counts.
     if (results > this.#results) this.#busyAtMs = performance.now()
     this.#results = Math.max(results, this.#results)
     return Math.min(POLL_EVERY_MS_MAX, durationMs(spec.idleAfter) / POLLS_PER_TIME)

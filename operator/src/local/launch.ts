@@ -16,12 +16,12 @@ import { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
 import { loadState, newState, saveState, type TestnetState } from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
 
-/** How a testnet is launched. */
+/** Options of {@link launchTestnet}. */
 export interface LaunchOptions {
   readonly document: Testnet
   /**
-   * For one run: an earlier one of that name is thrown away, and later runs may throw this one
-   * away.
+   * Whether the data is disposable: it replaces an earlier ephemeral testnet of that name, and
+   * later launches may replace it.
    */
   readonly isEphemeral: boolean
   /** First port to use, or null for free ones. */
@@ -36,8 +36,13 @@ const DEATHS_AT_LAUNCH_MAX = 3
 const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() })
 
 /**
- * Starts the supervisor of a testnet, new or known, and returns at once.
- * @throws {LocalError} when the name is taken, or the document does not fit the data that is there.
+ * Starts the supervisor process of a new or stopped local testnet, and returns without waiting for
+ * its validators.
+ * @throws {LocalError} when the testnet is running, or the document conflicts with its stored data.
+ * @example
+ * const testnet = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
+ * await testnet.waitUntilReady(signal)
+ * await testnet.stop()
  */
 export function launchTestnet(place: LocalPlace, options: LaunchOptions): LaunchedTestnet {
   const folder = testnetFolder(place.home, options.document.metadata.name)
@@ -78,7 +83,7 @@ function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetSt
   refuseOldData(folder, known.generations)
   refuseChange(known.document, document)
   refuseSmallDisks(document, known.generations)
-  // Its life begins anew: a ttl counts from here.
+  // A ttl counts from this launch.
   return { ...known, document, isEphemeral: false, createdAtMs: Date.now() }
 }
 
@@ -107,8 +112,8 @@ function startSupervisor(place: LocalPlace, folder: TestnetFolder): LaunchedTest
 }
 
 /**
- * A testnet whose supervisor this process started. It ends when this process dies, unless it was
- * detached.
+ * A handle on a local testnet that this process launched. The testnet stops when this process
+ * exits, unless `detach` was called.
  */
 export class LaunchedTestnet {
   readonly name: string
@@ -176,14 +181,14 @@ export class LaunchedTestnet {
     this.#child.unref()
   }
 
-  /** Ends everything in good order; by force when that takes too long. */
+  /** Stops all processes gracefully, and kills them after 30 seconds. */
   async stop(): Promise<void> {
     if (this.#child.connected) this.#child.disconnect()
     if (await waitForEnd([this.supervisor], END_TIMEOUT_MS)) return
     await killTestnet(this.folder)
   }
 
-  /** Ends everything at once. */
+  /** Kills the supervisor and all validators with SIGKILL. */
   async kill(): Promise<void> {
     await killTestnet(this.folder)
   }

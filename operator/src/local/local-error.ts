@@ -1,6 +1,6 @@
 /**
- * Something about this machine or a testnet on it that keeps a command from its work: one sentence,
- * no stack trace.
+ * An expected failure of an operation on a local testnet. Its message is meant for the user,
+ * without a stack trace.
  */
 export class LocalError extends Error {
   override readonly name = 'LocalError'

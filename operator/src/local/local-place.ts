@@ -1,4 +1,4 @@
-/** Where local testnets lie and what they run. */
+/** The folders of local testnets and the validator program that they run. */
 export interface LocalPlace {
   /** Folder of all testnets, one folder each. */
   readonly home: string

@@ -1,7 +1,7 @@
 import { createServer } from 'node:net'
 import { LocalError } from './local-error.ts'
 
-/** Address that local testnets listen on: nobody outside this machine reaches them. */
+/** The loopback address on which local testnets listen. */
 export const LOCAL_HOST = '127.0.0.1'
 
 /**
@@ -13,9 +13,10 @@ const FIRST_PORT = 20_000
 const LAST_PORT = 32_700
 
 /**
- * Free ports, in order. Where to begin comes from a text, so that testnets do not run into each
- * other.
- * @throws {LocalError} when there are not as many.
+ * Finds free TCP ports from 20000 to 32700, below the ephemeral range. They are not reserved.
+ * @param text is hashed to pick the first candidate, so that testnets rarely collide.
+ * @param taken ports to skip.
+ * @throws {LocalError} when too few are free.
  */
 export async function findFreePorts(
   count: number,
@@ -36,15 +37,20 @@ export async function findFreePorts(
   )
 }
 
-/** The ports from a number on that a person asked for.
- * @throws {LocalError} naming the first one that is in use. */
+/**
+ * Returns `count` consecutive ports from `first`, after checking that they are free.
+ * @throws {LocalError} naming the first port in use.
+ */
 export async function takePortsFrom(first: number, count: number): Promise<number[]> {
   const ports = Array.from({ length: count }, (_, index) => first + index)
   await mustBeFree(ports)
   return ports
 }
 
-/** @throws {LocalError} naming the first port that somebody else uses. */
+/**
+ * Checks that each port can be bound on the loopback address.
+ * @throws {LocalError} naming the first port in use.
+ */
 export async function mustBeFree(ports: readonly number[]): Promise<void> {
   for (const port of ports) {
     if (await isFree(port)) continue

@@ -3,12 +3,14 @@ import { readFileSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 
-/** A process that cannot be mistaken for a later one with the same id. */
+/** A process id with the process's start time, which protects against reused ids. */
 export const ProcessIdentity = z.strictObject({
   pid: z.int().min(1),
   /** As the system tells it; opaque, equal for the same process only. */
   startTime: z.string().min(1),
 })
+
+/** A value that passed the schema {@link ProcessIdentity}. */
 export type ProcessIdentity = z.infer<typeof ProcessIdentity>
 
 /** Identity of a running process, or null when there is none of that id. */
@@ -24,7 +26,7 @@ export function ownIdentity(): ProcessIdentity {
   return identity
 }
 
-/** Whether that very process still runs. A zombie does not: it can do nothing any more. */
+/** Whether the process still runs; a zombie or a later process with its id does not count. */
 export function isRunning(identity: ProcessIdentity): boolean {
   return identityOf(identity.pid)?.startTime === identity.startTime
 }
@@ -76,7 +78,7 @@ function startTimeByPs(pid: number): string | null {
   }
 }
 
-/** Sends a signal to that very process; false when it is gone. */
+/** Sends a signal unless the id belongs to another process by now; false if the process is gone. */
 export function signal(identity: ProcessIdentity, name: NodeJS.Signals): boolean {
   if (!isRunning(identity)) return false
   try {
@@ -104,8 +106,8 @@ export async function waitForEnd(
 }
 
 /**
- * Asks processes to end, and ends those that do not. Nothing else is touched, whoever has their ids
- * by now.
+ * Sends SIGTERM, and SIGKILL to the processes still running after `graceMs`.
+ * @returns how many were running.
  */
 export async function endProcesses(
   identities: readonly ProcessIdentity[],

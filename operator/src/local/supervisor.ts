@@ -31,10 +31,7 @@ const RETRY_AFTER_FAILURE_MS = 5_000
 const ORPHAN_GRACE_MS = 5_000
 const TIMER_MS_MAX = 2_147_483_647
 
-/**
- * Makes one testnet true on this machine and keeps it true. It is the parent of all of its
- * validators.
- */
+/** The controller of one local testnet, and the parent process of its validators. */
 export class Supervisor {
   readonly #options: SupervisorOptions
   readonly #state: TestnetState
@@ -57,7 +54,7 @@ export class Supervisor {
   }
 
   /**
-   * Begins. Processes that an earlier supervisor left are ended first: their life line is gone.
+   * Begins. Processes that an earlier supervisor left are ended first: their IPC channel is closed.
    * @throws {LocalError} when somebody else has a port of this testnet by now.
    */
   async start(): Promise<void> {

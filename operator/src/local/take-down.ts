@@ -13,7 +13,7 @@ import type { Testnet } from '../api/testnet.ts'
 const END_TIMEOUT_MS = 30_000
 const KILL_TIMEOUT_MS = 5_000
 
-/** What taking a testnet down came to. */
+/** The result of {@link takeDown}. */
 export interface TakenDown {
   /** Processes of it that this ended, the supervisor included. */
   readonly processes: number
@@ -21,7 +21,8 @@ export interface TakenDown {
 }
 
 /**
- * Ends every process of a testnet and no other, also where its supervisor crashed.
+ * Stops all processes of a local testnet, even if its supervisor crashed, and deletes its folder if
+ * `removeData` is set.
  * @throws {LocalError} when there is no such testnet.
  */
 export async function takeDown(
@@ -80,12 +81,15 @@ export async function statusOf(place: LocalPlace, name: string): Promise<Testnet
   return stoppedStatus(folder, state)
 }
 
-/** Whether a supervisor keeps that testnet at this moment. */
+/** Whether a running process, its supervisor or launcher, holds the testnet's folder. */
 export function isSupervised(place: LocalPlace, name: string): boolean {
   return holderOf(testnetFolder(place.home, name).root) !== null
 }
 
-/** Makes a running testnet be what another document says. */
+/**
+ * Sends a new version of its document to a running testnet, without waiting for the change.
+ * @throws {LocalError} when the testnet is not running or the change is forbidden.
+ */
 export function applyTo(place: LocalPlace, document: Testnet): Promise<TestnetStatus> {
   const folder = knownFolder(place, document.metadata.name)
   return askSupervisor(folder.controlSocket, { kind: 'apply', document })

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 
-/** Where everything of one testnet on this machine lies. */
+/** Absolute paths of the files of a local testnet. */
 export interface TestnetFolder {
   readonly name: string
   readonly root: string
@@ -20,7 +20,7 @@ export interface TestnetFolder {
   readonly controlSocket: string
 }
 
-/** Folder of a testnet below a home folder of testnets. */
+/** The paths of the testnet `name` below `home`. Nothing is created. */
 export function testnetFolder(home: string, name: string): TestnetFolder {
   const root = resolve(home, name)
   return {

@@ -42,4 +42,6 @@ export const TestnetStatus = z.strictObject({
   /** What went wrong and stays wrong, for people. */
   problem: z.string().nullable(),
 })
+
+/** A value that passed the schema {@link TestnetStatus}. */
 export type TestnetStatus = z.infer<typeof TestnetStatus>

@@ -28,8 +28,7 @@ export interface ValidatorEvents {
 }
 
 /**
- * One running validator. The channel between us is its life line: it ends itself when the channel
- * closes, which it does when this process dies, however it dies.
+ * One running validator. It exits when its IPC channel closes, so it never outlives the supervisor.
  */
 export class ValidatorProcess {
   readonly identity: ProcessIdentity

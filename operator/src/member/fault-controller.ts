@@ -29,8 +29,8 @@ const MANAGER = 'shardnet-fault'
 const FINALIZER = 'shardnet.dev/fault'
 
 /**
- * Puts faults into validators of this cluster. It may die at any moment: what it put in has an end
- * of its own, and what it had begun its successor finds in the status.
+ * Reconciles Faults against the validators of this cluster. It is crash-safe: injected faults
+ * expire by themselves, and the next leader continues from the status.
  */
 export class FaultController {
   readonly #options: FaultControllerOptions

@@ -9,9 +9,8 @@ import type { Survey } from './pod-survey.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 
 /**
- * Whether a part of a shard wants a budget lent because machines under it are to be emptied. A
- * drain cordons its machine first, and its evictions leave no other trace while they are refused. A
- * part with a budget needs nobody and asks nobody.
+ * Whether a Shard without a disruption budget of its own has pods on a cordoned node, and so needs
+ * to borrow one. The cordon is the only visible sign of a drain whose evictions are refused.
  */
 export async function isDraining(
   shard: Shard,

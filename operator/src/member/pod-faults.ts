@@ -48,8 +48,8 @@ const PROPOSER_MS_MAX = 2_000
 const ONCE_REMEMBERED_MS = 60_000
 
 /**
- * Carries faults out on pods: deletion by the API server, everything else by the validators' own
- * admin servers. What it puts in has an end of its own, so it may die at any moment.
+ * Injects faults into pods: a kill deletes the pod, and all other actions use the validator's admin
+ * API, where they expire by themselves.
  */
 export class PodFaults {
   readonly #client: ApiClient

@@ -19,10 +19,7 @@ const GATEWAYS_PAUSE_MS_PER_VALIDATOR = 100
 /** Addresses of machines change without a word to us. */
 const GATEWAYS_EVERY_MS = 600_000
 
-/**
- * What a member remembers of one Shard, so that it asks the API server only when the answer may be
- * another one.
- */
+/** Per-Shard state that decides when pods and gateway addresses are read again. */
 export class PodPolling {
   hasKeys = true
   gateways: GatewaysFound | null = null

@@ -4,9 +4,7 @@ import { isApiError } from '../client/api-error.ts'
 import { collectionPath, objectPath, RESOURCES } from '../client/resource.ts'
 import { type Pod, podsSelector, readPart } from './shard-pods.ts'
 
-/**
- * What a look at the pods of a set tells: a line of each, and all of those that may be in trouble.
- */
+/** A summary of the pods of a StatefulSet, with full objects only for those that look unhealthy. */
 export interface PodSurvey {
   readonly count: number
   /** On which machine each of them is, by name; those without one are left out. */
@@ -17,7 +15,7 @@ export interface PodSurvey {
   readonly suspects: readonly Pod[]
 }
 
-/** Takes a survey, once a look. */
+/** Lists the pods at most once per reconcile. */
 export type Survey = () => Promise<PodSurvey>
 
 /** As `kubectl get pods` asks: a few hundred bytes of a pod, which is six kilobytes. */

@@ -7,8 +7,8 @@ import { readShardKeys, type ShardKeysFound } from './shard-keys.ts'
 import type { Writer } from '../client/writer.ts'
 
 /**
- * Says in the Secret of a Shard which of its validators may be activated: fewer and fewer, and in
- * the end none for ever.
+ * Maintains, in a Shard's Secret, which validators may still write an activation record to an empty
+ * disk. The set only shrinks.
  */
 export class ShardActivations {
   readonly #client: ApiClient

@@ -14,7 +14,7 @@ import { defaultImageOf, needsBudget, type SetReport } from '../plan/shard-statu
 import { reportOf } from './set-report.ts'
 import { growDisks, growNewDisks } from './shard-disks.ts'
 
-/** Copies of what a Shard becomes. */
+/** Informers for the objects that a Shard owns. */
 export interface ChildInformers {
   readonly statefulSets: KindInformers
   readonly services: KindInformers
@@ -31,7 +31,7 @@ export interface ShardChildrenOptions {
   readonly defaultImage: string
 }
 
-/** The objects that a member keeps for each Shard. They bear its name. */
+/** Applies the StatefulSet, Services and disruption budget of each Shard, and corrects drift. */
 export class ShardChildren {
   readonly #options: ShardChildrenOptions
   /** By Shard: its generation when the set was applied last. */

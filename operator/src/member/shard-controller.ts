@@ -51,7 +51,7 @@ export interface ShardControllerOptions {
 
 const MANAGER = 'shardnet-member'
 
-/** The member's part: makes each Shard of its cluster true, whether or not the hub is there. */
+/** Reconciles the Shards of this cluster. It does not depend on the hub. */
 export class ShardController {
   readonly #options: ShardControllerOptions
   readonly #writer: Writer

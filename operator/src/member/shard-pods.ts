@@ -70,7 +70,7 @@ export function readPart({ metadata, status }: Pod): Pod {
   }
 }
 
-/** What others say of a pod. */
+/** What the StatefulSet, the validator and the disruption budget report about a pod. */
 export interface PodContext {
   readonly updateRevision: string
   readonly height: number | null

@@ -43,8 +43,8 @@ const ANSWER_MS = 2_000
 const ASKED_MAX = 8
 
 /**
- * Gives the validators of one Shard new disks for deleted claims, and reports their way back to
- * voting. Only events rest on what it remembers.
+ * Evicts validators whose volume claim was deleted, so that they get a new one, and records Events
+ * until they vote again. Its memory affects only those Events.
  */
 export class ShardRecovery {
   readonly #options: RecoveryOptions
@@ -94,7 +94,7 @@ export class ShardRecovery {
 
   async #observe(activated: ActivatedShard, { metadata, status }: Pod): Promise<PodOnDisk> {
     const { name, uid = '', deletionTimestamp } = metadata
-    // A claim is made before its pod, but the copy may be older than both.
+    // A claim is made before its pod, but the cache may be older than both.
     if (this.#claimOf(activated, name) !== 'there')
       await this.#options.claims.refresh(claimAddress(activated, name))
     const conditionOf = (type: string) => status?.conditions?.find((each) => each.type === type)
@@ -116,7 +116,7 @@ export class ShardRecovery {
     const report = await this.#ask(activated, name)
     const phase = report && reportedPhase(name, report, activated.shard.spec.network.protocol)
     const isVoting = phase?.reason === 'ValidatorVoting'
-    // One that only restarted is no news.
+    // One that only restarted gets no Event.
     if (phase !== null && (!isVoting || this.#phases.has(name)))
       await this.#enter(activated, name, phase)
     if (isVoting || (report === null && areAllReady(activated))) this.#phases.delete(name)

@@ -11,7 +11,7 @@ import { validatorsOf } from '../plan/shard-plan.ts'
 import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
 import { shardSelector } from './labels.ts'
 
-/** What a StatefulSet makes the claims of its pods from. */
+/** An entry of a StatefulSet's `volumeClaimTemplates`. */
 export type ClaimTemplate = Manifest<V1PersistentVolumeClaim>
 
 /**
@@ -22,10 +22,9 @@ const SIZE_ANNOTATION = 'shardnet.dev/disk-size'
 const NETWORK_CHARACTERS = 8
 
 /**
- * The claims of a set's disks: those that it was made with, where it is there. Disks that are kept
- * outlive their network, and a later testnet of the same name has sets of the same name. So the
- * name of a new claim has a part of the network's: no validator finds the ledger of another
- * network.
+ * The claim templates of a Shard's StatefulSet. An existing set keeps its own, which are immutable.
+ * A new template's name includes a prefix of the network id, so that a later testnet of the same
+ * name never mounts a retained volume.
  */
 export function claimTemplates(
   shard: Shard,
@@ -55,7 +54,10 @@ function templateName(networkId: string): string {
   return ['data', networkId.slice(0, NETWORK_CHARACTERS)].filter(Boolean).join('-')
 }
 
-/** Which validator of a network a claim is for, by its name; null if it is for none of them. */
+/**
+ * The validator that a volume claim belongs to, by the claim's name; null for a claim of another
+ * network.
+ */
 export function seatOfClaim(
   name: string,
   networkId: string,
@@ -72,14 +74,17 @@ function templatesIn(set: KubernetesObject | undefined): readonly ClaimTemplate[
   return volumeClaimTemplates
 }
 
-/** How large the disks of a set are to be; null where it does not say. */
+/**
+ * The current volume size of a StatefulSet: its size annotation, else its template's request, else
+ * null.
+ */
 export function diskSizeOf(set: KubernetesObject): string | null {
   const [template] = templatesIn(set)
   const grown = set.metadata.annotations?.[SIZE_ANNOTATION]
   return grown ?? template?.spec?.resources?.requests?.['storage'] ?? null
 }
 
-/** A set whose disks are larger than its claims say has a note of it. */
+/** Annotates a StatefulSet with `size` if that differs from its immutable claim template. */
 export function withDiskSize(
   set: Manifest<V1StatefulSet>,
   size: Quantity,
@@ -89,14 +94,14 @@ export function withDiskSize(
   return { ...set, metadata: { ...set.metadata, annotations: { [SIZE_ANNOTATION]: String(size) } } }
 }
 
-/** Names of the claims that a set makes from its template. */
+/** Names of the PersistentVolumeClaims of all validators of a StatefulSet. */
 export function claimNames(shard: Shard, set: KubernetesObject): readonly string[] {
   return claimTemplates(shard, set).flatMap(({ metadata }) =>
     validatorsOf(shardPlanOf(shard)).map(({ name }) => `${metadata.name}-${name}`),
   )
 }
 
-/** A claim as far as it says how large its disk is to be. */
+/** A server-side apply patch that sets only the requested size of a claim. */
 export function claimOfSize(
   claim: KubernetesObject,
   size: Quantity,

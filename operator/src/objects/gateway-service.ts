@@ -7,8 +7,8 @@ import { LABEL, shardLabels, shardSelector } from './labels.ts'
 import { gatewayName, PORTS } from './names.ts'
 
 /**
- * The way to one validator from other clusters, for validators and for clients: ports of the
- * machine that it runs on, and of no other, so that no message takes a second hop.
+ * The NodePort Service by which other clusters reach one validator. Its traffic policy is local, so
+ * that no message takes a second hop.
  */
 export function gatewayService(
   shard: ShardPlan,

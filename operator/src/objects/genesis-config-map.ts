@@ -33,7 +33,7 @@ export function genesisParts(network: Pick<NetworkPlan, 'shards' | 'validatorsPe
   return Math.ceil(bytes / PART_BYTES_MAX)
 }
 
-/** What the operator made of a network's plan. */
+/** The genesis of one network generation, with its plan and network id. */
 export interface NetworkGenesis {
   readonly network: NetworkPlan
   readonly networkId: string
@@ -42,9 +42,9 @@ export interface NetworkGenesis {
 }
 
 /**
- * Says of a generation that its removal has begun: fields of the first part of its genesis, for a
- * manager of their own. Where somebody took that part away, they are enough of it to tell of the
- * generation.
+ * A patch to the first genesis ConfigMap, for a separate field manager, which records that the
+ * removal of the generation has begun. It identifies the generation even if that ConfigMap was
+ * deleted.
  */
 export function endingMark(network: NetworkPlan, context: BuildContext): Manifest<V1ConfigMap> {
   const labels = { ...networkLabels(network), [LABEL.part]: 'genesis' }

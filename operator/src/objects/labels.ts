@@ -4,6 +4,7 @@ import type { ShardPlan } from '../plan/shard-plan.ts'
 /** Who wrote an object: the value of `app.kubernetes.io/managed-by`. */
 export const MANAGED_BY = 'shardnet-operator'
 
+/** Keys of the labels that the operator sets on its objects. */
 export const LABEL = {
   testnet: 'shardnet.dev/testnet',
   generation: 'shardnet.dev/generation',
@@ -13,15 +14,18 @@ export const LABEL = {
   part: 'shardnet.dev/part',
 } as const
 
-/** Annotation: which Testnet an object belongs to, also where owner references do not reach. */
+/**
+ * Annotation with the UID of the owning Testnet; unlike an owner reference it works across
+ * clusters.
+ */
 export const TESTNET_UID = 'shardnet.dev/testnet-uid'
 
 /** What a pod is: the value of `app.kubernetes.io/component`. */
 export const COMPONENT = { validator: 'validator', load: 'load' } as const
 
 /**
- * Pods that export metrics, as Prometheus finds and asks them: the chart shardnet-monitoring is
- * made from it.
+ * Label selector, port name and path of each kind of pod that exports metrics. The scrape
+ * configuration of the monitoring chart is generated from it.
  */
 export const METRICS_PODS = {
   validator: {
@@ -62,7 +66,7 @@ export function networkLabels({
   return { ...testnetLabels(testnet), [LABEL.generation]: String(generation) }
 }
 
-/** What tells the pods of one set from all others. */
+/** The labels that select the pods of one StatefulSet. */
 export function shardSelector(shard: ShardPlan): Readonly<Record<string, string>> {
   return {
     [LABEL.testnet]: shard.network.testnet,

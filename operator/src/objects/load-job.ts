@@ -38,17 +38,14 @@ import { ADMITTED } from './network-policy.ts'
 import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
 
-/** Waiting for each other and signing before, draining after, and a machine that is slow. */
+/** Added to the Job's deadline for startup, signing, draining and slow nodes. */
 const BESIDE_SCHEDULE_SECONDS = 900
 /** How long a trace lasts, only its pods know. */
 const TRACE_SECONDS_MAX = 86_400
 /** How long pods and their logs stay after the end; the result stays longer. */
 const KEPT_SECONDS = 3_600
 
-/**
- * What makes the load of a LoadTest, in the order in which it is applied: what its pods meet by,
- * then the pods.
- */
+/** The objects of a LoadTest in the order in which they are applied; the Job comes last. */
 export function loadObjects(
   loadTest: LoadTest,
   loaded: LoadedNetwork,
@@ -84,7 +81,7 @@ function bookNames({ metadata }: LoadTest): (book: number) => string {
   return (book) => `${loadJobName(metadata.name)}-validators-${book}`
 }
 
-/** Name of the Job of a LoadTest, and of the Service that its pods meet by. */
+/** Name of the Job of a LoadTest, and of its headless Service. */
 export function loadJobName(loadTest: string): string {
   return `${loadTest}-load`
 }
@@ -153,7 +150,7 @@ function longestSeconds({ spec: { arrivals, search } }: LoadTest): number {
   return Math.ceil(scheduleMs(arrivalsOf(arrivals)) / 1_000)
 }
 
-/** Gives each pod a name, ready or not: being ready says that the load has started. */
+/** The headless Service by which generators find each other, also before they are ready. */
 function generatorService(
   loadTest: LoadTest,
   network: NetworkPlan,
@@ -172,7 +169,7 @@ function generatorService(
   }
 }
 
-/** Nobody else has anything to say to these pods, but who reads metrics. */
+/** Admits the other generators, and metrics scrapes from admitted namespaces. */
 function generatorPolicy(
   loadTest: LoadTest,
   network: NetworkPlan,

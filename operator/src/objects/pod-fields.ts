@@ -5,10 +5,7 @@ import { type Wire, withoutUndefined } from '../api/wire.ts'
 type PodScheduling = Omit<Wire<V1PodSpec>, 'containers'>
 type Quantities = V1ResourceRequirements['limits']
 
-/**
- * Metadata of a pod's template: what people want, and then our own labels, by which the pods are
- * found.
- */
+/** Metadata of a pod template: the user's, with the operator's labels taking precedence. */
 export function podMetadata(
   { podMetadata: wanted }: PodFields,
   own: Readonly<Record<string, string>>,
@@ -17,8 +14,8 @@ export function podMetadata(
 }
 
 /**
- * What people say of where pods run. What they leave out is not named: somebody else may have set
- * it on purpose.
+ * The user's scheduling and image pull fields. Unset ones are omitted, so that values set by others
+ * are not drift.
  */
 export function podScheduling(pod: PodFields): PodScheduling {
   const { priorityClassName, imagePullSecrets, nodeSelector, tolerations, affinity } = pod
@@ -31,7 +28,7 @@ export function podScheduling(pod: PodFields): PodScheduling {
   })
 }
 
-/** Processor time and memory of a container that is alone in its pod. */
+/** CPU and memory of a pod's only container. */
 export function podResources({
   resources: { requests, limits },
 }: PodFields): Wire<V1ResourceRequirements> {

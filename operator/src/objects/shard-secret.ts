@@ -15,8 +15,8 @@ export const SHARD_SECRET_KEYS = {
 } as const
 
 /**
- * Which validators that find an empty disk may be activated: `open` (all), `closed` (none), or
- * their numbers with blanks between them.
+ * Which validators may write an activation record to an empty disk: `open` (all), `closed` (none),
+ * or their indexes separated by spaces.
  */
 export type Activations = string
 
@@ -58,7 +58,7 @@ function hexAsBase64(secret: Secret): string {
   return Buffer.from(Buffer.from(secret.reveal()).toString('hex')).toString('base64')
 }
 
-/** The same Secret, with whether an empty disk may be activated. */
+/** Adds the `activations` key to a shard's Secret. */
 export function withActivations(
   secret: Manifest<V1Secret>,
   activations: Activations,
@@ -70,8 +70,8 @@ export function withActivations(
 }
 
 /**
- * What remains of activations once some validators, by name, were seen ready. For them the answer
- * is no for ever: an empty disk then is a lost one, and its validator has votes that it forgot.
+ * Removes the validators that were seen ready, by name, from those that may be activated. They may
+ * have voted, so an empty disk would mean forgotten votes.
  */
 export function activationsAfter(
   activations: Activations,
@@ -88,7 +88,7 @@ export function activationsAfter(
     : left.map(({ validator }) => validator).join(' ')
 }
 
-/** The Secret of a shard as far as it says who may be activated. */
+/** A server-side apply patch that sets only the `activations` key of a shard's Secret. */
 export function activationsOfShard(
   shard: ShardPlan,
   activations: Activations,

@@ -52,9 +52,9 @@ interface SetParts {
 }
 
 /**
- * The validators of a set. Each knows from its ordinal who it is. They start together, because none
- * is ready before a quorum is; and none is replaced unless the operator says so, because it may
- * take only f at a time.
+ * The StatefulSet of a Shard; a pod's ordinal is its index in the committee. Pods start in
+ * parallel, because none is ready without a quorum. The update strategy is `OnDelete`, because the
+ * operator replaces at most f at a time.
  */
 export function statefulSet(
   shard: ShardPlan,

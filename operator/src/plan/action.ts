@@ -1,7 +1,7 @@
 import type { NetworkPlan } from './network-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
-/** What a backend is asked to do. Each is safe to do again. */
+/** One idempotent step of a plan, which the local or the Kubernetes backend executes. */
 export type Action =
   /** Make genesis and keys of a generation. */
   | { readonly kind: 'createNetwork'; readonly network: NetworkPlan }
@@ -21,7 +21,7 @@ export type Action =
       readonly data: 'Delete' | 'Retain'
     }
 
-/** A statement about the testnet, in the shape of a Kubernetes condition. */
+/** A condition of the testnet that follows from the plan, without timestamps. */
 export interface PlannedCondition {
   readonly type: 'Ready' | 'Progressing' | 'Degraded'
   readonly status: 'True' | 'False'

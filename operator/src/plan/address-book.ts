@@ -41,10 +41,7 @@ export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'ht
   }
 }
 
-/**
- * Shards of which clients find too few validators: what is committed is believed when f + 1 of a
- * shard say so.
- */
+/** Shards of which a client reaches at most f validators. A commit is confirmed by f + 1. */
 export function shardsOutOfReach(
   { spec: { shards, validatorsPerShard } }: Testnet,
   { local, gateways }: AddressBook,

@@ -29,9 +29,9 @@ interface Part {
 }
 
 /**
- * The actions of a plan with the budgets of parts, and those that only move a budget. With more
- * parts than f some have no budget of their own, and nothing of them could ever be replaced: whose
- * turn it is borrows one, and gives it back.
+ * Adds disruption budgets to the actions of a plan, and actions that only move a budget. A shard
+ * spread over more than f clusters has parts with a budget of zero; such a part borrows one for a
+ * rollout or drain and returns it afterwards.
  */
 export function withLending(
   plan: Plan,
@@ -142,10 +142,7 @@ export function isLowering(
   return maxUnavailable !== undefined && reported !== undefined && maxUnavailable < reported
 }
 
-/**
- * Whether the budgets that the parts of a shard were told leave room for that of an action, so that
- * f hold for all together.
- */
+/** Whether the budget of an action and those of the shard's other parts add up to at most f. */
 export function hasBudgetFor(
   { shard, maxUnavailable }: ApplyShard,
   parts: readonly ShardPlan[],

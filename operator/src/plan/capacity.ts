@@ -12,7 +12,7 @@ export interface ClusterCapacity {
   readonly others?: number
 }
 
-/** Why a plan waits for room. */
+/** A cluster has too little capacity for the plan. */
 interface CapacityBlocker {
   readonly reason: 'InsufficientCapacity'
   readonly message: string

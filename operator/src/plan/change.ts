@@ -3,7 +3,10 @@ import { valueAt } from '../api/problem.ts'
 import { changeRules } from '../api/testnet-rules.ts'
 import type { Testnet } from '../api/testnet.ts'
 
-/** What may not change on a testnet that exists, or not as `after` asks for it. */
+/**
+ * The forbidden changes between two versions of a Testnet: any to `genesis`, and any that discards
+ * the ledger unless `after` has `reshard: Recreate`. Empty if there are none.
+ */
 export function problemsOfChange(before: Testnet, after: Testnet): readonly Problem[] {
   return changeRules(after.spec).flatMap(({ at, field = '', message }) => {
     const path = [...at, ...field.split('.').slice(1)]
@@ -27,7 +30,7 @@ function differenceOf(before: unknown, after: unknown): readonly [string, string
   return [textOf(was), textOf(is)]
 }
 
-/** Whether a change that is let through begins a new, empty network. */
+/** Whether a permitted change starts a new, empty network. */
 export function discardsLedger(before: Testnet, after: Testnet): boolean {
   const { reshard: _, ...spec } = after.spec
   return problemsOfChange(before, { ...after, spec }).length > 0

@@ -1,6 +1,6 @@
 import type { Condition } from '../api/condition.ts'
 
-/** What is to be said, before it is known whether it is news. */
+/** A condition without its generation and transition time, which `mergeConditions` adds. */
 export interface ConditionUpdate {
   readonly type: string
   readonly status: 'True' | 'False' | 'Unknown'
@@ -35,8 +35,8 @@ export function kstatusConditions({
 }
 
 /**
- * The conditions after some statements about a generation. The time of a condition changes with its
- * status alone; conditions that nobody spoke of stay.
+ * Applies updates to a list of conditions. `lastTransitionTime` changes only with `status`, and
+ * conditions without an update stay.
  */
 export function mergeConditions(
   before: readonly Condition[],
@@ -61,7 +61,7 @@ export function mergeConditions(
   return [...kept, ...made]
 }
 
-/** Statements whose status or reason differs from the condition before: each is worth one event. */
+/** The updates that change the status or reason of a condition; each merits an Event. */
 export function changedConditions(
   before: readonly Condition[],
   updates: readonly ConditionUpdate[],

@@ -9,7 +9,7 @@ export interface FailedStep {
   readonly message: string
 }
 
-/** Why a step is not taken that failed, with what somebody has to do about it. */
+/** Turns a failed step into the blocker `StepFailed`, with advice for the user. */
 export function failureBlocker({ cluster, status, message }: FailedStep): Blocker {
   const where = cluster === null ? 'The hub’s own cluster' : `Cluster "${cluster}"`
   const reported =

@@ -73,8 +73,8 @@ const TESTNET_WITHIN_MS = 600_000
 export const PAUSE_MS_MAX = 50_000
 
 /**
- * Decides what a member does next about a Fault. Pure. Whom it hits is written down before anybody
- * is hit, so that a successor finds in the status what was begun.
+ * Decides the next step for a Fault. Pure. The targets are written to the status before anything is
+ * injected, so that the next leader continues with the same ones.
  */
 export function planFaultAction(found: ObservedFault): FaultAction {
   const observed = isOfAnother(found) ? { ...found, parts: [], testnet: null } : found
@@ -195,7 +195,7 @@ export interface FaultOutcome {
   readonly absent: number
 }
 
-/** What follows from it. Pure. */
+/** Decides what to report, and when to reconcile again, after an injection. Pure. */
 export function planAfterInjection(
   observed: ObservedFault,
   { startMs, endMs }: FaultWindow,

@@ -30,7 +30,7 @@ export function noValidatorsHere(testnet: string): ConditionUpdate {
   }
 }
 
-/** A Fault that nobody took: a hub alone puts no faults in. */
+/** The condition of a Fault that no member has picked up; a hub injects none. */
 export const NO_MEMBER: ConditionUpdate = {
   type: 'Succeeded',
   status: 'Unknown',

@@ -14,13 +14,16 @@ export interface ObservedCommittee {
   readonly proposer: number | null
 }
 
-/** One validator that a fault hits. */
+/** A validator that a fault affects, by shard and committee index. */
 export interface FaultTarget {
   readonly shard: number
   readonly validator: number
 }
 
-/** A link rule without its length: that is what is left of the fault when it is put. */
+/**
+ * A link rule of the validator's admin API without `forMs`, which is set on injection to the
+ * fault's remaining time.
+ */
 export type LinkRuleShape = Omit<LinkRuleOrder, 'forMs'>
 
 /** What is done to one validator, and undone when the fault is over. */
@@ -33,17 +36,14 @@ export type FaultStep =
       readonly rules: readonly LinkRuleShape[]
     }
 
-/** The steps of one fault, and what a person should know before it is done. */
+/** The steps of one fault, with a warning for each shard that it leaves without a quorum. */
 export interface FaultSteps {
   readonly steps: readonly FaultStep[]
   /** Shards that cannot commit while the fault lasts. */
   readonly warnings: readonly string[]
 }
 
-/**
- * Where in time a fault lies, in milliseconds after it was asked for. A kill without a length is
- * over at once.
- */
+/** Start offset and duration of a fault in milliseconds; each is 0 if its field is unset. */
 export function windowOf(fault: FaultPlan): { readonly atMs: number; readonly forMs: number } {
   return {
     atMs: fault.at === undefined ? 0 : durationMs(fault.at),
@@ -52,8 +52,8 @@ export function windowOf(fault: FaultPlan): { readonly atMs: number; readonly fo
 }
 
 /**
- * What of a selector cannot be in this testnet: all of it at once. Of its shards, some may run
- * elsewhere.
+ * The shard and validator indexes of a selector that the testnet does not have.
+ * @param shards the testnet's number of shards, if `committees` has only those of one cluster.
  */
 export function problemsOfSelector(
   { selector }: Pick<FaultPlan, 'selector'>,
@@ -74,9 +74,9 @@ export function problemsOfSelector(
 }
 
 /**
- * Decides whom a fault hits and what is done to each. Pure: the same fault on the same committees
- * is the same steps. Steps on links are told to the hit validators alone, which shape both
- * directions: nobody else has to take part.
+ * Selects the targets of a fault and the step for each. Pure and deterministic. Link rules go only
+ * to the targets, which shape both directions.
+ * @param id prefix of the link rules' ids, by which they are undone.
  */
 export function planFault(
   id: string,

@@ -28,9 +28,7 @@ export interface HubSnapshot {
   readonly placed: ReadonlySet<string | null>
 }
 
-/**
- * Why a step that the plan asks for is not taken now. It is taken as soon as the reason is gone.
- */
+/** Why a planned action has to wait. The action is taken as soon as the cause is gone. */
 export interface Blocker {
   readonly reason:
     | 'ClusterUnknown'
@@ -42,7 +40,7 @@ export interface Blocker {
   readonly message: string
 }
 
-/** The plan of a testnet over clusters: what can be done now, and what has to wait for what. */
+/** A plan with the actions that can be taken now, and the blockers of the others. */
 export interface HubPlan {
   readonly plan: Plan
   readonly actions: readonly Action[]
@@ -50,7 +48,8 @@ export interface HubPlan {
 }
 
 /**
- * Decides the hub's next steps. Pure, like `planTestnet`, whose actions it lets through one by one.
+ * Filters the actions of `planTestnet` by cluster reachability, capacity, disk size and rollout
+ * order. Pure.
  */
 export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const plan = planTestnet(desired, snapshot.observed)
@@ -108,10 +107,7 @@ function blockerOf(
   }
 }
 
-/**
- * A cluster that was named and never there holds nothing; where something was seen, it has to be
- * looked for.
- */
+/** A cluster that never had Shards blocks no removal; one that had some must be reachable. */
 function removalBlocker(
   name: string | null,
   desired: Testnet,

@@ -4,7 +4,7 @@ import type { LoadTest } from '../api/load-test.ts'
 import type { LoadTestStatus } from '../api/testnet-status.ts'
 import type { Cause, ConditionUpdate } from './conditions.ts'
 
-/** What a load test is judged from. */
+/** The observed state from which the next step of a LoadTest is decided. */
 export interface LoadTestSnapshot {
   readonly status: LoadTestStatus
   readonly testnet: {
@@ -74,7 +74,10 @@ export type LoadTestStep =
   | { readonly kind: 'end'; readonly verdict: 'Aborted' | 'Error'; readonly why: string }
   | { readonly kind: 'done' }
 
-/** Decides it. Pure; a load test runs once, on one generation of its testnet. */
+/**
+ * Decides the next step of a LoadTest. Pure. A load test runs once, on one generation of its
+ * testnet.
+ */
 export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot): LoadTestStep {
   if (status.verdict !== undefined) return { kind: 'done' }
   const wasStarted = status.generators !== undefined
@@ -116,7 +119,7 @@ function awaited({ podProblem, ageMs }: ObservedJob): LoadTestStep {
   return { kind: 'end', verdict: 'Aborted', why }
 }
 
-/** How a load test is, in the few words that `kubectl get` has room for. */
+/** The short text of the STATUS column of a LoadTest. */
 export function loadTestState(
   { status, reason }: ConditionUpdate,
   { spec }: Pick<LoadTest, 'spec'>,

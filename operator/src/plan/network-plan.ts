@@ -4,7 +4,7 @@ import type { Testnet } from '../api/testnet.ts'
 import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
 
 /**
- * What the genesis of one generation of a testnet is made from. A change of any of it is another
+ * The inputs of the genesis of one generation of a testnet. Changing any of them makes a different
  * network.
  */
 export interface NetworkPlan {
@@ -23,7 +23,10 @@ export interface NetworkPlan {
   }
 }
 
-/** The network that a Testnet asks for, as its n-th generation. */
+/**
+ * The network of a Testnet as a new generation. Unless the Testnet sets `epochBytes`, it is chosen
+ * to fit the backend's disk budget.
+ */
 export function networkPlanOf(
   testnet: Testnet,
   generation: number,
@@ -52,7 +55,7 @@ function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: num
   }
 }
 
-/** Whether two plans would make the same genesis but for its instance. */
+/** Whether two plans are equal apart from their generation. */
 export function isSameNetwork(one: NetworkPlan, other: NetworkPlan): boolean {
   return isDeepStrictEqual({ ...one, generation: 0 }, { ...other, generation: 0 })
 }

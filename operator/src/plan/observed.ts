@@ -1,7 +1,7 @@
 import type { NetworkPlan } from './network-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
-/** A set of validators as a backend found it. */
+/** The observed state of one set: the validators of one shard in one cluster. */
 export interface ObservedShard {
   /** What the set was last told to be. */
   readonly plan: ShardPlan
@@ -18,7 +18,7 @@ export interface ObservedShard {
   readonly isDraining?: boolean
 }
 
-/** One generation of the network as a backend found it: its genesis exists. */
+/** The observed state of a network generation whose genesis exists. */
 export interface ObservedGeneration {
   readonly network: NetworkPlan
   readonly shards: readonly ObservedShard[]
@@ -29,7 +29,7 @@ export interface ObservedGeneration {
   readonly isEnding?: boolean
 }
 
-/** What a backend found of one testnet. */
+/** The observed state of a testnet, as input to `planTestnet`. */
 export interface ObservedTestnet {
   /** Oldest first. */
   readonly generations: readonly ObservedGeneration[]
@@ -51,5 +51,5 @@ export interface ObservedTestnet {
   readonly ended?: string | undefined
 }
 
-/** A testnet that was asked for this moment. */
+/** The observed state of a new testnet, of which nothing exists yet. */
 export const NOTHING_OBSERVED: ObservedTestnet = { generations: [], ageMs: 0, idleMs: 0 }

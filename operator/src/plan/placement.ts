@@ -9,7 +9,7 @@ export interface Part {
   readonly ordinals: { readonly start: number; readonly count: number }
 }
 
-/** Most faulty validators that a committee of this size survives. */
+/** f, the number of Byzantine validators that a committee of size n tolerates: ⌊(n − 1) / 3⌋. */
 export function faultyMax(validatorsPerShard: number): number {
   return Math.floor((validatorsPerShard - 1) / 3)
 }
@@ -29,8 +29,8 @@ export function placementOf(testnet: Testnet): readonly Part[] {
 }
 
 /**
- * Whether the loss of any one cluster leaves every shard a quorum. True without clusters: there is
- * nothing to spread.
+ * False if `spread: Validators` has too few clusters to keep at most f validators of a shard in
+ * each. Always true for other placements, which do not ask for that.
  */
 export function survivesOneCluster(testnet: Testnet): boolean {
   const { placement, validatorsPerShard } = testnet.spec

@@ -8,7 +8,7 @@ import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
 import { placementOf, survivesOneCluster } from './placement.ts'
 import { placeOf, shardPlansOf, type ShardPlan } from './shard-plan.ts'
 
-/** What should be, and the next steps towards it. */
+/** The desired network of a testnet, the next actions towards it, and its conditions. */
 export interface Plan {
   /** The generation that should run. */
   readonly network: NetworkPlan
@@ -32,8 +32,10 @@ export interface Plan {
 }
 
 /**
- * Decides the next steps from what is wanted to what was found. Pure and level-based: the same
- * values give the same plan, and a plan carried out in full leads to one without actions.
+ * Compares a Testnet with its observed state and returns the next actions. Pure and
+ * level-triggered: executing the actions and planning again converges to a plan without actions.
+ * Both backends use it.
+ * @example const { actions } = planTestnet(testnet, NOTHING_OBSERVED) // createNetwork, applyShard…
  */
 export function planTestnet(
   desired: Testnet,

@@ -10,21 +10,23 @@ export interface ObservedValidator {
   readonly notBeforeMs: number
 }
 
-/** What to do to one validator. */
+/** Write a local validator's activation record, or start its process. */
 export type ValidatorAction =
   | { readonly kind: 'initialiseValidator'; readonly validator: ValidatorPlan }
   | { readonly kind: 'startValidator'; readonly validator: ValidatorPlan }
 
-/** Next steps for one set, and when to look again (infinity: when something happens). */
+/**
+ * The next actions for one set, and when to plan again on the caller's clock (`Infinity`: on the
+ * next event).
+ */
 export interface ValidatorsPlan {
   readonly actions: readonly ValidatorAction[]
   readonly wakeAtMs: number
 }
 
 /**
- * Decides which validators of a set to initialise or start: what a StatefulSet's controller does in
- * a cluster. A validator that was activated is never initialised again: a second activation would
- * forget its votes.
+ * Decides which local validators to initialise or start, as the StatefulSet controller does for
+ * pods. An activated validator is never initialised again, because it would forget its votes.
  */
 export function planValidators(
   shard: ShardPlan,

@@ -59,7 +59,7 @@ const START_REASONS = new Set([
 ])
 const WORDS_MAX = 300
 
-/** A pod without a machine is no news at first: its disk may be on the way. */
+/** An unscheduled pod is not reported at first: its volume may still be provisioned. */
 const SCHEDULED_WITHIN_MS = 15_000
 /**
  * Nor while others of its set find theirs: a large one waits for its disks, one after the other.

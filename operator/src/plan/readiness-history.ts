@@ -1,4 +1,7 @@
-/** What was seen of a set so far: from it follows when its pods are worth a look of their own. */
+/**
+ * When the number of a set's ready validators changed and its pods were last read. It decides when
+ * to read them again.
+ */
 export interface ReadinessHistory {
   readonly seenMs: number
   readonly ready: number
@@ -28,7 +31,7 @@ const PAUSE_MS_PER_VALIDATOR = 50
  */
 const BACK_OFF_MS_MAX = 120_000
 
-/** What is known of a set after it said how many of its validators are ready. */
+/** Updates the history with the current number of ready validators. */
 export function recordReadiness(
   before: ReadinessHistory | undefined,
   ready: number,

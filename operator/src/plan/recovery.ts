@@ -39,7 +39,7 @@ export function planRecovery(
   return [...early, ...holders.filter(({ isVoting }) => !isVoting), ...voters.slice(0, spare)]
 }
 
-/** How far a validator is on its way back to voting, as an event. */
+/** A phase of a validator's recovery from a lost volume, as reason and note of an Event. */
 export interface RecoveryPhase {
   readonly reason: 'VolumeLost' | 'ValidatorJoining' | 'ValidatorObserving' | 'ValidatorVoting'
   readonly note: string
@@ -58,7 +58,7 @@ export function joiningPhase(name: string): RecoveryPhase {
   return { reason: 'ValidatorJoining', note }
 }
 
-/** The stage that a validator reports; null where it is in between. */
+/** The phase that a validator's status implies; null between two phases. */
 export function reportedPhase(
   name: string,
   { epoch, votesFromEpoch, notReady }: VotingReport,

@@ -3,8 +3,8 @@ import type { NetworkPlan } from './network-plan.ts'
 import { type Part, placementOf } from './placement.ts'
 
 /**
- * The part of one shard in one cluster: what a backend runs as one set of validators. In Kubernetes
- * it becomes a Shard object and its StatefulSet; on a laptop, processes.
+ * A set: the validators of one shard in one cluster. On Kubernetes it becomes a Shard and its
+ * StatefulSet; locally, a group of processes.
  */
 export interface ShardPlan extends Part, ValidatorPod {
   /** Name of the set. With an ordinal behind it, the name of a validator (and of its pod). */

@@ -47,8 +47,8 @@ export interface ShardSnapshot {
 }
 
 /**
- * What a Shard runs that names no image: once its validators were activated, what they were
- * activated with, so that another version of the operator replaces none of them.
+ * The image of a Shard that names none. Once its validators are activated it stays fixed, so that
+ * an upgrade of the operator restarts none of them.
  */
 export function defaultImageOf(
   { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
@@ -114,9 +114,8 @@ export interface BudgetReport {
 }
 
 /**
- * Whether what a Shard was told is in force. The hub lends to other parts of the shard what it took
- * from the budget of this one, so what was let go under the old budget has to be gone first: as
- * ready it counts until it ends, as healthy no longer.
+ * Whether a Shard's new disruption budget has taken effect. The hub lends what it took from this
+ * budget to other parts, so pods evicted under the old budget must be gone first.
  */
 export function isInForce(
   { shard, set, before }: Pick<ShardSnapshot, 'shard' | 'set' | 'before'>,
@@ -152,7 +151,7 @@ function kept(before: ShardStatus, field: 'height'): { height?: number } {
   return value === undefined ? {} : { [field]: value }
 }
 
-/** Two digits that count: a figure that flickers in its third is not news. */
+/** Rounds to two significant digits, so that noise causes no status writes. */
 function twoDigits(value: number): number {
   return Math.round(Number(value.toPrecision(2)))
 }
@@ -203,8 +202,8 @@ export function shardConditions({
 }
 
 /**
- * What is not a figure: gateways, and what the conditions claim. How many are ready on the way to
- * all is one.
+ * The fields of a Shard's status whose changes are written at once; counts and measurements are not
+ * among them.
  */
 export function significantShardFields(status: ShardStatus): unknown {
   const { activated, defaultImage, draining, gateways = [], conditions = [] } = status

@@ -3,7 +3,7 @@
  */
 const FIGURES_EVERY_MS = 30_000
 
-/** Two states of a status, and what of it is news: the rest are figures. */
+/** Two versions of a status, and a function that picks the fields whose changes are urgent. */
 export interface StatusChange<Status extends object> {
   readonly before: Status
   readonly after: Status
@@ -11,8 +11,8 @@ export interface StatusChange<Status extends object> {
 }
 
 /**
- * When a status may be written that differs from the one before: news at once (0), figures alone
- * not too often after the last time; null when nothing differs.
+ * When to write a changed status: at once (0) for a significant change, else 30 s after
+ * `writtenMs`; null if nothing changed.
  */
 export function writeAtMs<Status extends object>(
   { before, after, significantFields }: StatusChange<Status>,

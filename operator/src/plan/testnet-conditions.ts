@@ -36,10 +36,7 @@ const STEADY_AFTER_MS = 60_000
 /** A member says something of a Shard long before. */
 const UNCLAIMED_MS = 60_000
 
-/**
- * What no time mends: somebody has to do something. The rest may be over in a moment, or when
- * machines have come.
- */
+/** Reasons that waiting does not cure; they set the condition `Stalled`. */
 const STALLED_REASONS: ReadonlySet<string> = new Set([
   'ClusterUnknown',
   'DisksTooSmall',
@@ -85,7 +82,7 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
   ]
 }
 
-/** How a testnet is, in the few words that `kubectl get` has room for. */
+/** The short text of the STATUS column of a Testnet. */
 export function testnetState(snapshot: StatusSnapshot): string {
   const { hub, shards, desired } = snapshot
   const { ending, network, serving, endsInMs } = hub.plan

@@ -3,7 +3,7 @@ import type { TestnetStatus } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import type { ObservedTestnet } from './observed.ts'
 
-/** What people are told of a testnet beside its conditions, as one event. */
+/** An Event of a Testnet that no change of a condition causes. */
 interface PlannedEvent {
   readonly type: 'Normal' | 'Warning'
   readonly reason: string
@@ -16,7 +16,7 @@ interface StatusChange {
   readonly after: TestnetStatus
 }
 
-/** What is to be told now. The same notice has the same words, by which it is told once. */
+/** The Events that are due now. Their texts are stable, so that the recorder deduplicates them. */
 export function testnetEvents(
   desired: Testnet,
   observed: ObservedTestnet,

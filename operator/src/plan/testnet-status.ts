@@ -10,7 +10,7 @@ import {
   testnetState,
 } from './testnet-conditions.ts'
 
-/** Image of the validators: the one that is named, else the one that they were activated with. */
+/** The validators' image: `spec.image`, else the default that their Shards have pinned. */
 export function imageOf(
   { desired, hub, shards, before }: Pick<StatusSnapshot, 'desired' | 'hub' | 'shards' | 'before'>,
   operatorImage: string,
@@ -137,7 +137,10 @@ function worstOf(shards: readonly ReportedShard[]): TestnetStatus['worstShards']
     })
 }
 
-/** What of a status is no figure: figures are written seldom, the rest at once. */
+/**
+ * A Testnet's status without counts, measurements and messages: changes to the rest are written at
+ * once.
+ */
 export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
   const {
     height: _height,

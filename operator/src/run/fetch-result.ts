@@ -17,8 +17,10 @@ export interface FetchedResult {
 }
 
 /**
- * The result of a LoadTest in the cluster of the kubeconfig.
- * @throws {AccessError} {ApiError} one sentence for people.
+ * Reads the stored result of a LoadTest from the cluster of the current kubeconfig. A missing
+ * LoadTest or result is reported in `problem`.
+ * @throws {AccessError} without a usable kubeconfig.
+ * @throws {ApiError} when a request fails.
  */
 export async function fetchResult(namespace: string, name: string): Promise<FetchedResult> {
   const client = new ApiClient(defaultAccess())

@@ -35,10 +35,12 @@ const TOKEN_WITHIN_MS = 10_000
 const MANAGER = 'shardnet-join'
 
 /**
- * Tells a hub of a member cluster, whose chart made an account for it, and waits until the hub
- * reaches it. Doing it again changes nothing but what changed.
- * @returns what the hub says of it, in words; false when it did not reach it in time.
- * @throws {AccessError} {JoinError} {ApiError} one sentence for people.
+ * Registers a member cluster with a hub: copies the token of the member's account `shardnet-hub`
+ * into a Secret, applies the Cluster, and waits until it is ready. Idempotent.
+ * @returns whether the hub reached the member within `timeoutMs`, and a message for the user.
+ * @throws {AccessError} for an unknown context.
+ * @throws {JoinError} when the account or the CRDs are missing.
+ * @throws {ApiError} when a request fails.
  */
 export async function joinCluster(
   request: JoinRequest,

@@ -37,9 +37,9 @@ const ANSWER_MS_MAX = 60_000
 const ANSWER_PAUSE_MS = 250
 
 /**
- * Runs an operator until it is asked to stop or loses its lease. Copies are kept from the start, so
- * that a replica that takes over knows everything at once.
- * @throws {OperatorError} when the cluster lacks what it needs.
+ * Runs an operator until it is stopped or loses its lease. Informers start before the election, so
+ * that a standby replica can take over at once.
+ * @throws {OperatorError} when the cluster is too old or lacks the CRDs.
  */
 export async function runOperator(options: OperatorOptions): Promise<void> {
   const { config, access, logger, stopped } = options

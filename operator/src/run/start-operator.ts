@@ -5,9 +5,11 @@ import { printPlan } from './dry-run.ts'
 import { runOperator } from './run-operator.ts'
 
 /**
- * Runs the operator that a configuration describes until `stopped` resolves, or prints its plan
- * once.
- * @throws {AccessError} {OperatorError} one sentence for people.
+ * Runs the operator until `stopped` resolves or the lease is lost. With `dryRun` it prints the
+ * pending writes and returns.
+ * @throws {AccessError} without a usable kubeconfig.
+ * @throws {OperatorError} when the cluster is unreachable, too old or lacks the CRDs.
+ * @example await startOperator(operatorConfig(process.env, { role: 'both' }), stopped)
  */
 export async function startOperator(
   config: OperatorConfig,

@@ -33,7 +33,7 @@ test('one generator that is ended ends the load, and what befell it is the reaso
   const late = pod(2, { ...orphaned, finishedAt: at(2) })
   assert.deepEqual(end(other, killed, late), {
     verdict: 'Aborted',
-    why: 'Load generator 1 of 3 was ended before its time (OOMKilled, exit code 137).',
+    why: 'Load generator 1 of 3 was terminated early (OOMKilled, exit code 137).',
   })
 })
 
@@ -55,7 +55,7 @@ test('a generator that nobody saw again is told by those that missed it; one tha
   const evicted = pod(1, null, { phase: 'Failed', reason: 'Evicted', message: 'low on memory' })
   assert.deepEqual(end(evicted), {
     verdict: 'Aborted',
-    why: 'Load generator 1 of 3 was ended before its time (Evicted).',
+    why: 'Load generator 1 of 3 was terminated early (Evicted).',
   })
   assert.deepEqual(end(pod(0, { exitCode: 0, reason: 'Completed', finishedAt: at(1) })), {
     verdict: 'Aborted',
