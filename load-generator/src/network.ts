@@ -46,3 +46,10 @@ export class LoadError extends Error {
     this.code = code
   }
 }
+
+/** Why a load cannot run: the path of a `LoadTest` field, what it has to be, and what it is. */
+export interface LoadProblem {
+  readonly path: string
+  readonly expected: string
+  readonly got: string
+}

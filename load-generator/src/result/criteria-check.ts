@@ -1,7 +1,7 @@
 import { type Arrivals, curveOf, peakRate, scheduleMs } from '../workload/arrivals.ts'
 import { STEADY_RUN_MS_MIN } from '../counting/slices.ts'
 import type { CriteriaSpec } from './criteria.ts'
-import type { LoadProblem } from '../drivers/shardnet/feasibility.ts'
+import type { LoadProblem } from '../network.ts'
 
 /**
  * Growth or fall of the planned rate over the second half from which no run is steady: what counts

@@ -5,7 +5,8 @@ export { contradictionsOfCriteria } from '../result/criteria-check.ts'
 export { durationMs } from '../duration.ts'
 export { simpleProfileNames } from '../workload/profiles/table.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
-export { problemsOfLoad, type LoadProblem } from '../drivers/shardnet/feasibility.ts'
+export type { LoadProblem } from '../network.ts'
+export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
 export { hasTraceProblems, parseTrace, type Trace } from '../workload/trace.ts'
 export {
   P99_MAX,

@@ -1,4 +1,5 @@
 import { LOCK_FEE } from '@shardnet/protocol/wire'
+import type { LoadProblem } from '../../network.ts'
 import { expectedCount, peakRate, scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
 import {
   SIGNATURES_PER_WORKER,
@@ -14,13 +15,6 @@ import {
   payloadBytesMaxOf,
   type Workload,
 } from '../../workload/workload.ts'
-
-/** Why a load cannot run: the path of a `LoadTest` field, what it has to be, and what it is. */
-export interface LoadProblem {
-  readonly path: string
-  readonly expected: string
-  readonly got: string
-}
 
 /** The facts of the genesis and of the generator's machine that bound a load. */
 export interface LoadEnvironment {
