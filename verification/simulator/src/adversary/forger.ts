@@ -27,6 +27,7 @@ import type { Actor } from '../world/actor.ts'
 import { Frame } from '../world/frame.ts'
 import { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
+import { type Behaviour, drawBehaviour } from './forger-behaviour.ts'
 import { CrossContextSigner, type ForeignContext } from './cross-context-signer.ts'
 import { TableFiller } from './table-filler.ts'
 import { falseAnswerTo, withWrongMark, withWrongPiece } from './epoch-attacks.ts'
@@ -57,29 +58,6 @@ const OFTEN: ReadonlySet<PeerMessage['kind']> = new Set([
   'batchAck',
   'chunk',
 ])
-
-/** How often a forger does what, with each message that it sends. */
-interface Behaviour {
-  /** One field is another one … */
-  readonly forgeRate: number
-  /** … and what the forger's own keys can sign is signed anew. */
-  readonly signRate: number
-  /** The message is withheld from this receiver. */
-  readonly withholdRate: number
-  /** Something that it heard before, from anybody in any shard, goes along. */
-  readonly replayRate: number
-  /** A burst of what makes work and is of no use goes along. */
-  readonly floodRate: number
-  /**
-   * Of what it signs anew, so much as if it were in another epoch or shard; and a certificate from
-   * there goes along.
-   */
-  readonly crossContextRate: number
-  /** Whoever asks it for a batch of others, a state or an epoch gets a wrong answer. */
-  readonly answersWrongly: boolean
-  /** Other shards get false money from it, and no cheaper forgery that would warn them. */
-  readonly isCounterfeiter: boolean
-}
 
 const CONTEXTS: readonly ForeignContext[] = ['epoch', 'shard']
 /** Views around the own one that cross-context certificates are on. */
@@ -113,17 +91,7 @@ export class Forger implements Actor {
     this.seat = seat
     this.#world = world
     this.#random = new Random(world.plan.seed, `forger ${seatName(seat)}`)
-    const rate = (): number => this.#random.pick([0, 0.05, 0.2, 0.5])
-    this.#behaviour = {
-      forgeRate: rate(),
-      signRate: this.#random.pick([0, 0.5, 1]),
-      withholdRate: rate(),
-      replayRate: rate() / 4,
-      floodRate: this.#random.pick([0, 0, 0.02]),
-      crossContextRate: this.#random.pick([0, 0.01, 0.1]),
-      answersWrongly: this.#random.chance(0.5),
-      isCounterfeiter: world.plan.shards > 1 && this.#random.chance(0.3),
-    }
+    this.#behaviour = drawBehaviour(this.#random, world.plan.shards)
     const options = world.genesis.replicaOptionsOf(seat)
     this.#facts = new CommitteeFacts(world.genesis, seat.shard)
     this.#crypto = options.crypto

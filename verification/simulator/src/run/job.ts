@@ -14,10 +14,11 @@ export interface JobResult {
   readonly failure: object | null
 }
 
-/** The exported function that a worker calls with a `Job`, and the size of its jobs. */
-export interface JobRunner {
+/** The function that runs a job in a worker, and the size of its jobs. */
+export interface JobRunner<Result> {
+  /** URL of the module that exports `run` under its own name. */
   readonly filename: string
-  readonly name: string
+  readonly run: (job: Job) => Result
   readonly perJob: number
 }
 
@@ -34,14 +35,14 @@ const SEMI_SPACE_MB = 64
  */
 export async function runJobs<Result extends JobResult>(
   { first, count }: Job,
-  { filename, name, perJob }: JobRunner,
+  { filename, run, perJob }: JobRunner<Result>,
   onResult: (result: Result) => boolean,
 ): Promise<void> {
   setFlagsFromString(`--min-semi-space-size=${SEMI_SPACE_MB}`)
   const resourceLimits = { maxYoungGenerationSizeMb: 3 * SEMI_SPACE_MB }
   const pool = new Tinypool({
     filename,
-    name,
+    name: run.name,
     resourceLimits,
     minThreads: availableParallelism(),
     maxThreads: availableParallelism(),

@@ -6,11 +6,11 @@ import { number } from './report.ts'
 const PROGRESS_MS = 5_000
 
 /** How one kind of numbers is run and added up. */
-interface RangeKind<Totals> {
+interface RangeKind<Totals, Result> {
   /** In the plural, for messages. */
   readonly name: string
   readonly flag: '--seeds' | '--twins'
-  readonly jobs: JobRunner
+  readonly jobs: JobRunner<Result>
   readonly emptyTotals: () => Totals
   readonly mergeTotals: (into: Totals, more: Totals) => void
   readonly totalsText: (totals: Totals, seconds: number) => string
@@ -32,7 +32,7 @@ export interface RangeRun<Totals, Failure> extends Checkout {
  */
 export async function runRange<Totals, Result extends JobResult & { readonly totals: Totals }>(
   { first, count }: Job,
-  kind: RangeKind<Totals>,
+  kind: RangeKind<Totals, Result>,
   log: (line: string) => void,
 ): Promise<RangeRun<Totals, NonNullable<Result['failure']>>> {
   const checkout = readCheckout()

@@ -19,7 +19,7 @@ export interface SeedJobResult extends JobResult {
 }
 
 /** How the worker pool runs seeds. */
-export const SEED_JOBS = { filename: import.meta.url, name: runSeedJob.name, perJob: 16 }
+export const SEED_JOBS = { filename: import.meta.url, run: runSeedJob, perJob: 16 }
 
 /**
  * Runs the seeds of a job, in order. @throws with the seed when the simulator itself has a defect

@@ -17,7 +17,7 @@ export interface TwinsJobResult extends JobResult {
 }
 
 /** How the worker pool runs scenarios. */
-export const TWINS_JOBS = { filename: import.meta.url, name: runTwinsJob.name, perJob: 250 }
+export const TWINS_JOBS = { filename: import.meta.url, run: runTwinsJob, perJob: 250 }
 
 /** Runs the scenarios of a job, in order. */
 export function runTwinsJob(job: Job): TwinsJobResult {
