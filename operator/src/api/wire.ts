@@ -28,7 +28,7 @@ export type Loose<Value> = Value extends readonly (infer Item)[]
     ? {
         readonly [Name in keyof Value]:
           | Loose<Value[Name]>
-          | (Record<never, never> extends Pick<Value, Name> ? undefined : never)
+          | (undefined extends Value[Name] ? undefined : never)
       }
     : Value
 
