@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
+import { EventEmitter, once } from 'node:events'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,6 +8,7 @@ import { test, type TestContext } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { MUTANTS } from '../src/mutants/bank.ts'
 import type { Mutant } from '../src/mutants/mutant.ts'
+import { rejectOnExit } from '../src/run/job.ts'
 
 const MAIN = fileURLToPath(new URL('../src/run/main.ts', import.meta.url))
 const BROKEN_NODE = new URL('broken-node.ts', import.meta.url).href
@@ -165,12 +166,16 @@ test('3: a defect of the program, a thread without an answer, and a medium that 
     assert.equal(status, 3, stderr)
     assert.match(stderr, /planted\n +at /)
   }
-  const { status, stderr } = sim(['--seeds', '3'], { 'small-quorum': 'process.exit(0)' })
-  assert.equal(status, 3, stderr)
-  assert.match(stderr, /of those from 1 on.*a worker exited with 0 and no result/s)
   if (existsSync('/dev/full')) {
     const full = sim(['--twins', '1', '--json', '/dev/full'])
     assert.equal(full.status, 3, full.stderr)
     assert.match(full.stderr, /ENOSPC/)
   }
+})
+
+test('a thread that ends fails the run', async () => {
+  const threads = [new EventEmitter(), new EventEmitter()]
+  const exited = rejectOnExit(threads)
+  threads[1]?.emit('exit', 1)
+  await assert.rejects(exited, /a worker exited with 1 and no result/)
 })

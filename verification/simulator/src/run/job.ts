@@ -58,17 +58,22 @@ export async function runJobs<Result extends JobResult>(
       running.delete(job.first)
     }
   }
-  // Tinypool does not notice a worker that exits without an error: its job would never settle, and
-  // neither would `destroy`.
-  const exited = new Promise<never>((_, reject) => {
-    for (const thread of pool.threads)
-      thread.once('exit', (code) => reject(new Error(`a worker exited with ${code} and no result`)))
-  })
   try {
-    await Promise.race([Promise.all(pool.threads.map(feed)), exited])
+    await Promise.race([Promise.all(pool.threads.map(feed)), rejectOnExit(pool.threads)])
   } catch (cause) {
     throw new Error(`a job failed, of those from ${[...running].join(', ')} on`, { cause })
   } finally {
+    // Not awaited: after a failure, it can hang.
     void pool.destroy()
   }
+}
+
+/** Rejects when one of the threads ends, so that no run waits for a job that nobody works on. */
+export function rejectOnExit(
+  threads: readonly { once(event: 'exit', listener: (code: number) => void): unknown }[],
+): Promise<never> {
+  return new Promise((_, reject) => {
+    for (const thread of threads)
+      thread.once('exit', (code) => reject(new Error(`a worker exited with ${code} and no result`)))
+  })
 }

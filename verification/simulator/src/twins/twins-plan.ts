@@ -5,7 +5,7 @@ export interface Round {
   readonly forMs: number
   /** Group of each node; who is in another group is not heard. */
   readonly groupOf: readonly number[]
-  /** Chance that a message inside of a group is lost. */
+  /** Probability that a message inside of a group is lost. */
   readonly dropRate: number
 }
 
@@ -23,10 +23,11 @@ export interface TwinsPlan {
   readonly delayMeanMs: number
   /** 0: one epoch for ever. */
   readonly epochBlocks: number
-  /** Chance that a validator has a batch ready at the start of a round. */
+  /** Probability that a validator has a batch ready at the start of a round. */
   readonly batchRate: number
   /**
-   * Chance that a node is killed at the start of a round, and comes back with what was on its disk.
+   * Probability that a node is killed at the start of a round, and comes back with what was on its
+   * disk.
    */
   readonly restartRate: number
   /** Run a second time, to compare the traces. */

@@ -3,9 +3,9 @@ import type { Random } from '@shardnet/protocol/primitives'
 
 /** What the clients of a world do about deals, and how little capacity deals have. */
 export interface DealPlan {
-  /** Chance that a client begins a deal, of 2 to 4 locks, in place of a transaction. */
+  /** Probability that a client begins a deal, of 2 to 4 locks, in place of a transaction. */
   readonly share: number
-  /** Chance that a deal is odd: see `DealLoad`. */
+  /** Probability that a deal is odd: see `DealLoad`. */
   readonly oddShare: number
   readonly escrowsMax: number
   /** Every relay sends old messages again, in front of the new ones. */

@@ -7,11 +7,11 @@ export interface NetworkPlan {
   /** Mean of what comes on top. */
   readonly delayMeanMs: number
   readonly dropRate: number
-  /** Chance that a message takes a heavy-tailed delay (Pareto) instead. */
+  /** Probability that a message takes a heavy-tailed delay (Pareto) instead. */
   readonly tailRate: number
   readonly tailMaxMs: number
   readonly duplicateRate: number
-  /** Chance that a message is delivered again seconds or minutes later. */
+  /** Probability that a message is delivered again seconds or minutes later. */
   readonly replayRate: number
 }
 

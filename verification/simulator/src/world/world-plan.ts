@@ -71,13 +71,13 @@ export interface LoadPlan {
   /** Mean pause between two arrivals at a shard. */
   readonly pauseMs: number
   readonly transfersMax: number
-  /** Chance that a payee is in another shard. */
+  /** Probability that a payee is in another shard. */
   readonly crossShare: number
-  /** Chance that a client writes or reads a cell in place of paying. */
+  /** Probability that a client writes or reads a cell in place of paying. */
   readonly cellShare: number
   /**
-   * Chance that a transfer is odd: used or far nonce, too large an amount, expired, unknown payer,
-   * sent twice.
+   * Probability that a transfer is odd: used or far nonce, too large an amount, expired, unknown
+   * payer, sent twice.
    */
   readonly oddShare: number
   /**
