@@ -8,8 +8,10 @@ import {
   barrelProblems,
   packageOrderProblems,
 } from '../tidy/dependencies.ts'
+import { docstringProblems } from '../tidy/docstrings.ts'
 import {
   commentWidthProblems,
+  commitHashProblems,
   leftoverProblems,
   lengthProblems,
   nameProblems,
@@ -39,6 +41,8 @@ describe('the project is tidy', () => {
     'comments are as narrow as code': () => commentWidthProblems(files),
     'file names are kebab-case': () => nameProblems(files),
     'no unfinished work is left in the sources': () => leftoverProblems(files),
+    'every export of a package has a docstring': () => docstringProblems(files),
+    'only the benchmarks page names commits': () => commitHashProblems(files),
     'a page has one title': () => titleProblems(files),
     'links lead to files and headings': () =>
       linkProblems(files, (path) => existsSync(join(projectRoot, path))),
@@ -176,6 +180,30 @@ describe('the rules fire on planted sources', () => {
     const good = [file('node/test/a-b.property.test.ts'), file('cli/launch.cjs')]
     const bad = [file('node/src/aB.ts'), file('node/src/a_b.ts'), file('Node/src/a.ts')]
     assert.equal(nameProblems([...good, ...bad]).length, 3)
+  })
+
+  test('an export of a package without a docstring, but not one that stays inside', () => {
+    const planted = [
+      file('a/package.json', '{ "exports": { ".": "./index.ts" } }'),
+      file('a/index.ts', "export { bare, type Told as T } from './b.ts'\nexport * from './c.ts'"),
+      file(
+        'a/b.ts',
+        'export const bare = 1\n/** A. */\nexport type Told = 1\nexport const inner = 1',
+      ),
+      file('a/c.ts', 'export async function all() {}'),
+    ]
+    assert.deepEqual(docstringProblems(planted), [
+      'a/b.ts: bare is exported by its package and has no docstring',
+      'a/c.ts: all is exported by its package and has no docstring',
+    ])
+  })
+
+  test('a commit on a page, but not on that of the benchmarks', () => {
+    const text = 'Keys are ed25519 at `12ab34c`.'
+    const planted = [file('README.md', text), file('docs/reference/benchmarks.md', text)]
+    assert.deepEqual(commitHashProblems(planted), [
+      'README.md: 12ab34c looks like a commit; only the benchmarks page names commits',
+    ])
   })
 
   test('unfinished work', () => {

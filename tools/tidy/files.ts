@@ -55,6 +55,17 @@ export function leftoverProblems(files: readonly SourceFile[]): readonly string[
   )
 }
 
+/** Pages describe the present. Only measurements have to say at which commit they were taken. */
+export function commitHashProblems(files: readonly SourceFile[]): readonly string[] {
+  return files
+    .filter(({ path }) => path.endsWith('.md') && path !== 'docs/reference/benchmarks.md')
+    .flatMap(({ path, text }) =>
+      (text.match(/\b(?!ed25519)[0-9a-f]{7}\b/g) ?? []).map(
+        (hash) => `${path}: ${hash} looks like a commit; only the benchmarks page names commits`,
+      ),
+    )
+}
+
 /** One page, one title. */
 export function titleProblems(files: readonly SourceFile[]): readonly string[] {
   return files

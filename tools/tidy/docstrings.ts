@@ -1,0 +1,43 @@
+import { posix } from 'node:path'
+import type { SourceFile } from './source-file.ts'
+
+const DECLARATION =
+  /^export (?:async |abstract )?(?:function\*?|class|const|interface|type) (\w+)/gm
+const RE_EXPORT = /^export (?:type )?(?:\*|\{([^}]*)\}) from '(\.[^']+)'/gm
+
+/** Everything that a package's `exports` reach has a docstring where it is declared. */
+export function docstringProblems(files: readonly SourceFile[]): readonly string[] {
+  const texts = new Map(files.map(({ path, text }) => [path, text]))
+  /** @param names what is taken from the file; all of it if undefined. */
+  const undocumented = (path: string, names?: readonly string[]): readonly string[] => {
+    const text = texts.get(path) ?? ''
+    const isTaken = (name = ''): boolean => names?.includes(name) ?? true
+    // A schema and its type, or the overloads of a function, share a name and one docstring.
+    const declared = Map.groupBy(text.matchAll(DECLARATION), ([, name]) => name)
+    const own = [...declared]
+      .filter(([name, all]) => isTaken(name) && !all.some(({ index }) => hasDocstring(text, index)))
+      .map(([name]) => `${path}: ${name} is exported by its package and has no docstring`)
+    const passedOn = [...text.matchAll(RE_EXPORT)].flatMap(([, list, from = '']) => {
+      const listed = list?.split(',').map((item) =>
+        item
+          .trim()
+          .replace(/^type /, '')
+          .split(' as '),
+      )
+      const taken = listed?.filter((item) => isTaken(item.at(-1))).map(([name = '']) => name)
+      return undocumented(posix.join(posix.dirname(path), from), taken ?? names)
+    })
+    return [...own, ...passedOn]
+  }
+  const entries = files
+    .filter(({ path }) => path.endsWith('/package.json'))
+    .flatMap(({ path, text }) => {
+      const { exports = {} }: { exports?: Record<string, string> } = JSON.parse(text)
+      return Object.values(exports).map((entry) => posix.join(posix.dirname(path), entry))
+    })
+  return [...new Set(entries.flatMap((entry) => undocumented(entry)))]
+}
+
+function hasDocstring(text: string, index: number): boolean {
+  return /\*\/\n(?:\/\/.*\n)*$/.test(text.slice(Math.max(0, index - 300), index))
+}
