@@ -26,6 +26,7 @@ export const longTests = [
     paths: ['load-generator/test/run-load.e2e.test.ts', 'load-generator/test/share'],
     startsTestnets: true,
   },
+  { name: 'tutorial', paths: ['verification/e2e/test/tutorial.test.ts'], startsTestnets: true },
   { name: 'simulator', paths: ['verification/simulator/test'], startsTestnets: false },
   {
     name: 'signatures',
