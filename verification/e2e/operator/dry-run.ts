@@ -7,7 +7,7 @@ import { OPERATOR, OPERATOR_ENVIRONMENT } from './operator-process.ts'
 
 /**
  * `--dry-run` of the operator, as a person starts it who may read everything. `url`: where it
- * believes the API server to be.
+ * takes the API server to be.
  */
 export async function dryRun(
   { folder, access }: Cluster,

@@ -13,7 +13,7 @@ const PACE_MS = 4_000
 /** Over how long what it can do at most is averaged: known only while it turns clients away. */
 const CAPACITY_MS = 1_000
 /**
- * What a validator is believed able to do before it has shown it, in transactions per millisecond.
+ * What a validator is assumed to manage before it has shown it, in transactions per millisecond.
  */
 const CAPACITY_GUESSED = COUNT_MIN / WORK_MS
 const RETRY_MS_MIN = 250
