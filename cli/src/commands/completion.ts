@@ -12,6 +12,9 @@ const PATH_NAME = /^(?:FILE|DIR|FOLDER|A|B)$/
  */
 export function addCompletion(program: Command, word: string): void {
   const root = tab(program, { completionCommandName: 'completion' })
+  program.commands
+    .find((command) => command.name() === 'completion')
+    ?.description('print a completion script: source <(shardnet completion bash)')
   // The library turns the shell's own completion of paths off.
   const completePath = (complete: (value: string, description: string) => void): void => {
     for (const path of pathsStartingWith(word.replace(/^--[\w-]+=/, ''))) complete(path, '')
