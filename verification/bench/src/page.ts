@@ -3,20 +3,19 @@ import { sections } from './sections.ts'
 
 const INTRODUCTION = `# Benchmarks
 
-<!-- Generated from verification/bench/results by \`npm run generate\`; do not edit. -->
+<!-- Generated from verification/bench/results; do not edit. -->
 
-Repeated measurements show the median and, in brackets, the range. "CPU µs" is the CPU time of all
+Repeated measurements show median (range). "CPU µs" is the CPU time of all
 validators of a shard for one transaction, and "MB" one validator's memory.
 [Measure your own machine](../how-to/benchmark.md).`
 
 const LIMITS = `## Limits
 
-- Validators and load generator share one machine, so links have no delay and more shards add no
-  throughput. Nothing was measured in a cloud.
-- Peak rates use presigned transfers. A generator that signs on the same cores reaches far less.
+- Everything shares one machine, so links have no delay and more shards add no throughput.
+- Peak rates use presigned transfers. Signing on the same cores lowers them considerably.
 - CometBFT runs \`kvstore\` and checks no transaction signatures, but answers each transaction over
   JSON-RPC. Its defaults cap it at 5,000 a second on any machine, so name the row with a ratio.
-- The simulation has no faults and no epochs, and every link takes about 50 ms. No higher rate was
+- The simulation has no faults or epochs, and links of about 50 ms. No higher rate was
   tried. Its CPU model may be off by a factor of two.`
 
 /** docs/reference/benchmarks.md; a section without a recording has no table. */
@@ -35,6 +34,6 @@ export function benchmarksPage(load: (name: string) => Recording | null): string
 function paragraphsOf(recording: Recording): readonly string[] {
   const { command, commit, date, machine, columns, rows, notes } = recording
   const lines = [columns, columns.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`)
-  const source = `Commit \`${commit}\`, ${date}, ${machine}.`
-  return ['```sh\n' + command + '\n```', lines.join('\n'), [source, ...notes].join(' ')]
+  const source = `\`${command}\` at \`${commit}\`, ${date}, ${machine}.`
+  return [lines.join('\n'), [source, ...notes].join(' ')]
 }

@@ -44,13 +44,8 @@ export function recordingOf(
   const fact = (wanted: string, prefix = ''): string[] =>
     result.facts.filter((each) => each.name === wanted).map(({ value }) => prefix + value)
   const peer = name === 'peers' ? fact('CometBFT', 'CometBFT ') : []
-  const machine = [
-    fact('processor'),
-    fact('signature kernel'),
-    fact('file system'),
-    fact('Node.js', 'Node '),
-    peer,
-  ]
+  const kernel = name === 'signatures' ? fact('signature kernel', 'kernel ') : []
+  const machine = [fact('processor'), kernel, fact('file system'), fact('Node.js', 'Node '), peer]
   const problems = result.problems.filter((problem) => problem.startsWith(`${name}: `))
   return {
     date: result.startedAt.slice(0, 10),

@@ -33,12 +33,7 @@ export const sections: readonly Section[] = [
     text: `One shard of four validators commits presigned transfers as fast as it can. Each
       validator checks every signature, executes every block and syncs every vote to disk.`,
     shown: {
-      figures: [
-        'signedCommittedPerSecond',
-        'cpuMicrosecondsPerTransaction',
-        'blocksPerSecond',
-        'othersShare',
-      ],
+      figures: ['signedCommittedPerSecond', 'cpuMicrosecondsPerTransaction', 'othersShare'],
     },
   },
   {
@@ -122,7 +117,7 @@ export const sections: readonly Section[] = [
     name: 'large-start',
     heading: 'Large start',
     text: 'One real validator starts with the genesis of 41,440. Its peers are down.',
-    shown: { figures: ['largeStartSeconds', 'largeStartMegabytes', 'largeStartPeakMegabytes'] },
+    shown: { figures: ['largeStartSeconds', 'largeStartMegabytes'] },
   },
   {
     name: 'large-scale-simulation',
@@ -134,13 +129,13 @@ export const sections: readonly Section[] = [
   {
     name: 'calibration',
     heading: 'Calibration',
-    text: `Simulated testnets are compared with one real run each (\`npm start\`). Cells give the
-      simulated figure, then the real one.`,
+    text: `Simulations are compared with one run of \`npm start\` each. Cells give the simulated
+      figure first.`,
   },
   {
     name: 'operator',
     heading: 'Operator at scale',
-    text: `The operator creates 41,440 pods on a real control plane with fake nodes. For comparison,
-      the same StatefulSets are applied by hand.`,
+    text: `The operator creates 41,440 pods on a real control plane with fake nodes. The same
+      StatefulSets are also applied by hand.`,
   },
 ]
