@@ -24,10 +24,23 @@ interface Setup {
 export async function measureNetworkCost(): Promise<number> {
   const setup = createSetup()
   const child = fork(fileURLToPath(import.meta.url))
-  child.send(setup)
-  const [{ address }] = await answerOf<{ address: string }>(child)
-  const network = networkOf(setup, 0, [{ ...RECEIVER, address }])
-  await network.start()
+  try {
+    child.send(setup)
+    const [{ address }] = await answerOf<{ address: string }>(child)
+    const network = networkOf(setup, 0, [{ ...RECEIVER, address }])
+    network.onFrame(() => undefined)
+    await network.start()
+    try {
+      return await sendFrames(network, child)
+    } finally {
+      await network.stop()
+    }
+  } finally {
+    child.disconnect()
+  }
+}
+
+async function sendFrames(network: PeerNetwork, child: ChildProcess): Promise<number> {
   // The handshake is not measured.
   const connected = answerOf(child)
   network.send(RECEIVER, 'consensus', new Uint8Array(1))
@@ -42,9 +55,6 @@ export async function measureNetworkCost(): Promise<number> {
   }
   const [{ cpuMicroseconds }] = await received
   const { user, system } = process.cpuUsage(before)
-  child.send('stop')
-  await once(child, 'exit')
-  await network.stop()
   return (user + system + cpuMicroseconds) / ((FRAMES * FRAME_BYTES) / 1_000)
 }
 
@@ -97,7 +107,7 @@ async function receive(): Promise<void> {
     }
   })
   await network.start()
-  process.once('message', () => void network.stop().then(() => process.disconnect()))
+  process.once('disconnect', () => process.exit(0))
   const { host, port } = network.listenAddress
   process.send?.({ address: `${host}:${port}` })
 }
