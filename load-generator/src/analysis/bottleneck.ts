@@ -65,7 +65,7 @@ export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
   }
   if (full[0] !== undefined) return named(full[0], loads)
   if (first === undefined) return { kind: 'unknown', text: 'Nothing was measured.', loads }
-  const text = `Nothing was full; closest came ${NAMES[first.kind]}: ${first.text}.`
+  const text = `Nothing was full; the closest was ${NAMES[first.kind]}: ${first.text}.`
   return { kind: 'none', text, loads }
 }
 
