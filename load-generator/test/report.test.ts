@@ -71,7 +71,7 @@ test('the verdict comes first, then the figures, and every final status has a nu
       'What happened',
       'Steady state',
       'What was counted',
-      'What was the limit',
+      'Bottleneck',
       'Shards side by side',
       'Transactions',
       'Safety check',

@@ -42,7 +42,7 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
     .option('--amount <N>', 'transfer: amount (default: 1)')
     .option(
       '--cell <CELL>',
-      'name of a cell beside the payer, or a key of 64 hexadecimal characters',
+      'name of a key-value cell in the shard of the payer, or a key of 64 hexadecimal characters',
     )
     .option(
       '--value <VALUE>',

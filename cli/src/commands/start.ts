@@ -67,7 +67,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   stream.write(`Report ${files.reportFile} (${bytesText(folderBytes(files.folder))})\n`)
   const size = bytesText(folderBytes(status.folder))
   stream.write(
-    `Data   ${status.folder} (${size}; the next run replaces it, shardnet down ${status.name} --remove-data removes it)\n`,
+    `Data   ${status.folder} (${size}; start replaces it, up continues it, shardnet down ${status.name} --remove-data removes it)\n`,
   )
   if (flags.json !== undefined) writeJson(flags.json, result)
   const { exitCodeOf } = await import('@shardnet/load-generator')

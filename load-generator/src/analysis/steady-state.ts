@@ -160,7 +160,7 @@ function findingsOf(tested: Tested): readonly Finding[] {
   if (findings.length > 0 && isAtLimit) {
     findings.push({
       cause: 'warmUpNeverEnds',
-      reason: 'half of the run is not enough to settle',
+      reason: 'it had not settled by the middle of the run',
     })
   }
   if (findings.length > 0 && generatorReasons.length > 0)

@@ -33,7 +33,7 @@ export function bottleneckSection({ bottleneck, resources }: LoadResult): Markup
         )
   return section(
     'bottleneck',
-    'What was the limit',
+    'Bottleneck',
     markup`<p>${bottleneck.text}</p>`,
     table,
     resourceDetails(resources),

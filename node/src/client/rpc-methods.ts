@@ -15,9 +15,9 @@ export interface MethodDefinition<Params = z.ZodType, Result = z.ZodType> {
   readonly text: string
   /** Parameters to try it with, as JSON. */
   readonly example?: string
-  /** The server checks by it. */
+  /** The server validates parameters against this schema. */
   readonly params: Params
-  /** Clients check by it. Lazy in each, as validators start without the schemas of results. */
+  /** Clients validate results against it. Lazy, so that validators start without building it. */
   readonly result: Result
   /** What a subscription brings, by topic. */
   readonly notices?: Readonly<Record<string, z.ZodType>>

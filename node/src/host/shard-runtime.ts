@@ -58,7 +58,7 @@ export interface ProcessServices {
  * A validator's part in one shard: log, ledger, replica and relay, with their caches and timers.
  * Its lifecycle is `open`, `catchUp`, `start`, `stopIntake`, `stopConsensus`, `close`, once each.
  *
- * A transaction enters through `api.submit`; steps 1 to 5 below are its way from there.
+ * A transaction enters through `api.submit`; the steps below are numbered as in ARCHITECTURE.md.
  */
 export class ShardRuntime {
   /** What the RPC server calls. */
@@ -196,7 +196,7 @@ export class ShardRuntime {
     await this.#chain.log.close()
   }
 
-  /** Step 1: the admission queue checks transactions, and packs them into a batch. */
+  /** Steps 1, 2: the admission queue checks transactions, and packs them into a batch. */
   #createAdmissionQueue(): AdmissionQueue {
     const { config, genesis, networkId } = this.#setup
     const { network, shaper, signatures, metrics, onFatal } = this.#services
@@ -222,7 +222,7 @@ export class ShardRuntime {
     )
   }
 
-  /** Step 2: the replica logs the batch, sends it, and orders it. These are its effects. */
+  /** Steps 2 to 5: the replica logs the batch, sends it, and orders it. These are its effects. */
   #driverPorts(): DriverPorts {
     const { metrics, logger, onFatal } = this.#services
     return {
@@ -244,7 +244,9 @@ export class ShardRuntime {
     }
   }
 
-  /** Step 3: a record is durable. It can be served to peers, and its body is kept for execution. */
+  /**
+   * Steps 2, 3: a record is durable. It can be served to peers, and its body is kept for execution.
+   */
   #onLogged(record: LogRecord, position: number): void {
     this.#chain.index.add(record, position)
     if (record.kind === 'epochStart') this.#snapshots.onEpochStart(record)
@@ -260,7 +262,7 @@ export class ShardRuntime {
       )
   }
 
-  /** Step 4: a block is committed, and waits for the executor. */
+  /** Step 6: a block is committed, and waits for the executor. */
   #onCommitted(effect: CommitEffect): void {
     const { metrics, signatures } = this.#services
     this.#chain.index.addFinal({ height: effect.proposal.header.height, hash: effect.hash })
@@ -271,7 +273,9 @@ export class ShardRuntime {
     this.#transactions.tryPack()
   }
 
-  /** Step 5: a block is executed. Clients get its commit event, and other shards its messages. */
+  /**
+   * Steps 7, 8: a block is executed. Clients get its commit event, and other shards its messages.
+   */
   #onExecuted(execution: Execution): void {
     const { metrics } = this.#services
     const { executed, notice } = execution

@@ -29,7 +29,7 @@ import { byteLengthOf, copyRuns, placesOf, type Unchecked } from './unchecked.ts
 const AGE_GROWTH = 1.5
 
 /**
- * What a batch needs on a slow machine until a proposer may name it: disks and checks of a quorum.
+ * Time for a quorum of slow machines to check and log a batch, so that a proposer may name it.
  */
 const LEAD_MS = 100
 

@@ -62,7 +62,7 @@ export async function withParams<S extends z.ZodType>(
   return fault(rpcErrorCode.invalidParams, 'the parameters are not as expected', { problems })
 }
 
-/** To all others, a validator without the state would answer that what exists does not. */
+/** Methods that work during state sync. The others would report existing data as absent. */
 const WITHOUT_STATE: ReadonlySet<LookupMethod> = new Set([
   'shardnet_status',
   'shardnet_getNetwork',

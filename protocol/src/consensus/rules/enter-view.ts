@@ -43,7 +43,7 @@ export function enterView(
 
 /**
  * From now on the proposer of this view has work, unless the view is skipped without a wait. A
- * doubted proposer gets less time, so the deadline may come sooner.
+ * suspected proposer gets less time, so the deadline may come sooner.
  */
 export function noticeWork(replica: Replica): void {
   const { proposerStats, pacemaker, nowMs } = replica
@@ -83,7 +83,7 @@ function viewTimeoutOf(replica: Replica): number {
   if (proposerStats.isGivenUp(view)) return 0
   if (proposerStats.usualMs === null) return fullMs
   const turnMs = USUAL_TURNS * proposerStats.usualMs
-  if (!proposerStats.isDoubted(view, turnMs)) return fullMs
+  if (!proposerStats.isSuspected(view, turnMs)) return fullMs
   const { idleBlockIntervalMs } = parameters.timing
   const idleMs =
     proposerStats.workSinceMs === null

@@ -18,7 +18,7 @@ import { isSumValid } from './check-signature.ts'
 export function sendUpTree(replica: Replica, vote: Vote): void {
   const { self, size, timing, fallbackMs } = replica.parameters
   const head = headOf(self, vote.view, size)
-  if (head === null || (head !== self && replica.proposerStats.isDoubted(head, Infinity)))
+  if (head === null || (head !== self && replica.proposerStats.isSuspected(head, Infinity)))
     return sendToCollectors(replica, vote)
   if (head !== self) replica.send([head], 'consensus', { kind: 'vote', vote })
   const sumAtMs = head === self ? replica.nowMs + groupWaitMsOf(timing.networkDelayMs) : Infinity

@@ -85,7 +85,7 @@ export class ProposerStats {
    * Whether the last turn of the view's proposer was skipped, or its turns take longer than
    * `limitMs`.
    */
-  isDoubted(view: number, limitMs: number): boolean {
+  isSuspected(view: number, limitMs: number): boolean {
     const { consecutiveTimeouts, tookMs } = this.#of(view)
     return consecutiveTimeouts > 0 || (tookMs ?? 0) > limitMs
   }
