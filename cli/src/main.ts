@@ -1,5 +1,6 @@
 import { Command } from 'commander'
 import { addCheck } from './commands/check.ts'
+import { addCompletion } from './commands/completion.ts'
 import { addConfig } from './commands/config.ts'
 import { addCost } from './commands/cost.ts'
 import { addDoctor } from './commands/doctor.ts'
@@ -46,6 +47,7 @@ const commands: readonly AddCommand[] = [
   addDoctor,
   addDown,
   addCheck,
+  addCompletion,
 ]
 
 const program = new Command('shardnet')
@@ -60,11 +62,6 @@ const program = new Command('shardnet')
 // Left alone, the process ends when nothing is left to do: output that is still on its way arrives.
 const end = (code: number) => (process.exitCode = code)
 for (const add of commands) add(program, end)
-// Only help and completion need this library, so the other commands start without it.
-if (!program.commands.some((command) => command.name() === process.argv[2])) {
-  const { addCompletion } = await import('./commands/completion.ts')
-  addCompletion(program, process.argv.at(-1) ?? '')
-}
 for (const command of allCommands(program)) {
   command
     .exitOverride()

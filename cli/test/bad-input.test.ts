@@ -183,19 +183,11 @@ test('help lists every option of start', async (context) => {
   for (const flag of flags) assert.match(output, new RegExp(`--${flag} `))
 })
 
-test('completion scripts ask the program, which suggests commands, flags and paths', async (context) => {
+test('completion scripts know every command', async (context) => {
   const place = await Workplace.create(context)
   for (const shell of ['bash', 'zsh', 'fish']) {
     const { code, output } = await place.run(['completion', shell])
     assert.equal(code, 0)
-    assert.match(output, /shardnet complete --/)
+    for (const word of ['start', 'up', 'down', 'report']) assert.match(output, new RegExp(word))
   }
-  const commands = await place.complete([''])
-  for (const word of ['start', 'up', 'down', 'report']) assert.ok(commands.includes(word), word)
-  assert.deepEqual(await place.complete(['fault', 'pa']), ['pause', 'partition'])
-  assert.deepEqual(await place.complete(['fault', 'delay', '--lat']), ['--latency'])
-  const file = import.meta.filename
-  assert.deepEqual(await place.complete(['start', file.slice(0, -3)]), [file])
-  const folder = await place.complete(['start', '--out', import.meta.dirname])
-  assert.ok(folder.includes(file))
 })

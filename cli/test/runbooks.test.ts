@@ -102,20 +102,21 @@ describe('runbooks', () => {
 
   test('type commands and flags that shardnet has', async (context) => {
     const place = await Workplace.create(context)
-    const commands = await place.complete([''])
+    const { output } = await place.run(['completion', 'bash'])
+    // Of each command: its subcommands and flags.
+    const known = new Map(
+      [...output.matchAll(/^ {4}(\w+)\) .*?-W "([^"]*)"/gm)].map(([, command = '', words = '']) => [
+        command,
+        words.split(' '),
+      ]),
+    )
     const typed = pages.flatMap(({ text }) => text.match(/(?<=npx shardnet )[^`\n]+/g) ?? [])
     assert.ok(typed.length > 5)
-    for (const line of new Set(typed)) {
-      const words = line.split(' ')
-      assert.ok(commands.includes(words[0] ?? ''), line)
+    for (const line of typed) {
+      const [command = '', ...words] = line.split(' ')
       const flags = words.filter((word) => word.startsWith('--'))
-      if (flags.length === 0) continue
-      const known = await place.complete([...words.slice(0, words.indexOf(flags[0] ?? '')), '--'])
-      assert.deepEqual(
-        flags.filter((flag) => !known.includes(flag)),
-        [],
-        line,
-      )
+      const unknown = flags.filter((flag) => known.get(command)?.includes(flag) !== true)
+      assert.deepEqual([known.has(command), unknown], [true, []], line)
     }
   })
 })

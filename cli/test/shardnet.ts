@@ -76,12 +76,6 @@ export class Workplace {
   run(words: readonly string[]): Promise<Outcome> {
     return this.start(words).ended
   }
-
-  /** What a shell is offered for the last of these words. */
-  async complete(words: readonly string[]): Promise<readonly string[]> {
-    const { output } = await this.run(['complete', '--', ...words])
-    return output.match(/^.+(?=\t)/gm) ?? []
-  }
 }
 
 /**
