@@ -41,25 +41,18 @@ const planted: readonly (readonly [rule: string, folder: string, source: string]
   ['no-restricted-globals', 'core', 'export const x = Buffer.alloc(1)'],
   ['no-restricted-globals', 'core', 'export const x = Promise.resolve(1)'],
   ['no-restricted-properties', 'core', 'export const x = Math.random()'],
-  ['no-restricted-imports', 'core', "import { x } from 'node:fs'\nexport const y = x"],
+  ['no-nodejs-modules', 'core', "import { x } from 'node:fs'\nexport const y = x"],
+  ['no-nodejs-modules', 'core', "import { x } from 'fs'\nexport const y = x"],
   ['no-async-await', 'core', 'export async function f() { return 1 }'],
   ...(
     [
-      ['cli/src', '../../node/src/host/x.ts'],
-      ['core', '../../node/src/config/x.ts'],
-      ['verification/chaos/src', '../../simulator/src/x.ts'],
       ['a', '@shardnet/audit'],
-      ['node/src/client', '../host/x.ts'],
       ['node/src/config', '../client/x.ts'],
-      ['load-generator/src/engine', '../drivers/shardnet/x.ts'],
-      ['load-generator/src/counting', '../drivers/shardnet/x.ts'],
-      ['load-generator/src/analysis', '../drivers/shardnet/x.ts'],
       ['operator/src/plan', '../client/x.ts'],
       ['operator/src/client', '../hub/x.ts'],
       ['operator/src/hub', '../member/x.ts'],
       ['operator/src/member', '../hub/x.ts'],
       ['tools', '@shardnet/protocol/wire'],
-      ['tools', '../verification/e2e/x.ts'],
     ] as const
   ).flatMap(([folder, path]) => [
     [

@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { projectRoot } from '../run.ts'
 import {
-  auditIndependenceProblems,
   barrelProblems,
+  independenceProblems,
+  packageBoundaryProblems,
   packageOrderProblems,
 } from '../tidy/dependencies.ts'
 import { docstringProblems } from '../tidy/docstrings.ts'
@@ -34,7 +35,8 @@ describe('the project is tidy', () => {
   )
   const rules: Readonly<Record<string, () => readonly string[]>> = {
     'a package depends only on packages before it': () => packageOrderProblems(files, workspaces),
-    'the audit shares no code with what it checks': () => auditIndependenceProblems(files),
+    'no path leaves its package': () => packageBoundaryProblems(files),
+    'audit, clients and the load engine stay independent': () => independenceProblems(files),
     'a part of the replica alone writes its fields': () => replicaPartProblems(files),
     'only an index re-exports': () => barrelProblems(files),
     'files are short': () => lengthProblems(files),
@@ -106,10 +108,34 @@ describe('the rules fire on planted sources', () => {
       file('node/package.json', '{ "exports": { "./config": "./src/config/index.ts" } }'),
       file('node/src/config/index.ts', "await import('../host/b.ts')"),
     ]
-    assert.deepEqual(auditIndependenceProblems(planted), [
-      'protocol/src/wire/index.ts: the audit must share no code with protocol/src/ledger/execute.ts',
-      'node/src/config/index.ts: the audit must share no code with node/src/host/b.ts',
+    assert.deepEqual(independenceProblems(planted).slice(0, 2), [
+      'audit/src/a.ts → protocol/src/wire/index.ts: must not reach protocol/src/ledger/execute.ts',
+      'audit/src/a.ts → node/src/config/index.ts: must not reach node/src/host/b.ts',
     ])
+  })
+
+  test('a client that starts a worker of the host, and an engine that goes through the index', () => {
+    const planted = [
+      file('node/src/client/a.ts', "new Worker(new URL('../host/worker.ts', import.meta.url))"),
+      file('load-generator/src/engine/a.ts', "import '../index.ts'"),
+      file('load-generator/src/index.ts', "export * from './drivers/shardnet/a.ts'"),
+    ]
+    assert.equal(independenceProblems(planted).length, 2)
+  })
+
+  test('a path into another package, but not one within it', () => {
+    const planted = [
+      file('node/src/a.ts', "import '../../operator/generate.ts'\nimport '../bench/a.ts'"),
+      file('verification/proof/a.ts', "import '../e2e/main.ts'"),
+      file('tools/a.ts', "import '../load-generator/src/cost/cost.ts'"),
+    ]
+    assert.equal(packageBoundaryProblems(planted).length, 3)
+  })
+
+  test('a later package among the development dependencies', () => {
+    const devDependencies = { '@shardnet/b': '1.0.0', '@shardnet/audit': '1.0.0' }
+    const planted = [file('a/package.json', JSON.stringify({ devDependencies }))]
+    assert.match(packageOrderProblems(planted, ['a']).join(), /^[^,]*@shardnet\/b [^,]*$/)
   })
 
   test('a barrel, not an index', () => {

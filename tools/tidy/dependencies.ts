@@ -1,9 +1,41 @@
 import { importsOf, resolveRelative } from './imports.ts'
 import type { SourceFile } from './source-file.ts'
 
+interface Manifest {
+  readonly name: string
+  readonly exports?: Readonly<Record<string, string>>
+  readonly dependencies?: Readonly<Record<string, string>>
+  readonly devDependencies?: Readonly<Record<string, string>>
+}
+
+/**
+ * Files that are imported by path from outside their package: `infra` has an install of its own, in
+ * which no workspace is a package, and `tools` is no package.
+ */
+const SHARED_BY_PATH: ReadonlySet<string> = new Set([
+  'infra: load-generator/src/cost/cost.ts',
+  'infra: load-generator/src/cost/price-table.ts',
+  'infra: operator/src/api/kubernetes-cel.ts',
+  'infra: operator/src/client/server-version.ts',
+  'verification/e2e: tools/recently-used.ts',
+  'verification/e2e: tools/user-cache-folder.ts',
+])
+
+/** Code that must not reach other code, however indirectly. The linter sees only direct imports. */
+const INDEPENDENT = [
+  // Two programs that share code share its mistakes.
+  { from: /^audit\/src\//, of: /^(?:protocol\/src\/ledger|node\/src\/host)\// },
+  { from: /^node\/src\/(?:client|config)\//, of: /^node\/src\/host\// },
+  // The engine reaches a chain only through the interface in driver.ts.
+  {
+    from: /^load-generator\/src\/(?:engine|counting|analysis|workload|result|report|search|cost)\//,
+    of: /^load-generator\/src\/drivers\//,
+  },
+] as const
+
 /**
  * A package depends only on packages before it in the root's `workspaces`. knip fails on an import
- * that `package.json` does not declare, and the linter on a path into another package.
+ * that `package.json` does not declare, and tests may also use the audit.
  */
 export function packageOrderProblems(
   files: readonly SourceFile[],
@@ -12,38 +44,49 @@ export function packageOrderProblems(
   const earlier = new Set<string>()
   return workspaces.flatMap((folder) => {
     const path = `${folder}/package.json`
-    const manifest: { name: string; dependencies?: Record<string, string> } = JSON.parse(
-      files.find((file) => file.path === path)?.text ?? '{}',
-    )
-    const later = Object.keys(manifest.dependencies ?? {}).filter(
-      (name) => name.startsWith('@shardnet/') && !earlier.has(name),
-    )
+    const manifest: Manifest = JSON.parse(files.find((file) => file.path === path)?.text ?? '{}')
+    const forTests = Object.keys(manifest.devDependencies ?? {})
+    const later = [
+      ...Object.keys(manifest.dependencies ?? {}),
+      ...forTests.filter((name) => name !== '@shardnet/audit'),
+    ].filter((name) => name.startsWith('@shardnet/') && !earlier.has(name))
     earlier.add(manifest.name)
     return later.map((name) => `${path}: ${name} is not before it in the root's workspaces`)
   })
 }
 
-/**
- * The audit checks the ledger, and two programs that share code share its mistakes. So no file that
- * the audit reaches, however indirectly, may be one of the ledger or of the validator's host.
- */
-export function auditIndependenceProblems(files: readonly SourceFile[]): readonly string[] {
+/** A relative import, or the path of a worker, stays within its package. */
+export function packageBoundaryProblems(files: readonly SourceFile[]): readonly string[] {
+  const packageOf = (path: string) => /^(?:verification\/)?[^/]+/.exec(path)?.[0]
+  // Those tests hold planted imports as texts.
+  const code = files.filter(({ path }) => path.endsWith('.ts') && !path.startsWith('tools/test/'))
+  return code.flatMap((file) =>
+    importsOf(file).flatMap((specifier) => {
+      const [own, target] = [packageOf(file.path), resolveRelative(file.path, specifier)]
+      if (target === undefined || packageOf(target) === own) return []
+      if (SHARED_BY_PATH.has(`${own}: ${target}`)) return []
+      return [`${file.path}: '${specifier}' leaves the package; import it through its exports`]
+    }),
+  )
+}
+
+/** Follows imports, workers and packages' exports for each rule of `INDEPENDENT`. */
+export function independenceProblems(files: readonly SourceFile[]): readonly string[] {
   const byPath = new Map(files.map((file) => [file.path, file]))
-  const importerOf = new Map<string, string>()
-  const visit = (path: string, importer: string): void => {
-    if (importerOf.has(path)) return
-    importerOf.set(path, importer)
-    const file = byPath.get(path)
-    if (file === undefined) return
-    for (const specifier of importsOf(file)) {
-      const target = resolveRelative(path, specifier) ?? resolveExport(specifier, byPath)
-      if (target !== undefined) visit(target, path)
+  return INDEPENDENT.flatMap(({ from, of }) => {
+    const seen = new Set<string>()
+    const visit = (path: string, route: readonly string[]): readonly string[] => {
+      if (of.test(path)) return [`${route.join(' → ')}: must not reach ${path}`]
+      const file = byPath.get(path)
+      if (file === undefined || seen.has(path)) return []
+      seen.add(path)
+      return importsOf(file).flatMap((specifier) => {
+        const target = resolveRelative(path, specifier) ?? resolveExport(specifier, byPath)
+        return target === undefined ? [] : visit(target, [...route, path])
+      })
     }
-  }
-  for (const { path } of files) if (/^audit\/src\/.*\.ts$/.test(path)) visit(path, path)
-  return [...importerOf]
-    .filter(([path]) => /^(?:protocol\/src\/ledger|node\/src\/host)\//.test(path))
-    .map(([path, importer]) => `${importer}: the audit must share no code with ${path}`)
+    return files.flatMap(({ path }) => (from.test(path) ? visit(path, []) : []))
+  })
 }
 
 /** The file behind `@shardnet/PACKAGE/EXPORT`; undefined for any other specifier. */
@@ -54,7 +97,7 @@ function resolveExport(
   const [, folder, subpath] = /^@shardnet\/([^/]+)(.*)$/.exec(specifier) ?? []
   const manifest = byPath.get(`${folder}/package.json`)
   if (manifest === undefined) return undefined
-  const { exports }: { exports?: Record<string, string> } = JSON.parse(manifest.text)
+  const { exports }: Manifest = JSON.parse(manifest.text)
   return resolveRelative(manifest.path, exports?.[`.${subpath}`] ?? '')
 }
 

@@ -39,5 +39,8 @@ export function docstringProblems(files: readonly SourceFile[]): readonly string
 }
 
 function hasDocstring(text: string, index: number): boolean {
-  return /\*\/\n(?:\/\/.*\n)*$/.test(text.slice(Math.max(0, index - 300), index))
+  const before = text.slice(0, index)
+  return /^\/\*\*[\s*]+[^\s*/](?:(?!\*\/).)*\*\/\n(?:\/\/[^\n]*\n)*$/s.test(
+    before.slice(before.lastIndexOf('\n/*') + 1),
+  )
 }
