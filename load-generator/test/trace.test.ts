@@ -102,4 +102,11 @@ test('a quote that is never closed is told with its line', () => {
   assert.deepEqual(problemsOf('timeMs,kind\n1,cells\n2,"cells\n3,cells\n'), [
     '3: timeMs a number of milliseconds and a kind, each with two quotes or none, got a stray quote',
   ])
+  assert.match(problemsOf('timeMs,kind\n\n1,cells\n\n\n2,"cells\n3,cells\n').join(), /^6: /)
+})
+
+test('reading stops after a hundred problems', () => {
+  const problems = problemsOf(`timeMs,kind\n${'1,cells,more\n'.repeat(200)}2,"cells`)
+  assert.equal(problems.length, 100)
+  assert.match(problems.at(-1) ?? '', /^101: two columns/)
 })

@@ -27,6 +27,8 @@ const FROM_START =
 const QUOTED = 'timeMs a number of milliseconds and a kind, each with two quotes or none'
 const GOT_CHARACTERS_MAX = 40
 const PROBLEMS_MAX = 100
+/** Throwing is the only way to stop csv-parse from a callback. */
+const STOP = new Error('enough problems')
 
 /**
  * Reads a CSV text (RFC 4180) with the header `timeMs,kind`: one row per transaction, times in
@@ -60,9 +62,9 @@ export function parseTrace(
     places.push(place)
   }
   const end = readRecords(text, (cells, line) => {
-    if (header !== null) return onRow(cells, line)
-    header = cells.join()
-    if (header !== HEADER) problem(line, `the header ${HEADER}`, header)
+    if (header !== null) onRow(cells, line)
+    else if ((header = cells.join()) !== HEADER) problem(line, `the header ${HEADER}`, header)
+    return problems.length < PROBLEMS_MAX
   })
   if (timesMs.length > ROWS_MAX && end !== null) return [end]
   if (header === null) problem(1, `the header ${HEADER}`, '')
@@ -92,13 +94,15 @@ function expectedTime(timeMs: number, text: string, lastMs: number | null): stri
 
 /**
  * Passes the records on one at a time, because a day of load is too long for a list of texts.
- * Returns the problem that ended the reading early, if there is one.
+ * Stops when `onRecord` returns false. Returns the problem that ended the reading early, if there
+ * is one.
  */
 function readRecords(
   text: string,
-  onRecord: (cells: readonly string[], line: number) => void,
+  onRecord: (cells: readonly string[], line: number) => boolean,
 ): TraceProblem | null {
   let line = 0
+  let emptyLines = 0
   let records = 0
   try {
     parse(text, {
@@ -109,17 +113,20 @@ function readRecords(
       relax_quotes: true,
       skip_empty_lines: true,
       to: ROWS_MAX + 2,
-      on_record: (cells, { lines }) => {
+      on_record: (cells, { lines, empty_lines }) => {
         line = lines
+        emptyLines = empty_lines
         records += 1
-        onRecord(cells, line)
+        if (!onRecord(cells, line)) throw STOP
         return null
       },
     })
   } catch (error) {
+    if (error === STOP) return null
     if (!(error instanceof CsvError)) throw error
     // An open quote is noticed only at the end of the text.
-    const at = error.code === 'CSV_QUOTE_NOT_CLOSED' ? line + 1 : Number(error['lines'])
+    const next = line + 1 + Number(error['empty_lines']) - emptyLines
+    const at = error.code === 'CSV_QUOTE_NOT_CLOSED' ? next : Number(error['lines'])
     return { line: at, expected: QUOTED, got: 'a stray quote' }
   }
   return records > ROWS_MAX + 1 ? { line, expected: `at most ${ROWS_MAX} rows`, got: 'more' } : null
