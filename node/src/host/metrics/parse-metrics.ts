@@ -16,7 +16,7 @@ export interface Scrape {
 
 const SAMPLE = /^([a-zA-Z_:][\w:]*)(?:\{(.*)\})? (\S+)$/
 // With `\b`, a long run of letters in an untrusted line is scanned once, not once per letter.
-const LABEL = /\b(\w+)="([^"]*)"/g
+const LABEL = /\b(\w+)="([^"\\]*(?:\\.[^"\\]*)*)"/g
 
 /**
  * Parses the Prometheus text exposition format 0.0.4. It skips comments, samples with a timestamp
@@ -31,7 +31,7 @@ export function parseMetrics(text: string): Scrape {
     const pairs = [...labelText.matchAll(LABEL)]
     const labels = new Map(pairs.map(([, key = '', label = '']) => [key, label]))
     const series = byName.get(name) ?? []
-    series.push({ labels, value: Number(value) })
+    series.push({ labels, value: numberOf(value) })
     byName.set(name, series)
   }
   const samples = (name: string) => byName.get(name) ?? []
@@ -42,7 +42,9 @@ export function parseMetrics(text: string): Scrape {
         .filter((sample) => hasLabels(sample, labels))
         .reduce((sum, { value }) => sum + value, 0),
     buckets: (name) =>
-      new Map(samples(`${name}_bucket`).map(({ labels, value }) => [boundOf(labels), value])),
+      new Map(
+        samples(`${name}_bucket`).map(({ labels, value }) => [numberOf(labels.get('le')), value]),
+      ),
   }
 }
 
@@ -50,7 +52,7 @@ function hasLabels({ labels }: Sample, wanted: Readonly<Record<string, string>>)
   return Object.entries(wanted).every(([key, value]) => labels.get(key) === value)
 }
 
-function boundOf(labels: Sample['labels']): number {
-  const bound = labels.get('le')
-  return bound === '+Inf' ? Number.POSITIVE_INFINITY : Number(bound)
+/** Prometheus spells infinity `+Inf` and `-Inf`. */
+function numberOf(text: string | undefined): number {
+  return Number(text?.replace(/Inf$/, 'Infinity'))
 }
