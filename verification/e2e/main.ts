@@ -8,7 +8,7 @@ const USAGE = `usage: npm run e2e [-- SUITE] [OPTIONS]
 
   live-page       a validator's page in a headless Chromium, under load and faults; needs Chromium
   monitoring      rules and alerts under promtool, boards and alerts on a real testnet, the chart; needs micromamba and Go
-    infra-engine    the Pulumi program under the real engine against real API servers; needs micromamba and Go
+  infra-engine    the Pulumi program under the real engine against real API servers; needs micromamba and Go
   control-plane   the operator against a real API server and fake nodes; needs micromamba and Go
   pods            the image on real nodes in network namespaces; needs Linux, root, micromamba and system packages
   clouds          infra/'s example stack under load on real nodes in three clusters; needs Go and what pods needs

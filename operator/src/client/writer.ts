@@ -1,5 +1,5 @@
 import type { V1DeleteOptions, V1Eviction } from '@kubernetes/client-node'
-import type { Wire } from '../api/wire.ts'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
 import type { KubernetesObject, Manifest, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import type { ApiClient, ApiRequest } from './api-client.ts'
 import { isApiError } from './api-error.ts'
@@ -170,10 +170,7 @@ export class Writer {
    * Returns whether it goes.
    */
   async evict(pod: Pick<ObjectMetadata, 'name' | 'namespace' | 'uid'>): Promise<boolean> {
-    const metadata = {
-      name: pod.name,
-      ...(pod.namespace === undefined ? {} : { namespace: pod.namespace }),
-    }
+    const metadata = withoutUndefined<ObjectMetadata>({ name: pod.name, namespace: pod.namespace })
     if (this.#isInstead({ verb: 'evict', object: { kind: 'Pod', metadata } })) return true
     try {
       await this.#options.client.request({

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import { refusalNameOf, type RefusalCode } from '../../client/refusal-code.ts'
+import { refusalNameOf, type RefusalCode, type RefusalName } from '../../client/refusal-code.ts'
 import { type RpcMethod, rpcMethods, type WrittenResult } from '../../client/rpc-methods.ts'
 import { problemsOf } from '../../config/problems.ts'
 import { hexOf, bytesOfHash } from '@shardnet/protocol/primitives'
@@ -138,7 +138,7 @@ function sendTransaction(bytes: Uint8Array, context: CallContext): Promise<RpcRe
   })
 }
 
-function refused(code: string): RpcResult {
+function refused(code: RefusalName): RpcResult {
   return fault(rpcErrorCode.refused, `the transaction was refused: ${code}`, { code })
 }
 
