@@ -9,7 +9,7 @@ const TAG_BYTES = 16
 const OPTIONS = { authTagLength: TAG_BYTES }
 
 /**
- * On a Xeon at 2.0 GHz WebAssembly costs 7 us + 21 us per KiB and node:crypto 20 us + 3 us per KiB,
+ * On a slow core WebAssembly costs about 7 us + 21 us per KiB and node:crypto 20 us + 3 us per KiB,
  * so they meet near 768 bytes.
  */
 const NATIVE_FROM_BYTES = 768
