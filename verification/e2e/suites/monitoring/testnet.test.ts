@@ -122,7 +122,7 @@ describe('a real Prometheus on a real testnet', () => {
     await Promise.all(all.map(fires))
     // Cut off and not down: it answers, and is behind.
     await testnet.prometheus.untilSeries('instance:shardnet_behind:seconds{instance="0/3"} > 30', 1)
-    await isDrawn('No answer')
+    await isDrawn('Scrape failures')
     await isDrawn('Links shaped')
 
     await testnet.fault('clear')
