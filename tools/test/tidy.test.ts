@@ -282,7 +282,7 @@ describe('the rules fire on planted sources', () => {
         'node_modules/cli': { link: true, resolved: 'cli' },
         'node_modules/tool': {
           version: '1.0.0',
-          resolved: 'https://registry.example/tool.tgz',
+          resolved: 'file:tool.tgz',
           optionalDependencies: {
             'tool-linux': '1.0.0',
             'tool-darwin': '1.0.0',

@@ -1,5 +1,5 @@
 import { BOOK_FOLDER, LoadPod, TRACE_FOLDER } from '@shardnet/load-generator/pod'
-import { addressesIn, ClusterBook } from '@shardnet/node/cluster-book'
+import { addressesIn, ClusterAddressBook } from '@shardnet/node/cluster-book'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LoadTest } from '../../src/api/load-test.ts'
@@ -63,7 +63,7 @@ test('validators of other clusters are found by the gateways that a book names, 
   const [text = ''] = Object.values(map['data'] as Readonly<Record<string, string>>)
   const { httpHost } = LoadPod.parse(JSON.parse(containers[0].env[0].value))
   const shape = { shards: 2, validatorsPerShard: 4 }
-  const found = addressesIn(shape, httpHost, ClusterBook.parse(JSON.parse(text)))
+  const found = addressesIn(shape, httpHost, ClusterAddressBook.parse(JSON.parse(text)))
   assert.deepEqual(
     found.map(({ address }) => address),
     [0, 1, 2, 3]

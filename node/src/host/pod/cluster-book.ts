@@ -8,8 +8,8 @@ import type { PeerAddress } from '../../config/node-config.ts'
 import { parseJson, parseWith } from '../../config/problems.ts'
 import { Address, SeatNumber, ShardNumber } from '../../config/shapes.ts'
 
-/** Schema of a {@link ClusterBook}. */
-export const ClusterBook = z.strictObject({
+/** Schema of a {@link ClusterAddressBook}. */
+export const ClusterAddressBook = z.strictObject({
   format: z.literal(1),
   local: z.array(z.strictObject({ shard: ShardNumber, start: SeatNumber, count: z.int().min(1) })),
   gateways: z.array(
@@ -20,18 +20,18 @@ export const ClusterBook = z.strictObject({
  * The address book of one Kubernetes cluster: `local` validators are found by their DNS names, and
  * those in other clusters at their `gateways`.
  */
-export type ClusterBook = z.infer<typeof ClusterBook>
+export type ClusterAddressBook = z.infer<typeof ClusterAddressBook>
 
 /**
  * Merges the JSON files of a folder, as a large network has several; null if there is none.
  * @throws ConfigError if one of them is invalid.
  */
-export async function mountedBook(folder: string): Promise<ClusterBook | null> {
+export async function mountedBook(folder: string): Promise<ClusterAddressBook | null> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.json'))
   const books = await Promise.all(
     names.map(async (name) => {
       const source = join(folder, name)
-      return parseWith(source, ClusterBook, parseJson(source, await readText(source)))
+      return parseWith(source, ClusterAddressBook, parseJson(source, await readText(source)))
     }),
   )
   if (books.length === 0) return null
@@ -47,7 +47,7 @@ export async function mountedBook(folder: string): Promise<ClusterBook | null> {
 export function addressesIn(
   { shards, validatorsPerShard }: Pick<Genesis, 'shards' | 'validatorsPerShard'>,
   byName: string,
-  book: ClusterBook | null,
+  book: ClusterAddressBook | null,
 ): readonly PeerAddress[] {
   const all = Array.from({ length: shards }, (_, shard) => {
     return { shard, start: 0, count: validatorsPerShard }

@@ -193,6 +193,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     faults: drawFaultPlan(new Random(seed, 'fault plan'), kind, epochs),
     isFrozen: new Random(seed, 'frozen').chance(FROZEN_SHARE),
     hasTableFilling: new Random(seed, 'crowded').chance(TABLE_FILLING_SHARE),
+    // The label seeds the stream: another one would change what every seed runs.
     byzantine: drawByzantineKind(new Random(seed, 'liars')),
     faultPhaseMs,
     targetHeight: epochs.isFocused ? 15 : shards === 1 ? 40 : random.pick([15, 25, 40]),
