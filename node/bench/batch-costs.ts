@@ -34,6 +34,7 @@ const RULES = {
   networkTag: networkTagOf(NETWORK_ID),
   slotFirst: 0,
   slotEnd: 65_536,
+  ownerKey: null,
   payloadBytesMax: 0,
 }
 

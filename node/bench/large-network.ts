@@ -42,8 +42,9 @@ export async function saveLargeNetwork(folder: string, layout: NetworkLayout): P
   const { shards, validatorsPerShard, accountsPerShard: perShard } = layout
   const table = accountTableOf(layout)
   const accounts = { perShard, balance: '1000000', tableHash: accountTableHashOf(table) }
-  const draft = draftGenesis({ seed: SEED, shards, validatorsPerShard, accounts })
-  const keys = committeeKeysOf(createRootSecret(), 0, validatorsPerShard)
+  const rootSecret = createRootSecret()
+  const draft = draftGenesis({ seed: SEED, shards, validatorsPerShard, accounts, rootSecret })
+  const keys = committeeKeysOf(rootSecret, 0, validatorsPerShard)
   const others = Array.from({ length: shards - 1 }, (_, index) => ({
     shard: index + 1,
     members: keys.map(fillerMember),

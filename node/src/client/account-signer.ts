@@ -6,10 +6,12 @@ import {
   type CellOperation,
   type DealTerms,
   encodeLock,
+  encodeReshardRequest,
   encodeTransfer,
   NONCE_WINDOW,
   SIGNATURE_BYTES,
   type Payee,
+  type ReshardRequest,
 } from '@shardnet/protocol/wire'
 
 /** DER in front of a raw ed25519 seed (RFC 8410). */
@@ -89,6 +91,11 @@ export class AccountSigner {
     lock: { readonly terms: DealTerms; readonly index: number },
   ): Uint8Array {
     return this.#signed(encodeLock(this.#headerOf(terms), lock))
+  }
+
+  /** A resharding request or its cancel, for shard 0. The seed has to be `ownerSeedOf(root)`. */
+  reshardRequest(request: ReshardRequest): Uint8Array {
+    return this.#signed(encodeReshardRequest(this, request))
   }
 
   /** The key of a named cell in the account's own slot, which is always of its shard. */

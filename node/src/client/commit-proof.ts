@@ -29,6 +29,7 @@ export interface ProofProblem {
     | 'wrongRoot'
     | 'malformed'
     | 'tooOld'
+    | 'resharded'
     | 'noProof'
   /** For people; never has text that the validator chose. */
   readonly reason: string

@@ -25,6 +25,7 @@ export {
   type Proved,
   verifyAccount,
   verifyCell,
+  verifyDrain,
   verifyTransaction,
 } from './light-client.ts'
 export { agreedOutcome, awaitOutcome, type TransactionOutcome } from './outcome.ts'

@@ -9,6 +9,9 @@ import {
 import { bytesOfHex, decodeWith, equalBytes, type Hash, hexOf } from '@shardnet/protocol/primitives'
 import {
   type BlockHeader,
+  type Drain,
+  isLastRound,
+  systemKeyOf,
   isWithoutTrace,
   ownerOfSlot,
   type ResultName,
@@ -91,7 +94,7 @@ export async function verifyAccount(
   trust: Trust,
   source: ProofSource,
 ): Promise<Proved<{ readonly account: Account | null }> | ProofProblem> {
-  const found = await fetchState('account', address, trust, source)
+  const found = await fetchLiveState('account', address, trust, source)
   if (found.kind === 'invalid') return found
   const { header, bytes } = found
   const proof = decodeWith(bytes, readAccountProof)
@@ -111,7 +114,7 @@ export async function verifyCell(
   trust: Trust,
   source: ProofSource,
 ): Promise<Proved<{ readonly value: Uint8Array }> | ProofProblem> {
-  const found = await fetchState('cell', key, trust, source)
+  const found = await fetchLiveState('cell', key, trust, source)
   if (found.kind === 'invalid') return found
   const { header, bytes } = found
   const proof = decodeWith(bytes, readCellProof)
@@ -119,6 +122,23 @@ export async function verifyCell(
   const verdict = verifyCellProof(proof.value, header.executed.roots.state)
   if (verdict.kind === 'invalid' || !equalBytes(proof.value.key, key)) return WRONG_ROOT
   return { kind: 'proved', header, value: verdict.value }
+}
+
+/**
+ * Fetches and verifies where a shard stands in a resharding; `drain` is null if it never began one.
+ * Shard 0's rounds `open` and `decided` are the outcome of that attempt for good.
+ * @throws RpcCallError if the validator is unreachable.
+ */
+export async function verifyDrain(
+  shard: number,
+  trust: Trust,
+  source: ProofSource,
+): Promise<Proved<{ readonly drain: Drain | null }> | ProofProblem> {
+  const key = systemKeyOf(shard, trust.committees.length, shard)
+  const found = await fetchState('cell', key, trust, source)
+  if (found.kind === 'invalid') return found
+  const { header } = found
+  return { kind: 'proved', header, drain: header.executed.roots.drain ?? null }
 }
 
 interface TransactionFact {
@@ -161,6 +181,17 @@ const WRONG_ROOT = invalid('wrongRoot', 'the proof does not lead from this key t
 
 /** The header is checked; the bytes are said to be a proof under its state root. */
 type StateAnswer = Proved<{ readonly bytes: Uint8Array }>
+
+/** A drained shard goes on signing fresh headers, over a state that its successor changes. */
+async function fetchLiveState(
+  ...question: Parameters<typeof fetchState>
+): Promise<StateAnswer | ProofProblem> {
+  const found = await fetchState(...question)
+  if (found.kind === 'invalid') return found
+  const { drain } = found.header.executed.roots
+  if (!isLastRound(drain, found.header.shard)) return found
+  return invalid('resharded', `the shard has drained for the network ${drain.successor}`)
+}
 
 /**
  * A validator proves its present state alone, which a header shows some blocks later or never. The

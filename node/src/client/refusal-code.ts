@@ -19,6 +19,9 @@ export const refusalCode = {
   UNKNOWN_PAYER: 14,
   OUTBOX_FULL: 15,
   NOT_VOTING: 16,
+  NOT_OWNER: 17,
+  RESERVED_KEY: 18,
+  RESHARDING: 19,
 } as const
 
 /** The name of a refusal, as JSON-RPC, metrics and reports show it. */

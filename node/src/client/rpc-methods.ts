@@ -4,6 +4,7 @@ import { TRANSACTION_BYTES_MAX } from '@shardnet/protocol/wire'
 import { GenesisDocument } from '../config/genesis-document.ts'
 import { dealMethods, dealOfLock } from './deal-methods.ts'
 import { proofMethods } from './proof-methods.ts'
+import { reshardingStatus } from './resharding-methods.ts'
 import { amount, bits, bytes32, bytesUpTo, hash, hex, listOf, whole } from './rpc-shapes.ts'
 
 /**
@@ -60,6 +61,7 @@ const methods = {
             '`epoch` for a voter; the next one for an observer that may vote then, else null',
           ),
         notReady: z.string().nullable().describe('the reason of `/readyz`, null when ready'),
+        ...reshardingStatus(),
       }),
     ),
   },

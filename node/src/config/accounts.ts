@@ -47,10 +47,16 @@ function accountSeedWith(preimage: Buffer, shard: number, index: number): Uint8A
   return hash('sha256', preimage, 'buffer')
 }
 
-/** The slot of account `index`; accounts are assigned round-robin to their shard's slots. */
+/**
+ * The slot of account `index` of a first generation's shard. The index counts with its 16 bits
+ * reversed (the van der Corput sequence), so any number of accounts lies evenly over the shard's
+ * slots, and each shard of a successor gets its share.
+ */
 export function accountSlot(shard: number, shards: number, index: number): number {
   const { first, end } = slotRangeOf(shard, shards)
-  return first + (index % (end - first))
+  let reversed = 0
+  for (let bit = 0; bit < 16; bit++) reversed = (reversed << 1) | ((index >> bit) & 1)
+  return first + Math.floor((reversed * (end - first)) / 65_536)
 }
 
 const KEYS_PER_CALL = 4_096
@@ -127,7 +133,7 @@ function tableFile(folder: string, tableHash: Hash): string {
 function planHashOf({ seed, shards, perShard }: AccountPlan): Hash {
   const text = new TextEncoder().encode(seed)
   const writer = new ByteWriter(16 + text.length).u16(shards).u32(perShard).sized(text)
-  return domainHash('shardnet/account-plan/v1', writer.finish())
+  return domainHash('shardnet/account-plan/v2', writer.finish())
 }
 
 async function readCached(folder: string, pointer: string): Promise<CachedAccountTable | null> {

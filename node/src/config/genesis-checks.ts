@@ -23,8 +23,18 @@ export function genesisProblems(document: unknown, shaped?: Committees): Problem
   const accounts = shape.accounts.safeParse(fields['accounts'])
   const seats = shape.validatorsPerShard.safeParse(fields['validatorsPerShard'])
   const problems = contradictionsOf(fields['protocol'], 'protocol')
-  if (shards.success && accounts.success) {
-    problems.push(...supplyProblems(shards.data, accounts.data.perShard, accounts.data.balance))
+  if (accounts.success) {
+    const { shards: funded, perShard, balance } = accounts.data
+    problems.push(...supplyProblems(funded, perShard, balance))
+    if (fields['predecessor'] === undefined && shards.success && funded !== shards.data) {
+      const expected = `${shards.data} (shards of a network without a predecessor)`
+      problems.push({ path: 'accounts.shards', expected, got: textOf(funded) })
+    }
+  }
+  const hasEpochs = Reflect.get(Object(fields['protocol']), 'epochBlocks') !== 0
+  if (fields['predecessor'] !== undefined && !hasEpochs) {
+    const expected = 'above 0, because a successor begins with a snapshot'
+    problems.push({ path: 'protocol.epochBlocks', expected, got: '0' })
   }
   if (committees !== undefined) {
     problems.push(...repeatedKeys(committees))

@@ -34,17 +34,26 @@ const SEED_CHARACTERS_MAX = 256
  */
 export const GenesisDocument = z
   .strictObject({
-    format: z.literal(3).describe('Version of this document.'),
+    format: z.literal(4).describe('Version of this document.'),
     instance: hexText(INSTANCE_BYTES).describe('Tells two runs of one seed apart.'),
     seed: z
       .string()
       .min(1)
       .max(SEED_CHARACTERS_MAX)
       .describe('Public: accounts and workload come from it.'),
+    ownerKey: hexText(PEER_KEY_BYTES).describe('The ed25519 key that may ask for a resharding.'),
+    predecessor: hexText(32)
+      .optional()
+      .describe('Id of the network whose ledger this one inherits; absent in a first generation.'),
     shards: z.int().min(1).max(SHARDS_MAX),
     validatorsPerShard: z.int().min(VALIDATORS_PER_SHARD_MIN).max(VALIDATORS_PER_SHARD_MAX),
     protocol: ProtocolParameters,
     accounts: z.strictObject({
+      shards: z
+        .int()
+        .min(1)
+        .max(SHARDS_MAX)
+        .describe('Of the first generation, which funded them.'),
       perShard: z.int().min(1).max(1_000_000),
       balance: z
         .string()

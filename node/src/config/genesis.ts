@@ -18,7 +18,13 @@ import { provePossession } from './possession.ts'
 import { ConfigError, parseJson, problemsOf } from './problems.ts'
 import type { ProtocolParameters } from './protocol-parameters.ts'
 import type { Secret } from './secret.ts'
-import { shardSecretOf, validatorKeysOf, type ValidatorKeys } from './validator-keys.ts'
+import {
+  ownerSeedOf,
+  peerKeyOfSeed,
+  shardSecretOf,
+  validatorKeysOf,
+  type ValidatorKeys,
+} from './validator-keys.ts'
 
 /** The epoch of the committees in a genesis. */
 export const GENESIS_EPOCH = 0
@@ -27,6 +33,7 @@ export const GENESIS_EPOCH = 0
 const EARLIER_FORMATS = new Map<unknown, string>([
   [1, '1, from before epochs'],
   [2, '2, from before deals'],
+  [3, '3, from before resharding'],
 ])
 
 /** The last genesis whose fields were in order, by the hash of its text. */
@@ -61,7 +68,7 @@ export function parseUnprovenGenesis(text: string, source = 'genesis'): Genesis 
   const earlier = EARLIER_FORMATS.get(Reflect.get(Object(document), 'format'))
   if (earlier !== undefined) {
     const got = `${earlier}; its data is left as it is: start the program that made it, or a new testnet`
-    throw new ConfigError(source, [{ path: 'format', expected: '3', got }])
+    throw new ConfigError(source, [{ path: 'format', expected: '4', got }])
   }
   const parsed = GenesisDocument.safeParse(document)
   const shapeProblems = parsed.success ? [] : problemsOf(parsed.error, document)
@@ -81,9 +88,12 @@ export function networkIdOf(genesis: Genesis): Hash {
   const seed = new TextEncoder().encode(genesis.seed)
   const writer = new ByteWriter(256 + seed.length)
   writer.u32(genesis.format).raw(bytesOfHex(genesis.instance)).sized(seed)
+  writer.raw(bytesOfHex(genesis.ownerKey))
+  writer.optional(genesis.predecessor ?? null, (to, id) => to.raw(bytesOfHex(id)))
   writer.u16(genesis.shards).u16(genesis.validatorsPerShard)
   writeProtocol(writer, genesis.protocol)
   writer
+    .u16(genesis.accounts.shards)
     .u32(genesis.accounts.perShard)
     .u64(balanceOf(genesis))
     .raw(bytesOfHex(genesis.accounts.tableHash))
@@ -96,8 +106,6 @@ export function networkIdOf(genesis: Genesis): Hash {
     })
     hasher.update(committee.finish())
   }
-  // Last, and nothing for `direct`: networks from before this field keep their ids.
-  if (genesis.protocol.routing === 'xor') hasher.update(Uint8Array.of(1))
   return hasher.digest('hex') as Hash
 }
 
@@ -106,6 +114,7 @@ function writeProtocol(writer: ByteWriter, protocol: ProtocolParameters): void {
   writer.u32(protocol.batchBytesMax).u32(protocol.batchAgeMs).u32(protocol.payloadBytesMax)
   writer.u32(protocol.outboxWindow).u32(protocol.networkDelayMs)
   writer.u32(protocol.epochBlocks).u64(protocol.epochBytes)
+  writer.u8(protocol.routing === 'xor' ? 1 : 0)
 }
 
 /** What each account of the table holds before the first block. */
@@ -115,7 +124,7 @@ export function balanceOf(genesis: Genesis): number {
 
 /** Sum of all balances over all shards; at most 2^53 - 1, so plain numbers are exact everywhere. */
 export function supplyOf(genesis: Genesis): number {
-  return genesis.shards * genesis.accounts.perShard * balanceOf(genesis)
+  return genesis.accounts.shards * genesis.accounts.perShard * balanceOf(genesis)
 }
 
 /** The committee of a shard in the first epoch. */
@@ -139,7 +148,7 @@ export function contextOf(genesis: Genesis, shard: number): Hash {
   return contextHashOf(networkIdOf(genesis), shard, GENESIS_EPOCH, committeeHash)
 }
 
-/** The input of {@link createGenesis}. All validator keys derive from `rootSecret`. */
+/** The input of {@link createGenesis}. The keys of owner and validators derive from `rootSecret`. */
 export interface GenesisOptions {
   /** 32 hexadecimal characters; random when absent. */
   readonly instance?: string
@@ -147,7 +156,11 @@ export interface GenesisOptions {
   readonly shards: number
   readonly validatorsPerShard: number
   readonly protocol?: Partial<ProtocolParameters>
+  /** Makes it a successor of that network, whose `seed` and `accounts` it has to repeat. */
+  readonly predecessor?: string
   readonly accounts: {
+    /** Of the first generation; `shards` by default. */
+    readonly shards?: number
     readonly perShard: number
     readonly balance: string
     readonly tableHash: Hash
@@ -181,7 +194,7 @@ export function createGenesis(options: GenesisOptions): GenesisWithKeys {
  * in parallel.
  * @throws ConfigError with all problems at once.
  */
-export function draftGenesis(options: Omit<GenesisOptions, 'rootSecret'>): Genesis {
+export function draftGenesis(options: GenesisOptions): Genesis {
   const {
     instance = hexOf(randomBytes(INSTANCE_BYTES)),
     seed,
@@ -189,12 +202,14 @@ export function draftGenesis(options: Omit<GenesisOptions, 'rootSecret'>): Genes
     validatorsPerShard,
   } = options
   const document = {
-    format: 3 as const,
+    format: 4 as const,
     instance,
     seed,
     shards,
     validatorsPerShard,
-    accounts: options.accounts,
+    ownerKey: hexOf(peerKeyOfSeed(ownerSeedOf(options.rootSecret).reveal())),
+    ...(options.predecessor === undefined ? {} : { predecessor: options.predecessor }),
+    accounts: { shards, ...options.accounts },
     protocol: { ...options.protocol },
     committees: [],
   }

@@ -38,6 +38,7 @@ export {
   loadValidatorKeys,
   peerKeyOfSeed,
   saveValidatorKeys,
+  ownerSeedOf,
   shardSecretOf,
   validatorKeysOf,
   type ValidatorKeys,

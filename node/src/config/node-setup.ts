@@ -1,4 +1,4 @@
-import type { Hash } from '@shardnet/protocol/primitives'
+import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
 import { loadShardAccounts } from './accounts.ts'
 import { networkIdOf, parseUnprovenGenesis } from './genesis.ts'
 import type { Genesis } from './genesis-document.ts'
@@ -103,5 +103,7 @@ export function formRulesOf({ config, genesis, networkId }: NodeSetup): FormRule
     slotFirst: slots.first,
     slotEnd: slots.end,
     payloadBytesMax: genesis.protocol.payloadBytesMax,
+    // Without epochs there is no snapshot that a successor could start from.
+    ownerKey: genesis.protocol.epochBlocks === 0 ? null : bytesOfHex(genesis.ownerKey),
   }
 }

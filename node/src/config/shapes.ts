@@ -1,7 +1,7 @@
 import { z } from 'zod'
+import { SHARDS_MAX } from '@shardnet/protocol/wire'
 
-/** The most shards of a testnet. */
-export const SHARDS_MAX = 1_024
+export { SHARDS_MAX }
 /** The most validators of a shard. */
 export const VALIDATORS_PER_SHARD_MAX = 512
 /** The smallest committee that tolerates a faulty member: n = 3f + 1 with f = 1. */

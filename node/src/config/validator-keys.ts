@@ -36,6 +36,11 @@ export function shardSecretOf(root: Secret, shard: number): Secret {
   return derive(root, 'shard', shard)
 }
 
+/** Derives the ed25519 seed of the genesis's `ownerKey`, which signs resharding requests. */
+export function ownerSeedOf(root: Secret): Secret {
+  return derive(root, 'owner', 0)
+}
+
 /**
  * Keys of one validator from its shard's secret (HKDF-SHA-256, RFC 5869; BLS key generation of the
  * IETF draft).

@@ -1,4 +1,5 @@
 import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
+import { DRAIN_ROUND_NAMES } from '@shardnet/protocol/wire'
 import { refusalCode } from '../client/refusal-code.ts'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { LiveStats } from './live/live-stats.ts'
@@ -68,6 +69,10 @@ export class LocalApi implements ValidatorApi {
       epoch: replica.parameters.epoch,
       votesFromEpoch: votingEpochOf(replica),
       notReady: this.#parts.joining() ?? this.#notReady() ?? this.#observing(),
+      accounts: ledger.accountCount,
+      drain: this.#drain(),
+      standby: null,
+      inherited: null,
     }
   }
 
@@ -120,6 +125,14 @@ export class LocalApi implements ValidatorApi {
   /** A block got its prepare certificate. */
   announcePrepared(notice: PreparedNotice): void {
     for (const listener of this.#preparedListeners) listener(notice)
+  }
+
+  #drain(): ValidatorStatus['drain'] {
+    const { ledger } = this.#parts
+    if (ledger.roots.drain === undefined) return null
+    const { attempt, round, successor, escrows, overfullShard } = ledger.roots.drain
+    const waitsFor = ledger.drainWaitsFor()
+    return { attempt, round: DRAIN_ROUND_NAMES[round], successor, escrows, overfullShard, waitsFor }
   }
 
   /**

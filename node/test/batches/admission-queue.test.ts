@@ -67,6 +67,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
         networkTag: networkTagOf(NETWORK_ID),
         slotFirst: 0,
         slotEnd: 65_536,
+        ownerKey: null,
         payloadBytesMax: 0,
       },
       batchBytesMax,

@@ -46,6 +46,7 @@ test("a deal takes the first payer's next nonce and 200 heights, and its locks p
     networkTag: networkTagOf(NETWORK_ID),
     slotFirst: 0,
     slotEnd: 65_536,
+    ownerKey: null,
     payloadBytesMax: 0,
   }
   const locks = [

@@ -37,6 +37,10 @@ function data(timeMs: number, notReady: string | null = null): Record<string, un
     executedHeight: 7,
     epoch: 2,
     votesFromEpoch: 2,
+    accounts: 3,
+    drain: null,
+    standby: null,
+    inherited: null,
     notReady,
   }
   const reading = readingOf(stats, { timeMs, status })

@@ -26,7 +26,7 @@ export const NETWORK: WrittenResult<'shardnet_getNetwork'> = {
   validatorsPerShard: 7,
   parameters: {
     protocol: DEFAULT_PROTOCOL,
-    accounts: { perShard: 10, balance: '1000', tableHash: NETWORK_ID },
+    accounts: { shards: 2, perShard: 10, balance: '1000', tableHash: NETWORK_ID },
     seed: 'test',
     instance: '00'.repeat(16),
   },
@@ -91,6 +91,10 @@ export class FakeApi implements ValidatorApi {
       executedHeight: this.height,
       epoch: 0,
       votesFromEpoch: 0,
+      accounts: 3,
+      drain: null,
+      standby: null,
+      inherited: null,
       notReady: this.notReady,
     }
   }

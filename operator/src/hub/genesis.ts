@@ -63,6 +63,7 @@ export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
     validatorsPerShard,
     protocol,
     accounts: { ...accounts, tableHash: table.hash },
+    rootSecret: new Secret(Buffer.from(rootSecret, 'hex')),
   })
   return buildCommittees(draft, rootSecret, async (networkId, proven) => {
     const genesis = await pipeline(genesisText(draft, proven), createGzip(), buffer)

@@ -58,6 +58,8 @@ export interface ReplicaOptions {
   /** Our seat in the committee of `shard`. */
   readonly self: number
   readonly genesisRoots: Roots
+  /** Whether the state at height 0 comes from a predecessor network. */
+  readonly isSuccessor?: boolean
   readonly batchBytesMax: number
   readonly timing: Timing
   readonly epochLimits: EpochLimits

@@ -33,6 +33,7 @@ import { type AfterPersist, StepOutput } from './state/step-output.ts'
 import { ProposerStats } from './state/proposer-stats.ts'
 import { UplinkLoad } from './state/uplink-load.ts'
 import { Handover } from './state/handover.ts'
+import { startProgressOf } from './state/epoch-progress.ts'
 import { genesisOrdering, type Ordering } from './state/ordering.ts'
 import type { EpochStart } from '../wire/epoch-link.ts'
 
@@ -264,9 +265,10 @@ export class Replica {
 /** The parts that begin anew with each epoch. */
 function createEpochParts(parameters: ReplicaParameters, carried: Partial<Ordering>) {
   const { base, size, committees } = parameters
+  const epoch = startProgressOf(parameters)
   return {
     parameters,
-    tree: new BlockTree(base, { ...genesisOrdering(size, committees.length), ...carried }),
+    tree: new BlockTree(base, { ...genesisOrdering(size, committees.length), ...carried, epoch }),
     certificates: new CertificateStore(base),
     votes: new BallotBox(),
     partials: new VoteAggregator(),

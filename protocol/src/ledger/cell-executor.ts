@@ -48,7 +48,7 @@ export class CellExecutor {
     if (row === NO_ROW) {
       // mutant: cheap-cell
       if (operation.feePaid < CELL_CREATION_FEE) return resultCode.insufficient
-      if (this.#cells.freeRows === 0) return resultCode.full
+      if (this.#cells.clientPlaces === 0) return resultCode.full
     }
     const written = row === NO_ROW ? this.#cells.findOrAdd(view, key) : row
     this.#cells.setValue(written, bytes, parts + expected, value)

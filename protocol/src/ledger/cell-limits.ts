@@ -1,3 +1,5 @@
+import { SHARDS_MAX } from '../wire/committee.ts'
+
 /**
  * The least fee of a transaction that creates a cell, because cells are never removed. Writing to
  * an existing cell has no least fee.
@@ -5,7 +7,10 @@
 export const CELL_CREATION_FEE = 100
 
 /**
- * Most cells of a shard. With its key, hashes and index entries a cell takes 262 bytes, so all of
- * them take at most 17 MB of a validator's memory, and 11 MB of its checkpoint.
+ * Most cells of a shard's clients. With its key, hashes and index entries a cell takes 262 bytes,
+ * so all of them take at most 17 MB of a validator's memory, and 11 MB of its checkpoint.
  */
 export const CELLS_MAX = 65_536
+
+/** System cells have places of their own, so that a full shard can be resharded. */
+export const CELL_ROWS_MAX = CELLS_MAX + SHARDS_MAX

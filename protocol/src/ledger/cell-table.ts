@@ -1,7 +1,7 @@
 import { must } from '../primitives/errors.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
-import { CELL_VALUE_BYTES_MAX } from '../wire/cell-form.ts'
-import { CELLS_MAX } from './cell-limits.ts'
+import { CELL_VALUE_BYTES_MAX, isSystemKey } from '../wire/cell-form.ts'
+import { CELL_ROWS_MAX, CELLS_MAX } from './cell-limits.ts'
 import { grown, KeyTable, NO_ROW, type Row } from './key-table.ts'
 
 /** A shard without cells should cost nothing. */
@@ -15,9 +15,22 @@ export class CellTable extends KeyTable {
   lengths = new Uint8Array(FIRST_CAPACITY)
   /** Row r's value starts at 128 r. */
   values = new Uint8Array(FIRST_CAPACITY * CELL_VALUE_BYTES_MAX)
+  #clientCount = 0
 
   constructor(hash: KeyedHash) {
-    super(hash, FIRST_CAPACITY, CELLS_MAX)
+    super(hash, FIRST_CAPACITY, CELL_ROWS_MAX)
+  }
+
+  /** Cells that clients can still create. */
+  get clientPlaces(): number {
+    return CELLS_MAX - this.#clientCount
+  }
+
+  override findOrAdd(view: DataView, offset: number): Row {
+    const { count } = this
+    const row = super.findOrAdd(view, offset)
+    if (this.count > count && !isSystemKey(view, offset)) this.#clientCount += 1
+    return row
   }
 
   /** The row's value in place; a view that the next write or growth makes stale. */

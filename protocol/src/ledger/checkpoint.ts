@@ -1,7 +1,7 @@
 import type { Outbox } from '../crossshard/outbox.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must } from '../primitives/errors.ts'
-import type { Roots } from '../wire/block.ts'
+import { writeRoots, type Roots } from '../wire/block.ts'
 import { CELL_KEY_BYTES } from '../wire/cell-form.ts'
 import { addressEntriesOf, PAGE_ROWS, valueEntriesOf } from './account-pages.ts'
 import type { AccountTable } from './account-table.ts'
@@ -12,7 +12,7 @@ import type { PairTable } from './pair-table.ts'
 import type { EscrowTable } from './escrow-table.ts'
 import { ENTRY_KIND, joinEntries, STATE_FORMAT_VERSION } from './state-entry.ts'
 import type { StateChanges, StateEntry } from './state-entry.ts'
-import type { ExecutedState } from './transaction-executor.ts'
+import type { ExecutedState } from './executed-state.ts'
 
 const SLICE_ENTRIES = 4_096
 
@@ -129,7 +129,7 @@ export class Checkpoint {
       .u16(shard)
       .u16(shards)
       .u64(height)
-    writer.hash(roots.state).hash(roots.outbox).hash(roots.result)
+    writeRoots(writer, roots)
     return { key: Uint8Array.of(ENTRY_KIND.head), value: writer.finish() }
   }
 

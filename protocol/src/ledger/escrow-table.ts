@@ -81,6 +81,10 @@ export class EscrowTable {
     return this.#places
   }
 
+  get count(): number {
+    return this.#entries.size
+  }
+
   get isFull(): boolean {
     return this.#entries.size >= this.#placesMax
   }

@@ -53,6 +53,10 @@ export function executeImport(
       executor.deals.onMessage(message, height)
       continue
     }
+    if (kind === outboxMessageKind.marker) {
+      executor.drain.onMarker(arena.bytes.subarray(at, at + OUTBOX_MESSAGE_BYTES))
+      continue
+    }
     // mutant: redeemed-twice
     executor.credit(arena.view, at + MESSAGE_PAYEE, amount)
     // mutant: return-as-credit

@@ -15,6 +15,7 @@ export {
   verifyCellProof,
   writeCellProof,
 } from './cell-proof.ts'
+export { checkReshardRequest } from './drain-executor.ts'
 export { joinEntries, type StateChanges, type StateEntry, StateStoreError } from './state-entry.ts'
 export { type CommittedBatch, type CommittedBlock, type ExecutedBlock } from './executed-block.ts'
 export { type FrozenState } from './frozen-state.ts'

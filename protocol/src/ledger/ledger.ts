@@ -30,7 +30,8 @@ import type { StateChanges, StateEntry } from './state-entry.ts'
 import { accountAt, StateProver } from './state-prover.ts'
 import { StateTree } from './state-tree.ts'
 import { loadState } from './stored-state.ts'
-import { TransactionExecutor, type ExecutedState } from './transaction-executor.ts'
+import type { ExecutedState } from './executed-state.ts'
+import { TransactionExecutor } from './transaction-executor.ts'
 
 /** Messages of a pair with what proves them under the outbox root of one executed height. */
 export interface BundleRange {
@@ -145,7 +146,7 @@ export class Ledger {
     return this.#roots
   }
 
-  /** Executes the next committed block: imports by source, batches as named, deadlines. */
+  /** Executes the next committed block: imports by source, batches as named, deadlines, drain. */
   executeBlock(block: CommittedBlock): ExecutedBlock {
     mustHold(block.height === this.#height + 1, 'blocks execute in order')
     this.#accounts.beginBlock()
@@ -164,7 +165,7 @@ export class Ledger {
       return outcome
     })
     // mutant: deadline-in-closing
-    if (!block.isClosing) this.#executor.deals.timeOut(block.height)
+    if (!block.isClosing) this.#endBlock(block.height)
     this.#height = block.height
     this.#roots = this.#seal(resultRootOf(this.#roots.result, batchesRootOf(resultLeaves)))
     this.#checkpoint.noteTouched()
@@ -178,6 +179,7 @@ export class Ledger {
       batches,
       credits,
       decisions: this.#executor.deals.takeDecisions(),
+      ...this.#drainField(),
     }
     return {
       height,
@@ -195,6 +197,11 @@ export class Ledger {
 
   escrowSummary(): EscrowSummary {
     return this.#escrows.summary()
+  }
+
+  /** The shards that the next round of a drain waits for; `roots.drain` has the round. */
+  drainWaitsFor(): number[] {
+    return this.#executor.drain.waitsFor()
   }
 
   accountOf(address: Uint8Array): Account | null {
@@ -337,11 +344,24 @@ export class Ledger {
     return { author, sequence, ...this.#executor.executeBatch(body, height) }
   }
 
+  /** In a stopped shard every escrow is overdue. */
+  #endBlock(height: number): void {
+    const { deals, drain } = this.#executor
+    deals.timeOut(drain.isStopped ? Infinity : height)
+    drain.advance()
+  }
+
   #seal(result: Hash): Roots {
     this.#tree.update()
     this.#cellTree.update()
     const state = stateRootOf(this.#tree.root(), this.#cellTree.root())
-    return { state, outbox: this.#pairs.seal(this.#height, this.#escrows.seal()), result }
+    const outbox = this.#pairs.seal(this.#height, this.#escrows.seal())
+    return { state, outbox, result, ...this.#drainField() }
+  }
+
+  #drainField(): Pick<Roots, 'drain'> {
+    const { drain } = this.#executor.drain
+    return drain === undefined ? {} : { drain }
   }
 
   /** Whether the slot in front of a key is this shard's. */

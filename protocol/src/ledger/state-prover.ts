@@ -8,7 +8,7 @@ import type { CellTree } from './cell-tree.ts'
 import { placeOf } from './key-trie.ts'
 import type { KeyBranch } from './key-walk.ts'
 import type { StateTree } from './state-tree.ts'
-import type { ExecutedState } from './transaction-executor.ts'
+import type { ExecutedState } from './executed-state.ts'
 
 /**
  * Makes proofs of what the state says about keys of its own shard, under the root over both of its

@@ -4,12 +4,12 @@ import { ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import { joinBytes } from '../primitives/bytes.ts'
 import type { Hash } from '../primitives/hash.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
-import type { Roots } from '../wire/block.ts'
+import { readRoots, type Roots } from '../wire/block.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../wire/outbox-message.ts'
 import { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX } from '../wire/cell-form.ts'
 import { StoredAccounts } from './account-pages.ts'
 import { AccountTable } from './account-table.ts'
-import { CELLS_MAX } from './cell-limits.ts'
+import { CELL_ROWS_MAX } from './cell-limits.ts'
 import { CellTable } from './cell-table.ts'
 import {
   ENTRY_KIND,
@@ -21,7 +21,7 @@ import type { LedgerParameters } from './ledger-parameters.ts'
 import { PairTable } from './pair-table.ts'
 import { decodeEscrow } from './escrow.ts'
 import { EscrowTable } from './escrow-table.ts'
-import type { ExecutedState } from './transaction-executor.ts'
+import type { ExecutedState } from './executed-state.ts'
 
 /** A state as it was stored, with the roots that it must lead to. */
 export interface LoadedState extends ExecutedState {
@@ -103,17 +103,14 @@ function readHead(
     reader.u16() === parameters.shard &&
     reader.u16() === parameters.shards
   if (!isOurs) throw new StateStoreError('the state is of another network or shard')
-  return {
-    height: reader.u64(),
-    roots: { state: reader.hash(), outbox: reader.hash(), result: reader.hash() },
-  }
+  return { height: reader.u64(), roots: readRoots(reader) }
 }
 
 function readCell(cells: CellTable, key: Uint8Array, value: Uint8Array): void {
   if (value.length === 0 || value.length > CELL_VALUE_BYTES_MAX)
     throw new StateStoreError('a cell has another length')
   const view = new DataView(key.buffer, key.byteOffset, CELL_KEY_BYTES)
-  if (cells.freeRows === 0) throw new StateStoreError(`more than ${CELLS_MAX} cells are stored`)
+  if (cells.freeRows === 0) throw new StateStoreError(`more than ${CELL_ROWS_MAX} cells are stored`)
   cells.setValue(cells.findOrAdd(view, 0), value, 0, value.length)
 }
 

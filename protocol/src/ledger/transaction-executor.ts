@@ -7,6 +7,7 @@ import {
   outboxMessageKind,
   type OutboxMessage,
 } from '../wire/outbox-message.ts'
+import { reshardRequestAt } from '../wire/reshard-request.ts'
 import { resultCode, type ResultCode } from '../wire/result-code.ts'
 import {
   ADDRESS_BYTES,
@@ -22,13 +23,13 @@ import {
 import { transactionKind } from '../wire/transaction-kind.ts'
 import { NO_ACCOUNT, type AccountRow, type AccountTable } from './account-table.ts'
 import { CellExecutor } from './cell-executor.ts'
-import type { CellTable } from './cell-table.ts'
 import { DealExecutor } from './deal-executor.ts'
+import { DrainExecutor } from './drain-executor.ts'
+import type { ExecutedState } from './executed-state.ts'
 import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
 import { consumeNonce, checkNonce } from './nonce-window.ts'
 import { totalAfter, type PairTable } from './pair-table.ts'
 import { PayerAddresses } from './payer-addresses.ts'
-import type { EscrowTable } from './escrow-table.ts'
 
 const AMOUNT_OFFSET = ADDRESS_BYTES
 
@@ -38,14 +39,6 @@ export interface BatchResults {
   readonly tags: Uint8Array
   readonly results: Uint8Array
   readonly reads: Uint8Array
-}
-
-/** The parts of the state that transactions change. */
-export interface ExecutedState {
-  readonly accounts: AccountTable
-  readonly pairs: PairTable
-  readonly cells: CellTable
-  readonly escrows: EscrowTable
 }
 
 /** A lock whose nonce is used and whose fee is paid, with the deposit that it would make. */
@@ -59,12 +52,13 @@ interface PaidLock {
 }
 
 /**
- * Executes transactions in place; cells and escrows have executors of their own. Bodies passed the
+ * Executes transactions in place; cells, escrows and drains have executors of their own. Bodies passed the
  * static check when they were ordered, so amounts are 1 .. 2^53 - 1, payers are of this shard, and
  * the sum of a transfer is a safe integer.
  */
 export class TransactionExecutor {
   readonly deals: DealExecutor
+  readonly drain: DrainExecutor
   readonly #networkId: Uint8Array
   readonly #accounts: AccountTable
   readonly #pairs: PairTable
@@ -79,7 +73,8 @@ export class TransactionExecutor {
   /** Null until a fee is paid; rows never move. */
   #feeRow: AccountRow | null = null
 
-  constructor(parameters: LedgerParameters, { accounts, pairs, cells, escrows }: ExecutedState) {
+  constructor(parameters: LedgerParameters, state: ExecutedState) {
+    const { accounts, pairs, cells, escrows } = state
     const slots = slotRangeOf(parameters.shard, parameters.shards)
     this.#parameters = parameters
     this.#accounts = accounts
@@ -89,6 +84,7 @@ export class TransactionExecutor {
     const credit = (address: Uint8Array, amount: number) =>
       this.credit(arenaOf(address).view, 0, amount)
     this.deals = new DealExecutor(parameters, { escrows, pairs, credit })
+    this.drain = new DrainExecutor(parameters, state)
     this.#networkId = bytesOfHash(parameters.networkId)
     this.#slotFirst = slots.first
     this.#slotEnd = slots.end
@@ -135,8 +131,12 @@ export class TransactionExecutor {
   #execute(arena: Arena, i: number, height: number): ResultCode {
     const { view } = arena
     const offset = must(this.#payers.offsets[i], 'start of a transaction')
+    const kind = view.getUint8(offset + offsetOf.kind)
+    if (kind === transactionKind.reshard)
+      return this.drain.onRequest(reshardRequestAt(arena, offset))
     // mutant: early-expiry
     if (height > view.getUint32(offset + offsetOf.validUntil)) return resultCode.expired
+    if (this.drain.isStopped) return resultCode.stopped
     const payer = this.#accounts.find(this.#payers.view, i * ADDRESS_BYTES)
     if (payer === NO_ACCOUNT) return resultCode.unknown
     const nonce = amountAt(arena, offset + offsetOf.nonce)
@@ -147,7 +147,6 @@ export class TransactionExecutor {
     consumeNonce(this.#accounts, payer, nonce)
     this.#accounts.touch(payer)
     const feePaid = this.#payFee(payer, view.getUint32(offset + offsetOf.fee))
-    const kind = view.getUint8(offset + offsetOf.kind)
     if (kind === transactionKind.transfer) return this.#transfer(arena, i, payer)
     if (kind !== transactionKind.lock)
       return this.#cells.execute({ arena, offset, position: i, feePaid })

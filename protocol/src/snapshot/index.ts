@@ -1,6 +1,13 @@
 export { type SnapshotContext, SnapshotError } from './context.ts'
 export { draftSnapshot } from './draft.ts'
 export { SNAPSHOT_HEAD_BYTES, type SnapshotDraft, readSnapshotHead } from './file.ts'
+export {
+  type InheritanceContext,
+  type InheritedFiles,
+  inheritLedger,
+  sourcesOf,
+} from './inherit-ledger.ts'
+export { Inheritance } from './inheritance.ts'
 export { Join } from './join.ts'
 export { readSnapshot } from './read-snapshot.ts'
 export { StateServer } from './state-server.ts'

@@ -18,13 +18,17 @@ const POLLS_PER_TIMEOUT = 4
 const RESTORED_BYTES_MAX = 256 * 2 ** 20
 
 interface JoinOptions extends SnapshotContext {
-  /** The own seat, and the seats of the committee. */
-  readonly self: number
+  /** The own seat, null for a validator of another network; and the seats of the committee. */
+  readonly self: number | null
   readonly size: number
   /** The oldest snapshot that is of use. */
   readonly epochMin: number
   /** After this a request counts as lost. A peer that answered wrongly is ignored as long. */
   readonly timeoutMs: number
+  /** The pause after a peer had no snapshot of use; a quarter of the timeout by default. */
+  readonly pollMs?: number
+  /** Which snapshots are of use, by their unchecked links; all by default. */
+  readonly accepts?: (link: EpochLink) => boolean
 }
 
 interface Peer {
@@ -162,14 +166,19 @@ export class Join {
   }
 
   #onNone(peer: Peer, { epoch, index }: StateRequest, nowMs: number): void {
-    if (peer.phase === 'asked' && index === null)
-      rest(peer, nowMs + this.#options.timeoutMs / POLLS_PER_TIMEOUT)
+    if (peer.phase === 'asked' && index === null) this.#pollLater(peer, nowMs)
     else if (peer.phase === 'serving' && index !== null && epoch === peer.download?.epoch)
       rest(peer, peer.offerDueMs)
   }
 
+  #pollLater(peer: Peer, nowMs: number): void {
+    const { timeoutMs, pollMs = timeoutMs / POLLS_PER_TIMEOUT } = this.#options
+    rest(peer, nowMs + pollMs)
+  }
+
   #onOffer(peer: Peer, link: EpochLink, manifest: Uint8Array, nowMs: number): void {
     if (peer.phase !== 'asked') return
+    if (this.#options.accepts?.(link) === false) return this.#pollLater(peer, nowMs)
     const download = this.#downloadOf(link, manifest)
     if (download === null) {
       rest(peer, nowMs + this.#options.timeoutMs)

@@ -6,7 +6,7 @@ import { Ledger } from '../ledger/ledger.ts'
 import { PairTable } from '../ledger/pair-table.ts'
 import { GROUP_PLACES, readGroup } from '../ledger/escrow.ts'
 import { EscrowTable } from '../ledger/escrow-table.ts'
-import type { ExecutedState } from '../ledger/transaction-executor.ts'
+import type { ExecutedState } from '../ledger/executed-state.ts'
 import { ByteReader } from '../primitives/byte-reader.ts'
 import type { KeyedHash } from '../primitives/keyed-hash.ts'
 import { checkEpochLink, type EpochStart } from '../wire/epoch-link.ts'
@@ -52,7 +52,8 @@ export function readSnapshot(
   return { ledger, start: { link, inNext, acknowledged } }
 }
 
-function checkFile(bytes: Uint8Array, context: SnapshotContext): FileIndex {
+/** @throws SnapshotError unless every byte of the file is proved. */
+export function checkFile(bytes: Uint8Array, context: SnapshotContext): FileIndex {
   const { epoch } = readSnapshotHead(bytes, context.checksum)
   const reads = readFileIndex({ epoch, bytes: bytes.length }, context)
   let step = reads.next()

@@ -2,6 +2,7 @@ import { type ByteReader, FormatError } from '../primitives/byte-reader.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { domainHash, type Hash } from '../primitives/hash.ts'
 import { memoize } from '../primitives/memoize.ts'
+import { isSameDrain, readDrain, writeDrain, type Drain } from './drain.ts'
 
 /** Most batches that one block may name. */
 export const BATCHES_PER_BLOCK_MAX = 256
@@ -15,6 +16,28 @@ export interface Roots {
   readonly state: Hash
   readonly outbox: Hash
   readonly result: Hash
+  /**
+   * Absent until the first attempt of a resharding. The state root covers it too; it stands here in
+   * the clear because consensus, successors and light clients act on it from a header alone.
+   */
+  readonly drain?: Drain
+}
+
+/** Writes roots as headers and checkpoints carry them. */
+export function writeRoots(writer: ByteWriter, roots: Roots): void {
+  writeDrain(writer.hash(roots.state).hash(roots.outbox).hash(roots.result), roots.drain)
+}
+
+/** Reads roots; use with `decodeWith`. */
+export function readRoots(reader: ByteReader): Roots {
+  const [state, outbox, result] = [reader.hash(), reader.hash(), reader.hash()]
+  return { state, outbox, result, ...readDrain(reader) }
+}
+
+/** Whether two executions led to the same roots. */
+export function isSameRoots(a: Roots, b: Roots): boolean {
+  const isSameState = a.state === b.state && a.outbox === b.outbox && a.result === b.result
+  return isSameState && isSameDrain(a.drain, b.drain)
 }
 
 /**
@@ -109,11 +132,7 @@ export function writeBlockHeader(writer: ByteWriter, header: BlockHeader): void 
     .u64(header.view)
     .u64(header.height)
   writer.hash(header.parentHash).u64(header.parentView).u16(header.proposer).u64(header.timeMs)
-  writer.u64(header.executed.height)
-  writer
-    .hash(header.executed.roots.state)
-    .hash(header.executed.roots.outbox)
-    .hash(header.executed.roots.result)
+  writeRoots(writer.u64(header.executed.height), header.executed.roots)
   writer.u64(header.lastCommitted.view).hash(header.lastCommitted.hash).hash(header.bodyRoot)
 }
 
@@ -129,10 +148,7 @@ export function readBlockHeader(reader: ByteReader): BlockHeader {
     parentView: reader.u64(),
     proposer: reader.u16(),
     timeMs: reader.u64(),
-    executed: {
-      height: reader.u64(),
-      roots: { state: reader.hash(), outbox: reader.hash(), result: reader.hash() },
-    },
+    executed: { height: reader.u64(), roots: readRoots(reader) },
     lastCommitted: { view: reader.u64(), hash: reader.hash() },
     bodyRoot: reader.hash(),
   }

@@ -1,3 +1,5 @@
+import { asciiBytes } from '../primitives/bytes.ts'
+import { slotRangeOf } from './committee.ts'
 import type { FormRejection, FormRules } from './form-rules.ts'
 import { transactionKind } from './transaction-kind.ts'
 
@@ -22,6 +24,30 @@ export const cellOffsetOf = {
 
 const PAYEE_COUNT = 60
 const DATA_LENGTH = 56
+const SYSTEM_PREFIX = asciiBytes('shardnet/system/')
+
+/**
+ * The key of a system cell, which only the ledger writes: the shard's first slot, the ASCII text
+ * `shardnet/system/`, and the number (u16) of the shard that the cell is about.
+ */
+export function systemKeyOf(shard: number, shards: number, about: number): Uint8Array {
+  const key = new Uint8Array(CELL_KEY_BYTES)
+  const view = new DataView(key.buffer)
+  view.setUint16(0, slotRangeOf(shard, shards).first)
+  key.set(SYSTEM_PREFIX, 2)
+  view.setUint16(2 + SYSTEM_PREFIX.length, about)
+  return key
+}
+
+/**
+ * Whether the key at `offset` is reserved for system cells. That holds in every slot, because any
+ * slot may become the first of a successor's shard.
+ */
+export function isSystemKey(view: DataView, offset: number): boolean {
+  for (let i = 0; i < SYSTEM_PREFIX.length; i++)
+    if (view.getUint8(offset + 2 + i) !== SYSTEM_PREFIX[i]) return false
+  return true
+}
 
 /**
  * The static rules of `put`, `compareAndSet` and `get` at `offset`, behind those that all kinds
@@ -44,6 +70,7 @@ export function checkCellForm(
   if (payload < 0) return 'MALFORMED'
   if (expected > CELL_VALUE_BYTES_MAX || value > CELL_VALUE_BYTES_MAX) return 'TOO_LARGE'
   if (payload > rules.payloadBytesMax) return 'TOO_LARGE'
+  if (isSystemKey(view, offset + cellOffsetOf.key)) return 'RESERVED_KEY'
   const slot = view.getUint16(offset + cellOffsetOf.key)
   return slot < rules.slotFirst || slot >= rules.slotEnd ? 'WRONG_SHARD' : null
 }

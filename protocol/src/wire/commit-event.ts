@@ -4,6 +4,7 @@ import type { Hash } from '../primitives/hash.ts'
 import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from './block.ts'
 import { areReadsOf } from './cell-reads.ts'
 import { decisionCode, type Decision } from './deal.ts'
+import { readDrain, writeDrain, type Drain } from './drain.ts'
 import { BATCH_BYTES_MAX } from './peer-message.ts'
 import { ADDRESS_BYTES, TAG_BYTES } from './transaction.ts'
 
@@ -22,6 +23,8 @@ export interface CommitEvent {
   readonly credits: readonly CreditOutcome[]
   /** In the order in which they were made. */
   readonly decisions: readonly Decision[]
+  /** After this block; absent until the first attempt of a resharding. */
+  readonly drain?: Drain
 }
 
 /**
@@ -61,6 +64,7 @@ export function writeCommitEvent(writer: ByteWriter, event: CommitEvent): void {
   })
   writer.u32(event.decisions.length)
   for (const { deal, tag, code } of event.decisions) writer.raw(deal).raw(tag).u8(code)
+  writeDrain(writer, event.drain)
 }
 
 /** Reads a commit event; use with `decodeWith`. Its byte fields are views of the input. */
@@ -74,6 +78,7 @@ export function readCommitEvent(reader: ByteReader): CommitEvent {
     batches: reader.list(BATCHES_PER_BLOCK_MAX, readBatchOutcome),
     credits: reader.list(IMPORTS_PER_BLOCK_MAX, readCreditOutcome),
     decisions: readDecisions(reader),
+    ...readDrain(reader),
   }
 }
 

@@ -70,7 +70,7 @@ export const committeeHashOf = memoize((committee: Committee): Hash => {
 })
 
 /**
- * Slots of the 65,536 that a shard owns at genesis: first <= slot < end, from owner[slot] =
+ * Slots of the 65,536 that a shard owns: first <= slot < end, from owner[slot] =
  * floor(slot x shards / 65,536).
  */
 export function slotRangeOf(
@@ -84,8 +84,23 @@ export function slotRangeOf(
 }
 
 const SLOTS = 65_536
+/** The most shards of a network. */
+export const SHARDS_MAX = 1_024
 
-/** The shard that owns a slot at genesis. */
+/**
+ * The first and the last of `others` shards that own slots of `shard` in a layout of `shards`: whom
+ * a shard leaves its accounts to in a resharding, or whom it gets them from.
+ */
+export function overlapOf(
+  shard: number,
+  shards: number,
+  others: number,
+): { readonly first: number; readonly last: number } {
+  const { first, end } = slotRangeOf(shard, shards)
+  return { first: ownerOfSlot(first, others), last: ownerOfSlot(end - 1, others) }
+}
+
+/** The shard that owns a slot. */
 export function ownerOfSlot(slot: number, shards: number): number {
   return Math.floor((slot * shards) / SLOTS)
 }

@@ -6,6 +6,8 @@ export interface FormRules {
   readonly slotFirst: number
   readonly slotEnd: number
   readonly payloadBytesMax: number
+  /** The ed25519 key that may ask for a resharding; null where nobody may. */
+  readonly ownerKey: Uint8Array | null
 }
 
 /** Why `checkForm` refuses a transaction. */
@@ -17,3 +19,5 @@ export type FormRejection =
   | 'WRONG_SHARD'
   | 'TOO_LARGE'
   | 'BAD_AMOUNT'
+  | 'NOT_OWNER'
+  | 'RESERVED_KEY'

@@ -17,7 +17,10 @@ export {
   EMPTY_BODY,
   EXECUTION_LAG_MAX,
   type ImportReference,
+  isSameRoots,
+  readRoots,
   type Roots,
+  writeRoots,
   blockHashOf,
   bodyRootOf,
   genesisBlockHashOf,
@@ -26,7 +29,7 @@ export {
   writeBlockBody,
   writeBlockHeader,
 } from './block.ts'
-export { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX, cellOffsetOf } from './cell-form.ts'
+export { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX, cellOffsetOf, systemKeyOf } from './cell-form.ts'
 export {
   type CellOperation,
   type CellTransactionFields,
@@ -65,8 +68,18 @@ export {
   quorumOf,
   type Seat,
   seatName,
+  SHARDS_MAX,
   slotRangeOf,
 } from './committee.ts'
+export {
+  type Drain,
+  DRAIN_ROUND_NAMES,
+  type DrainRound,
+  drainRound,
+  isLastRound,
+  isStopped,
+} from './drain.ts'
+export { encodeReshardRequest, type ReshardRequest, reshardRequestAt } from './reshard-request.ts'
 export type { FormRejection, FormRules } from './form-rules.ts'
 export {
   type ImportBundle,

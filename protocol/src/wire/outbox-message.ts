@@ -1,5 +1,7 @@
 import type { ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
+import { SHARDS_MAX } from './committee.ts'
+import { drainRound } from './drain.ts'
 import { ADDRESS_BYTES, LOCKS_MAX, TAG_BYTES } from './transaction.ts'
 
 /**
@@ -23,6 +25,8 @@ export const outboxMessageKind = {
   refusal: 3,
   /** From a deal's id back to the payer of that lock. */
   return: 4,
+  /** A round of a drain; `marker.ts` has its fields. */
+  marker: 5,
 } as const
 
 /** A decoded cross-shard message; {@link OUTBOX_MESSAGE_BYTES} has the layout. */
@@ -68,8 +72,16 @@ export function isForEscrow(kind: number): boolean {
  * Whether an honest shard can have sent the message. The first payer's lock transaction executes in
  * the coordinator shard, so no deposit has index 0.
  */
-export function isWellFormed({ kind, index, deadline, amount }: OutboxMessage): boolean {
+export function isWellFormed(message: OutboxMessage): boolean {
+  const { kind, index, deadline, amount } = message
+  if (kind === outboxMessageKind.marker) return isMarkerWellFormed(message)
   if ((amount === 0) !== (kind === outboxMessageKind.refusal)) return false
   if (isForEscrow(kind)) return index >= 1 && index < LOCKS_MAX
   return (kind === outboxMessageKind.credit || kind === outboxMessageKind.return) && deadline === 0
+}
+
+function isMarkerWellFormed({ index, deadline, tag, amount }: OutboxMessage): boolean {
+  const [round, attempt, shards] = [index, deadline, ((tag[0] ?? 0) << 8) | (tag[1] ?? 0)]
+  const isAttempt = attempt >= 1 && shards >= 1 && shards <= SHARDS_MAX
+  return isAttempt && round <= drainRound.drained && amount === 0
 }

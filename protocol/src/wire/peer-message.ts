@@ -156,7 +156,7 @@ const TAGS = {
   acks: 36,
 } as const satisfies Record<PeerMessage['kind'], number>
 
-export const PEER_FORMAT_VERSION = 2
+export const PEER_FORMAT_VERSION = 3
 
 /** Bytes of a peer message: format version, tag, fields, and the epoch where it is stamped. */
 export function encodePeerMessage(message: PeerMessage): Uint8Array {

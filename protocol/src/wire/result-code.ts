@@ -1,7 +1,7 @@
 /**
- * What became of a transaction that a committed block ordered. `expired` to `unknown` leave no
- * trace but the code; with the others the nonce is used up and the fee is paid. Only `ok` counts as
- * committed; a deal counts by its decision.
+ * What became of a transaction that a committed block ordered. `expired` to `unknown` and `stopped`
+ * leave no trace but the code; with the others the nonce is used up and the fee is paid. Only `ok`
+ * counts as committed; a deal counts by its decision.
  */
 export const resultCode = {
   ok: 0,
@@ -29,6 +29,11 @@ export const resultCode = {
    * far, or this payer has paid already. Nothing but the fee was taken.
    */
   declined: 10,
+  /**
+   * The shard is draining for a resharding. If that is cancelled, the same bytes can still execute;
+   * else the payer signs again for the successor, with the same nonce.
+   */
+  stopped: 11,
 } as const
 
 /** A value of {@link resultCode}. */
@@ -36,7 +41,7 @@ export type ResultCode = (typeof resultCode)[keyof typeof resultCode]
 
 /** True when a transaction had no effect at all: no nonce was used, and no fee paid. */
 export function isWithoutTrace(code: number): boolean {
-  return code >= resultCode.expired && code <= resultCode.unknown
+  return (code >= resultCode.expired && code <= resultCode.unknown) || code === resultCode.stopped
 }
 
 const RESULT_NAMES = [
@@ -51,6 +56,7 @@ const RESULT_NAMES = [
   'FULL',
   'LOCKED',
   'DECLINED',
+  'STOPPED',
 ] as const
 /** A transaction's result as RPC and reports show it. */
 export type ResultName = (typeof RESULT_NAMES)[number]

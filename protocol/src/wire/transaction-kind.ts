@@ -1,2 +1,9 @@
 /** The kinds of transactions, by their second byte. */
-export const transactionKind = { transfer: 1, put: 2, compareAndSet: 3, get: 4, lock: 5 } as const
+export const transactionKind = {
+  transfer: 1,
+  put: 2,
+  compareAndSet: 3,
+  get: 4,
+  lock: 5,
+  reshard: 6,
+} as const

@@ -12,6 +12,7 @@ const rules: FormRules = {
   networkTag: networkTagOf(networkId),
   slotFirst: 16_384,
   slotEnd: 32_768,
+  ownerKey: null,
   payloadBytesMax: 10,
 }
 

@@ -15,6 +15,7 @@ const rules = {
   networkTag: networkTagOf(NETWORK),
   slotFirst: 0,
   slotEnd: 32_768,
+  ownerKey: null,
   payloadBytesMax: PAYLOAD_BYTES_MAX,
 }
 const [alice, bob] = [testAccount(0, 2, 0), testAccount(1, 2, 0)]

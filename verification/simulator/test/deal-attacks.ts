@@ -50,7 +50,13 @@ class Fixture {
     const header = { networkId, payerSlot: slot, payerKey: key, nonce, validUntil: 99, fee: 100 }
     const body = encodeLock(header, { terms, index })
     const { first: slotFirst, end: slotEnd } = slotRangeOf(shard, 2)
-    const rules = { networkTag: networkTagOf(networkId), slotFirst, slotEnd, payloadBytesMax: 0 }
+    const rules = {
+      networkTag: networkTagOf(networkId),
+      slotFirst,
+      slotEnd,
+      ownerKey: null,
+      payloadBytesMax: 0,
+    }
     if (checkForm(arenaOf(body), 0, rules) !== body.length) return this
     return this.#execute(shard, { batches: [{ ...batchOf([]), body }] })
   }

@@ -27,6 +27,7 @@ const RULES = {
   networkTag: networkTagOf(NETWORK_ID),
   slotFirst: 0,
   slotEnd: 40_000,
+  ownerKey: null,
   payloadBytesMax: 256,
 }
 

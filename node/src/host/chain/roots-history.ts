@@ -1,6 +1,7 @@
 import type { ExecutedRoots } from '@shardnet/protocol/consensus'
 import type { StateEntry } from '@shardnet/protocol/ledger'
 import { ByteWriter, ByteReader } from '@shardnet/protocol/primitives'
+import { readRoots, writeRoots } from '@shardnet/protocol/wire'
 import { entriesWithout } from '../state-store/packed-entries.ts'
 
 /**
@@ -32,10 +33,8 @@ export class RootsHistory {
 
   /** The entry to store. */
   stored(): StateEntry {
-    const writer = new ByteWriter(16 + this.#entries.length * 104)
-    writer.list(this.#entries, (to, { height, roots }) =>
-      to.u64(height).hash(roots.state).hash(roots.outbox).hash(roots.result),
-    )
+    const writer = new ByteWriter(16 + this.#entries.length * 105)
+    writer.list(this.#entries, (to, { height, roots }) => writeRoots(to.u64(height), roots))
     return { key: Uint8Array.of(HISTORY_KEY), value: writer.finish() }
   }
 
@@ -47,7 +46,7 @@ export class RootsHistory {
       if (!isHistory(entry)) continue
       this.#entries = new ByteReader(entry.value).list(HEIGHTS_MAX, (from) => ({
         height: from.u64(),
-        roots: { state: from.hash(), outbox: from.hash(), result: from.hash() },
+        roots: readRoots(from),
       }))
     }
     return entriesWithout(entries, isHistory)

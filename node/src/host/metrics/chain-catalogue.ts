@@ -196,6 +196,7 @@ const ledger = {
         'FULL',
         'LOCKED',
         'DECLINED',
+        'STOPPED',
       ],
     },
   },

@@ -19,6 +19,7 @@ export const formRules: FormRules = {
   networkTag: networkTagOf(networkId),
   slotFirst: 0,
   slotEnd: 32_768,
+  ownerKey: null,
   payloadBytesMax: 65_536,
 }
 

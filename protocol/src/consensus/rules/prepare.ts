@@ -5,7 +5,12 @@
  * Coq (verification/proof/Rules.v): `R2`.
  */
 import { must } from '../../primitives/errors.ts'
-import { EXECUTION_LAG_MAX, type ImportRange, type BatchReference } from '../../wire/block.ts'
+import {
+  EXECUTION_LAG_MAX,
+  isSameRoots,
+  type ImportRange,
+  type BatchReference,
+} from '../../wire/block.ts'
 import { signersOf } from '../../wire/certificate.ts'
 import type { Proposal } from '../../wire/proposal.ts'
 import { CLOCK_AHEAD_MAX_MS } from '../parameters.ts'
@@ -118,9 +123,7 @@ function checkRoots(replica: Replica, entry: BlockEntry, parent: BlockEntry): Ve
   const own =
     height === parent.executed.height ? parent.executed.roots : replica.execution.roots.get(height)
   if (own === undefined) return 'wait'
-  const isSame =
-    own.state === roots.state && own.outbox === roots.outbox && own.result === roots.result
-  return isSame ? 'valid' : 'wrongRoots'
+  return isSameRoots(own, roots) ? 'valid' : 'wrongRoots'
 }
 
 /**

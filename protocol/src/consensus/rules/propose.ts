@@ -20,6 +20,7 @@ import {
 } from '../../wire/block.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import { proposerOf } from '../../wire/committee.ts'
+import { isSameDrain } from '../../wire/drain.ts'
 import { type Proposal, SKIPS_PER_PROPOSAL_MAX } from '../../wire/proposal.ts'
 import { BLOCK_BYTES_TARGET } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
@@ -96,7 +97,10 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
   const showsResults =
     ordering.contentHeight > parent.executed.height && executed.height > parent.executed.height
   const orders = body.batches.length > 0 || body.imports.some(({ count }) => count > 0)
-  return { parent, body, executed, hasWork: showsResults || orders }
+  // A drain moves on by empty blocks too: they time out escrows, and show markers to the relay.
+  const { drain } = executed.roots
+  const drains = !isSameDrain(drain, parent.executed.roots.drain) || (drain?.escrows ?? 0) > 0
+  return { parent, body, executed, hasWork: showsResults || orders || drains }
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Hash } from '../../primitives/hash.ts'
-import { bodyRootOf, EMPTY_BODY, type BlockBody } from '../../wire/block.ts'
+import { bodyRootOf, EMPTY_BODY, type BlockBody, type BlockHeader } from '../../wire/block.ts'
 import { committeeAt, committeeHashOf } from '../../wire/committee.ts'
+import { isLastRound, type Drain } from '../../wire/drain.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
 import type { ReplicaParameters } from '../parameters.ts'
 
@@ -37,7 +38,7 @@ export function closingBodyOf(
 interface Block {
   readonly hash: Hash
   readonly height: number
-  readonly executed: { readonly height: number }
+  readonly executed: BlockHeader['executed']
   readonly body: BlockBody
 }
 
@@ -58,7 +59,24 @@ export function applyProgress(
   if (epochBlocks === 0) return parent
   const bytes = parent.bytes + loggedBytesOf(body)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes
-  return isFull ? { kind: 'closed', height } : { kind: 'open', bytes }
+  const isDue = isFull || needsSnapshot(executed.roots.drain, parameters)
+  return isDue ? { kind: 'closed', height } : { kind: 'open', bytes }
+}
+
+/** A successor starts from snapshots, so the last round of a drain closes the epoch at once. */
+function needsSnapshot(drain: Drain | undefined, { shard, base }: ReplicaParameters): boolean {
+  const before = base.roots.drain
+  if (!isLastRound(drain, shard)) return false
+  return !isLastRound(before, shard) || before.attempt !== drain.attempt
+}
+
+/**
+ * The progress at an epoch's base. The first epoch of a successor orders nothing, so its one block
+ * certifies the inherited state, and validators can fetch that from each other as a snapshot.
+ */
+export function startProgressOf({ base, isSuccessor }: ReplicaParameters): EpochProgress {
+  const isInherited = isSuccessor === true && base.height === 0
+  return isInherited ? { kind: 'closed', height: 0 } : { kind: 'open', bytes: 0 }
 }
 
 function loggedBytesOf({ batches, imports }: BlockBody): number {

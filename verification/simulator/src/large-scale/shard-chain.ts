@@ -61,6 +61,7 @@ export class ShardChain {
       networkTag: networkTagOf(genesis.networkId),
       slotFirst: first,
       slotEnd: end,
+      ownerKey: null,
       payloadBytesMax: DEFAULT_PROTOCOL.payloadBytesMax,
     }
   }

@@ -126,6 +126,7 @@ function formRulesOf(networkId: Hash, shard: number, shards: number): FormRules 
     networkTag: networkTagOf(networkId),
     slotFirst: slots.first,
     slotEnd: slots.end,
+    ownerKey: null,
     payloadBytesMax: PAYLOAD_BYTES_MAX,
   }
 }

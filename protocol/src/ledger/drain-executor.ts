@@ -1,0 +1,223 @@
+import { ByteReader } from '../primitives/byte-reader.ts'
+import { ByteWriter } from '../primitives/byte-writer.ts'
+import { must } from '../primitives/errors.ts'
+import { ZERO_HASH } from '../primitives/hash.ts'
+import { isSystemKey, systemKeyOf } from '../wire/cell-form.ts'
+import { overlapOf, ownerOfSlot, slotRangeOf } from '../wire/committee.ts'
+import {
+  drainRound,
+  isStopped,
+  readDrain,
+  writeDrain,
+  type Drain,
+  type DrainRound,
+} from '../wire/drain.ts'
+import { decodeMarker, encodeMarker, type Marker, type Share } from '../wire/marker.ts'
+import type { ReshardRequest } from '../wire/reshard-request.ts'
+import { resultCode, type ResultCode } from '../wire/result-code.ts'
+import { arenaOf } from '../wire/transaction.ts'
+import { CELLS_MAX } from './cell-limits.ts'
+import type { ExecutedState } from './executed-state.ts'
+import { NO_ROW } from './key-table.ts'
+import { feeAddressOf, type LedgerParameters } from './ledger-parameters.ts'
+
+const NO_SHARES = { first: { accounts: 0, cells: 0 }, last: { accounts: 0, cells: 0 } } as const
+
+/**
+ * What shard 0 answers to the owner's request in this state: OK, STALE or AHEAD. A cancel of the
+ * next attempt uses up its number, so that a request which is still under way becomes STALE.
+ */
+export function checkReshardRequest(drain: Drain | undefined, request: ReshardRequest): ResultCode {
+  const latest = drain?.attempt ?? 0
+  if (request.attempt > latest)
+    return request.attempt === latest + 1 && !isStopped(drain) ? resultCode.ok : resultCode.ahead
+  const isRunning = isStopped(drain) && drain?.round !== drainRound.decided
+  const isCancel = request.attempt === latest && request.successor === null
+  return isCancel && isRunning ? resultCode.ok : resultCode.stale
+}
+
+/**
+ * Executes the rounds by which a network stops and delivers all money that is under way, so that a
+ * successor can start from its accounts and cells (docs/explanation/resharding.md).
+ *
+ * Its state lies in system cells, so checkpoints and snapshots carry it: the cell of the own number
+ * holds the {@link Drain}, that of each other shard its latest marker.
+ */
+export class DrainExecutor {
+  readonly #parameters: LedgerParameters
+  readonly #state: ExecutedState
+  #drain: Drain | undefined
+  #isStopped = false
+
+  constructor(parameters: LedgerParameters, state: ExecutedState) {
+    this.#parameters = parameters
+    this.#state = state
+    const stored = this.#read(parameters.shard)
+    this.#drain = stored === null ? undefined : readDrain(new ByteReader(stored)).drain
+    this.#isStopped = isStopped(this.#drain)
+  }
+
+  get drain(): Drain | undefined {
+    return this.#drain
+  }
+
+  get isStopped(): boolean {
+    return this.#isStopped
+  }
+
+  /** The shards whose marker the next round waits for; shard 0 if only its decision is left. */
+  waitsFor(): number[] {
+    const drain = this.#drain
+    if (drain === undefined || drain.round === drainRound.open) return []
+    if (drain.round === drainRound.decided) return []
+    if (drain.round === drainRound.drained && this.#parameters.shard !== 0) return [0]
+    return this.#others().filter((other) => !this.#hasReached(other, drain))
+  }
+
+  /** The owner's request, which only shard 0 can order. */
+  onRequest(request: ReshardRequest): ResultCode {
+    const result = checkReshardRequest(this.#drain, request)
+    if (result !== resultCode.ok) return result
+    const { attempt, successor } = request
+    const begun = { attempt, escrows: 0, overfullShard: null }
+    if (successor !== null) {
+      const target = { successor: successor.networkId, shards: successor.shards }
+      this.#enter({ ...begun, ...target, round: drainRound.stopped })
+    } else if (this.#isStopped) this.#resume(null)
+    else this.#set({ ...begun, successor: ZERO_HASH, shards: 0, round: drainRound.open })
+    return result
+  }
+
+  /** A marker of another shard, as its 96 bytes. Only shard 0 begins and ends an attempt. */
+  onMarker(bytes: Uint8Array): void {
+    const { round, source, attempt, successor, shards } = decodeMarker(bytes)
+    this.#write(source, bytes)
+    if (source !== 0) return
+    const drain = { attempt, round, successor, shards, escrows: 0, overfullShard: null }
+    if (round === drainRound.stopped) this.#enter(drain)
+    if (round === drainRound.open) this.#set(drain)
+  }
+
+  /** Enters each round whose condition holds. After the imports, batches and timeouts of a block. */
+  advance(): void {
+    if (!this.#isStopped) return
+    const { count } = this.#state.escrows
+    if (count !== this.#current().escrows) this.#set({ ...this.#current(), escrows: count })
+    if (this.#haveAllReached(drainRound.stopped) && count === 0) this.#goTo(drainRound.flushed)
+    if (this.#haveAllReached(drainRound.flushed)) this.#goTo(drainRound.drained)
+    if (this.#parameters.shard !== 0 || !this.#haveAllReached(drainRound.drained)) return
+    const overfullShard = this.#overfullShard()
+    if (overfullShard === null) this.#set({ ...this.#current(), round: drainRound.decided })
+    else this.#resume(overfullShard)
+  }
+
+  #current(): Drain {
+    return must(this.#drain, 'a stopped shard has a drain')
+  }
+
+  #haveAllReached(round: DrainRound): boolean {
+    const drain = this.#current()
+    return drain.round === round && this.#others().every((other) => this.#hasReached(other, drain))
+  }
+
+  #hasReached(other: number, { attempt, round }: Drain): boolean {
+    const marker = this.#markerOf(other)
+    return marker !== null && marker.attempt === attempt && marker.round >= round
+  }
+
+  #goTo(round: DrainRound): void {
+    this.#enter({ ...this.#current(), round })
+  }
+
+  #resume(overfullShard: number | null): void {
+    this.#enter({ ...this.#current(), round: drainRound.open, escrows: 0, overfullShard })
+  }
+
+  /** Enters a round and says so. A marker ignores the window: a full outbox must drain too. */
+  #enter(drain: Drain): void {
+    const { shard: source, shards } = this.#parameters
+    this.#set(drain)
+    const isDrained = drain.round === drainRound.drained
+    if (isDrained && source === 0) return
+    const marker = { ...drain, source, ...(isDrained ? this.#shares() : NO_SHARES) }
+    for (const destination of isDrained ? [0] : this.#others()) {
+      const outbox = this.#state.pairs.outboxOf(destination)
+      const at = outbox.extend()
+      outbox.bytes.set(encodeMarker(marker, slotRangeOf(destination, shards).first), at)
+    }
+  }
+
+  /** The first shard of the successor that has no room for what it would get; null if all have. */
+  #overfullShard(): number | null {
+    const { shards, accountsMax } = this.#parameters
+    const next = this.#current().shards
+    const sums = Array.from({ length: next }, () => ({ accounts: 0, cells: 0 }))
+    const add = (to: number, share: Share): void => {
+      const sum = must(sums[to], 'a shard of the successor')
+      sum.accounts += share.accounts
+      sum.cells += share.cells
+    }
+    for (let source = 0; source < shards; source++) {
+      const shares = source === 0 ? this.#shares() : must(this.#markerOf(source), 'all drained')
+      const { first, last } = overlapOf(source, shards, next)
+      add(first, shares.first)
+      if (last !== first) add(last, shares.last)
+    }
+    const at = sums.findIndex(({ accounts, cells }) => accounts >= accountsMax || cells > CELLS_MAX)
+    return at === -1 ? null : at
+  }
+
+  #shares(): Pick<Marker, 'first' | 'last'> {
+    const { shard, shards } = this.#parameters
+    const { first, last } = overlapOf(shard, shards, this.#current().shards)
+    return { first: this.#shareOf(first), last: this.#shareOf(last) }
+  }
+
+  #shareOf(target: number): Share {
+    const { accounts, cells } = this.#state
+    const { shards } = this.#current()
+    const share = { accounts: 0, cells: 0 }
+    for (let row = 0; row < accounts.count; row++)
+      if (ownerOfSlot(accounts.slotOf(row), shards) === target) share.accounts += 1
+    if (accounts.find(arenaOf(feeAddressOf(target, shards)).view, 0) !== NO_ROW) share.accounts -= 1
+    const keys = new DataView(cells.keyWords.buffer)
+    for (let row = 0; row < cells.count; row++)
+      if (ownerOfSlot(cells.slotOf(row), shards) === target && !isSystemKey(keys, row * 32))
+        share.cells += 1
+    return share
+  }
+
+  #set(drain: Drain): void {
+    const writer = new ByteWriter()
+    writeDrain(writer, drain)
+    this.#write(this.#parameters.shard, writer.finish())
+    this.#drain = drain
+    this.#isStopped = isStopped(drain)
+  }
+
+  #others(): number[] {
+    const { shard, shards } = this.#parameters
+    return Array.from({ length: shards - 1 }, (_, i) => (i < shard ? i : i + 1))
+  }
+
+  #markerOf(source: number): Marker | null {
+    const stored = this.#read(source)
+    return stored === null ? null : decodeMarker(stored)
+  }
+
+  #read(about: number): Uint8Array | null {
+    const { cells } = this.#state
+    const row = cells.find(this.#keyOf(about), 0)
+    return row === NO_ROW ? null : cells.valueAt(row)
+  }
+
+  #write(about: number, value: Uint8Array): void {
+    const { cells } = this.#state
+    cells.setValue(cells.findOrAdd(this.#keyOf(about), 0), value, 0, value.length)
+  }
+
+  #keyOf(about: number): DataView {
+    const { shard, shards } = this.#parameters
+    return arenaOf(systemKeyOf(shard, shards, about)).view
+  }
+}

@@ -1,0 +1,121 @@
+import { AccountTable } from '../ledger/account-table.ts'
+import { CellTable } from '../ledger/cell-table.ts'
+import { EscrowTable } from '../ledger/escrow-table.ts'
+import { addAccountRows, addCellRows } from '../ledger/frozen-state.ts'
+import { Ledger } from '../ledger/ledger.ts'
+import type { LedgerParameters } from '../ledger/ledger-parameters.ts'
+import { PairTable } from '../ledger/pair-table.ts'
+import { ByteReader } from '../primitives/byte-reader.ts'
+import { ZERO_HASH } from '../primitives/hash.ts'
+import type { KeyedHash } from '../primitives/keyed-hash.ts'
+import { isSystemKey } from '../wire/cell-form.ts'
+import type { Trust } from '../wire/check-commit.ts'
+import { overlapOf, ownerOfSlot } from '../wire/committee.ts'
+import { isLastRound } from '../wire/drain.ts'
+import { checkEpochLink, type EpochLink } from '../wire/epoch-link.ts'
+import { arenaOf } from '../wire/transaction.ts'
+import type { SnapshotContext } from './context.ts'
+import { SNAPSHOT_HEAD_BYTES, unprovedError } from './file.ts'
+import { lengthOf, ROW_BYTES } from './piece.ts'
+import { checkFile } from './read-snapshot.ts'
+import type { TreeKind } from './subtree-hash.ts'
+
+/** A shard of a successor network, and the network whose ledger it takes over. */
+export interface InheritanceContext extends Omit<SnapshotContext, 'trust'> {
+  /** From the predecessor's genesis, whose hash the own genesis names. */
+  readonly predecessor: Trust
+}
+
+/** All that a shard of a successor starts from. Every byte of it is checked. */
+export interface InheritedFiles {
+  /** An epoch link of the predecessor's shard 0 that shows its decision. */
+  readonly decision: EpochLink
+  /** A snapshot file of each shard of {@link sourcesOf}, in that order. */
+  readonly snapshots: readonly Uint8Array[]
+}
+
+/** The predecessor's shards that hold slots of this shard, ascending. */
+export function sourcesOf({ parameters, predecessor }: InheritanceContext): number[] {
+  const { shard, shards } = parameters
+  const { first, last } = overlapOf(shard, shards, predecessor.committees.length)
+  return Array.from({ length: last - first + 1 }, (_, i) => first + i)
+}
+
+/** What the snapshots of one of the predecessor's shards are read with. */
+export function sourceContextOf(context: InheritanceContext, shard: number): SnapshotContext {
+  const { parameters, predecessor: trust, ...rest } = context
+  const place = { networkId: trust.networkId, shard, shards: trust.committees.length }
+  return { ...rest, trust, parameters: { ...parameters, ...place } }
+}
+
+/** Whether a link proves that the predecessor gave its ledger to this network. One pairing. */
+export function isDecision(link: EpochLink, context: InheritanceContext): boolean {
+  const { drain } = link.header.executed.roots
+  const { networkId, shards } = context.parameters
+  if (!isLastRound(drain, 0) || drain.successor !== networkId) return false
+  return drain.shards === shards && checkEpochLink(link, 0, context.predecessor) === null
+}
+
+/**
+ * Whether a link claims the state that its shard had at the decision. A shard may have drained for
+ * the same successor in an attempt that was cancelled, and executed transactions since.
+ */
+export function isOfDecision({ header }: EpochLink, decision: EpochLink): boolean {
+  const { drain } = header.executed.roots
+  const decided = decision.header.executed.roots.drain
+  return isLastRound(drain, header.shard) && drain.attempt === decided?.attempt
+}
+
+/**
+ * The state at height 0 of a successor's shard: the accounts and clients' cells of its slots, with
+ * their balances and nonces. Outboxes, escrows and the result root start empty. The ledger counts
+ * as stored (see `allEntries`), and nothing refers to the files afterwards.
+ * @throws SnapshotError when the files are damaged, or not those of the decision.
+ */
+export function inheritLedger(
+  { decision, snapshots }: InheritedFiles,
+  context: InheritanceContext,
+  hash: KeyedHash,
+): Ledger {
+  const { parameters } = context
+  if (!isDecision(decision, context)) throw unprovedError('no decision names this network')
+  const accounts = new AccountTable(hash, parameters.accountsMax)
+  const cells = new CellTable(hash)
+  for (const [at, source] of sourcesOf(context).entries()) {
+    const bytes = snapshots[at] ?? new Uint8Array(0)
+    const { link, manifest } = checkFile(bytes, sourceContextOf(context, source))
+    if (!isOfDecision(link, decision)) throw unprovedError('it is not of the decided attempt')
+    const rows = new ByteReader(bytes.subarray(SNAPSHOT_HEAD_BYTES))
+    for (const group of manifest.escrows) if (group !== null) rows.raw(lengthOf(group))
+    const own = (kind: TreeKind, places: number) =>
+      ownRows(rows.raw(manifest[kind] * ROW_BYTES[kind]), kind, parameters, places)
+    addAccountRows(accounts, own('accounts', accounts.freeRows))
+    addCellRows(cells, own('cells', cells.clientPlaces))
+  }
+  const pairs = new PairTable(parameters.shard, parameters.shards)
+  const escrows = new EscrowTable(parameters.escrowsMax)
+  const parts = { accounts, cells, pairs, escrows, height: 0, resultRoot: ZERO_HASH }
+  return Ledger.ofStored(parameters, parts)
+}
+
+/** The rows of this shard's slots, without system cells. */
+function ownRows(
+  rows: Uint8Array,
+  kind: TreeKind,
+  { shard, shards }: LedgerParameters,
+  places: number,
+): Uint8Array {
+  const { view } = arenaOf(rows)
+  const rowBytes = ROW_BYTES[kind]
+  const own = new Uint8Array(rows.length)
+  let length = 0
+  for (let at = 0; at < rows.length; at += rowBytes) {
+    if (ownerOfSlot(view.getUint16(at), shards) !== shard) continue
+    if (kind === 'cells' && isSystemKey(view, at)) continue
+    own.set(rows.subarray(at, at + rowBytes), length)
+    length += rowBytes
+  }
+  // Shard 0 decides by the counts that the others report, which a captured one can falsify.
+  if (length > places * rowBytes) throw unprovedError(`this shard cannot hold its ${kind}`)
+  return own.subarray(0, length)
+}

@@ -1,0 +1,49 @@
+import { bytesOfHash, HASH_BYTES, hashOfBytes, ZERO_HASH, type Hash } from '../primitives/hash.ts'
+import {
+  amountAt,
+  arenaOf,
+  offsetOf,
+  RESHARD_DATA_BYTES,
+  SIGNATURE_BYTES,
+  TRANSACTION_HEADER_BYTES,
+  writeTransactionHeader,
+  type Arena,
+} from './transaction.ts'
+import { transactionKind } from './transaction-kind.ts'
+
+/** The owner's order to shard 0: begin this attempt of a resharding, or cancel it. */
+export interface ReshardRequest {
+  /** One above the latest attempt; a cancel has the number of the attempt that it ends. */
+  readonly attempt: number
+  /** The network that is to get the ledger; null cancels. */
+  readonly successor: { readonly networkId: Hash; readonly shards: number } | null
+}
+
+/**
+ * Encodes a request, transaction kind 6, with its signature left zero. Its nonce is the attempt,
+ * its data the successor's id and number of shards (u16), all zero in a cancel. It has no fee and
+ * never expires.
+ */
+export function encodeReshardRequest(
+  owner: { readonly networkId: Hash; readonly key: Uint8Array },
+  { attempt, successor }: ReshardRequest,
+): Uint8Array {
+  const length = TRANSACTION_HEADER_BYTES + RESHARD_DATA_BYTES + SIGNATURE_BYTES
+  const { bytes, view } = arenaOf(new Uint8Array(length))
+  const payer = { networkId: owner.networkId, payerSlot: 0, payerKey: owner.key }
+  const terms = { nonce: attempt, validUntil: 0xffff_ffff, fee: 0 }
+  writeTransactionHeader(bytes, transactionKind.reshard, { ...payer, ...terms })
+  view.setUint32(offsetOf.payloadLength, RESHARD_DATA_BYTES)
+  bytes.set(bytesOfHash(successor?.networkId ?? ZERO_HASH), offsetOf.items)
+  view.setUint16(offsetOf.items + HASH_BYTES, successor?.shards ?? 0)
+  return bytes
+}
+
+/** The request at `offset`, which has passed `checkForm`. */
+export function reshardRequestAt(arena: Arena, offset: number): ReshardRequest {
+  const data = offset + offsetOf.items
+  const shards = arena.view.getUint16(data + HASH_BYTES)
+  const networkId = hashOfBytes(arena.bytes.subarray(data, data + HASH_BYTES))
+  const attempt = amountAt(arena, offset + offsetOf.nonce)
+  return { attempt, successor: shards === 0 ? null : { networkId, shards } }
+}
