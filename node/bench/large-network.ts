@@ -67,7 +67,7 @@ export async function saveLargeNetwork(folder: string, layout: NetworkLayout): P
     diskBytesMax: 2 ** 36,
   }
   await writeFile(join(folder, config.genesisFile), formatGenesis({ ...draft, committees }))
-  await writeFile(join(folder, config.accountsFile), table)
+  await writeFile(join(folder, 'accounts.bin'), table)
   await writeFile(join(folder, config.peersFile), formatAddressBook(peers))
   await saveValidatorKeys(join(folder, config.keyFile), must(keys[0], 'a committee has a member'))
   const configFile = join(folder, 'config.json')

@@ -72,8 +72,10 @@ const methods = {
       z.object({
         ...testnet(),
         parameters: GenesisDocument.unwrap()
-          .pick({ protocol: true, accounts: true, seed: true, instance: true })
-          .meta({ title: '`protocol`, `accounts`, `seed` and `instance` of the genesis' }),
+          .pick({ protocol: true, accounts: true, seed: true, instance: true, predecessor: true })
+          .meta({
+            title: '`protocol`, `accounts`, `seed`, `instance` and `predecessor` of the genesis',
+          }),
       }),
     ),
   },

@@ -6,7 +6,8 @@ import type { ProtocolParameters } from './protocol-parameters.ts'
 export interface DiskFactors {
   readonly shards: number
   readonly validatorsPerShard: number
-  readonly accounts: { readonly perShard: number }
+  /** `shards` is of the first generation, which funded them; that of the network by default. */
+  readonly accounts: { readonly shards?: number | undefined; readonly perShard: number }
   readonly protocol: ProtocolParameters
 }
 
@@ -33,8 +34,8 @@ export function diskBytesNeeded({
   const { epochBlocks, epochBytes, batchBytesMax, outboxWindow } = protocol
   if (epochBlocks === 0) return 0
   const part = epochBytes + BLOCK_BYTES * epochBlocks
-  const snapshot =
-    ACCOUNT_BYTES * accounts.perShard + OUTBOX_MESSAGE_BYTES * outboxWindow * (shards - 1)
+  const held = Math.ceil((accounts.perShard * (accounts.shards ?? shards)) / shards)
+  const snapshot = ACCOUNT_BYTES * held + OUTBOX_MESSAGE_BYTES * outboxWindow * (shards - 1)
   const unordered = UNORDERED_BATCHES_MAX * validatorsPerShard * batchBytesMax
   return KEPT * (part + snapshot) + (KEPT - 1) * unordered
 }

@@ -16,7 +16,14 @@ export const NodeConfig = z
     validator: SeatNumber.describe('Its seat in the committee.'),
     dataDirectory: path().describe('Log and state lie here; one process at a time.'),
     genesisFile: path(),
-    accountsFile: path().describe('Table of accounts that the genesis names by its hash.'),
+    accountsFile: path()
+      .optional()
+      .describe('Table of accounts that the genesis names by its hash; a successor reads none.'),
+    predecessorFile: path()
+      .optional()
+      .describe(
+        "A successor's only: address book of the predecessor's HTTP ports; read again when it changes.",
+      ),
     keyFile: path().describe("This validator's keys."),
     peersFile: path().describe('Address book; read again when it changes.'),
     listen: z.strictObject({
@@ -43,7 +50,7 @@ export const NodeConfig = z
           .enum(['auto', 'full', 'lean'])
           .default('auto')
           .describe(
-            'Series at /metrics: all of them, or at most 46 for large networks. auto: lean above 1,000 validators, where seat 0 of each shard stays full.',
+            'Series at /metrics: all of them, or at most 50 for large networks. auto: lean above 1,000 validators, where seat 0 of each shard stays full.',
           ),
       })
       .prefault({}),
@@ -75,11 +82,13 @@ export type NodeConfigInput = z.input<typeof NodeConfig>
 export async function loadNodeConfig(file: string): Promise<NodeConfig> {
   const config = parseWith(file, NodeConfig, parseJson(file, await readText(file)))
   const folder = dirname(resolve(file))
+  const { accountsFile, predecessorFile } = config
   return {
     ...config,
     dataDirectory: resolve(folder, config.dataDirectory),
     genesisFile: resolve(folder, config.genesisFile),
-    accountsFile: resolve(folder, config.accountsFile),
+    ...(accountsFile === undefined ? {} : { accountsFile: resolve(folder, accountsFile) }),
+    ...(predecessorFile === undefined ? {} : { predecessorFile: resolve(folder, predecessorFile) }),
     keyFile: resolve(folder, config.keyFile),
     peersFile: resolve(folder, config.peersFile),
     ...(config.admin === undefined

@@ -1,4 +1,4 @@
-import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
+import { bytesOfHex, must, type Hash } from '@shardnet/protocol/primitives'
 import { loadShardAccounts } from './accounts.ts'
 import { networkIdOf, parseUnprovenGenesis } from './genesis.ts'
 import type { Genesis } from './genesis-document.ts'
@@ -25,6 +25,7 @@ export interface NodeSetup {
   readonly keys: ValidatorKeys
   /**
    * Reads the rows (key, address) of this validator's shard, 64 bytes each; nobody keeps them.
+   * Not for a successor, which inherits its accounts.
    * @throws ConfigError when the table is missing, or not that of the genesis.
    */
   readonly loadAccounts: () => Promise<Uint8Array>
@@ -32,7 +33,8 @@ export interface NodeSetup {
 }
 
 /**
- * Reads a configuration and every file that it names, but for the table of accounts.
+ * Reads a configuration and every file that it names, but for the table of accounts and the
+ * predecessor's address book.
  * @throws ConfigError when one of them is wrong, or they do not belong together.
  */
 export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
@@ -42,6 +44,7 @@ export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
   const problems = [
     ...seatProblems(config, genesis),
     ...keyProblems(config, genesis, keys),
+    ...originProblems(config, genesis),
     ...budgetProblems(config, genesis),
   ]
   if (problems.length > 0) throw new ConfigError(configFile, problems)
@@ -54,7 +57,10 @@ export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
     provenKeys,
     networkId,
     keys,
-    loadAccounts: () => loadShardAccounts(config.accountsFile, genesis.accounts, config.shard),
+    loadAccounts: () => {
+      const file = must(config.accountsFile, 'a first generation has a table')
+      return loadShardAccounts(file, genesis.accounts, config.shard)
+    },
     peers: await loadAddressBook(config.peersFile),
   }
 }
@@ -86,6 +92,26 @@ function keyProblems(
   const expected = `the keys of validator ${validator} of shard ${shard} in the genesis`
   const got = `keys made for validator ${keys.validator} of shard ${keys.shard}, maybe of another testnet`
   return [{ path: 'keyFile', expected, got }]
+}
+
+/** The first state comes from the table of accounts, or from the predecessor. */
+function originProblems(config: NodeConfig, { predecessor }: Genesis): Problem[] {
+  const { accountsFile, predecessorFile } = config
+  if (predecessor !== undefined) {
+    const expected = `the address book of network ${predecessor} (predecessor of the genesis)`
+    const isMissing = predecessorFile === undefined
+    return isMissing ? [{ path: 'predecessorFile', expected, got: 'nothing' }] : []
+  }
+  const problems: Problem[] = []
+  if (accountsFile === undefined) {
+    const expected = 'the table of accounts (the genesis names no predecessor)'
+    problems.push({ path: 'accountsFile', expected, got: 'nothing' })
+  }
+  if (predecessorFile !== undefined) {
+    const expected = 'nothing (the genesis names no predecessor)'
+    problems.push({ path: 'predecessorFile', expected, got: textOf(predecessorFile) })
+  }
+  return problems
 }
 
 function budgetProblems({ diskBytesMax }: NodeConfig, genesis: Genesis): Problem[] {

@@ -13,9 +13,9 @@ import { WriteAheadLog } from './log/write-ahead-log.ts'
  */
 export async function initialise(configFiles: readonly string[]): Promise<void> {
   for (const file of configFiles) {
-    const { config, networkId, loadAccounts } = await loadNodeSetup(file)
+    const { config, genesis, networkId, loadAccounts } = await loadNodeSetup(file)
     // No validator is activated that could not start.
-    await loadAccounts()
+    if (genesis.predecessor === undefined) await loadAccounts()
     const { log, recovered } = await WriteAheadLog.open({
       directory: dataFoldersOf(config.dataDirectory).log,
       networkId,

@@ -98,6 +98,9 @@ export class ValidatorMetrics {
       handles.epoch.set(replica.parameters.epoch)
       handles.epochStartHeight.set(replica.parameters.base.height)
       handles.voting.set(replica.canVote ? 1 : 0)
+      handles.drainRound.set(ledger.roots.drain?.round ?? 0)
+      handles.drainAttempt.set(ledger.roots.drain?.attempt ?? 0)
+      handles.standby.set(0)
       this.#readDisk(watched)
       const { shard, shards } = ledger.parameters
       let inFlight = 0

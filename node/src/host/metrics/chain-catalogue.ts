@@ -140,6 +140,27 @@ const epochs = {
   },
 } as const satisfies MetricCatalogue
 
+const resharding = {
+  drainRound: {
+    kind: 'gauge',
+    name: 'shardnet_drain_round',
+    isLean: true,
+    help: "Round of the shard's latest drain: 0 open, 1 stopped, 2 flushed, 3 drained, 4 decided.",
+  },
+  drainAttempt: {
+    kind: 'gauge',
+    name: 'shardnet_drain_attempt',
+    isLean: true,
+    help: "Number of the shard's latest attempt to drain; 0 before the first.",
+  },
+  standby: {
+    kind: 'gauge',
+    name: 'shardnet_standby',
+    isLean: true,
+    help: '1 while this validator of a successor network has no state yet, else 0.',
+  },
+} as const satisfies MetricCatalogue
+
 const batches = {
   batchesMade: {
     kind: 'counter',
@@ -308,6 +329,7 @@ const crossShard = {
 export const chainCatalogue = {
   ...consensus,
   ...epochs,
+  ...resharding,
   ...batches,
   ...ledger,
   ...deals,

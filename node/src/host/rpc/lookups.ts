@@ -36,8 +36,8 @@ export interface LookupSources {
 export function lookupsOf(sources: LookupSources): Lookups {
   const { identity, genesis, status, peers, ledger, reader, receipts, decisions } = sources
   const { networkId, shards, validatorsPerShard } = identity
-  const { protocol, accounts, seed, instance } = genesis
-  const parameters = { protocol, accounts, seed, instance }
+  const { protocol, accounts, seed, instance, predecessor } = genesis
+  const parameters = { protocol, accounts, seed, instance, predecessor }
   return {
     shardnet_status: () => ({ ...identity, ...status() }),
     shardnet_getNetwork: () => ({ networkId, shards, validatorsPerShard, parameters }),
