@@ -50,7 +50,7 @@ export async function measureGeneratorRates(
   const workload: Workload = { ...WORKLOAD, payloadBytes: 0, crossShard: 0 }
   const network = networkOf()
   // All transfers without payload are of one length.
-  const bytes = draftBytes(sourceOf(workload, network).next(0))
+  const bytes = draftBytes(sourceOf(workload, { shards: 1, accountsPerShard: ACCOUNTS }).next(0))
   const words = [network.networkId, String(bytes), String(VALIDATORS)]
   const sink = fork(SINK, words, { stdio: 'inherit' })
   try {
@@ -126,7 +126,7 @@ function networkOf(): LoadNetwork {
     networkId: hashOfBytes(createHash('sha256').update('sink').digest()),
     shards: 1,
     validatorsPerShard: VALIDATORS,
-    accountsPerShard: ACCOUNTS,
+    accounts: { shards: 1, perShard: ACCOUNTS },
     genesisSeed: plan.seed,
     accountTable: deriveAccountTable(plan, (seeds) => kernel.derivePublicKeys(seeds)),
   }

@@ -22,7 +22,7 @@ export { Duration, durationMsOf, durationText } from './duration.ts'
 export { NO_ROW } from './drivers/shardnet/flight-table.ts'
 export type { LoadProgress } from './engine/send-loop.ts'
 export { LoadMeter } from './metrics/load-meter.ts'
-export { LoadError, type LoadNetwork, type Target } from './network.ts'
+export { LoadError, type FindSuccessor, type LoadNetwork, type Target } from './network.ts'
 export { NonceTracker } from './drivers/shardnet/nonces.ts'
 export {
   LoadMatrix,

@@ -15,16 +15,27 @@ export interface NetworkFacts {
   readonly networkId: Hash
   readonly shards: number
   readonly validatorsPerShard: number
-  readonly accountsPerShard: number
+  /**
+   * As the genesis has it: `shards` is that of the first generation, for which the accounts were
+   * made and named. After a resharding an account lies in the shard that owns its slot.
+   */
+  readonly accounts: { readonly shards: number; readonly perShard: number }
 }
 
 /** A testnet with the accounts that a load pays from. The genesis fixes all but the name. */
 export interface LoadNetwork extends NetworkFacts {
   /** Public seed that the accounts' keys derive from. */
   readonly genesisSeed: string
-  /** Rows of 64 bytes, public key (32) and address (32), shard after shard. */
+  /** Rows of 64 bytes, public key (32) and address (32), in the order of `accounts`. */
   readonly accountTable: Uint8Array
 }
+
+/**
+ * Resolves with the validators of the network whose `predecessor` is the given id, as far as they
+ * are known now: with none while there is no such network. A load asks again until f + 1 validators
+ * of each shard serve, and checks with them that it is the network which the predecessor named.
+ */
+export type FindSuccessor = (predecessor: Hash, signal: AbortSignal) => Promise<readonly Target[]>
 
 export const ACCOUNT_ROW_BYTES = 64
 
@@ -52,4 +63,9 @@ export interface LoadProblem {
   readonly path: string
   readonly expected: string
   readonly got: string
+}
+
+/** The accounts that a workload draws from. */
+export function spaceOf({ shards, accounts }: NetworkFacts) {
+  return { shards, accountsPerShard: accounts.perShard }
 }

@@ -83,7 +83,7 @@ const OPTIONS: OpenLoopOptions = {
     networkId: hashOfBytes(new Uint8Array(32)),
     shards: 1,
     validatorsPerShard: 1,
-    accountsPerShard: 2,
+    accounts: { shards: 1, perShard: 2 },
   },
   targets: [],
   workload: { profile: 'payments', fee: 1, validityHeights: 100, seed: 1 },

@@ -44,7 +44,7 @@ const REQUEST: RunRequest = {
     networkId: hashOfBytes(new Uint8Array(32).fill(0xab)),
     shards: 2,
     validatorsPerShard: 4,
-    accountsPerShard: 10_000,
+    accounts: { shards: 2, perShard: 10_000 },
   },
   workload: {
     profile: 'payments',

@@ -83,7 +83,7 @@ export class FakeTestnet {
       networkId: hashOfBytes(createHash('sha256').update('fake').digest()),
       shards,
       validatorsPerShard,
-      accountsPerShard,
+      accounts: { shards, perShard: accountsPerShard },
       genesisSeed: 'fake',
       accountTable: tableOf(shards, accountsPerShard),
     }

@@ -32,6 +32,6 @@ export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions
     assert.deepEqual(LoadResult.parse(result), result)
     return result
   }
-  const nonces = new NonceTracker(testnet.network.shards * testnet.network.accountsPerShard)
+  const nonces = new NonceTracker(testnet.network.shards * testnet.network.accounts.perShard)
   return { shards: must(testnet.shards, 'ledgers'), nonces, optionsOf, load }
 }

@@ -14,8 +14,8 @@ export class LedgerShards {
   readonly events: CommitEvent[] = []
   tamper: Tampering = (transaction) => transaction
 
-  constructor({ networkId, shards, accountsPerShard, accountTable }: LoadNetwork, balance: number) {
-    const bytes = accountsPerShard * ACCOUNT_ROW_BYTES
+  constructor({ networkId, shards, accounts, accountTable }: LoadNetwork, balance: number) {
+    const bytes = accounts.perShard * ACCOUNT_ROW_BYTES
     this.ledgers = Array.from({ length: shards }, (_, shard) =>
       Ledger.genesis(
         { networkId, shard, shards, outboxWindow: 4_096, accountsMax: 10_000 },

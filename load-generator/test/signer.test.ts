@@ -37,12 +37,13 @@ for (const profile of profileNames) {
       blobBytesMax: 900,
       cellsPerShard: 4,
     }
-    const planner = new Planner(workload, network)
+    const planner = new Planner(workload, { shards: SHARDS, accountsPerShard: 30 })
     const rows = planner.plan(60, [5, 9])
     const count = rows.length / PLAN_COLUMNS
     const accountTable = new SharedArrayBuffer(network.accountTable.length)
     new Uint8Array(accountTable).set(network.accountTable)
-    const { networkId, accountsPerShard } = network
+    const { networkId, accounts } = network
+    const accountsPerShard = accounts.perShard
     const settings = { networkId, accountTable, shards: SHARDS, accountsPerShard, fee: 1, seed: 3 }
     const seeds = Buffer.concat(
       Array.from({ length: count }, (_, i) =>

@@ -1,4 +1,5 @@
 import type { LoadNetwork, Target } from '@shardnet/load-generator'
+import { ACCOUNT_ROW_BYTES } from '@shardnet/node/config'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
 import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
 import { readFile } from 'node:fs/promises'
@@ -27,14 +28,16 @@ export function upNetworkOf(status: TestnetStatus): UpNetwork {
  */
 export async function loadNetworkOf(status: TestnetStatus): Promise<LoadNetwork> {
   const { name, networkId, accountsFile, network } = upNetworkOf(status)
+  const accountTable = await readFile(accountsFile)
+  const { perShard } = network.accounts
   return {
     name,
     networkId: hashOfBytes(Buffer.from(networkId, 'hex')),
     shards: network.shards,
     validatorsPerShard: network.validatorsPerShard,
-    accountsPerShard: network.accounts.perShard,
+    accounts: { shards: accountTable.length / (perShard * ACCOUNT_ROW_BYTES), perShard },
     genesisSeed: network.seed,
-    accountTable: await readFile(accountsFile),
+    accountTable,
   }
 }
 

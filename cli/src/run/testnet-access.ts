@@ -24,7 +24,8 @@ export async function accessOfStatus(status: TestnetStatus): Promise<TestnetAcce
 /** The properties of a testnet that limit a workload. */
 export function loadPlaceOf({ network, protocol }: TestnetAccess): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = protocol
-  const { shards, accountsPerShard } = network
+  const { shards, accounts } = network
+  const accountsPerShard = Math.floor((accounts.shards * accounts.perShard) / shards)
   return { shards, accountsPerShard, payloadBytesMax, blockIntervalMs }
 }
 

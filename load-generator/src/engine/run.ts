@@ -1,6 +1,6 @@
 import { runCost, type RunPrices } from '../cost/run-cost.ts'
 import type { OpenDriver } from '../driver.ts'
-import { LoadError } from '../network.ts'
+import { LoadError, spaceOf } from '../network.ts'
 import type { Reading } from '../resources/reading.ts'
 import { assembleResult, type RunRequest } from '../result/assemble.ts'
 import type { Criteria } from '../result/criteria.ts'
@@ -80,7 +80,7 @@ export function openPlan(options: OpenLoopOptions, share: Share = WHOLE): RunPla
     pace:
       share.of === 1
         ? openPace(arrivals, workload.seed)
-        : partPace(arrivals, new SchedulePart(workload, arrivals, network, share)),
+        : partPace(arrivals, new SchedulePart(workload, arrivals, spaceOf(network), share)),
     warmUpMs: options.warmUpMs === undefined ? null : Math.min(endMs, options.warmUpMs),
     endMs,
   }

@@ -125,7 +125,7 @@ function indexOf({ generators }: LoadPod): number {
 async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onProgress'>> {
   const genesis = parseGenesis(await genesisText(pod))
   const { seed, shards, validatorsPerShard, accounts } = genesis
-  const plan = { seed, shards, perShard: accounts.perShard }
+  const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
   const kernel = SignatureKernel.load()
   const table = await ensureAccountTable(join(tmpdir(), 'accounts'), plan, (seeds) =>
     kernel.derivePublicKeys(seeds),
@@ -138,7 +138,7 @@ async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onPro
       networkId: networkIdOf(genesis),
       shards,
       validatorsPerShard,
-      accountsPerShard: accounts.perShard,
+      accounts: { shards: accounts.shards, perShard: accounts.perShard },
       genesisSeed: seed,
       accountTable: await readFile(table.file),
     },

@@ -237,7 +237,7 @@ function configurationOf(request: RunRequest): LoadResult['configuration'] {
     networkId: network.networkId,
     shards: network.shards,
     validatorsPerShard: network.validatorsPerShard,
-    accountsPerShard: network.accountsPerShard,
+    accountsPerShard: network.accounts.perShard,
     workload: workloadFacts(workload),
     arrivals: {
       process: request.mode === 'open' ? arrivals.process : 'saturation',

@@ -25,11 +25,11 @@ export async function readNonces(
 ): Promise<void> {
   const requests: { readonly shard: number; readonly first: number; readonly count: number }[] = []
   for (let shard = 0; shard < network.shards; shard++) {
-    for (let first = 0; first < network.accountsPerShard; first += CALLS_PER_REQUEST) {
+    for (let first = 0; first < network.accounts.perShard; first += CALLS_PER_REQUEST) {
       requests.push({
         shard,
         first,
-        count: Math.min(CALLS_PER_REQUEST, network.accountsPerShard - first),
+        count: Math.min(CALLS_PER_REQUEST, network.accounts.perShard - first),
       })
     }
   }
@@ -74,7 +74,7 @@ async function readSome(
   request: NonceRequest,
 ): Promise<void> {
   let cause: unknown
-  const start = request.shard * network.accountsPerShard + request.first
+  const start = request.shard * network.accounts.perShard + request.first
   for (const validator of validators) {
     request.signal.throwIfAborted()
     try {

@@ -63,7 +63,11 @@ async function networkOf(
   tableOf: TableOf,
 ): Promise<Discovery> {
   const { accounts, seed, protocol } = parameters
-  const { table, hash } = await tableOf({ seed, shards, perShard: accounts.perShard })
+  const { table, hash } = await tableOf({
+    seed,
+    shards: accounts.shards,
+    perShard: accounts.perShard,
+  })
   if (hash !== accounts.tableHash) {
     const problem = `the accounts of seed ${JSON.stringify(seed)} are not those of this testnet: its validators are of another version`
     return { kind: 'problems', problems: [problem] }
@@ -73,7 +77,7 @@ async function networkOf(
     networkId: hashOfBytes(bytesOfHex(networkId)),
     shards,
     validatorsPerShard,
-    accountsPerShard: accounts.perShard,
+    accounts: { shards: accounts.shards, perShard: accounts.perShard },
     genesisSeed: seed,
     accountTable: table,
   }

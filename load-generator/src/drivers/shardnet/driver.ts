@@ -13,7 +13,13 @@ import {
   NOTHING_DUE,
   type OpenDriver,
 } from '../../driver.ts'
-import { ACCOUNT_ROW_BYTES, type LoadNetwork, type Target } from '../../network.ts'
+import {
+  ACCOUNT_ROW_BYTES,
+  spaceOf,
+  type FindSuccessor,
+  type LoadNetwork,
+  type Target,
+} from '../../network.ts'
 import { readNonces } from './account-nonces.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher, type RetryPauses } from './dispatcher.ts'
@@ -45,6 +51,8 @@ export interface ShardnetOptions {
   readonly accounts?: 'fresh' | 'used'
   /** The accounts' nonces, kept by a caller that loads the same testnet several times. */
   readonly nonces?: NonceTracker
+  /** Lets a load go on across a resharding. Without it, a resharding aborts the run. */
+  readonly findSuccessor?: FindSuccessor
   readonly pauses?: RetryPauses
   /** Replaces the WebSocket connections, for tests. */
   readonly openStream?: OpenStream
@@ -57,7 +65,8 @@ export interface ShardnetOptions {
  */
 export function shardnetDriver(options: ShardnetOptions): OpenDriver {
   const { network, accounts } = options
-  const nonces = options.nonces ?? new NonceTracker(network.shards * network.accountsPerShard)
+  const nonces =
+    options.nonces ?? new NonceTracker(network.accounts.shards * network.accounts.perShard)
   let readsNonces = accounts === 'used' && options.nonces === undefined
   return (context) => {
     const driver = new ShardnetDriver({ ...options, nonces, readsNonces }, context)
@@ -95,7 +104,7 @@ class ShardnetDriver implements Driver {
     this.#signal = context.signal
     this.#tally = tally
     this.#clock = clock
-    this.#planner = new Planner(workload, network, { nonces, ...plan.drafts })
+    this.#planner = new Planner(workload, spaceOf(network), { nonces, ...plan.drafts })
     this.#flight = flightTableOf(network, context)
     this.#statuses = new FinalStatusTracker(this.#flight, {
       onNonce: (row, spent) => this.#onNonce(row, spent),
@@ -250,7 +259,7 @@ class ShardnetDriver implements Driver {
 /** The accounts' nonce windows bound the table too. It has two rows at least, for one deal. */
 function flightTableOf(network: LoadNetwork, context: DriverContext): FlightTable {
   return new FlightTable({
-    capacity: Math.max(2, Math.min(context.inFlightMax, windowsOf(network))),
+    capacity: Math.max(2, Math.min(context.inFlightMax, windowsOf(spaceOf(network)))),
     transactionBytesMax: transactionBytesMaxOf(context.workload),
     bytesMax: IN_FLIGHT_BYTES_MAX,
   })

@@ -72,7 +72,7 @@ function settingsOf(network: LoadNetwork, workload: Workload): SigningSettings {
     networkId: network.networkId,
     accountTable,
     shards: network.shards,
-    accountsPerShard: network.accountsPerShard,
+    accountsPerShard: network.accounts.perShard,
     payloadBytesMax: payloadBytesMaxOf(workload),
     fee: workload.fee,
     seed: workload.seed,

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import type { Clock, Demand, DriverContext } from '../../driver.ts'
-import { LoadError, type LoadNetwork } from '../../network.ts'
+import { LoadError, spaceOf, type LoadNetwork } from '../../network.ts'
 import { ArrivalClock } from '../../workload/arrival-clock.ts'
 import { scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
 import { SchedulePart } from '../../workload/schedule-part.ts'
@@ -27,7 +27,7 @@ export function supplyPlanOf(network: LoadNetwork, context: DriverContext): Supp
   const { workload, demand } = context
   if (demand.mode === 'open') return scheduledSupply(network, demand, context)
   const { signedCount, totalCount } = demand
-  const holds = Math.floor(windowsOf(network) / (1 + dealShareOf(workload)))
+  const holds = Math.floor(windowsOf(spaceOf(network)) / (1 + dealShareOf(workload)))
   if (signedCount > holds) {
     throw new LoadError(
       'tooManyTransactions',
@@ -50,7 +50,7 @@ function scheduledSupply(
   if (dealShare > 0) mustHavePayers(network, share)
   const { isBefore, aheadCount, aheadBytes, workers } = signingPlanOf(
     arrivals,
-    network,
+    spaceOf(network),
     availableParallelism(),
     {
       wantsBefore: signsBefore,
@@ -64,7 +64,7 @@ function scheduledSupply(
   const totalCount = isBefore && isWhole ? aheadCount : Number.POSITIVE_INFINITY
   const drafts = isWhole
     ? { nextMs: plannedTimes(arrivals, workload) }
-    : { part: new SchedulePart(workload, arrivals, network, share) }
+    : { part: new SchedulePart(workload, arrivals, spaceOf(network), share) }
   return {
     limits: { aheadCount, aheadBytes, totalCount },
     workers,
@@ -73,7 +73,8 @@ function scheduledSupply(
 }
 
 /** A generator signs both locks of its deals, so it needs two accounts wherever they are drawn. */
-function mustHavePayers({ shards, accountsPerShard }: LoadNetwork, { of }: Share): void {
+function mustHavePayers(network: LoadNetwork, { of }: Share): void {
+  const { shards, accountsPerShard } = spaceOf(network)
   const needed = shards > 1 ? of : 2 * of
   if (accountsPerShard >= needed) return
   throw new LoadError(

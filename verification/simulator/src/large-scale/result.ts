@@ -138,7 +138,7 @@ function requestOf(plan: LargeScalePlan, networkId: Hash): RunRequest {
       networkId,
       shards,
       validatorsPerShard: size,
-      accountsPerShard: ACCOUNTS_PER_SHARD,
+      accounts: { shards, perShard: ACCOUNTS_PER_SHARD },
     },
     workload: {
       profile: 'payments',
