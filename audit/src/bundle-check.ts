@@ -3,13 +3,8 @@ import { blockHashOf, pairLeafOf, type ImportBundle } from '@shardnet/protocol/w
 import { messageLeafOf, rootOfMessages } from './message-tree.ts'
 import type { ShardRules } from './network.ts'
 import { rootOfBranch } from './own-hash.ts'
-import {
-  MESSAGE_BYTES,
-  messageKinds,
-  readMessage,
-  shardOf,
-  type Message,
-} from './replay-message.ts'
+import { MESSAGE_BYTES, messageKinds, readMessage, shardOf } from './replay-message.ts'
+import { readMarker, rounds, SHARDS_MAX } from './system-cells.ts'
 
 const PAYERS_MAX = 16
 
@@ -76,26 +71,38 @@ function messagesProblem(
   destination: ShardRules,
 ): string | null {
   for (let at = 0; at < messages.length; at += MESSAGE_BYTES) {
-    const problem = messageProblem(readMessage(messages.subarray(at)), bundle, destination)
+    const problem = messageProblem(messages.subarray(at), bundle, destination)
     if (problem !== null) return `message ${bundle.first + at / MESSAGE_BYTES} ${problem}`
   }
   return null
 }
 
 function messageProblem(
-  { kind, index, source, deadline, from, to, amount }: Message,
+  bytes: Buffer,
   { header }: ImportBundle,
   { shard, shards }: ShardRules,
 ): string | null {
-  if (kind < messageKinds.credit || kind > messageKinds.return) return `has the kind ${kind}`
+  const { kind, index, source, deadline, from, to, amount } = readMessage(bytes)
+  if (kind < messageKinds.credit || kind > messageKinds.marker) return `has the kind ${kind}`
   if (source !== header.shard) return 'names another source'
   if (shardOf(to, shards) !== shard) return 'pays another shard'
-  if ((amount === 0n) !== (kind === messageKinds.refusal) || amount > Number.MAX_SAFE_INTEGER)
+  const isMarker = kind === messageKinds.marker
+  if (
+    (amount === 0n) !== (isMarker || kind === messageKinds.refusal) ||
+    amount > Number.MAX_SAFE_INTEGER
+  )
     return `has the amount ${amount}`
+  if (isMarker) return markerProblem(bytes)
   if (kind === messageKinds.credit || kind === messageKinds.return)
     return deadline === 0 ? null : 'has a deadline, and is not meant for an escrow'
   if (index < 1 || index >= PAYERS_MAX) return `is of lock ${index}`
   return shardOf(from, shards) === source ? null : 'names a payer of another shard'
+}
+
+function markerProblem(bytes: Buffer): string | null {
+  const { round, attempt, shards } = readMarker(bytes)
+  if (round > rounds.drained || attempt < 1) return `is of round ${round} in attempt ${attempt}`
+  return shards >= 1 && shards <= SHARDS_MAX ? null : `names a successor of ${shards} shards`
 }
 
 function proofProblem(

@@ -122,7 +122,7 @@ class RootComparison {
       const isResult = this.#equal('resultRootWrong', height, roots.result, own.result)
       if (isState && isOutbox && isResult)
         this.confirmedTo = Math.max(this.confirmedTo, this.#replay.height)
-      if (!isResult && roots.result === this.#replay.resultRootWithoutNonces()) {
+      if (!isResult && roots.result === this.#replay.resultRootWithout('STALE')) {
         const { shard } = this.#replay.rules
         const message = `height ${this.#replay.height} executed transactions whose nonces were used before`
         this.#findings.add({ code: 'executedTwice', shard, height, message })

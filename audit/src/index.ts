@@ -13,6 +13,7 @@ export type { NetworkFacts } from './network.ts'
 export {
   describeFinding,
   describeReplayStart,
+  factsOf,
   summaryOf,
   type AuditReport,
   type Finding,
@@ -30,20 +31,32 @@ export {
 } from './vote-rules.ts'
 export { messageLeafOf } from './message-tree.ts'
 export { checkBatchForm, type FormFacts } from './transaction-form.ts'
-export { Replay, type ReplayBlock } from './replay.ts'
+export { Replay, type ReplayBlock, type ReplayState } from './replay.ts'
+export { inheritedStateOf } from './inherited-state.ts'
 export {
   ownVerifier,
   type TransactionSignatures,
   type TransactionVerifier,
 } from './signature-check.ts'
 
-/**
- * A stopped testnet: its two public files, and the data folders of all validators that can be read.
- */
-export interface AuditInput extends AuditOptions {
+/** One generation of a stopped testnet: a network with its own genesis. */
+export interface GenerationFiles {
+  /** What findings and facts call it; by default its place among those given, from 1. */
+  readonly generation?: number
   readonly genesisFile: string
-  readonly accountsFile: string
+  /** The data folders of all its validators that can be read. */
   readonly validators: readonly ValidatorFolder[]
+}
+
+/** A stopped testnet: its newest generation, and those before it whose files are there. */
+export interface AuditInput extends GenerationFiles, AuditOptions {
+  /** The table of the first generation's accounts; read only if that generation is given. */
+  readonly accountsFile: string
+  /**
+   * Oldest first. Successors that were replaced before they ran may be among them: each genesis
+   * names its own predecessor.
+   */
+  readonly predecessors?: readonly GenerationFiles[]
 }
 
 /**
@@ -63,6 +76,7 @@ export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
   const committees = committeesOf(genesis)
   const facts = {
     networkId: networkIdOf(genesis),
+    ownerKey: Buffer.from(genesis.ownerKey, 'hex'),
     committees,
     outboxWindow: genesis.protocol.outboxWindow,
     epochBlocks: genesis.protocol.epochBlocks,

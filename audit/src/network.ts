@@ -20,6 +20,7 @@ const ESCROWS_MAX = 16_384
 /** The parts of a genesis that the audit needs. */
 export interface NetworkFacts {
   readonly networkId: Hash
+  readonly ownerKey: Uint8Array
   /** By shard. */
   readonly committees: readonly Committee[]
   readonly outboxWindow: number
@@ -40,6 +41,7 @@ export interface ShardRules {
   readonly networkId: Hash
   readonly networkIdBytes: Uint8Array
   readonly networkTag: number
+  readonly ownerKey: Uint8Array
   readonly size: number
   readonly faultyMax: number
   readonly quorum: number
@@ -74,6 +76,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       networkId,
       networkIdBytes: bytesOfHash(networkId),
       networkTag: networkTagOf(networkId),
+      ownerKey: facts.ownerKey,
       size: committee.members.length,
       faultyMax: faultyMaxOf(committee.members.length),
       quorum: quorumOf(committee.members.length),

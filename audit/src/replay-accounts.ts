@@ -36,6 +36,16 @@ export class ReplayAccounts {
     return this.#accounts.size
   }
 
+  /** All addresses, as latin1 text. */
+  keys(): Iterable<string> {
+    return this.#accounts.keys()
+  }
+
+  /** The row that `restore` takes. */
+  rowOf(key: string): Buffer {
+    return leafOf(must(this.find(key), 'an account of this shard')).subarray(0, 56)
+  }
+
   find(key: string): ReplayAccount | undefined {
     return this.#accounts.get(key)
   }
@@ -132,13 +142,17 @@ export class ReplayAccounts {
 }
 
 function leafHashOf(account: ReplayAccount): Uint8Array {
+  return sha256Of(leafOf(account))
+}
+
+function leafOf(account: ReplayAccount): Buffer {
   const row = Buffer.alloc(64)
   row.set(account.address)
   row.writeBigUInt64BE(account.balance, 32)
   row.writeBigUInt64BE(account.nonceBase, 40)
   row.writeBigUInt64BE(account.nonceBitmap, 48)
   row.set(ACCOUNT_TAG, 56)
-  return sha256Of(row)
+  return row
 }
 
 function bitsOf(bitmap: bigint): bigint {

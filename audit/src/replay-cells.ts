@@ -1,13 +1,15 @@
+import { must } from '@shardnet/protocol/primitives'
 import { sha256Of } from './own-hash.ts'
 import { placeOf, ReplayTree, type TreeEntry } from './replay-tree.ts'
+import { isSystemKey } from './system-cells.ts'
 import { kinds, transactionLayout } from './transaction-form.ts'
 
 /**
- * What bringing a cell into being costs at least, and how many a shard may have: once more, from
+ * What bringing a cell into being costs at least, and how many its clients may have: once more, from
  * docs/explanation/consensus.md.
  */
 const CREATION_FEE = 100n
-const CELLS_MAX = 65_536
+export const CELLS_MAX = 65_536
 const VALUE_HASH_BYTES = 28
 const CELL_TAG = Buffer.from('cell', 'latin1')
 
@@ -30,9 +32,26 @@ export interface CellEffect {
 export class ReplayCells {
   readonly #cells = new Map<string, Cell>()
   readonly #tree = new ReplayTree<Cell>(leafHashOf)
+  #systemCells = 0
 
+  /** Of the clients: system cells have places of their own. */
   get count(): number {
-    return this.#cells.size
+    return this.#cells.size - this.#systemCells
+  }
+
+  /** As latin1 text, without those of system cells. */
+  clientKeys(): string[] {
+    return [...this.#cells.keys()].filter((key) => !isSystemKey(key))
+  }
+
+  find(key: string): Buffer | undefined {
+    return this.#cells.get(key)?.value
+  }
+
+  /** The row that `restore` takes. */
+  rowOf(name: string): Buffer {
+    const { key, value } = must(this.#cells.get(name), 'a cell of this shard')
+    return Buffer.concat([key, Buffer.of(value.length), value], 161)
   }
 
   /** Executes one put, compareAndSet or get whose payer paid `feePaid`. */
@@ -52,26 +71,28 @@ export class ReplayCells {
       return { result: 'CAS_MISMATCH', read: null }
     if (cell === undefined && feePaid < CREATION_FEE) return { result: 'INSUFFICIENT', read: null }
     if (cell === undefined && this.count >= CELLS_MAX) return { result: 'FULL', read: null }
-    this.#write(Buffer.from(key), value)
+    this.write(Buffer.from(key), value)
     return { result: 'OK', read: null }
   }
 
   /** Takes a snapshot's row: key, length, padded value. */
   restore(row: Buffer): void {
     const copy = Buffer.from(row)
-    this.#write(copy.subarray(0, 32), copy.subarray(33, 33 + copy.readUInt8(32)))
+    this.write(copy.subarray(0, 32), copy.subarray(33, 33 + copy.readUInt8(32)))
   }
 
   root(): Uint8Array {
     return this.#tree.root()
   }
 
-  #write(key: Buffer, value: Buffer): void {
+  /** Keeps both buffers. */
+  write(key: Buffer, value: Buffer): void {
     const name = key.toString('latin1')
     const known = this.#cells.get(name)
     if (known === undefined) {
       const cell = { key, value, place: placeOf(key) }
       this.#cells.set(name, cell)
+      if (isSystemKey(name)) this.#systemCells += 1
       return this.#tree.add(cell)
     }
     known.value = value

@@ -60,9 +60,13 @@ export class ReplayDeals {
     this.#ofBlock = []
   }
 
-  /** Lets deadlines pass, unless the block has a mark. Returns the block's decisions in order. */
-  endBlock(hasMark: boolean): readonly ExecutedDecision[] {
-    const due = hasMark ? [] : this.escrows.all().filter(({ deadline }) => deadline < this.#height)
+  /**
+   * Lets deadlines pass, unless the block has a mark. In a stopped shard all have passed. Returns
+   * the block's decisions in order.
+   */
+  endBlock(hasMark: boolean, isStopped: boolean): readonly ExecutedDecision[] {
+    const isDue = ({ deadline }: Escrow) => isStopped || deadline < this.#height
+    const due = hasMark ? [] : this.escrows.all().filter(isDue)
     due.sort((a, b) => a.deadline - b.deadline || a.place - b.place)
     for (const escrow of due.slice(0, TIMEOUTS_PER_BLOCK_MAX)) this.#dissolve(escrow, 'TIMED_OUT')
     return this.#ofBlock

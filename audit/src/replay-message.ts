@@ -1,6 +1,6 @@
 export const MESSAGE_BYTES = 96
 
-export const messageKinds = { credit: 1, deposit: 2, refusal: 3, return: 4 } as const
+export const messageKinds = { credit: 1, deposit: 2, refusal: 3, return: 4, marker: 5 } as const
 
 /**
  * An outbox message, as docs/reference/wire-format.md describes it. Addresses and ids are latin1
@@ -49,7 +49,11 @@ export function encodeMessage(message: Message): Buffer {
 
 /** The shard of an address or a deal's id. */
 export function shardOf(address: string, shards: number): number {
-  return Math.floor(((256 * address.charCodeAt(0) + address.charCodeAt(1)) * shards) / 65_536)
+  return shardOfSlot(256 * address.charCodeAt(0) + address.charCodeAt(1), shards)
+}
+
+export function shardOfSlot(slot: number, shards: number): number {
+  return Math.floor((slot * shards) / 65_536)
 }
 
 /** Latin1 text in hexadecimal. */

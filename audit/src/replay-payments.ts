@@ -19,6 +19,14 @@ export type PaymentRules = Pick<
 /** What the messages of a transaction repeat of it. */
 export type Origin = Pick<Message, 'tag' | 'nonce' | 'from'>
 
+/** The fee account of the shard that begins with `slot`, as latin1 text. */
+export function feeKeyOf(slot: number): string {
+  const fee = Buffer.alloc(32)
+  fee.writeUInt16BE(slot)
+  fee.write('shardnet/fees/v1', 2, 'latin1')
+  return fee.toString('latin1')
+}
+
 /** How money reaches accounts and outboxes in the audit's own execution. */
 export class ReplayPayments {
   readonly #rules: PaymentRules
@@ -30,10 +38,7 @@ export class ReplayPayments {
     this.#rules = rules
     this.#accounts = accounts
     this.#channels = channels
-    const fee = Buffer.alloc(32)
-    fee.writeUInt16BE(rules.slotFirst)
-    fee.write('shardnet/fees/v1', 2, 'latin1')
-    this.#feeKey = fee.toString('latin1')
+    this.#feeKey = feeKeyOf(rules.slotFirst)
   }
 
   /** Returns what was paid: at most the balance. */

@@ -8,6 +8,7 @@ import { channelOf, pairOf, type Channel, type ChannelState } from './replay-cha
 import { resultAfter, type BatchResult } from './replay-results.ts'
 import { ReplayCells } from './replay-cells.ts'
 import { ReplayDeals, type DealRules, type ExecutedDecision } from './replay-deals.ts'
+import { ReplayDrain } from './replay-drain.ts'
 import { MESSAGE_BYTES, messageKinds, readMessage } from './replay-message.ts'
 import { ReplayPayments, type PaymentRules } from './replay-payments.ts'
 import type { Escrow } from './replay-escrows.ts'
@@ -26,6 +27,7 @@ const RESULTS = [
   'FULL',
   'LOCKED',
   'DECLINED',
+  'STOPPED',
 ] as const
 type Result = (typeof RESULTS)[number]
 
@@ -67,7 +69,7 @@ export type ReplayRules = PaymentRules & DealRules & Pick<ShardRules, 'balance' 
 /** A committed block with the bytes of all that it names. */
 export interface ReplayBlock {
   readonly height: number
-  /** A closing block or an epoch end: no deadline passes in it. */
+  /** A closing block or an epoch end: no deadline passes in it, and no round begins. */
   readonly hasMark: boolean
   readonly imports: readonly {
     readonly source: number
@@ -85,7 +87,7 @@ export interface ReplayBlock {
   }[]
 }
 
-/** The state after an epoch end, in the rows of docs/reference/snapshot-format.md. */
+/** A state to begin with, in the rows of docs/reference/snapshot-format.md. */
 export interface ReplayState {
   readonly height: number
   readonly result: Hash
@@ -111,6 +113,7 @@ export class Replay {
   readonly accounts = new ReplayAccounts()
   readonly cells = new ReplayCells()
   readonly deals: ReplayDeals
+  readonly drain: ReplayDrain
   /** By shard; the own place stays unused. */
   readonly channels: readonly Channel[]
   readonly results: Record<Result, number>
@@ -142,6 +145,7 @@ export class Replay {
       FULL: 0,
       LOCKED: 0,
       DECLINED: 0,
+      STOPPED: 0,
     }
     this.#payments = new ReplayPayments(rules, this.accounts, this.channels)
     this.deals = new ReplayDeals(rules, this.#payments, state?.escrows ?? [])
@@ -150,6 +154,7 @@ export class Replay {
     if (state === undefined) this.accounts.addGenesis(rules.accounts, rules.balance)
     for (const row of state?.accounts ?? []) this.accounts.restore(row)
     for (const row of state?.cells ?? []) this.cells.restore(row)
+    this.drain = new ReplayDrain(rules, this)
   }
 
   /** Executes the next committed block. */
@@ -164,7 +169,8 @@ export class Replay {
     })
     this.#resultBefore = this.#result
     this.#result = resultAfter(this.#result, this.#lastBatches)
-    const decisions = this.deals.endBlock(hasMark)
+    const decisions = this.deals.endBlock(hasMark, this.drain.isStopped)
+    if (!hasMark) this.drain.advance(this.deals.escrows.count)
     for (const decision of decisions) this.#hooks.onDecided?.(decision)
     return { decisions, creditTags: Buffer.from(tags.join(''), 'latin1') }
   }
@@ -178,23 +184,25 @@ export class Replay {
     const leaves = pairs.map((pair) =>
       pair === null ? this.deals.escrows.root() : bytesOfHash(pairLeafOf(pair)),
     )
+    const drain = this.drain.current
     return {
       state: hashOfBytes(this.#stateRoot()),
       outbox: hashOfBytes(rootOfLeaves(leaves)),
       result: this.#result,
+      ...(drain === undefined ? {} : { drain }),
     }
   }
 
   /**
-   * What the result root would be if every transaction that was refused as used before had been
-   * executed again.
+   * What the result root would be if every transaction of the last block that got this result had
+   * been executed.
    */
-  resultRootWithoutNonces(): Hash {
+  resultRootWithout(refusal: 'STALE' | 'STOPPED'): Hash {
     const again = this.#lastBatches.map(({ digest, results, reads }) => {
       return {
         digest,
         reads,
-        results: results.map((code) => (RESULTS[code] === 'STALE' ? RESULTS.indexOf('OK') : code)),
+        results: results.map((code) => (RESULTS[code] === refusal ? RESULTS.indexOf('OK') : code)),
       }
     })
     return resultAfter(this.#resultBefore, again)
@@ -220,6 +228,8 @@ export class Replay {
       const message = readMessage(messages.subarray(at))
       const isCredit = message.kind === messageKinds.credit
       if (isCredit || message.kind === messageKinds.return) this.#payments.arrive(message)
+      else if (message.kind === messageKinds.marker)
+        this.drain.takeMarker(messages.subarray(at, at + MESSAGE_BYTES))
       else this.deals.takeMessage(message)
       tags += isCredit ? message.tag : NO_TAG
       channel.taken += 1
@@ -253,19 +263,23 @@ export class Replay {
   }
 
   #execute(transaction: Buffer, height: number): Effect {
+    const kind = transaction.readUInt8(transactionLayout.kind)
+    if (kind === kinds.reshard) return { result: this.drain.request(transaction), read: null }
+    if (height > transaction.readUInt32BE(transactionLayout.validUntil))
+      return { result: 'EXPIRED', read: null }
+    if (this.drain.isStopped) return { result: 'STOPPED', read: null }
     const from = this.#payerKeyOf(transaction)
     const payer = this.accounts.find(from)
-    const traceless = whyTraceless(payer, transaction, height)
-    if (traceless !== null || payer === undefined)
-      return { result: traceless ?? 'UNKNOWN', read: null }
+    if (payer === undefined) return { result: 'UNKNOWN', read: null }
     const nonce = transaction.readBigUInt64BE(transactionLayout.nonce)
+    const refusal = nonceRefusalOf(payer, nonce)
+    if (refusal !== null) return { result: refusal, read: null }
     useNonce(payer, nonce - payer.nonceBase)
     this.accounts.touch(payer)
     const fee = this.#payments.payFee(
       payer,
       BigInt(transaction.readUInt32BE(transactionLayout.fee)),
     )
-    const kind = transaction.readUInt8(transactionLayout.kind)
     if (kind !== kinds.transfer && kind !== kinds.lock) return this.cells.execute(transaction, fee)
     const signature = transaction.length - transactionLayout.signatureBytes
     const origin = { tag: transaction.toString('latin1', signature, signature + 8), nonce, from }
@@ -287,15 +301,9 @@ export class Replay {
   }
 }
 
-/** The result of a transaction that leaves no trace; null when it executes. */
-function whyTraceless(
-  payer: ReplayAccount | undefined,
-  transaction: Buffer,
-  height: number,
-): Result | null {
-  if (height > transaction.readUInt32BE(transactionLayout.validUntil)) return 'EXPIRED'
-  if (payer === undefined) return 'UNKNOWN'
-  const distance = transaction.readBigUInt64BE(transactionLayout.nonce) - payer.nonceBase
+/** Null for a nonce that the payer may use. */
+function nonceRefusalOf(payer: ReplayAccount, nonce: bigint): Result | null {
+  const distance = nonce - payer.nonceBase
   if (distance < 0n) return 'STALE'
   if (distance >= WINDOW) return 'AHEAD'
   return (payer.nonceBitmap >> distance) % 2n === 1n ? 'STALE' : null

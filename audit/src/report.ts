@@ -277,3 +277,27 @@ export function describeFinding(finding: Finding): string {
   const height = finding.height === undefined ? '' : ` height ${finding.height}`
   return `${finding.code}: shard ${finding.shard}${validator}${height}: ${finding.message}`
 }
+
+/** One line of what an audit checked. */
+export interface AuditFact {
+  readonly name: string
+  readonly value: string
+}
+
+/** What was checked and what was left out, as lines to print. */
+export function factsOf(report: AuditReport): AuditFact[] {
+  const { checked } = report
+  const start = describeReplayStart(report)
+  const facts = [
+    ['validators read', checked.folders],
+    ...(start === null ? [] : [['history pruned: replayed from', start] as const]),
+    ['blocks', checked.blocks],
+    ['transactions replayed', checked.transactions],
+    ['transaction signatures verified', checked.transactionSignatures],
+    ['certificates verified', checked.certificates],
+    ['cross-shard imports', checked.imports],
+    ['state roots compared', checked.rootsCompared],
+    ['supply', report.supply.holds ? 'holds' : 'broken'],
+  ] as const
+  return facts.map(([name, value]) => ({ name, value: String(value) }))
+}

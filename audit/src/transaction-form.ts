@@ -1,11 +1,13 @@
 import type { ShardRules } from './network.ts'
 import { lockProblem } from './lock-form.ts'
+import { isSystemKey, SHARDS_MAX } from './system-cells.ts'
 
 /**
  * The layout of a version 1 transaction, read here from its description and not through
  * `core/wire`, so that a mistake in the shared reader cannot hide itself: header of 64 bytes,
  * payees of 40 (address 32, amount u64), data, signature 64. The data of a transfer is its payload;
- * that of a cell kind is key 32, expected value, new value, payload.
+ * that of a cell kind is key 32, expected value, new value, payload; that of a resharding request is
+ * the successor's id and its number of shards, u16.
  */
 const HEADER_BYTES = 64
 const PAYEE_BYTES = 40
@@ -16,7 +18,7 @@ const CELL_VALUE_BYTES_MAX = 128
 const SAFE_MAX = 9_007_199_254_740_991n
 const NONCES_ABOVE_BASE = 64n
 
-export const kinds = { transfer: 1, put: 2, compareAndSet: 3, get: 4, lock: 5 } as const
+export const kinds = { transfer: 1, put: 2, compareAndSet: 3, get: 4, lock: 5, reshard: 6 } as const
 
 /** Where the parts of a transaction begin, counted from its own start. */
 export const transactionLayout = {
@@ -34,6 +36,8 @@ export const transactionLayout = {
   valueLength: 62,
   cellKey: HEADER_BYTES,
   cellKeyBytes: CELL_KEY_BYTES,
+  successor: HEADER_BYTES,
+  successorShards: HEADER_BYTES + 32,
 } as const
 
 /** Offsets and lengths of a batch's transactions, in order: offset 0, length 0, offset 1, …. */
@@ -49,7 +53,13 @@ interface FormProblem {
 }
 
 /** The parameters that the static rules of a transaction depend on. */
-export type FormFacts = Pick<ShardRules, 'networkTag' | 'slotFirst' | 'slotEnd' | 'payloadBytesMax'>
+export interface FormFacts extends Pick<
+  ShardRules,
+  'networkTag' | 'slotFirst' | 'slotEnd' | 'payloadBytesMax'
+> {
+  /** Who may ask for a resharding; nobody when absent. */
+  readonly ownerKey?: Uint8Array
+}
 
 /**
  * The audit's own check of a batch body against the static rules: `count` transactions back to
@@ -96,18 +106,35 @@ function problemAt(
 ): string | null {
   if (view.getUint8(offset) !== 1) return `version ${view.getUint8(offset)}`
   const kind = view.getUint8(offset + 1)
-  if (kind < kinds.transfer || kind > kinds.lock) return `kind ${kind}`
+  if (kind < kinds.transfer || kind > kinds.reshard) return `kind ${kind}`
   if (view.getUint32(offset + 4) !== rules.networkTag) return 'tag of another network'
   const slot = view.getUint16(offset + 2)
   if (slot < rules.slotFirst || slot >= rules.slotEnd) return `payer slot ${slot} of another shard`
   if (view.getBigUint64(offset + 40) > SAFE_MAX - NONCES_ABOVE_BASE) return 'nonce too large'
-  if (kind === kinds.lock) {
-    const lock = Buffer.from(view.buffer, view.byteOffset + offset, length)
-    return lockProblem(lock, rules.payloadBytesMax)
-  }
-  return kind === kinds.transfer
-    ? transferProblemAt(view, offset, rules)
-    : cellProblemAt(view, offset, rules)
+  if (kind === kinds.transfer) return transferProblemAt(view, offset, rules)
+  const bytes = Buffer.from(view.buffer, view.byteOffset + offset, length)
+  if (kind === kinds.lock) return lockProblem(bytes, rules.payloadBytesMax)
+  if (kind === kinds.reshard) return requestProblem(bytes, rules)
+  const key = bytes.toString('latin1', HEADER_BYTES, HEADER_BYTES + CELL_KEY_BYTES)
+  return cellProblemAt(view, offset, rules) ?? (isSystemKey(key) ? 'a reserved key' : null)
+}
+
+function requestProblem(bytes: Buffer, { ownerKey }: FormFacts): string | null {
+  const at = transactionLayout
+  if (ownerKey === undefined || !bytes.subarray(at.payerKey, at.nonce).equals(ownerKey))
+    return 'a resharding request that is not of the owner'
+  if (bytes.readUInt16BE(at.payerSlot) !== 0) return 'a resharding request outside of slot 0'
+  const attempt = bytes.readBigUInt64BE(at.nonce)
+  if (attempt < 1n || attempt >= 2n ** 32n) return `attempt ${attempt}`
+  if (bytes.readUInt32BE(at.validUntil) !== 2 ** 32 - 1 || bytes.readUInt32BE(at.fee) !== 0)
+    return 'a resharding request that expires, or has a fee'
+  if (bytes.readUInt32BE(60) !== 0) return 'reserved bytes are not zero'
+  if (bytes.length !== at.successorShards + 2 + SIGNATURE_BYTES)
+    return `a resharding request of ${bytes.length} bytes`
+  const shards = bytes.readUInt16BE(at.successorShards)
+  if (bytes.subarray(at.successor, at.successorShards).every((byte) => byte === 0))
+    return shards === 0 ? null : 'a cancel with a number of shards'
+  return shards >= 1 && shards <= SHARDS_MAX ? null : `a successor of ${shards} shards`
 }
 
 function transferProblemAt(view: DataView, offset: number, rules: FormFacts): string | null {

@@ -22,25 +22,11 @@ export async function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {
  * @throws ConfigError when genesis or account table cannot be used.
  */
 export async function checkFiles(files: AuditInput): Promise<SafetyCheck> {
-  const { auditTestnet, describeFinding, describeReplayStart, summaryOf } =
-    await import('@shardnet/audit')
+  const { auditTestnet, describeFinding, factsOf } = await import('@shardnet/audit')
   const report = await auditTestnet(files)
-  const summary = summaryOf(report)
-  const start = describeReplayStart(report)
-  const facts = [
-    ['validators read', String(report.checked.folders)],
-    ...(start === null ? [] : [['history pruned: replayed from', start] as const]),
-    ['blocks', String(summary.blocks)],
-    ['transactions replayed', String(summary.transactions)],
-    ['transaction signatures verified', String(summary.transactionSignatures)],
-    ['certificates verified', String(summary.certificates)],
-    ['cross-shard imports', String(summary.imports)],
-    ['state roots compared', String(summary.rootsCompared)],
-    ['supply', summary.supplyHolds ? 'holds' : 'broken'],
-  ] as const
   return {
-    kind: summary.ok ? 'passed' : 'failed',
+    kind: report.ok ? 'passed' : 'failed',
     findings: report.findings.map(describeFinding),
-    facts: facts.map(([name, value]) => ({ name, value })),
+    facts: factsOf(report),
   }
 }
