@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { hashOfBytes } from '../../src/primitives/hash.ts'
+import { systemKeyOf } from '../../src/wire/cell-form.ts'
 import { encodeCellTransaction, type CellOperation } from '../../src/wire/cell-operation.ts'
 import { areReadsOf } from '../../src/wire/cell-reads.ts'
 import type { FormRejection, FormRules } from '../../src/wire/form-rules.ts'
@@ -79,7 +80,14 @@ const refused: readonly (readonly [string, FormRejection, Uint8Array])[] = [
   ['a cell transaction with a payee', 'MALFORMED', withPayee()],
   ['a reserved byte', 'MALFORMED', changed(bytesOf(put), 63, 1)],
   ['a nonce near 2^53', 'MALFORMED', changed(bytesOf(put), 41, 0x1f).fill(0xff, 42, 48)],
-  ['kind 6', 'UNSUPPORTED_KIND', changed(bytesOf(put), 1, 6)],
+  ['a system cell', 'RESERVED_KEY', bytesOf({ ...put, cell: systemKeyOf(1, 4, 0) })],
+  [
+    'a system cell of a later layout',
+    'RESERVED_KEY',
+    bytesOf({ ...put, cell: systemKeyOf(3, 8, 3) }),
+  ],
+  ['a resharding where nobody may ask', 'NOT_OWNER', changed(bytesOf(put, 0, 16_384), 1, 6)],
+  ['kind 7', 'UNSUPPORTED_KIND', changed(bytesOf(put), 1, 7)],
   ['kind 0', 'UNSUPPORTED_KIND', changed(bytesOf(put), 1, 0)],
 ]
 

@@ -4,6 +4,7 @@ import { dealVectors } from './deal-vectors.ts'
 import { epochVectors } from './epoch-vectors.ts'
 import { jsonOf, jsonText } from './json-form.ts'
 import { clientStreamVectors, logRecordVectors, peerMessageVectors } from './message-vectors.ts'
+import { reshardVectors } from './reshard-vectors.ts'
 import { commitEventVectors, crossShardVectors, stateVectors } from './shard-vectors.ts'
 import { genesisVectors, transactionVectors } from './transaction-vectors.ts'
 import type { VectorFile } from './vector-file.ts'
@@ -23,6 +24,7 @@ export function allVectors(): Readonly<Record<string, VectorFile>> {
     'genesis.json': genesisVectors(),
     'log-record.json': logRecordVectors(),
     'peer-message.json': peerMessageVectors(),
+    'reshard.json': reshardVectors(),
     'state.json': stateVectors(),
     'transaction.json': transactionVectors(),
   }

@@ -28,6 +28,7 @@ import type { FormatName, FormatValues } from './codecs.ts'
 import type { SignedTransfer } from './transfer-codec.ts'
 import { cellProof, cellTransaction, effectsOf } from './cell-arbitraries.ts'
 import { bytesOf, bytesUpTo, hash, LARGEST, u8, u16, u32, u64 } from './field-arbitraries.ts'
+import { reshardRequest, withDrain } from './reshard-codec.ts'
 import { clientKinds, frameKinds } from './stream-arbitraries.ts'
 
 const value = hash.filter((each) => each !== ZERO_HASH)
@@ -59,7 +60,7 @@ const blockHeader: Arbitrary<BlockHeader> = fc.record({
   timeMs: u64,
   executed: fc.record({
     height: u64,
-    roots: fc.record({ state: hash, outbox: hash, result: hash }),
+    roots: withDrain(fc.record({ state: hash, outbox: hash, result: hash })),
   }),
   lastCommitted: fc.record({ view: u64, hash }),
   bodyRoot: hash,
@@ -349,6 +350,7 @@ export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K
   transaction,
   cellTransaction,
   lock,
+  reshardRequest,
   batchHeader,
   signedBatchHeader,
   blockHeader,
@@ -364,7 +366,7 @@ export const arbitraries: { readonly [K in FormatName]: Arbitrary<FormatValues[K
   outboxMessage,
   pairState,
   importBundle,
-  commitEvent,
+  commitEvent: withDrain(commitEvent),
   clientFrame: fc.oneof(...Object.values(clientKinds)),
   serverFrame: fc.oneof(...Object.values(frameKinds)),
   accountProof,

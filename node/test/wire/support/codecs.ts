@@ -77,6 +77,11 @@ import {
   type SignedCellTransaction,
 } from './cell-codec.ts'
 import { decodeSignedLock, encodeSignedLock, type SignedLock } from './lock-codec.ts'
+import {
+  decodeSignedReshardRequest,
+  encodeSignedReshardRequest,
+  type SignedReshardRequest,
+} from './reshard-codec.ts'
 import { decodeTransfer, encodeSignedTransfer, type SignedTransfer } from './transfer-codec.ts'
 
 /** Both directions of one format. */
@@ -90,6 +95,7 @@ export interface FormatValues {
   readonly transaction: SignedTransfer
   readonly cellTransaction: SignedCellTransaction
   readonly lock: SignedLock
+  readonly reshardRequest: SignedReshardRequest
   readonly batchHeader: BatchHeader
   readonly signedBatchHeader: SignedBatchHeader
   readonly blockHeader: BlockHeader
@@ -136,6 +142,7 @@ export const codecs: { readonly [K in FormatName]: Codec<FormatValues[K]> } = {
   transaction: { decode: decodeTransfer, encode: encodeSignedTransfer },
   cellTransaction: { decode: decodeCellTransaction, encode: encodeSignedCellTransaction },
   lock: { decode: decodeSignedLock, encode: encodeSignedLock },
+  reshardRequest: { decode: decodeSignedReshardRequest, encode: encodeSignedReshardRequest },
   batchHeader: codecOf(readBatchHeader, writeBatchHeader),
   signedBatchHeader: codecOf(readSignedBatchHeader, writeSignedBatchHeader),
   blockHeader: codecOf(readBlockHeader, writeBlockHeader),

@@ -79,7 +79,7 @@ export function epochVectors(): VectorFile {
     refused: [
       refusedOf('mark 4', 'blockBody', Uint8Array.of(0, 0, 0, 0, 4)),
       refusedOf('an empty body of format 1', 'blockBody', new Uint8Array(4)),
-      refusedOf('a presence byte of 2', 'epochLink', withByte(bytes, 348, 2)),
+      refusedOf('a presence byte of 2', 'epochLink', withByte(bytes, 349, 2)),
       refusedOf('a byte short', 'epochLink', bytes.subarray(0, -1)),
     ],
   }

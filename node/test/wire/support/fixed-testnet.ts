@@ -49,6 +49,7 @@ export const accountTable = deriveAccountTable(
   deriveKeys,
 )
 
+export const rootSecret = new Secret(fixedBytes('root secret'))
 const created = createGenesis({
   instance: '000102030405060708090a0b0c0d0e0f',
   seed: SEED,
@@ -59,7 +60,7 @@ const created = createGenesis({
     balance: '1000000',
     tableHash: accountTableHashOf(accountTable),
   },
-  rootSecret: new Secret(fixedBytes('root secret')),
+  rootSecret,
 })
 
 /**

@@ -77,8 +77,8 @@ export function peerMessageVectors(): VectorFile {
     digests: [],
     signatures: [],
     refused: [
-      refusedOf('format version 1', 'peerMessage', withByte(vote, 0, 1)),
-      refusedOf('format version 3', 'peerMessage', withByte(vote, 0, 3)),
+      refusedOf('format version 2', 'peerMessage', withByte(vote, 0, 2)),
+      refusedOf('format version 4', 'peerMessage', withByte(vote, 0, 4)),
       refusedOf('a vote without its epoch', 'peerMessage', vote.subarray(0, -8)),
       refusedOf(
         'a request for state of 257 bytes',
@@ -179,7 +179,7 @@ export function clientStreamVectors(): VectorFile {
       refusedOf('a server’s frame', 'clientFrame', welcome),
       refusedOf('a byte over', 'clientFrame', Uint8Array.of(...subscribe, 0)),
       refusedOf('a byte short', 'serverFrame', welcome.subarray(0, -1)),
-      refusedOf('refusal code 17', 'serverFrame', Uint8Array.of(17, 0, 1, 0, 0, 0, 0, 17)),
+      refusedOf('refusal code 20', 'serverFrame', Uint8Array.of(17, 0, 1, 0, 0, 0, 0, 20)),
     ],
   }
 }

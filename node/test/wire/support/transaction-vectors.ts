@@ -111,7 +111,7 @@ export function transactionVectors(): VectorFile {
     })),
     refused: [
       refusedOf('format version 2', 'transaction', withByte(bytes, 0, 2)),
-      refusedOf('kind 6', 'transaction', withByte(bytes, 1, 6)),
+      refusedOf('kind 7', 'transaction', withByte(bytes, 1, 7)),
       refusedOf('slot of another shard', 'transaction', withByte(bytes, 2, 0x80)),
       refusedOf('tag of another network', 'transaction', withByte(bytes, 4, (bytes[4] ?? 0) ^ 1)),
       refusedOf('nonce above 2^53 - 65', 'transaction', withByte(bytes, 40, 1)),
@@ -208,9 +208,11 @@ function committeeHash(): string {
 function genesisPreimage(): Uint8Array {
   const { protocol, accounts } = genesis
   const writer = new ByteWriter(1024)
-    .u32(3)
+    .u32(4)
     .raw(bytesOfHex(genesis.instance))
     .sized(asciiBytes(genesis.seed))
+    .raw(bytesOfHex(genesis.ownerKey))
+    .u8(0)
     .u16(genesis.shards)
     .u16(genesis.validatorsPerShard)
     .u32(protocol.viewTimeoutMs)
@@ -223,6 +225,8 @@ function genesisPreimage(): Uint8Array {
     .u32(protocol.networkDelayMs)
     .u32(protocol.epochBlocks)
     .u64(protocol.epochBytes)
+    .u8(0)
+    .u16(accounts.shards)
     .u32(accounts.perShard)
     .u64(balanceOf(genesis))
     .raw(bytesOfHex(accounts.tableHash))

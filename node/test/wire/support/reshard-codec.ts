@@ -1,0 +1,63 @@
+import * as fc from 'fast-check'
+import { bytesOfHex, ZERO_HASH, type Decoded } from '@shardnet/protocol/primitives'
+import {
+  arenaOf,
+  checkForm,
+  drainRound,
+  encodeReshardRequest,
+  reshardRequestAt,
+  SHARDS_MAX,
+  type Drain,
+  type ReshardRequest,
+} from '@shardnet/protocol/wire'
+import { bytesOf, hash, u16, u32 } from './field-arbitraries.ts'
+import { genesis, networkId } from './fixed-testnet.ts'
+import { formRules } from './transfer-codec.ts'
+
+/** A resharding request with its signature, as its bytes stand for it. */
+export interface SignedReshardRequest extends ReshardRequest {
+  readonly signature: Uint8Array
+}
+
+const key = bytesOfHex(genesis.ownerKey)
+
+export function decodeSignedReshardRequest(bytes: Uint8Array): Decoded<SignedReshardRequest> {
+  const arena = arenaOf(bytes)
+  const verdict = checkForm(arena, 0, { ...formRules, ownerKey: key })
+  if (typeof verdict === 'string') return { kind: 'malformed', reason: verdict }
+  if (verdict !== bytes.length) return { kind: 'malformed', reason: 'bytes left over' }
+  if (bytes[1] !== 6) return { kind: 'malformed', reason: 'another kind' }
+  return { kind: 'value', value: { ...reshardRequestAt(arena, 0), signature: bytes.slice(-64) } }
+}
+
+export function encodeSignedReshardRequest(request: SignedReshardRequest): Uint8Array {
+  const bytes = encodeReshardRequest({ networkId, key }, request)
+  bytes.set(request.signature, bytes.length - 64)
+  return bytes
+}
+
+export const reshardRequest: fc.Arbitrary<SignedReshardRequest> = fc.record({
+  attempt: fc.integer({ min: 1, max: 0xffff_ffff }),
+  successor: fc.option(
+    fc.record({
+      networkId: hash.filter((each) => each !== ZERO_HASH),
+      shards: fc.integer({ min: 1, max: SHARDS_MAX }),
+    }),
+  ),
+  signature: bytesOf(64),
+})
+
+const drain: fc.Arbitrary<Drain> = fc.record({
+  attempt: u32,
+  round: fc.constantFrom(...Object.values(drainRound)),
+  successor: hash,
+  shards: u16,
+  escrows: u32,
+  overfullShard: fc.option(u16),
+})
+
+/** The same values, half of them with a drain. */
+export function withDrain<T extends object>(values: fc.Arbitrary<T>): fc.Arbitrary<T> {
+  const drained = fc.tuple(values, drain).map(([value, each]) => ({ ...value, drain: each }))
+  return fc.oneof(values, drained)
+}
