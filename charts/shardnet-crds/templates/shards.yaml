@@ -159,7 +159,7 @@ spec:
                   properties:
                     generation:
                       type: integer
-                      description: Generation of the network; each recreation increments it.
+                      description: Generation of the network; each resharding or recreation increments it.
                       minimum: 1
                       maximum: 2147483647
                       format: int32
@@ -259,6 +259,23 @@ spec:
                           enum:
                             - direct
                             - xor
+                    predecessor:
+                      type: object
+                      description: The network whose ledger this one inherits.
+                      required:
+                        - generation
+                        - networkId
+                      properties:
+                        generation:
+                          type: integer
+                          description: Generation of the predecessor.
+                          minimum: 1
+                          maximum: 2147483647
+                          format: int32
+                        networkId:
+                          type: string
+                          description: Network id of the predecessor.
+                          maxLength: 64
                     accounts:
                       type: object
                       description: State at height 0.
@@ -266,6 +283,12 @@ spec:
                         - perShard
                         - balance
                       properties:
+                        shards:
+                          type: integer
+                          description: Shards of the first generation, if this is a successor.
+                          minimum: 1
+                          maximum: 1024
+                          format: int32
                         perShard:
                           type: integer
                           description: Funded accounts of each shard.

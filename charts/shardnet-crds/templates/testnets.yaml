@@ -114,33 +114,56 @@ spec:
                 placement:
                   spread: Shards
                   clusters: []
+                reshard: Live
                 resources: {}
                 storage:
                   size: 10Gi
                   retention: Delete
                 paused: false
               x-kubernetes-validations:
-                - rule: self.shards == oldSelf.shards || (has(self.reshard) && self.reshard == 'Recreate')
-                  message: "this change begins a new, empty network and discards the ledger: if you want that, set spec.reshard to
-                    Recreate"
+                - rule: self.shards == oldSelf.shards || self.reshard != 'Never'
+                  message: "this change needs a new network, and spec.reshard is Never: set it to Live to keep the ledger, or to Recreate
+                    to discard it"
                   fieldPath: .shards
                   reason: FieldValueForbidden
-                - rule: self.validatorsPerShard == oldSelf.validatorsPerShard || (has(self.reshard) && self.reshard == 'Recreate')
-                  message: "this change begins a new, empty network and discards the ledger: if you want that, set spec.reshard to
-                    Recreate"
+                - rule: self.validatorsPerShard == oldSelf.validatorsPerShard || self.reshard != 'Never'
+                  message: "this change needs a new network, and spec.reshard is Never: set it to Live to keep the ledger, or to Recreate
+                    to discard it"
                   fieldPath: .validatorsPerShard
                   reason: FieldValueForbidden
-                - rule: self.protocol == oldSelf.protocol || (has(self.reshard) && self.reshard == 'Recreate')
-                  message: "this change begins a new, empty network and discards the ledger: if you want that, set spec.reshard to
-                    Recreate"
+                - rule: self.protocol == oldSelf.protocol || self.reshard != 'Never'
+                  message: "this change needs a new network, and spec.reshard is Never: set it to Live to keep the ledger, or to Recreate
+                    to discard it"
                   fieldPath: .protocol
                   reason: FieldValueForbidden
-                - rule: self.placement == oldSelf.placement || (has(self.reshard) && self.reshard == 'Recreate')
-                  message: "this change begins a new, empty network and discards the ledger: if you want that, set spec.reshard to
-                    Recreate"
+                - rule: self.placement == oldSelf.placement || self.reshard != 'Never'
+                  message: "this change needs a new network, and spec.reshard is Never: set it to Live to keep the ledger, or to Recreate
+                    to discard it"
                   fieldPath: .placement
                   reason: FieldValueForbidden
-                - rule: int(self.genesis.balance) <= 9007199254740991 / (self.shards * self.genesis.accountsPerShard)
+                - rule: self.shards == oldSelf.shards || self.reshard != 'Live' || (self.protocol.epochBlocks > 0 &&
+                    oldSelf.protocol.epochBlocks > 0)
+                  message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
+                  fieldPath: .shards
+                  reason: FieldValueForbidden
+                - rule: self.validatorsPerShard == oldSelf.validatorsPerShard || self.reshard != 'Live' || (self.protocol.epochBlocks > 0
+                    && oldSelf.protocol.epochBlocks > 0)
+                  message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
+                  fieldPath: .validatorsPerShard
+                  reason: FieldValueForbidden
+                - rule: self.protocol == oldSelf.protocol || self.reshard != 'Live' || (self.protocol.epochBlocks > 0 &&
+                    oldSelf.protocol.epochBlocks > 0)
+                  message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
+                  fieldPath: .protocol
+                  reason: FieldValueForbidden
+                - rule: self.placement == oldSelf.placement || self.reshard != 'Live' || (self.protocol.epochBlocks > 0 &&
+                    oldSelf.protocol.epochBlocks > 0)
+                  message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
+                  fieldPath: .placement
+                  reason: FieldValueForbidden
+                - rule: (oldSelf.hasValue() && (self.reshard != 'Recreate' || self.shards == oldSelf.value().shards)) ||
+                    int(self.genesis.balance) <= 9007199254740991 / (self.shards * self.genesis.accountsPerShard)
+                  optionalOldSelf: true
                   message: shards x accountsPerShard x balance may be 9007199254740991 at most
                   fieldPath: .genesis.balance
                 - rule: self.shards * self.validatorsPerShard <= 65536
@@ -279,7 +302,7 @@ spec:
                           reason: FieldValueForbidden
                     accountsPerShard:
                       type: integer
-                      description: Funded accounts of each shard at height 0.
+                      description: Funded accounts of each shard of the first generation.
                       default: 10000
                       minimum: 1
                       maximum: 1000000
@@ -351,10 +374,13 @@ spec:
                         - none
                 reshard:
                   type: string
-                  description: Recreate lets a change of shards, validatorsPerShard, protocol or placement begin a new, empty network,
-                    which discards the ledger. Without it such a change is refused.
+                  description: What a change of shards, validatorsPerShard, protocol or placement does. Live hands the ledger to a new
+                    network after a short pause, Recreate begins an empty network, and Never refuses the change.
+                  default: Live
                   enum:
+                    - Live
                     - Recreate
+                    - Never
                 image:
                   type: string
                   description: Container image of the validators; by default the operator’s. Ignored for a local testnet.
@@ -1354,7 +1380,8 @@ spec:
                       message: a length of time above zero
                 idleAfter:
                   type: string
-                  description: Time without a committed transaction after which the network and its ledger are removed.
+                  description: Time without a committed transaction after which the network and its ledger are removed. A resharding
+                    suspends it.
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")

@@ -7,6 +7,8 @@ export interface Rule {
   readonly at: readonly string[]
   /** `self` is the value at `at`, `oldSelf` what it was. */
   readonly cel: string
+  /** CEL for the changes of an existing object that are exempt; `oldSelf` is an optional there. */
+  readonly exceptOnChange?: string
   /** What is expected, and what to do: words, or CEL that puts texts of the document into them. */
   readonly message: string | { readonly cel: string }
   /**

@@ -8,14 +8,24 @@ import { ValidatorPod } from './testnet.ts'
 /** What the genesis is made from. */
 export const NetworkOfShard = z.strictObject({
   generation: wholeNumber(1, 2_147_483_647).describe(
-    'Generation of the network; each recreation increments it.',
+    'Generation of the network; each resharding or recreation increments it.',
   ),
   seed: z.string().max(64).describe('Public seed of the accounts.'),
   shards: wholeNumber(1, SHARDS_MAX).describe('Shards of the network.'),
   validatorsPerShard: wholeNumber(4, VALIDATORS_PER_SHARD_MAX).describe('Size of each committee.'),
   protocol: ProtocolParameters.describe('Parameters of the protocol.'),
+  predecessor: z
+    .strictObject({
+      generation: wholeNumber(1, 2_147_483_647).describe('Generation of the predecessor.'),
+      networkId: z.string().max(64).describe('Network id of the predecessor.'),
+    })
+    .optional()
+    .describe('The network whose ledger this one inherits.'),
   accounts: z
     .strictObject({
+      shards: wholeNumber(1, SHARDS_MAX)
+        .optional()
+        .describe('Shards of the first generation, if this is a successor.'),
       perShard: wholeNumber(1, 1_000_000).describe('Funded accounts of each shard.'),
       balance: z.string().max(16).describe('Initial balance of each account, in decimal digits.'),
     })

@@ -35,30 +35,46 @@ const ANOTHER_NETWORK = {
   placement: { spread: 'Validators' },
 } as const
 
-/**
- * What a change costs the ledger. An API server holds an edit of `testnets/scale` against them too.
- */
-const ledgerRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRule => ({
+/** An API server holds an edit of `testnets/scale` against these and the next too. */
+const neverRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRule => ({
   at: ['spec'],
-  cel: `self.${field} == oldSelf.${field} || (has(self.reshard) && self.reshard == 'Recreate')`,
+  cel: `self.${field} == oldSelf.${field} || self.reshard != 'Never'`,
   message:
-    'this change begins a new, empty network and discards the ledger: if you want that, set spec.reshard to Recreate',
+    'this change needs a new network, and spec.reshard is Never: set it to Live to keep the ledger, or to Recreate to discard it',
   field: `.${field}`,
   reason: 'FieldValueForbidden',
-  broken: { before: {}, spec: { [field]: value } },
+  broken: { before: {}, spec: { [field]: value, reshard: 'Never' } },
+}))
+
+const NO_EPOCHS = { protocol: { epochBlocks: 0 } }
+
+/** A successor starts from snapshots, which are taken at the end of an epoch. */
+const epochRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRule => ({
+  at: ['spec'],
+  cel:
+    `self.${field} == oldSelf.${field} || self.reshard != 'Live' || ` +
+    '(self.protocol.epochBlocks > 0 && oldSelf.protocol.epochBlocks > 0)',
+  message:
+    'the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it',
+  field: `.${field}`,
+  reason: 'FieldValueForbidden',
+  broken: { before: NO_EPOCHS, spec: { ...NO_EPOCHS, [field]: value } },
 }))
 
 /**
  * The rules on a change that hold on this machine too, where plan/change.ts compares the fields.
  */
-export function changeRules({ reshard }: Testnet['spec']): readonly FixedRule[] {
-  return reshard === 'Recreate' ? genesisRules : [...genesisRules, ...ledgerRules]
+export function changeRules(before: Testnet['spec'], after: Testnet['spec']): readonly FixedRule[] {
+  if (after.reshard === 'Never') return [...genesisRules, ...neverRules]
+  const hasEpochs = before.protocol.epochBlocks > 0 && after.protocol.epochBlocks > 0
+  return after.reshard === 'Recreate' || hasEpochs ? genesisRules : [...genesisRules, ...epochRules]
 }
 
 /** What a Testnet may say. */
 export const testnetRules: readonly Rule[] = [
   ...genesisRules,
-  ...ledgerRules,
+  ...neverRules,
+  ...epochRules,
   {
     at: ['spec', 'storage', 'size'],
     cel: 'quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0',
@@ -93,6 +109,8 @@ export const testnetRules: readonly Rule[] = [
     at: ['spec'],
     cel: `int(self.genesis.balance) <= ${BALANCE_MAX}`,
     message: `shards x accountsPerShard x balance may be ${SUPPLY_MAX} at most`,
+    // A successor has the supply of the first generation.
+    exceptOnChange: "self.reshard != 'Recreate' || self.shards == oldSelf.value().shards",
     bound: ['at most', BALANCE_MAX],
     field: '.genesis.balance',
     broken: { spec: { genesis: { balance: '9007199254740991' } } },

@@ -24,7 +24,7 @@ const TestnetGenesis = z.strictObject({
     ),
   accountsPerShard: wholeNumber(1, 1_000_000)
     .default(10_000)
-    .describe('Funded accounts of each shard at height 0.'),
+    .describe('Funded accounts of each shard of the first generation.'),
   balance: textLike(/^[1-9][0-9]*$/, 16, 'a positive whole number as text, such as "1000000"')
     .default('1000000')
     .describe('Initial balance of each funded account.'),
@@ -45,7 +45,7 @@ function eachOnce(clusters: readonly { name: string }[], context: z.RefinementCt
 }
 
 /** Where validators run. */
-const Placement = z.strictObject({
+export const Placement = z.strictObject({
   spread: oneOf(['Shards', 'Validators'])
     .default('Shards')
     .describe(
@@ -124,10 +124,10 @@ const TestnetSpec = z.strictObject({
   genesis: TestnetGenesis.prefault({}).describe('State at height 0; it cannot change later.'),
   placement: Placement.prefault({}).describe('Where the validators run.'),
   network: Network.optional().meta({ deprecated: true }).describe('Deprecated: without effect.'),
-  reshard: oneOf(['Recreate'])
-    .optional()
+  reshard: oneOf(['Live', 'Recreate', 'Never'])
+    .default('Live')
     .describe(
-      'Recreate lets a change of shards, validatorsPerShard, protocol or placement begin a new, empty network, which discards the ledger. Without it such a change is refused.',
+      'What a change of shards, validatorsPerShard, protocol or placement does. Live hands the ledger to a new network after a short pause, Recreate begins an empty network, and Never refuses the change.',
     ),
   ...ValidatorPod.shape,
   paused: z
@@ -140,7 +140,7 @@ const TestnetSpec = z.strictObject({
   idleAfter: duration()
     .optional()
     .describe(
-      'Time without a committed transaction after which the network and its ledger are removed.',
+      'Time without a committed transaction after which the network and its ledger are removed. A resharding suspends it.',
     ),
 })
 

@@ -134,9 +134,12 @@ function put(schema: StructuralSchema, path: readonly string[], rule: Rule): Str
   return { ...schema, properties: { ...schema.properties, [name]: changed } }
 }
 
-function validationOf({ cel, message, field, reason }: Rule): Validation {
+function validationOf({ cel, exceptOnChange, message, field, reason }: Rule): Validation {
+  const exempt =
+    exceptOnChange === undefined ? '' : `(oldSelf.hasValue() && (${exceptOnChange})) || `
   return withoutUndefined<Validation>({
-    rule: unlessUnreadable(cel),
+    rule: exempt + unlessUnreadable(cel),
+    optionalOldSelf: exceptOnChange === undefined ? undefined : true,
     message: typeof message === 'string' ? message : undefined,
     messageExpression: typeof message === 'string' ? undefined : message.cel,
     fieldPath: field,

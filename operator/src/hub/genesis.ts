@@ -50,7 +50,7 @@ export function buildGenesisInWorker(job: GenesisJob): Promise<NetworkGenesis> {
 export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
   const { network, rootSecret, instance, cacheFolder } = job
   const { seed, shards, validatorsPerShard, protocol, accounts } = network
-  const plan = { seed, shards, perShard: accounts.perShard }
+  const plan = { seed, shards: accounts.shards ?? shards, perShard: accounts.perShard }
   let kernel: SignatureKernel | undefined
   const table = await ensureAccountTable(cacheFolder, plan, (seeds) => {
     kernel ??= SignatureKernel.load()
@@ -62,7 +62,8 @@ export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
     shards,
     validatorsPerShard,
     protocol,
-    accounts: { ...accounts, tableHash: table.hash },
+    ...(network.predecessor === undefined ? {} : { predecessor: network.predecessor.networkId }),
+    accounts: { ...accounts, shards: plan.shards, tableHash: table.hash },
     rootSecret: new Secret(Buffer.from(rootSecret, 'hex')),
   })
   return buildCommittees(draft, rootSecret, async (networkId, proven) => {

@@ -64,6 +64,9 @@ export class HubActions {
         return this.#networks.record(action.network, snapshot)
       case 'applyShard':
         return this.#applyShard(action, snapshot, parts)
+      case 'recordAttempt':
+      case 'requestDrain':
+        throw new RangeError('the hub cannot reshard yet')
       case 'removeShard':
         return this.#removeShard(action.shard, snapshot)
       case 'removeNetwork':

@@ -226,6 +226,7 @@ function generationsOf(
     .sort((one, other) => one.generation - other.generation)
     .map((network) => ({
       network,
+      networkId: networkIdOf(network, metadata.namespace ?? '', configMaps) ?? '',
       shards: shards
         .filter(({ plan }) => plan.network.generation === network.generation)
         .map(observedShard),

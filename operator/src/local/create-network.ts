@@ -35,7 +35,7 @@ export async function createNetwork(
   network: NetworkPlan,
 ): Promise<CreatedNetwork> {
   const { seed, shards, validatorsPerShard, protocol, accounts, generation } = network
-  const plan = { seed, shards, perShard: accounts.perShard }
+  const plan = { seed, shards: accounts.shards ?? shards, perShard: accounts.perShard }
   // Loading the kernel is for the first run only: then the table is in the cache.
   const deriveKeys = (seeds: Uint8Array) => (kernel ??= kernelKeyDeriver())(seeds)
   let kernel: ReturnType<typeof kernelKeyDeriver> | undefined
@@ -45,7 +45,8 @@ export async function createNetwork(
     shards,
     validatorsPerShard,
     protocol,
-    accounts: { ...accounts, tableHash: table.hash },
+    ...(network.predecessor === undefined ? {} : { predecessor: network.predecessor.networkId }),
+    accounts: { ...accounts, shards: plan.shards, tableHash: table.hash },
     rootSecret: await ensureRootSecret(folder.secretFile),
   })
   const saves = keys.flat().map((seat) => {

@@ -4,7 +4,7 @@ import { closeSync, mkdirSync, openSync, rmSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Testnet } from '../api/testnet.ts'
-import { problemsOfChange } from '../plan/change.ts'
+import { changesNetwork } from '../plan/change.ts'
 import { claimFolder, passClaim, releaseClaim } from './claim.ts'
 import { askSupervisor } from './control.ts'
 import { LocalError } from './local-error.ts'
@@ -73,7 +73,7 @@ function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetSt
     throw new LocalError('alreadyRunning', message)
   }
   // What one run left behind is no ledger that anybody wants to keep from a change.
-  const isLeftover = known.isEphemeral && problemsOfChange(known.document, document).length > 0
+  const isLeftover = known.isEphemeral && changesNetwork(known.document, document)
   if (isEphemeral || isLeftover) {
     for (const generation of known.generations)
       removeGeneration(folder, generation.network.generation)

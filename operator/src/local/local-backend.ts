@@ -61,6 +61,7 @@ export class LocalBackend {
     const testnet = this.#state.document.metadata.name
     const generations = this.#state.generations.map((generation) => ({
       network: { testnet, ...generation.network },
+      networkId: generation.networkId,
       shards: this.#setsOf(generation).map((set) => ({
         plan: set.plan,
         readyValidators: set.readyCount,
@@ -80,6 +81,9 @@ export class LocalBackend {
         return this.#createNetwork(action.network)
       case 'applyShard':
         return this.#applyShard(action.shard)
+      case 'recordAttempt':
+      case 'requestDrain':
+        throw new LocalError('unsupported', 'A testnet on this machine cannot reshard yet.')
       case 'removeShard':
         return this.#removeShard(action.shard)
       case 'removeNetwork':

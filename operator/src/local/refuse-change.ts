@@ -21,11 +21,12 @@ export function refuseChange(before: Testnet, after: Testnet): void {
 
 /** @throws {LocalError} when the network that a document leads to does not fit its disks. */
 export function refuseSmallDisks(document: Testnet, known: readonly GenerationState[]): void {
-  const generations = known.map(({ network, isEnding }) => {
-    return { network: { testnet: document.metadata.name, ...network }, shards: [], isEnding }
+  const generations = known.map(({ network, networkId, isEnding }) => {
+    const testnet = document.metadata.name
+    return { network: { testnet, ...network }, networkId, shards: [], isEnding }
   })
-  const { network } = planTestnet(document, { ...NOTHING_OBSERVED, generations }, 'local')
-  const problem = diskProblem(network, document.spec.storage.size, 'local')
+  const { disk } = planTestnet(document, { ...NOTHING_OBSERVED, generations }, 'local')
+  const problem = diskProblem(disk, document.spec.storage.size, 'local')
   if (problem !== null) throw new LocalError('unsupported', problem)
 }
 

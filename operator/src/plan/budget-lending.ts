@@ -38,7 +38,21 @@ export function withLending(
   observed: ObservedTestnet,
   progress: readonly SetProgress[],
 ): readonly Action[] {
-  const { generation } = plan.network
+  const generations = Map.groupBy(plan.sets, ({ network }) => network.generation)
+  return [...generations].reduce(
+    (actions, [generation, sets]) => lendWithin({ generation, sets, actions }, observed, progress),
+    plan.actions,
+  )
+}
+
+function lendWithin(
+  plan: { readonly generation: number } & Pick<Plan, 'sets' | 'actions'>,
+  observed: ObservedTestnet,
+  progress: readonly SetProgress[],
+): readonly Action[] {
+  const { generation } = plan
+  const isOwn = (action: Action): action is ApplyShard =>
+    action.kind === 'applyShard' && action.shard.network.generation === generation
   const found = observed.generations.find(({ network }) => network.generation === generation)
   const known = new Map(found?.shards.map((each) => [placeOf(each.plan), each]))
   const settled = new Set(
@@ -46,10 +60,8 @@ export function withLending(
       .filter((each) => each.generation === generation && each.isSettled)
       .map(({ place }) => place),
   )
-  const outdated = new Set(
-    plan.actions.flatMap((action) => (action.kind === 'applyShard' ? [placeOf(action.shard)] : [])),
-  )
-  const spread = [...Map.groupBy(plan.shards, ({ shard }) => shard).values()].filter(
+  const outdated = new Set(plan.actions.filter(isOwn).map(({ shard }) => placeOf(shard)))
+  const spread = [...Map.groupBy(plan.sets, ({ shard }) => shard).values()].filter(
     (shards) => shards.length > 1,
   )
   const lent = spread.flatMap((shards) => {
@@ -69,7 +81,7 @@ export function withLending(
   })
   const places = new Set(spread.flat().map(placeOf))
   const others = plan.actions.filter(
-    (action) => action.kind !== 'applyShard' || !places.has(placeOf(action.shard)),
+    (action) => !isOwn(action) || !places.has(placeOf(action.shard)),
   )
   return [...others, ...lent]
 }

@@ -4,11 +4,11 @@ import { changeRules } from '../api/testnet-rules.ts'
 import type { Testnet } from '../api/testnet.ts'
 
 /**
- * The forbidden changes between two versions of a Testnet: any to `genesis`, and any that discards
- * the ledger unless `after` has `reshard: Recreate`. Empty if there are none.
+ * The forbidden changes between two versions of a Testnet: any to `genesis`, and any that needs
+ * another generation if `after` has `reshard: Never`, or `Live` while either has no epochs.
  */
 export function problemsOfChange(before: Testnet, after: Testnet): readonly Problem[] {
-  return changeRules(after.spec).flatMap(({ at, field = '', message }) => {
+  return changeRules(before.spec, after.spec).flatMap(({ at, field = '', message }) => {
     const path = [...at, ...field.split('.').slice(1)]
     const [was, is] = differenceOf(valueAt(before, path), valueAt(after, path))
     if (was === is) return []
@@ -30,8 +30,13 @@ function differenceOf(before: unknown, after: unknown): readonly [string, string
   return [textOf(was), textOf(is)]
 }
 
+/** Whether a change needs another generation, or is forbidden. */
+export function changesNetwork(before: Testnet, after: Testnet): boolean {
+  const spec = { ...after.spec, reshard: 'Never' } as const
+  return problemsOfChange(before, { ...after, spec }).length > 0
+}
+
 /** Whether a permitted change starts a new, empty network. */
 export function discardsLedger(before: Testnet, after: Testnet): boolean {
-  const { reshard: _, ...spec } = after.spec
-  return problemsOfChange(before, { ...after, spec }).length > 0
+  return after.spec.reshard === 'Recreate' && changesNetwork(before, after)
 }

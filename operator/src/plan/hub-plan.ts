@@ -11,7 +11,7 @@ import { diskProblem } from './disk-budget.ts'
 import type { ObservedTestnet } from './observed.ts'
 import { type Plan, planTestnet } from './plan-testnet.ts'
 import { type ClusterCapacity, capacityBlockers } from './capacity.ts'
-import { placeOf, type ShardPlan } from './shard-plan.ts'
+import { placeOf, setsOfNetwork, type ShardPlan } from './shard-plan.ts'
 import { usedClusters } from './used-clusters.ts'
 
 /** What the hub knows of a member cluster. */
@@ -60,7 +60,7 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const isChanged = plan.ending === null && !desired.spec.paused
   const wanted = isChanged ? withLending(plan, snapshot.observed, snapshot.progress) : plan.actions
   const actions = wanted.filter((action) => {
-    const turn = { creationBlocker, started, parts: plan.shards }
+    const turn = { creationBlocker, started, sets: plan.sets }
     const blocker = blockerOf(action, desired, snapshot, turn)
     if (blocker !== null && !blockers.some(({ message }) => message === blocker.message))
       blockers.push(blocker)
@@ -70,9 +70,9 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
 }
 
 /** Only a network that is yet to be made is refused: one from before epochs needs no such disks. */
-function diskBlocker({ spec }: Testnet, { actions, network }: Plan): Blocker | null {
+function diskBlocker({ spec }: Testnet, { actions, disk }: Plan): Blocker | null {
   if (!actions.some(({ kind }) => kind === 'createNetwork')) return null
-  const message = diskProblem(network, spec.storage.size, 'pods')
+  const message = diskProblem(disk, spec.storage.size, 'pods')
   return message === null ? null : { reason: 'DisksTooSmall', message }
 }
 
@@ -81,8 +81,8 @@ interface Turn {
   readonly creationBlocker: Blocker | null
   /** Shards of which a part was let through in this plan. */
   readonly started: Set<string>
-  /** All sets of the network. */
-  readonly parts: readonly ShardPlan[]
+  /** All sets of the plan. */
+  readonly sets: readonly ShardPlan[]
 }
 
 function blockerOf(
@@ -96,6 +96,10 @@ function blockerOf(
       return turn.creationBlocker
     case 'applyShard':
       return applyBlocker(action, snapshot, turn)
+    case 'recordAttempt':
+      return null
+    case 'requestDrain':
+      return clusterBlocker(action.shard.cluster, snapshot)
     case 'removeShard':
       return removalBlocker(action.shard.cluster, desired, snapshot)
     case 'removeNetwork': {
@@ -148,7 +152,7 @@ function applyBlocker(action: ApplyShard, snapshot: HubSnapshot, turn: Turn): Bl
     const isPart = each.generation === generation && each.place.startsWith(`${shard.shard}/`)
     return isPart && each.place !== placeOf(shard) && !each.isSettled
   })
-  const hasBudget = hasBudgetFor(action, turn.parts, snapshot.observed)
+  const hasBudget = hasBudgetFor(action, setsOfNetwork(turn.sets, shard.network), snapshot.observed)
   if (isBusy || turn.started.has(key) || !hasBudget) {
     const message = `Shard ${shard.shard} is being rolled out in another cluster first.`
     return { reason: 'RollingOut', message }

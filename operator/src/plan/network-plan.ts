@@ -1,4 +1,4 @@
-import { DEFAULT_PROTOCOL, type ProtocolParameters } from '@shardnet/node/config'
+import { DEFAULT_PROTOCOL, type DiskFactors, type ProtocolParameters } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
 import type { Testnet } from '../api/testnet.ts'
 import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
@@ -16,7 +16,11 @@ export interface NetworkPlan {
   readonly shards: number
   readonly validatorsPerShard: number
   readonly protocol: ProtocolParameters
+  /** The network whose ledger it inherits; absent if it begins with the accounts of its genesis. */
+  readonly predecessor?: { readonly generation: number; readonly networkId: string } | undefined
   readonly accounts: {
+    /** Of a successor: the shards of the first generation, for which the accounts were made. */
+    readonly shards?: number | undefined
     readonly perShard: number
     /** Balance of each account in decimal digits. */
     readonly balance: string
@@ -37,9 +41,35 @@ export function networkPlanOf(
   return networkWith(testnet, generation, chooseEpochBytes(draft, diskBytesMax))
 }
 
+/** The network of a Testnet as the successor of a generation that has so many accounts. */
+export function successorPlanOf(
+  testnet: Testnet,
+  generation: number,
+  from: { readonly network: NetworkPlan; readonly networkId: string; readonly accounts: number },
+  backend: Backend,
+): NetworkPlan {
+  const { network, networkId } = from
+  const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes)
+  const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
+  const epochBytes = chooseEpochBytes(diskFactorsOf(draft, from.accounts), diskBytesMax)
+  return {
+    ...networkWith(testnet, generation, epochBytes),
+    predecessor: { generation: network.generation, networkId },
+    accounts: { ...network.accounts, shards: network.accounts.shards ?? network.shards },
+  }
+}
+
+/** What the disks of a network depend on, when its shards share so many accounts. */
+export function diskFactorsOf(network: NetworkPlan, accounts: number): DiskFactors {
+  const { shards, validatorsPerShard, protocol } = network
+  const perShard = Math.ceil(accounts / shards)
+  return { shards, validatorsPerShard, protocol, accounts: { perShard } }
+}
+
 /** What a Testnet asks of a generation that exists: what was chosen for its genesis stays. */
 export function networkPlanFor(testnet: Testnet, found: NetworkPlan): NetworkPlan {
-  return networkWith(testnet, found.generation, found.protocol.epochBytes)
+  const asked = networkWith(testnet, found.generation, found.protocol.epochBytes)
+  return { ...found, ...asked, accounts: { ...found.accounts, ...asked.accounts } }
 }
 
 function networkWith(testnet: Testnet, generation: number, chosenEpochBytes: number): NetworkPlan {

@@ -1,3 +1,5 @@
+import type { AttemptRecord, DrainRequest, ProvedDrain } from '../api/resharding.ts'
+import type { Testnet } from '../api/testnet.ts'
 import type { NetworkPlan } from './network-plan.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
@@ -7,6 +9,16 @@ export interface ObservedShard {
   readonly plan: ShardPlan
   /** Validators that are up and have caught up. */
   readonly readyValidators: number
+  /** Validators of a successor whose status has the standby phase `standingBy`. */
+  readonly standbyValidators?: number | undefined
+  /** What one of its other validators in standby waits for, as a sentence. */
+  readonly waitsFor?: string | undefined
+  /** Accounts in its shard's state, as a validator reported them. */
+  readonly accounts?: number | undefined
+  /** What the last `requestDrain` gave it. */
+  readonly drainRequest?: DrainRequest | undefined
+  /** Its shard's latest proved drain. That of shard 0 has to outlast the request. */
+  readonly drain?: ProvedDrain | undefined
   /** It is being removed. */
   readonly isGoing?: boolean
   /**
@@ -21,7 +33,14 @@ export interface ObservedShard {
 /** The observed state of a network generation whose genesis exists. */
 export interface ObservedGeneration {
   readonly network: NetworkPlan
+  readonly networkId: string
   readonly shards: readonly ObservedShard[]
+  /** The placement that it was created with. Left out, its sets are those that were observed. */
+  readonly placement?: Testnet['spec']['placement'] | undefined
+  /** Of a successor: what the last `recordAttempt` stored. */
+  readonly attempt?: AttemptRecord | undefined
+  /** Why no request can be signed for it, as a clause such as `its root Secret was replaced`. */
+  readonly cannotReshard?: string | undefined
   /**
    * Its removal has begun, whatever is wanted since: a set that is gone would be activated a second
    * time.
@@ -40,6 +59,8 @@ export interface ObservedTestnet {
    * newest one there is.
    */
   readonly lastGeneration?: number
+  /** Grows with each edit of the Testnet. A stalled resharding is tried again when it does. */
+  readonly revision?: number
   /** The testnet was deleted: everything of it goes, paused or not. */
   readonly isDeleted?: boolean
   /** For how long it was seen to commit no transaction; 0 where nobody measures it. */

@@ -1,27 +1,47 @@
+import type { DiskFactors } from '@shardnet/node/config'
 import { isDeepStrictEqual } from 'node:util'
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { Testnet } from '../api/testnet.ts'
 import type { Action, PlannedCondition } from './action.ts'
 import type { Backend } from './disk-budget.ts'
-import { isSameNetwork, type NetworkPlan, networkPlanFor, networkPlanOf } from './network-plan.ts'
+import {
+  accountsIn,
+  isAllReady,
+  isLiving,
+  isWanted,
+  ledgersOf,
+  partsOf,
+  readyIn,
+  succeeds,
+  validatorsIn,
+} from './generations.ts'
+import { diskFactorsOf, type NetworkPlan, networkPlanOf, successorPlanOf } from './network-plan.ts'
 import type { ObservedGeneration, ObservedTestnet } from './observed.ts'
 import { placementOf, survivesOneCluster } from './placement.ts'
+import type { Resharding } from './resharding-state.ts'
+import { type Course, planResharding } from './resharding.ts'
 import { placeOf, shardPlansOf, type ShardPlan } from './shard-plan.ts'
 
 /** The desired network of a testnet, the next actions towards it, and its conditions. */
 export interface Plan {
-  /** The generation that should run. */
+  /** The generation that should run. An edit that has to wait does not change it. */
   readonly network: NetworkPlan
   /**
-   * The generation that serves: until all validators of the one that should run are ready, the
-   * oldest one there is.
+   * The generation for clients. A successor takes over when each of its shards has a quorum of
+   * ready validators, and a recreated network when all of them are ready.
    */
   readonly serving: NetworkPlan
   /** All sets of validators of the generation that should run. */
   readonly shards: readonly ShardPlan[]
+  /** All sets that follow the Testnet: those, and in a resharding the other generation's. */
+  readonly sets: readonly ShardPlan[]
+  /** Null unless the ledger is to be handed to a successor, or is being handed to one. */
+  readonly resharding: Resharding | null
+  /** What the disks of the generation that should run have to hold. */
+  readonly disk: DiskFactors
   /**
    * What to do now. Empty when everything is as it should be, or when the next step waits for
-   * validators.
+   * validators or, in a resharding, for time to pass.
    */
   readonly actions: readonly Action[]
   readonly conditions: readonly PlannedCondition[]
@@ -39,127 +59,123 @@ export interface Plan {
  */
 export function planTestnet(
   desired: Testnet,
-  observed: ObservedTestnet,
+  found: ObservedTestnet,
   backend: Backend = 'pods',
 ): Plan {
+  // A pause is no idleness, and a successor in standby cannot commit.
+  const observed = hasSuccessor(found) ? { ...found, idleMs: 0 } : found
   const ending = endingOf(desired, observed)
-  const living = ending === null ? observed.generations.filter(isLiving) : observed.generations
-  const parts = placementOf(desired)
-  const wanted = { desired, backend, places: new Set(parts.map(placeOf)) }
-  const network = targetNetwork(wanted, observed, living)
-  const shards = shardPlansOf(desired, network, parts)
-  const serving = servingNow(observed, shards, network)
-  const conditions = conditionsOf(desired, observed, shards, serving)
-  const endsInMs = endOf(desired, observed)
-  const plan = { network, serving, shards, conditions, ending, endsInMs }
+  const course =
+    ending === null ? courseOf(desired, observed, backend) : lastCourse(desired, observed, backend)
+  const { network, serving, resharding } = course
+  const sets = course.kept.flatMap((each) => setsOf(desired, observed, each))
+  const plan = {
+    ...{ network, serving, sets, resharding, ending },
+    shards: sets.filter((set) => set.network.generation === network.generation),
+    disk: diskOf(observed, network),
+    conditions: conditionsOf(desired, observed, course),
+    endsInMs: endOf(desired, observed),
+  }
   if (desired.spec.paused && observed.isDeleted !== true) return { ...plan, actions: [] }
   if (ending !== null) return { ...plan, actions: removals(desired, observed.generations) }
-  return {
-    ...plan,
-    actions: [...creations(observed, network, shards), ...replacements(desired, observed, plan)],
+  const staying = new Set([serving, ...course.kept].map(({ generation }) => generation))
+  const going = observed.generations.filter((each) => !staying.has(each.network.generation))
+  const creating = course.kept.flatMap((each) => creations(observed, each, sets))
+  return { ...plan, actions: [...course.actions, ...creating, ...removals(desired, going)] }
+}
+
+function hasSuccessor({ generations }: ObservedTestnet): boolean {
+  const living = generations.filter(isLiving)
+  return living.some((each) => living.some((other) => succeeds(each, other)))
+}
+
+function alone(network: NetworkPlan, serving = network): Course {
+  return { network, serving, kept: [network], actions: [], resharding: null }
+}
+
+function nextGeneration({ generations, lastGeneration = 0 }: ObservedTestnet): number {
+  return Math.max(generations.at(-1)?.network.generation ?? 0, lastGeneration) + 1
+}
+
+/** Of a testnet that is being taken down: only what its status names. */
+function lastCourse(desired: Testnet, observed: ObservedTestnet, backend: Backend): Course {
+  const last = ledgersOf(observed.generations).at(0) ?? observed.generations.at(-1)
+  return alone(last?.network ?? networkPlanOf(desired, nextGeneration(observed), backend))
+}
+
+function courseOf(desired: Testnet, observed: ObservedTestnet, backend: Backend): Course {
+  const generation = nextGeneration(observed)
+  const ledgers = ledgersOf(observed.generations)
+  // A genesis without sets beside a newer ledger is a late write of a former leader.
+  const holder = ledgers.find(({ shards }) => shards.length > 0) ?? ledgers.at(0)
+  if (holder === undefined) return alone(networkPlanOf(desired, generation, backend))
+  const situation = { desired, observed, holder, next: null }
+  if (desired.spec.reshard !== 'Recreate') {
+    if (isWanted(desired, holder)) return planResharding(situation)
+    const from = { ...holder, accounts: accountsIn(holder) }
+    return planResharding({
+      ...situation,
+      next: successorPlanOf(desired, generation, from, backend),
+    })
   }
-}
-
-function isLiving({ isEnding = false }: ObservedGeneration): boolean {
-  return !isEnding
-}
-
-interface Wanted {
-  readonly desired: Testnet
-  readonly backend: Backend
-  /** Where its sets run, whatever the generation. */
-  readonly places: ReadonlySet<string>
-}
-
-/**
- * The newest of some generations where it is what is wanted, else one that serves still, else one
- * after all of them.
- */
-function targetNetwork(
-  wanted: Wanted,
-  { generations, lastGeneration = 0 }: ObservedTestnet,
-  living: readonly ObservedGeneration[],
-): NetworkPlan {
-  const { desired, backend } = wanted
-  const next = Math.max(generations.at(-1)?.network.generation ?? 0, lastGeneration) + 1
-  const newest = living.at(-1)
-  if (newest === undefined) return networkPlanOf(desired, next, backend)
-  const network = networkPlanFor(desired, newest.network)
-  if (isGeneration(newest, network, wanted)) return network
-  return servingNetwork(wanted, living, newest) ?? networkPlanOf(desired, next, backend)
+  const target = recreationTarget(desired, holder, ledgers.at(-1) ?? holder)
+  if (target === holder) return planResharding(situation)
+  if (target !== null && isAllReady(target)) return alone(target.network)
+  // Until the empty network is ready the edit can be taken back, so the ledger stays safe.
+  const network = target?.network ?? networkPlanOf(desired, generation, backend)
+  const course = planResharding(situation)
+  if (course.resharding === null)
+    return { ...alone(network, course.serving), actions: course.actions }
+  return { ...course, network, kept: [...course.kept, network], resharding: null }
 }
 
 /**
- * The oldest generation, where it is what is wanted again before a newer one could take its place:
- * its ledger is the one in use. It has to be whole, because a set that is gone would be activated a
- * second time.
+ * The newest ledger where it is what is wanted; else the holder, where it is wanted again before
+ * the newest could take its place; else null. The holder has to be whole, because a set that is
+ * gone would be activated a second time.
  */
-function servingNetwork(
-  wanted: Wanted,
-  [oldest]: readonly ObservedGeneration[],
+function recreationTarget(
+  desired: Testnet,
+  holder: ObservedGeneration,
   newest: ObservedGeneration,
-): NetworkPlan | null {
-  if (oldest === undefined || isServing(newest)) return null
-  const network = networkPlanFor(wanted.desired, oldest.network)
-  if (!isGeneration(oldest, network, wanted)) return null
-  const there = oldest.shards.filter(({ isGoing = false }) => !isGoing)
-  return there.length === wanted.places.size ? network : null
+): ObservedGeneration | null {
+  if (isWanted(desired, newest)) return newest
+  if (isAllReady(newest) || !isWanted(desired, holder)) return null
+  const there = holder.shards.filter(({ isGoing = false }) => !isGoing)
+  return there.length === placementOf(desired).length ? holder : null
 }
 
-function isServing({ network, shards }: ObservedGeneration): boolean {
-  const ready = shards.reduce((sum, { readyValidators }) => sum + readyValidators, 0)
-  return ready >= network.shards * network.validatorsPerShard
-}
-
-/**
- * A generation is the wanted one when genesis and places are: disks hold a ledger and do not move.
- */
-function isGeneration(
-  found: ObservedGeneration,
+function setsOf(
+  desired: Testnet,
+  observed: ObservedTestnet,
   network: NetworkPlan,
-  { places }: Wanted,
-): boolean {
-  if (!isSameNetwork(found.network, network)) return false
-  return found.shards.every(({ plan }) => places.has(placeOf(plan)))
+): readonly ShardPlan[] {
+  const found = generationOf(observed, network)
+  if (found === undefined || isWanted(desired, found)) return shardPlansOf(desired, network)
+  return shardPlansOf(desired, network, partsOf(desired, found))
+}
+
+function diskOf(observed: ObservedTestnet, network: NetworkPlan): DiskFactors {
+  const self = generationOf(observed, network) ?? { network, networkId: '', shards: [] }
+  const sources = [self, ...observed.generations.filter((each) => succeeds(self, each))]
+  return network.predecessor === undefined
+    ? network
+    : diskFactorsOf(network, Math.max(...sources.map(accountsIn)))
 }
 
 function creations(
   observed: ObservedTestnet,
   network: NetworkPlan,
-  shards: readonly ShardPlan[],
+  sets: readonly ShardPlan[],
 ): readonly Action[] {
   const found = generationOf(observed, network)
   const create: readonly Action[] = found === undefined ? [{ kind: 'createNetwork', network }] : []
   const known = new Map(found?.shards.map(({ plan }) => [placeOf(plan), plan]))
-  const apply = shards
+  const apply = sets
+    .filter((shard) => shard.network.generation === network.generation)
     .filter((shard) => !isDeepStrictEqual(known.get(placeOf(shard)), shard))
     .map((shard): Action => ({ kind: 'applyShard', shard }))
   return [...create, ...apply]
-}
-
-function servingNow(
-  observed: ObservedTestnet,
-  shards: readonly ShardPlan[],
-  wanted: NetworkPlan,
-): NetworkPlan {
-  if (isReady(observed, shards)) return wanted
-  return observed.generations.find(isLiving)?.network ?? wanted
-}
-
-/**
- * The oldest generation serves until the wanted one is ready, and is removed then. One between them
- * was never ready (else the oldest would be gone), so it goes at once.
- */
-function replacements(
-  desired: Testnet,
-  observed: ObservedTestnet,
-  { network, serving }: Pick<Plan, 'network' | 'serving'>,
-): readonly Action[] {
-  const kept = new Set([network.generation, serving.generation])
-  return removals(
-    desired,
-    observed.generations.filter((each) => !kept.has(each.network.generation)),
-  )
 }
 
 function removals(desired: Testnet, generations: readonly ObservedGeneration[]): readonly Action[] {
@@ -175,20 +191,6 @@ function generationOf(
   network: NetworkPlan,
 ): ObservedGeneration | undefined {
   return observed.generations.find((each) => each.network.generation === network.generation)
-}
-
-function readyCount(observed: ObservedTestnet, shards: readonly ShardPlan[]): number {
-  const [first] = shards
-  const found = first === undefined ? undefined : generationOf(observed, first.network)
-  return (found?.shards ?? []).reduce((sum, shard) => sum + shard.readyValidators, 0)
-}
-
-function wantedCount(shards: readonly ShardPlan[]): number {
-  return shards.reduce((sum, shard) => sum + shard.ordinals.count, 0)
-}
-
-function isReady(observed: ObservedTestnet, shards: readonly ShardPlan[]): boolean {
-  return readyCount(observed, shards) >= wantedCount(shards)
 }
 
 function endingOf(desired: Testnet, observed: ObservedTestnet): string | null {
@@ -221,26 +223,20 @@ function endOf({ spec }: Testnet, { ageMs, idleMs }: ObservedTestnet): number | 
 function conditionsOf(
   desired: Testnet,
   observed: ObservedTestnet,
-  shards: readonly ShardPlan[],
-  serving: NetworkPlan,
+  { network, serving, resharding }: Course,
 ): readonly PlannedCondition[] {
-  const ready = readyCount(observed, shards)
-  const wanted = wantedCount(shards)
-  const next = shards[0]?.network.generation
-  const count = `${ready} of ${wanted} validators`
+  const found = generationOf(observed, network)
+  const ready = found === undefined ? 0 : readyIn(found)
+  const count = `${ready} of ${validatorsIn(network)} validators`
   const message =
-    serving.generation === next
+    resharding?.message ??
+    (serving.generation === network.generation
       ? `${count} are ready`
-      : `${count} of generation ${next} are ready; until all are, generation ${serving.generation} serves`
-  const isAll = ready >= wanted
-  const replaced = observed.generations.some(
-    (each) => each.network.generation !== shards[0]?.network.generation,
-  )
-  const progress = desired.spec.paused
-    ? 'Paused'
-    : replaced
-      ? 'ReplacingGeneration'
-      : 'StartingValidators'
+      : `${count} of generation ${network.generation} are ready; until all are, generation ${serving.generation} serves`)
+  const isAll = resharding === null && ready >= validatorsIn(network)
+  const replaced = observed.generations.some((each) => each !== found)
+  const moving = replaced ? 'ReplacingGeneration' : 'StartingValidators'
+  const progress = desired.spec.paused ? 'Paused' : resharding === null ? moving : 'Resharding'
   const isSpread = survivesOneCluster(desired)
   return [
     {

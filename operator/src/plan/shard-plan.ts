@@ -41,6 +41,14 @@ export function shardPlansOf(
   })
 }
 
+/** Those of some sets that belong to one generation. */
+export function setsOfNetwork(
+  sets: readonly ShardPlan[],
+  { generation }: Pick<NetworkPlan, 'generation'>,
+): readonly ShardPlan[] {
+  return sets.filter(({ network }) => network.generation === generation)
+}
+
 /** The validators of a set, in the order of their ordinals. */
 export function validatorsOf(plan: ShardPlan): readonly ValidatorPlan[] {
   return Array.from({ length: plan.ordinals.count }, (_, index) => {

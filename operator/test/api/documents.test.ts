@@ -89,7 +89,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
     5,
   ],
   [testnet('{network: {links: mars}}'), 'spec.network.links', /"none"/, 5],
-  [testnet('{reshard: Live}'), 'spec.reshard', /"Recreate"/, 5],
+  [testnet('{reshard: Always}'), 'spec.reshard', /"Recreate"/, 5],
   [testnet('{storage: {size: big}}'), 'spec.storage.size', /a quantity/, 5],
   [
     testnet('{resources: {requests: {cpu: 2}, limits: {cpu: 1}}}'),

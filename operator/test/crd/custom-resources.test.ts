@@ -148,16 +148,18 @@ test('no rule is without a document that breaks it, and every change that is for
   }
 })
 
-test('an API server refuses what would discard a ledger, unless somebody wrote that it may', () => {
+test('an API server refuses another network under Never, and under Live without epochs', () => {
   const cel = new Environment({ unlistedVariablesAreDyn: true })
-  const { spec: oldSelf } = Testnet.parse(validDocument('Testnet'))
+  const specOf = (spec: object) => Testnet.parse({ ...validDocument('Testnet'), spec }).spec
   const rules = rulesOfKind.Testnet.filter(({ cel: rule }) => rule.includes('self.reshard'))
-  assert.equal(rules.length, 4)
+  assert.equal(rules.length, 8)
   for (const { cel: rule, broken } of rules) {
-    const holds = (spec: object): unknown =>
-      cel.evaluate(rule, { oldSelf, self: { ...oldSelf, ...spec } })
-    assert.equal(holds({}), true, 'nothing changed')
-    assert.equal(holds(broken.spec), false, rule)
-    assert.equal(holds({ ...broken.spec, reshard: 'Recreate' }), true, rule)
+    const { before = {}, spec } = broken
+    const holds = (from: object, to: object): unknown =>
+      cel.evaluate(rule, { oldSelf: specOf(from), self: specOf(to) })
+    assert.equal(holds(spec, spec), true, 'nothing changed')
+    assert.equal(holds(before, spec), false, rule)
+    assert.equal(holds(before, { ...spec, reshard: 'Recreate' }), true, rule)
+    assert.equal(holds({}, { ...spec, protocol: { batchAgeMs: 77 }, reshard: 'Live' }), true, rule)
   }
 })

@@ -125,7 +125,7 @@ class SpreadShard {
       generation: network.generation,
       isSettled: isSeen && outdated === 0 && away === 0,
     }))
-    const observed = { ...NOTHING_OBSERVED, generations: [{ network, shards }] }
+    const observed = { ...NOTHING_OBSERVED, generations: [{ network, networkId: 'id', shards }] }
     return { observed, clusters: clustersOf(this.#desired), placed: new Set(), progress }
   }
 

@@ -177,7 +177,7 @@ function shardsOf(actions: readonly Action[]): readonly number[] {
 test('without capacity for both generations nothing is begun, and the reason says what to do', () => {
   const placement = { clusters: [{ name: 'a' }] }
   const two = testnetWith({ shards: 2, placement })
-  const three = testnetWith({ shards: 3, placement })
+  const three = testnetWith({ shards: 3, placement, reshard: 'Recreate' })
   const spacious = clustersOf(two)
   const snapshot = settleKilled(two, NOTHING_OBSERVED, spacious)
   const full = spacious.map((cluster) => ({

@@ -10,21 +10,19 @@ import { placeOf } from '../../src/plan/shard-plan.ts'
 export function carriedOut(plan: Plan, before: ObservedTestnet, readyShare = 1): ObservedTestnet {
   const generations = structuredClone([...before.generations]) as {
     network: ObservedGeneration['network']
+    networkId: string
     shards: ObservedGeneration['shards'][number][]
     isEnding?: boolean
   }[]
   const find = (generation: number) =>
     generations.find((each) => each.network.generation === generation)
   for (const action of plan.actions) {
-    const network =
-      action.kind === 'createNetwork' || action.kind === 'removeNetwork'
-        ? action.network
-        : action.shard.network
+    const network = 'network' in action ? action.network : action.shard.network
     const here = find(network.generation)
     switch (action.kind) {
       case 'createNetwork':
         if (here !== undefined) throw new Error('a network is made once')
-        generations.push({ network, shards: [] })
+        generations.push({ network, networkId: `id-${network.generation}`, shards: [] })
         break
       case 'applyShard': {
         if (here === undefined) throw new Error('a shard needs its network')
@@ -37,6 +35,9 @@ export function carriedOut(plan: Plan, before: ObservedTestnet, readyShare = 1):
         })
         break
       }
+      case 'recordAttempt':
+      case 'requestDrain':
+        throw new Error('reshardings are modelled in resharding-world.ts')
       case 'removeShard':
         if (here === undefined) break
         here.isEnding = true
@@ -76,6 +77,7 @@ export const anyTestnet = fc
         shards,
         validatorsPerShard,
         image,
+        reshard: 'Recreate',
         protocol: { viewTimeoutMs },
         placement: {
           spread,

@@ -37,7 +37,7 @@ function testnetWith(spec: Readonly<Record<string, unknown>>): Testnet {
     apiVersion: 'shardnet.dev/v1alpha1',
     kind: 'Testnet',
     metadata: { name: 'demo' },
-    spec,
+    spec: { reshard: 'Recreate', ...spec },
   })
 }
 
@@ -158,7 +158,10 @@ test('an edit is refused exactly where it would begin another network', () => {
   for (const [field, value] of Object.entries(changes)) {
     const after = testnetWith({ [field]: value })
     const isAnother = planTestnet(after, snapshot).network.generation === 2
-    assert.equal(problemsOfChange(before, after).length > 0, isAnother, field)
+    const refusing = testnetWith({ [field]: value, reshard: 'Never' })
+    assert.equal(problemsOfChange(before, refusing).length > 0, isAnother, field)
+    const live = testnetWith({ [field]: value, reshard: 'Live' })
+    assert.equal(problemsOfChange(before, live).length > 0, field === 'genesis', field)
     const consenting = testnetWith({ [field]: value, reshard: 'Recreate' })
     assert.equal(problemsOfChange(before, consenting).length > 0, field === 'genesis', field)
   }

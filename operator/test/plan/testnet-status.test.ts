@@ -36,7 +36,10 @@ function snapshotOf(
   const { network, shards } = planTestnet(desired, NOTHING_OBSERVED)
   const observed = shards.map((plan) => ({ plan, readyValidators: VALIDATORS }))
   const clusters = clustersOf(desired)
-  const found = { ...NOTHING_OBSERVED, generations: [{ network, shards: observed }] }
+  const found = {
+    ...NOTHING_OBSERVED,
+    generations: [{ network, networkId: 'id', shards: observed }],
+  }
   return {
     desired,
     hub: planHub(desired, hubSnapshot(found, clusters)),
@@ -101,7 +104,11 @@ test('deleted, a testnet says which cluster is away and how to leave it behind, 
   const placement = { clusters: [{ name: 'west' }] }
   const abroad = Testnet.parse({ ...desired, spec: { ...desired.spec, placement } })
   const { network } = planTestnet(abroad, NOTHING_OBSERVED)
-  const found = { ...NOTHING_OBSERVED, isDeleted: true, generations: [{ network, shards: [] }] }
+  const found = {
+    ...NOTHING_OBSERVED,
+    isDeleted: true,
+    generations: [{ network, networkId: 'id', shards: [] }],
+  }
   const clusters = clustersOf(abroad, ['west'])
   const there = { name: 'west', validators: 8, readyValidators: 8, reachable: true }
   const snapshot: StatusSnapshot = {
@@ -139,7 +146,7 @@ function lifecycleSnapshot(
   const generations = networks.map(([was, { readyValidators = 0 }], index) => {
     const network = networkPlanOf(was, index + 1)
     const shards = shardPlansOf(was, network).map((plan) => ({ plan, readyValidators }))
-    return { network, shards }
+    return { network, networkId: 'id', shards }
   })
   const clusters = clustersOf(now, found.away === undefined ? [] : [found.away])
   const observed = { ...NOTHING_OBSERVED, generations, ageMs: found.ageMs ?? 0 }
@@ -176,7 +183,7 @@ function kstatusOf(snapshot: StatusSnapshot): 'InProgress' | 'Failed' | 'Current
 
 test('a testnet says in words how it is, and tools that know no Testnet come to the same', () => {
   const working: ShardStatus = { ...running, height: 7, committedPerSecond: 900 }
-  const three = withSpec({ shards: 3 })
+  const three = withSpec({ shards: 3, reshard: 'Recreate' })
   const degraded = {
     type: 'Degraded',
     status: 'True',

@@ -1,0 +1,100 @@
+import { quorumOf } from '@shardnet/protocol/wire'
+import type { Testnet } from '../api/testnet.ts'
+import { isSameNetwork, type NetworkPlan, networkPlanFor } from './network-plan.ts'
+import type { ObservedGeneration, ObservedShard } from './observed.ts'
+import { type Part, placementOf } from './placement.ts'
+import { placeOf } from './shard-plan.ts'
+
+export function isLiving({ isEnding = false }: ObservedGeneration): boolean {
+  return !isEnding
+}
+
+/** Whether `generation` was made to inherit from `predecessor`. */
+export function succeeds(generation: ObservedGeneration, predecessor: ObservedGeneration): boolean {
+  return generation.network.predecessor?.generation === predecessor.network.generation
+}
+
+/**
+ * The living generations that have a ledger, oldest first: the holder of the testnet's ledger, and
+ * then those that `Recreate` began. A decided successor supersedes everything before it.
+ */
+export function ledgersOf(
+  generations: readonly ObservedGeneration[],
+): readonly ObservedGeneration[] {
+  const living = generations.filter(isLiving)
+  const owners = living.filter(
+    ({ network, attempt }) => network.predecessor === undefined || attempt?.state === 'decided',
+  )
+  const heir = owners.findLastIndex(({ network }) => network.predecessor !== undefined)
+  if (owners.length > 0) return owners.slice(Math.max(0, heir))
+  // Somebody deleted a successor's record. It has outlived its predecessor, so it has the ledger.
+  return living.filter((each) => {
+    const predecessor = generations.find((other) => succeeds(each, other))
+    return predecessor === undefined || (!isLiving(predecessor) && readyIn(each) > 0)
+  })
+}
+
+/** Where the sets of a generation belong, whatever the Testnet says by now. */
+export function partsOf(desired: Testnet, found: ObservedGeneration): readonly Part[] {
+  const { network, placement } = found
+  if (placement === undefined) {
+    return found.shards.map(({ plan: { shard, cluster, ordinals } }) => {
+      return { shard, cluster, ordinals }
+    })
+  }
+  const { shards, validatorsPerShard } = network
+  const spec = { ...desired.spec, shards, validatorsPerShard, placement }
+  return placementOf({ ...desired, spec })
+}
+
+/**
+ * A generation is the wanted one when genesis and places are: disks hold a ledger and do not move.
+ */
+export function isWanted(desired: Testnet, found: ObservedGeneration): boolean {
+  if (!isSameNetwork(found.network, networkPlanFor(desired, found.network))) return false
+  const places = new Set(placementOf(desired).map(placeOf))
+  return partsOf(desired, found).every((part) => places.has(placeOf(part)))
+}
+
+export function validatorsIn({ shards, validatorsPerShard }: NetworkPlan): number {
+  return shards * validatorsPerShard
+}
+
+export function readyIn({ shards }: ObservedGeneration): number {
+  return shards.reduce((sum, { readyValidators }) => sum + readyValidators, 0)
+}
+
+export function isAllReady(found: ObservedGeneration): boolean {
+  return readyIn(found) >= validatorsIn(found.network)
+}
+
+/** The shards of a generation that have fewer ready validators than a quorum. */
+export function shardsWithoutQuorum(found: ObservedGeneration): readonly number[] {
+  const quorum = quorumOf(found.network.validatorsPerShard)
+  return shardsWithFewer(found, quorum, ({ readyValidators }) => readyValidators)
+}
+
+/** The shards of a generation whose sets count less than `least` together. */
+export function shardsWithFewer(
+  { network, shards }: ObservedGeneration,
+  least: number,
+  countOf: (set: ObservedShard) => number,
+): readonly number[] {
+  const counts = Array.from({ length: network.shards }, () => 0)
+  for (const set of shards) {
+    if (set.isGoing !== true) counts[set.plan.shard] = (counts[set.plan.shard] ?? 0) + countOf(set)
+  }
+  return counts.flatMap((count, shard) => (count < least ? [shard] : []))
+}
+
+/** The accounts of a generation: what its validators report, and at least those of its genesis. */
+export function accountsIn({ network, shards }: ObservedGeneration): number {
+  const reported = new Map<number, number>()
+  for (const { plan, accounts = 0 } of shards)
+    reported.set(plan.shard, Math.max(reported.get(plan.shard) ?? 0, accounts))
+  const funded = (network.accounts.shards ?? network.shards) * network.accounts.perShard
+  return Math.max(
+    funded,
+    reported.values().reduce((sum, count) => sum + count, 0),
+  )
+}
