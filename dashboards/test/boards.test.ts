@@ -11,6 +11,7 @@ import {
 } from '../src/lint/board-rules.ts'
 import { queriesOf, type LintedBoard, type LintedPanel } from '../src/lint/linted.ts'
 import {
+  generationProblems,
   kindProblems,
   rateIntervalProblems,
   selectorProblems,
@@ -40,6 +41,7 @@ describe('every dashboard', () => {
     selectorProblems,
     rateIntervalProblems,
     kindProblems,
+    generationProblems,
   }
   for (const [name, rule] of Object.entries(boardRules))
     test(`has no ${name}`, () => assert.deepEqual(boards.flatMap(rule), []))
@@ -153,6 +155,13 @@ describe('the rules fire on planted boards', () => {
     assert.equal(selectorProblems(query('shardnet_consensus_view{job=~"$job"}')).length, 1)
     assert.equal(selectorProblems(query('shard:shardnet_height:max{job=~"$job"}')).length, 1)
     assert.equal(selectorProblems(query('testnet:shardnet_cpu:rate{job="x"}')).length, 1)
+  })
+
+  test('shards of two generations in one line, or under one name', () => {
+    assert.equal(generationProblems(query('sum by (shard, code) (up)')).length, 1)
+    assert.deepEqual(generationProblems(query('sum by (generation, shard) (up)')), [])
+    const named = [{ where: 'here', expression: 'up', legend: 'shard {{shard}}' }]
+    assert.equal(generationProblems(named).length, 1)
   })
 
   test('a fixed range', () => {

@@ -41,12 +41,12 @@ describe('recording rules', () => {
     }
   })
 
-  test('read only what an earlier rule recorded', () => {
+  test('read only what an earlier rule recorded, or their own last value', () => {
     const seen = new Set<string>(Object.values(givenSeries).map(({ record }) => record))
     for (const { record, expression } of rules) {
+      seen.add(record)
       for (const { metric } of analysePromql(expression).selectors)
         assert.ok(!metric.includes(':') || seen.has(metric), `${record} reads ${metric} too early`)
-      seen.add(record)
     }
   })
 
@@ -99,11 +99,11 @@ describe('alerts', () => {
     }
   })
 
-  test('wake somebody only for a shard that stands still and for broken safety', () => {
+  test('wake somebody only for a shard or testnet that stands still, and for broken safety', () => {
     const pages = alerts().filter(({ severity }) => severity === 'page')
     assert.deepEqual(
       pages.map(({ name }) => name),
-      ['ShardnetShardNotCommitting', 'ShardnetSafetyCheckFailed'],
+      ['ShardnetShardNotCommitting', 'ShardnetSafetyCheckFailed', 'ShardnetReshardingStuck'],
     )
   })
 })

@@ -3,12 +3,12 @@ groups:
   - name: shardnet-alerts
     rules:
       - alert: ShardnetShardNotCommitting
-        expr: delta(shard:shardnet_height:max[1m]) <= 0 or (shard:shardnet_validators_up:sum == 0 unless on (namespace, testnet, generation, job, shard) shard:shardnet_height:max)
+        expr: (delta(shard:shardnet_height:max[1m]) <= 0 or (shard:shardnet_validators_up:sum == 0 unless on (namespace, testnet, generation, job, shard) shard:shardnet_height:max)) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
         for: 1m
         labels:
           severity: page
         annotations:
-          summary: No new block in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: No new block in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: A healthy shard commits a block per second even when idle. Its transactions and all transfers to it are delayed.
           runbook_url: docs/how-to/runbooks/shard-not-committing.md
       - alert: ShardnetSafetyCheckFailed
@@ -17,34 +17,43 @@ groups:
         labels:
           severity: page
         annotations:
-          summary: State mismatch or changed supply in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: State mismatch or changed supply in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: "Two validators have different states at one height, or the supply of the shard changed. Both are safety violations: stop the load and keep every data folder."
           runbook_url: docs/how-to/runbooks/safety-check-failed.md
+      - alert: ShardnetReshardingStuck
+        expr: count_values by (namespace, testnet, generation, job) ("attempt", max by (namespace, testnet, generation, job) ((shard:shardnet_drain:attempt and shard:shardnet_drain:round > 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1))
+        for: 5m
+        labels:
+          severity: page
+        annotations:
+          summary: Testnet {{ $labels.testnet }} stays stopped in attempt {{ $labels.attempt }} of a resharding
+          description: The drain neither ends nor is cancelled, or the successor does not start. Transactions are refused. Nothing is lost as long as the predecessor is kept.
+          runbook_url: docs/how-to/runbooks/resharding-stuck.md
       - alert: ShardnetSkipRateHigh
         expr: shard:shardnet_skips:ratio > 0.2
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the views are skipped in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}"
+          summary: "{{ $value | humanizePercentage }} of the views are skipped in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})"
           description: One unreachable validator of four causes a quarter of the views to be skipped. A higher share points to the network or to overload.
           runbook_url: docs/how-to/runbooks/skip-rate-high.md
       - alert: ShardnetValidatorLagging
-        expr: instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or up{job="shardnet-validator"} == 0
+        expr: (instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or up{job="shardnet-validator"} == 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "Behind, down or not voting: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}"
+          summary: "Behind, down or not voting: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})"
           description: The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.
           runbook_url: docs/how-to/runbooks/validator-lagging.md
       - alert: ShardnetOutboxStuck
-        expr: shard:shardnet_outbox_lag:seconds > 60
+        expr: (shard:shardnet_outbox_lag:seconds > 60) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: Messages to other shards wait for {{ $value | humanizeDuration }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: Messages to other shards wait for {{ $value | humanizeDuration }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: "Debited amounts are not credited yet. Nothing is lost: the messages are part of the shard state and are delivered when the destination recovers."
           runbook_url: docs/how-to/runbooks/outbox-stuck.md
       - alert: ShardnetClockOffset
@@ -53,7 +62,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The clock is off by {{ $value | humanizeDuration }} at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: The clock is off by {{ $value | humanizeDuration }} at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: Safety does not depend on clocks, but block timestamps and reported latencies do.
           runbook_url: docs/how-to/runbooks/clock-offset.md
       - alert: ShardnetEscrowOld
@@ -62,16 +71,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A deal has held money for {{ $value | humanizeDuration }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: A deal has held money for {{ $value | humanizeDuration }} in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: "At one block per second every deal reaches its deadline sooner. Nothing is lost: the deposits are refunded when the shard passes the deadline height."
           runbook_url: docs/how-to/runbooks/escrow-old.md
       - alert: ShardnetQueueFull
-        expr: instance:shardnet_turned_away:rate > 0 or instance:shardnet_dropped_frames:rate > 0
+        expr: ((instance:shardnet_turned_away:rate > 0 or instance:shardnet_dropped_frames:rate > 0) unless on (namespace, testnet, generation, job, shard) min_over_time(shard:shardnet_height:max[5m]) == 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: A queue is full at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: A queue is full at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: Client transactions are refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.
           runbook_url: docs/how-to/runbooks/queue-full.md
       - alert: ShardnetEventLoopLag
@@ -80,7 +89,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The event loop stalls for {{ $value | humanizeDuration }} at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: The event loop stalls for {{ $value | humanizeDuration }} at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: Votes are sent late and views time out. The machine is probably too small or shared.
           runbook_url: docs/how-to/runbooks/event-loop-lag.md
       - alert: ShardnetDiskFilling
@@ -89,7 +98,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Log and snapshots outgrow the disk budget at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }}
+          summary: Log and snapshots outgrow the disk budget at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
           description: The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget shuts down cleanly.
           runbook_url: docs/how-to/runbooks/disk-filling.md
       - alert: ShardnetOperatorNotReconciling

@@ -44,8 +44,20 @@ groups:
         expr: sum by (namespace, testnet, generation, job, shard) (shard:shardnet_results:rate{result="OK"} or shard:shardnet_decisions:rate{decision="SETTLED"})
       - record: shard:shardnet_oldest_escrow_age:seconds
         expr: quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_ledger_oldest_escrow_age_seconds)
+      - record: shard:shardnet_drain:round
+        expr: floor(quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_drain_round))
+      - record: shard:shardnet_drain:attempt
+        expr: floor(quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_drain_attempt))
+      - record: generation:shardnet_shards:count
+        expr: generation:shardnet_shards:count > count by (namespace, testnet, generation, job) (shard:shardnet_validators:count) or count by (namespace, testnet, generation, job) (shard:shardnet_validators:count)
+      - record: generation:shardnet_started:timestamp
+        expr: min by (namespace, testnet, generation, job) (shardnet_process_start_time_seconds > 0 and on (namespace, testnet, generation, job) (count by (namespace, testnet, generation, job) (shard:shardnet_height:max > 0) == generation:shardnet_shards:count) or generation:shardnet_started:timestamp and generation:shardnet_shards:count)
+      - record: generation:shardnet_current:bool
+        expr: group by (namespace, testnet, generation, job) (topk by (namespace, testnet, job) (1, generation:shardnet_started:timestamp) or on (namespace, testnet, job) topk by (namespace, testnet, job) (1, max by (namespace, testnet, generation, job) (shard:shardnet_height:max) or 0 * generation:shardnet_shards:count)) or 0 * generation:shardnet_shards:count
+      - record: generation:shardnet_standby:sum
+        expr: sum by (namespace, testnet, generation, job) (shardnet_standby)
       - record: instance:shardnet_behind:seconds
-        expr: (shard:shardnet_height:max - on (namespace, testnet, generation, job, shard) group_right () shardnet_consensus_committed_height) / on (namespace, testnet, generation, job, shard) group_left () clamp_min(shard:shardnet_height:rate, 0.2)
+        expr: (shard:shardnet_height:max - on (namespace, testnet, generation, job, shard) group_right () shardnet_consensus_committed_height) / on (namespace, testnet, generation, job, shard) group_left () clamp_min(shard:shardnet_height:rate, 0.2) unless on (namespace, testnet, generation, job, shard) min_over_time(shard:shardnet_height:max[2m]) == 0
       - record: instance:shardnet_clock_offset:seconds
         expr: shardnet_consensus_header_age_seconds - on (namespace, testnet, generation, job, shard) group_left () quantile by (namespace, testnet, generation, job, shard) (0.5, shardnet_consensus_header_age_seconds)
       - record: instance:shardnet_log_used:ratio
@@ -59,11 +71,17 @@ groups:
       - record: testnet:shardnet_committed:rate
         expr: sum by (namespace, testnet, job) (shard:shardnet_committed:rate)
       - record: testnet:shardnet_shards:count
-        expr: count by (namespace, testnet, job) (shard:shardnet_validators:count)
+        expr: sum by (namespace, testnet, job) ((generation:shardnet_shards:count) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1)
+      - record: testnet:shardnet_validators:count
+        expr: sum by (namespace, testnet, job) ((shard:shardnet_validators:count) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1)
       - record: testnet:shardnet_shards_committing:count
-        expr: sum by (namespace, testnet, job) (shard:shardnet_height:rate > bool 0)
+        expr: sum by (namespace, testnet, job) ((shard:shardnet_height:rate > bool 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1)
+      - record: testnet:shardnet_reported_supply:amount
+        expr: sum by (namespace, testnet, job) ((shard:shardnet_supply:amount) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) and count by (namespace, testnet, job) ((shard:shardnet_supply:amount) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) == testnet:shardnet_shards:count
       - record: testnet:shardnet_supply:amount
-        expr: sum by (namespace, testnet, job) (shard:shardnet_supply:amount)
+        expr: last_over_time(testnet:shardnet_reported_supply:amount[10m])
+      - record: testnet:shardnet_resharding:phase
+        expr: 1 + max by (namespace, testnet, job) (((shard:shardnet_drain:round) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) == 4) or 1 + clamp_min(min by (namespace, testnet, job) ((shard:shardnet_drain:round) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1), 1) and max by (namespace, testnet, job) ((shard:shardnet_drain:round) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) > 0 or group by (namespace, testnet, job) (generation:shardnet_standby:sum > 0 and generation:shardnet_current:bool == 0) or 0 * count by (namespace, testnet, job) (generation:shardnet_shards:count)
       - record: testnet:shardnet_cpu:rate
         expr: sum by (namespace, testnet, job) (instance:shardnet_cpu:rate)
       - record: testnet:shardnet_resident_bytes:sum
@@ -72,8 +90,10 @@ groups:
         expr: sum by (namespace, testnet, job) (shardnet_log_used_bytes)
       - record: testnet:shardnet_sent_bytes:rate
         expr: sum by (namespace, testnet, job) (rate(shardnet_network_sent_bytes_total[2m]))
+      - record: testnet:shardnet_started:timestamp
+        expr: min by (namespace, testnet, job) (shardnet_process_start_time_seconds > 0 or testnet:shardnet_started:timestamp and testnet:shardnet_shards:count)
       - record: testnet:shardnet_age:seconds
-        expr: time() - min by (namespace, testnet, job) (shardnet_process_start_time_seconds > 0)
+        expr: time() - testnet:shardnet_started:timestamp
       - record: testnet:shardnet_cost:total
         expr: testnet:shardnet_age:seconds / 3600 * on (testnet) group_left () testnet:shardnet_price:per_hour
       - record: testnet:shardnet_load_offered:rate

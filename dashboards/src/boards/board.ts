@@ -16,9 +16,10 @@ import {
 } from '@grafana/grafana-foundation-sdk/dashboard'
 import { validator } from '../catalogues.ts'
 import { byLevel, levelLabels } from '../rules/recording-rule.ts'
+import { recorded } from '../rules/recording-rules.ts'
 import { laidOut } from './layout.ts'
 import { dataSource } from './panel.ts'
-import { raw, selector } from './select.ts'
+import { current, from, raw, selector } from './select.ts'
 
 /** A group of panels under one heading that says which question they answer. */
 export interface BoardRow {
@@ -111,33 +112,50 @@ function variable(name: string, label: string, query: string) {
       .current({ selected: true, text: 'All', value: '$__all' })
 }
 
-/** Events that every panel marks: restarts, scrape failures, epoch ends and injected faults. */
+/** Events that every panel marks: reshardings, restarts, scrape failures, epoch ends, faults. */
 function annotations(): readonly Builder<AnnotationQuery>[] {
+  const isCurrent = from(recorded.generation.current)
   return [
+    annotation({
+      name: 'Resharding pauses',
+      colour: 'yellow',
+      expression: `${from(recorded.testnet.phase)} > 1`,
+      text: '{{testnet}} refuses transactions: it drains, or its successor starts',
+      step: '5s',
+    }),
+    // A pause may fall between two scrapes; its outcome is seen in any case.
+    annotation({
+      name: 'New generations',
+      colour: 'blue',
+      expression: `${isCurrent} == 1 and changes(${isCurrent}[$__rate_interval]) > 0`,
+      text: 'generation {{generation}} of {{testnet}} took over',
+    }),
     annotation({
       name: 'Restarts',
       colour: 'orange',
       expression: `changes(${raw(validator.startTimeSeconds)}[$__rate_interval]) > 0`,
-      text: 'shard {{shard}} {{instance}} restarted',
+      text: 'g{{generation}} shard {{shard}} {{instance}} restarted',
     }),
     annotation({
       name: 'Scrape failures',
       colour: 'red',
-      expression: `${selector('up', levelLabels.instance, ['job="shardnet-validator"'])} == 0`,
-      text: 'shard {{shard}} {{instance}} does not answer',
+      expression: current(
+        `${selector('up', levelLabels.instance, ['job="shardnet-validator"'])} == 0`,
+      ),
+      text: 'g{{generation}} shard {{shard}} {{instance}} does not answer',
     }),
     annotation({
       name: 'Epoch ends',
       colour: 'green',
       // The median of the shard, because a validator that catches up passes old epoch ends.
       expression: `quantile ${byLevel('by', 'shard')} (0.5, changes(${raw(validator.epoch)}[$__rate_interval])) > 0`,
-      text: 'an epoch of shard {{shard}} ended',
+      text: 'an epoch of g{{generation}} shard {{shard}} ended',
     }),
     annotation({
       name: 'Links shaped',
       colour: 'purple',
       expression: `${raw(validator.linkRules)} > 0`,
-      text: 'a fault shapes the links of shard {{shard}} {{instance}}',
+      text: 'a fault shapes the links of g{{generation}} shard {{shard}} {{instance}}',
     }),
   ]
 }
@@ -147,6 +165,7 @@ function annotation(parts: {
   readonly colour: string
   readonly expression: string
   readonly text: string
+  readonly step?: string
 }): Builder<AnnotationQuery> {
   return new AnnotationQueryBuilder()
     .name(parts.name)
@@ -156,5 +175,5 @@ function annotation(parts: {
     .expr(parts.expression)
     .titleFormat(parts.name)
     .textFormat(parts.text)
-    .step('30s')
+    .step(parts.step ?? '30s')
 }

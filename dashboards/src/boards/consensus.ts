@@ -23,13 +23,13 @@ export const consensus: Board = {
             unit: 'cps',
           },
           {
-            expression: `quantile by (shard, reason) (0.5, ${rate(raw(validator.viewsEntered))})`,
-            legend: 'shard {{shard}} {{reason}}',
+            expression: `quantile by (generation, shard, reason) (0.5, ${rate(raw(validator.viewsEntered))})`,
+            legend: 'g{{generation}} shard {{shard}} {{reason}}',
           },
         ),
         plot(
           { title: 'Skipped views', description: shard.skipShare.help, unit: 'percentunit' },
-          { expression: from(shard.skipShare), legend: 'shard {{shard}}' },
+          { expression: from(shard.skipShare), legend: 'g{{generation}} shard {{shard}}' },
         ),
         plot(
           {
@@ -40,12 +40,15 @@ export const consensus: Board = {
           },
           {
             expression: rate(raw(validator.skips, 'proposer="self"')),
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
           { title: 'View', description: validator.view.help, unit: 'none' },
-          { expression: raw(validator.view), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.view),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
       ],
     },
@@ -58,7 +61,10 @@ export const consensus: Board = {
             description: shard.certificateP50.help,
             unit: 's',
           },
-          { expression: from(shard.certificateP50), legend: 'shard {{shard}} {{certificate}}' },
+          {
+            expression: from(shard.certificateP50),
+            legend: 'g{{generation}} shard {{shard}} {{certificate}}',
+          },
         ),
         plot(
           {
@@ -66,20 +72,23 @@ export const consensus: Board = {
             description: shard.certificateP99.help,
             unit: 's',
           },
-          { expression: from(shard.certificateP99), legend: 'shard {{shard}} {{certificate}}' },
+          {
+            expression: from(shard.certificateP99),
+            legend: 'g{{generation}} shard {{shard}} {{certificate}}',
+          },
         ),
         plot(
           { title: 'Votes', description: validator.votes.help, unit: 'cps' },
           {
-            expression: `sum by (shard, vote) (${rate(raw(validator.votes))})`,
-            legend: 'shard {{shard}} {{vote}}',
+            expression: `sum by (generation, shard, vote) (${rate(raw(validator.votes))})`,
+            legend: 'g{{generation}} shard {{shard}} {{vote}}',
           },
         ),
         plot(
           { title: 'Blocks proposed', description: validator.proposals.help, unit: 'cps' },
           {
-            expression: `sum by (shard, content) (${rate(raw(validator.proposals))})`,
-            legend: 'shard {{shard}} {{content}}',
+            expression: `sum by (generation, shard, content) (${rate(raw(validator.proposals))})`,
+            legend: 'g{{generation}} shard {{shard}} {{content}}',
           },
         ),
         plot(
@@ -90,7 +99,7 @@ export const consensus: Board = {
           },
           {
             expression: `${rate(rawPart(validator.stepSeconds, 'sum'))} / ${rate(rawPart(validator.stepSeconds, 'count'))}`,
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
@@ -99,13 +108,16 @@ export const consensus: Board = {
             description: validator.batchesWaiting.help,
             unit: 'short',
           },
-          { expression: raw(validator.batchesWaiting), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.batchesWaiting),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           { title: 'Batches in chunks', description: validator.batchesCoded.help, unit: 'cps' },
           {
-            expression: `sum by (shard, outcome) (${rate(raw(validator.batchesCoded))})`,
-            legend: 'shard {{shard}} {{outcome}}',
+            expression: `sum by (generation, shard, outcome) (${rate(raw(validator.batchesCoded))})`,
+            legend: 'g{{generation}} shard {{shard}} {{outcome}}',
           },
         ),
       ],
@@ -120,8 +132,8 @@ export const consensus: Board = {
             unit: 'cps',
           },
           {
-            expression: `sum by (shard, message) (${rate(raw(validator.refusedMessages))})`,
-            legend: 'shard {{shard}} {{message}}',
+            expression: `sum by (generation, shard, message) (${rate(raw(validator.refusedMessages))})`,
+            legend: 'g{{generation}} shard {{shard}} {{message}}',
           },
         ),
         plot(
@@ -132,18 +144,21 @@ export const consensus: Board = {
           },
           {
             expression: `increase(${raw(validator.evidence)}[$__rate_interval])`,
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
           { title: 'Clock offset', description: instance.clockOffset.help, unit: 's' },
-          { expression: from(instance.clockOffset), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: from(instance.clockOffset),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           { title: 'State mismatch', description: shard.disagreement.help, unit: 'short' },
           {
             expression: `${from(shard.disagreement)} or vector(0)`,
-            legend: 'shard {{shard}}',
+            legend: 'g{{generation}} shard {{shard}}',
           },
         ),
       ],

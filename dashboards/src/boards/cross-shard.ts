@@ -2,7 +2,7 @@ import { validator } from '../catalogues.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
 import { plot, stat } from './panel.ts'
-import { from, rate, raw } from './select.ts'
+import { current, from, rate, raw } from './select.ts'
 
 const { shard, testnet } = recorded
 
@@ -28,13 +28,13 @@ export const crossShard: Board = {
             unit: 'short',
           },
           {
-            expression: `sum(${from(shard.sentAmount)}) - sum(${from(shard.receivedAmount)})`,
+            expression: `sum(${current(from(shard.sentAmount))}) - sum(${current(from(shard.receivedAmount))})`,
             legend: 'in flight',
           },
         ),
         plot(
           { title: 'Supply by shard', description: shard.supply.help, unit: 'short' },
-          { expression: from(shard.supply), legend: 'shard {{shard}}' },
+          { expression: from(shard.supply), legend: 'g{{generation}} shard {{shard}}' },
         ),
         plot(
           {
@@ -42,8 +42,11 @@ export const crossShard: Board = {
             description: 'Running totals of what a shard sent to others and received from them.',
             unit: 'short',
           },
-          { expression: from(shard.sentAmount), legend: 'shard {{shard}} sent' },
-          { expression: from(shard.receivedAmount), legend: 'shard {{shard}} received' },
+          { expression: from(shard.sentAmount), legend: 'g{{generation}} shard {{shard}} sent' },
+          {
+            expression: from(shard.receivedAmount),
+            legend: 'g{{generation}} shard {{shard}} received',
+          },
         ),
       ],
     },
@@ -52,11 +55,11 @@ export const crossShard: Board = {
       panels: [
         plot(
           { title: 'Oldest message', description: shard.outboxLag.help, unit: 's' },
-          { expression: from(shard.outboxLag), legend: 'shard {{shard}}' },
+          { expression: from(shard.outboxLag), legend: 'g{{generation}} shard {{shard}}' },
         ),
         plot(
           { title: 'Messages in flight', description: shard.outboxInFlight.help, unit: 'short' },
-          { expression: from(shard.outboxInFlight), legend: 'shard {{shard}}' },
+          { expression: from(shard.outboxInFlight), legend: 'g{{generation}} shard {{shard}}' },
         ),
         plot(
           {
@@ -64,7 +67,10 @@ export const crossShard: Board = {
             description: validator.outboxLagHeights.help,
             unit: 'short',
           },
-          { expression: raw(validator.outboxLagHeights), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.outboxLagHeights),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
       ],
     },
@@ -73,21 +79,27 @@ export const crossShard: Board = {
       panels: [
         plot(
           { title: 'Decisions', description: shard.decisions.help, unit: 'cps' },
-          { expression: from(shard.decisions), legend: 'shard {{shard}} {{decision}}' },
+          {
+            expression: from(shard.decisions),
+            legend: 'g{{generation}} shard {{shard}} {{decision}}',
+          },
         ),
         plot(
           { title: 'Oldest escrow', description: shard.escrowAge.help, unit: 's' },
-          { expression: from(shard.escrowAge), legend: 'shard {{shard}}' },
+          { expression: from(shard.escrowAge), legend: 'g{{generation}} shard {{shard}}' },
         ),
         plot(
           { title: 'Open escrows', description: validator.escrows.help, unit: 'short' },
-          { expression: `max by (shard) (${raw(validator.escrows)})`, legend: 'shard {{shard}}' },
+          {
+            expression: `max by (generation, shard) (${raw(validator.escrows)})`,
+            legend: 'g{{generation}} shard {{shard}}',
+          },
         ),
         plot(
           { title: 'Money in escrows', description: validator.escrowAmount.help, unit: 'short' },
           {
-            expression: `max by (shard) (${raw(validator.escrowAmount)})`,
-            legend: 'shard {{shard}}',
+            expression: `max by (generation, shard) (${raw(validator.escrowAmount)})`,
+            legend: 'g{{generation}} shard {{shard}}',
           },
         ),
       ],
@@ -97,20 +109,20 @@ export const crossShard: Board = {
       panels: [
         plot(
           { title: 'Messages imported', description: shard.imported.help, unit: 'cps' },
-          { expression: from(shard.imported), legend: 'shard {{shard}}' },
+          { expression: from(shard.imported), legend: 'g{{generation}} shard {{shard}}' },
         ),
         plot(
           { title: 'Bundles ordered', description: validator.imports.help, unit: 'cps' },
           {
-            expression: `quantile by (shard) (0.5, ${rate(raw(validator.imports))})`,
-            legend: 'shard {{shard}}',
+            expression: `quantile by (generation, shard) (0.5, ${rate(raw(validator.imports))})`,
+            legend: 'g{{generation}} shard {{shard}}',
           },
         ),
         plot(
           { title: 'Bundles received', description: validator.bundles.help, unit: 'cps' },
           {
-            expression: `sum by (shard) (${rate(raw(validator.bundles))})`,
-            legend: 'shard {{shard}}',
+            expression: `sum by (generation, shard) (${rate(raw(validator.bundles))})`,
+            legend: 'g{{generation}} shard {{shard}}',
           },
         ),
       ],

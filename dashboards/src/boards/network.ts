@@ -19,7 +19,10 @@ export const network: Board = {
       panels: [
         plot(
           { title: 'Connected peers', description: validator.peersConnected.help, unit: 'short' },
-          { expression: raw(validator.peersConnected), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.peersConnected),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -28,12 +31,12 @@ export const network: Board = {
             unit: 'cps',
           },
           {
-            expression: `sum by (shard) (${rate(raw(validator.connectionsRefused))})`,
-            legend: 'shard {{shard}} connections',
+            expression: `sum by (generation, shard) (${rate(raw(validator.connectionsRefused))})`,
+            legend: 'g{{generation}} shard {{shard}} connections',
           },
           {
-            expression: `sum by (shard, purpose) (${rate(raw(validator.streamsRefused))})`,
-            legend: 'shard {{shard}} streams {{purpose}}',
+            expression: `sum by (generation, shard, purpose) (${rate(raw(validator.streamsRefused))})`,
+            legend: 'g{{generation}} shard {{shard}} streams {{purpose}}',
           },
         ),
       ],
@@ -44,29 +47,29 @@ export const network: Board = {
         plot(
           { title: 'Sent, by purpose', description: validator.bytesSent.help, unit: 'Bps' },
           {
-            expression: `sum by (shard, purpose) (${rate(raw(validator.bytesSent))})`,
-            legend: 'shard {{shard}} {{purpose}}',
+            expression: `sum by (generation, shard, purpose) (${rate(raw(validator.bytesSent))})`,
+            legend: 'g{{generation}} shard {{shard}} {{purpose}}',
           },
         ),
         plot(
           { title: 'Received, by purpose', description: validator.bytesReceived.help, unit: 'Bps' },
           {
-            expression: `sum by (shard, purpose) (${rate(raw(validator.bytesReceived))})`,
-            legend: 'shard {{shard}} {{purpose}}',
+            expression: `sum by (generation, shard, purpose) (${rate(raw(validator.bytesReceived))})`,
+            legend: 'g{{generation}} shard {{shard}} {{purpose}}',
           },
         ),
         plot(
           { title: 'Frames sent', description: validator.framesSent.help, unit: 'pps' },
           {
-            expression: `sum by (shard, purpose) (${rate(raw(validator.framesSent))})`,
-            legend: 'shard {{shard}} {{purpose}}',
+            expression: `sum by (generation, shard, purpose) (${rate(raw(validator.framesSent))})`,
+            legend: 'g{{generation}} shard {{shard}} {{purpose}}',
           },
         ),
         plot(
           { title: 'Frames received', description: validator.framesReceived.help, unit: 'pps' },
           {
-            expression: `sum by (shard, purpose) (${rate(raw(validator.framesReceived))})`,
-            legend: 'shard {{shard}} {{purpose}}',
+            expression: `sum by (generation, shard, purpose) (${rate(raw(validator.framesReceived))})`,
+            legend: 'g{{generation}} shard {{shard}} {{purpose}}',
           },
         ),
       ],
@@ -76,7 +79,10 @@ export const network: Board = {
       panels: [
         plot(
           { title: 'Send queues', description: validator.queuedBytes.help, unit: 'bytes' },
-          { expression: raw(validator.queuedBytes), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.queuedBytes),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -84,7 +90,10 @@ export const network: Board = {
             description: instance.droppedFrames.help,
             unit: 'pps',
           },
-          { expression: from(instance.droppedFrames), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: from(instance.droppedFrames),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -92,7 +101,10 @@ export const network: Board = {
             description: validator.linkRules.help,
             unit: 'short',
           },
-          { expression: raw(validator.linkRules), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.linkRules),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -101,8 +113,8 @@ export const network: Board = {
             unit: 'pps',
           },
           {
-            expression: `sum by (shard, direction, verdict) (${rate(raw(validator.framesShaped))})`,
-            legend: 'shard {{shard}} {{direction}} {{verdict}}',
+            expression: `sum by (generation, shard, direction, verdict) (${rate(raw(validator.framesShaped))})`,
+            legend: 'g{{generation}} shard {{shard}} {{direction}} {{verdict}}',
           },
         ),
       ],
@@ -113,8 +125,8 @@ export const network: Board = {
         plot(
           { title: 'Connections', description: validator.rpcConnections.help, unit: 'short' },
           {
-            expression: `sum by (shard, kind) (${raw(validator.rpcConnections)})`,
-            legend: 'shard {{shard}} {{kind}}',
+            expression: `sum by (generation, shard, kind) (${raw(validator.rpcConnections)})`,
+            legend: 'g{{generation}} shard {{shard}} {{kind}}',
           },
         ),
         plot(
@@ -123,7 +135,10 @@ export const network: Board = {
             description: instance.turnedAway.help,
             unit: 'cps',
           },
-          { expression: from(instance.turnedAway), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: from(instance.turnedAway),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -133,14 +148,14 @@ export const network: Board = {
           },
           {
             expression: raw(validator.pendingTransactions),
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
           { title: 'JSON-RPC calls', description: validator.rpcRequests.help, unit: 'reqps' },
           {
-            expression: `sum by (shard, outcome) (${rate(raw(validator.rpcRequests))})`,
-            legend: 'shard {{shard}} {{outcome}}',
+            expression: `sum by (generation, shard, outcome) (${rate(raw(validator.rpcRequests))})`,
+            legend: 'g{{generation}} shard {{shard}} {{outcome}}',
           },
         ),
         plot(
@@ -150,8 +165,8 @@ export const network: Board = {
             unit: 'cps',
           },
           {
-            expression: `sum by (shard, reason) (${rate(raw(validator.rpcDisconnects))})`,
-            legend: 'shard {{shard}} {{reason}}',
+            expression: `sum by (generation, shard, reason) (${rate(raw(validator.rpcDisconnects))})`,
+            legend: 'g{{generation}} shard {{shard}} {{reason}}',
           },
         ),
         plot(
@@ -161,8 +176,8 @@ export const network: Board = {
             unit: 'cps',
           },
           {
-            expression: `sum by (shard, verdict) (${rate(raw(validator.signaturesChecked))})`,
-            legend: 'shard {{shard}} {{verdict}}',
+            expression: `sum by (generation, shard, verdict) (${rate(raw(validator.signaturesChecked))})`,
+            legend: 'g{{generation}} shard {{shard}} {{verdict}}',
           },
         ),
       ],

@@ -1,10 +1,11 @@
+import { PHASES } from '../rules/generation-rules.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import { givenSeries } from '../rules/load-rules.ts'
 import type { Board } from './board.ts'
-import { plot, stat, type Steps } from './panel.ts'
-import { from } from './select.ts'
+import { plot, stat, states, type Steps } from './panel.ts'
+import { current, from } from './select.ts'
 
-const { shard, testnet, instance } = recorded
+const { shard, generation, testnet, instance } = recorded
 const allUp: Steps = [
   [0, 'red'],
   [1, 'green'],
@@ -38,11 +39,11 @@ export const overview: Board = {
         stat(
           {
             title: 'Validators up',
-            description: 'Share of the validators that Prometheus can scrape.',
+            description: 'Share of the current generation’s validators that Prometheus can scrape.',
             unit: 'percentunit',
           },
           {
-            expression: `sum(${from(shard.validatorsUp)}) / sum(${from(shard.validators)})`,
+            expression: `sum(${current(from(shard.validatorsUp))}) / sum(${current(from(shard.validators))})`,
             legend: 'validators',
           },
           allUp,
@@ -81,20 +82,73 @@ export const overview: Board = {
           { title: 'Transactions by shard', description: testnet.committed.help, unit: 'cps' },
           {
             expression: from(shard.committed),
-            legend: '{{testnet}} shard {{shard}}',
+            legend: '{{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
         plot(
           { title: 'Blocks by shard', description: shard.heightRate.help, unit: 'short' },
-          { expression: from(shard.heightRate), legend: '{{testnet}} shard {{shard}}' },
+          {
+            expression: from(shard.heightRate),
+            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+          },
         ),
         plot(
           { title: 'Skipped views', description: shard.skipShare.help, unit: 'percentunit' },
-          { expression: from(shard.skipShare), legend: '{{testnet}} shard {{shard}}' },
+          {
+            expression: from(shard.skipShare),
+            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+          },
         ),
         plot(
           { title: 'Cross-shard message lag', description: shard.outboxLag.help, unit: 's' },
-          { expression: from(shard.outboxLag), legend: '{{testnet}} shard {{shard}}' },
+          {
+            expression: from(shard.outboxLag),
+            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+          },
+        ),
+      ],
+    },
+    {
+      title: 'What does a resharding change?',
+      panels: [
+        states(
+          {
+            title: 'Resharding',
+            description:
+              'In standby the old network serves. While it drains and while the successor starts, transactions are refused. A phase may be shorter than the time between two scrapes.',
+            unit: 'none',
+          },
+          { expression: from(testnet.phase), legend: '{{testnet}}' },
+          PHASES.map((name, value) => [name, ['green', 'blue'][value] ?? 'yellow']),
+        ),
+        plot(
+          {
+            title: 'Transactions of the testnet',
+            description: testnet.committed.help,
+            unit: 'cps',
+          },
+          { expression: from(testnet.committed), legend: '{{testnet}}' },
+        ),
+        plot(
+          {
+            title: 'Shards and validators',
+            description:
+              'Size of the current generation, and the validators that wait to replace it.',
+            unit: 'short',
+          },
+          { expression: from(testnet.shards), legend: '{{testnet}} shards' },
+          { expression: from(testnet.validators), legend: '{{testnet}} validators' },
+          {
+            expression: from(generation.standby),
+            legend: '{{testnet}} g{{generation}} in standby',
+          },
+        ),
+        plot(
+          { title: 'Drain round by shard', description: shard.drainRound.help, unit: 'none' },
+          {
+            expression: from(shard.drainRound),
+            legend: '{{testnet}} g{{generation}} shard {{shard}}',
+          },
         ),
       ],
     },
@@ -136,8 +190,8 @@ export const overview: Board = {
         plot(
           { title: 'CPU by shard', description: instance.cpu.help, unit: 'short' },
           {
-            expression: `sum by (namespace, testnet, shard) (${from(instance.cpu)})`,
-            legend: '{{testnet}} shard {{shard}}',
+            expression: `sum by (namespace, testnet, generation, shard) (${from(instance.cpu)})`,
+            legend: '{{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
         plot(
@@ -147,8 +201,8 @@ export const overview: Board = {
             unit: 'percentunit',
           },
           {
-            expression: `max by (namespace, testnet, shard) (${from(instance.logFull)})`,
-            legend: '{{testnet}} shard {{shard}}',
+            expression: `max by (namespace, testnet, generation, shard) (${from(instance.logFull)})`,
+            legend: '{{testnet}} g{{generation}} shard {{shard}}',
           },
         ),
       ],

@@ -11,12 +11,14 @@ import {
   VizOrientation,
 } from '@grafana/grafana-foundation-sdk/common'
 import {
+  MappingType,
   ThresholdsConfigBuilder,
   ThresholdsMode,
   type Panel,
 } from '@grafana/grafana-foundation-sdk/dashboard'
 import { DataqueryBuilder, PromQueryFormat } from '@grafana/grafana-foundation-sdk/prometheus'
 import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat'
+import { PanelBuilder as StatesBuilder } from '@grafana/grafana-foundation-sdk/statetimeline'
 import { PanelBuilder as TableBuilder } from '@grafana/grafana-foundation-sdk/table'
 import { PanelBuilder as TimeseriesBuilder } from '@grafana/grafana-foundation-sdk/timeseries'
 
@@ -85,6 +87,28 @@ export function stat(text: PanelText, query: Query, steps: Steps = []): Builder<
           steps.map(([value, color], index) => ({ value: index === 0 ? null : value, color })),
         ),
     )
+  for (const target of targetsOf([query])) builder.withTarget(target)
+  return builder
+}
+
+/** A state timeline, half a screen wide. The value of the query is an index of `names`. */
+export function states(
+  text: PanelText,
+  query: Query,
+  names: readonly (readonly [name: string, colour: string])[],
+): Builder<Panel> {
+  const options = Object.fromEntries(
+    names.map(([name, color], index) => [index, { text: name, color, index }]),
+  )
+  const builder = new StatesBuilder()
+    .title(text.title)
+    .description(text.description)
+    .unit(text.unit)
+    .datasource(dataSource)
+    .height(PLOT_HEIGHT)
+    .span(WIDTH / 2)
+    .mergeValues(true)
+    .mappings([{ type: MappingType.ValueToText, options }])
   for (const target of targetsOf([query])) builder.withTarget(target)
   return builder
 }

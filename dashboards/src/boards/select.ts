@@ -1,6 +1,8 @@
 import type { MetricDefinition } from '@shardnet/node/metrics'
 import { seriesNamesOf } from '../catalogues.ts'
 import { scrapeLabelsOf } from '../scrape-labels.ts'
+import { ofCurrent } from '../rules/generation-rules.ts'
+import { recorded } from '../rules/recording-rules.ts'
 import { levelLabels, levelOf, type RecordingRule } from '../rules/recording-rule.ts'
 
 type Part = 'value' | 'bucket' | 'sum' | 'count'
@@ -12,6 +14,11 @@ export function from(
 ): string {
   const level = levelOf(record) ?? 'testnet'
   return selector(record, levelLabels[level], matchers)
+}
+
+/** The series of an expression that belong to the current generation of their testnet. */
+export function current(expression: string): string {
+  return ofCurrent(expression, from(recorded.generation.current))
 }
 
 /** An exported series, filtered by the board's variables and by further matchers. */

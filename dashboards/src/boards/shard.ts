@@ -17,27 +17,36 @@ export const shardBoard: Board = {
       panels: [
         stat(
           { title: 'Height', description: shard.height.help, unit: 'none' },
-          { expression: `max by (shard) (${from(shard.height)})`, legend: 'shard {{shard}}' },
+          {
+            expression: `max by (generation, shard) (${from(shard.height)})`,
+            legend: 'g{{generation}} shard {{shard}}',
+          },
         ),
         stat(
           { title: 'Blocks', description: shard.heightRate.help, unit: 'short' },
-          { expression: from(shard.heightRate), legend: 'shard {{shard}}' },
+          { expression: from(shard.heightRate), legend: 'g{{generation}} shard {{shard}}' },
         ),
         stat(
           { title: 'Validators up', description: shard.validatorsUp.help, unit: 'none' },
-          { expression: from(shard.validatorsUp), legend: 'shard {{shard}}' },
+          { expression: from(shard.validatorsUp), legend: 'g{{generation}} shard {{shard}}' },
         ),
         stat(
           { title: 'Accounts', description: validator.accounts.help, unit: 'short' },
-          { expression: `max by (shard) (${raw(validator.accounts)})`, legend: 'shard {{shard}}' },
+          {
+            expression: `max by (generation, shard) (${raw(validator.accounts)})`,
+            legend: 'g{{generation}} shard {{shard}}',
+          },
         ),
         stat(
           { title: 'Supply', description: shard.supply.help, unit: 'short' },
-          { expression: `${from(shard.supply)} or vector(0)`, legend: 'shard {{shard}}' },
+          {
+            expression: `${from(shard.supply)} or vector(0)`,
+            legend: 'g{{generation}} shard {{shard}}',
+          },
         ),
         stat(
           { title: 'Ordering latency, p50', description: shard.orderP50.help, unit: 's' },
-          { expression: from(shard.orderP50), legend: 'shard {{shard}}' },
+          { expression: from(shard.orderP50), legend: 'g{{generation}} shard {{shard}}' },
         ),
       ],
     },
@@ -46,17 +55,17 @@ export const shardBoard: Board = {
       panels: [
         plot(
           { title: 'Results', description: shard.results.help, unit: 'cps' },
-          { expression: from(shard.results), legend: 'shard {{shard}} {{result}}' },
+          { expression: from(shard.results), legend: 'g{{generation}} shard {{shard}} {{result}}' },
         ),
         plot(
           { title: 'Submitted', description: shard.submitted.help, unit: 'cps' },
-          { expression: from(shard.submitted), legend: 'shard {{shard}}' },
+          { expression: from(shard.submitted), legend: 'g{{generation}} shard {{shard}}' },
         ),
         plot(
           { title: 'Refused', description: validator.refused.help, unit: 'cps' },
           {
-            expression: `sum by (shard, code) (${rate(raw(validator.refused))})`,
-            legend: 'shard {{shard}} {{code}}',
+            expression: `sum by (generation, shard, code) (${rate(raw(validator.refused))})`,
+            legend: 'g{{generation}} shard {{shard}} {{code}}',
           },
         ),
         plot(
@@ -66,8 +75,8 @@ export const shardBoard: Board = {
               'Time from creating a batch to executing the block that orders it: median and 99th percentile.',
             unit: 's',
           },
-          { expression: from(shard.orderP50), legend: 'shard {{shard}} p50' },
-          { expression: from(shard.orderP99), legend: 'shard {{shard}} p99' },
+          { expression: from(shard.orderP50), legend: 'g{{generation}} shard {{shard}} p50' },
+          { expression: from(shard.orderP99), legend: 'g{{generation}} shard {{shard}} p99' },
         ),
         plot(
           {
@@ -77,7 +86,7 @@ export const shardBoard: Board = {
           },
           {
             expression: `${rate(rawPart(validator.batchTransactions, 'sum'))} / ${rate(rawPart(validator.batchTransactions, 'count'))}`,
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
@@ -88,7 +97,7 @@ export const shardBoard: Board = {
           },
           {
             expression: `${rate(rawPart(validator.executeSeconds, 'sum'))} / ${rate(rawPart(validator.executeSeconds, 'count'))}`,
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
       ],
@@ -106,15 +115,24 @@ export const shardBoard: Board = {
         ),
         plot(
           { title: 'Lag behind the shard', description: instance.behind.help, unit: 's' },
-          { expression: from(instance.behind), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: from(instance.behind),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           { title: 'CPU', description: instance.cpu.help, unit: 'short' },
-          { expression: from(instance.cpu), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: from(instance.cpu),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           { title: 'Memory', description: validator.residentBytes.help, unit: 'bytes' },
-          { expression: raw(validator.residentBytes), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.residentBytes),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -124,7 +142,7 @@ export const shardBoard: Board = {
           },
           {
             expression: raw(validator.eventLoopDelaySeconds),
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
@@ -136,7 +154,7 @@ export const shardBoard: Board = {
           },
           {
             expression: `${raw(validator.height)} - ${raw(validator.executedHeight)}`,
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
@@ -147,12 +165,15 @@ export const shardBoard: Board = {
           },
           {
             expression: `${rate(rawPart(validator.fsyncSeconds, 'sum'))} / ${rate(rawPart(validator.fsyncSeconds, 'count'))}`,
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
           { title: 'Log budget used', description: instance.logFull.help, unit: 'percentunit' },
-          { expression: from(instance.logFull), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: from(instance.logFull),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
       ],
     },
@@ -161,7 +182,10 @@ export const shardBoard: Board = {
       panels: [
         plot(
           { title: 'Epoch', description: validator.epoch.help, unit: 'none' },
-          { expression: raw(validator.epoch), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.epoch),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -171,20 +195,29 @@ export const shardBoard: Board = {
           },
           {
             expression: `${raw(validator.height)} - ${raw(validator.epochStartHeight)}`,
-            legend: 'shard {{shard}} {{instance}}',
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
           },
         ),
         plot(
           { title: 'Voting', description: validator.voting.help, unit: 'none' },
-          { expression: raw(validator.voting), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.voting),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           { title: 'Snapshot size', description: validator.snapshotBytes.help, unit: 'bytes' },
-          { expression: raw(validator.snapshotBytes), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.snapshotBytes),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           { title: 'Log parts', description: validator.logParts.help, unit: 'none' },
-          { expression: raw(validator.logParts), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.logParts),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
         plot(
           {
@@ -192,7 +225,10 @@ export const shardBoard: Board = {
             description: validator.logFirstHeight.help,
             unit: 'none',
           },
-          { expression: raw(validator.logFirstHeight), legend: 'shard {{shard}} {{instance}}' },
+          {
+            expression: raw(validator.logFirstHeight),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
         ),
       ],
     },

@@ -22,15 +22,19 @@ ${exporters.map(exporterSection).join('\n')}
 ## Recorded series
 
 Recording rules compute these per testnet, for panels and alerts. Rates cover two minutes, percentiles and shares ten. The prefix says what one
-series stands for: \`instance\` (a validator), \`shard\` (over all clusters) or \`testnet\`. The file is
+series stands for: \`instance\` (a validator), \`shard\` (over all clusters), \`generation\` (one network of a testnet) or \`testnet\`. The file is
 \`charts/shardnet-monitoring/generated/recording-rules.yaml\`.
 
 ${markdownTable(['Name', 'Meaning'], recordedRows(groups))}
 
+During a resharding a testnet has two generations, and each has a shard 0. Throughput and resources are summed over both. Shards, validators
+and supply are those of the _current_ generation: the predecessor, until every shard of the successor has a block.
+
 ## Alerts
 
 \`page\` needs action at once, \`warning\` within working hours, and \`info\` none. The file is
-\`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`verification/e2e/monitoring\`.
+\`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`verification/e2e/monitoring\`. Alerts about progress look at
+the current generation alone, so a resharding that succeeds raises none.
 
 ${markdownTable(['Alert', 'Severity', 'For', 'Runbook'], alerts.map(alertRow))}
 

@@ -34,7 +34,7 @@ export interface LintedPanel {
   readonly datasource?: { readonly uid?: string }
   readonly gridPos?: LintedPlace
   readonly fieldConfig?: { readonly defaults?: { readonly unit?: string } }
-  readonly targets?: readonly { readonly expr?: string; readonly refId?: string }[]
+  readonly targets?: readonly { readonly expr?: string; readonly legendFormat?: string }[]
 }
 
 /** In columns and rows of Grafana's grid. */
@@ -49,6 +49,7 @@ export interface LintedPlace {
 export interface LintedQuery {
   readonly where: string
   readonly expression: string
+  readonly legend?: string
 }
 
 /** Panels without the headings between them. */
@@ -60,7 +61,11 @@ export function panelsOf(board: LintedBoard): readonly LintedPanel[] {
 export function queriesOf(board: LintedBoard): readonly LintedQuery[] {
   const uid = board.uid ?? '?'
   const ofPanels = panelsOf(board).flatMap(({ title, targets }) =>
-    (targets ?? []).map(({ expr }) => ({ where: `${uid} / ${title}`, expression: expr ?? '' })),
+    (targets ?? []).map(({ expr, legendFormat }) => ({
+      where: `${uid} / ${title}`,
+      expression: expr ?? '',
+      legend: legendFormat ?? '',
+    })),
   )
   const ofAnnotations = (board.annotations?.list ?? []).map(({ name, expr }) => ({
     where: `${uid} / annotation ${name}`,

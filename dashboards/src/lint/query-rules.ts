@@ -89,6 +89,16 @@ export function kindProblems(queries: readonly LintedQuery[]): readonly string[]
   })
 }
 
+/** During a resharding two generations have a shard 0, and a sum over both would mean nothing. */
+export function generationProblems(queries: readonly LintedQuery[]): readonly string[] {
+  return queries.flatMap(({ where, expression, legend = '' }) => {
+    const clauses = expression.match(/\b(?:by|on) \([^)]*\)/g) ?? []
+    return [...clauses, ...(legend.includes('{{shard}}') ? [legend] : [])]
+      .filter((text) => /\bshard\b/.test(text) && !/\bgeneration\b/.test(text))
+      .map((text) => `${where}: "${text}" names the shard without its generation`)
+  })
+}
+
 function labelsOf(metric: string): readonly string[] {
   const level = levelOf(metric)
   if (level !== undefined) return levelLabels[level]

@@ -1,22 +1,27 @@
 import { load, operator, validator } from '../catalogues.ts'
 import { type Alert, type AlertPace, defaultPace } from './alert.ts'
+import { ofCurrent } from './generation-rules.ts'
 import { givenSeries } from './load-rules.ts'
 import { byLevel } from './recording-rule.ts'
 import { recorded } from './recording-rules.ts'
+import { isYoung } from './validator-rules.ts'
 
 const { shard, instance, testnet } = recorded
 const onShard = byLevel('on', 'shard')
-const ofShard = 'shard {{ $labels.shard }} of testnet {{ $labels.testnet }}'
+const ofShard =
+  'shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})'
 const ofValidator = 'validator {{ $labels.instance }} of ' + ofShard
 
 /**
- * All alerting rules, those of severity `page` first.
+ * All alerting rules, those of severity `page` first. Those about progress look at the current
+ * generation alone: nobody waits for a successor in standby, or for a replaced predecessor.
  * @example
  * writeFileSync('alerts.yaml', alertRuleFile(alerts()))
  */
 export function alerts(pace: AlertPace = defaultPace): readonly Alert[] {
   return [
     ...safetyAlerts(pace),
+    reshardingAlert(pace),
     ...chainAlerts(pace),
     ...dealAlerts(pace),
     ...resourceAlerts(pace),
@@ -32,7 +37,9 @@ function safetyAlerts({ silence, short }: AlertPace): readonly Alert[] {
       severity: 'page',
       for: short,
       // Either the height is constant, or no validator of the shard can be scraped.
-      expression: `delta(${height}[${silence}]) <= 0 or (${shard.validatorsUp.record} == 0 unless ${onShard} ${height})`,
+      expression: ofCurrent(
+        `delta(${height}[${silence}]) <= 0 or (${shard.validatorsUp.record} == 0 unless ${onShard} ${height})`,
+      ),
       summary: `No new block in ${ofShard}`,
       description:
         'A healthy shard commits a block per second even when idle. Its transactions and all transfers to it are delayed.',
@@ -51,6 +58,23 @@ function safetyAlerts({ silence, short }: AlertPace): readonly Alert[] {
   ]
 }
 
+function reshardingAlert({ long }: AlertPace): Alert {
+  const byGeneration = byLevel('by', 'generation')
+  const stopped = ofCurrent(`${shard.drainAttempt.record} and ${shard.drainRound.record} > 0`)
+  return {
+    name: 'ShardnetReshardingStuck',
+    severity: 'page',
+    for: long,
+    // With the attempt as a label the wait begins anew for each, also if no scrape falls between.
+    expression: `count_values ${byGeneration} ("attempt", max ${byGeneration} (${stopped}))`,
+    summary:
+      'Testnet {{ $labels.testnet }} stays stopped in attempt {{ $labels.attempt }} of a resharding',
+    description:
+      'The drain neither ends nor is cancelled, or the successor does not start. Transactions are refused. Nothing is lost as long as the predecessor is kept.',
+    page: 'resharding-stuck',
+  }
+}
+
 function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
   return [
     {
@@ -67,7 +91,9 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       name: 'ShardnetValidatorLagging',
       severity: 'warning',
       for: short,
-      expression: `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or up{job="shardnet-validator"} == 0`,
+      expression: ofCurrent(
+        `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or up{job="shardnet-validator"} == 0`,
+      ),
       summary: `Behind, down or not voting: ${ofValidator}`,
       description:
         'The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.',
@@ -77,7 +103,7 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       name: 'ShardnetOutboxStuck',
       severity: 'warning',
       for: short,
-      expression: `${shard.outboxLag.record} > 60`,
+      expression: ofCurrent(`${shard.outboxLag.record} > 60`),
       summary: `Messages to other shards wait for {{ $value | humanizeDuration }} in ${ofShard}`,
       description:
         'Debited amounts are not credited yet. Nothing is lost: the messages are part of the shard state and are delivered when the destination recovers.',
@@ -121,7 +147,10 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       name: 'ShardnetQueueFull',
       severity: 'warning',
       for: short,
-      expression: `${instance.turnedAway.record} > 0 or ${instance.droppedFrames.record} > 0`,
+      // What arrived during the pause of a resharding reaches the successor at once.
+      expression: ofCurrent(
+        `(${instance.turnedAway.record} > 0 or ${instance.droppedFrames.record} > 0) unless ${onShard} ${isYoung(long)}`,
+      ),
       summary: `A queue is full at ${ofValidator}`,
       description:
         'Client transactions are refused, or frames to peers are dropped. That is expected under overload; otherwise a peer or the CPU is slow.',

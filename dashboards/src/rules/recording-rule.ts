@@ -2,7 +2,7 @@
  * What one series of a rule stands for. It is the first word of the rule's name, as Prometheus'
  * convention asks.
  */
-export type Level = 'instance' | 'shard' | 'testnet'
+export type Level = 'instance' | 'shard' | 'generation' | 'testnet'
 
 /** A series that Prometheus computes, so that panels and alerts read one definition. */
 export interface RecordingRule {
@@ -20,6 +20,7 @@ export const levelLabels: Readonly<Record<Level, readonly string[]>> = {
   // A shard may have validators in several clusters. While one network replaces another, both have
   // a shard of that index.
   shard: ['namespace', 'testnet', 'generation', 'job', 'shard'],
+  generation: ['namespace', 'testnet', 'generation', 'job'],
   testnet: ['namespace', 'testnet', 'job'],
 }
 
@@ -31,7 +32,7 @@ export function byLevel(word: 'by' | 'on', level: Level, ...more: readonly strin
 /** The level of a recorded name; undefined for the name of an exported metric. */
 export function levelOf(name: string): Level | undefined {
   const level = name.includes(':') ? name.slice(0, name.indexOf(':')) : ''
-  return level === 'instance' || level === 'shard' || level === 'testnet' ? level : undefined
+  return (['instance', 'shard', 'generation', 'testnet'] as const).find((each) => each === level)
 }
 
 /** The ranges of the recording rules, as Prometheus durations. Each must span four scrapes. */

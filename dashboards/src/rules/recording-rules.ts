@@ -1,6 +1,8 @@
+import { generationRules } from './generation-rules.ts'
 import { loadRules } from './load-rules.ts'
 import { defaultWindows, type RecordingRule, type RuleWindows } from './recording-rule.ts'
-import { instanceRules, shardRules, testnetRules } from './validator-rules.ts'
+import { testnetRules } from './testnet-rules.ts'
+import { instanceRules, shardRules } from './validator-rules.ts'
 
 /** Rules of one group are evaluated in order, so each reads only groups and rules above it. */
 export interface RecordingGroup {
@@ -14,8 +16,8 @@ export function recordingGroups(windows: RuleWindows = defaultWindows): readonly
   return [
     {
       name: 'shardnet',
-      rules: [shardRules, instanceRules, testnetRules, loadRules].flatMap((rules) =>
-        Object.values<RecordingRule>(rules(windows)),
+      rules: [shardRules, generationRules, instanceRules, testnetRules, loadRules].flatMap(
+        (rules) => Object.values<RecordingRule>(rules(windows)),
       ),
     },
   ]
@@ -24,6 +26,7 @@ export function recordingGroups(windows: RuleWindows = defaultWindows): readonly
 /** Recorded series by the names that panels and alerts use for them. */
 export const recorded = {
   shard: shardRules(defaultWindows),
+  generation: generationRules(),
   instance: instanceRules(defaultWindows),
   testnet: testnetRules(defaultWindows),
   load: loadRules(defaultWindows),

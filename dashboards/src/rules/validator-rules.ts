@@ -3,9 +3,14 @@ import { byLevel, type RecordingRule, type RuleWindows } from './recording-rule.
 
 const byShard = byLevel('by', 'shard')
 const onShard = byLevel('on', 'shard')
-const byTestnet = byLevel('by', 'testnet')
 /** The median over a shard's validators, which one lagging or Byzantine validator cannot move. */
 const middle = (by: string, expression: string): string => `quantile ${by} (0.5, ${expression})`
+
+/**
+ * Whether a shard had no block yet at some time within the window, as a successor's in standby.
+ */
+export const isYoung = (window: string): string =>
+  `min_over_time(shard:shardnet_height:max[${window}]) == 0`
 
 /** Series of one validator. They come after the series of its shard, which they read. */
 export function instanceRules({ now }: RuleWindows) {
@@ -15,7 +20,8 @@ export function instanceRules({ now }: RuleWindows) {
       record: 'instance:shardnet_behind:seconds',
       unit: 's',
       help: "Time that a validator's chain is behind the newest block of its shard, at the shard's present pace.",
-      expression: `(shard:shardnet_height:max - ${onShard} group_right () ${height.name}) / ${onShard} group_left () clamp_min(shard:shardnet_height:rate, 0.2)`,
+      // The time before a shard's first block lowers its rate, which would magnify every lag.
+      expression: `(shard:shardnet_height:max - ${onShard} group_right () ${height.name}) / ${onShard} group_left () clamp_min(shard:shardnet_height:rate, 0.2) unless ${onShard} ${isYoung(now)}`,
     },
     clockOffset: {
       record: 'instance:shardnet_clock_offset:seconds',
@@ -58,6 +64,7 @@ export function shardRules(windows: RuleWindows) {
     ...safetyRules(),
     ...outboxRules(windows),
     ...dealRules(windows),
+    ...drainRules(),
   }
 }
 
@@ -225,70 +232,20 @@ function dealRules({ now }: RuleWindows) {
   } as const satisfies Record<string, RecordingRule>
 }
 
-/** Series of a whole testnet. */
-export function testnetRules({ now }: RuleWindows) {
-  const { residentBytes, logUsed, bytesSent, startTimeSeconds } = validator
+function drainRules() {
+  const { drainRound, drainAttempt } = validator
   return {
-    committed: {
-      record: 'testnet:shardnet_committed:rate',
-      unit: 'cps',
-      help: 'Transactions per second executed with result OK, and settled deals; each counts once, in its payer or coordinator shard.',
-      expression: `sum ${byTestnet} (shard:shardnet_committed:rate)`,
-    },
-    shards: {
-      record: 'testnet:shardnet_shards:count',
+    drainRound: {
+      record: 'shard:shardnet_drain:round',
       unit: 'short',
-      help: 'Shards with at least one known validator.',
-      expression: `count ${byTestnet} (shard:shardnet_validators:count)`,
+      help: drainRound.help,
+      expression: `floor(${middle(byShard, drainRound.name)})`,
     },
-    shardsCommitting: {
-      record: 'testnet:shardnet_shards_committing:count',
+    drainAttempt: {
+      record: 'shard:shardnet_drain:attempt',
       unit: 'short',
-      help: 'Shards that committed a block within the rate window.',
-      expression: `sum ${byTestnet} (shard:shardnet_height:rate > bool 0)`,
-    },
-    supply: {
-      record: 'testnet:shardnet_supply:amount',
-      unit: 'short',
-      help: 'Sum over the shards of balances and escrows plus sent minus received. It must equal the genesis supply.',
-      expression: `sum ${byTestnet} (shard:shardnet_supply:amount)`,
-    },
-    cpu: {
-      record: 'testnet:shardnet_cpu:rate',
-      unit: 'short',
-      help: 'CPU cores that all validators use.',
-      expression: `sum ${byTestnet} (instance:shardnet_cpu:rate)`,
-    },
-    memory: {
-      record: 'testnet:shardnet_resident_bytes:sum',
-      unit: 'bytes',
-      help: 'Memory of all validators.',
-      expression: `sum ${byTestnet} (${residentBytes.name})`,
-    },
-    disk: {
-      record: 'testnet:shardnet_log_used_bytes:sum',
-      unit: 'bytes',
-      help: 'Disk space used by the logs of all validators.',
-      expression: `sum ${byTestnet} (${logUsed.name})`,
-    },
-    traffic: {
-      record: 'testnet:shardnet_sent_bytes:rate',
-      unit: 'Bps',
-      help: 'Bytes per second between validators.',
-      expression: `sum ${byTestnet} (rate(${bytesSent.name}[${now}]))`,
-    },
-    age: {
-      record: 'testnet:shardnet_age:seconds',
-      unit: 's',
-      help: 'Time since the oldest validator process of the testnet started.',
-      expression: `time() - min ${byTestnet} (${startTimeSeconds.name} > 0)`,
-    },
-    cost: {
-      record: 'testnet:shardnet_cost:total',
-      unit: 'currencyUSD',
-      help: 'Price per hour times age; without a price there is no series.',
-      expression:
-        'testnet:shardnet_age:seconds / 3600 * on (testnet) group_left () testnet:shardnet_price:per_hour',
+      help: drainAttempt.help,
+      expression: `floor(${middle(byShard, drainAttempt.name)})`,
     },
   } as const satisfies Record<string, RecordingRule>
 }

@@ -7,6 +7,10 @@ import type {
 import type { Dataquery } from '@grafana/grafana-foundation-sdk/prometheus'
 import type { Options as StatOptions } from '@grafana/grafana-foundation-sdk/stat'
 import type {
+  FieldConfig as StatesFields,
+  Options as StatesOptions,
+} from '@grafana/grafana-foundation-sdk/statetimeline'
+import type {
   FieldConfig as TableFields,
   Options as TableOptions,
 } from '@grafana/grafana-foundation-sdk/table'
@@ -17,7 +21,7 @@ import type {
 
 /**
  * A dashboard as it stands in a file, by the types that Grafana makes from its schema: those of the
- * dashboard, of the three kinds of panel that we use with their options, and of a query of
+ * dashboard, of the kinds of panel that we use with their options, and of a query of
  * Prometheus.
  */
 export type WrittenBoard = Written<
@@ -26,6 +30,7 @@ export type WrittenBoard = Written<
       | RowPanel
       | PanelOf<'timeseries', TimeseriesOptions, TimeseriesFields>
       | PanelOf<'stat', StatOptions, never>
+      | PanelOf<'state-timeline', StatesOptions, StatesFields>
       | PanelOf<'table', TableOptions, TableFields>
     )[]
   }

@@ -128,6 +128,20 @@ export const alertCases: readonly AlertCase[] = [
     expected: [['2m30s', 0]],
   },
   {
+    alert: 'ShardnetReshardingStuck',
+    title: 'a shard is stopped for ten minutes, and then open again',
+    series: {
+      ...fourUp,
+      [of('shardnet_drain_round', 0, 0)]: '1x40 0x20',
+      [of('shardnet_drain_attempt', 0, 0)]: '1x60',
+    },
+    expected: [
+      ['4m', 0],
+      ['6m', 1],
+      ['11m', 0],
+    ],
+  },
+  {
     alert: 'ShardnetSkipRateHigh',
     title: 'every third view is skipped',
     series: {
@@ -184,6 +198,7 @@ export const alertCases: readonly AlertCase[] = [
     alert: 'ShardnetOutboxStuck',
     title: 'the oldest message waits for two minutes, then it is taken',
     series: {
+      ...fourUp,
       ...fourSteady,
       ...shardOf(
         'shardnet_crossshard_outbox_lag_heights',
@@ -249,6 +264,7 @@ export const alertCases: readonly AlertCase[] = [
     alert: 'ShardnetQueueFull',
     title: 'clients are turned away here, frames are dropped there, and it ends',
     series: {
+      ...fourUp,
       [of('shardnet_rpc_busy_transactions_total', 0, 0)]: '0+100x16 1600x40',
       [of('shardnet_network_dropped_frames_total', 0, 1, 'purpose="data", reason="queueFull"')]:
         '0+5x16 80x40',

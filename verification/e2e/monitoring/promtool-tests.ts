@@ -1,23 +1,44 @@
 import type { AlertCase } from './alert-cases.ts'
 
-const STEP = '15s'
+/** Between two values of a series, and between two evaluations of the rules. */
+export const STEP_SECONDS = 15
+
+/** Series over time, and the one number that an expression has at a moment. */
+export interface RuleCase {
+  readonly title: string
+  readonly series: AlertCase['series']
+  readonly expected: readonly (readonly [at: string, expression: string, value: number])[]
+}
+
+/** Counts the alerts of that name that fire. */
+export const firing = (alert: string): string =>
+  `count(ALERTS{alertname="${alert}", alertstate="firing"}) or vector(0)`
+
+/** A scenario of an alert as a case for promtool. */
+export function ruleCaseOf({ alert, title, series, expected }: AlertCase): RuleCase {
+  return {
+    title: `${alert}: ${title}`,
+    series,
+    expected: expected.map(([at, count]) => [at, firing(alert), count]),
+  }
+}
 
 /** A test file of promtool, as JSON, which is YAML. */
-export function promtoolTestFile(
-  ruleFiles: readonly string[],
-  cases: readonly AlertCase[],
-): string {
+export function promtoolTestFile(ruleFiles: readonly string[], cases: readonly RuleCase[]): string {
+  const interval = `${STEP_SECONDS}s`
   return JSON.stringify({
     rule_files: ruleFiles,
-    evaluation_interval: STEP,
-    tests: cases.map(({ alert, title, series, expected }) => ({
-      name: `${alert}: ${title}`,
-      interval: STEP,
+    evaluation_interval: interval,
+    // Alerts read what was recorded at the same moment.
+    group_eval_order: ['shardnet', 'shardnet-alerts'],
+    tests: cases.map(({ title, series, expected }) => ({
+      name: title,
+      interval,
       input_series: Object.entries(series).map(([name, values]) => ({ series: name, values })),
-      promql_expr_test: expected.map(([at, firing]) => ({
-        expr: `count(ALERTS{alertname="${alert}", alertstate="firing"}) or vector(0)`,
+      promql_expr_test: expected.map(([at, expression, value]) => ({
+        expr: expression,
         eval_time: at,
-        exp_samples: [{ labels: '{}', value: firing }],
+        exp_samples: [{ labels: '{}', value }],
       })),
     })),
   })

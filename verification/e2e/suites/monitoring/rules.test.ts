@@ -7,7 +7,8 @@ import { after, before, describe, test } from 'node:test'
 import { alertRuleFile, alerts, recordingGroups, recordingRuleFile } from '@shardnet/dashboards'
 import { alertCases } from '../../monitoring/alert-cases.ts'
 import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
-import { promtoolTestFile } from '../../monitoring/promtool-tests.ts'
+import { promtoolTestFile, ruleCaseOf } from '../../monitoring/promtool-tests.ts'
+import { reshardingCases, ruleMutants } from '../../monitoring/resharding-cases.ts'
 
 const names = alerts().map(({ name }) => name)
 
@@ -40,11 +41,38 @@ describe('promtool', () => {
         'a moment at which it fires',
       )
       const file = `${name}.json`
-      writeFileSync(join(folder, file), promtoolTestFile(files, cases))
+      writeFileSync(join(folder, file), promtoolTestFile(files, cases.map(ruleCaseOf)))
       const { status, text } = run('test', 'rules', file)
       assert.equal(status, 0, text)
     })
   }
+
+  for (const [name, scenario] of Object.entries(reshardingCases))
+    test(scenario.title, () => {
+      writeFileSync(join(folder, `${name}.json`), promtoolTestFile(files, [scenario]))
+      const { status, text } = run('test', 'rules', `${name}.json`)
+      assert.equal(status, 0, text)
+    })
+
+  for (const [rule, title, from, to, scenario] of ruleMutants)
+    test(`sees a resharding go wrong if ${rule} ${title}`, () => {
+      const broken = <Rule extends { readonly expression: string }>(each: Rule): Rule => {
+        const expression = each.expression.replace(from, to)
+        assert.notEqual(expression, each.expression)
+        return { ...each, expression }
+      }
+      const groups = recordingGroups().map(({ name, rules }) => ({
+        name,
+        rules: rules.map((each) => (each.record === rule ? broken(each) : each)),
+      }))
+      const alerting = alerts().map((each) => (each.name === rule ? broken(each) : each))
+      writeFileSync(join(folder, 'mutant-rules.yaml'), recordingRuleFile(groups))
+      writeFileSync(join(folder, 'mutant-alerts.yaml'), alertRuleFile(alerting))
+      const mutants = ['mutant-rules.yaml', 'mutant-alerts.yaml']
+      writeFileSync(join(folder, 'mutant.json'), promtoolTestFile(mutants, [scenario]))
+      // A wrong value, and not a rule that cannot be read.
+      assert.match(run('test', 'rules', 'mutant.json').text, /\bexp: .*\n\s*got: /)
+    })
 
   test('sees a rule that is broken: the scenarios tell right from wrong', () => {
     const broken = alerts().map((alert) =>
@@ -56,7 +84,7 @@ describe('promtool', () => {
     const cases = alertCases.filter(({ alert }) => alert === 'ShardnetValidatorLagging')
     writeFileSync(
       join(folder, 'broken.json'),
-      promtoolTestFile(['recording-rules.yaml', 'broken.yaml'], cases),
+      promtoolTestFile(['recording-rules.yaml', 'broken.yaml'], cases.map(ruleCaseOf)),
     )
     assert.equal(run('test', 'rules', 'broken.json').status, 1)
   })

@@ -1,0 +1,86 @@
+import { validator } from '../catalogues.ts'
+import { byLevel, type RecordingRule } from './recording-rule.ts'
+
+const byGeneration = byLevel('by', 'generation')
+const onGeneration = byLevel('on', 'generation')
+const byTestnet = byLevel('by', 'testnet')
+const onTestnet = byLevel('on', 'testnet')
+
+const VALIDATORS = 'shard:shardnet_validators:count'
+const SHARDS = 'generation:shardnet_shards:count'
+const HEIGHT = 'shard:shardnet_height:max'
+const STARTED = 'generation:shardnet_started:timestamp'
+const CURRENT = 'generation:shardnet_current:bool'
+
+/** The phases of a resharding, by the value of `testnet:shardnet_resharding:phase`. */
+export const PHASES = [
+  'none',
+  'standby',
+  'draining: stopped',
+  'draining: flushed',
+  'draining: drained',
+  'starting',
+] as const
+
+/**
+ * An expression without the series of a successor that has not started, or of a predecessor that
+ * was replaced. The rates of a removed one go on for as long as their window.
+ */
+export function ofCurrent(expression: string, current: string = CURRENT): string {
+  return `(${expression}) and ${onGeneration} ${current} == 1`
+}
+
+/** Series of one generation: which of a testnet's networks has the ledger. */
+export function generationRules() {
+  const { startTimeSeconds, standby } = validator
+  const hasBlocks = `count ${byGeneration} (${HEIGHT} > 0) == ${SHARDS}`
+  const starts = `${startTimeSeconds.name} > 0 and ${onGeneration} (${hasBlocks})`
+  const anyGeneration = `0 * ${SHARDS}`
+  const newest = `topk ${byTestnet} (1, ${STARTED})`
+  const highest = `topk ${byTestnet} (1, max ${byGeneration} (${HEIGHT}) or ${anyGeneration})`
+  const shards = `count ${byGeneration} (${VALIDATORS})`
+  return {
+    shards: {
+      record: SHARDS,
+      unit: 'short',
+      help: 'Shards of a generation in which a validator has been seen.',
+      // A generation loses no shard, also while its validators are removed one after the other.
+      expression: `${SHARDS} > ${shards} or ${shards}`,
+    },
+    started: {
+      record: STARTED,
+      unit: 's',
+      help: 'When the first validator of a generation started. It appears once every shard has a block.',
+      // It reads its own last value, so that neither restarts nor an outage change it.
+      expression: `min ${byGeneration} (${starts} or ${STARTED} and ${SHARDS})`,
+    },
+    current: {
+      record: CURRENT,
+      unit: 'short',
+      help: '1 for the newest generation of a testnet in which every shard has had a block (without one, for that with the highest block), else 0.',
+      expression: `group ${byGeneration} (${newest} or ${onTestnet} ${highest}) or ${anyGeneration}`,
+    },
+    standby: {
+      record: 'generation:shardnet_standby:sum',
+      unit: 'short',
+      help: 'Validators of a successor that have no state yet.',
+      expression: `sum ${byGeneration} (${standby.name})`,
+    },
+  } as const satisfies Record<string, RecordingRule>
+}
+
+/** Where the resharding of a testnet stands. */
+export function phaseRules() {
+  const rounds = ofCurrent('shard:shardnet_drain:round')
+  const starting = `1 + max ${byTestnet} ((${rounds}) == 4)`
+  const draining = `1 + clamp_min(min ${byTestnet} (${rounds}), 1) and max ${byTestnet} (${rounds}) > 0`
+  const standby = `group ${byTestnet} (generation:shardnet_standby:sum > 0 and ${CURRENT} == 0)`
+  return {
+    phase: {
+      record: 'testnet:shardnet_resharding:phase',
+      unit: 'short',
+      help: '0 without a resharding, 1 while a successor is in standby, 2 to 4 while the slowest shard of a drain is stopped, flushed or drained, and 5 while the successor starts. From 2 on, transactions are refused.',
+      expression: `${starting} or ${draining} or ${standby} or 0 * count ${byTestnet} (${SHARDS})`,
+    },
+  } as const satisfies Record<string, RecordingRule>
+}

@@ -1,0 +1,106 @@
+import { validator } from '../catalogues.ts'
+import { ofCurrent, phaseRules } from './generation-rules.ts'
+import { byLevel, type RecordingRule, type RuleWindows } from './recording-rule.ts'
+
+const byTestnet = byLevel('by', 'testnet')
+
+/**
+ * Series of a whole testnet. What happens or costs money is summed over its generations; what the
+ * testnet consists of is taken from the current one.
+ */
+export function testnetRules(windows: RuleWindows) {
+  return { ...ledgerRules(windows), ...phaseRules(), ...costRules(windows) }
+}
+
+function ledgerRules({ steady }: RuleWindows) {
+  const supplies = ofCurrent('shard:shardnet_supply:amount')
+  return {
+    committed: {
+      record: 'testnet:shardnet_committed:rate',
+      unit: 'cps',
+      help: 'Transactions per second executed with result OK, and settled deals; each counts once, in its payer or coordinator shard.',
+      expression: `sum ${byTestnet} (shard:shardnet_committed:rate)`,
+    },
+    shards: {
+      record: 'testnet:shardnet_shards:count',
+      unit: 'short',
+      help: 'Shards of the current generation.',
+      expression: `sum ${byTestnet} (${ofCurrent('generation:shardnet_shards:count')})`,
+    },
+    validators: {
+      record: 'testnet:shardnet_validators:count',
+      unit: 'short',
+      help: 'Known validators of the current generation.',
+      expression: `sum ${byTestnet} (${ofCurrent('shard:shardnet_validators:count')})`,
+    },
+    shardsCommitting: {
+      record: 'testnet:shardnet_shards_committing:count',
+      unit: 'short',
+      help: 'Shards of the current generation that committed a block within the rate window.',
+      expression: `sum ${byTestnet} (${ofCurrent('shard:shardnet_height:rate > bool 0')})`,
+    },
+    reportedSupply: {
+      record: 'testnet:shardnet_reported_supply:amount',
+      unit: 'short',
+      help: 'Sum of the supplies of the current generation, while every shard of it reports one.',
+      expression: `sum ${byTestnet} (${supplies}) and count ${byTestnet} (${supplies}) == testnet:shardnet_shards:count`,
+    },
+    supply: {
+      record: 'testnet:shardnet_supply:amount',
+      unit: 'short',
+      help: 'Sum over the shards of balances and escrows plus sent minus received. It must equal the genesis supply.',
+      // A successor's shard reports its supply from its 16th block on.
+      expression: `last_over_time(testnet:shardnet_reported_supply:amount[${steady}])`,
+    },
+  } as const satisfies Record<string, RecordingRule>
+}
+
+function costRules({ now }: RuleWindows) {
+  const { residentBytes, logUsed, bytesSent, startTimeSeconds } = validator
+  return {
+    cpu: {
+      record: 'testnet:shardnet_cpu:rate',
+      unit: 'short',
+      help: 'CPU cores that all validators use.',
+      expression: `sum ${byTestnet} (instance:shardnet_cpu:rate)`,
+    },
+    memory: {
+      record: 'testnet:shardnet_resident_bytes:sum',
+      unit: 'bytes',
+      help: 'Memory of all validators.',
+      expression: `sum ${byTestnet} (${residentBytes.name})`,
+    },
+    disk: {
+      record: 'testnet:shardnet_log_used_bytes:sum',
+      unit: 'bytes',
+      help: 'Disk space used by the logs of all validators.',
+      expression: `sum ${byTestnet} (${logUsed.name})`,
+    },
+    traffic: {
+      record: 'testnet:shardnet_sent_bytes:rate',
+      unit: 'Bps',
+      help: 'Bytes per second between validators.',
+      expression: `sum ${byTestnet} (rate(${bytesSent.name}[${now}]))`,
+    },
+    started: {
+      record: 'testnet:shardnet_started:timestamp',
+      unit: 's',
+      help: 'When the first validator of the testnet started, in whichever generation.',
+      // It reads its own last value, because a resharding replaces every process.
+      expression: `min ${byTestnet} (${startTimeSeconds.name} > 0 or testnet:shardnet_started:timestamp and testnet:shardnet_shards:count)`,
+    },
+    age: {
+      record: 'testnet:shardnet_age:seconds',
+      unit: 's',
+      help: 'Time since the first validator of the testnet started.',
+      expression: 'time() - testnet:shardnet_started:timestamp',
+    },
+    cost: {
+      record: 'testnet:shardnet_cost:total',
+      unit: 'currencyUSD',
+      help: 'Price per hour times age; without a price there is no series.',
+      expression:
+        'testnet:shardnet_age:seconds / 3600 * on (testnet) group_left () testnet:shardnet_price:per_hour',
+    },
+  } as const satisfies Record<string, RecordingRule>
+}
