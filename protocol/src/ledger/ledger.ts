@@ -195,6 +195,11 @@ export class Ledger {
     return this.#accounts.count
   }
 
+  /** Cells that exist, those of the system among them. */
+  get cellCount(): number {
+    return this.#cells.count
+  }
+
   escrowSummary(): EscrowSummary {
     return this.#escrows.summary()
   }

@@ -21,11 +21,18 @@ interface InheritanceOptions extends InheritanceContext {
   readonly pollMs: number
 }
 
+/** The pause after a failed request, in polls. */
+const FAILURE_POLLS = 10
+
 interface Asked {
   readonly join: Join
   readonly size: number
   /** Seats that have answered in a format that we read. */
   readonly heard: Set<number>
+  /** Seats whose latest request failed. */
+  readonly failed: Set<number>
+  /** The latest offer of each seat, until the decision says which attempt counts. */
+  readonly early: Map<number, Uint8Array>
 }
 
 /**
@@ -49,7 +56,7 @@ export class Inheritance {
       const size = must(predecessor.committees[shard], 'a shard has a committee').members.length
       const fetching = { self: null, size, epochMin: 1, timeoutMs, pollMs, accepts }
       const join = new Join({ ...sourceContextOf(options, shard), ...fetching })
-      this.#asked.set(shard, { join, size, heard: new Set() })
+      this.#asked.set(shard, { join, size, heard: new Set(), failed: new Set(), early: new Map() })
     }
   }
 
@@ -58,7 +65,7 @@ export class Inheritance {
     return this.#decision !== null
   }
 
-  /** The shards of which fewer than f + 1 validators have answered so far. */
+  /** The shards of which fewer than f + 1 validators answer. */
   get unheard(): number[] {
     const few = [...this.#asked].filter(([, { heard, size }]) => heard.size <= faultyMaxOf(size))
     return few.map(([shard]) => shard)
@@ -85,17 +92,44 @@ export class Inheritance {
     )
   }
 
+  /** Whether the latest request to a validator got an answer. */
+  isAnswering({ shard, validator }: Seat): boolean {
+    const asked = this.#asked.get(shard)
+    return asked?.heard.has(validator) === true && !asked.failed.has(validator)
+  }
+
   /** Takes the payload of `state` by which a validator answered one request. */
   onAnswer(from: Seat, bytes: Uint8Array, nowMs: number): void {
     const asked = this.#asked.get(from.shard)
     const answer = decodeWith(bytes, readStateAnswer)
-    if (asked === undefined || answer.kind === 'malformed') return
+    if (answer.kind === 'malformed') return this.onFailure(from, nowMs)
+    if (asked === undefined) return
     asked.heard.add(from.validator)
-    if (from.shard === 0 && this.#decision === null && answer.value.kind === 'offer') {
-      if (isDecision(answer.value.link, this.#options)) this.#decision = answer.value.link
-      if (this.isDecided && !this.#sources.includes(0)) return void this.#asked.delete(0)
+    asked.failed.delete(from.validator)
+    if (this.#decision === null && answer.value.kind === 'offer') {
+      // A drained shard answers at once, so asking it again and again would slow the decision down.
+      if (from.shard !== 0) return void asked.early.set(from.validator, bytes)
+      if (isDecision(answer.value.link, this.#options)) this.#decide(answer.value.link, nowMs)
     }
-    asked.join.onAnswer(from.validator, bytes, nowMs)
+    if (this.#asked.has(from.shard)) asked.join.onAnswer(from.validator, bytes, nowMs)
+  }
+
+  /** A request got no answer. After two in a row the validator counts as silent. */
+  onFailure({ shard, validator }: Seat, nowMs: number): void {
+    const asked = this.#asked.get(shard)
+    if (asked === undefined) return
+    if (asked.failed.has(validator)) asked.heard.delete(validator)
+    asked.failed.add(validator)
+    asked.join.onFailure(validator, nowMs + FAILURE_POLLS * this.#options.pollMs)
+  }
+
+  #decide(decision: EpochLink, nowMs: number): void {
+    this.#decision = decision
+    if (!this.#sources.includes(0)) this.#asked.delete(0)
+    for (const { join, early } of this.#asked.values()) {
+      for (const [seat, offer] of early) join.onAnswer(seat, offer, nowMs)
+      early.clear()
+    }
   }
 
   #joinOf(shard: number): Join {

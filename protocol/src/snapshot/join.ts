@@ -134,6 +134,12 @@ export class Join {
     return null
   }
 
+  /** A request to a peer is known to be lost: it is asked for an offer again at `againMs`. */
+  onFailure(from: number, againMs: number): void {
+    const peer = this.#peers.find(({ seat }) => seat === from)
+    if (peer !== undefined) rest(peer, againMs)
+  }
+
   #requestOffer(peer: Peer, nowMs: number): StateRequest[] {
     if (nowMs < peer.offerDueMs) return []
     peer.phase = 'asked'
