@@ -99,6 +99,7 @@ async function admittingCostOf(pool: SignaturePool, body: Uint8Array): Promise<C
         }),
       capacity: () => 1,
       blockDueAtMs: () => 0,
+      drain: () => undefined,
       executedHeight: () => 0,
       checkNonce: () => 'fresh',
       observe: { checked: () => undefined },

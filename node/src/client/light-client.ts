@@ -19,6 +19,7 @@ import {
   type Trust,
 } from '@shardnet/protocol/wire'
 import { networkIdOf } from '../config/genesis.ts'
+import type { Genesis } from '../config/genesis-document.ts'
 import { slotOf } from './account-signer.ts'
 import {
   commitProblemOf,
@@ -57,10 +58,19 @@ export type Proved<Fact> = { readonly kind: 'proved'; readonly header: BlockHead
  * @param networkId the genesis hash, from a source that you trust.
  * @throws RpcCallError if the validator is unreachable.
  */
-export function fetchTrust(
+export async function fetchTrust(
   networkId: Hash,
   source: ProofSource,
 ): Promise<{ readonly kind: 'trusted'; readonly trust: Trust } | ProofProblem> {
+  const found = await fetchGenesis(networkId, source)
+  return found.kind === 'invalid' ? found : { kind: 'trusted', trust: trustOf(found.genesis) }
+}
+
+/** The genesis behind {@link fetchTrust}; its proofs of possession are empty. */
+export function fetchGenesis(
+  networkId: Hash,
+  source: ProofSource,
+): Promise<{ readonly kind: 'trusted'; readonly genesis: Genesis } | ProofProblem> {
   return withDeadline(source, async (call) => {
     const first = await call('shardnet_getGenesis', {})
     const all = [...first.committees]
@@ -74,7 +84,7 @@ export function fetchTrust(
     if (!Number.isSafeInteger(Number(genesis.accounts.balance))) return MALFORMED
     if (networkIdOf(genesis) !== networkId)
       return invalid('wrongGenesis', 'the genesis of this validator has another hash')
-    return { kind: 'trusted', trust: trustOf(genesis) } as const
+    return { kind: 'trusted', genesis } as const
   })
 }
 

@@ -44,16 +44,26 @@ export function agreedOutcome(
  * Polls the validators of the payer's shard until f + 1 report the same result. Silent and
  * Byzantine validators do not delay it.
  * @param id the transaction id, 64 hexadecimal digits.
+ * @param stoppedAtHeight of an earlier STOPPED, to wait for what became of the same bytes after the
+ * resharding was cancelled. STOPPED is not conclusive: until then they can still execute.
  * @returns null if `signal` aborts first. The transaction may then have been executed, or be
  * executed later, so a history must record it as indeterminate.
  */
 export function awaitOutcome(
   id: string,
   question: OutcomeQuestion,
+  stoppedAtHeight = 0,
 ): Promise<TransactionOutcome | null> {
   return awaitAgreement(
     question,
     (client, signal) => client.call('shardnet_getTransaction', { id, receipt: false }, { signal }),
-    agreedOutcome,
+    (replies, needed) => {
+      const isOld = (reply: TransactionReply) =>
+        reply?.result === 'STOPPED' && reply.height <= stoppedAtHeight
+      return agreedOutcome(
+        replies.filter((reply) => !isOld(reply)),
+        needed,
+      )
+    },
   )
 }

@@ -1,20 +1,64 @@
 import { z } from 'zod'
-import { DRAIN_ROUND_NAMES } from '@shardnet/protocol/wire'
-import { amount, hash, listOf, whole } from './rpc-shapes.ts'
+import { hashOfBytes } from '@shardnet/protocol/primitives'
+import { DRAIN_ROUND_NAMES, FRAME_BYTES_MAX } from '@shardnet/protocol/wire'
+import { amount, bytes32, bytesUpTo, hash, listOf, whole } from './rpc-shapes.ts'
+
+/** Below the time after which a connection counts as idle. */
+const WAIT_MS_MAX = 10_000
+const STATE_REQUEST_BYTES_MAX = 13
+
+/** A shard's drain, as a header and the status show it. */
+export function drainFields() {
+  return z.object({
+    attempt: whole,
+    round: z.enum(DRAIN_ROUND_NAMES),
+    successor: hash,
+    escrows: whole.describe('still to be timed out'),
+    overfullShard: whole.nullable().describe('of the successor, if that ended the attempt'),
+  })
+}
+
+/** The row of `rpc-methods.ts` that serves a successor network. */
+export const reshardingMethods = {
+  shardnet_fetchState: {
+    text:
+      "How a successor's validators fetch the ledger: the payload of a [`fetchState`]" +
+      '(snapshot-format.md) is answered with that of a `state`. It offers only snapshots that ' +
+      "show the last round of the shard's present attempt, for this successor.",
+    example: '{"successor":"…64 digits…","request":"000000000000000100"}',
+    params: z.strictObject({
+      successor: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }),
+      request: bytesUpTo(STATE_REQUEST_BYTES_MAX),
+      waitMs: z
+        .int()
+        .min(0)
+        .max(WAIT_MS_MAX)
+        .default(0)
+        .describe(`how long to wait for such a snapshot, at most ${WAIT_MS_MAX}`),
+    }),
+    result: z.lazy(() =>
+      z.object({
+        networkId: hash,
+        shard: whole,
+        validator: whole,
+        state: z
+          .string()
+          .max(2 * FRAME_BYTES_MAX)
+          .transform((text): Uint8Array => Buffer.from(text, 'base64'))
+          .meta({ title: 'bytes in base64' })
+          .nullable()
+          .describe('null for a malformed request, or a snapshot that cannot be read'),
+      }),
+    ),
+  },
+} as const
 
 /** The fields of `shardnet_status` about a resharding: one validator's word, without a proof. */
 export function reshardingStatus() {
   return {
-    accounts: whole.describe('in the executed state'),
-    drain: z
-      .object({
-        attempt: whole,
-        round: z.enum(DRAIN_ROUND_NAMES),
-        successor: hash,
-        escrows: whole.describe('still to be timed out'),
-        overfullShard: whole.nullable().describe('of the successor, if that ended the attempt'),
-        waitsFor: listOf(whole).describe('shards that the next round waits for'),
-      })
+    accounts: whole.nullable().describe('in the executed state; null without a state'),
+    drain: drainFields()
+      .extend({ waitsFor: listOf(whole).describe('shards that the next round waits for') })
       .nullable()
       .describe("the shard's latest [attempt](../explanation/resharding.md); null if none"),
     standby: z
@@ -23,7 +67,9 @@ export function reshardingStatus() {
         waitsFor: z.string().describe('a sentence'),
       })
       .nullable()
-      .describe("of a successor's validator that has no state yet; else null"),
+      .describe(
+        "of a successor's validator that has no state yet, and so no block: its heights are 0; else null",
+      ),
     inherited: z
       .object({ accounts: whole, cells: whole, balance: amount.describe('of all these accounts') })
       .nullable()

@@ -4,7 +4,7 @@ import { TRANSACTION_BYTES_MAX } from '@shardnet/protocol/wire'
 import { GenesisDocument } from '../config/genesis-document.ts'
 import { dealMethods, dealOfLock } from './deal-methods.ts'
 import { proofMethods } from './proof-methods.ts'
-import { reshardingStatus } from './resharding-methods.ts'
+import { drainFields, reshardingMethods, reshardingStatus } from './resharding-methods.ts'
 import { amount, bits, bytes32, bytesUpTo, hash, hex, listOf, whole } from './rpc-shapes.ts'
 
 /**
@@ -101,7 +101,8 @@ const methods = {
     text:
       'An account in the executed state. The proof is under the state root of a header whose ' +
       '`executed.height` is `height`; not every height has one. `shardnet_getProof` also ' +
-      'returns the header, and proves absence.',
+      'returns the header, and proves absence. A shard that has drained for a resharding answers ' +
+      'with its frozen state, which the successor may have changed: see `drain` in the status.',
     example: '{"address":"…64 digits…","proof":true}',
     params: z.strictObject({ address: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
@@ -120,7 +121,8 @@ const methods = {
   shardnet_getCell: {
     text:
       'A cell in the executed state, with a proof as for accounts, which `verifyCellProof` ' +
-      'checks. For a linearizable read, send a `get` transaction.',
+      'checks. For a linearizable read, send a `get` transaction. A drained shard answers with ' +
+      'its frozen state.',
     example: '{"key":"…64 digits…","proof":true}',
     params: z.strictObject({ key: bytes32, proof: z.boolean().default(false) }),
     result: z.lazy(() =>
@@ -151,7 +153,7 @@ const methods = {
       'and none from before its start or from pruned epochs. `awaitOutcome` waits for f + 1 ' +
       'equal answers; `verifyTransactionProof` checks a receipt. A receipt holds a whole ' +
       'batch, so omit it when polling. `STALE` does not exclude that an earlier copy took ' +
-      'effect.',
+      'effect, nor `STOPPED` that a later one will, if the resharding is cancelled.',
     example: '{"id":"…64 digits…","receipt":false}',
     params: z.strictObject({
       id: bytes32.transform(hashOfBytes).meta({ title: '32 bytes' }),
@@ -179,6 +181,7 @@ const methods = {
     ),
   },
   ...dealMethods,
+  ...reshardingMethods,
   shardnet_getBlock: {
     text: 'A committed block with everything that it orders ([its fields](wire-format.md#block)).',
     example: '{"height":5}',
@@ -196,7 +199,16 @@ const methods = {
           parentView: whole,
           proposer: whole,
           timeMs: whole,
-          executed: z.object({ height: whole, state: hash, outbox: hash, result: hash }),
+          executed: z.object({
+            height: whole,
+            state: hash,
+            outbox: hash,
+            result: hash,
+            drain: drainFields()
+              .extend({ shards: whole.describe('of the successor') })
+              .nullable()
+              .describe('after that height; null before the first attempt'),
+          }),
           lastCommitted: z.object({ view: whole, hash }),
           bodyRoot: hash,
           imports: listOf(

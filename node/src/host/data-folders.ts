@@ -7,6 +7,10 @@ export function dataFoldersOf(dataDirectory: string): {
   readonly snapshot: string
   /** The pieces of a state that is being fetched. */
   readonly join: string
+  /** What a successor's validator fetched from the predecessor, until it has its own snapshot. */
+  readonly inheritance: string
+  /** What it made of that. */
+  readonly inherited: string
   /** Link rules in force, so that a restart does not end a fault. */
   readonly linkRules: string
 } {
@@ -15,6 +19,8 @@ export function dataFoldersOf(dataDirectory: string): {
     state: join(dataDirectory, 'state'),
     snapshot: join(dataDirectory, 'snapshot'),
     join: join(dataDirectory, 'join'),
+    inheritance: join(dataDirectory, 'inheritance'),
+    inherited: join(dataDirectory, 'inherited.json'),
     linkRules: join(dataDirectory, 'link-rules.json'),
   }
 }

@@ -1,9 +1,10 @@
 import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
-import { DRAIN_ROUND_NAMES } from '@shardnet/protocol/wire'
 import { refusalCode } from '../client/refusal-code.ts'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
+import type { OpenedChain } from './chain/opened-chain.ts'
 import type { LiveStats } from './live/live-stats.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
+import { drainView } from './resharding/drain-status.ts'
 import type { CommitRing } from './rpc/commit-ring.ts'
 import { CachedValue } from './shares/cached-value.ts'
 import { type LookupSources, lookupsOf } from './rpc/lookups.ts'
@@ -20,6 +21,7 @@ import type {
   ValidatorIdentity,
   ValidatorStatus,
 } from './rpc/validator-api.ts'
+import type { SnapshotHost } from './snapshot/snapshot-host.ts'
 
 /** The parts that the API reads from. */
 export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
@@ -28,8 +30,8 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
   readonly ring: CommitRing
   readonly live: LiveStats
   readonly transactions: AdmissionQueue
-  /** How far a join is, as a sentence; null without one. */
-  readonly joining: () => string | null
+  readonly chain: Pick<OpenedChain, 'hasState' | 'inherited' | 'snapshots'>
+  readonly snapshots: SnapshotHost
 }
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
@@ -61,28 +63,38 @@ export class LocalApi implements ValidatorApi {
   }
 
   status(): ValidatorStatus {
-    const { replica, ledger } = this.#parts
+    const { replica, ledger, chain } = this.#parts
+    const { inherited } = chain
     return {
       view: replica.view,
       committedHeight: replica.tip.height,
       executedHeight: ledger.height,
       epoch: replica.parameters.epoch,
       votesFromEpoch: votingEpochOf(replica),
-      notReady: this.#parts.joining() ?? this.#notReady() ?? this.#observing(),
-      accounts: ledger.accountCount,
+      notReady: this.joining() ?? this.#notReady() ?? this.#observing(),
+      accounts: chain.hasState ? ledger.accountCount : null,
       drain: this.#drain(),
-      standby: null,
-      inherited: null,
+      standby: this.#standby(),
+      inherited: inherited && {
+        accounts: inherited.accounts,
+        cells: inherited.cells,
+        balance: inherited.balance,
+      },
     }
   }
 
   joining(): string | null {
-    return this.#parts.joining()
+    const standby = this.#standby()
+    return standby === null ? this.#parts.snapshots.joining : `standby: ${standby.waitsFor}`
+  }
+
+  awaitOffer(successor: string, waitMs: number): Promise<void> {
+    return this.#parts.snapshots.awaitOffer(successor, waitMs)
   }
 
   submit(submission: Submission): SubmitAnswer {
-    const { replica, joining, transactions } = this.#parts
-    if (replica.canVote && joining() === null) return transactions.submit(submission)
+    const { replica, snapshots, transactions } = this.#parts
+    if (replica.canVote && snapshots.joining === null) return transactions.submit(submission)
     // Not `busy`, after which a client comes back: this may last for an epoch.
     const { count, firstReference, listener } = submission
     for (let index = 0; index < count; index++)
@@ -129,10 +141,19 @@ export class LocalApi implements ValidatorApi {
 
   #drain(): ValidatorStatus['drain'] {
     const { ledger } = this.#parts
-    if (ledger.roots.drain === undefined) return null
-    const { attempt, round, successor, escrows, overfullShard } = ledger.roots.drain
-    const waitsFor = ledger.drainWaitsFor()
-    return { attempt, round: DRAIN_ROUND_NAMES[round], successor, escrows, overfullShard, waitsFor }
+    const { drain } = ledger.roots
+    if (drain === undefined) return null
+    const { attempt, round, successor, escrows, overfullShard } = drainView(drain)
+    return { attempt, round, successor, escrows, overfullShard, waitsFor: ledger.drainWaitsFor() }
+  }
+
+  /** The decision is for good, so `standingBy` says that this validator could start and vote. */
+  #standby(): ValidatorStatus['standby'] {
+    const { snapshots, replica } = this.#parts
+    const { standby } = snapshots
+    if (standby?.phase !== 'standingBy') return standby
+    const waitsFor = replica.canVote ? this.#unconnected() : 'its log has no activation record'
+    return waitsFor === null ? standby : { phase: 'connecting', waitsFor }
   }
 
   /**
@@ -150,13 +171,24 @@ export class LocalApi implements ValidatorApi {
       : `observing: votes from epoch ${epoch}`
   }
 
-  #notReady(): string | null {
-    const { identity, replica, ledger } = this.#parts
+  #unconnected(): string | null {
+    const { identity, replica } = this.#parts
     const peers = this.#peers
       .get()
       .filter(({ shard, isConnected }) => shard === identity.shard && isConnected).length
     const needed = replica.parameters.quorum - 1
-    if (peers < needed) return `connected to ${peers} of the ${needed} peers that a quorum needs`
+    return peers < needed
+      ? `connected to ${peers} of the ${needed} peers that a quorum needs`
+      : null
+  }
+
+  #notReady(): string | null {
+    const { replica, ledger, chain } = this.#parts
+    const unconnected = this.#unconnected()
+    if (unconnected !== null) return unconnected
+    // Whoever counts ready validators before removing the predecessor counts copies of the ledger.
+    if (replica.parameters.isSuccessor === true && chain.snapshots.retention.files.length === 0)
+      return 'starting: the first snapshot of this network is not durable yet'
     const lag = replica.tip.height - ledger.height
     return lag > READY_LAG_MAX ? `executing: ${lag} blocks behind the committed tip` : null
   }

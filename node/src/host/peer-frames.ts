@@ -9,6 +9,7 @@ import {
 } from '@shardnet/protocol/wire'
 import { committeesOf } from '../config/genesis.ts'
 import type { NodeSetup } from '../config/node-setup.ts'
+import { HeldFrames } from './held-frames.ts'
 import { FinderHost } from './network/finder-host.ts'
 import type { LinkShaper } from './network/link-shaper.ts'
 import { parseHostPort } from './network/peer-address.ts'
@@ -18,6 +19,8 @@ import { routingOptionsOf } from './routing-options.ts'
 
 /** Where the frames of peers go; `from` is a seat in the sender's committee. */
 export interface FramePorts {
+  /** In a standby, other frames than those of state sync are held. */
+  isStandby(): boolean
   /** False when the frames of this peer are not even read. */
   isHeard(from: Seat): boolean
   /** From our shard. */
@@ -56,9 +59,18 @@ export function createNetwork(
   return { network, finder }
 }
 
-/** Decodes incoming frames for a member of `shard`, and hands them to `ports` from now on. */
-export function routeFrames({ network, finder }: Peers, shard: number, ports: FramePorts): void {
+/**
+ * Decodes incoming frames, and hands them to `ports` from now on. The function that it returns
+ * replaces the ports, and gives the new ones what was held.
+ */
+export function routeFrames(
+  { network, finder }: Peers,
+  { config: { shard }, genesis }: Pick<NodeSetup, 'config' | 'genesis'>,
+  ports: FramePorts,
+): (next: FramePorts) => void {
+  const held = new HeldFrames(shard, genesis)
   const onMessage = (from: Seat, purpose: Purpose, frame: Uint8Array): void => {
+    if (purpose !== 'sync' && ports.isStandby()) return held.add(from, purpose, frame)
     const isOurShard = from.shard === shard
     // Members of other shards have no reason to send us anything else, and long messages cost time
     // to read.
@@ -73,7 +85,7 @@ export function routeFrames({ network, finder }: Peers, shard: number, ports: Fr
     ports.bundle(from.validator, message.bundle)
   }
   network.onFrame((from, purpose, frame) => {
-    if (!ports.isHeard(from)) return
+    if (!ports.isStandby() && !ports.isHeard(from)) return
     if (purpose === 'crossshard' && isFinderFrame(frame)) {
       if (!finder.onFrame(from, frame)) ports.malformed(from, frame.length)
     } else if (purpose === 'crossshard' && isForwardFrame(frame)) {
@@ -82,4 +94,9 @@ export function routeFrames({ network, finder }: Peers, shard: number, ports: Fr
       if (forwarded.kind === 'refused') ports.refused(forwarded.code)
     } else onMessage(from, purpose, frame)
   })
+  return (next) => {
+    ports = next
+    for (const { from, purpose, frame } of held.takeAll())
+      if (ports.isHeard(from)) onMessage(from, purpose, frame)
+  }
 }

@@ -32,6 +32,7 @@ import type { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
 import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
 import { watchUplink } from './network/watch-uplink.ts'
+import { logDrain } from './resharding/drain-status.ts'
 import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
 import type { ValidatorIdentity } from './rpc/validator-api.ts'
 import type { SignaturePool } from './signatures/signature-pool.ts'
@@ -82,6 +83,7 @@ export class ShardRuntime {
   readonly #checker: BatchChecker
   readonly #answers: PeerAnswers
   readonly #snapshots: SnapshotHost
+  readonly #logDrain: () => void
   #isRunning = false
 
   private constructor(setup: NodeSetup, services: ProcessServices, chain: OpenedChain) {
@@ -103,6 +105,7 @@ export class ShardRuntime {
       fatal: services.onFatal,
     })
     this.#snapshots = new SnapshotHost(setup, chain, services)
+    this.#logDrain = logDrain(ledger, services.logger)
     this.#relay = new RelayHost(ledger, services.finder, setup)
     this.#driver = new ReplicaDriver(replica, this.#driverPorts())
     this.#transactions = this.#createAdmissionQueue()
@@ -118,7 +121,8 @@ export class ShardRuntime {
       decisions: this.#decisions,
       ring: this.#ring,
       live: this.#live,
-      joining: () => this.#snapshots.joining,
+      chain,
+      snapshots: this.#snapshots,
       transactions: this.#transactions,
     })
   }
@@ -134,29 +138,37 @@ export class ShardRuntime {
     return new ShardRuntime(setup, services, chain)
   }
 
-  /** Resolves when a snapshot from peers is durable. Only a new runtime can continue from it. */
+  /** Resolves when a fetched state is durable. Only a new runtime can continue from it. */
   get joined(): Promise<void> {
     return this.#snapshots.joined
+  }
+
+  /** Whether it is of a successor and began without a state. */
+  get isStandby(): boolean {
+    return this.#snapshots.isStandby
   }
 
   /** What the metrics read at every scrape. */
   get watched(): WatchedShard {
     const { diskBytesMax, dataDirectory } = this.#setup.config
     const logFolder = dataFoldersOf(dataDirectory).log
-    return { chain: this.#chain, transactions: this.#transactions, diskBytesMax, logFolder }
+    const isStandby = () => this.isStandby
+    const transactions = this.#transactions
+    return { chain: this.#chain, transactions, diskBytesMax, logFolder, isStandby }
   }
 
   /** Executes the committed blocks that the log holds above the ledger's height. */
   async catchUp(): Promise<void> {
     const { logger } = this.#services
-    const { summary, replica } = this.#chain
+    const { summary, replica, hasState, inherited } = this.#chain
     if (summary.tornBytes > 0)
       logger.warn({ bytes: summary.tornBytes }, 'dropped a cut-off write at the end of the log')
     for (const notice of this.#chain.notices) {
       this.#ring.push(notice)
       this.#decisions.add(decodeStoredEvent(notice.event))
     }
-    await this.#executor.catchUp()
+    if (inherited !== null && replica.tip.height === 0) logger.info(inherited, 'ledger inherited')
+    if (hasState) await this.#executor.catchUp()
     this.#snapshots.work()
     logger.info(
       { ...summary, height: replica.tip.height, view: replica.view, votes: replica.canVote },
@@ -215,6 +227,7 @@ export class ShardRuntime {
         capacity: () => this.#driver.capacity,
         blockDueAtMs: () => blockDueAtMs(this.#chain.replica),
         executedHeight: () => this.#chain.ledger.height,
+        drain: () => this.#chain.ledger.roots.drain,
         checkNonce: (view, at, nonce) => this.#chain.ledger.checkNonce(view, at, nonce),
         observe: metrics.admissionObserver(),
         fatal: onFatal,
@@ -285,6 +298,7 @@ export class ShardRuntime {
     this.#chain.roots.add({ height: executed.height, roots: executed.roots })
     this.#chain.events.add(notice)
     metrics.onExecuted(execution)
+    this.#logDrain()
     this.#snapshots.onExecuted(execution.proposal)
     if (!this.#isRunning) return this.#chain.noteExecuted(executed.height, executed.roots)
     this.#driver.feed(executedInputOf(executed))
@@ -305,6 +319,7 @@ export class ShardRuntime {
     const { metrics, logger } = this.#services
     const isMember = ({ shard }: Seat) => shard === this.#setup.config.shard
     return {
+      isStandby: () => this.isStandby,
       isHeard: (from) =>
         this.#isRunning && (!isMember(from) || this.#driver.isHeard(from.validator)),
       message: (from, message) => {
@@ -364,5 +379,7 @@ export class ShardRuntime {
     this.#driver.stop()
     this.#transactions.close()
     this.#snapshots.join((to, frame) => this.#send([to], 'sync', frame))
+    // Now, and not when the successor's first transactions wait for it.
+    if (this.isStandby) this.#services.signatures.warmUp()
   }
 }

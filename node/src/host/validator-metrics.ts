@@ -39,6 +39,7 @@ export interface WatchedShard {
   readonly transactions: AdmissionQueue
   readonly diskBytesMax: number
   readonly logFolder: string
+  readonly isStandby: () => boolean
 }
 
 /**
@@ -59,7 +60,7 @@ export class ValidatorMetrics {
   readonly #self: number
   readonly #headerAges = new MedianWindow(HEADER_AGES)
   readonly #outboxAges: OutboxAges
-  #chain: OpenedChain | null = null
+  #watched: WatchedShard | null = null
 
   constructor({ config, genesis }: NodeSetup) {
     this.#self = config.validator
@@ -77,12 +78,18 @@ export class ValidatorMetrics {
     this.#stopProcess()
   }
 
-  watch({ network, shaper, signatures }: WatchedProcess, watched: WatchedShard): void {
-    const { chain, transactions } = watched
+  /** The runtime that scrapes read from now on. */
+  watchShard(watched: WatchedShard): void {
+    this.#watched = watched
+  }
+
+  watch({ network, shaper, signatures }: WatchedProcess): void {
     const { handles } = this.metrics
-    this.#chain = chain
     watchNetwork(network, shaper, this.metrics)
     this.metrics.onScrape(() => {
+      const watched = this.#watched
+      if (watched === null) return
+      const { chain, transactions } = watched
       const { replica, ledger } = chain
       handles.accounts.set(ledger.accountCount)
       const escrows = ledger.escrowSummary()
@@ -100,7 +107,7 @@ export class ValidatorMetrics {
       handles.voting.set(replica.canVote ? 1 : 0)
       handles.drainRound.set(ledger.roots.drain?.round ?? 0)
       handles.drainAttempt.set(ledger.roots.drain?.attempt ?? 0)
-      handles.standby.set(0)
+      handles.standby.set(watched.isStandby() ? 1 : 0)
       this.#readDisk(watched)
       const { shard, shards } = ledger.parameters
       let inFlight = 0
@@ -235,8 +242,8 @@ export class ValidatorMetrics {
   }
 
   #onCertificate(hash: Hash, certificate: 'prepare' | 'commit'): void {
-    if (this.#chain === null) return
-    const seconds = secondsSinceArrival(this.#chain.replica, hash)
+    if (this.#watched === null) return
+    const seconds = secondsSinceArrival(this.#watched.chain.replica, hash)
     if (seconds === null) return
     this.metrics.handles.certificateSeconds.observe(seconds, { certificate })
   }
@@ -246,7 +253,7 @@ export class ValidatorMetrics {
    * compares.
    */
   #afterBlock({ height, roots }: Execution['executed']): void {
-    const ledger = this.#chain?.ledger
+    const ledger = this.#watched?.chain.ledger
     if (ledger === undefined) return
     for (const [other, pair] of (ledger.pairsAt(height) ?? []).entries())
       if (pair !== null) this.#outboxAges.note(other, height, pair.outSequence)

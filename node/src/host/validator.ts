@@ -3,7 +3,7 @@ import manifest from '../../package.json' with { type: 'json' }
 import type { NodeSetup } from '../config/node-setup.ts'
 import { FaultApi } from './admin/fault-api.ts'
 import { parseHostPort } from './network/peer-address.ts'
-import { createNetwork, routeFrames } from './peer-frames.ts'
+import { createNetwork, routeFrames, type FramePorts } from './peer-frames.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import type { ValidatorIdentity } from './rpc/validator-api.ts'
 import { ShardRuntime, type ProcessServices } from './shard-runtime.ts'
@@ -23,26 +23,34 @@ export interface ValidatorContext {
  * A validator's process. It owns what does not depend on a chain: identity, peer network, RPC
  * server, fault injection, signature workers and metrics. Log, ledger, replica and relay belong to
  * its {@link ShardRuntime}. This class only connects, starts and stops the two; no transaction or
- * message passes through it. It is started once and stopped once.
+ * message passes through it. It is started once and stopped once. At the end of a standby a new
+ * runtime takes the place of the first, while the connections stay: a whole network waits for it.
  */
 export class Validator {
+  readonly #setup: NodeSetup
   readonly #services: ProcessServices
   readonly #faults: FaultApi
-  readonly #shard: ShardRuntime
   readonly #rpc: RpcServer
+  readonly #useFrames: (ports: FramePorts) => void
+  readonly #joined = Promise.withResolvers<void>()
+  #shard: ShardRuntime
+  /** Settles when no runtime is being replaced. */
+  #replacing = Promise.resolve()
   #isRunning = false
 
   private constructor(
-    { config }: NodeSetup,
+    setup: NodeSetup,
     services: ProcessServices,
     faults: FaultApi,
     shard: ShardRuntime,
   ) {
+    const { config } = setup
+    this.#setup = setup
     this.#services = services
     this.#faults = faults
     this.#shard = shard
     // The process reaches the shard in three ways: frames of peers, calls of clients, and scrapes.
-    routeFrames(services, config.shard, shard.frames)
+    this.#useFrames = routeFrames(services, setup, shard.frames)
     this.#rpc = new RpcServer({
       api: shard.api,
       metrics: services.metrics.metrics,
@@ -50,7 +58,8 @@ export class Validator {
       limits: { connectionsMax: config.limits.clientConnectionsMax },
       onError: (error) => services.logger.error({ err: error }, 'a client could not be served'),
     })
-    services.metrics.watch(services, shard.watched)
+    services.metrics.watch(services)
+    services.metrics.watchShard(shard.watched)
   }
 
   /**
@@ -88,7 +97,7 @@ export class Validator {
 
   /** Resolves when a snapshot from peers is durable: stop this validator, and start a new one. */
   get joined(): Promise<void> {
-    return this.#shard.joined
+    return this.#joined.promise
   }
 
   updateAddressBook(peers: NodeSetup['peers']): void {
@@ -99,6 +108,7 @@ export class Validator {
   async stop(): Promise<void> {
     const { network, finder, signatures, metrics } = this.#services
     this.#isRunning = false
+    await this.#replacing
     this.#shard.stopIntake()
     finder.stop()
     await this.#rpc.stop()
@@ -116,9 +126,32 @@ export class Validator {
     await network.start()
     finder.start(peers)
     this.#isRunning = true
-    this.#shard.start()
+    this.#startShard()
     await this.#rpc.start()
     await this.#faults.start()
+  }
+
+  #startShard(): void {
+    this.#shard.start()
+    void this.#shard.joined.then(() => this.#onFetched())
+  }
+
+  #onFetched(): void {
+    // Its ledger may be large, and must be gone before the next one is read.
+    if (!this.#shard.isStandby) this.#joined.resolve()
+    else if (this.#isRunning) this.#replacing = this.#replaceShard().catch(this.#services.onFatal)
+  }
+
+  /** What was fetched is on disk, and a new runtime goes on from there as after a crash. */
+  async #replaceShard(): Promise<void> {
+    this.#shard.stopIntake()
+    await this.#shard.close()
+    this.#shard = await ShardRuntime.open(this.#setup, this.#services)
+    this.#services.metrics.watchShard(this.#shard.watched)
+    await this.#shard.catchUp()
+    this.#startShard()
+    this.#useFrames(this.#shard.frames)
+    this.#rpc.use(this.#shard.api)
   }
 }
 

@@ -79,6 +79,7 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
       pack: () => setImmediate(() => queue.onBatchLogged(digestOf(++sequence), null)),
       capacity: () => 8,
       blockDueAtMs: () => 0,
+      drain: () => undefined,
       executedHeight: () => 0,
       checkNonce: () => 'fresh',
       observe: { checked: () => undefined },

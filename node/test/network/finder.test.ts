@@ -62,7 +62,8 @@ async function start(seat: Seat) {
   const events = new EventEmitter()
   const forwarder = new Forwarder(routingOptionsOf(setupOf(seat)))
   const { network, finder } = createNetwork(setupOf(seat), nullLinkShaper)
-  routeFrames({ network, finder }, seat.shard, {
+  routeFrames({ network, finder }, setupOf(seat), {
+    isStandby: () => false,
     isHeard: () => true,
     message: () => assert.fail('nobody votes'),
     bundle: (from, bundle) => events.emit('bundle', `${bundle.header.shard}/${from}`),

@@ -225,6 +225,7 @@ test('every method answers what the table of methods says, and no field more', a
     shardnet_getTransaction: { id: lock },
     shardnet_getDeal: { id: deal },
     shardnet_getBlock: { height },
+    shardnet_fetchState: { successor: '00'.repeat(32), request: '000000000000000100' },
     shardnet_getCertificate: { height },
   }
   for (const [method, { result }] of Object.entries(rpcMethods)) {

@@ -6,12 +6,13 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import type { Seat } from '@shardnet/protocol/wire'
-import { createGenesis, formatGenesis } from '../../src/config/genesis.ts'
+import { createGenesis, formatGenesis, networkIdOf } from '../../src/config/genesis.ts'
 import type { Genesis } from '../../src/config/genesis-document.ts'
 import { ensureAccountTable } from '../../src/config/accounts.ts'
 import { formatAddressBook, type NodeConfigInput } from '../../src/config/node-config.ts'
 import { programFile } from '../../src/config/program-file.ts'
 import type { ProtocolParameters } from '../../src/config/protocol-parameters.ts'
+import type { Secret } from '../../src/config/secret.ts'
 import { createRootSecret, saveValidatorKeys } from '../../src/config/validator-keys.ts'
 import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
 
@@ -22,6 +23,8 @@ export interface TestnetOptions {
   readonly validatorsPerShard: number
   readonly accountsPerShard?: number
   readonly protocol?: Partial<ProtocolParameters>
+  /** Makes it a successor, with the accounts of that network. */
+  readonly predecessor?: ProcessTestnet
 }
 
 export interface TestValidator extends Seat {
@@ -38,12 +41,14 @@ export class ProcessTestnet {
   readonly genesisFile: string
   readonly accountsFile: string
   readonly accountTable: Uint8Array
+  readonly rootSecret: Secret
   readonly seats: readonly TestValidator[]
 
   private constructor(parts: {
     folder: string
     genesis: Genesis
     table: { file: string; bytes: Uint8Array }
+    rootSecret: Secret
     seats: TestValidator[]
   }) {
     this.folder = parts.folder
@@ -51,26 +56,29 @@ export class ProcessTestnet {
     this.genesisFile = join(parts.folder, 'genesis.json')
     this.accountsFile = parts.table.file
     this.accountTable = parts.table.bytes
+    this.rootSecret = parts.rootSecret
     this.seats = parts.seats
   }
 
   static async create(parent: string, options: TestnetOptions): Promise<ProcessTestnet> {
-    const { shards, validatorsPerShard, accountsPerShard = 200, protocol = {} } = options
+    const { shards, validatorsPerShard, accountsPerShard: perShard = 200, protocol = {} } = options
     await mkdir(parent, { recursive: true })
     const folder = await mkdtemp(join(parent, 'testnet-'))
-    const kernel = SignatureKernel.load()
-    const plan = { seed: 'test', shards, perShard: accountsPerShard }
-    const table = await ensureAccountTable(join(folder, 'accounts'), plan, (seeds) =>
-      kernel.derivePublicKeys(seeds),
-    )
+    const { predecessor } = options
+    const table = await accountsOf(folder, predecessor?.genesis.accounts ?? { shards, perShard })
+    const rootSecret = createRootSecret()
     const { genesis, keys } = createGenesis({
       seed: 'test',
       shards,
       validatorsPerShard,
       protocol,
-      accounts: { perShard: accountsPerShard, balance: '1000000', tableHash: table.hash },
-      rootSecret: createRootSecret(),
+      accounts: table.accounts,
+      rootSecret,
+      ...(predecessor && { predecessor: networkIdOf(predecessor.genesis) }),
     })
+    const origin = predecessor
+      ? { predecessorFile: await predecessor.#writeHttpBook(folder) }
+      : { accountsFile: table.file }
     await writeFile(join(folder, 'genesis.json'), formatGenesis(genesis))
     const ports = await freePorts(2 * shards * validatorsPerShard)
     const places = keys
@@ -94,31 +102,31 @@ export class ProcessTestnet {
           validator,
           dataDirectory: 'data',
           genesisFile: '../../genesis.json',
-          accountsFile: table.file,
+          ...origin,
           keyFile: 'validator.key',
           peersFile: '../../peers.json',
           listen: { p2p: `127.0.0.1:${p2p}`, http: `127.0.0.1:${http}` },
         }
-        await writeFile(join(home, 'config.json'), JSON.stringify(config))
         const configFile = join(home, 'config.json')
-        return {
-          shard,
-          validator,
-          http: `127.0.0.1:${http}`,
-          configFile,
-          dataDirectory: join(home, 'data'),
-          child: null,
-        }
+        await writeFile(configFile, JSON.stringify(config))
+        const own = { http: config.listen.http, dataDirectory: join(home, 'data') }
+        return { shard, validator, ...own, configFile, child: null }
       }),
     )
-    const testnet = new ProcessTestnet({
-      folder,
-      genesis,
-      table: { file: table.file, bytes: readFileSync(table.file) },
-      seats,
-    })
+    const testnet = new ProcessTestnet({ folder, genesis, table, rootSecret, seats })
     await testnet.#initialise()
     return testnet
+  }
+
+  async #writeHttpBook(folder: string): Promise<string> {
+    const file = join(folder, 'predecessor.json')
+    const book = this.seats.map(({ shard, validator, http }) => ({
+      shard,
+      validator,
+      address: http,
+    }))
+    await writeFile(file, formatAddressBook(book))
+    return file
   }
 
   async #initialise(): Promise<void> {
@@ -196,6 +204,18 @@ export class ProcessTestnet {
     await Promise.all(this.seats.map((seat) => this.kill(seat)))
     if (!keep) await rm(this.folder, { recursive: true, force: true })
   }
+}
+
+async function accountsOf(
+  folder: string,
+  { shards, perShard }: { shards: number; perShard: number },
+) {
+  const { file, hash, table } = await ensureAccountTable(
+    join(folder, 'accounts'),
+    { seed: 'test', shards, perShard },
+    (seeds) => SignatureKernel.load().derivePublicKeys(seeds),
+  )
+  return { file, bytes: table, accounts: { shards, perShard, balance: '1000000', tableHash: hash } }
 }
 
 /** Asks a validator over JSON-RPC; the result as parsed JSON. */

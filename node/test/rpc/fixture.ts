@@ -40,6 +40,7 @@ const nothing = Object.fromEntries(
 /** A validator that does what the test says. */
 export class FakeApi implements ValidatorApi {
   joining = (): string | null => null
+  awaitOffer = (_successor: string, _waitMs: number): Promise<void> => Promise.resolve()
   readonly identity = {
     networkId: NETWORK_ID,
     shard: 1,

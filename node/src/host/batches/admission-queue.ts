@@ -10,20 +10,23 @@ import {
   arenaOf,
   amountAt,
   checkForm,
+  isStopped,
   offsetOf,
   transactionLengthAt,
   type Arena,
+  type Drain,
   type FormRules,
 } from '@shardnet/protocol/wire'
 import { rowHashing } from '../row-hashing.ts'
-import type { Submission, SubmitAnswer } from '../rpc/validator-api.ts'
+import type { Submission, SubmitAnswer, SubmitListener } from '../rpc/validator-api.ts'
 import type { SignaturePool } from '../signatures/signature-pool.ts'
 import { AdmissionLimit } from './admission-limit.ts'
 import type { CheckCapacity } from './check-queue.ts'
+import { isOwnerRequest, OwnerRequests } from './owner-requests.ts'
 import { BatchPacker, type PackedBatch } from './packed-batch.ts'
 import { PendingNonces } from './pending-nonces.ts'
 import { SignatureCheck } from './signature-check.ts'
-import { byteLengthOf, copyRuns, placesOf, type Unchecked } from './unchecked.ts'
+import { isNextOf, keptOf, placesOf, type Unchecked } from './unchecked.ts'
 
 /** Growth of the age at which a batch leaves, for each of our batches that is under way. */
 const AGE_GROWTH = 1.5
@@ -46,6 +49,8 @@ export interface AdmissionPorts {
    */
   blockDueAtMs(): number
   executedHeight(): number
+  /** Of the executed ledger. */
+  drain(): Drain | undefined
   /**
    * The state of a nonce in the executed ledger, for the payer whose address is at `offset`; null
    * for an unknown account.
@@ -80,6 +85,7 @@ export class AdmissionQueue {
   readonly #ports: AdmissionPorts
   readonly #nonces = new PendingNonces()
   readonly #payers = new PayerAddresses(rowHashing.hashRows)
+  readonly #requests: OwnerRequests
   readonly #check: SignatureCheck
   readonly #packer: BatchPacker
   readonly #limit: AdmissionLimit
@@ -89,7 +95,7 @@ export class AdmissionQueue {
   /** When the block was due that our last batch was for. */
   #packedForMs = 0
   #ageTimer: NodeJS.Timeout | null = null
-  /** Full batches that wait for the replica's capacity, in order. */
+  /** Full batches that wait for the replica's capacity, in order; the owner's come first. */
   readonly #sealed: PackedBatch[] = []
   /** Handed to the replica, not yet on disk, in order. */
   readonly #unlogged: PackedBatch[] = []
@@ -100,6 +106,7 @@ export class AdmissionQueue {
   constructor(options: AdmissionOptions, ports: AdmissionPorts) {
     this.#options = options
     this.#ports = ports
+    this.#requests = new OwnerRequests(options.networkId)
     this.#packer = new BatchPacker(options.batchBytesMax)
     this.#limit = new AdmissionLimit(options.pendingTransactionsMax)
     this.#check = new SignatureCheck(bytesOfHash(options.networkId), {
@@ -137,19 +144,30 @@ export class AdmissionQueue {
     const { queue } = this.#check
     const arena = arenaOf(bytes)
     let capacity = this.#isClosed ? 0 : queue.capacityFor(client, this.#capacity())
+    // A stopped shard stores nothing, and BUSY would make the client come back.
+    if (!this.#isClosed && isStopped(this.#ports.drain())) capacity = Infinity
     if (capacity > 0) this.#payers.read(arena)
+    // One for each submission: its signature is checked on this thread.
+    let mayRequest = !this.#isClosed
     const taken: Unchecked[] = []
     let run: (Unchecked & { count: number }) | null = null
     let start = 0
     let index = 0
-    for (; index < count && capacity > 0; index++) {
+    for (; index < count; index++) {
+      const isRequest = isOwnerRequest(bytes, start)
+      if (isRequest ? !mayRequest : capacity <= 0) break
       const length = transactionLengthAt(arena, start)
       const reference = (firstReference + index) >>> 0
-      const refusal = this.#refusalOf(arena, start, index)
+      const refusal = isRequest
+        ? this.#takeRequest(bytes.subarray(start, start + length), listener, reference)
+        : this.#refusalOf(arena, start, index)
+      if (isRequest) mayRequest = false
       if (refusal !== null) listener.onRefused(reference, refusal)
-      else if (run !== null && isNextOf(run, reference, length)) run.count++
-      else taken.push((run = { submission, reference, start, length, count: 1 }))
-      if (refusal === null) capacity -= placesOf(length)
+      else if (!isRequest) {
+        if (run !== null && isNextOf(run, reference, length)) run.count++
+        else taken.push((run = { submission, reference, start, length, count: 1 }))
+        capacity -= placesOf(length)
+      }
       start += length
     }
     for (const kept of keptOf(submission, taken)) queue.add(kept)
@@ -180,7 +198,8 @@ export class AdmissionQueue {
     this.#logged.delete(digest)
     const arena = arenaOf(packed.body)
     for (let index = 0, start = 0; index < packed.count; index++) {
-      if (results[index] === resultCode.ahead) this.#repack(arena, start)
+      if (isOwnerRequest(packed.body, start)) this.#requests.release(packed.body)
+      else if (results[index] === resultCode.ahead) this.#repack(arena, start)
       else this.#nonces.release(arena.view, start)
       start += transactionLengthAt(arena, start)
     }
@@ -194,6 +213,7 @@ export class AdmissionQueue {
    */
   tryPack(): void {
     if (this.#isClosed) return
+    if (isStopped(this.#ports.drain())) this.#refuseWaiting()
     for (
       let packed = this.#sealed[0];
       packed !== undefined && this.#ports.capacity() > 0;
@@ -250,6 +270,7 @@ export class AdmissionQueue {
   #refusalOf(arena: Arena, offset: number, index: number): RefusalCode | null {
     const form = checkForm(arena, offset, this.#options.rules)
     if (typeof form === 'string') return refusalCode[form]
+    if (isStopped(this.#ports.drain())) return refusalCode.RESHARDING
     // The genesis makes every transfer fit a batch, but a lock may be 652 bytes longer.
     if (form > this.#options.batchBytesMax) return refusalCode.TOO_LARGE
     const validUntil = arena.view.getUint32(offset + offsetOf.validUntil)
@@ -262,6 +283,35 @@ export class AdmissionQueue {
     if (state === 'used') return refusalCode.NONCE_USED
     if (state === 'ahead') return refusalCode.NONCE_AHEAD
     return this.#nonces.isTaken(arena.view, offset) ? refusalCode.NONCE_TAKEN : null
+  }
+
+  /** A request gets a batch of its own, which is the next to leave. */
+  #takeRequest(bytes: Uint8Array, listener: SubmitListener, reference: number): RefusalCode | null {
+    const form = checkForm(arenaOf(bytes), 0, this.#options.rules)
+    if (typeof form === 'string') return refusalCode[form]
+    const refusal = this.#requests.take(bytes, this.#ports.drain())
+    if (refusal !== null) return refusal
+    const awaited = [{ listener, reference, count: 1, places: 0 }]
+    const packed = { body: new Uint8Array(bytes), count: 1, awaited, packedAtMs: performance.now() }
+    const behind = this.#sealed.findLastIndex(({ body }) => isOwnerRequest(body, 0))
+    this.#sealed.splice(behind + 1, 0, packed)
+    this.#checked += 1
+    this.tryPack()
+    return null
+  }
+
+  /** What waits in a stopped shard would only end STOPPED, in blocks that the drain waits for. */
+  #refuseWaiting(): void {
+    if (this.#packer.count > 0) this.#sealed.push(this.#packer.take(performance.now()))
+    const requests = this.#sealed.findLastIndex(({ body }) => isOwnerRequest(body, 0)) + 1
+    for (const packed of this.#sealed.splice(requests)) {
+      const arena = arenaOf(packed.body)
+      for (let at = 0; at < packed.body.length; at += transactionLengthAt(arena, at))
+        this.#nonces.release(arena.view, at)
+      this.#leave(packed)
+      for (const { listener, reference, count } of packed.awaited)
+        for (let i = 0; i < count; i++) listener.onRefused(reference + i, refusalCode.RESHARDING)
+    }
   }
 
   /** Packs a run; what does not fit begins the next batch. */
@@ -284,12 +334,17 @@ export class AdmissionQueue {
     if (this.#packer.freeBytes < bytes) this.#sealed.push(this.#packer.take(nowMs))
   }
 
-  #hand(packed: PackedBatch): void {
-    const { body, count, awaited } = packed
+  /** Frees the capacity that a batch took; returns how many of its transactions took some. */
+  #leave({ awaited }: PackedBatch): number {
     const left = awaited.reduce((sum, each) => sum + each.count, 0)
     for (const { places } of awaited) this.#placesChecked -= places
     this.#checked -= left
-    this.#limit.onLeft(left, performance.now())
+    return left
+  }
+
+  #hand(packed: PackedBatch): void {
+    const { body, count } = packed
+    this.#limit.onLeft(this.#leave(packed), performance.now())
     this.#unlogged.push(packed)
     this.#ports.pack({ body, bodyHash: hash('sha256', body, 'hex') as Hash, count })
   }
@@ -301,22 +356,4 @@ export class AdmissionQueue {
     this.#makeSpace(length, nowMs)
     this.#packer.add(arena.bytes.subarray(offset, offset + length), null, nowMs)
   }
-}
-
-function isNextOf(run: Unchecked, reference: number, length: number): boolean {
-  return run.length === length && run.reference + run.count === reference
-}
-
-/** What was refused does not stay in memory for the sake of a transaction beside it. */
-function keptOf(submission: Submission, taken: readonly Unchecked[]): readonly Unchecked[] {
-  const byteLength = byteLengthOf(taken)
-  if (byteLength === submission.bytes.length) return taken
-  const kept = { ...submission, bytes: new Uint8Array(byteLength) }
-  copyRuns(taken, kept.bytes)
-  let end = 0
-  return taken.map(({ reference, length, count }) => {
-    const start = end
-    end += count * length
-    return { submission: kept, reference, start, length, count }
-  })
 }

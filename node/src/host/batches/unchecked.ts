@@ -49,3 +49,21 @@ export function copyRuns(runs: readonly Unchecked[], to: Uint8Array): void {
     offset += count * length
   }
 }
+
+export function isNextOf(run: Unchecked, reference: number, length: number): boolean {
+  return run.length === length && run.reference + run.count === reference
+}
+
+/** What was refused does not stay in memory for the sake of a transaction beside it. */
+export function keptOf(submission: Submission, taken: readonly Unchecked[]): readonly Unchecked[] {
+  const byteLength = byteLengthOf(taken)
+  if (byteLength === submission.bytes.length) return taken
+  const kept = { ...submission, bytes: new Uint8Array(byteLength) }
+  copyRuns(taken, kept.bytes)
+  let end = 0
+  return taken.map(({ reference, length, count }) => {
+    const start = end
+    end += count * length
+    return { submission: kept, reference, start, length, count }
+  })
+}

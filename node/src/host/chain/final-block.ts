@@ -7,7 +7,13 @@ import type {
   Ledger,
 } from '@shardnet/protocol/ledger'
 import { must, ByteWriter, type Hash } from '@shardnet/protocol/primitives'
-import { writeCommitEvent, type ImportBundle, isWithoutTrace } from '@shardnet/protocol/wire'
+import {
+  writeCommitEvent,
+  type ImportBundle,
+  isStopped,
+  isWithoutTrace,
+  resultCode,
+} from '@shardnet/protocol/wire'
 import type { CommitNotice } from '../rpc/validator-api.ts'
 import type { BodyCache } from './body-cache.ts'
 import type { ChainIndex } from './chain-index.ts'
@@ -76,16 +82,20 @@ export function executeFinal(
   return { executed, notice: { height: block.height, blockHash: block.hash, event, digest } }
 }
 
-/** The replica's input for an executed block. */
+/**
+ * The replica's input for an executed block. No author answers for STOPPED, which it could not
+ * foresee, nor for what a stopped shard orders: each member has its own copy of the owner's request.
+ */
 export function executedInputOf({
   height,
   roots,
   event,
 }: ExecutedBlock): Extract<Input, { kind: 'executed' }> {
+  const isIdle = (code: number) => code !== resultCode.stopped && isWithoutTrace(code)
   const batches = event.batches.map(({ author, results }) => ({
     author,
     count: results.length,
-    idleCount: results.filter(isWithoutTrace).length,
+    idleCount: isStopped(roots.drain) ? 0 : results.filter(isIdle).length,
   }))
   return { kind: 'executed', height, roots, batches }
 }

@@ -1,11 +1,10 @@
 import { performance } from 'node:perf_hooks'
 import { crc32 } from 'node:zlib'
 import { Recovery, trustOf, type Replica, type ReplicaOptions } from '@shardnet/protocol/consensus'
-import { Ledger, ACCOUNTS_MAX, type LedgerParameters } from '@shardnet/protocol/ledger'
 import { LogError, REMEDY } from '@shardnet/protocol/log'
 import { must } from '@shardnet/protocol/primitives'
 import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol/wire'
-import { balanceOf, committeesOf, GENESIS_EPOCH } from '../../config/genesis.ts'
+import { committeesOf, GENESIS_EPOCH } from '../../config/genesis.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import { erasureCoder } from '../crypto/erasure-coder.ts'
@@ -18,13 +17,14 @@ import {
   type LogOptions,
   type OpenedLog,
 } from '../log/write-ahead-log.ts'
-import { releaseBytes } from '../release-bytes.ts'
+import type { Inherited } from '../resharding/inheritance-files.ts'
 import { rowHashing } from '../row-hashing.ts'
 import { Retention } from '../snapshot/retention.ts'
 import { SnapshotFolder } from '../snapshot/snapshot-folder.ts'
 import type { Snapshots } from '../snapshot/snapshot-manager.ts'
-import { tableHash } from '../table-hash.ts'
 import { ChainIndex } from './chain-index.ts'
+import { loadFundedState, loadInheritedState } from './first-state.ts'
+import { ledgerParametersOf } from './ledger-parameters.ts'
 import { LogReplay } from './log-replay.ts'
 import { openState, type OpenedState } from './opened-state.ts'
 
@@ -34,6 +34,8 @@ export interface OpenedChain extends OpenedState {
   readonly index: ChainIndex
   readonly snapshots: Snapshots
   readonly replica: Replica
+  /** What this validator took from the predecessor; null if nothing. */
+  readonly inherited: Inherited | null
   /** Reports to the replica, before it starts, that a block of the log was executed. */
   noteExecuted(height: number, roots: Roots): void
   readonly summary: {
@@ -59,29 +61,38 @@ export async function openChain(
   let retention: Retention | null = null
   const budget = { diskBytesMax, otherBytes: () => retention?.bytesUsed ?? 0 }
   const folder = new SnapshotFolder(folders.snapshot)
-  // In a list that is emptied: it may be large, and the functions made here live on.
-  const genesis = [await loadGenesisLedger(setup)]
+  const isSuccessor = setup.genesis.predecessor !== undefined
+  // A wrong table of accounts leaves no folder behind; an inheritance is read under the log's lock.
+  const funded = isSuccessor ? null : await loadFundedState(setup)
   const opened = await openLog({ directory: folders.log, networkId, ...budget, onSync }, folder)
-  const options = replicaOptionsOf(setup, must(genesis[0], 'a genesis').roots)
+  const first = funded ?? (await loadInheritedState(setup, warn))
+  const options = replicaOptionsOf(setup, first.roots)
   const recovery = new Recovery(options, [])
   const { index, summary, join } = await replayLog(opened, recovery, folders.log)
-  const context = { parameters: parametersOf(setup), trust: trustOf(options), checksum: crc32 }
+  const context = {
+    parameters: ledgerParametersOf(setup),
+    trust: trustOf(options),
+    checksum: crc32,
+  }
   const store = { directory: folders.state, networkId, shard }
   const files = await folder
     .open()
     .catch((error: unknown) => Promise.reject(asLogError(error, folder.path)))
-  if (files.length > 0) genesis.pop()
-  const takeGenesis = async () => genesis.pop() ?? (await loadGenesisLedger(setup))
-  const state = await openState({ index, store, folder, context, genesis: takeGenesis, join, warn })
-  genesis.pop()
+  if (files.length > 0) first.drop()
+  const genesis = () => first.take()
+  const state = await openState({ index, store, folder, context, genesis, isSuccessor, join, warn })
+  // The functions made here live on.
+  first.drop()
   const { log } = opened
   const freeBytes = () => freeBytesOf(folder.path)
-  retention = new Retention({ context, index, log, diskBytesMax, freeBytes }, await folder.open())
+  const rules = { context, index, log, diskBytesMax, freeBytes, isSuccessor }
+  retention = new Retention(rules, await folder.open())
   const noteExecuted = (height: number, roots: Roots) => recovery.executed(height, roots)
   for (const { height, roots } of [...state.roots.entries, state.ledger])
     noteExecuted(height, roots)
   const snapshots = { context, folder, retention, log }
-  return { ...state, log, index, snapshots, replica: recovery.finish(), noteExecuted, summary }
+  const [replica, { inherited }] = [recovery.finish(), first]
+  return { ...state, log, index, snapshots, replica, inherited, noteExecuted, summary }
 }
 
 /**
@@ -132,29 +143,11 @@ function replicaOptionsOf(
     committees: committeesOf(genesis),
     self: config.validator,
     genesisRoots,
+    isSuccessor: genesis.predecessor !== undefined,
     batchBytesMax: genesis.protocol.batchBytesMax,
     timing: genesis.protocol,
     epochLimits: genesis.protocol,
     crypto: withProvenKeys(createCrypto(keys), provenKeys),
     coder: erasureCoder,
   }
-}
-
-function parametersOf({ config, genesis, networkId }: NodeSetup): LedgerParameters {
-  return {
-    networkId,
-    shard: config.shard,
-    shards: genesis.shards,
-    outboxWindow: genesis.protocol.outboxWindow,
-    accountsMax: ACCOUNTS_MAX,
-    hashRows: rowHashing.hashRows,
-  }
-}
-
-/** The ledger before the first block. */
-async function loadGenesisLedger(setup: NodeSetup): Promise<Ledger> {
-  const accounts = await setup.loadAccounts()
-  const ledger = Ledger.genesis(parametersOf(setup), accounts, balanceOf(setup.genesis), tableHash)
-  releaseBytes(accounts)
-  return ledger
 }

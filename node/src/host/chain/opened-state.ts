@@ -31,7 +31,10 @@ export interface StateOptions {
   readonly store: StateStoreOptions
   readonly folder: SnapshotFolder
   readonly context: SnapshotContext
-  genesis(): Promise<Ledger>
+  /** The ledger at height 0; null when a successor's validator does not have it. */
+  genesis(): Promise<Ledger | null>
+  /** An inherited ledger counts as stored, like that of a snapshot. */
+  readonly isSuccessor?: boolean
   /** Continues the log in the epoch of a snapshot that is ahead of it. */
   join(start: EpochStart): Promise<void>
   warn(sentence: string): void
@@ -55,8 +58,17 @@ export async function openState(options: StateOptions): Promise<OpenedState> {
     const histories = { roots: new RootsHistory(), events: new EventHistory(), notices: [] }
     return { store: await emptied(store, options.store), hasState, ledger, ...histories }
   }
+  const filled = async (ledger: Ledger): Promise<OpenedState> => {
+    const state = await anew(ledger)
+    await state.store.fill(ledger.height, ledger.allEntries())
+    return state
+  }
   for (const source of stateSourcesOf(index, store?.height ?? null, files)) {
-    if (source.kind === 'genesis') return anew(await options.genesis())
+    if (source.kind === 'genesis') {
+      const ledger = await options.genesis()
+      if (ledger === null) continue
+      return options.isSuccessor === true ? filled(ledger) : anew(ledger)
+    }
     if (source.kind === 'checkpoint') {
       const state = await loadCheckpoint(must(store, 'a height is stored'), context).catch(
         nullIfDamaged,
@@ -71,9 +83,7 @@ export async function openState(options: StateOptions): Promise<OpenedState> {
     const restored = await loadSnapshot(file, options)
     if (restored === null) continue
     if (source.isAhead) await options.join(restored.start)
-    const state = await anew(restored.ledger)
-    await state.store.fill(restored.ledger.height, restored.ledger.allEntries())
-    return state
+    return filled(restored.ledger)
   }
   return anew(Ledger.genesis(context.parameters, new Uint8Array(0), 0, tableHash), false)
 }

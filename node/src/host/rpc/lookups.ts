@@ -13,6 +13,7 @@ import {
 import type { ChainReader } from '../chain/chain-reader.ts'
 import type { DecisionCache } from '../chain/decision-cache.ts'
 import type { ReceiptCache } from '../chain/receipt-cache.ts'
+import { drainView } from '../resharding/drain-status.ts'
 import { canonicalText, proofLookups } from './proof-lookups.ts'
 import type { Lookups, PeerAnswer, ValidatorIdentity, ValidatorStatus } from './validator-api.ts'
 import { WrongShardError } from './wrong-shard-error.ts'
@@ -28,6 +29,9 @@ export interface LookupSources {
   readonly reader: ChainReader
   readonly receipts: ReceiptCache
   readonly decisions: DecisionCache
+  readonly snapshots: {
+    answerSuccessor(successor: string, request: Uint8Array): Promise<Uint8Array | null>
+  }
 }
 
 /**
@@ -47,6 +51,11 @@ export function lookupsOf(sources: LookupSources): Lookups {
     ...transactionLookups(receipts, decisions),
     ...dealLookups(identity, decisions),
     ...blockLookups(reader),
+    shardnet_fetchState: async ({ successor, request }) => {
+      const bytes = await sources.snapshots.answerSuccessor(successor, request)
+      const { shard, validator } = identity
+      return () => ({ networkId, shard, validator, state: bytes && textOf(bytes, 'base64') })
+    },
   }
 }
 
@@ -90,7 +99,7 @@ function transactionLookups(receipts: ReceiptCache, decisions: DecisionCache) {
         result: resultNameOf(result),
         read: read && hexOf(read),
         deal: deal && { id: hexOf(deal), decision: decisions.find(deal)?.decision ?? null },
-        receipt: receipt && longHexOf(encodeTransactionProof(receipt)),
+        receipt: receipt && textOf(encodeTransactionProof(receipt), 'hex'),
       })
     },
   } satisfies Partial<Lookups>
@@ -137,7 +146,11 @@ function proposalView({ header, body, signature, parentCertificate }: Proposal) 
   const { height, roots } = header.executed
   return {
     ...header,
-    executed: { height, ...roots },
+    executed: {
+      height,
+      ...roots,
+      drain: roots.drain === undefined ? null : drainView(roots.drain),
+    },
     imports: body.imports,
     batches: body.batches,
     mark: body.mark?.kind === 'filler' ? null : (body.mark ?? null),
@@ -162,7 +175,7 @@ function certificateView(
   }
 }
 
-/** As `hexOf`, which is made for short texts; a receipt holds a whole batch. */
-function longHexOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')
+/** `hexOf` is made for short texts; a receipt holds a whole batch. */
+function textOf(bytes: Uint8Array, encoding: 'hex' | 'base64'): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(encoding)
 }

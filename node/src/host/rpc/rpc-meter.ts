@@ -5,7 +5,8 @@ import type { DisconnectReason } from './client-guard.ts'
 
 /** What the RPC server counts. */
 export interface RpcMeter {
-  called(outcome: 'ok' | 'error' | 'refused' | 'full', seconds: number): void
+  /** @param seconds null for a call that may wait because its client asked for that. */
+  called(outcome: 'ok' | 'error' | 'refused' | 'full', seconds: number | null): void
   submitted(count: number): void
   refused(code: RefusalName): void
   busy(count: number): void
@@ -18,7 +19,7 @@ export function rpcMeterOf({ handles }: Metrics<NodeCatalogue>): RpcMeter {
   return {
     called(outcome, seconds) {
       handles.rpcRequests.inc({ outcome })
-      handles.rpcSeconds.observe(seconds)
+      if (seconds !== null) handles.rpcSeconds.observe(seconds)
     },
     submitted: (count) => handles.submitted.add(count),
     refused: (code) => handles.refused.inc({ code }),

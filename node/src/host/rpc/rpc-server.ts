@@ -59,28 +59,22 @@ export class RpcServer {
   readonly #scrape: CachedValue<Promise<string>>
   readonly #http: Server
   readonly #connections: Connections
-  readonly #webSockets: WebSockets
+  #api: ValidatorApi
+  #webSockets: WebSockets
 
   constructor(options: RpcServerOptions) {
     this.#options = options
+    this.#api = options.api
     const limits = limitsOf(options.limits)
     this.#limits = limits
     this.#meter = rpcMeterOf(options.metrics)
-    this.#live = new LivePage(() => options.api.live())
+    this.#live = new LivePage(() => this.#api.live())
     this.#scrape = new CachedValue(() => options.metrics.render())
     this.#connections = new Connections(limits, (socket) => {
       this.#meter.disconnected('tooMany')
       socket.destroy()
     })
-    this.#webSockets = new WebSockets({
-      api: options.api,
-      meter: this.#meter,
-      limits,
-      messages: this.#messages,
-      reads: this.#notices,
-      dispatchFor: (client) => this.#dispatchFor(client),
-      onError: options.onError,
-    })
+    this.#webSockets = this.#createWebSockets()
     this.#http = this.#createHttp()
     options.metrics.onScrape(() => this.#countConnections())
   }
@@ -103,6 +97,13 @@ export class RpcServer {
     })
   }
 
+  /** Serves another API on the same port. WebSockets are closed: their events would have a gap. */
+  use(api: ValidatorApi): void {
+    this.#webSockets.stop()
+    this.#api = api
+    this.#webSockets = this.#createWebSockets()
+  }
+
   /** Hangs up on everybody and closes the port. */
   async stop(): Promise<void> {
     this.#webSockets.stop()
@@ -110,6 +111,18 @@ export class RpcServer {
     this.#http.closeAllConnections()
     this.#connections.stop()
     await closed
+  }
+
+  #createWebSockets(): WebSockets {
+    return new WebSockets({
+      api: this.#api,
+      meter: this.#meter,
+      limits: this.#limits,
+      messages: this.#messages,
+      reads: this.#notices,
+      dispatchFor: (client) => this.#dispatchFor(client),
+      onError: this.#options.onError,
+    })
   }
 
   #createHttp(): Server {
@@ -140,7 +153,7 @@ export class RpcServer {
       return
     }
     const parts = {
-      api: this.#options.api,
+      api: this.#api,
       live: this.#live,
       limits: this.#limits,
       renderMetrics: () => this.#scrape.get(),
@@ -180,7 +193,7 @@ export class RpcServer {
   #dispatchFor(client: ClientConnection): RpcDispatch {
     const dispatch = createDispatch(
       {
-        api: this.#options.api,
+        api: this.#api,
         meter: this.#meter,
         reads: this.#lookups,
         acknowledgeTimeoutMs: this.#limits.acknowledgeTimeoutMs,
@@ -193,7 +206,8 @@ export class RpcServer {
         this.#options.onError(error)
         return { kind: 'error', code: rpcErrorCode.internal, message: 'internal error' }
       })
-      this.#meter.called(outcomeOf(result), (performance.now() - startedMs) / 1000)
+      const seconds = (performance.now() - startedMs) / 1000
+      this.#meter.called(outcomeOf(result), method === 'shardnet_fetchState' ? null : seconds)
       return result
     }
   }

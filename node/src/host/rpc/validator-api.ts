@@ -102,9 +102,11 @@ export type Unsubscribe = () => void
 export interface ValidatorApi {
   readonly identity: ValidatorIdentity
   status(): ValidatorStatus
-  /** How far a join is, as a sentence; null without one. */
+  /** How far a join or a standby is, as a sentence; null without one. */
   joining(): string | null
   submit(submission: Submission): SubmitAnswer
+  /** Resolves when `shardnet_fetchState` has a snapshot for this successor, or after `waitMs`. */
+  awaitOffer(successor: string, waitMs: number): Promise<void>
   readonly lookups: Lookups
   /** What the live page shows. */
   live(): LiveReading

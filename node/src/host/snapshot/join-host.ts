@@ -30,6 +30,11 @@ export class JoinHost {
     this.#ports = ports
   }
 
+  /** The share of the state that is here, 0 to 1. */
+  get progress(): number {
+    return this.#join.progress
+  }
+
   /** For `/readyz` and the live page. */
   get sentence(): string {
     return `joining: ${Math.floor(100 * this.#join.progress)} % of the state`

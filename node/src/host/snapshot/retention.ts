@@ -5,7 +5,7 @@ import {
   type SnapshotContext,
   type SnapshotDraft,
 } from '@shardnet/protocol/snapshot'
-import type { Proposal } from '@shardnet/protocol/wire'
+import { isLastRound, type Proposal } from '@shardnet/protocol/wire'
 import type { ChainIndex } from '../chain/chain-index.ts'
 
 /** A durable snapshot: the state that an epoch begins with. */
@@ -37,6 +37,8 @@ export interface RetentionOptions {
   readonly diskBytesMax: number
   /** What the file system has free now; without it only the budget counts. */
   readonly freeBytes?: () => number
+  /** Whether the network began with the ledger of a predecessor. */
+  readonly isSuccessor?: boolean
   /** In place of `PARTS_MAX`. */
   readonly partsMax?: number
 }
@@ -79,9 +81,17 @@ export class Retention {
     return this.#files
   }
 
-  /** Of all snapshots, with the one that is being written. */
+  /** Of the snapshots that count against the budget, with the one that is being written. */
   get bytesUsed(): number {
-    return this.#files.reduce((sum, { bytes }) => sum + bytes, this.#writing?.bytesMax ?? 0)
+    const writing = this.#writing && { epoch: this.#writing.epoch, bytes: this.#writing.bytesMax }
+    return [...this.#files, ...(writing ? [writing] : [])]
+      .filter(({ epoch }) => !this.#isAwaited(epoch))
+      .reduce((sum, { bytes }) => sum + bytes, 0)
+  }
+
+  /** Whether a resharding waits for a snapshot that is not durable yet; run `steps` until it is. */
+  get isOwing(): boolean {
+    return [this.#frozen, this.#writing].some((due) => due !== null && this.#isAwaited(due.epoch))
   }
 
   /**
@@ -109,25 +119,56 @@ export class Retention {
   /**
    * What can be done now. One run at a time; run it when a start has executed its log, after an
    * epoch end was executed, an epoch start logged, and a join. A run that is left early gives its
-   * snapshot up.
+   * snapshot up, unless a resharding waits for it.
    */
   *steps(): Generator<DiskStep, void, void> {
     for (;;) {
       yield* this.#prune()
-      const isJoined = this.#joined !== null
-      const draft = this.#joined ?? this.#takeFrozen()
+      const joined = this.#joined
       this.#joined = null
-      if (draft === null) return
       // A join frees the whole log before it.
-      if (isJoined || draft.bytesMax <= this.#capacityBytes()) yield* this.#save(draft)
-      else yield { kind: 'overBudget', epoch: draft.epoch, bytes: draft.bytesMax }
+      if (joined !== null) yield* this.#save(joined)
+      else if (!(yield* this.#saveFrozen())) return
     }
   }
 
-  #capacityBytes(): number {
+  /** False when this run has nothing more to write. */
+  *#saveFrozen(): Generator<DiskStep, boolean, void> {
+    const frozen = this.#frozen
+    const draft = this.#takeFrozen()
+    if (draft === null) return false
+    const { epoch, bytesMax: bytes } = draft
+    let isOwed = this.#isAwaited(epoch)
+    try {
+      if (bytes <= this.#capacityBytes(isOwed)) {
+        yield* this.#save(draft)
+        isOwed = false
+      } else {
+        // Before the step, at which a checkpoint could be taken.
+        if (isOwed) this.#frozen = frozen
+        yield { kind: 'overBudget', epoch, bytes }
+      }
+    } finally {
+      if (isOwed) this.#frozen ??= frozen
+    }
+    return !isOwed
+  }
+
+  /**
+   * A successor starts from the snapshots that show a last round, and needs its predecessor until it
+   * has one of its own. These lie outside the budget, which must not keep a whole network stopped.
+   */
+  #isAwaited(epoch: number): boolean {
+    const { index, context, isSuccessor = false } = this.#options
+    if (isSuccessor && (epoch === 1 || this.#files.length === 0)) return true
+    const drain = index.partOf(epoch)?.link?.header.executed.roots.drain
+    return isLastRound(drain, context.parameters.shard)
+  }
+
+  #capacityBytes(isAwaited: boolean): number {
     const { log, diskBytesMax, freeBytes } = this.#options
     const ofDisk = (freeBytes?.() ?? Infinity) - LOG_RESERVE_BYTES
-    return Math.min(diskBytesMax - log.bytesUsed - this.bytesUsed, ofDisk)
+    return isAwaited ? ofDisk : Math.min(diskBytesMax - log.bytesUsed - this.bytesUsed, ofDisk)
   }
 
   /** Not before its epoch start is durable: a snapshot ahead of the log stands for a join. */

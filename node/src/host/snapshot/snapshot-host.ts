@@ -13,6 +13,9 @@ import { Checkpointer } from '../chain/checkpointer.ts'
 import type { OpenedChain } from '../chain/opened-chain.ts'
 import { dataFoldersOf } from '../data-folders.ts'
 import { asLogError } from '../log/disk-error.ts'
+import { InheritanceFiles } from '../resharding/inheritance-files.ts'
+import { Standby, type StandbyStatus } from '../resharding/standby.ts'
+import { SuccessorOffers } from '../resharding/successor-offers.ts'
 import { JoinHost } from './join-host.ts'
 import { SnapshotManager } from './snapshot-manager.ts'
 import { isHalfOver, SnapshotPace } from './snapshot-pace.ts'
@@ -22,13 +25,18 @@ const TIMEOUT_DELAYS = 20
 const TIMEOUT_MIN_MS = 2_000
 /** A restart reads the file of a join at once. This is about twice the largest state. */
 const JOIN_FILE_BYTES_MAX = 256 * 2 ** 20
+/** The pause before another try at a snapshot that a resharding waits for. */
+const RETRY_MS = 1_000
 
 interface Reports {
   readonly logger: Logger
   readonly onFatal: (error: unknown) => void
 }
 
-/** Persists a running validator's state: checkpoints, snapshots, and joins from peers. */
+/**
+ * Persists a running validator's state in checkpoints and snapshots, serves it, and fetches it from
+ * peers or from the predecessor.
+ */
 export class SnapshotHost {
   readonly #setup: NodeSetup
   readonly #chain: OpenedChain
@@ -36,23 +44,34 @@ export class SnapshotHost {
   readonly #manager: SnapshotManager
   readonly #checkpointer: Checkpointer
   readonly #joined = Promise.withResolvers<void>()
+  readonly #offers: SuccessorOffers
   #join: JoinHost | null = null
+  #standby: Standby | null = null
+  /** Settles when the standby writes no more. */
+  #inheriting: Promise<unknown> = Promise.resolve()
+  /** Until a snapshot has made them unnecessary. */
+  #inheritance: InheritanceFiles | null
+  #retry: NodeJS.Timeout | undefined
+  #isStopped = false
 
   constructor(setup: NodeSetup, chain: OpenedChain, reports: Reports) {
     this.#setup = setup
     this.#chain = chain
     this.#reports = reports
-    const dueEpoch = () => (chain.snapshots.retention.files.at(-1)?.epoch ?? 0) + 1
+    const { retention } = chain.snapshots
+    const dueEpoch = () => (retention.files.at(-1)?.epoch ?? 0) + 1
     const pace = new SnapshotPace(
-      () => this.#join !== null || isHalfOver(dueEpoch(), chain.replica),
+      () => this.#join !== null || retention.isOwing || isHalfOver(dueEpoch(), chain.replica),
     )
+    this.#offers = new SuccessorOffers({ ...chain, retention })
+    this.#inheritance = setup.genesis.predecessor === undefined ? null : new InheritanceFiles(setup)
     this.#manager = new SnapshotManager(chain.snapshots, pace, (sentence) =>
       reports.logger.warn(sentence),
     )
     this.#checkpointer = new Checkpointer(chain, reports.onFatal)
   }
 
-  /** Resolves when a snapshot that came from peers is durable. */
+  /** Resolves when a state that came from peers or from the predecessor is durable. */
   get joined(): Promise<void> {
     return this.#joined.promise
   }
@@ -62,9 +81,23 @@ export class SnapshotHost {
     return this.#join?.sentence ?? null
   }
 
+  get isStandby(): boolean {
+    return this.#standby !== null
+  }
+
+  /** Null unless this is a successor's validator without a state. */
+  get standby(): StandbyStatus | null {
+    if (this.#standby === null || this.#join === null) return null
+    if (this.#join.progress === 0) return this.#standby.status
+    return { phase: 'inheriting', waitsFor: `its committee has the state; ${this.#join.sentence}` }
+  }
+
   /** Writes and prunes what is due, in the background. */
   work(): void {
-    this.#manager.work().catch(this.#reports.onFatal)
+    this.#manager
+      .work()
+      .then(() => this.#afterWork())
+      .catch(this.#reports.onFatal)
   }
 
   /** Right after each executed block. */
@@ -96,7 +129,26 @@ export class SnapshotHost {
     return this.#manager.answer(request)
   }
 
-  /** Fetches the state: this validator has lost it, or its peers have pruned its epoch. */
+  /** Resolves when a snapshot can be offered to this successor, or after `waitMs`. */
+  awaitOffer(successor: string, waitMs: number): Promise<void> {
+    return this.#offers.wait(successor, waitMs)
+  }
+
+  /** The payload of the `state` for a successor; null when there is none to give. */
+  async answerSuccessor(successor: string, request: Uint8Array): Promise<Uint8Array | null> {
+    try {
+      return (await this.#manager.answer(request, this.#offers.filesFor(successor)))?.bytes ?? null
+    } catch (error) {
+      if (!(error instanceof LogError)) throw error
+      this.#reports.logger.error({ err: error }, 'a successor asked for a snapshot that is damaged')
+      return null
+    }
+  }
+
+  /**
+   * Fetches the state: this validator has lost it, its peers have pruned its epoch, or it is of a
+   * successor and never had one. Then it asks its committee and the predecessor, which may be gone.
+   */
   join(send: (to: number, frame: Uint8Array) => void): void {
     const { config, genesis } = this.#setup
     const { snapshots, replica, index, hasState } = this.#chain
@@ -104,8 +156,12 @@ export class SnapshotHost {
     const timeoutMs = Math.max(TIMEOUT_MIN_MS, TIMEOUT_DELAYS * genesis.protocol.networkDelayMs)
     const epochMin = hasState ? epoch + 1 : index.first.epoch
     const why = hasState ? `the peers have pruned epoch ${epoch}` : 'no state here fits the log'
-    this.#reports.logger.warn(`joining from a snapshot: ${why}`)
-    this.#join = new JoinHost(new Join({ ...snapshots.context, self, size, epochMin, timeoutMs }), {
+    const isStandby = genesis.predecessor !== undefined && epochMin === 0
+    if (isStandby) this.#standBy()
+    else this.#reports.logger.warn(`joining from a snapshot: ${why}`)
+    // A committee may stand by for long, and all that time no member has a snapshot.
+    const options = { self, size, epochMin, timeoutMs, ...(isStandby ? { pollMs: timeoutMs } : {}) }
+    this.#join = new JoinHost(new Join({ ...snapshots.context, ...options }), {
       file: dataFoldersOf(config.dataDirectory).join,
       fileBytesMax: Math.min(config.diskBytesMax / 3, JOIN_FILE_BYTES_MAX),
       send: (to, bytes) => send(to, encodePeerMessage({ kind: 'fetchState', bytes })),
@@ -114,7 +170,7 @@ export class SnapshotHost {
     this.#join.run().then(
       (isDone) => isDone && this.#joined.resolve(),
       (error: unknown) =>
-        this.#join && this.#reports.onFatal(asLogError(error, config.dataDirectory)),
+        this.#isStopped || this.#reports.onFatal(asLogError(error, config.dataDirectory)),
     )
   }
 
@@ -125,10 +181,34 @@ export class SnapshotHost {
   /** After the last executed block. */
   async stop(): Promise<void> {
     const isHeld = this.#chain.snapshots.retention.isHoldingCheckpoint || this.#join !== null
+    this.#isStopped = true
+    clearTimeout(this.#retry)
     this.#join?.stop()
-    this.#join = null
+    this.#standby?.stop()
+    await this.#inheriting
     await this.#manager.stop()
     await this.#checkpointer.finish(isHeld)
+  }
+
+  #standBy(): void {
+    const { logger, onFatal } = this.#reports
+    logger.info({ predecessor: this.#setup.genesis.predecessor }, 'standing by')
+    this.#standby = new Standby(this.#setup, logger)
+    this.#inheriting = this.#standby
+      .run()
+      .then((isDone) => isDone && this.#joined.resolve(), onFatal)
+  }
+
+  async #afterWork(): Promise<void> {
+    const { retention } = this.#chain.snapshots
+    if (this.#isStopped) return
+    this.#offers.onWritten()
+    clearTimeout(this.#retry)
+    if (retention.isOwing) this.#retry = setTimeout(() => this.work(), RETRY_MS)
+    const inheritance = this.#inheritance
+    if (inheritance === null || retention.files.length === 0) return
+    this.#inheritance = null
+    await inheritance.removeFetched()
   }
 
   async #save(draft: SnapshotDraft): Promise<void> {

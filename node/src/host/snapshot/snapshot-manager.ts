@@ -1,7 +1,6 @@
 import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import { LogError } from '@shardnet/protocol/log'
 import { StateServer, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
-import type { PeerMessage } from '@shardnet/protocol/wire'
 import { asLogError } from '../log/disk-error.ts'
 import type { WriteAheadLog } from '../log/write-ahead-log.ts'
 import type { DiskStep, Retention, SnapshotFile } from './retention.ts'
@@ -19,7 +18,8 @@ export interface Snapshots {
 /** Carries out what `Retention` decides, beside consensus, and reads snapshots for peers. */
 export class SnapshotManager {
   readonly #snapshots: Snapshots
-  readonly #server: StateServer
+  /** Apart, because a server forgets the index of each file that it is not offered. */
+  readonly #servers: { readonly member: StateServer; readonly successor: StateServer }
   readonly #warn: (sentence: string) => void
   readonly #pace: SnapshotPace
   /** Not offered any more, so that peers get the other snapshot. */
@@ -30,7 +30,8 @@ export class SnapshotManager {
   constructor(snapshots: Snapshots, pace: SnapshotPace, warn: (sentence: string) => void) {
     this.#pace = pace
     this.#snapshots = snapshots
-    this.#server = new StateServer(snapshots.context)
+    const { context } = snapshots
+    this.#servers = { member: new StateServer(context), successor: new StateServer(context) }
     this.#warn = warn
   }
 
@@ -50,13 +51,20 @@ export class SnapshotManager {
     await this.#running
   }
 
-  /** The answer to a `fetchState`. @throws LogError when a snapshot cannot be read. */
-  async answer(request: Uint8Array): Promise<PeerMessage | null> {
+  /**
+   * The answer to a `fetchState`: of a member, or of a successor that is `offered` only some files.
+   * @throws LogError when a snapshot cannot be read.
+   */
+  async answer(
+    request: Uint8Array,
+    offered?: readonly SnapshotFile[],
+  ): Promise<{ readonly kind: 'state'; readonly bytes: Uint8Array } | null> {
     const { folder, retention } = this.#snapshots
-    const files = retention.files.filter((file) => !this.#damaged.has(file))
+    const server = this.#serverFor(offered)
+    const files = (offered ?? retention.files).filter((file) => !this.#damaged.has(file))
     let read: SnapshotFile | undefined
     try {
-      const search = this.#server.answer(request, files)
+      const search = server.answer(request, files)
       let step = search.next(new Uint8Array(0))
       while (step.done !== true) {
         const { epoch, offset, length } = step.value
@@ -74,6 +82,11 @@ export class SnapshotManager {
         `${read ? folder.pathOf(read.epoch) : folder.path}: ${error.message}`,
       )
     }
+  }
+
+  #serverFor(offered: readonly SnapshotFile[] | undefined): StateServer {
+    if (offered === undefined) return this.#servers.member
+    return offered.length > 0 ? this.#servers.successor : new StateServer(this.#snapshots.context)
   }
 
   async #run(): Promise<void> {

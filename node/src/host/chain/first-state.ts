@@ -1,0 +1,63 @@
+import { Ledger } from '@shardnet/protocol/ledger'
+import { ZERO_HASH } from '@shardnet/protocol/primitives'
+import type { Roots } from '@shardnet/protocol/wire'
+import { balanceOf } from '../../config/genesis.ts'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { releaseBytes } from '../release-bytes.ts'
+import { InheritanceFiles, type Inherited } from '../resharding/inheritance-files.ts'
+import { tableHash } from '../table-hash.ts'
+import { ledgerParametersOf } from './ledger-parameters.ts'
+
+/** The state at height 0: from the table of accounts, or from the predecessor. */
+export interface FirstState {
+  /** The genesis block covers them, so the log of epoch 0 is read with them. */
+  readonly roots: Roots
+  readonly inherited: Inherited | null
+  /** The ledger, read again if it was dropped; null when a successor's validator has none. */
+  take(): Promise<Ledger | null>
+  /** Frees the ledger, which may be large. */
+  drop(): void
+}
+
+/** Of a validator that has not inherited, and so has no block of epoch 0 in its log. */
+const UNKNOWN_ROOTS: Roots = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }
+
+/** Of a first generation. @throws ConfigError when the table of accounts is missing or wrong. */
+export async function loadFundedState(setup: NodeSetup): Promise<FirstState> {
+  const load = async (): Promise<Ledger> => {
+    const accounts = await setup.loadAccounts()
+    const parameters = ledgerParametersOf(setup)
+    const ledger = Ledger.genesis(parameters, accounts, balanceOf(setup.genesis), tableHash)
+    releaseBytes(accounts)
+    return ledger
+  }
+  return firstStateOf(await load(), null, load)
+}
+
+/** Of a successor; it may write `inherited.json`. @throws LogError or ConfigError. */
+export async function loadInheritedState(
+  setup: NodeSetup,
+  warn: (sentence: string) => void,
+): Promise<FirstState> {
+  const files = new InheritanceFiles(setup)
+  const load = async () => (await files.loadLedger(warn))?.ledger ?? null
+  const loaded = await files.loadLedger(warn)
+  return firstStateOf(
+    loaded?.ledger ?? null,
+    loaded?.inherited ?? (await files.loadSummary()),
+    load,
+  )
+}
+
+function firstStateOf(
+  held: Ledger | null,
+  inherited: Inherited | null,
+  load: () => Promise<Ledger | null>,
+): FirstState {
+  return {
+    roots: held?.roots ?? inherited?.roots ?? UNKNOWN_ROOTS,
+    inherited,
+    take: async () => held ?? load(),
+    drop: () => void (held = null),
+  }
+}

@@ -1,0 +1,15 @@
+import { ACCOUNTS_MAX, type LedgerParameters } from '@shardnet/protocol/ledger'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { rowHashing } from '../row-hashing.ts'
+
+/** Of this validator's shard. */
+export function ledgerParametersOf({ config, genesis, networkId }: NodeSetup): LedgerParameters {
+  return {
+    networkId,
+    shard: config.shard,
+    shards: genesis.shards,
+    outboxWindow: genesis.protocol.outboxWindow,
+    accountsMax: ACCOUNTS_MAX,
+    hashRows: rowHashing.hashRows,
+  }
+}

@@ -1,0 +1,55 @@
+import { seatName, type Seat } from '@shardnet/protocol/wire'
+import type { Purpose } from './network/purpose.ts'
+
+/** Of the own committee together, and of all other shards together. */
+const BYTES_MAX = 4 * 1_048_576
+/** What a frame takes beside its bytes. */
+const FRAME_BYTES = 256
+
+interface HeldFrame {
+  readonly from: Seat
+  readonly purpose: Purpose
+  readonly frame: Uint8Array
+}
+
+/**
+ * The newest frames of each peer, while this validator has no state to judge them by. The
+ * validators of a successor get their state at different moments, and what the first of them sent
+ * would come again only after a timeout. Each peer has an equal share.
+ */
+export class HeldFrames {
+  readonly #shard: number
+  readonly #memberBytesMax: number
+  readonly #foreignBytesMax: number
+  readonly #held = new Map<string, { bytes: number; readonly frames: HeldFrame[] }>()
+
+  constructor(shard: number, { shards, validatorsPerShard }: Layout) {
+    this.#shard = shard
+    this.#memberBytesMax = BYTES_MAX / validatorsPerShard
+    this.#foreignBytesMax = this.#memberBytesMax / shards
+  }
+
+  add(from: Seat, purpose: Purpose, frame: Uint8Array): void {
+    const bytesMax = from.shard === this.#shard ? this.#memberBytesMax : this.#foreignBytesMax
+    if (frame.length + FRAME_BYTES > bytesMax) return
+    const held = this.#held.get(seatName(from)) ?? { bytes: 0, frames: [] }
+    this.#held.set(seatName(from), held)
+    // A copy: a short frame may be part of a long array.
+    held.frames.push({ from, purpose, frame: new Uint8Array(frame) })
+    held.bytes += frame.length + FRAME_BYTES
+    while (held.bytes > bytesMax)
+      held.bytes -= (held.frames.shift()?.frame.length ?? 0) + FRAME_BYTES
+  }
+
+  /** Those of one peer in the order in which they came. */
+  takeAll(): HeldFrame[] {
+    const all = [...this.#held.values()].flatMap(({ frames }) => frames)
+    this.#held.clear()
+    return all
+  }
+}
+
+interface Layout {
+  readonly shards: number
+  readonly validatorsPerShard: number
+}

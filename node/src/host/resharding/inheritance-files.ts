@@ -1,0 +1,147 @@
+import { readFile } from 'node:fs/promises'
+import { basename, dirname } from 'node:path'
+import { crc32 } from 'node:zlib'
+import { z } from 'zod'
+import type { Ledger } from '@shardnet/protocol/ledger'
+import { LogError } from '@shardnet/protocol/log'
+import { ByteReader, ByteWriter, type Hash } from '@shardnet/protocol/primitives'
+import { inheritLedger, SnapshotError, type InheritedFiles } from '@shardnet/protocol/snapshot'
+import { readEpochLink, writeEpochLink } from '@shardnet/protocol/wire'
+import { trustOf } from '../../client/commit-proof.ts'
+import { hash, whole } from '../../client/rpc-shapes.ts'
+import type { Genesis } from '../../config/genesis-document.ts'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { parseJson, parseWith } from '../../config/problems.ts'
+import { ledgerParametersOf } from '../chain/ledger-parameters.ts'
+import { dataFoldersOf } from '../data-folders.ts'
+import { asLogError } from '../log/disk-error.ts'
+import { realFiles } from '../log/real-files.ts'
+import { removeIfThere, replaceFile } from '../log/replace-file.ts'
+import { tableHash } from '../table-hash.ts'
+
+const CHECKSUM_BYTES = 4
+
+const root = hash.transform((text) => text as Hash)
+const Inherited = z.strictObject({
+  format: z.literal(1),
+  attempt: whole,
+  roots: z.strictObject({ state: root, outbox: root, result: root }),
+  accounts: whole,
+  cells: whole,
+  balance: z.string().regex(/^\d+$/),
+})
+/** `inherited.json`: the state at height 0, whose roots every later start needs for its log. */
+export type Inherited = z.output<typeof Inherited>
+
+/** What {@link Inheritance} and `inheritLedger` work with. */
+export function inheritanceContextOf(setup: NodeSetup, predecessor: Genesis) {
+  const parameters = ledgerParametersOf(setup)
+  return { parameters, predecessor: trustOf(predecessor), checksum: crc32 }
+}
+
+/**
+ * The two files of a successor's validator that inherits: all that it fetched, which stays until a
+ * snapshot of its own network is durable, and `inherited.json`, which stays for good. Only the
+ * holder of the log's lock may use it. Methods throw a LogError when the file system fails.
+ */
+export class InheritanceFiles {
+  readonly #setup: NodeSetup
+  readonly #fetched: string
+  readonly #summary: string
+
+  constructor(setup: NodeSetup) {
+    const folders = dataFoldersOf(setup.config.dataDirectory)
+    this.#setup = setup
+    this.#fetched = folders.inheritance
+    this.#summary = folders.inherited
+  }
+
+  /** After it resolves, no start needs the predecessor. */
+  saveFetched(predecessor: Genesis, { decision, snapshots }: InheritedFiles): Promise<void> {
+    const genesis = Buffer.from(JSON.stringify(predecessor))
+    const length = snapshots.reduce((sum, bytes) => sum + bytes.length, genesis.length)
+    const writer = new ByteWriter(length + 65_536).u32(0).sized(genesis)
+    writeEpochLink(writer, decision)
+    for (const bytes of snapshots) writer.sized(bytes)
+    const bytes = writer.finish()
+    new DataView(bytes.buffer, bytes.byteOffset).setUint32(0, crc32(bytes.subarray(CHECKSUM_BYTES)))
+    return save(this.#fetched, bytes)
+  }
+
+  async removeFetched(): Promise<void> {
+    await removeIfThere(realFiles, dirname(this.#fetched), basename(this.#fetched)).catch(
+      (error: unknown) => Promise.reject(asLogError(error, this.#fetched)),
+    )
+  }
+
+  /**
+   * Null for a validator that has not inherited.
+   * @throws ConfigError when the file is not what a validator writes.
+   */
+  async loadSummary(): Promise<Inherited | null> {
+    const bytes = await readIfThere(this.#summary)
+    return bytes && parseWith(this.#summary, Inherited, parseJson(this.#summary, String(bytes)))
+  }
+
+  /**
+   * The ledger at height 0, once `inherited.json` is durable. Null when nothing was fetched, or the
+   * file has rotted: it is fetched again then.
+   */
+  async loadLedger(
+    warn: (sentence: string) => void,
+  ): Promise<{ readonly ledger: Ledger; readonly inherited: Inherited } | null> {
+    const bytes = await readIfThere(this.#fetched)
+    if (bytes === null) return null
+    const rest = bytes.subarray(CHECKSUM_BYTES)
+    if (rest.length === 0 || bytes.readUInt32BE(0) !== crc32(rest)) {
+      warn(`thrown away: ${this.#fetched} has another checksum`)
+      await this.removeFetched()
+      return null
+    }
+    const loaded = this.#inherit(new ByteReader(rest))
+    const known = await this.loadSummary()
+    if (known === null)
+      await save(this.#summary, Buffer.from(`${JSON.stringify(loaded.inherited)}\n`))
+    else if (known.roots.state !== loaded.inherited.roots.state)
+      throw new LogError('damaged', `${this.#summary}: the predecessor left another state.`)
+    return loaded
+  }
+
+  #inherit(reader: ByteReader) {
+    // Checked against the network id when it was fetched, and by the checksum since.
+    const predecessor = JSON.parse(new TextDecoder().decode(reader.sized(reader.left))) as Genesis
+    const decision = readEpochLink(reader)
+    const snapshots: Uint8Array[] = []
+    while (reader.left > 0) snapshots.push(reader.sized(reader.left))
+    try {
+      const context = inheritanceContextOf(this.#setup, predecessor)
+      const ledger = inheritLedger({ decision, snapshots }, context, tableHash)
+      const inherited: Inherited = {
+        format: 1,
+        attempt: decision.header.executed.roots.drain?.attempt ?? 0,
+        roots: ledger.roots,
+        accounts: ledger.accountCount,
+        cells: ledger.cellCount,
+        balance: String(ledger.supplyParts().balances),
+      }
+      return { ledger, inherited }
+    } catch (error) {
+      if (!(error instanceof SnapshotError)) throw error
+      throw new LogError('damaged', `${this.#fetched}: ${error.message}.`, { cause: error })
+    }
+  }
+}
+
+function save(file: string, bytes: Uint8Array): Promise<void> {
+  const name = basename(file)
+  return replaceFile(realFiles, dirname(file), { name, temporaryName: `${name}.new` }, bytes).catch(
+    (error: unknown) => Promise.reject(asLogError(error, file)),
+  )
+}
+
+function readIfThere(file: string): Promise<Buffer | null> {
+  return readFile(file).catch((error: unknown) => {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null
+    throw asLogError(error, file)
+  })
+}

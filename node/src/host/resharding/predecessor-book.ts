@@ -1,0 +1,68 @@
+import { unwatchFile, watchFile } from 'node:fs'
+import { seatName, type Seat } from '@shardnet/protocol/wire'
+import { RpcClient } from '../../client/rpc-client.ts'
+import { readText } from '../../config/files.ts'
+import { parseAddressBook } from '../../config/node-config.ts'
+import { ConfigError } from '../../config/problems.ts'
+
+const WATCH_MS = 250
+
+/**
+ * The HTTP addresses of the predecessor's validators. A file that is missing or wrong stops nothing,
+ * because the own committee may have the state: `problem` says what is wrong with it.
+ */
+export class PredecessorBook {
+  readonly #file: string
+  readonly #onChange = (): void => void this.#read()
+  #addresses = new Map<string, string>()
+  #problem: string | null = null
+  #reading = Promise.resolve()
+
+  constructor(file: string) {
+    this.#file = file
+  }
+
+  /** Why no validator can be asked, as a sentence; null when the book has some. */
+  get problem(): string | null {
+    if (this.#addresses.size > 0) return null
+    return this.#problem ?? `${this.#file} names no validator`
+  }
+
+  /** Reads the file now, and whenever it changes. */
+  open(): Promise<void> {
+    // By `stat`, which also sees a folder that is made later.
+    watchFile(this.#file, { interval: WATCH_MS, persistent: false }, this.#onChange)
+    return this.#read()
+  }
+
+  close(): void {
+    unwatchFile(this.#file, this.#onChange)
+  }
+
+  clientOf(seat: Seat): RpcClient | null {
+    const address = this.#addresses.get(seatName(seat))
+    return address === undefined ? null : new RpcClient(address)
+  }
+
+  /** At most so many validators, drawn anew by each call. */
+  draw(count: number): RpcClient[] {
+    const all = [...this.#addresses.values()]
+    const drawn = () => all.splice(Math.floor(Math.random() * all.length), 1)
+    return Array.from({ length: count }, drawn).flatMap((one) => one.map((at) => new RpcClient(at)))
+  }
+
+  #read(): Promise<void> {
+    this.#reading = this.#reading.then(async () => {
+      try {
+        const text = await readText(this.#file)
+        const peers = text.trim() === '' ? [] : parseAddressBook(text, this.#file)
+        this.#addresses = new Map(peers.map((peer) => [seatName(peer), peer.address]))
+        this.#problem = null
+      } catch (error) {
+        if (!(error instanceof ConfigError)) throw error
+        this.#problem = error.message.replaceAll(/\s*\n\s*/g, ' ')
+      }
+    })
+    return this.#reading
+  }
+}

@@ -1,0 +1,193 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
+import type { Logger } from 'pino'
+import { hexOf, must, type Hash } from '@shardnet/protocol/primitives'
+import { Inheritance, type InheritedFiles } from '@shardnet/protocol/snapshot'
+import type { Seat } from '@shardnet/protocol/wire'
+import { fetchGenesis } from '../../client/light-client.ts'
+import { RpcCallError, type RpcClient } from '../../client/rpc-client.ts'
+import type { Genesis } from '../../config/genesis-document.ts'
+import type { NodeSetup } from '../../config/node-setup.ts'
+import { ConfigError, textOf, type Problem } from '../../config/problems.ts'
+import type { ValidatorStatus } from '../rpc/validator-api.ts'
+import { inheritanceContextOf, InheritanceFiles } from './inheritance-files.ts'
+import { PredecessorBook } from './predecessor-book.ts'
+
+/** A validator of the predecessor holds a request so long, unless it gets a snapshot to offer. */
+const WAIT_MS = 4_000
+/** An answer may take this many network delays beyond that, and at least this time. */
+const PATIENCE_DELAYS = 20
+const PATIENCE_MIN_MS = 4_000
+/** The pause after an answer without the decision, which bounds what a Byzantine one costs. */
+const POLL_MS = 100
+const GENESIS_ASKED_AT_ONCE = 3
+const GENESIS_PAUSE_MS = 500
+const GENESIS_TIMEOUT_MS = 10_000
+const SHARDS_NAMED_MAX = 8
+
+/** `standby` of `shardnet_status`. */
+export type StandbyStatus = NonNullable<ValidatorStatus['standby']>
+
+/** Runs an {@link Inheritance} over the RPC of the predecessor's validators. */
+export class Standby {
+  readonly #setup: NodeSetup
+  readonly #logger: Logger
+  readonly #predecessor: Hash
+  readonly #book: PredecessorBook
+  readonly #patienceMs: number
+  readonly #over = new AbortController()
+  #inheritance: Inheritance | null = null
+  #genesisProblem = 'no validator has answered yet'
+
+  constructor(setup: NodeSetup, logger: Logger) {
+    const { config, genesis } = setup
+    this.#setup = setup
+    this.#logger = logger
+    this.#predecessor = must(genesis.predecessor, 'a successor has a predecessor') as Hash
+    this.#book = new PredecessorBook(must(config.predecessorFile, 'and its address book'))
+    this.#patienceMs = Math.max(PATIENCE_MIN_MS, PATIENCE_DELAYS * genesis.protocol.networkDelayMs)
+  }
+
+  /** As far as the predecessor is concerned. */
+  get status(): StandbyStatus {
+    const inheritance = this.#inheritance
+    if (inheritance === null) {
+      const problem = this.#book.problem ?? this.#genesisProblem
+      return { phase: 'connecting', waitsFor: `the predecessor's genesis is missing: ${problem}` }
+    }
+    const { isDecided, missing, unheard } = inheritance
+    if (isDecided) {
+      const fetching = `the state of the predecessor's ${shardsText(missing)} is missing`
+      return {
+        phase: 'inheriting',
+        waitsFor: missing.length > 0 ? fetching : 'the ledger is built',
+      }
+    }
+    if (unheard.length === 0)
+      return { phase: 'standingBy', waitsFor: "the predecessor's shard 0 has yet to decide" }
+    const waitsFor = `too few validators of the predecessor's ${shardsText(unheard)} answer`
+    return { phase: 'connecting', waitsFor }
+  }
+
+  /**
+   * True when all that the first state is made of is durable, false when stopped.
+   * @throws ConfigError when the predecessor's genesis does not fit; LogError for the disk.
+   */
+  async run(): Promise<boolean> {
+    try {
+      await this.#book.open()
+      const genesis = await this.#fetchGenesis()
+      if (genesis === null) return false
+      checkPredecessor(genesis, this.#setup)
+      const files = await this.#fetchFiles(genesis)
+      if (files === null) return false
+      this.stop()
+      await new InheritanceFiles(this.#setup).saveFetched(genesis, files)
+      this.#logger.info("the predecessor's state is fetched")
+      return true
+    } finally {
+      this.stop()
+      this.#book.close()
+    }
+  }
+
+  stop(): void {
+    this.#over.abort()
+  }
+
+  async #fetchGenesis(): Promise<Genesis | null> {
+    const { signal } = this.#over
+    const stopped = new Promise<null>((resolve) => {
+      signal.addEventListener('abort', () => resolve(null))
+    })
+    while (!signal.aborted) {
+      const asked = this.#book.draw(GENESIS_ASKED_AT_ONCE).map((one) => this.#askForGenesis(one))
+      const found = Promise.any(asked).catch(() => delay(GENESIS_PAUSE_MS, null))
+      const genesis = await Promise.race([found, stopped])
+      if (genesis !== null) return genesis
+    }
+    return null
+  }
+
+  async #askForGenesis(client: RpcClient): Promise<Genesis> {
+    try {
+      const found = await fetchGenesis(this.#predecessor, { client, timeoutMs: GENESIS_TIMEOUT_MS })
+      if (found.kind === 'invalid') throw new Error(found.reason)
+      return found.genesis
+    } catch (error) {
+      this.#genesisProblem = error instanceof Error ? error.message : String(error)
+      throw error
+    }
+  }
+
+  async #fetchFiles(genesis: Genesis): Promise<InheritedFiles | null> {
+    const inheritance = new Inheritance({
+      ...inheritanceContextOf(this.#setup, genesis),
+      // Above that of a call, so that no validator is asked for two offers at once.
+      timeoutMs: WAIT_MS + this.#patienceMs + POLL_MS,
+      pollMs: POLL_MS,
+    })
+    this.#inheritance = inheritance
+    const { promise, resolve, reject } = Promise.withResolvers<InheritedFiles | null>()
+    const advance = (): void => {
+      if (this.#over.signal.aborted) return resolve(null)
+      if (inheritance.isDecided && inheritance.missing.length === 0) {
+        resolve(inheritance.files())
+        return this.stop()
+      }
+      for (const { to, bytes } of inheritance.requests(performance.now()))
+        this.#ask(inheritance, to, bytes).then(advance).catch(reject)
+    }
+    const timer = setInterval(advance, POLL_MS)
+    advance()
+    return promise.finally(() => clearInterval(timer))
+  }
+
+  async #ask(inheritance: Inheritance, to: Seat, request: Uint8Array): Promise<void> {
+    // The first answer comes at once: the standby depends on it.
+    const answer = await this.#call(to, request, inheritance.isAnswering(to) ? WAIT_MS : 0)
+    if (this.#over.signal.aborted) return
+    const wasDecided = inheritance.isDecided
+    if (answer === null) inheritance.onFailure(to, performance.now())
+    else inheritance.onAnswer(to, answer, performance.now())
+    if (inheritance.isDecided && !wasDecided) this.#logger.info('the predecessor has decided')
+  }
+
+  /** Null when no answer comes from that seat. */
+  async #call(to: Seat, request: Uint8Array, waitMs: number): Promise<Uint8Array | null> {
+    const { signal } = this.#over
+    const params = { successor: this.#setup.networkId, request: hexOf(request), waitMs }
+    const options = { signal, timeoutMs: waitMs + this.#patienceMs }
+    try {
+      const reply = await this.#book.clientOf(to)?.call('shardnet_fetchState', params, options)
+      // The port of a removed validator may be another network's by now.
+      const isOfSeat = reply?.shard === to.shard && reply.validator === to.validator
+      return isOfSeat && reply.networkId === this.#predecessor ? reply.state : null
+    } catch (error) {
+      if (error instanceof RpcCallError || signal.aborted) return null
+      throw error
+    }
+  }
+}
+
+/** The supply and the names of the accounts stay those of the first generation. */
+function checkPredecessor(predecessor: Genesis, { config, genesis }: NodeSetup): void {
+  const problems: Problem[] = (['seed', 'accounts'] as const)
+    .filter((field) => !isDeepStrictEqual(genesis[field], predecessor[field]))
+    .map((field) => ({
+      path: field,
+      expected: `${JSON.stringify(predecessor[field])}, as in the predecessor's genesis`,
+      got: JSON.stringify(genesis[field]),
+    }))
+  if (predecessor.protocol.epochBlocks === 0) {
+    const expected = 'a network with epochs, because a successor begins with its snapshots'
+    problems.push({ path: 'predecessor', expected, got: textOf(genesis.predecessor) })
+  }
+  if (problems.length > 0) throw new ConfigError(config.genesisFile, problems)
+}
+
+function shardsText(shards: readonly number[]): string {
+  const more = shards.length - SHARDS_NAMED_MAX
+  const named = `${shards.slice(0, SHARDS_NAMED_MAX).join(', ')}${more > 0 ? ` and ${more} more` : ''}`
+  return `${shards.length === 1 ? 'shard' : 'shards'} ${named}`
+}
