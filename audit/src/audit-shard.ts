@@ -1,6 +1,7 @@
-import { blockHashOf, genesisBlockHashOf } from '@shardnet/protocol/wire'
+import { blockHashOf, genesisBlockHashOf, type BlockBody } from '@shardnet/protocol/wire'
 import { provedLinks } from './chain.ts'
 import type { ReplayedShard } from './cross-shard.ts'
+import type { ShardStart } from './cut-check.ts'
 import { executeEpochs, type Execution } from './execution.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { FolderFacts } from './folder.ts'
@@ -15,6 +16,7 @@ interface ShardTools {
   readonly findings: FindingLog
   readonly reader: RecordReader
   readonly hooks: ReplayHooks
+  readonly start: ShardStart
 }
 
 /** Checks what one shard's folders hold, and replays it from the oldest state that allows it. */
@@ -23,50 +25,55 @@ export function auditShard(
   folders: readonly FolderFacts[],
   tools: ShardTools,
 ): ReplayedShard & { readonly report: ShardReport } {
-  const { findings, hooks } = tools
-  const { shard, context } = records.rules
+  const { findings, hooks, start } = tools
+  const { shard, context, isSuccessor } = records.rules
   if (folders.length === 0)
     findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
-  const genesis = new Replay(records.rules, hooks)
-  const kept = checkHistory(
-    records,
-    folders,
-    genesisBlockHashOf(context, genesis.roots()),
-    findings,
-  )
-  if (kept.every(({ chain }) => chain.blocks.length === 0))
+  const kept = checkHistory(records, folders, genesisBlockHashOf(context, start.roots), findings)
+  if (!isSuccessor && kept.every(({ chain }) => chain.blocks.length === 0))
     findings.add({
       code: 'nothingCommitted',
       shard,
       message: 'no committed block: nothing is proved',
     })
   const last = kept.at(-1)
-  const snapshot = snapshotToBeginWith(records, folders, kept)
-  const replay = snapshot === null ? genesis : new Replay(records.rules, hooks, snapshot)
+  const isFromStart = start.replay !== null && unbrokenFrom(kept, 0).at(-1) === last
+  const snapshot = isFromStart ? null : snapshotToBeginWith(records, folders, kept)
+  const begun = snapshot === null ? start.replay : new Replay(records.rules, hooks, snapshot)
+  const replay = begun ?? new Replay(records.rules)
   const epoch = snapshot === null ? 0 : snapshot.link.header.epoch + 1
   const replayedFrom = { epoch, height: replay.height }
-  const replayed = unbrokenFrom(kept, epoch)
-  const isUnbroken = replayed.at(-1) === last
-  if (!isUnbroken) {
+  const replayed = begun === null ? [] : unbrokenFrom(kept, epoch)
+  const isUnbroken = begun !== null && replayed.at(-1) === last
+  // A successor that was stopped before its first snapshot has its state from the predecessor only.
+  const isStateless = begun === null && kept.every(ordersNothing)
+  if (!isUnbroken && !isStateless) {
     const message = `the kept blocks lead to epoch ${last?.epoch} neither from the genesis nor from a usable snapshot`
     findings.add({ code: 'historyIncomplete', shard, message })
   }
   const execution = executeEpochs(replay, replayed, tools)
   const isWhole = isUnbroken && last?.ordered.length === last?.chain.blocks.length
-  const outcome = { records, kept, replayed, replay, isWhole }
+  const outcome = { records, kept, replayed, replay, isWhole, isStateless }
   const report = { ...reportOf(outcome, execution, folders), replayedFrom }
   findings.checked.transactions += report.transactions
   return { ...outcome, report }
 }
 
-/** The oldest proved one from which the blocks are complete; null if the genesis does, or none. */
+function ordersNothing({ epoch, chain }: KeptEpoch): boolean {
+  return epoch <= 1 && chain.blocks.every(({ body }) => !hasContent(body))
+}
+
+function hasContent({ imports, batches }: BlockBody): boolean {
+  return imports.length + batches.length > 0
+}
+
+/** The oldest proved one from which the blocks are complete; null if there is none. */
 function snapshotToBeginWith(
   records: ShardRecords,
   folders: readonly FolderFacts[],
   kept: readonly KeptEpoch[],
 ): Snapshot | null {
   const isCompleteFrom = (epoch: number) => unbrokenFrom(kept, epoch).at(-1) === kept.at(-1)
-  if (isCompleteFrom(0)) return null
   const oldest = folders
     .flatMap(({ snapshots }) => snapshots)
     .toSorted((a, b) => a.link.header.epoch - b.link.header.epoch)
@@ -89,7 +96,7 @@ function reportOf(
     shard: replay.rules.shard,
     height: newest === undefined ? 0 : newest.base.height + newest.blocks.length,
     blocks: bodies.length,
-    blocksWithContent: bodies.filter((one) => one.imports.length + one.batches.length > 0).length,
+    blocksWithContent: bodies.filter(hasContent).length,
     transactions: Object.values(replay.results).reduce((sum, count) => sum + count, 0),
     results: { ...replay.results },
     decisions: { ...replay.deals.decisions },

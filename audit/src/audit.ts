@@ -1,109 +1,122 @@
-import { must, bytesOfHash } from '@shardnet/protocol/primitives'
-import { auditShard } from './audit-shard.ts'
-import { checkImports, checkSupply } from './cross-shard.ts'
+import { must } from '@shardnet/protocol/primitives'
+import { auditGeneration, type AuditedGeneration, type Generation } from './audit-generation.ts'
+import type { DrainOutcome } from './drain-outcome.ts'
 import { FindingLog } from './finding-log.ts'
-import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
-import { shardRulesOf, type NetworkFacts } from './network.ts'
-import { RecordReader } from './record-reader.ts'
-import type { ReplayHooks } from './replay.ts'
-import type { AuditReport } from './report.ts'
-import { ShardRecords } from './shard-records.ts'
+import type { ExecutedDecision } from './replay-deals.ts'
+import type { ExecutedTransaction, ReplayHooks } from './replay.ts'
+import type { AuditReport, CheckedCounts, Finding } from './report.ts'
 import { ownVerifier, type TransactionVerifier } from './signature-check.ts'
-import { SignatureQueue } from './signature-queue.ts'
 
-/**
- * A validator that a test made Byzantine: its folder is ignored, and its misbehaviour is no
- * finding.
- */
-export interface FaultyValidator {
-  readonly shard: number
-  readonly validator: number
-}
-
-/** Options of an audit, and hooks into its replay. */
-export interface AuditOptions extends ReplayHooks {
+/** Options of an audit, and hooks into its replay: by generation, by shard and in order. */
+export interface AuditOptions {
   /** Checks transaction signatures; the audit's own, on all of them, when absent. */
   readonly verifier?: TransactionVerifier
-  readonly faulty?: readonly FaultyValidator[]
+  /** Of every transaction above the state that the replay began with. */
+  readonly onExecuted?: (executed: ExecutedTransaction, generation: number) => void
+  /** Of every decision on a deal, after the transactions of its block. */
+  readonly onDecided?: (decided: ExecutedDecision, generation: number) => void
 }
 
+type Audited = AuditedGeneration & Generation & { readonly findings: FindingLog }
+
 /**
- * As `auditTestnet`, with the genesis given as facts instead of files. Whatever is wrong with the
- * data is a finding; it throws only for a defect of the audit itself.
+ * As `auditTestnet`, with each genesis given as facts instead of files, oldest first. Whatever is
+ * wrong with the data is a finding; it throws only for a defect of the audit itself.
  */
-export async function auditNetwork(
-  facts: NetworkFacts,
-  folders: readonly ValidatorFolder[],
+export async function auditHistory(
+  generations: readonly Generation[],
   options: AuditOptions = {},
 ): Promise<AuditReport> {
-  const findings = new FindingLog(options.faulty ?? [])
   const verifier = options.verifier ?? ownVerifier()
-  const reader = new RecordReader()
-  try {
-    const shardRecords = shardRulesOf(facts).map((rules) => new ShardRecords(rules, findings))
-    const folderFacts = await readFolders(shardRecords, folders, {
+  const history: Audited[] = []
+  for (const next of generations) {
+    const findings = new FindingLog(next.faulty)
+    const audited = await auditGeneration(next, {
       findings,
       verifier,
-      faulty: options.faulty ?? [],
+      hooks: hooksOf(options, next.generation),
+      predecessor: predecessorOf(next, history, findings),
+      isNewest: next === generations.at(-1),
     })
-    for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
-    const shards = shardRecords.map((records) =>
-      auditShard(records, must(folderFacts[records.rules.shard], 'facts'), {
-        findings,
-        reader,
-        hooks: options,
-      }),
-    )
-    checkImports(shards, findings)
-    const supply = checkSupply(shards, findings)
-    const { findings: sorted, leftOut } = findings.sorted()
-    return {
-      ok: sorted.length === 0,
-      findings: sorted,
-      findingsLeftOut: leftOut,
-      checked: { ...findings.checked },
-      signatures: { by: verifier.name, all: verifier.checksAll },
-      perShard: shards.map((shard) => shard.report),
-      supply,
-    }
-  } finally {
-    reader.close()
+    history.push({ ...next, ...audited, findings })
+  }
+  checkSuccessors(history)
+  const newest = must(history.at(-1), 'an audit has a generation')
+  if (history.every(({ report }) => report.perShard.every(({ height }) => height === 0))) {
+    const message = 'no committed block: nothing is proved'
+    newest.findings.add({ code: 'nothingCommitted', shard: 0, message })
+  }
+  const { perShard, supply } = (history.findLast(hasRun) ?? newest).report
+  return {
+    ...findingsOf(history),
+    checked: totalOf(history.map(({ findings }) => findings.checked)),
+    signatures: { by: verifier.name, all: verifier.checksAll },
+    generations: history.map(({ report }) => report),
+    perShard,
+    supply,
   }
 }
 
-interface ReadingContext {
-  readonly findings: FindingLog
-  readonly verifier: TransactionVerifier
-  readonly faulty: readonly FaultyValidator[]
+function hasRun({ report }: Audited): boolean {
+  return report.state === 'ran'
 }
 
-/**
- * Facts by shard. Folders are read by shard and seat, so that the report does not depend on how
- * they were listed.
- */
-async function readFolders(
-  shardRecords: readonly ShardRecords[],
-  folders: readonly ValidatorFolder[],
-  { findings, verifier, faulty }: ReadingContext,
-): Promise<FolderFacts[][]> {
-  const facts: FolderFacts[][] = shardRecords.map(() => [])
-  const networkId = must(shardRecords[0], 'a network has a shard').rules.networkId
-  const queue = new SignatureQueue(verifier, bytesOfHash(networkId), findings)
-  const sinks = { shardRecords, findings, checkSignatures: queue.add.bind(queue) }
-  const seats = new Set<string>()
-  for (const folder of folders.toSorted((a, b) => a.shard - b.shard || a.validator - b.validator)) {
-    const { shard, validator, dataDirectory } = folder
-    if (faulty.some((one) => one.shard === shard && one.validator === validator)) continue
-    const records = shardRecords[shard]
-    const seat = `${shard} ${validator}`
-    if (records === undefined || validator >= records.rules.size || seats.has(seat)) {
-      const message = `${dataDirectory} is of no seat, or of one that another folder has`
-      findings.add({ code: 'folderUnexpected', shard, validator, message })
-      continue
-    }
-    seats.add(seat)
-    facts[shard]?.push(await readFolder(folder, records, sinks))
+function hooksOf({ onExecuted, onDecided }: AuditOptions, generation: number): ReplayHooks {
+  return {
+    onExecuted: (executed) => onExecuted?.(executed, generation),
+    onDecided: (decided) => onDecided?.(decided, generation),
   }
-  await queue.drain()
-  return facts
+}
+
+/** What the network that a genesis names has left. Only the oldest given one may be absent. */
+function predecessorOf(
+  { facts }: Generation,
+  earlier: readonly Audited[],
+  findings: FindingLog,
+): DrainOutcome {
+  const report = (message: string) => findings.add({ code: 'predecessorWrong', shard: 0, message })
+  const named = earlier.find((one) => one.facts.networkId === facts.predecessor)
+  const oldest = earlier[0]?.facts
+  const isSibling = facts.predecessor !== null && facts.predecessor === oldest?.predecessor
+  if (named === undefined && oldest !== undefined && !isSibling) {
+    const given = earlier.map((one) => one.facts.networkId).join(', ')
+    report(`its genesis names ${facts.predecessor ?? 'no predecessor'}, but before it are ${given}`)
+  }
+  if (named === undefined)
+    return { kind: 'unknown', reason: "the predecessor's files were not given" }
+  for (const [field, own] of Object.entries(facts.funding)) {
+    const theirs = named.facts.funding[field]
+    if (own !== theirs) report(`its genesis has the ${field} ${own}, its predecessor's ${theirs}`)
+  }
+  return named.outcome
+}
+
+/** This needs no file of the predecessor. */
+function checkSuccessors(history: readonly Audited[]): void {
+  const successors = history.filter((one) => hasRun(one) && one.facts.predecessor !== null)
+  for (const one of successors) {
+    const first = successors.find(({ facts }) => facts.predecessor === one.facts.predecessor)
+    if (first === one) continue
+    const message = `generation ${first?.generation} also runs with the ledger of ${one.facts.predecessor}`
+    one.findings.add({ code: 'twoSuccessors', shard: 0, message })
+  }
+}
+
+function findingsOf(history: readonly Audited[]) {
+  const findings: Finding[] = []
+  let findingsLeftOut = 0
+  for (const { generation, findings: log } of history) {
+    const own = log.sorted()
+    const place = history.length > 1 ? { generation } : {}
+    for (const finding of own.findings) findings.push({ ...finding, ...place })
+    findingsLeftOut += own.leftOut
+  }
+  return { ok: findings.length === 0, findings, findingsLeftOut }
+}
+
+function totalOf(counts: readonly CheckedCounts[]): CheckedCounts {
+  const total = new FindingLog([]).checked
+  for (const name of Object.keys(total) as (keyof CheckedCounts)[])
+    for (const one of counts) total[name] += one[name]
+  return total
 }

@@ -1,12 +1,12 @@
 import type { Hash } from '@shardnet/protocol/primitives'
-import { blockHashOf, type EpochLink } from '@shardnet/protocol/wire'
+import { blockHashOf, type Drain, type EpochLink } from '@shardnet/protocol/wire'
 import type { EpochBase } from './vote-rules.ts'
 import type { FindingLog } from './finding-log.ts'
 import type { RecordedBlock, EpochRecords } from './epoch-records.ts'
 
 /** What the blocks of one epoch are checked against. */
 export interface ChainStart {
-  readonly base: EpochBase & { readonly timeMs: number }
+  readonly base: EpochBase & { readonly timeMs: number; readonly drain: Drain | undefined }
   /** Some folder has later epochs and not this one: what is in no folder may have been there. */
   readonly isPruned: boolean
 }

@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'
 import { blockAt } from './chain.ts'
 import type { RecordedBlock, RecordedImport } from './epoch-records.ts'
@@ -17,6 +18,8 @@ export interface ReplayedShard {
   readonly replay: Replay
   /** False when something was missing and the replay ended before the chain. */
   readonly isWhole: boolean
+  /** A successor's shard that has ordered nothing, and whose inherited state is unknown. */
+  readonly isStateless: boolean
 }
 
 /** Every bundle that some log holds says what its source really committed and sent. */
@@ -94,28 +97,30 @@ function isSamePair(a: PairState, b: PairState): boolean {
 }
 
 /**
- * I7: balances (fee accounts included) + escrows + in flight = genesis supply, at the cut where
- * every shard's chain ends.
+ * I7: balances (fee accounts included) + escrows + in flight = the first generation's supply,
+ * where every shard's chain ends.
  *
  * In flight is what the source sent and the destination's next number says is not taken: a
  * message taken with another amount breaks the sum. A snapshot has every message that is not
  * acknowledged, so the sum is exact wherever each replay began.
  */
-export function checkSupply(shards: readonly ReplayedShard[], findings: FindingLog): SupplyReport {
-  let genesis = 0n
+export function checkSupply(
+  shards: readonly ReplayedShard[],
+  genesis: bigint,
+  findings: FindingLog,
+): SupplyReport {
   let balances = 0n
   let escrows = 0n
   let inFlight = 0n
   for (const { replay } of shards) {
     const { rules } = replay
-    genesis += rules.balance * BigInt(rules.accounts.length / 64)
     balances += replay.accounts.balances()
     escrows += replay.deals.escrows.total()
-    for (const [other, channel] of replay.channels.entries()) {
+    for (const [other, { replay: destination }] of shards.entries()) {
       if (other === rules.shard) continue
-      const taken = shards[other]?.replay.channels[rules.shard]?.taken ?? 0
-      for (const amount of channel.amounts.slice(Math.max(0, taken - channel.sent.first)))
-        inFlight += BigInt(amount)
+      inFlight += inFlightOf(replay, destination)
+      const channel = must(replay.channels[other], 'a channel to each shard')
+      const taken = destination.channels[rules.shard]?.taken ?? 0
       if (taken > channel.sent.size) {
         const message = `${taken} messages taken from shard ${rules.shard}, which sent ${channel.sent.size}`
         findings.add({ code: 'importedMoreThanSent', shard: other, message })
@@ -123,8 +128,9 @@ export function checkSupply(shards: readonly ReplayedShard[], findings: FindingL
     }
   }
   const isKnown = shards.every(({ isWhole }) => isWhole)
-  const holds = isKnown && balances + escrows + inFlight === genesis
-  if (!holds) {
+  const isExcused = !isKnown && shards.every(({ isWhole, isStateless }) => isWhole || isStateless)
+  const holds = isExcused ? null : isKnown && balances + escrows + inFlight === genesis
+  if (holds === false) {
     const message = isKnown
       ? `balances ${balances} + escrows ${escrows} + in flight ${inFlight} are not the genesis supply ${genesis}`
       : 'the supply is not proved: the replay of a shard ended before its chain'
@@ -137,4 +143,12 @@ export function checkSupply(shards: readonly ReplayedShard[], findings: FindingL
     inFlight: String(inFlight),
     holds,
   }
+}
+
+/** The money that one shard has sent and the other has not taken. */
+export function inFlightOf(source: Replay, destination: Replay): bigint {
+  const { amounts, sent } = must(source.channels[destination.rules.shard], 'a channel')
+  const { taken } = must(destination.channels[source.rules.shard], 'a channel')
+  const open = amounts.slice(Math.max(0, taken - sent.first))
+  return open.reduce((sum, amount) => sum + BigInt(amount), 0n)
 }

@@ -7,9 +7,10 @@ import {
   type BlockHeader,
   type EpochLink,
 } from '@shardnet/protocol/wire'
+import type { ChainStart } from './chain.ts'
 import type { RecordedBlock } from './epoch-records.ts'
-import type { EpochBase } from './vote-rules.ts'
 import type { ShardRules } from './network.ts'
+import { finishedAttemptOf } from './system-cells.ts'
 
 /**
  * What a block's references count towards `epochBytes`: once more, from
@@ -28,13 +29,15 @@ interface BranchState {
 /** The rules of closing blocks, the epoch end and fillers, on every branch of one epoch. */
 export class ClosingCheck {
   readonly #rules: ShardRules
-  readonly #base: EpochBase
+  readonly #base: ChainStart['base']
   readonly #states = new Map<Hash, BranchState>()
 
-  constructor(rules: ShardRules, base: EpochBase) {
+  constructor(rules: ShardRules, base: ChainStart['base']) {
     this.#rules = rules
     this.#base = base
-    this.#states.set(base.hash, { bytes: 0, closedAt: null, end: null })
+    // The only block of a successor's epoch 0 is its end, which certifies the inherited state.
+    const closedAt = rules.isSuccessor && rules.epoch === 0 ? 0 : null
+    this.#states.set(base.hash, { bytes: 0, closedAt, end: null })
   }
 
   /** Why the body may not stand at its place; null also when the parent was not taken before. */
@@ -62,13 +65,15 @@ export class ClosingCheck {
 
   #after(state: BranchState, { hash, header, body }: RecordedBlock): BranchState {
     if (body.mark?.kind === 'end') return { ...state, end: state.end ?? hash }
-    const { epochBlocks, epochBytes } = this.#rules
+    const { epochBlocks, epochBytes, shard } = this.#rules
     if (state.closedAt !== null || epochBlocks === 0) return state
     let { bytes } = state
     for (const { length } of body.batches) bytes += BYTES_PER.batch + length
     for (const { count } of body.imports) bytes += BYTES_PER.import + count * BYTES_PER.message
-    const isClosed = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes
-    return { ...state, bytes, closedAt: isClosed ? header.height : null }
+    const isFull = header.height >= this.#base.height + epochBlocks || bytes >= epochBytes
+    const finished = finishedAttemptOf(header.executed.roots.drain, shard)
+    const hasFinished = finished !== null && finished !== finishedAttemptOf(this.#base.drain, shard)
+    return { ...state, bytes, closedAt: isFull || hasFinished ? header.height : null }
   }
 }
 

@@ -6,6 +6,7 @@ import type { RecordReader } from './record-reader.ts'
 import { MESSAGE_BYTES } from './replay-message.ts'
 import type { Replay, ReplayBlock } from './replay.ts'
 import type { FindingCode } from './report.ts'
+import { describeDrain, describeRound } from './system-cells.ts'
 
 /** What the replay of one shard's chain came to. */
 export interface Execution {
@@ -108,6 +109,8 @@ class RootComparison {
   readonly #replay: Replay
   readonly #findings: FindingLog
   confirmedTo = 0
+  /** Results up to the latest comparison; null if that found a difference. */
+  #agreed: Replay['results'] | null = null
 
   constructor(replay: Replay, findings: FindingLog) {
     this.#replay = replay
@@ -120,14 +123,27 @@ class RootComparison {
       const isState = this.#equal('stateRootWrong', height, roots.state, own.state)
       const isOutbox = this.#equal('outboxRootWrong', height, roots.outbox, own.outbox)
       const isResult = this.#equal('resultRootWrong', height, roots.result, own.result)
-      if (isState && isOutbox && isResult)
-        this.confirmedTo = Math.max(this.confirmedTo, this.#replay.height)
-      if (!isResult && roots.result === this.#replay.resultRootWithout('STALE')) {
+      const drains = [describeDrain(roots.drain), describeDrain(own.drain)] as const
+      const isSame = this.#equal('drainWrong', height, ...drains) && isState && isOutbox && isResult
+      if (isSame) this.confirmedTo = Math.max(this.confirmedTo, this.#replay.height)
+      if (!isState && !isResult) this.#checkStopped(height)
+      this.#agreed = isSame ? { ...this.#replay.results } : null
+      if (!isResult && roots.result === this.#replay.resultRootWithoutNonces()) {
         const { shard } = this.#replay.rules
         const message = `height ${this.#replay.height} executed transactions whose nonces were used before`
         this.#findings.add({ code: 'executedTwice', shard, height, message })
       }
     }
+  }
+
+  /** Names the cause of other results and another state, where only STOPPED was due. */
+  #checkStopped(height: number): void {
+    const { results, rules, drain } = this.#replay
+    const before: Readonly<Record<string, number>> = this.#agreed ?? results
+    const added = Object.entries(results).filter(([name, count]) => count !== before[name])
+    if (added.map(([name]) => name).join() !== 'STOPPED') return
+    const message = `a transaction had an effect by height ${this.#replay.height}, in a shard that is ${describeRound(drain.current)}`
+    this.#findings.add({ code: 'executedWhileStopped', shard: rules.shard, height, message })
   }
 
   #equal(code: FindingCode, height: number, named: string, own: string): boolean {

@@ -4,7 +4,7 @@ import type { CheckedCounts, Finding } from './report.ts'
 const FINDINGS_PER_KIND_MAX = 20
 
 /**
- * Gathers findings and counts of one audit. Equal findings count once; the order is that of
+ * Gathers findings and counts of one generation. Equal findings count once; the order is that of
  * `sorted`, not of discovery.
  */
 export class FindingLog {
@@ -45,6 +45,10 @@ export class FindingLog {
     const known = this.#kinds.get(kind) ?? new Map<string, Finding>()
     this.#kinds.set(kind, known)
     known.set(`${finding.height ?? ''} ${finding.message}`, finding)
+  }
+
+  hasAny(codes: readonly Finding['code'][]): boolean {
+    return codes.some((code) => this.#kinds.keys().some((kind) => kind.startsWith(`${code} `)))
   }
 
   /** All findings up to the limit of each kind, by shard, height, validator, code and message. */

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { decodeWith } from '@shardnet/protocol/primitives'
 import { readLogRecord, type EpochStart } from '@shardnet/protocol/wire'
+import { readInheritedNote, type InheritedNote } from './inherited-note.ts'
 import { PartReading, type FolderSinks, type PartFacts } from './log-part.ts'
 import { readLog, type RecordLocation } from './log-reader.ts'
 import type { FindingCode } from './report.ts'
@@ -20,6 +21,10 @@ export interface FolderFacts {
   /** Ascending by epoch. Pruning takes the first ones, and a join skips some. */
   readonly parts: readonly PartFacts[]
   readonly snapshots: readonly SnapshotFile[]
+  /** Null unless it is a successor's validator that took its state from the predecessor. */
+  readonly inherited: InheritedNote | null
+  /** False while a successor's validator stands by. */
+  readonly hasStarted: boolean
 }
 
 /** Reads a folder's log once, in order, and its snapshots. */
@@ -38,12 +43,28 @@ export async function readFolder(
   checked.groups += log.groups
   checked.records += log.records
   checked.tornBytes += log.tornBytes
-  if (log.problem !== null) reading.reportUnreadable(log.problem.code, log.problem.message)
+  const snapshots = records.snapshots.checkFolder(dataDirectory, validator)
+  // A successor's validator has no log before it has a state.
+  const mayLackLog = records.rules.isSuccessor && log.isAbsent && snapshots.length === 0
+  if (log.problem !== null && !mayLackLog)
+    reading.reportUnreadable(log.problem.code, log.problem.message)
   else if (log.isPruned && reading.parts().length === 0)
     reading.reportUnreadable('logDamaged', 'the first segments are gone, and no epoch starts later')
-  const snapshots = records.snapshots.checkFolder(dataDirectory, validator)
   for (const { link } of snapshots) records.addLink(link, validator)
-  return { validator, parts: reading.parts(), snapshots }
+  const note = records.rules.isSuccessor ? readInheritedNote(dataDirectory) : null
+  const { shard } = records.rules
+  if (typeof note === 'string')
+    sinks.findings.add({ code: 'folderUnreadable', shard, validator, message: note })
+  const parts = reading.parts()
+  const hasLogged = parts.some((part) => part.epoch > 0 || part.history.length > 0)
+  const hasStarted = hasLogged || snapshots.length > 0 || note !== null
+  return {
+    validator,
+    parts,
+    snapshots,
+    inherited: typeof note === 'string' ? null : note,
+    hasStarted,
+  }
 }
 
 /** Divides a log into its parts. */

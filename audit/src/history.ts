@@ -73,9 +73,9 @@ function hasDropped({ parts }: FolderFacts, epoch: number): boolean {
 }
 
 function baseOf({ start }: PartFacts, genesisHash: Hash): ChainStart['base'] {
-  if (start === null) return { hash: genesisHash, view: 0, height: 0, timeMs: 0 }
-  const { view, height, timeMs } = start.link.header
-  return { hash: blockHashOf(start.link.header), view, height, timeMs }
+  if (start === null) return { hash: genesisHash, view: 0, height: 0, timeMs: 0, drain: undefined }
+  const { view, height, timeMs, executed } = start.link.header
+  return { hash: blockHashOf(start.link.header), view, height, timeMs, drain: executed.roots.drain }
 }
 
 /** Each epoch has one end, and the next end names it: also where the blocks between are gone. */

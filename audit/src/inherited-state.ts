@@ -16,8 +16,8 @@ export function sourcesOf<Source>(
 
 /**
  * The audit's own cut: what `shard` of a successor with `shards` has to start with, given the
- * replays of all shards of its drained predecessor. Those are the accounts and clients' cells of its
- * slots, and nothing else. The rows are read from the replays when they are asked for.
+ * replays of all shards of its drained predecessor. Those are the accounts and clients' cells of
+ * its slots, and nothing else. The rows are read from the replays when they are asked for.
  * @example
  * const replay = new Replay(rules, hooks, inheritedStateOf(drained, rules.shard, rules.shards))
  */

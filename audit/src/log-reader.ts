@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -24,6 +25,8 @@ interface LogProblem {
 /** How much of a log was good. */
 export interface LogReading {
   readonly problem: LogProblem | null
+  /** There is no segment, or no folder for them; that is a problem too. */
+  readonly isAbsent: boolean
   /** Its first segments are gone. */
   readonly isPruned: boolean
   readonly bytes: number
@@ -75,6 +78,7 @@ class LogReader {
   readonly #directory: string
   readonly #networkId: Hash
   readonly #visit: RecordVisitor
+  #isAbsent = false
   #bytes = 0
   #groups = 0
   #records = 0
@@ -95,6 +99,7 @@ class LogReader {
     const problem = await this.#readAll()
     return {
       problem,
+      isAbsent: this.#isAbsent,
       isPruned: this.#firstSegment > 1,
       bytes: this.#bytes,
       groups: this.#groups,
@@ -105,11 +110,12 @@ class LogReader {
 
   async #readAll(): Promise<LogProblem | null> {
     try {
+      this.#isAbsent = !existsSync(this.#directory)
       const names = (await readdir(this.#directory))
         .filter((name) => /^\d{8}\.log$/.test(name))
         .toSorted()
-      if (names.length === 0)
-        throw new LogStop('folderUnreadable', `no segment in ${this.#directory}`)
+      this.#isAbsent = names.length === 0
+      if (this.#isAbsent) throw new LogStop('folderUnreadable', `no segment in ${this.#directory}`)
       this.#firstSegment = Number(names[0]?.slice(0, 8))
       for (const [index, name] of names.entries()) {
         const number = this.#firstSegment + index

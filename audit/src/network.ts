@@ -1,6 +1,6 @@
 import blst, { type PublicKey } from '@chainsafe/blst'
 import { createPublicKey, type KeyObject } from 'node:crypto'
-import { must, bytesOfHex, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
+import { bytesOfHex, bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
   contextHashOf,
   committeeHashOf,
@@ -21,6 +21,12 @@ const ESCROWS_MAX = 16_384
 export interface NetworkFacts {
   readonly networkId: Hash
   readonly ownerKey: Uint8Array
+  /** Null for a first generation. */
+  readonly predecessor: Hash | null
+  /** The fields that say who was funded at first, by name: every successor repeats them. */
+  readonly funding: Readonly<Record<string, string>>
+  /** What the first generation's accounts owned together. */
+  readonly supply: bigint
   /** By shard. */
   readonly committees: readonly Committee[]
   readonly outboxWindow: number
@@ -29,7 +35,7 @@ export interface NetworkFacts {
   readonly payloadBytesMax: number
   /** What every genesis account owns. */
   readonly balance: bigint
-  /** By shard: rows of 64 bytes, key (32) and address (32). */
+  /** By shard: rows of 64 bytes, key (32) and address (32). None for a successor. */
   readonly accounts: readonly Uint8Array[]
 }
 
@@ -38,6 +44,7 @@ export interface ShardRules {
   readonly shard: number
   readonly shards: number
   readonly epoch: number
+  readonly isSuccessor: boolean
   readonly networkId: Hash
   readonly networkIdBytes: Uint8Array
   readonly networkTag: number
@@ -73,6 +80,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       shard,
       shards: facts.committees.length,
       epoch: 0,
+      isSuccessor: facts.predecessor !== null,
       networkId,
       networkIdBytes: bytesOfHash(networkId),
       networkTag: networkTagOf(networkId),
@@ -93,7 +101,7 @@ export function shardRulesOf(facts: NetworkFacts): ShardRules[] {
       accountsMax: ACCOUNTS_MAX,
       escrowsMax: ESCROWS_MAX,
       balance: facts.balance,
-      accounts: must(facts.accounts[shard], 'every shard has an account table'),
+      accounts: facts.accounts[shard] ?? new Uint8Array(0),
     }
   })
 }

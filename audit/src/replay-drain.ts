@@ -38,6 +38,8 @@ export class ReplayDrain {
   readonly #rules: DrainRules
   readonly #parts: DrainedParts
   #current: Drain | undefined
+  /** Money that came while the shard was drained, which only a cancel of that attempt allows. */
+  lateAmount = 0n
 
   /** The cells are restored by now. */
   constructor(rules: DrainRules, parts: DrainedParts) {
@@ -82,6 +84,11 @@ export class ReplayDrain {
     return 'OK'
   }
 
+  /** Of every message that the shard takes. */
+  noteArrival(amount: bigint): void {
+    if (this.round >= rounds.drained) this.lateAmount += amount
+  }
+
   /** Takes the 96 bytes of another shard's marker. */
   takeMarker(bytes: Buffer): void {
     const { round, source, attempt, successor, shards } = readMarker(bytes)
@@ -124,6 +131,7 @@ export class ReplayDrain {
   /** Round 3 goes to shard 0 alone. No window holds a marker back. */
   #announce(drain: Drain): void {
     this.#keep(drain)
+    this.lateAmount = 0n
     const isDrained = drain.round === rounds.drained
     for (const other of this.#others().filter((one) => one === 0 || !isDrained)) {
       const shares = isDrained ? this.#ownShares(drain.shards) : []

@@ -194,15 +194,15 @@ export class Replay {
   }
 
   /**
-   * What the result root would be if every transaction of the last block that got this result had
-   * been executed.
+   * What the result root would be if every transaction that was refused as used before had been
+   * executed again.
    */
-  resultRootWithout(refusal: 'STALE' | 'STOPPED'): Hash {
+  resultRootWithoutNonces(): Hash {
     const again = this.#lastBatches.map(({ digest, results, reads }) => {
       return {
         digest,
         reads,
-        results: results.map((code) => (RESULTS[code] === refusal ? RESULTS.indexOf('OK') : code)),
+        results: results.map((code) => (RESULTS[code] === 'STALE' ? RESULTS.indexOf('OK') : code)),
       }
     })
     return resultAfter(this.#resultBefore, again)
@@ -232,6 +232,7 @@ export class Replay {
         this.drain.takeMarker(messages.subarray(at, at + MESSAGE_BYTES))
       else this.deals.takeMessage(message)
       tags += isCredit ? message.tag : NO_TAG
+      this.drain.noteArrival(message.amount)
       channel.taken += 1
       channel.totalTaken += message.amount
     }

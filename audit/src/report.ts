@@ -1,3 +1,4 @@
+import type { Hash } from '@shardnet/protocol/primitives'
 import type { Roots } from '@shardnet/protocol/wire'
 import type { ExecutedDecision } from './replay-deals.ts'
 
@@ -11,6 +12,7 @@ export type FindingCode =
   | OrderingCode
   | ExecutionCode
   | CrossShardCode
+  | ReshardingCode
 
 /** What was given cannot be read, or is not what it was given as. */
 type FolderCode =
@@ -111,7 +113,10 @@ type ExecutionCode =
   | 'stateRootWrong'
   | 'outboxRootWrong'
   | 'resultRootWrong'
+  /** A header shows another round, attempt or successor than the replay has. */
+  | 'drainWrong'
   | 'executedTwice'
+  | 'executedWhileStopped'
   | 'supplyBroken'
   /** A deal was decided twice, or did not pay all or nobody. */
   | 'dealBroken'
@@ -124,9 +129,25 @@ type CrossShardCode =
   | 'importNotSent'
   | 'importedMoreThanSent'
 
+/** The generations are one history: each goes on with exactly what the one before it left. */
+type ReshardingCode =
+  /** A genesis names another predecessor than was given, or has another `seed` or `accounts`. */
+  | 'predecessorWrong'
+  /** A successor has a state, though its predecessor has not decided for it. */
+  | 'successorUndecided'
+  | 'twoSuccessors'
+  /** A validator inherited from an attempt that was not the decided one. */
+  | 'attemptWrong'
+  /** After the decision a shard is not drained, or money is under way or in an escrow. */
+  | 'cutUnsettled'
+  /** A successor's shard did not begin with the accounts and clients' cells of its slots. */
+  | 'cutWrong'
+
 /** One violated invariant, or one thing that could not be checked. */
 export interface Finding {
   readonly code: FindingCode
+  /** Absent when only one was given. */
+  readonly generation?: number
   readonly shard: number
   /** Whose folder or signature it is about, when it is about one. */
   readonly validator?: number
@@ -164,8 +185,8 @@ export interface ShardReport {
   /** Committed height, proved by a commit certificate. */
   readonly height: number
   /**
-   * The state that the replay began with: zeros for the genesis, else a snapshot. Blocks,
-   * transactions, results and decisions are those above its height.
+   * The state that the replay began with: zeros for the genesis or the inherited state, else a
+   * snapshot. Blocks, transactions, results and decisions are those above its height.
    */
   readonly replayedFrom: { readonly epoch: number; readonly height: number }
   readonly blocks: number
@@ -206,23 +227,71 @@ interface ValidatorReport {
  * The supply equation: balances (fee accounts included) + escrows + in flight = genesis. Decimal.
  */
 export interface SupplyReport {
+  /** Of the first generation. */
   readonly genesis: string
   readonly balances: string
   readonly escrows: string
   readonly inFlight: string
-  readonly holds: boolean
+  /** Null when not checked: a successor's shard has no state yet, and its cut is unknown. */
+  readonly holds: boolean | null
+}
+
+/**
+ * What tells the state that a successor's shard began with: the certified block of its epoch 0, its
+ * snapshot 1, or a validator's `inherited.json`.
+ */
+export type CutEvidence = 'link' | 'snapshot' | 'note'
+
+/** What became of the check that one shard of a successor began with the right state. */
+export type ShardCut =
+  | {
+      readonly kind: 'compared'
+      readonly shard: number
+      readonly against: readonly CutEvidence[]
+      /** Of the audit's own cut; the balance is decimal. */
+      readonly accounts: number
+      readonly cells: number
+      readonly balance: string
+    }
+  | { readonly kind: 'notChecked'; readonly shard: number; readonly reason: string }
+
+/** The check of what a successor inherited. */
+export interface CutReport {
+  /** `passed` only if every shard was compared. */
+  readonly verdict: 'passed' | 'failed' | 'notChecked'
+  readonly perShard: readonly ShardCut[]
+}
+
+/** What the audit established about one generation. */
+export interface GenerationReport {
+  readonly generation: number
+  readonly networkId: Hash
+  readonly shards: number
+  /**
+   * `standby`: a successor of which no validator has a state. `absent`: an earlier generation that
+   * was given without folders. Neither has shard reports.
+   */
+  readonly state: 'ran' | 'standby' | 'absent'
+  readonly perShard: readonly ShardReport[]
+  readonly supply: SupplyReport
+  /** Null for a first generation. */
+  readonly cut: CutReport | null
 }
 
 /** The result of an audit. `ok` is true only if something was checked and nothing was found. */
 export interface AuditReport {
   readonly ok: boolean
-  /** Sorted by shard, height, validator, code, message. */
+  /** Sorted by generation, shard, height, validator, code, message. */
   readonly findings: readonly Finding[]
   /** Findings beyond the limit per (code, shard, validator): counted, not listed. */
   readonly findingsLeftOut: number
+  /** Over all generations. */
   readonly checked: Readonly<CheckedCounts>
   /** What checked transaction signatures, and whether all of them. */
   readonly signatures: { readonly by: string; readonly all: boolean }
+  /** In the order in which they were given. */
+  readonly generations: readonly GenerationReport[]
+  /** Of the newest generation that ran, as is `supply`. */
   readonly perShard: readonly ShardReport[]
   readonly supply: SupplyReport
 }
@@ -239,7 +308,7 @@ export interface SafetySummary {
   readonly certificates: number
   readonly imports: number
   readonly rootsCompared: number
-  readonly supplyHolds: boolean
+  readonly supplyHolds: boolean | null
 }
 
 /** Condenses a report for `result.json`. */
@@ -262,7 +331,7 @@ export function summaryOf(report: AuditReport): SafetySummary {
 }
 
 /** For example `epoch 3 at height 90 in shard 1`; null when all began with the genesis. */
-export function describeReplayStart({ perShard }: AuditReport): string | null {
+export function describeReplayStart({ perShard }: Pick<AuditReport, 'perShard'>): string | null {
   if (perShard.every(({ replayedFrom }) => replayedFrom.epoch === 0)) return null
   const starts = perShard.map(({ shard, replayedFrom: { epoch, height } }) => {
     const start = epoch === 0 ? 'the genesis' : `epoch ${epoch} at height ${height}`
@@ -273,31 +342,8 @@ export function describeReplayStart({ perShard }: AuditReport): string | null {
 
 /** One line, such as `fork: shard 0 height 7: …`. */
 export function describeFinding(finding: Finding): string {
+  const generation = finding.generation === undefined ? '' : `generation ${finding.generation} `
   const validator = finding.validator === undefined ? '' : ` validator ${finding.validator}`
   const height = finding.height === undefined ? '' : ` height ${finding.height}`
-  return `${finding.code}: shard ${finding.shard}${validator}${height}: ${finding.message}`
-}
-
-/** One line of what an audit checked. */
-export interface AuditFact {
-  readonly name: string
-  readonly value: string
-}
-
-/** What was checked and what was left out, as lines to print. */
-export function factsOf(report: AuditReport): AuditFact[] {
-  const { checked } = report
-  const start = describeReplayStart(report)
-  const facts = [
-    ['validators read', checked.folders],
-    ...(start === null ? [] : [['history pruned: replayed from', start] as const]),
-    ['blocks', checked.blocks],
-    ['transactions replayed', checked.transactions],
-    ['transaction signatures verified', checked.transactionSignatures],
-    ['certificates verified', checked.certificates],
-    ['cross-shard imports', checked.imports],
-    ['state roots compared', checked.rootsCompared],
-    ['supply', report.supply.holds ? 'holds' : 'broken'],
-  ] as const
-  return facts.map(([name, value]) => ({ name, value: String(value) }))
+  return `${finding.code}: ${generation}shard ${finding.shard}${validator}${height}: ${finding.message}`
 }

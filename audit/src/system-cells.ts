@@ -5,7 +5,7 @@ import { MESSAGE_BYTES, messageKinds } from './replay-message.ts'
 /** The rounds of docs/explanation/resharding.md, by their byte. */
 export const rounds = { open: 0, stopped: 1, flushed: 2, drained: 3, decided: 4 } as const
 const ROUND_NAMES = Object.keys(rounds)
-export const SHARDS_MAX = 4_096
+export const SHARDS_MAX = 1_024
 
 const SYSTEM_PREFIX = 'shardnet/system/'
 const NO_SHARD = Buffer.of(0)

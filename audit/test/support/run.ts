@@ -1,11 +1,16 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { auditTestnet, type AuditOptions, type AuditReport } from '../../src/index.ts'
+import {
+  auditTestnet,
+  type AuditInput,
+  type AuditOptions,
+  type AuditReport,
+} from '../../src/index.ts'
 import type { FixtureNetwork, WrittenNetwork } from './fixture-network.ts'
 
 /** What a test does to the folders between writing and reading. */
-export interface RunOptions extends AuditOptions {
+export interface RunOptions extends AuditOptions, Pick<AuditInput, 'faulty'> {
   readonly damage?: (written: WrittenNetwork) => Promise<WrittenNetwork | void>
   /** Whether the logs have their shutdown marks; they do when absent. */
   readonly isClosed?: boolean

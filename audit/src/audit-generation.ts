@@ -1,0 +1,162 @@
+import { must, bytesOfHash } from '@shardnet/protocol/primitives'
+import { auditShard } from './audit-shard.ts'
+import { checkImports, checkSupply } from './cross-shard.ts'
+import { CutCheck, inheritableOf, type ShardStart } from './cut-check.ts'
+import { drainOutcomeOf, type DrainOutcome } from './drain-outcome.ts'
+import type { FindingLog } from './finding-log.ts'
+import { readFolder, type FolderFacts, type ValidatorFolder } from './folder.ts'
+import type { CutReport, GenerationReport, ShardCut } from './report.ts'
+import { shardRulesOf, type NetworkFacts } from './network.ts'
+import { RecordReader } from './record-reader.ts'
+import { Replay, type ReplayHooks } from './replay.ts'
+import { ShardRecords } from './shard-records.ts'
+import type { TransactionVerifier } from './signature-check.ts'
+import { SignatureQueue } from './signature-queue.ts'
+
+/**
+ * A validator that a test made Byzantine: its folder is ignored, and its misbehaviour is no
+ * finding.
+ */
+export interface FaultyValidator {
+  readonly shard: number
+  readonly validator: number
+}
+
+/** One network of a testnet's history, and its folders. */
+export interface Generation {
+  readonly generation: number
+  readonly facts: NetworkFacts
+  readonly validators: readonly ValidatorFolder[]
+  readonly faulty: readonly FaultyValidator[]
+}
+
+/** Of a generation's records only this stays in memory while the next one is checked. */
+export interface AuditedGeneration {
+  readonly report: GenerationReport
+  readonly outcome: DrainOutcome
+}
+
+interface GenerationTools {
+  readonly findings: FindingLog
+  readonly verifier: TransactionVerifier
+  readonly hooks: ReplayHooks
+  /** Not read for a first generation. */
+  readonly predecessor: DrainOutcome
+  readonly isNewest: boolean
+}
+
+/** Checks one network, and for a successor what it inherited. */
+export async function auditGeneration(
+  generation: Generation,
+  tools: GenerationTools,
+): Promise<AuditedGeneration> {
+  const { facts, validators, faulty } = generation
+  const { findings, verifier, hooks } = tools
+  if (validators.length === 0 && !tools.isNewest) return withoutReplay(generation, 'absent')
+  const shardRecords = shardRulesOf(facts).map((rules) => new ShardRecords(rules, findings))
+  const folders = await readFolders(shardRecords, validators, { findings, verifier, faulty })
+  for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
+  const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
+  if (isStandby && validators.length > 0) return withoutReplay(generation, 'standby')
+  const { starts, cut } =
+    facts.predecessor === null
+      ? { starts: shardRecords.map(({ rules }) => startOf(new Replay(rules, hooks))), cut: null }
+      : checkCut(shardRecords, folders, tools)
+  const reader = new RecordReader()
+  try {
+    const shards = shardRecords.map((records, shard) => {
+      const start = must(starts[shard], 'a start')
+      return auditShard(records, must(folders[shard], 'facts'), { findings, reader, hooks, start })
+    })
+    checkImports(shards, findings)
+    const supply = checkSupply(shards, facts.supply, findings)
+    const perShard = shards.map((shard) => shard.report)
+    const report = { ...identityOf(generation), state: 'ran', perShard, supply, cut } as const
+    return { report, outcome: drainOutcomeOf(shards, findings) }
+  } finally {
+    reader.close()
+  }
+}
+
+function startOf(replay: Replay): ShardStart {
+  return { roots: replay.roots(), replay }
+}
+
+function checkCut(
+  shardRecords: readonly ShardRecords[],
+  folders: readonly FolderFacts[][],
+  { findings, hooks, predecessor }: GenerationTools,
+): { readonly starts: readonly ShardStart[]; readonly cut: CutReport } {
+  const source = inheritableOf(predecessor, must(shardRecords[0], 'a shard').rules)
+  if (source.kind === 'refused' && folders.flat().some((one) => one.hasStarted))
+    findings.add({ code: 'successorUndecided', shard: 0, message: `it runs, but ${source.reason}` })
+  const checks = shardRecords.map((records, shard) =>
+    new CutCheck(records, must(folders[shard], 'facts'), findings).run(source, hooks),
+  )
+  const perShard = checks.map(({ cut }) => cut)
+  const isFailed = findings.hasAny([
+    'predecessorWrong',
+    'successorUndecided',
+    'attemptWrong',
+    'cutWrong',
+  ])
+  const unfailed = perShard.every(({ kind }) => kind === 'compared') ? 'passed' : 'notChecked'
+  return {
+    starts: checks.map(({ start }) => start),
+    cut: { verdict: isFailed ? 'failed' : unfailed, perShard },
+  }
+}
+
+function identityOf({ generation, facts }: Generation) {
+  return { generation, networkId: facts.networkId, shards: facts.committees.length }
+}
+
+function withoutReplay(generation: Generation, state: 'standby' | 'absent'): AuditedGeneration {
+  const { predecessor, committees, supply: genesis } = generation.facts
+  const reason = state === 'standby' ? 'no validator has inherited' : 'no folder was given'
+  const cuts = committees.map((_, shard): ShardCut => ({ kind: 'notChecked', shard, reason }))
+  const cut = predecessor === null ? null : ({ verdict: 'notChecked', perShard: cuts } as const)
+  const nothing = { balances: '0', escrows: '0', inFlight: '0', holds: null }
+  const supply = { genesis: String(genesis), ...nothing }
+  return {
+    report: { ...identityOf(generation), state, perShard: [], supply, cut },
+    outcome: { kind: 'unknown', reason: 'no folder of the predecessor has a state' },
+  }
+}
+
+interface ReadingContext {
+  readonly findings: FindingLog
+  readonly verifier: TransactionVerifier
+  readonly faulty: readonly FaultyValidator[]
+}
+
+/**
+ * Facts by shard. Folders are read by shard and seat, so that the report does not depend on how
+ * they were listed.
+ */
+async function readFolders(
+  shardRecords: readonly ShardRecords[],
+  folders: readonly ValidatorFolder[],
+  { findings, verifier, faulty }: ReadingContext,
+): Promise<FolderFacts[][]> {
+  const facts: FolderFacts[][] = shardRecords.map(() => [])
+  const networkId = must(shardRecords[0], 'a network has a shard').rules.networkId
+  const queue = new SignatureQueue(verifier, bytesOfHash(networkId), findings)
+  const sinks = { shardRecords, findings, checkSignatures: queue.add.bind(queue) }
+  const seats = new Set<string>()
+  for (const folder of folders.toSorted((a, b) => a.shard - b.shard || a.validator - b.validator)) {
+    const { shard, validator, dataDirectory } = folder
+    if (faulty.some((one) => one.shard === shard && one.validator === validator)) continue
+    const records = shardRecords[shard]
+    const seat = `${shard} ${validator}`
+    if (records === undefined || validator >= records.rules.size || seats.has(seat)) {
+      const message = `${dataDirectory} is of no seat, or of one that another folder has`
+      findings.add({ code: 'folderUnexpected', shard, validator, message })
+      continue
+    }
+    seats.add(seat)
+    facts[shard]?.push(await readFolder(folder, records, sinks))
+  }
+  await queue.drain()
+  return facts
+}

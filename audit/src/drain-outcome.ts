@@ -1,0 +1,73 @@
+import type { Drain } from '@shardnet/protocol/wire'
+import { inFlightOf, type ReplayedShard } from './cross-shard.ts'
+import type { FindingLog } from './finding-log.ts'
+import type { Replay } from './replay.ts'
+import { describeRound, finishedAttemptOf } from './system-cells.ts'
+
+/** What a generation leaves to a successor. */
+export type DrainOutcome =
+  /** `reason` completes "not checked: …". */
+  | { readonly kind: 'unknown'; readonly reason: string }
+  | { readonly kind: 'undecided'; readonly drain: Drain | undefined }
+  | {
+      readonly kind: 'decided'
+      readonly drain: Drain
+      /** By shard. */
+      readonly replays: readonly Replay[]
+      /** Those that came to the last round of the decided attempt. */
+      readonly final: ReadonlySet<Replay>
+    }
+
+/**
+ * Whether shard 0 has decided; if so, checks that nothing was left under way. These checks know no
+ * rule of the rounds, so they find a wrong one that the ledger and the replay share.
+ */
+export function drainOutcomeOf(
+  shards: readonly ReplayedShard[],
+  findings: FindingLog,
+): DrainOutcome {
+  const [zero] = shards
+  const drain = zero?.isWhole === true ? zero.replay.drain.current : undefined
+  if (drain === undefined || finishedAttemptOf(drain, 0) === null) {
+    if (zero !== undefined && showsItsEnd(zero)) return { kind: 'undecided', drain }
+    return { kind: 'unknown', reason: "the predecessor's folders may lack the end of shard 0" }
+  }
+  const final = new Set<Replay>()
+  for (const one of shards) {
+    const { rules, drain: own } = one.replay
+    if (one.isWhole && finishedAttemptOf(own.current, rules.shard) === drain.attempt)
+      final.add(one.replay)
+    else if (showsItsEnd(one)) {
+      const message = `attempt ${drain.attempt} is decided, and this shard is ${describeRound(own.current)}`
+      findings.add({ code: 'cutUnsettled', shard: rules.shard, message })
+    }
+  }
+  for (const replay of final) {
+    for (const message of unsettledIn(replay, final))
+      findings.add({ code: 'cutUnsettled', shard: replay.rules.shard, message })
+  }
+  return { kind: 'decided', drain, replays: shards.map(({ replay }) => replay), final }
+}
+
+/**
+ * A quorum has executed what a certified header shows. So the replay has come that far if every
+ * quorum has a member among the folders; fewer folders may all be of validators that were behind.
+ */
+function showsItsEnd({ isWhole, kept, records }: ReplayedShard): boolean {
+  const parts = kept.flatMap((epoch) => epoch.parts)
+  const newest = new Map(parts.map((part) => [part.validator, part]))
+  const voters = [...newest.values()].filter((part) => part.isWhole)
+  return isWhole && voters.length > records.rules.size - records.rules.quorum
+}
+
+function* unsettledIn(replay: Replay, final: ReadonlySet<Replay>): Iterable<string> {
+  const { deals, drain } = replay
+  if (deals.escrows.count > 0)
+    yield `${deals.escrows.count} escrows hold ${deals.escrows.total()} after the decision`
+  if (drain.lateAmount > 0n) yield `${drain.lateAmount} arrived after the shard had drained`
+  for (const other of final) {
+    const amount = inFlightOf(replay, other)
+    if (amount > 0n)
+      yield `${amount} are under way to shard ${other.rules.shard} after the decision`
+  }
+}

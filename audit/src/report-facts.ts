@@ -1,0 +1,94 @@
+import {
+  describeReplayStart,
+  type AuditReport,
+  type CutReport,
+  type GenerationReport,
+  type ShardCut,
+} from './report.ts'
+import { describeRound } from './system-cells.ts'
+
+const EVIDENCE_NAMES = {
+  link: 'the first epoch link',
+  snapshot: 'snapshot 1',
+  note: 'inherited.json',
+}
+
+/** One line of what an audit checked. */
+export interface AuditFact {
+  readonly name: string
+  readonly value: string
+}
+
+/** What was checked and what was left out, as lines to print: totals, then each generation. */
+export function factsOf(report: AuditReport): AuditFact[] {
+  const { checked, generations } = report
+  const isResharded = generations.length > 1 || generations.some(({ cut }) => cut !== null)
+  const start = isResharded ? null : describeReplayStart(report)
+  const isBroken = generations.some(({ supply }) => supply.holds === false)
+  const facts = [
+    ['validators read', checked.folders],
+    ...(start === null ? [] : [['history pruned: replayed from', start] as const]),
+    ['blocks', checked.blocks],
+    ['transactions replayed', checked.transactions],
+    ['transaction signatures verified', checked.transactionSignatures],
+    ['certificates verified', checked.certificates],
+    ['cross-shard imports', checked.imports],
+    ['state roots compared', checked.rootsCompared],
+    ['supply', describeSupply(!isBroken && report.supply.holds)],
+  ] as const
+  const totals = facts.map(([name, value]) => ({ name, value: String(value) }))
+  return isResharded ? [...totals, ...generations.flatMap(generationFactsOf)] : totals
+}
+
+function describeSupply(holds: boolean | null): string {
+  if (holds === null) return 'not checked: the state of a shard is unknown'
+  return holds ? 'holds' : 'broken'
+}
+
+function generationFactsOf(report: GenerationReport): AuditFact[] {
+  const name = `generation ${report.generation}`
+  const own = { name, value: `${counted(report.shards, 'shard')}, ${describeRun(report)}` }
+  if (report.cut === null) return [own]
+  return [{ name: `inherited by ${name}`, value: describeCut(report.cut) }, own]
+}
+
+function describeRun(report: GenerationReport): string {
+  const { state, perShard, supply } = report
+  if (state === 'absent') return 'not checked: no folder was given'
+  if (state === 'standby') return 'no validator has left standby'
+  const drain = perShard[0]?.roots.drain
+  const start = describeReplayStart(report)
+  return [
+    counted(sumOf(perShard.map((one) => one.blocks)), 'block'),
+    counted(sumOf(perShard.map((one) => one.transactions)), 'transaction'),
+    ...(start === null ? [] : [`replayed from ${start}`]),
+    ...(drain === undefined ? [] : [describeRound(drain)]),
+    `supply ${describeSupply(supply.holds)}`,
+  ].join(', ')
+}
+
+function describeCut({ verdict, perShard }: CutReport): string {
+  const compared = perShard.filter((one) => one.kind === 'compared')
+  const left = perShard.filter((one) => one.kind === 'notChecked')
+  const shardsOf = (some: readonly ShardCut[]) =>
+    some.length === perShard.length ? '' : ` in shard ${some.map((one) => one.shard).join(', ')}`
+  const parts = [...Map.groupBy(left, (one) => one.reason)].map(
+    ([reason, some]) => `not checked${shardsOf(some)}: ${reason}`,
+  )
+  for (const [against, some] of Map.groupBy(compared, ({ against: used }) =>
+    used.map((one) => EVIDENCE_NAMES[one]).join(', '),
+  )) {
+    const accounts = counted(sumOf(some.map((one) => one.accounts)), 'account')
+    const cells = counted(sumOf(some.map((one) => one.cells)), 'cell')
+    parts.push(`${accounts} and ${cells}${shardsOf(some)} compared with ${against}`)
+  }
+  return `${verdict === 'notChecked' ? '' : `${verdict}: `}${parts.join('; ')}`
+}
+
+function sumOf(counts: readonly number[]): number {
+  return counts.reduce((sum, count) => sum + count, 0)
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`
+}
