@@ -30,7 +30,7 @@ export function auditShard(
   if (folders.length === 0)
     findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
   const kept = checkHistory(records, folders, genesisBlockHashOf(context, start.roots), findings)
-  if (!isSuccessor && kept.every(({ chain }) => chain.blocks.length === 0))
+  if (!isSuccessor && kept.every(({ chain }) => chain.base.height + chain.blocks.length === 0))
     findings.add({
       code: 'nothingCommitted',
       shard,

@@ -38,7 +38,6 @@ export async function readFolder(
     reading.take(bytes, place),
   )
   const { checked } = sinks.findings
-  checked.folders += 1
   checked.logBytes += log.bytes
   checked.groups += log.groups
   checked.records += log.records
@@ -46,6 +45,7 @@ export async function readFolder(
   const snapshots = records.snapshots.checkFolder(dataDirectory, validator)
   // A successor's validator has no log before it has a state.
   const mayLackLog = records.rules.isSuccessor && log.isAbsent && snapshots.length === 0
+  if (!mayLackLog) checked.folders += 1
   if (log.problem !== null && !mayLackLog)
     reading.reportUnreadable(log.problem.code, log.problem.message)
   else if (log.isPruned && reading.parts().length === 0)

@@ -58,9 +58,11 @@ function describeRun(report: GenerationReport): string {
   if (state === 'standby') return 'no validator has left standby'
   const drain = perShard[0]?.roots.drain
   const start = describeReplayStart(report)
+  const idle = perShard.flatMap((one) => one.validators).filter(({ height }) => height === 0).length
   return [
     counted(sumOf(perShard.map((one) => one.blocks)), 'block'),
     counted(sumOf(perShard.map((one) => one.transactions)), 'transaction'),
+    ...(idle === 0 ? [] : [`${counted(idle, 'validator')} without a block`]),
     ...(start === null ? [] : [`replayed from ${start}`]),
     ...(drain === undefined ? [] : [describeRound(drain)]),
     `supply ${describeSupply(supply.holds)}`,

@@ -10,9 +10,11 @@ import {
   createGenesis,
   deriveAccountTable,
   formatGenesis,
+  type Genesis,
   type GenesisWithKeys,
   type GenesisOptions,
   networkIdOf,
+  ownerSeedOf,
   peerKeyOfSeed,
   Secret,
 } from '@shardnet/node/config'
@@ -23,6 +25,7 @@ import {
   encodeCellTransaction,
   type CellOperation,
   encodeLock,
+  encodeReshardRequest,
   encodeTransfer,
 } from '@shardnet/protocol/wire'
 import type { ValidatorFolder } from '../../src/index.ts'
@@ -31,6 +34,8 @@ import { writeLogFolder, type WrittenGroup } from './log-writer.ts'
 import { writeSnapshots } from './snapshots.ts'
 
 const SEED_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
+
+const ROOT_SECRET = new Secret(new Uint8Array(32).fill(7))
 
 /** An ed25519 signing key from its seed. */
 function signingKeyOf(seed: Uint8Array): KeyObject {
@@ -76,6 +81,9 @@ export interface FixtureOptions {
   readonly accounts?: number
   readonly balance?: number
   readonly instance?: string
+  readonly seed?: string
+  /** Makes it a successor, which stands by until its shards inherit. */
+  readonly predecessor?: Genesis
   readonly outboxWindow?: number
   readonly epochLimits?: { readonly epochBlocks?: number; readonly epochBytes?: number }
 }
@@ -110,8 +118,10 @@ export class FixtureNetwork {
       balance = 1_000_000,
       instance = 'ab'.repeat(16),
       outboxWindow = 16,
+      predecessor,
     } = options
-    const plan = { seed: this.#seed, shards, perShard: accounts }
+    const funded = predecessor?.accounts.shards ?? shards
+    const plan = { seed: this.#seed, shards: funded, perShard: accounts }
     this.table = deriveAccountTable(plan, (seeds) => {
       const keys = Array.from({ length: seeds.length / 32 }, (_, index) =>
         peerKeyOfSeed(seeds.subarray(32 * index, 32 * index + 32)),
@@ -120,16 +130,18 @@ export class FixtureNetwork {
     })
     this.created = createOnce({
       instance,
-      seed: this.#seed,
+      seed: options.seed ?? this.#seed,
       shards,
+      ...(predecessor === undefined ? {} : { predecessor: networkIdOf(predecessor) }),
       validatorsPerShard: validators,
       protocol: { outboxWindow, ...options.epochLimits },
       accounts: {
+        shards: funded,
         perShard: accounts,
         balance: String(balance),
         tableHash: accountTableHashOf(this.table),
       },
-      rootSecret: new Secret(new Uint8Array(32).fill(7)),
+      rootSecret: ROOT_SECRET,
     })
     const { genesis, keys } = this.created
     this.networkId = networkIdOf(genesis)
@@ -139,7 +151,10 @@ export class FixtureNetwork {
         networkId: this.networkId,
         committee,
         shards,
-        accounts: accountsOfShard(this.table, accounts, shard),
+        accounts:
+          predecessor === undefined
+            ? accountsOfShard(this.table, accounts, shard)
+            : new Uint8Array(0),
         balance,
         outboxWindow: genesis.protocol.outboxWindow,
         blsKeys: must(keys[shard], 'keys').map((key) =>
@@ -180,6 +195,19 @@ export class FixtureNetwork {
     return this.#signed(payer, encodeCellTransaction({ ...this.#headerOf(plan), operation }))
   }
 
+  /** The owner's signed request; a cancel for null. */
+  request(attempt: number, to: Pick<FixtureNetwork, 'networkId' | 'shards'> | null): Uint8Array {
+    const seed = ownerSeedOf(ROOT_SECRET).reveal()
+    const successor = to === null ? null : { networkId: to.networkId, shards: to.shards.length }
+    const owner = {
+      networkId: this.networkId,
+      key: Buffer.from(this.created.genesis.ownerKey, 'hex'),
+    }
+    const key = this.#keys.get('owner') ?? signingKeyOf(seed)
+    this.#keys.set('owner', key)
+    return this.#signedWith(key, encodeReshardRequest(owner, { attempt, successor }))
+  }
+
   /** A cell in the slot of an account. */
   cellBeside(account: AccountName, name: string): Uint8Array {
     const slot = Buffer.from(this.addressOf(account)).readUInt16BE(0)
@@ -209,8 +237,12 @@ export class FixtureNetwork {
   }
 
   #signed(payer: AccountName, bytes: Uint8Array): Uint8Array {
+    return this.#signedWith(this.#keyOf(payer), bytes)
+  }
+
+  #signedWith(key: KeyObject, bytes: Uint8Array): Uint8Array {
     const signed = Buffer.concat([bytesOfHash(this.networkId), bytes.subarray(0, -64)])
-    bytes.set(sign(null, signed, this.#keyOf(payer)), bytes.length - 64)
+    bytes.set(sign(null, signed, key), bytes.length - 64)
     return bytes
   }
 
@@ -230,9 +262,13 @@ export class FixtureNetwork {
     await writeFile(accountsFile, this.table)
     const validators: ValidatorFolder[] = []
     const groups = new Map<string, WrittenGroup[]>()
-    for (const [shard, { logs, pruned, snapshots }] of this.shards.entries()) {
+    for (const [shard, { logs, pruned, snapshots, notes }] of this.shards.entries()) {
       for (const [validator, log] of logs.entries()) {
         const dataDirectory = join(directory, `s${shard}v${validator}`)
+        validators.push({ shard, validator, dataDirectory })
+        const isStandby =
+          this.created.genesis.predecessor !== undefined && log.length <= 1 && !notes.has(validator)
+        if (isStandby) continue
         const encoded = log.map((group) => group.map(encodeLogRecord))
         const segment = pruned.has(validator) ? 7 : 1
         await writeSnapshots(dataDirectory, snapshots[validator] ?? new Map())
@@ -240,7 +276,9 @@ export class FixtureNetwork {
           `${shard} ${validator}`,
           await writeLogFolder(dataDirectory, this.networkId, encoded, { isClosed, segment }),
         )
-        validators.push({ shard, validator, dataDirectory })
+        const note = notes.get(validator)
+        if (note !== undefined)
+          await writeFile(join(dataDirectory, 'inherited.json'), JSON.stringify(note))
       }
     }
     return { genesisFile, accountsFile, validators, groups }

@@ -1,6 +1,6 @@
 import blst, { type SecretKey } from '@chainsafe/blst'
 import { hash, sign, type KeyObject } from 'node:crypto'
-import { ACCOUNTS_MAX, Ledger } from '@shardnet/protocol/ledger'
+import { ACCOUNTS_MAX, Ledger, type CommittedBlock } from '@shardnet/protocol/ledger'
 import {
   must,
   hexOf,
@@ -63,6 +63,8 @@ export interface Bend {
   readonly certificate?: (certificate: Certificate) => Certificate
   /** What the committee's executors run in place of the bodies that the block names. */
   readonly execute?: (body: Uint8Array) => Uint8Array
+  /** The same for all else of the block. */
+  readonly block?: Partial<CommittedBlock>
 }
 
 export interface BlockPlan {
@@ -101,7 +103,9 @@ export class FixtureShard {
   epoch = 0
   /** The block that the epoch began with. */
   base: Hash
-  readonly ledger: Ledger
+  ledger: Ledger
+  /** By validator: what its `inherited.json` says. */
+  readonly notes = new Map<number, Record<string, unknown>>()
   readonly logs: LogRecord[][][]
   /** By validator: files by epoch. */
   readonly snapshots: Map<number, Uint8Array>[]
@@ -139,6 +143,19 @@ export class FixtureShard {
     this.logs = Array.from({ length: this.size }, (_, validator) => [
       [{ kind: 'activation', networkId, shard: this.index, validator, epoch: 0 }],
     ])
+  }
+
+  /** Makes the ledger that of height 0, as a successor's validators do. */
+  inherit(ledger: Ledger, attempt: number): void {
+    this.ledger = ledger
+    this.#roots = ledger.roots
+    this.base = genesisBlockHashOf(this.context, ledger.roots)
+    this.tip = { ...this.tip, hash: this.base }
+    const { accounts, cells } = ledger.freeze()
+    const balance = String(ledger.supplyParts().balances)
+    const size = { accounts: accounts.count, cells: cells.count, balance }
+    for (const validator of this.logs.keys())
+      this.notes.set(validator, { format: 1, attempt, roots: ledger.roots, ...size })
   }
 
   get context(): Hash {
@@ -273,6 +290,7 @@ export class FixtureShard {
         timeMs,
         imports,
         batches: named,
+        ...plan.bend?.block,
       }).roots
     }
     return proposal

@@ -1,0 +1,225 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import * as fc from 'fast-check'
+import { accountsOfShard } from '@shardnet/node/config'
+import { tableHash } from '@shardnet/node/parts'
+import { CELLS_MAX, feeAddressOf, Ledger } from '@shardnet/protocol/ledger'
+import { bytesOfHash, must, ZERO_HASH } from '@shardnet/protocol/primitives'
+import {
+  arenaOf,
+  checkForm,
+  networkTagOf,
+  slotRangeOf,
+  systemKeyOf,
+  type ImportBundle,
+} from '@shardnet/protocol/wire'
+import { checkBatchForm, Replay } from '../src/index.ts'
+import { encodeMarker } from '../src/system-cells.ts'
+import { OTHER } from './support/corruption.ts'
+import { FixtureNetwork } from './support/fixture-network.ts'
+
+const ACCOUNTS = 3
+const ACCOUNTS_MAX = 8
+
+/** The validator's ledger and the replay of one shard, without consensus or signatures. */
+class Twins {
+  readonly ledger: Ledger
+  readonly replay: Replay
+
+  constructor(network: FixtureNetwork, shard: number) {
+    const limits = { accountsMax: ACCOUNTS_MAX, escrowsMax: 32 }
+    const parameters = { ...network.shard(shard).ledger.parameters, ...limits }
+    const accounts = accountsOfShard(network.table, ACCOUNTS, shard)
+    this.ledger = Ledger.genesis(parameters, accounts, 1000, tableHash)
+    const slotFirst = slotRangeOf(shard, parameters.shards).first
+    const own = { slotFirst, networkIdBytes: bytesOfHash(network.networkId), balance: 1000n }
+    this.replay = new Replay({ ...parameters, ...own, accounts })
+  }
+
+  execute(transactions: readonly Uint8Array[], imports: ImportBundle[] = [], hasMark = false) {
+    const height = this.ledger.height + 1
+    const batches = batchesOf(transactions)
+    const block = { height, view: height, hash: ZERO_HASH, timeMs: height, isClosing: hasMark }
+    this.ledger.executeBlock({ ...block, imports, batches })
+    const taken = imports.map(({ header, pair, first, messages }) => ({
+      source: header.shard,
+      acknowledged: pair.inNext,
+      first,
+      messages: Buffer.from(messages),
+    }))
+    this.replay.execute({ height, hasMark, imports: taken, batches })
+    assert.deepEqual(this.replay.roots(), this.ledger.roots)
+    return this.ledger.roots.drain
+  }
+
+  /** The next messages for another shard; execution reads nothing of the header but its shard. */
+  bundleFor({ ledger }: Twins, countMax: number): ImportBundle {
+    const [{ shard }, destination] = [this.ledger.parameters, ledger.parameters.shard]
+    const first = must(ledger.pairAt(ledger.height, shard), 'a pair').inNext
+    const range = this.ledger.bundleRange(this.ledger.height, destination, first, countMax)
+    return { ...must(range, 'a range'), destination, header: { shard } } as ImportBundle
+  }
+}
+
+function batchesOf(transactions: readonly Uint8Array[]) {
+  return transactions.map((bytes, sequence) => {
+    const rows = Uint32Array.of(0, bytes.length)
+    return { author: 0, sequence, digest: ZERO_HASH, body: Buffer.from(bytes), rows }
+  })
+}
+
+function requestOf(network: FixtureNetwork, attempt: number, shards: number): Uint8Array {
+  const successor = {
+    networkId: OTHER,
+    shards: Array.from({ length: shards }, () => network.shard(0)),
+  }
+  return network.request(attempt, shards === 0 ? null : successor)
+}
+
+const action = fc.record({
+  kind: fc.constantFrom('pay', 'payNew', 'payFees', 'put', 'lock', 'lock', 'request'),
+  index: fc.nat(ACCOUNTS - 1),
+  other: fc.nat(11),
+  /** Of a request: from the latest attempt, and 0 for a cancel. */
+  distance: fc.constantFrom(-1, 0, 0, 1, 1, 1, 2),
+  shards: fc.constantFrom(0, 0, 1, 1, 2, 3, 7),
+  isExpired: fc.nat(9).map((draw) => draw === 0),
+})
+const turn = fc.record({
+  shard: fc.nat(5),
+  actions: fc.array(action, { maxLength: 2 }),
+  importsMax: fc.array(fc.constantFrom(0, 1, 64, 64), { minLength: 3, maxLength: 3 }),
+  hasMark: fc.nat(7).map((draw) => draw === 0),
+})
+type Action = typeof action extends fc.Arbitrary<infer T> ? T : never
+
+function transactionOf(network: FixtureNetwork, { ledger }: Twins, drawn: Action, nonce: number) {
+  const { shard, shards } = ledger.parameters
+  const { kind, index, other } = drawn
+  const payer = { shard, index }
+  const party = { shard: other % shards, index: (index + 1) % ACCOUNTS, amount: 3 }
+  const plan = { payer, nonce, validUntil: drawn.isExpired ? 0 : 1000 }
+  if (kind === 'request' && shard === 0) {
+    const attempt = Math.max(1, (ledger.roots.drain?.attempt ?? 0) + drawn.distance)
+    return requestOf(network, attempt, drawn.shards)
+  }
+  if (kind === 'put') {
+    const cell = network.cellBeside(payer, `cell ${other}`)
+    return network.cellTransaction({
+      ...plan,
+      fee: 100,
+      operation: { kind, cell, value: Buffer.of(1) },
+    })
+  }
+  if (kind === 'lock') {
+    const [own, payees] = [{ ...payer, amount: 3 }, [{ ...party, amount: 6 }]]
+    const payers = index === 0 ? [own, party] : [party, own]
+    return network.lock({ payers, payees, deadline: 900, index: payers.indexOf(own), nonce })
+  }
+  const transfer = network.transfer({ ...plan, payees: [party] })
+  if (kind === 'payNew') transfer.fill(other * 23, 64, 96)
+  if (kind === 'payFees') transfer.set(feeAddressOf(other % 2, 2), 64)
+  return transfer
+}
+
+test('through any drains, the replay and the ledger agree on every root', () => {
+  const networks = [1, 2, 3].map((shards) => new FixtureNetwork({ shards, accounts: ACCOUNTS }))
+  const seen = new Set<string>()
+  const turns = fc.array(turn, { minLength: 60, maxLength: 60 })
+  fc.assert(
+    fc.property(fc.constantFrom(...networks.keys()), turns, (which, drawn) => {
+      const network = must(networks[which], 'a network')
+      const all = network.shards.map(({ index }) => new Twins(network, index))
+      for (const [at, { shard, actions, importsMax, hasMark }] of drawn.entries()) {
+        const own = must(all[shard % all.length], 'a shard')
+        const imports = all.flatMap((source, from) =>
+          source === own ? [] : source.bundleFor(own, importsMax[from] ?? 0),
+        )
+        const transactions = actions.map((one) => transactionOf(network, own, one, at))
+        const escrows = own.replay.deals.escrows.count
+        const drain = hasMark ? own.execute([], [], true) : own.execute(transactions, imports)
+        seen.add(`${all.length} shards, round ${drain?.round}`)
+        if (typeof drain?.overfullShard === 'number') seen.add('no room')
+        if (drain?.round === 0 && drain.shards === 0) seen.add('cancelled early')
+        if (escrows > 0 && own.replay.drain.isStopped) seen.add('escrows time out')
+        if ((drain?.attempt ?? 0) > 2 && own.replay.results.STOPPED > 0)
+          seen.add('several attempts')
+      }
+    }),
+    { numRuns: 50, seed: 20260103, includeErrorInReport: true, endOnFailure: true },
+  )
+  const rounds = [0, 1, 2, 3, 4].map((round) => `3 shards, round ${round}`)
+  const wanted = [...rounds, 'no room', 'cancelled early', 'escrows time out', 'several attempts']
+  assert.deepEqual(
+    wanted.filter((one) => !seen.has(one)),
+    [],
+  )
+})
+
+test('both find room up to the last account and the last cell', () => {
+  const network = new FixtureNetwork({ accounts: ACCOUNTS })
+  const roundAfter = (accounts: number, cells: number) => {
+    const [zero, one] = [new Twins(network, 0), new Twins(network, 1)]
+    zero.execute([requestOf(network, 1, 1)])
+    const shares = [0, 1].map(() => ({ accounts, cells }))
+    const marker = { round: 3, source: 1, attempt: 1, shards: 1, successor: OTHER, shares }
+    const bundle = { ...one.bundleFor(zero, 0), count: 1, messages: encodeMarker(marker, 0) }
+    return zero.execute([], [bundle])?.round
+  }
+  const places = ACCOUNTS_MAX - 1 - ACCOUNTS
+  const rounds = [
+    roundAfter(places, CELLS_MAX),
+    roundAfter(places + 1, 0),
+    roundAfter(0, CELLS_MAX + 1),
+  ]
+  assert.deepEqual(rounds, [4, 0, 0])
+})
+
+test('a system cell takes no place of the clients', () => {
+  const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
+  const { replay } = new Twins(network, 0)
+  for (let cell = 1; cell < CELLS_MAX; cell++)
+    replay.cells.write(Buffer.from(String(cell).padEnd(32)), Buffer.of(1))
+  const puts = [0, 1].map((nonce) => {
+    const payer = { shard: 0, index: 0 }
+    const cell = network.cellBeside(payer, `cell ${nonce}`)
+    const operation = { kind: 'put', cell, value: Buffer.of(1) } as const
+    return network.cellTransaction({ payer, nonce, fee: 100, operation })
+  })
+  const batches = batchesOf([requestOf(network, 1, 0), ...puts])
+  replay.execute({ height: 1, hasMark: false, imports: [], batches })
+  assert.deepEqual([replay.results.OK, replay.results.FULL], [2, 1])
+})
+
+test('both take and refuse the same requests and keys, whichever byte is changed', () => {
+  const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
+  const ownerKey = Buffer.from(network.created.genesis.ownerKey, 'hex')
+  const rules = {
+    networkTag: networkTagOf(network.networkId),
+    slotFirst: 0,
+    slotEnd: 65_536,
+    payloadBytesMax: 0,
+    ownerKey,
+  }
+  const payer = { shard: 0, index: 0 }
+  const read = network.cellTransaction({
+    payer,
+    nonce: 0,
+    operation: { kind: 'get', cell: systemKeyOf(1, 3, 0) },
+  })
+  const isValid = (bytes: Uint8Array) => checkBatchForm(bytes, 1, rules).kind === 'valid'
+  const originals = [
+    requestOf(network, 1, 1024),
+    requestOf(network, 1, 1),
+    requestOf(network, 1, 0),
+    read,
+  ]
+  assert.deepEqual(originals.map(isValid), [true, true, true, false])
+  for (const original of originals) {
+    for (const [at, byte] of original.entries()) {
+      const bytes = original.with(at, byte ^ 1)
+      const isTaken = checkForm(arenaOf(bytes), 0, rules) === bytes.length
+      assert.equal(isValid(bytes), isTaken, `byte ${at}`)
+    }
+  }
+})
