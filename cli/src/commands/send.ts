@@ -17,8 +17,6 @@ interface SendFlags extends TypedDeal {
 
 type Kind = 'transfer' | 'put' | 'compareAndSet' | 'get' | 'deal'
 
-const DEFAULT_PAYER = '0/0'
-
 const collect = (text: string, earlier: readonly string[] = []) => [...earlier, text]
 
 /** `shardnet send`: one transaction, or one deal, of accounts of the genesis. */
@@ -34,10 +32,10 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
         .default('transfer'),
     )
     .option('--name <NAME>', 'testnet (default: the one that runs)')
-    .option('--from <ACCOUNT>', `payer, as shard/index (default: ${DEFAULT_PAYER})`)
+    .option('--from <ACCOUNT>', 'payer, as shard/index of the first generation (default: 0/0; for the key of a cell, an account of its shard)')
     .option(
       '--to <ACCOUNT>',
-      'transfer: payee, as shard/index or as an address of 64 hexadecimal characters (default: 1/0)',
+      'transfer: payee, as shard/index or as an address of 64 hexadecimal characters (default: 1/0, or else 0/1)',
     )
     .option('--amount <N>', 'transfer: amount (default: 1)')
     .option(
@@ -79,14 +77,14 @@ async function send(kind: Kind, flags: SendFlags): Promise<ExitCode> {
 
 async function sendTransfer(status: TestnetStatus, flags: SendFlags): Promise<ExitCode> {
   const run = await import('../run/send.ts')
-  const order = run.checkTransfer(status, { from: DEFAULT_PAYER, ...flags })
+  const order = run.checkTransfer(status, flags)
   await mustRun(status)
   const outcome = await run.sendTransfer(status, order)
   const credit =
     outcome.creditedAt === null
       ? ''
       : `, credited at height ${outcome.creditedAt} of shard ${outcome.payeeShard}`
-  return report(flags, outcome, `${placeOf(outcome.height, order.from.shard)}${credit}`)
+  return report(flags, outcome, `${placeOf(outcome.height, outcome.shard)}${credit}`)
 }
 
 async function sendOperation(
@@ -95,11 +93,11 @@ async function sendOperation(
   flags: SendFlags,
 ): Promise<ExitCode> {
   const run = await import('../run/send-cell.ts')
-  const order = run.checkOperation(status, kind, { from: DEFAULT_PAYER, ...flags })
+  const order = run.checkOperation(status, kind, flags)
   await mustRun(status)
   const outcome = await run.sendOperation(status, order)
   const read = outcome.read === null ? '' : `, read ${valueText(outcome.read)}`
-  return report(flags, outcome, `${placeOf(outcome.height, order.from.shard)}${read}`)
+  return report(flags, outcome, `${placeOf(outcome.height, outcome.shard)}${read}`)
 }
 
 async function sendDeal(status: TestnetStatus, flags: SendFlags): Promise<ExitCode> {
@@ -114,6 +112,7 @@ async function sendDeal(status: TestnetStatus, flags: SendFlags): Promise<ExitCo
   const { id, result, height, shard, deadline } = outcome
   const open = `; unless it settles, the deposits return after block ${deadline} of shard ${shard}`
   lines.push(`Deal ${id}: ${result}${result === 'PENDING' ? open : placeOf(height, shard)}`)
+  lines.push(...(await stopNotesOf(outcome.locks)))
   await print(flags, outcome, lines.join('\n'))
   return result === 'SETTLED' ? exitCode.passed : exitCode.failed
 }
@@ -140,8 +139,17 @@ async function report(
   outcome: { readonly id: string; readonly result: string },
   details: string,
 ): Promise<ExitCode> {
-  await print(flags, outcome, `Transaction ${outcome.id}: ${outcome.result}${details}`)
+  const line = `Transaction ${outcome.id}: ${outcome.result}${details}`
+  await print(flags, outcome, [line, ...(await stopNotesOf([outcome]))].join('\n'))
   return outcome.result === 'OK' ? exitCode.passed : exitCode.failed
+}
+
+async function stopNotesOf(outcomes: readonly { readonly result: string }[]): Promise<string[]> {
+  const { isStoppedResult } = await import('../run/sending.ts')
+  if (!outcomes.some(({ result }) => isStoppedResult(result))) return []
+  return [
+    'The testnet has stopped for a resharding, and nothing was transferred or written. Send it again when shardnet status says ready.',
+  ]
 }
 
 async function print({ json }: SendFlags, outcome: object, text: string): Promise<void> {

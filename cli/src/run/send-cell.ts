@@ -4,7 +4,7 @@ import { bytesOfHex, hexOf } from '@shardnet/protocol/primitives'
 import {
   CELL_VALUE_BYTES_MAX,
   cellKeyOf,
-  slotRangeOf,
+  ownerOfSlot,
   type CellOperation,
 } from '@shardnet/protocol/wire'
 import type { TestnetStatus } from '@shardnet/operator/local'
@@ -16,17 +16,20 @@ import {
   ANSWER_MS,
   clientOf,
   committeeClients,
+  DEFAULT_PAYER,
   FEE_MAX,
+  firstAccountOf,
   foreignFlagProblems,
   readyPayer,
   refusalOf,
+  shardOf,
   wholeOf,
   type AccountName,
 } from './sending.ts'
 
 /** What was typed for an operation on a cell. */
 interface TypedOperation {
-  readonly from: string
+  readonly from?: string
   readonly cell?: string
   readonly value?: string
   readonly expect?: string
@@ -51,6 +54,8 @@ export interface CellOutcome {
   /** Result code, why it was refused, or PENDING when f + 1 validators did not agree in time. */
   readonly result: string
   readonly height: number | null
+  /** Of the cell and its payer. */
+  readonly shard: number
   /**
    * What a get read, as hexadecimal text: empty when there is no such cell, null when nothing was
    * read.
@@ -65,9 +70,8 @@ export function checkOperation(
   typed: TypedOperation,
 ): CellOrder {
   const problems = foreignFlagProblems(typed, 'cell', kind)
-  const from = accountNamed(status, typed.from)
-  if (from === null)
-    problems.push(`--from: expected ${accountsExpected(status)}, got ${JSON.stringify(typed.from)}`)
+  const cell = cellOf(typed.cell, problems)
+  const from = payerOf(status, typed.from, cell, problems)
   const feeText = typed.fee ?? String(kind === 'get' ? 1 : CELL_CREATION_FEE)
   const fee = wholeOf(feeText, 0, FEE_MAX)
   if (fee === null)
@@ -77,7 +81,6 @@ export function checkOperation(
 
   if (value.length === 0 && kind !== 'get' && typed.value !== undefined)
     problems.push('--value: expected at least one byte; an empty value stands for no cell')
-  const cell = from === null ? null : cellOf(status, from, typed.cell, problems)
   if (problems.length > 0 || from === null || fee === null || cell === null)
     throw new InputError(problems)
   return { kind, from, cell, expected, value, fee }
@@ -110,23 +113,37 @@ function valueOf(
   return bytes
 }
 
-function cellOf(
-  status: TestnetStatus,
-  from: AccountName,
-  text: string | undefined,
-  problems: string[],
-): CellOrder['cell'] | null {
+function cellOf(text: string | undefined, problems: string[]): CellOrder['cell'] | null {
   if (text === undefined || text === '') {
     problems.push('--cell: expected a name, or a key of 64 hexadecimal characters')
     return null
   }
-  if (!/^[0-9a-fA-F]{64}$/.test(text)) return { name: text }
-  const key = bytesOfHex(text)
-  const { first, end } = slotRangeOf(from.shard, upNetworkOf(status).network.shards)
-  const slot = slotOf(key)
-  if (slot >= first && slot < end) return { key }
-  problems.push(`--cell: expected a key of the payer's shard (slots ${first} to ${end - 1})`)
-  return null
+  return /^[0-9a-fA-F]{64}$/.test(text) ? { key: bytesOfHex(text) } : { name: text }
+}
+
+/**
+ * A named cell lies in its payer's slot, so a resharding keeps the two together. A key has a slot
+ * of its own, and needs a payer of whichever shard owns that slot now.
+ */
+function payerOf(
+  status: TestnetStatus,
+  typed: string | undefined,
+  cell: CellOrder['cell'] | null,
+  problems: string[],
+): AccountName | null {
+  const refuse = (expected: string) => {
+    problems.push(`--from: expected ${expected}, got ${JSON.stringify(typed ?? DEFAULT_PAYER)}`)
+    return null
+  }
+  const named = accountNamed(status, typed ?? DEFAULT_PAYER)
+  if (named === null) return refuse(accountsExpected(status))
+  if (cell === null || 'name' in cell) return named
+  const shard = ownerOfSlot(slotOf(cell.key), upNetworkOf(status).network.shards)
+  if (shardOf(status, named) === shard) return named
+  const other = firstAccountOf(status, shard)
+  if (other !== null && typed === undefined) return other
+  const example = other === null ? 'but it has none' : `such as ${other.shard}/${other.index}`
+  return refuse(`an account of shard ${shard}, which has this cell, ${example}`)
 }
 
 /**
@@ -135,7 +152,8 @@ function cellOf(
  */
 export async function sendOperation(status: TestnetStatus, order: CellOrder): Promise<CellOutcome> {
   const signal = AbortSignal.timeout(ANSWER_MS)
-  const client = clientOf(status, order.from.shard)
+  const shard = shardOf(status, order.from)
+  const client = clientOf(status, shard)
   const { signer, terms } = await readyPayer(status, order.from, { client, fee: order.fee })
   const key =
     'key' in order.cell ? order.cell.key : cellKeyOf(signer.slot, Buffer.from(order.cell.name))
@@ -143,15 +161,15 @@ export async function sendOperation(status: TestnetStatus, order: CellOrder): Pr
   const transaction = signer.cellTransaction(terms, operationOf(order, key))
   try {
     const { id } = await client.sendTransaction(transaction, { signal })
-    const validators = committeeClients(status, order.from.shard)
+    const validators = committeeClients(status, shard)
     const outcome = await awaitOutcome(id, { validators, signal })
-    if (outcome === null) return { id, cell, result: 'PENDING', height: null, read: null }
+    if (outcome === null) return { id, cell, result: 'PENDING', height: null, shard, read: null }
     const { result, height, read } = outcome
-    return { id, cell, result, height, read: read === null ? null : hexOf(read) }
+    return { id, cell, result, height, shard, read: read === null ? null : hexOf(read) }
   } catch (error) {
     const code = refusalOf(error)
     if (code === null) throw error
-    return { id: '(refused)', cell, result: code, height: null, read: null }
+    return { id: '(refused)', cell, result: code, height: null, shard, read: null }
   }
 }
 

@@ -16,8 +16,10 @@ import {
   ANSWER_MS,
   clientOf,
   committeeClients,
+  isStoppedResult,
   readyPayer,
   refusalOf,
+  shardOf,
 } from './sending.ts'
 
 /** What became of one payer's lock. */
@@ -37,7 +39,7 @@ export interface DealOutcome {
   readonly id: string
   /**
    * The decision; PENDING when f + 1 validators did not agree on one in time; NOT_SENT when the
-   * first lock was refused.
+   * first lock was refused or STOPPED.
    */
   readonly result: string
   /** The coordinator shard, of which `height` and `deadline` are. */
@@ -57,23 +59,25 @@ export async function sendDeal(status: TestnetStatus, input: DealInput): Promise
   const deal = await dealOf(status, input)
   const [head, ...rest] = await Promise.all(
     input.payers.map(async ({ account }, index) => {
-      const client = clientOf(status, account.shard)
+      const shard = shardOf(status, account)
+      const client = clientOf(status, shard)
       const { signer, terms } = await readyPayer(status, account, { client, fee: input.fee })
       const nonce = index === 0 ? deal.terms.firstNonce : terms.nonce
-      return { account, bytes: signLock(deal, signer, { ...terms, nonce }) }
+      return { account, shard, bytes: signLock(deal, signer, { ...terms, nonce }) }
     }),
   )
   const first = await sendLock(status, must(head, 'a deal has payers'), signal)
   const others =
     first.result === 'LOCKED'
       ? await Promise.all(rest.map((lock) => sendLock(status, lock, signal)))
-      : rest.map(({ account }) => untaken(account, 'NOT_SENT'))
+      : rest.map((lock) => untaken(lock, 'NOT_SENT'))
   const { shard } = first
   const validators = committeeClients(status, shard)
-  const decided = first.id === null ? null : await awaitDecision(deal.id, { validators, signal })
+  const isOpened = first.id !== null && !isStoppedResult(first.result)
+  const decided = isOpened ? await awaitDecision(deal.id, { validators, signal }) : null
   return {
     id: deal.id,
-    result: decided?.decision ?? (first.id === null ? 'NOT_SENT' : 'PENDING'),
+    result: decided?.decision ?? (isOpened ? 'PENDING' : 'NOT_SENT'),
     shard,
     height: decided?.height ?? null,
     deadline: deal.terms.deadline,
@@ -93,8 +97,10 @@ async function dealOf(status: TestnetStatus, input: DealInput): Promise<Deal> {
     payers: await addressed(input.payers),
     payees: await addressed(input.payees),
   }
+  const first = input.payers[0]?.account
+  const client = clientOf(status, first === undefined ? 0 : shardOf(status, first))
   try {
-    return await createDeal(order, clientOf(status, input.payers[0]?.account.shard ?? 0))
+    return await createDeal(order, client)
   } catch (error) {
     if (!(error instanceof DealError)) throw error
     throw new InputError(
@@ -105,27 +111,33 @@ async function dealOf(status: TestnetStatus, input: DealInput): Promise<Deal> {
   }
 }
 
+interface SignedLock {
+  readonly account: AccountName
+  readonly shard: number
+  readonly bytes: Uint8Array
+}
+
 async function sendLock(
   status: TestnetStatus,
-  { account, bytes }: { readonly account: AccountName; readonly bytes: Uint8Array },
+  lock: SignedLock,
   signal: AbortSignal,
 ): Promise<LockOutcome> {
   try {
-    const { id } = await clientOf(status, account.shard).sendTransaction(bytes, { signal })
-    const validators = committeeClients(status, account.shard)
+    const { id } = await clientOf(status, lock.shard).sendTransaction(lock.bytes, { signal })
+    const validators = committeeClients(status, lock.shard)
     const outcome = await awaitOutcome(id, { validators, signal })
     return {
-      ...untaken(account, outcome?.result ?? 'PENDING'),
+      ...untaken(lock, outcome?.result ?? 'PENDING'),
       id,
       height: outcome?.height ?? null,
     }
   } catch (error) {
     const code = refusalOf(error)
     if (code === null) throw error
-    return untaken(account, code)
+    return untaken(lock, code)
   }
 }
 
-function untaken({ shard, index }: AccountName, result: string): LockOutcome {
-  return { payer: `${shard}/${index}`, shard, id: null, result, height: null }
+function untaken({ account, shard }: SignedLock, result: string): LockOutcome {
+  return { payer: `${account.shard}/${account.index}`, shard, id: null, result, height: null }
 }

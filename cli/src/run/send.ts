@@ -1,5 +1,5 @@
 import { awaitOutcome, slotOf } from '@shardnet/node/client'
-import { slotRangeOf } from '@shardnet/protocol/wire'
+import { ownerOfSlot } from '@shardnet/protocol/wire'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { setTimeout as delay } from 'node:timers/promises'
 import { InputError } from '../input-error.ts'
@@ -11,11 +11,13 @@ import {
   ANSWER_MS,
   clientOf,
   committeeClients,
+  DEFAULT_PAYER,
   FEE_MAX,
   foreignFlagProblems,
   payeeNamed,
   readyPayer,
   refusalOf,
+  shardOf,
   wholeOf,
   type AccountName,
   type PayeeName,
@@ -35,6 +37,8 @@ export interface TransferOutcome {
   /** Result code, why it was refused, or PENDING when f + 1 validators did not agree in time. */
   readonly result: string
   readonly height: number | null
+  /** The payer's shard, of which `height` is. */
+  readonly shard: number
   readonly payeeShard: number
   /**
    * Height of the payee's shard at which the credit was seen; null where it is the same shard, or
@@ -45,7 +49,7 @@ export interface TransferOutcome {
 
 /** What was typed for a transfer; the flags of other kinds must not be there. */
 interface TypedTransfer {
-  readonly from: string
+  readonly from?: string
   readonly to?: string
   readonly amount?: string
   readonly fee?: string
@@ -53,13 +57,15 @@ interface TypedTransfer {
 
 /** @throws {InputError} with every problem of the flags. */
 export function checkTransfer(status: TestnetStatus, typed: TypedTransfer): TransferOrder {
-  const { to: toText = '1/0', amount: amountText = '1', fee: feeText = '1' } = typed
+  const defaultPayee = upNetworkOf(status).network.accounts.shards > 1 ? '1/0' : '0/1'
+  const { from: fromText = DEFAULT_PAYER, to: toText = defaultPayee } = typed
+  const { amount: amountText = '1', fee: feeText = '1' } = typed
   const problems = foreignFlagProblems(typed, 'transfer')
-  const from = accountNamed(status, typed.from)
+  const from = accountNamed(status, fromText)
   const to = payeeNamed(status, toText)
   const expected = accountsExpected(status)
   if (from === null)
-    problems.push(`--from: expected ${expected}, got ${JSON.stringify(typed.from)}`)
+    problems.push(`--from: expected ${expected}, got ${JSON.stringify(fromText)}`)
   if (to === null)
     problems.push(`--to: expected ${expected}, or an address, got ${JSON.stringify(toText)}`)
   const amount = wholeOf(amountText, 1, Number.MAX_SAFE_INTEGER)
@@ -81,39 +87,30 @@ export async function sendTransfer(
   order: TransferOrder,
 ): Promise<TransferOutcome> {
   const signal = AbortSignal.timeout(ANSWER_MS)
-  const client = clientOf(status, order.from.shard)
+  const shard = shardOf(status, order.from)
+  const client = clientOf(status, shard)
   const payee = await addressOf(status, order.to)
-  const payeeShard = shardOfAddress(status, payee)
+  const payeeShard = ownerOfSlot(slotOf(payee), upNetworkOf(status).network.shards)
   const before = await balanceAt(status, payeeShard, payee)
   const { signer, terms } = await readyPayer(status, order.from, { client, fee: order.fee })
   const transaction = signer.transfer(terms, [{ address: payee, amount: order.amount }])
   try {
     const { id } = await client.sendTransaction(transaction, { signal })
-    const validators = committeeClients(status, order.from.shard)
+    const validators = committeeClients(status, shard)
     const outcome = await awaitOutcome(id, { validators, signal })
     if (outcome === null)
-      return { id, result: 'PENDING', height: null, payeeShard, creditedAt: null }
+      return { id, result: 'PENDING', height: null, shard, payeeShard, creditedAt: null }
     const { result, height } = outcome
-    const isRemote = payeeShard !== order.from.shard && result === 'OK'
+    const isRemote = payeeShard !== shard && result === 'OK'
     const creditedAt = isRemote
       ? await creditOf(status, { payeeShard, payee, before, signal })
       : null
-    return { id, result, height, payeeShard, creditedAt }
+    return { id, result, height, shard, payeeShard, creditedAt }
   } catch (error) {
     const code = refusalOf(error)
     if (code === null) throw error
-    return { id: '(refused)', result: code, height: null, payeeShard, creditedAt: null }
+    return { id: '(refused)', result: code, height: null, shard, payeeShard, creditedAt: null }
   }
-}
-
-function shardOfAddress(status: TestnetStatus, address: Uint8Array): number {
-  const { shards } = upNetworkOf(status).network
-  const slot = slotOf(address)
-  for (let shard = 0; shard < shards; shard++) {
-    const { first, end } = slotRangeOf(shard, shards)
-    if (slot >= first && slot < end) return shard
-  }
-  throw new RangeError(`no shard owns slot ${slot}`)
 }
 
 interface Credit {

@@ -6,9 +6,10 @@ import {
   type TransactionTerms,
   slotOf,
 } from '@shardnet/node/client'
+import { accountSlot } from '@shardnet/node/config'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
 import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
-import { LOCK_FEE } from '@shardnet/protocol/wire'
+import { LOCK_FEE, overlapOf, ownerOfSlot } from '@shardnet/protocol/wire'
 import { flagProblem, InputError } from '../input-error.ts'
 import { type FundedAccount, fundedAccount } from './funded-account.ts'
 import { upNetworkOf } from './load-network.ts'
@@ -18,7 +19,10 @@ export const ANSWER_MS = 60_000
 /** Heights ahead of now until which the transaction may execute. */
 const VALID_FOR_HEIGHTS = 1_000
 
-/** Where an account of the genesis stands. */
+/** Who pays unless `--from` says otherwise. */
+export const DEFAULT_PAYER = '0/0'
+
+/** Where an account stands in the first generation's table. It keeps that name for good. */
 export interface AccountName {
   readonly shard: number
   readonly index: number
@@ -26,12 +30,28 @@ export interface AccountName {
 
 /** The account that `shard/index` names; null when the testnet has none there. */
 export function accountNamed(status: TestnetStatus, text: string): AccountName | null {
-  const { network } = upNetworkOf(status)
+  const { accounts } = upNetworkOf(status).network
   const match = /^([0-9]{1,5})\/([0-9]{1,9})$/.exec(text)
   const [shard, index] = [Number(match?.[1]), Number(match?.[2])]
-  return match !== null && shard < network.shards && index < network.accounts.perShard
+  return match !== null && shard < accounts.shards && index < accounts.perShard
     ? { shard, index }
     : null
+}
+
+/** The shard that has the account now: after a resharding, not the one in its name. */
+export function shardOf(status: TestnetStatus, { shard, index }: AccountName): number {
+  const { shards, accounts } = upNetworkOf(status).network
+  return ownerOfSlot(accountSlot(shard, accounts.shards, index), shards)
+}
+
+/** The first account of the genesis that a shard has now; null if it has none. */
+export function firstAccountOf(status: TestnetStatus, owner: number): AccountName | null {
+  const { shards, accounts } = upNetworkOf(status).network
+  const { first, last } = overlapOf(owner, shards, accounts.shards)
+  for (let shard = first; shard <= last; shard++)
+    for (let index = 0; index < accounts.perShard; index++)
+      if (shardOf(status, { shard, index }) === owner) return { shard, index }
+  return null
 }
 
 /** An account of the genesis, or any address. */
@@ -68,7 +88,8 @@ export function foreignFlagProblems(
 /** What `accountNamed` takes, for people. */
 export function accountsExpected(status: TestnetStatus): string {
   const { shards, accounts } = upNetworkOf(status).network
-  return `shard/index with shard below ${shards} and index below ${accounts.perShard}`
+  const kept = shards === accounts.shards ? '' : ' (accounts keep their names in a resharding)'
+  return `shard/index with shard below ${accounts.shards} and index below ${accounts.perShard}${kept}`
 }
 
 /** A whole number within bounds; null when the text is none. */
@@ -124,6 +145,11 @@ export async function readyPayer(
     signer: new AccountSigner(networkId, account.seed, slot),
     terms: { nonce, fee, validUntil: executedHeight + VALID_FOR_HEIGHTS },
   }
+}
+
+/** Whether a result or a refusal says that the shard has stopped for a resharding. */
+export function isStoppedResult(result: string): boolean {
+  return result === 'STOPPED' || result === 'RESHARDING'
 }
 
 /** Why a validator did not take a transaction; null when the error is another one. */
