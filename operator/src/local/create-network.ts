@@ -22,6 +22,7 @@ import type { SetState } from './testnet-state.ts'
 /** What a generation's genesis came out as. */
 export interface CreatedNetwork {
   readonly networkId: string
+  readonly ownerKey: string
   readonly accountsFile: string
 }
 
@@ -58,7 +59,7 @@ export async function createNetwork(
     ...saves,
     writeFileDurably(generationFiles(folder, network).genesisFile, text),
   ])
-  return { networkId: networkIdOf(genesis), accountsFile: table.file }
+  return { networkId: networkIdOf(genesis), ownerKey: genesis.ownerKey, accountsFile: table.file }
 }
 
 /** Writes the configuration of every validator of a set. */
@@ -81,7 +82,9 @@ export async function writeConfigurations(
         validator: seat.validator,
         dataDirectory: relative(here, files.dataDirectory),
         genesisFile: relative(here, shared.genesisFile),
-        accountsFile,
+        ...(plan.network.predecessor === undefined
+          ? { accountsFile }
+          : { predecessorFile: relative(here, shared.predecessorFile) }),
         keyFile: relative(here, files.keyFile),
         peersFile: relative(here, shared.peersFile),
         listen: { p2p: `${LOCAL_HOST}:${seat.p2pPort}`, http: `${LOCAL_HOST}:${seat.httpPort}` },
@@ -102,17 +105,33 @@ export async function writeConfigurations(
 }
 
 /** Writes the address book of a generation: everybody's place, before anybody starts. */
-export async function writeAddressBook(
+export function writeAddressBook(
   folder: TestnetFolder,
   network: Pick<NetworkPlan, 'generation'>,
   sets: readonly SetState[],
 ): Promise<void> {
+  return writeBook(generationFiles(folder, network).peersFile, sets, 'p2pPort')
+}
+
+/** Tells a successor where the sets of its predecessor take clients. */
+export function writePredecessorBook(
+  folder: TestnetFolder,
+  successor: Pick<NetworkPlan, 'generation'>,
+  sets: readonly SetState[],
+): Promise<void> {
+  return writeBook(generationFiles(folder, successor).predecessorFile, sets, 'httpPort')
+}
+
+async function writeBook(
+  file: string,
+  sets: readonly SetState[],
+  port: 'p2pPort' | 'httpPort',
+): Promise<void> {
   const peers = sets.flatMap(({ object, validators }) => {
     const { shard } = object.spec
     return validators.map((seat) => {
-      return { shard, validator: seat.validator, address: `${LOCAL_HOST}:${seat.p2pPort}` }
+      return { shard, validator: seat.validator, address: `${LOCAL_HOST}:${seat[port]}` }
     })
   })
-  const text = new TextEncoder().encode(formatAddressBook(peers))
-  await writeFileDurably(generationFiles(folder, network).peersFile, text)
+  await writeFileDurably(file, new TextEncoder().encode(formatAddressBook(peers)))
 }

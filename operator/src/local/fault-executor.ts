@@ -62,6 +62,8 @@ export class FaultExecutor implements FaultPorts {
 
   readonly undo = async (id: string, step: FaultStep): Promise<void> => {
     const { validator } = step.target
+    // The generation that it hit may be replaced by now.
+    if (!this.#sets().some((set) => set.has(step.target))) return
     if (step.kind === 'kill') this.#setOf(step).release(id, validator)
     if (step.kind === 'pause') this.#setOf(step).resume(id, validator)
     if (step.kind !== 'shape') return

@@ -15,7 +15,7 @@ import { problemText } from './problem-text.ts'
 /** How faults reach the validators of this machine. */
 export interface FaultPorts {
   /**
-   * Committees of the wanted generation, with their proposers of the moment where a fault asks for
+   * Committees of the generation that serves, with their proposers of the moment where a fault asks for
    * them.
    */
   readonly observe: (withProposers: boolean) => Promise<readonly ObservedCommittee[]>
@@ -88,6 +88,13 @@ export class FaultScheduler {
     }
     const meant = entry === undefined ? [...this.#entries.values()] : [entry]
     await Promise.all(meant.map((each) => this.#end(each, 'cleared')))
+  }
+
+  /** Ends the active faults, whose validators another generation has replaced. */
+  async endActive(): Promise<void> {
+    const active = [...this.#entries.values()].filter(({ status }) => status.state === 'active')
+    for (const { status } of active) status.notes.push('ended with the generation that it hit')
+    await Promise.all(active.map((entry) => this.#end(entry, 'over')))
   }
 
   /** No fault begins any more; what was done to processes ends with them. */

@@ -1,11 +1,12 @@
 export type { FaultStatus } from './fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'
-export { type LaunchedTestnet, type LaunchOptions, launchTestnet } from './launch.ts'
+export { type LaunchedTestnet, type LaunchOptions, launchTestnet, throwIfFailed } from './launch.ts'
 export { LocalError } from './local-error.ts'
 export type { LocalPlace } from './local-place.ts'
 export { findFreePorts, LOCAL_HOST } from './ports.ts'
 export {
   applyTo,
+  documentOf,
   isSupervised,
   listTestnets,
   statusOf,
@@ -13,4 +14,4 @@ export {
   type TakenDown,
 } from './take-down.ts'
 export { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
-export type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+export type { ReshardingStatus, TestnetStatus, ValidatorStatus } from './testnet-status.ts'

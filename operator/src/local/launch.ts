@@ -13,7 +13,7 @@ import { identityOf, isRunning, type ProcessIdentity, waitForEnd } from './proce
 import { refuseChange, refuseOldData, refuseSmallDisks } from './refuse-change.ts'
 import { killTestnet } from './take-down.ts'
 import { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
-import { loadState, newState, saveState, type TestnetState } from './testnet-state.ts'
+import { loadState, newState, revisionAfter, saveState, type TestnetState } from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
 
 /** Options of {@link launchTestnet}. */
@@ -75,7 +75,7 @@ function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetSt
   // What one run left behind is no ledger that anybody wants to keep from a change.
   const isLeftover = known.isEphemeral && changesNetwork(known.document, document)
   if (isEphemeral || isLeftover) {
-    for (const generation of known.generations)
+    for (const generation of [...known.predecessors, ...known.generations])
       removeGeneration(folder, generation.network.generation)
     rmSync(folder.logs, { recursive: true, force: true })
     return newState(document, isEphemeral, portsFrom)
@@ -83,8 +83,10 @@ function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetSt
   refuseOldData(folder, known.generations)
   refuseChange(known.document, document)
   refuseSmallDisks(document, known.generations)
-  // A ttl counts from this launch.
-  return { ...known, document, isEphemeral: false, createdAtMs: Date.now() }
+  // The testnet's age counts from this launch: for its ttl, and for an attempt that is running.
+  for (const { attempt } of known.generations) if (attempt !== undefined) attempt.atAgeMs = 0
+  const revision = revisionAfter(known, document)
+  return { ...known, document, revision, isEphemeral: false, createdAtMs: Date.now() }
 }
 
 function removeGeneration(folder: TestnetFolder, generation: number): void {
@@ -154,7 +156,8 @@ export class LaunchedTestnet {
   }
 
   /**
-   * Waits until every validator takes clients.
+   * Waits until every validator of the generation that serves takes clients. A resharding may be
+   * under way then.
    * @throws {LocalError} when one of them cannot start, with the reason that it gave.
    */
   async waitUntilReady(
@@ -166,7 +169,8 @@ export class LaunchedTestnet {
       const status = await this.status()
       if (status !== null) {
         onStatus?.(status)
-        if (status.state === 'ready') return status
+        const isUp = status.validators.every(({ state }) => state === 'ready')
+        if (status.state === 'ready' || (status.state === 'resharding' && isUp)) return status
         first ??= status
         throwIfFailed(status, first)
       }
@@ -194,13 +198,17 @@ export class LaunchedTestnet {
   }
 }
 
-/** @param first what was there when it began: a validator may have died often before. */
-function throwIfFailed(status: TestnetStatus, first: TestnetStatus): void {
+/**
+ * @param first the status when the wait began: a validator may have died often before.
+ * @throws {LocalError} when the supervisor has a problem, or a validator keeps dying.
+ */
+export function throwIfFailed(status: TestnetStatus, first: TestnetStatus): void {
   if (status.problem !== null) throw new LocalError('launchFailed', status.problem)
-  const before = new Map(first.validators.map(({ name, restarts }) => [name, restarts]))
-  const dying = status.validators.find(
+  const allOf = (each: TestnetStatus) => [...each.validators, ...each.otherValidators]
+  const before = new Map(allOf(first).map(({ name, restarts }) => [name, restarts]))
+  const dying = allOf(status).find(
     ({ name, state, restarts }) =>
-      state !== 'ready' && restarts - (before.get(name) ?? 0) >= DEATHS_AT_LAUNCH_MAX,
+      state !== 'ready' && state !== 'standby' && restarts - (before.get(name) ?? 0) >= DEATHS_AT_LAUNCH_MAX,
   )
   if (dying === undefined) return
   const message = `Validator ${dying.name} does not start: ${dying.lastEnd ?? 'no reason given'}. Its log: ${dying.logFile}`

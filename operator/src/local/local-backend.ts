@@ -2,42 +2,36 @@ import { initialise } from '@shardnet/node/activation'
 import { existsSync } from 'node:fs'
 import { rename, rm } from 'node:fs/promises'
 import { must } from '@shardnet/protocol/primitives'
+import type { AttemptRecord, DrainRequest } from '../api/resharding.ts'
 import type { Action } from '../plan/action.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
 import type { ObservedTestnet } from '../plan/observed.ts'
+import type { Resharding } from '../plan/resharding-state.ts'
 import { shardObject } from '../plan/shard-object.ts'
 import { placeOf, type ShardPlan } from '../plan/shard-plan.ts'
-import { createNetwork, writeAddressBook, writeConfigurations } from './create-network.ts'
+import {
+  createNetwork,
+  writeAddressBook,
+  writeConfigurations,
+  writePredecessorBook,
+} from './create-network.ts'
+import { Generation } from './generation.ts'
 import { LocalError } from './local-error.ts'
 import { findFreePorts, takePortsFrom } from './ports.ts'
-import { generationFiles, generationFolder, type TestnetFolder } from './testnet-folder.ts'
+import { signRequest } from './root-secret.ts'
+import { generationFolder } from './testnet-folder.ts'
 import {
   type GenerationState,
   saveState,
   type SetState,
   type TestnetState,
 } from './testnet-state.ts'
-import type { ValidatorStatus } from './testnet-status.ts'
-import { ValidatorSet } from './validator-set.ts'
+import type { SetContext, ValidatorSet } from './validator-set.ts'
 
 /** Where a local backend works. */
-export interface LocalBackendOptions {
-  readonly folder: TestnetFolder
+export interface LocalBackendOptions extends SetContext {
   /** Where account tables are kept for all testnets. */
   readonly cacheFolder: string
-  /** Path of the validator's main.ts. */
-  readonly program: string
-  /** Called when a validator became ready or ended. */
-  readonly onChange: () => void
-}
-
-/** The wanted generation as `status` shows it. */
-export interface GenerationStatus {
-  readonly network: GenerationState['network'] | null
-  readonly networkId: string | null
-  readonly genesisFile: string | null
-  readonly accountsFile: string | null
-  readonly validators: ValidatorStatus[]
 }
 
 /**
@@ -48,7 +42,7 @@ export interface GenerationStatus {
 export class LocalBackend {
   readonly #options: LocalBackendOptions
   readonly #state: TestnetState
-  readonly #sets = new Map<SetState, ValidatorSet>()
+  readonly #generations = new WeakMap<GenerationState, Generation>()
   #isStopping = false
 
   constructor(options: LocalBackendOptions, state: TestnetState) {
@@ -56,19 +50,32 @@ export class LocalBackend {
     this.#state = state
   }
 
+  /** Those that are not removed, oldest first. */
+  get generations(): readonly Generation[] {
+    return this.#state.generations.map((state) => {
+      const generation =
+        this.#generations.get(state) ??
+        new Generation({ ...this.#options, save: () => this.#save() }, state)
+      this.#generations.set(state, generation)
+      return generation
+    })
+  }
+
+  /** One of those by its number. */
+  find(network: Pick<NetworkPlan, 'generation'> | undefined): Generation | undefined {
+    return this.generations.find(({ state }) => state.network.generation === network?.generation)
+  }
+
   /** What is there now. How long nothing was committed is for the caller to know. */
   observe(idleMs: number): ObservedTestnet {
-    const testnet = this.#state.document.metadata.name
-    const generations = this.#state.generations.map((generation) => ({
-      network: { testnet, ...generation.network },
-      networkId: generation.networkId,
-      shards: this.#setsOf(generation).map((set) => ({
-        plan: set.plan,
-        readyValidators: set.readyCount,
-      })),
-      isEnding: generation.isEnding,
-    }))
-    return { generations, ageMs: Date.now() - this.#state.createdAtMs, idleMs }
+    const { document, createdAtMs, revision, lastGeneration } = this.#state
+    const all = this.generations
+    const paired = all.flatMap((successor) => {
+      const predecessor = this.find(successor.state.network.predecessor)
+      return predecessor === undefined ? [] : [predecessor, successor]
+    })
+    const generations = all.map((each) => each.observe(document.metadata.name, paired.includes(each)))
+    return { generations, ageMs: Date.now() - createdAtMs, idleMs, revision, lastGeneration }
   }
 
   /** Does one action; doing it again does no harm. */
@@ -82,8 +89,9 @@ export class LocalBackend {
       case 'applyShard':
         return this.#applyShard(action.shard)
       case 'recordAttempt':
+        return this.#recordAttempt(action.network, action.record)
       case 'requestDrain':
-        throw new LocalError('unsupported', 'A testnet on this machine cannot reshard yet.')
+        return this.#requestDrain(action.shard.network, action.request)
       case 'removeShard':
         return this.#removeShard(action.shard)
       case 'removeNetwork':
@@ -96,7 +104,7 @@ export class LocalBackend {
    * again.
    */
   async driveValidators(): Promise<number> {
-    const sets = this.#state.generations.flatMap((generation) => this.#setsOf(generation))
+    const sets = this.generations.flatMap(({ state, sets: own }) => (state.isEnding ? [] : own))
     const nowMs = performance.now()
     const plans = sets.map((set) => ({ set, plan: set.planAt(nowMs) }))
     const steps = plans.flatMap(({ set, plan }) => plan.actions.map((action) => ({ set, action })))
@@ -115,34 +123,38 @@ export class LocalBackend {
     return Math.min(...plans.map(({ plan }) => plan.wakeAtMs))
   }
 
-  /** Ends all validators. None is started afterwards. */
-  async stop(): Promise<void> {
-    this.#isStopping = true
-    await Promise.all([...this.#sets.values()].map((set) => set.stop()))
+  /**
+   * Asks the validators whose status matters now, and drives a drain. It waits for no answer.
+   * @returns whether to come back soon.
+   */
+  watch(resharding: Resharding | null): boolean {
+    let isWatching = resharding !== null
+    for (const generation of this.generations) {
+      const { network, isEnding } = generation.state
+      if (isEnding) continue
+      // A predecessor that has decided has nothing more to tell.
+      const isDone = resharding?.phase === 'starting' && resharding.from.generation === network.generation
+      const isAwaited = resharding !== null && !isDone
+      for (const set of generation.sets) isWatching = set.probe(isAwaited) || isWatching
+      generation.driveDrain(this.#state.drainTimeoutMs)
+    }
+    return isWatching
+  }
+
+  /** Notes the pause and the inheritance of a successor, when it first serves. */
+  noteServing(network: NetworkPlan): void {
+    const serving = this.find(network)
+    if (network.predecessor === undefined || serving === undefined) return
+    if (serving.state.handover !== undefined) return
+    serving.state.handover = serving.handover()
     this.#save()
   }
 
-  /** The sets of the wanted generation: those that faults hit. */
-  newestSets(): readonly ValidatorSet[] {
-    const newest = this.#state.generations.at(-1)
-    return newest === undefined ? [] : this.#setsOf(newest)
-  }
-
-  status(): GenerationStatus {
-    const newest = this.#state.generations.at(-1)
-    if (newest === undefined) {
-      return {
-        network: null,
-        networkId: null,
-        genesisFile: null,
-        accountsFile: null,
-        validators: [],
-      }
-    }
-    const { network, networkId, accountsFile } = newest
-    const { genesisFile } = generationFiles(this.#options.folder, network)
-    const validators = this.#setsOf(newest).flatMap((set) => set.status())
-    return { network, networkId, genesisFile, accountsFile, validators }
+  /** Ends all validators. None is started afterwards. */
+  async stop(): Promise<void> {
+    this.#isStopping = true
+    await Promise.all(this.generations.flatMap(({ sets }) => sets).map((set) => set.stop()))
+    this.#save()
   }
 
   async #createNetwork(network: NetworkPlan): Promise<void> {
@@ -152,22 +164,50 @@ export class LocalBackend {
     // one.
     if (existsSync(root)) await rename(root, `${root}.kept-${Date.now()}`)
     const created = await createNetwork(folder, cacheFolder, network)
+    const predecessor = this.find(network.predecessor)
+    if (predecessor !== undefined)
+      await writePredecessorBook(folder, network, predecessor.state.sets)
     const { testnet: _, ...shared } = network
     this.#state.generations.push({ network: shared, ...created, sets: [], isEnding: false })
+    this.#state.lastGeneration = network.generation
     this.#save()
   }
 
   async #applyShard(shard: ShardPlan): Promise<void> {
-    const generation = this.#generationOf(shard.network)
-    let set = this.#setsOf(generation).find((each) => placeOf(each.plan) === placeOf(shard))
-    if (set === undefined) {
-      const state = { object: shardObject(shard), validators: await this.#newSeats(shard) }
-      generation.sets.push(state)
-      set = this.#setOf(state)
+    const { state: generation, sets } = this.#generationOf(shard.network)
+    const known = sets.find((each) => placeOf(each.plan) === placeOf(shard))?.state
+    const object = shardObject(shard)
+    const validators = known?.validators ?? (await this.#newSeats(shard))
+    const set = { object, validators }
+    const all = [...generation.sets.filter((each) => each !== known), set]
+    // The files come first: a set that is remembered is started, and not applied again.
+    await writeConfigurations(this.#options.folder, generation.accountsFile, shard, set)
+    await writeAddressBook(this.#options.folder, shard.network, all)
+    if (known === undefined) generation.sets.push(set)
+    else known.object = object
+    this.#save()
+  }
+
+  #recordAttempt(network: NetworkPlan, record: AttemptRecord): void {
+    const { state } = this.#generationOf(network)
+    const { attempt, attemptAtMs } = state
+    if (record.attempt !== attempt?.attempt) state.attemptAtMs = Date.now()
+    state.attempt = record
+    try {
+      this.#save()
+    } catch (error) {
+      // The next plan would have a request signed for a record that is not on the disk.
+      Object.assign(state, { attempt, attemptAtMs })
+      throw error
     }
-    set.state.object = shardObject(shard)
-    await writeConfigurations(this.#options.folder, generation.accountsFile, shard, set.state)
-    await writeAddressBook(this.#options.folder, shard.network, generation.sets)
+  }
+
+  async #requestDrain(network: NetworkPlan, request: DrainRequest | null): Promise<void> {
+    const { state } = this.#generationOf(network)
+    const { signed } = state
+    if (request === null) state.signed = undefined
+    else if (signed?.request.attempt === request.attempt) state.signed = { ...signed, request }
+    else state.signed = await signRequest(this.#options.folder.secretFile, state, request)
     this.#save()
   }
 
@@ -189,7 +229,7 @@ export class LocalBackend {
   #newPorts(count: number): Promise<number[]> {
     const taken = new Set(portsIn(this.#state))
     const { portsFrom } = this.#state
-    if (portsFrom !== null) return takePortsFrom(portsFrom + taken.size, count)
+    if (portsFrom !== null) return takePortsFrom(portsFrom, count, taken)
     return findFreePorts(count, this.#options.folder.root, taken)
   }
 
@@ -213,50 +253,48 @@ export class LocalBackend {
   }
 
   async #removeShard(shard: ShardPlan): Promise<void> {
-    const generation = this.#generationOf(shard.network)
-    const index = generation.sets.findIndex(
-      (state) => placeOf(this.#setOf(state).plan) === placeOf(shard),
-    )
-    const state = generation.sets[index]
-    if (state === undefined) return
+    const { state: generation, sets } = this.#generationOf(shard.network)
+    const set = sets.find((each) => placeOf(each.plan) === placeOf(shard))
+    if (set === undefined) return
     generation.isEnding = true
     this.#save()
-    await this.#setOf(state).stop()
-    this.#sets.delete(state)
-    generation.sets.splice(index, 1)
+    await set.stop()
+    generation.sets.splice(generation.sets.indexOf(set.state), 1)
     this.#save()
   }
 
+  /** The files of a generation stay while another descends from it: the audit reads them all. */
   async #removeNetwork(network: NetworkPlan, data: 'Delete' | 'Retain'): Promise<void> {
-    const root = generationFolder(this.#options.folder, network)
-    if (data === 'Delete') await rm(root, { recursive: true, force: true })
-    const index = this.#state.generations.indexOf(this.#generationOf(network))
-    this.#state.generations.splice(index, 1)
+    const { folder } = this.#options
+    const { state: removed } = this.#generationOf(network)
+    const staying = this.#state.generations.filter((each) => each !== removed)
+    const successors = staying.filter(
+      (each) => each.network.predecessor?.generation === network.generation,
+    )
+    // Its ports are free for a later generation.
+    for (const each of successors) await writePredecessorBook(folder, each.network, [])
+    const needed = new Set(staying.map((each) => each.network.predecessor?.generation))
+    const predecessors: TestnetState['predecessors'] = []
+    const past = [...this.#state.predecessors, removed]
+    for (const each of past.toSorted((a, b) => b.network.generation - a.network.generation)) {
+      if (needed.has(each.network.generation)) {
+        needed.add(each.network.predecessor?.generation)
+        predecessors.unshift({ network: each.network, networkId: each.networkId })
+      } else if (data === 'Delete') {
+        await rm(generationFolder(folder, each.network), { recursive: true, force: true })
+      }
+    }
+    Object.assign(this.#state, { generations: staying, predecessors })
     this.#save()
   }
 
-  #generationOf(network: NetworkPlan): GenerationState {
-    const found = this.#state.generations.find(
-      (each) => each.network.generation === network.generation,
-    )
+  #generationOf(network: NetworkPlan): Generation {
+    const found = this.find(network)
     if (found !== undefined) return found
     throw new LocalError(
       'damagedState',
       `There is no generation ${network.generation} of ${network.testnet}.`,
     )
-  }
-
-  #setsOf(generation: GenerationState): readonly ValidatorSet[] {
-    return generation.sets.map((state) => this.#setOf(state))
-  }
-
-  #setOf(state: SetState): ValidatorSet {
-    const known = this.#sets.get(state)
-    if (known !== undefined) return known
-    const { folder, program, onChange } = this.#options
-    const set = new ValidatorSet({ folder, program, onChange }, state)
-    this.#sets.set(state, set)
-    return set
   }
 
   #save(): void {

@@ -55,7 +55,7 @@ async function answer(supervisor: Supervisor, request: ControlRequest): Promise<
     case 'clearFaults':
       return { kind: 'faults', faults: [...(await supervisor.handleFaults(request))] }
     case 'apply':
-      supervisor.apply(request.document)
+      supervisor.apply(request.document, request.drainTimeoutMs)
       break
     case 'detach':
       isAttached = false

@@ -38,11 +38,17 @@ export async function findFreePorts(
 }
 
 /**
- * Returns `count` consecutive ports from `first`, after checking that they are free.
+ * Returns the lowest `count` ports from `first` that are not `taken`, after checking that they are free.
  * @throws {LocalError} naming the first port in use.
  */
-export async function takePortsFrom(first: number, count: number): Promise<number[]> {
-  const ports = Array.from({ length: count }, (_, index) => first + index)
+export async function takePortsFrom(
+  first: number,
+  count: number,
+  taken: ReadonlySet<number>,
+): Promise<number[]> {
+  const ports = Array.from({ length: count + taken.size }, (_, index) => first + index)
+    .filter((port) => !taken.has(port))
+    .slice(0, count)
   await mustBeFree(ports)
   return ports
 }

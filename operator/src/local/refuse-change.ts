@@ -13,28 +13,29 @@ import type { GenerationState } from './testnet-state.ts'
 export function refuseChange(before: Testnet, after: Testnet): void {
   const problems = problemsOfChange(before, after)
   if (problems.length === 0) return
-  const spec = { ...after.spec, reshard: 'Recreate' } as const
-  const isAskedFor = problemsOfChange(before, { ...after, spec }).length === 0
-  const hint = isAskedFor ? ['On this machine `shardnet up --recreate` does that.'] : []
+  const policy = (['Live', 'Recreate'] as const).find(
+    (reshard) => problemsOfChange(before, { ...after, spec: { ...after.spec, reshard } }).length === 0,
+  )
+  const hint = policy === undefined ? [] : [`On this machine, add --reshard ${policy}.`]
   throw new LocalError('unsupported', [...problems.map(problemText), ...hint].join('\n'))
 }
 
 /** @throws {LocalError} when the network that a document leads to does not fit its disks. */
 export function refuseSmallDisks(document: Testnet, known: readonly GenerationState[]): void {
-  const generations = known.map(({ network, networkId, isEnding }) => {
+  const generations = known.map(({ network, networkId, isEnding, attempt }) => {
     const testnet = document.metadata.name
-    return { network: { testnet, ...network }, networkId, shards: [], isEnding }
+    return { network: { testnet, ...network }, networkId, shards: [], isEnding, attempt }
   })
   const { disk } = planTestnet(document, { ...NOTHING_OBSERVED, generations }, 'local')
   const problem = diskProblem(disk, document.spec.storage.size, 'local')
   if (problem !== null) throw new LocalError('unsupported', problem)
 }
 
-/** @throws {LocalError} when a genesis is of format 1 or 2. Validators report a damaged one. */
+/** @throws {LocalError} when a genesis is of format 1 to 3. Validators report a damaged one. */
 export function refuseOldData(folder: TestnetFolder, known: readonly GenerationState[]): void {
   const isOld = known
     .map(({ network }) => generationFiles(folder, network).genesisFile)
-    .some((file) => existsSync(file) && /"format":\s*[12]\b/.test(readFileSync(file, 'utf8')))
+    .some((file) => existsSync(file) && /"format":\s*[1-3]\b/.test(readFileSync(file, 'utf8')))
   if (!isOld) return
   const message = `Testnet ${folder.name} has an older genesis format, and its data is left as it is: start it with the version that made it, take another name, or remove ${folder.root}.`
   throw new LocalError('unsupported', message)

@@ -1,29 +1,76 @@
-import { createRootSecret, Secret, writeFileDurably } from '@shardnet/node/config'
-import { readFile } from 'node:fs/promises'
+import {
+  createRootSecret,
+  ownerSeedOf,
+  peerKeyOfSeed,
+  Secret,
+  writeFileDurably,
+} from '@shardnet/node/config'
+import { bytesOfHex, hashOfBytes, hexOf } from '@shardnet/protocol/primitives'
+import { existsSync, readFileSync } from 'node:fs'
+import type { DrainRequest } from '../api/resharding.ts'
 import { LocalError } from './local-error.ts'
+import type { GenerationState, SignedRequest } from './testnet-state.ts'
 
 /** The secret that all keys of a testnet come from; generated once, readable by its owner only. */
 export async function ensureRootSecret(file: string): Promise<Secret> {
-  const known = await readIfThere(file)
-  if (known !== null) {
-    if (/^[0-9a-f]{64}\n$/.test(known))
-      return new Secret(new Uint8Array(Buffer.from(known.trim(), 'hex')))
-    throw new LocalError(
-      'damagedState',
-      `${file} is damaged: take the testnet down with its data and start it anew.`,
-    )
+  const known = readRootSecret(file)
+  if (known !== null) return known
+  if (existsSync(file)) {
+    const message = `${file} is damaged: take the testnet down with its data and start it anew.`
+    throw new LocalError('damagedState', message)
   }
   const secret = createRootSecret()
-  const text = `${Buffer.from(secret.reveal()).toString('hex')}\n`
-  await writeFileDurably(file, new TextEncoder().encode(text), 0o600)
+  await writeFileDurably(file, new TextEncoder().encode(`${hexOf(secret.reveal())}\n`), 0o600)
   return secret
 }
 
-async function readIfThere(file: string): Promise<string | null> {
+/** Whether the file has the secret that a genesis's `ownerKey` comes from. */
+export function hasOwnerKey(file: string, ownerKey: string | undefined): boolean {
+  return ownerSeedIn(file, ownerKey) !== null
+}
+
+/**
+ * Signs a request together with its cancel, so that a network can resume without the secret.
+ * @throws {LocalError} when the file does not have the owner's secret.
+ */
+export async function signRequest(
+  file: string,
+  { networkId, ownerKey }: GenerationState,
+  request: DrainRequest,
+): Promise<SignedRequest> {
+  const { AccountSigner } = await import('@shardnet/node/client')
+  const seed = ownerSeedIn(file, ownerKey)
+  if (seed === null) {
+    const message = `The resharding needs the root secret ${file}, which is lost or was replaced: put it back.`
+    throw new LocalError('damagedState', message)
+  }
+  const signer = new AccountSigner(hashOfBytes(bytesOfHex(networkId)), seed, 0)
+  const { attempt, successor } = request
+  const next = { networkId: hashOfBytes(bytesOfHex(successor.networkId)), shards: successor.shards }
+  return {
+    request,
+    transaction: hexOf(signer.reshardRequest({ attempt, successor: next })),
+    cancel: hexOf(signer.reshardRequest({ attempt, successor: null })),
+  }
+}
+
+/** Each plan asks, and a key takes a millisecond to derive. */
+let derived = { seed: '', key: '' }
+
+function ownerSeedIn(file: string, ownerKey: string | undefined): Uint8Array | null {
+  const secret = readRootSecret(file)
+  if (secret === null) return null
+  const seed = ownerSeedOf(secret).reveal()
+  if (derived.seed !== hexOf(seed)) derived = { seed: hexOf(seed), key: hexOf(peerKeyOfSeed(seed)) }
+  return derived.key === ownerKey ? seed : null
+}
+
+/** Null when the file is missing, unreadable or damaged. */
+function readRootSecret(file: string): Secret | null {
   try {
-    return await readFile(file, 'utf8')
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null
-    throw error
+    const text = readFileSync(file, 'utf8')
+    return /^[0-9a-f]{64}\n$/.test(text) ? new Secret(bytesOfHex(text.trim())) : null
+  } catch {
+    return null
   }
 }

@@ -1,8 +1,10 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import { errorMessage } from '../error-message.ts'
 import type { Testnet } from '../api/testnet.ts'
+import type { Action } from '../plan/action.ts'
 import { planTestnet } from '../plan/plan-testnet.ts'
 import type { FaultRequest } from './control.ts'
+import { describeTestnet, type PlannedTestnet, reshardingOf } from './describe-testnet.ts'
 import { FaultScheduler } from './fault-scheduler.ts'
 import { FaultExecutor } from './fault-executor.ts'
 import type { FaultStatus } from './fault-status.ts'
@@ -12,9 +14,10 @@ import { LocalError } from './local-error.ts'
 import { mustBeFree } from './ports.ts'
 import { endProcesses, ownIdentity } from './process-identity.ts'
 import { refuseChange, refuseSmallDisks } from './refuse-change.ts'
+import { PROBE_EVERY_MS } from './status-probe.ts'
 import type { TestnetFolder } from './testnet-folder.ts'
-import { processesIn, saveState, type TestnetState } from './testnet-state.ts'
-import type { TestnetStatus } from './testnet-status.ts'
+import { processesIn, revisionAfter, saveState, type TestnetState } from './testnet-state.ts'
+import type { ReshardingStatus, TestnetStatus } from './testnet-status.ts'
 
 /** What a supervisor is given. */
 export interface SupervisorOptions {
@@ -28,6 +31,9 @@ export interface SupervisorOptions {
 }
 
 const RETRY_AFTER_FAILURE_MS = 5_000
+/** How often to look at a resharding that has a problem, and may have it for days. */
+const PROBLEM_EVERY_MS = 1_000
+const STEPS_MAX = 32
 const ORPHAN_GRACE_MS = 5_000
 const TIMER_MS_MAX = 2_147_483_647
 
@@ -39,7 +45,9 @@ export class Supervisor {
   #running: Promise<void> | null = null
   #isAgain = false
   #isEnding = false
-  readonly #idle = new IdleWatch()
+  #idle = new IdleWatch()
+  #serving: number | null = null
+  #steps: TestnetStatus['steps'] = []
   #timer: NodeJS.Timeout | undefined
   #problem: string | null = null
   readonly #faults: FaultScheduler
@@ -49,7 +57,7 @@ export class Supervisor {
     this.#state = state
     this.#backend = new LocalBackend({ ...options, onChange: () => this.reconcile() }, state)
     this.#faults = new FaultScheduler(
-      new FaultExecutor(options.folder, () => this.#backend.newestSets()),
+      new FaultExecutor(options.folder, () => this.#backend.find(this.#planned().plan.serving)?.sets ?? []),
     )
   }
 
@@ -67,12 +75,14 @@ export class Supervisor {
    * Takes another document.
    * @throws {LocalError} when it changes what cannot change.
    */
-  apply(document: Testnet): void {
+  apply(document: Testnet, drainTimeoutMs: number | null): void {
     if (this.#isEnding) throw new LocalError('notRunning', 'The testnet is being taken down.')
     refuseChange(this.#state.document, document)
     refuseSmallDisks(document, this.#state.generations)
-    this.#state.document = document
-    saveState(this.#options.folder.stateFile, this.#state)
+    const edit = { document, drainTimeoutMs, revision: revisionAfter(this.#state, document) }
+    saveState(this.#options.folder.stateFile, { ...this.#state, ...edit })
+    Object.assign(this.#state, edit)
+    this.#problem = null
     this.reconcile()
   }
 
@@ -106,20 +116,23 @@ export class Supervisor {
   }
 
   status(): TestnetStatus {
-    const { document } = this.#state
-    const generation = this.#backend.status()
-    const isReady =
-      generation.validators.length > 0 &&
-      generation.validators.every((validator) => validator.state === 'ready')
+    const described = describeTestnet(this.#planned())
+    const { validators, resharding } = described
+    const isReady = validators.length > 0 && validators.every(({ state }) => state === 'ready')
+    const state = resharding === null ? (isReady ? 'ready' : 'starting') : 'resharding'
     return {
-      name: document.metadata.name,
-      state: this.#isEnding ? 'ending' : isReady ? 'ready' : 'starting',
-      folder: this.#options.folder.root,
+      ...described,
+      state: this.#isEnding ? 'ending' : state,
       supervisor: ownIdentity(),
-      document,
-      ...generation,
+      steps: this.#steps,
       problem: this.#problem,
     }
+  }
+
+  #planned(): PlannedTestnet {
+    const [state, backend] = [this.#state, this.#backend]
+    const plan = planTestnet(state.document, backend.observe(this.#idle.idleMs()), 'local')
+    return { folder: this.#options.folder, state, backend, plan }
   }
 
   async #loop(): Promise<void> {
@@ -138,25 +151,54 @@ export class Supervisor {
   }
 
   async #turn(): Promise<void> {
-    const observed = this.#backend.observe(this.#idle.idleMs())
-    const plan = planTestnet(this.#state.document, observed, 'local')
-    for (const action of plan.actions) {
-      if (this.#isEnding) return
-      await this.#backend.carryOut(action)
-    }
-    if (plan.ending !== null && plan.actions.length === 0) {
+    const planned = this.#planned()
+    const { plan } = planned
+    const resharding = reshardingOf(planned)
+    this.#note(resharding)
+    this.#backend.noteServing(plan.serving)
+    if (plan.serving.generation !== this.#serving) void this.#faults.endActive()
+    this.#serving = plan.serving.generation
+    const isWatching = this.#backend.watch(plan.resharding)
+    if (plan.actions.length > 0) return this.#carryOut(plan.actions)
+    if (plan.ending !== null) {
       console.error(`The testnet is taken down: ${plan.ending}.`)
-      this.end()
-    } else if (plan.actions.length > 0) {
-      this.#isAgain = true // The next turn sees what this one did.
-    } else if (!this.#state.document.spec.paused) {
-      const wakeAtMs = await this.#backend.driveValidators()
-      const pollAgainMs = await this.#idle.poll(
-        this.#state.document,
-        this.#backend.status().validators,
-      )
-      this.#wakeAfter(Math.min(wakeAtMs - performance.now(), this.#ttlLeftMs(), pollAgainMs))
+      return this.end()
     }
+    const watchMs = plan.resharding?.problem ? PROBLEM_EVERY_MS : PROBE_EVERY_MS
+    const delays = isWatching ? [watchMs] : []
+    if (!this.#state.document.spec.paused) {
+      const wakeAtMs = await this.#backend.driveValidators()
+      // A successor counts its transactions from zero.
+      if (resharding !== null) this.#idle = new IdleWatch()
+      else delays.push(await this.#idle.poll(this.#state.document, this.status().validators))
+      delays.push(wakeAtMs - performance.now(), this.#ttlLeftMs())
+    }
+    this.#wakeAfter(Math.min(...delays))
+  }
+
+  /** A successor that cannot be made must not keep the ledger's validators from restarting. */
+  async #carryOut(actions: readonly Action[]): Promise<void> {
+    const errors: unknown[] = []
+    for (const action of actions) {
+      if (this.#isEnding) return
+      await this.#backend.carryOut(action).catch((error: unknown) => errors.push(error))
+    }
+    if (errors.length === 0) {
+      this.#isAgain = true // The next turn sees what this one did.
+      return
+    }
+    await this.#backend.driveValidators()
+    throw errors[0]
+  }
+
+  #note(resharding: ReshardingStatus | null): void {
+    const last = this.#steps.at(-1)
+    if (resharding === null) return
+    const { phase, progress, message } = resharding
+    if (last?.phase === phase && last.message === message) return
+    const step = { ...resharding, number: (last?.number ?? 0) + 1, atMs: Date.now() }
+    this.#steps = [...this.#steps, step].slice(-STEPS_MAX)
+    console.log(`${new Date().toISOString()} ${`${phase} ${progress}`.trim()}: ${message}`)
   }
 
   #ttlLeftMs(): number {

@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs'
 import { claimFolder, holderOf, releaseClaim } from './claim.ts'
 import { askSupervisor } from './control.ts'
+import { stoppedStatus } from './describe-testnet.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
 import { endProcesses, isRunning, signal, waitForEnd } from './process-identity.ts'
-import { stoppedStatus } from './stopped-status.ts'
 import { type TestnetFolder, testnetFolder, testnetNames } from './testnet-folder.ts'
 import { loadState, processesIn } from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
@@ -81,6 +81,15 @@ export async function statusOf(place: LocalPlace, name: string): Promise<Testnet
   return stoppedStatus(folder, state)
 }
 
+/**
+ * What a testnet was last asked to be; null when there is none of that name.
+ * @throws {LocalError} when its state is damaged.
+ */
+export function documentOf(place: LocalPlace, name: string): Testnet | null {
+  if (!testnetNames(place.home).includes(name)) return null
+  return loadState(testnetFolder(place.home, name).stateFile)?.document ?? null
+}
+
 /** Whether a running process, its supervisor or launcher, holds the testnet's folder. */
 export function isSupervised(place: LocalPlace, name: string): boolean {
   return holderOf(testnetFolder(place.home, name).root) !== null
@@ -88,11 +97,12 @@ export function isSupervised(place: LocalPlace, name: string): boolean {
 
 /**
  * Sends a new version of its document to a running testnet, without waiting for the change.
+ * @param drainTimeoutMs after how long a drain is cancelled; by default more than a minute.
  * @throws {LocalError} when the testnet is not running or the change is forbidden.
  */
-export function applyTo(place: LocalPlace, document: Testnet): Promise<TestnetStatus> {
+export function applyTo(place: LocalPlace, document: Testnet, drainTimeoutMs: number | null = null): Promise<TestnetStatus> {
   const folder = knownFolder(place, document.metadata.name)
-  return askSupervisor(folder.controlSocket, { kind: 'apply', document })
+  return askSupervisor(folder.controlSocket, { kind: 'apply', document, drainTimeoutMs })
 }
 
 /** Names of all testnets of this place, running or not. */

@@ -65,7 +65,11 @@ export function generationFolder(
 /** Files of a generation that all of its validators share. */
 export function generationFiles(folder: TestnetFolder, network: Pick<NetworkPlan, 'generation'>) {
   const root = generationFolder(folder, network)
-  return { genesisFile: join(root, 'genesis.json'), peersFile: join(root, 'peers.json') }
+  return {
+    genesisFile: join(root, 'genesis.json'),
+    peersFile: join(root, 'peers.json'),
+    predecessorFile: join(root, 'predecessor.json'),
+  }
 }
 
 /** Files of one validator. */

@@ -1,7 +1,11 @@
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } from 'node:fs'
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
+import { AttemptRecord, DrainRequest, ProvedDrain } from '../api/resharding.ts'
 import { NetworkOfShard, Shard } from '../api/shard.ts'
 import { Testnet } from '../api/testnet.ts'
+import { isUnsettled } from '../plan/drain.ts'
 import { LocalError } from './local-error.ts'
 import { ProcessIdentity } from './process-identity.ts'
 
@@ -29,13 +33,44 @@ const SetState = z.strictObject({ object: Shard, validators: z.array(ValidatorSt
 /** One set of validators: the Shard object that it is, in the words of the operator. */
 export type SetState = z.infer<typeof SetState>
 
+const SignedRequest = z.strictObject({
+  request: DrainRequest,
+  transaction: z.string(),
+  cancel: z.string(),
+})
+/** A request to drain, with its transaction and that of its cancel as hexadecimal text. */
+export type SignedRequest = z.infer<typeof SignedRequest>
+
+/** How a successor took over. Each figure is null where nobody saw it. */
+export const Handover = z.strictObject({
+  /** From the owner's request until each new shard was seen with a quorum of ready validators. */
+  pauseMs: z.number().nullable(),
+  /** Inherited, by the word of one validator of each shard. */
+  accounts: z.number().nullable(),
+  /** The sum of their balances, in decimal digits. */
+  supply: z.string().nullable(),
+})
+/** A value that passed the schema {@link Handover}. */
+export type Handover = z.infer<typeof Handover>
+
 const GenerationState = z.strictObject({
   network: NetworkOfShard,
   networkId: z.string(),
+  /** Of its genesis. */
+  ownerKey: z.string().optional(),
   accountsFile: z.string(),
   sets: z.array(SetState),
   /** Its removal has begun: nothing of it is made anew, whatever is wanted since. */
   isEnding: z.boolean().default(false),
+  /** Of a successor: its latest attempt, saved before the request is signed. */
+  attempt: AttemptRecord.optional(),
+  /** When that attempt began, in milliseconds since 1970. */
+  attemptAtMs: z.number().optional(),
+  handover: Handover.optional(),
+  /** Of a predecessor: what it is asked to do. */
+  signed: SignedRequest.optional(),
+  /** The latest drain that its shard 0 proved. */
+  drain: ProvedDrain.optional(),
 })
 /** One generation of the network. */
 export type GenerationState = z.infer<typeof GenerationState>
@@ -50,7 +85,15 @@ const TestnetState = z.strictObject({
   portsFrom: Port.nullable(),
   /** Milliseconds since 1970. */
   createdAtMs: z.number(),
+  /** Counts the edits and launches. */
+  revision: z.int().min(0).default(0),
+  /** After how long a drain is cancelled; null for the time that suits the network. */
+  drainTimeoutMs: z.number().nullable().default(null),
+  /** The highest that was made, so that no name of a validator or its log is used twice. */
+  lastGeneration: z.int().min(0).default(0),
   generations: z.array(GenerationState),
+  /** Removed generations whose ledger lives on, oldest first. Their folders stay. */
+  predecessors: z.array(GenerationState.pick({ network: true, networkId: true })).default(() => []),
 })
 /** What the supervisor of a testnet remembers; the file `testnet.json`. */
 export type TestnetState = z.infer<typeof TestnetState>
@@ -61,7 +104,17 @@ export function newState(
   isEphemeral: boolean,
   portsFrom: number | null,
 ): TestnetState {
-  return { format: 1, document, isEphemeral, portsFrom, createdAtMs: Date.now(), generations: [] }
+  const asked = { format: 1, document, isEphemeral, portsFrom }
+  return TestnetState.parse({ ...asked, createdAtMs: Date.now(), generations: [] })
+}
+
+/**
+ * The revision of a testnet that is given a document. Even the same one tries a stalled resharding
+ * again, but it must not hide how a running attempt ends.
+ */
+export function revisionAfter(state: TestnetState, document: Testnet): number {
+  const isRunning = state.generations.some(({ attempt }) => isUnsettled(attempt))
+  return state.revision + (isRunning && isDeepStrictEqual(state.document, document) ? 0 : 1)
 }
 
 /**
@@ -96,12 +149,19 @@ export function saveState(file: string, state: TestnetState): void {
   const temporary = `${file}.new`
   const descriptor = openSync(temporary, 'w', 0o600)
   try {
-    writeSync(descriptor, `${JSON.stringify(state, null, 2)}\n`)
+    writeFileSync(descriptor, `${JSON.stringify(state, null, 2)}\n`)
     fsyncSync(descriptor)
   } finally {
     closeSync(descriptor)
   }
   renameSync(temporary, file)
+  // A power cut must not bring back the state from before an attempt.
+  const folder = openSync(dirname(file), 'r')
+  try {
+    fsyncSync(folder)
+  } finally {
+    closeSync(folder)
+  }
 }
 
 /** Every process that the state remembers, whether it runs or not. */

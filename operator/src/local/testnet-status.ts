@@ -2,14 +2,19 @@ import { z } from 'zod'
 import { Testnet } from '../api/testnet.ts'
 import { NetworkOfShard } from '../api/shard.ts'
 import { ProcessIdentity } from './process-identity.ts'
+import { Handover } from './testnet-state.ts'
 
 const ValidatorStatus = z.strictObject({
   /** Such as `demo-g1-shard-0-2`. */
   name: z.string(),
+  generation: z.number(),
   shard: z.number(),
   validator: z.number(),
-  /** `waiting`: it died, and is started again in a moment. `paused`, `down`: by a fault. */
-  state: z.enum(['starting', 'ready', 'waiting', 'stopped', 'paused', 'down']),
+  /**
+   * `standby`: of a successor, and without a state yet. `waiting`: it died, and is started again in
+   * a moment. `paused`, `down`: by a fault.
+   */
+  state: z.enum(['starting', 'standby', 'ready', 'waiting', 'stopped', 'paused', 'down']),
   pid: z.number().nullable(),
   /** `host:port` */
   httpAddress: z.string(),
@@ -24,21 +29,63 @@ const ValidatorStatus = z.strictObject({
 /** One validator as `status` shows it. */
 export type ValidatorStatus = z.infer<typeof ValidatorStatus>
 
+const ReshardingStatus = z.strictObject({
+  /**
+   * Those of docs/explanation/resharding.md. `recreating`: an empty network starts. `removing`: a
+   * generation that is no longer needed is stopped.
+   */
+  phase: z.enum(['standby', 'draining', 'cancelling', 'starting', 'recreating', 'removing']),
+  /** Such as `3/8`: new validators, or old shards that have drained. It may be empty. */
+  progress: z.string(),
+  /** What waits for whom. */
+  message: z.string(),
+  /** Why it does not go on. */
+  problem: z.string().nullable(),
+})
+/** A change from one generation to another that is wanted or under way. */
+export type ReshardingStatus = z.infer<typeof ReshardingStatus>
+
+const GenerationFiles = z.strictObject({
+  network: NetworkOfShard,
+  networkId: z.string(),
+  genesisFile: z.string(),
+  validators: z.array(
+    ValidatorStatus.pick({
+      name: true,
+      shard: true,
+      validator: true,
+      dataDirectory: true,
+      logFile: true,
+    }),
+  ),
+})
+
 /** One testnet of this machine as `status` shows it. */
 export const TestnetStatus = z.strictObject({
   name: z.string(),
   /** `ending`: being taken down; `stopped`: no supervisor. */
-  state: z.enum(['starting', 'ready', 'ending', 'stopped']),
+  state: z.enum(['starting', 'ready', 'resharding', 'ending', 'stopped']),
   folder: z.string(),
   supervisor: ProcessIdentity.nullable(),
   document: Testnet,
-  /** The generation that is wanted; null before its genesis exists. */
+  /**
+   * The generation that serves; null before its genesis exists. In a resharding it is the
+   * predecessor, until each new shard has a quorum of ready validators.
+   */
   network: NetworkOfShard.nullable(),
   networkId: z.string().nullable(),
   genesisFile: z.string().nullable(),
   accountsFile: z.string().nullable(),
-  /** Of the wanted generation. */
   validators: z.array(ValidatorStatus),
+  /** How it took over, if it is a successor. */
+  handover: Handover.nullable(),
+  /** Of the generations that do not serve yet, or any more. */
+  otherValidators: z.array(ValidatorStatus),
+  /** All that have files, removed predecessors included; oldest first. */
+  generations: z.array(GenerationFiles),
+  resharding: ReshardingStatus.nullable(),
+  /** The latest values of `resharding` that said something new, so that a poll misses no phase. */
+  steps: z.array(ReshardingStatus.extend({ number: z.number(), atMs: z.number() })),
   /** What went wrong and stays wrong, for people. */
   problem: z.string().nullable(),
 })

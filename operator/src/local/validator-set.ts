@@ -5,6 +5,7 @@ import { afterDeath, type BackOff, NO_DEATHS } from './back-off.ts'
 import { LOCAL_HOST } from './ports.ts'
 import { LocalError } from './local-error.ts'
 import { endProcesses, type ProcessIdentity, signal } from './process-identity.ts'
+import { StatusProbe, type ValidatorReport } from './status-probe.ts'
 import { type TestnetFolder, validatorFiles } from './testnet-folder.ts'
 import type { SetState, ValidatorState } from './testnet-state.ts'
 import type { ValidatorStatus } from './testnet-status.ts'
@@ -15,13 +16,15 @@ export interface SetContext {
   readonly folder: TestnetFolder
   /** Path of the validator's main.ts. */
   readonly program: string
-  /** Called when a validator became ready or ended. */
+  /** Called when a validator became ready, reported something new, or ended. */
   readonly onChange: () => void
 }
 
 interface SupervisedValidator {
   readonly state: ValidatorState
   process: ValidatorProcess | null
+  /** Of that process. */
+  probe: StatusProbe | null
   backOff: BackOff
   notBeforeMs: number
   lastEnd: string | null
@@ -49,6 +52,7 @@ export class ValidatorSet {
       return {
         state: each,
         process: null,
+        probe: null,
         backOff: NO_DEATHS,
         notBeforeMs: 0,
         lastEnd: null,
@@ -66,6 +70,33 @@ export class ValidatorSet {
 
   get readyCount(): number {
     return this.#seats.filter((seat) => seat.process?.isReady === true).length
+  }
+
+  /**
+   * Asks its validators for their status: all, or only those of a successor that are not known to
+   * have a state. Returns whether there is any to ask.
+   */
+  probe(isAll: boolean): boolean {
+    const asked = this.#seats.filter(
+      (seat) => seat.process?.isReady === true && (isAll || this.#mayLackState(seat)),
+    )
+    for (const seat of asked) {
+      seat.probe ??= new StatusProbe(httpAddressOf(seat), this.#context.onChange)
+      seat.probe.ask()
+    }
+    return asked.length > 0
+  }
+
+  /** What its validators last answered to `probe`, but for those that a fault has paused. */
+  reports(): readonly { readonly address: string; readonly report: ValidatorReport }[] {
+    return this.#seats.flatMap((seat) => {
+      const report = seat.pausedBy.size === 0 ? (seat.probe?.report ?? null) : null
+      return report === null ? [] : [{ address: httpAddressOf(seat), report }]
+    })
+  }
+
+  #mayLackState({ probe }: SupervisedValidator): boolean {
+    return this.plan.network.predecessor !== undefined && probe?.report?.standby !== null
   }
 
   /** Next steps for this set. */
@@ -114,6 +145,7 @@ export class ValidatorSet {
   #onEnd(seat: SupervisedValidator, end: ValidatorEnd): void {
     const isByFault = seat.killedBy === seat.process?.identity.pid
     seat.process = null
+    seat.probe = null
     seat.pausedBy.clear()
     seat.state.process = null
     if (!this.#isStopping) seat.state.restarts += 1
@@ -190,17 +222,18 @@ export class ValidatorSet {
   }
 
   status(): readonly ValidatorStatus[] {
-    const { name, shard } = this.plan
+    const { name, shard, network } = this.plan
     return this.#seats.map((seat) => {
-      const { validator, httpPort, p2pPort, restarts } = seat.state
+      const { validator, p2pPort, restarts } = seat.state
       const { dataDirectory, logFile } = this.filesOf(validator)
       return {
         name: `${name}-${validator}`,
+        generation: network.generation,
         shard,
         validator,
-        state: stateOf(seat),
+        state: stateOf(seat, this.#mayLackState(seat)),
         pid: seat.process?.identity.pid ?? null,
-        httpAddress: `${LOCAL_HOST}:${httpPort}`,
+        httpAddress: httpAddressOf(seat),
         p2pAddress: `${LOCAL_HOST}:${p2pPort}`,
         restarts,
         lastEnd: seat.lastEnd,
@@ -223,9 +256,14 @@ function startableAt({ notBeforeMs, heldBy }: SupervisedValidator): number {
   return Math.max(notBeforeMs, ...heldBy.values())
 }
 
-function stateOf(seat: SupervisedValidator): ValidatorStatus['state'] {
+function httpAddressOf({ state }: SupervisedValidator): string {
+  return `${LOCAL_HOST}:${state.httpPort}`
+}
+
+function stateOf(seat: SupervisedValidator, mayLackState: boolean): ValidatorStatus['state'] {
   if (seat.pausedBy.size > 0) return 'paused'
-  if (seat.process !== null) return seat.process.isReady ? 'ready' : 'starting'
+  if (seat.probe?.report?.standby) return 'standby'
+  if (seat.process !== null) return seat.process.isReady && !mayLackState ? 'ready' : 'starting'
   if (startableAt(seat) > Math.max(seat.notBeforeMs, performance.now())) return 'down'
   return seat.lastEnd === null ? 'stopped' : 'waiting'
 }

@@ -1,0 +1,115 @@
+import { parseGenesis } from '@shardnet/node/config'
+import { bytesOfHex, must } from '@shardnet/protocol/primitives'
+import { DRAIN_ROUND_NAMES, type Trust } from '@shardnet/protocol/wire'
+import { readFile } from 'node:fs/promises'
+import type { ProvedDrain } from '../api/resharding.ts'
+import { errorMessage } from '../error-message.ts'
+import { compareDrains, drainSubmission, hasOutcome } from '../plan/drain.ts'
+import type { SignedRequest } from './testnet-state.ts'
+import type { ValidatorSet } from './validator-set.ts'
+
+/** What a driver works with. */
+export interface DrainContext {
+  readonly genesisFile: string
+  /** Called with each later drain of shard 0 that was proved; it has to be stored. */
+  readonly onProved: (drain: ProvedDrain) => void
+}
+
+/** The request of a generation, and what became of it so far. */
+export interface DrainState {
+  readonly signed: SignedRequest
+  readonly proved: ProvedDrain | undefined
+  readonly shard0: ValidatorSet
+  readonly timeoutMs: number
+}
+
+const SUBMIT_EVERY_MS = 2_000
+const ANSWER_MS = 5_000
+const WAITS_FOR_MAX = 8
+
+/**
+ * Submits a generation's request or its cancel to shard 0, and proves the outcome. It follows no
+ * plan, so an overdue drain is cancelled in a paused testnet too.
+ */
+export class DrainDriver {
+  readonly #context: DrainContext
+  #trust: Trust | undefined
+  readonly #proving = new Set<string>()
+  /** A supervisor that starts in the middle of an attempt gives it its whole time again. */
+  #known = { attempt: 0, sinceMs: 0, waitsFor: [] as readonly number[] }
+  #submitted = { transaction: '', atMs: 0 }
+
+  constructor(context: DrainContext) {
+    this.#context = context
+  }
+
+  /** Whom shard 0 waits for, or last waited for, in an attempt. */
+  waitsFor(attempt: number): number[] {
+    return attempt === this.#known.attempt ? [...this.#known.waitsFor] : []
+  }
+
+  /** Starts what is due, and waits for nothing. */
+  drive({ signed, proved, shard0, timeoutMs }: DrainState): void {
+    const { attempt } = signed.request
+    if (hasOutcome(attempt, proved)) return
+    const nowMs = performance.now()
+    if (this.#known.attempt !== attempt) this.#known = { attempt, sinceMs: nowMs, waitsFor: [] }
+    const reports = shard0.reports()
+    for (const { address, report } of reports) {
+      const { drain } = report
+      if (drain === null || drain.attempt < attempt) continue
+      const order = proved === undefined ? 1 : compareDrains(provedOf(drain), proved)
+      if (order >= 0 && drain.waitsFor.length > 0)
+        this.#known.waitsFor = drain.waitsFor.slice(0, WAITS_FOR_MAX)
+      if (order > 0) void this.#prove(address)
+    }
+    const due = drainSubmission(signed.request, proved, nowMs - this.#known.sinceMs >= timeoutMs)
+    if (due === null || reports.length === 0) return
+    const transaction = due === 'request' ? signed.transaction : signed.cancel
+    const { transaction: last, atMs } = this.#submitted
+    if (transaction === last && nowMs < atMs + SUBMIT_EVERY_MS) return
+    this.#submitted = { transaction, atMs: nowMs }
+    for (const { address } of reports) void submit(address, transaction)
+  }
+
+  async #prove(address: string): Promise<void> {
+    if (this.#proving.has(address)) return
+    this.#proving.add(address)
+    try {
+      const { RpcClient, trustOf, verifyDrain } = await import('@shardnet/node/client')
+      const { genesisFile, onProved } = this.#context
+      this.#trust ??= trustOf(parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile))
+      // An outcome is final, however old its header is.
+      const limits = { timeoutMs: ANSWER_MS, ageMsMax: Number.POSITIVE_INFINITY }
+      const found = await verifyDrain(0, this.#trust, { client: new RpcClient(address), ...limits })
+      if (found.kind === 'invalid' || found.drain === null) return
+      const round = must(DRAIN_ROUND_NAMES[found.drain.round], 'a round has a name')
+      const drain = provedOf({ ...found.drain, round })
+      onProved({ ...drain, waitsFor: this.waitsFor(drain.attempt) })
+    } catch (error) {
+      console.error(`No proof of the drain from ${address}: ${errorMessage(error)}`)
+    } finally {
+      this.#proving.delete(address)
+    }
+  }
+}
+
+/** A drain with only the fields that the plan reads. */
+export function provedOf(
+  drain: Pick<ProvedDrain, 'attempt' | 'round' | 'successor'> & {
+    readonly overfullShard: number | null
+  },
+): ProvedDrain {
+  const { attempt, round, successor, overfullShard } = drain
+  return { attempt, round, successor, ...(overfullShard === null ? {} : { overfullShard }) }
+}
+
+async function submit(address: string, transaction: string): Promise<void> {
+  try {
+    const { RpcClient } = await import('@shardnet/node/client')
+    await new RpcClient(address).sendTransaction(bytesOfHex(transaction), { timeoutMs: ANSWER_MS })
+  } catch (error) {
+    // It is submitted again until shard 0 proves that it took effect.
+    console.error(`The owner's request was not taken by ${address}: ${errorMessage(error)}`)
+  }
+}

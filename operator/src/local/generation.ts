@@ -1,0 +1,107 @@
+import { compareDrains, drainTimeoutMs } from '../plan/drain.ts'
+import type { ObservedGeneration, ObservedShard } from '../plan/observed.ts'
+import { DrainDriver, provedOf } from './drain-driver.ts'
+import { hasOwnerKey } from './root-secret.ts'
+import { generationFiles } from './testnet-folder.ts'
+import type { GenerationState, Handover, SetState } from './testnet-state.ts'
+import { type SetContext, ValidatorSet } from './validator-set.ts'
+
+/** What a generation needs of its backend. */
+export interface GenerationContext extends SetContext {
+  /** Makes the testnet's state durable. */
+  readonly save: () => void
+}
+
+/** One generation on this machine: its sets of validators, and its drain. */
+export class Generation {
+  readonly state: GenerationState
+  readonly #context: GenerationContext
+  readonly #sets = new WeakMap<SetState, ValidatorSet>()
+  readonly #driver: DrainDriver
+
+  constructor(context: GenerationContext, state: GenerationState) {
+    this.#context = context
+    this.state = state
+    this.#driver = new DrainDriver({
+      genesisFile: generationFiles(context.folder, state.network).genesisFile,
+      onProved: (drain) => {
+        if (state.drain !== undefined && compareDrains(drain, state.drain) <= 0) return
+        state.drain = drain
+        context.save()
+        context.onChange()
+      },
+    })
+  }
+
+  get sets(): readonly ValidatorSet[] {
+    return this.state.sets.map((state) => {
+      const set = this.#sets.get(state) ?? new ValidatorSet(this.#context, state)
+      this.#sets.set(state, set)
+      return set
+    })
+  }
+
+  /**
+   * @param isInResharding whether its predecessor or a successor is there. A validator is then
+   * ready when its status says so, and else as soon as it takes clients.
+   */
+  observe(testnet: string, isInResharding: boolean): ObservedGeneration {
+    const { network, networkId, ownerKey, isEnding, attempt } = this.state
+    const { secretFile } = this.#context.folder
+    return {
+      network: { testnet, ...network },
+      networkId,
+      shards: this.sets.map((set) => this.#observeSet(set, isInResharding)),
+      isEnding,
+      attempt,
+      cannotReshard: hasOwnerKey(secretFile, ownerKey)
+        ? undefined
+        : `its root secret ${secretFile} is lost or was replaced`,
+    }
+  }
+
+  #observeSet(set: ValidatorSet, isInResharding: boolean): ObservedShard {
+    const { signed, drain } = this.state
+    const reports = set.reports().map(({ report }) => report)
+    const standby = reports.flatMap((report) => report.standby ?? [])
+    const waiting = standby.find(({ phase }) => phase === 'connecting')?.waitsFor
+    const reported = reports.flatMap((report) => (report.drain ? [provedOf(report.drain)] : []))
+    const waitsFor = drain === undefined ? [] : this.#driver.waitsFor(drain.attempt)
+    const proved = waitsFor.length === 0 ? drain : drain && { ...drain, waitsFor }
+    return {
+      plan: set.plan,
+      readyValidators: isInResharding
+        ? reports.filter(({ isReady }) => isReady).length
+        : set.readyCount,
+      standbyValidators: standby.filter(({ phase }) => phase === 'standingBy').length,
+      waitsFor: waiting === undefined ? undefined : `One says: ${waiting}.`,
+      accounts: Math.max(0, ...reports.map(({ accounts }) => accounts ?? 0)),
+      drainRequest: signed?.request,
+      // Only shard 0's drain decides anything; that of the others is counted as progress.
+      drain: set.plan.shard === 0 ? proved : reported.toSorted(compareDrains).at(-1),
+    }
+  }
+
+  /** Submits its request or the cancel, if one is due, and has the outcome proved. */
+  driveDrain(timeoutMs: number | null): void {
+    const { signed, drain, network } = this.state
+    const shard0 = this.sets.find(({ plan }) => plan.shard === 0)
+    if (signed === undefined || shard0 === undefined) return
+    const limitMs = timeoutMs ?? drainTimeoutMs(network)
+    this.#driver.drive({ signed, proved: drain, shard0, timeoutMs: limitMs })
+  }
+
+  /** What a successor has inherited, now that it begins to serve. */
+  handover(): Handover {
+    const { attemptAtMs, network } = this.state
+    const shares = this.sets.flatMap(
+      (set) => set.reports().find(({ report }) => report.inherited)?.report.inherited ?? [],
+    )
+    const isWhole = shares.length === network.shards
+    return {
+      pauseMs: attemptAtMs === undefined ? null : Date.now() - attemptAtMs,
+      accounts: isWhole ? shares.reduce((sum, { accounts }) => sum + accounts, 0) : null,
+      supply: isWhole ? String(shares.reduce((sum, { balance }) => sum + balance, 0n)) : null,
+    }
+  }
+}

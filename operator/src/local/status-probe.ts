@@ -1,0 +1,58 @@
+import type { RpcReply } from '@shardnet/node/client'
+import { isDeepStrictEqual } from 'node:util'
+
+/** What a resharding needs of a validator's `shardnet_status`. */
+export type ValidatorReport = Pick<
+  RpcReply<'shardnet_status'>,
+  'accounts' | 'drain' | 'standby' | 'inherited'
+> & {
+  /** As `/readyz`. */
+  readonly isReady: boolean
+}
+
+/** The least time between two questions to one validator. */
+export const PROBE_EVERY_MS = 200
+const ANSWER_MS = 5_000
+
+/**
+ * The latest status of one validator's process. Nobody awaits a question, so a frozen validator
+ * holds up nothing.
+ */
+export class StatusProbe {
+  /** Null before the first answer, and when the last question got none. */
+  report: ValidatorReport | null = null
+  readonly #address: string
+  readonly #onChange: () => void
+  #notBeforeMs = 0
+
+  constructor(address: string, onChange: () => void) {
+    this.#address = address
+    this.#onChange = onChange
+  }
+
+  /** Asks, unless a question is open or was just asked. */
+  ask(): void {
+    const nowMs = performance.now()
+    if (nowMs < this.#notBeforeMs) return
+    this.#notBeforeMs = Number.POSITIVE_INFINITY
+    void this.#read().then((report) => {
+      const isNews = !isDeepStrictEqual(report, this.report)
+      this.report = report
+      this.#notBeforeMs = nowMs + PROBE_EVERY_MS
+      if (isNews) this.#onChange()
+    })
+  }
+
+  async #read(): Promise<ValidatorReport | null> {
+    // A testnet that never reshards does not pay for loading the client.
+    const { RpcCallError, RpcClient } = await import('@shardnet/node/client')
+    try {
+      const status = await new RpcClient(this.#address).status({ timeoutMs: ANSWER_MS })
+      const { accounts, drain, standby, inherited, notReady } = status
+      return { accounts, drain, standby, inherited, isReady: notReady === null }
+    } catch (error) {
+      if (!(error instanceof RpcCallError)) console.error(error)
+      return null
+    }
+  }
+}
