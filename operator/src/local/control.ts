@@ -12,7 +12,11 @@ import { TestnetStatus } from './testnet-status.ts'
 export const ControlRequest = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('status') }),
   /** Make another document true. */
-  z.strictObject({ kind: z.literal('apply'), document: Testnet, drainTimeoutMs: z.number().positive().nullable() }),
+  z.strictObject({
+    kind: z.literal('apply'),
+    document: Testnet,
+    drainTimeoutMs: z.number().positive().nullable(),
+  }),
   /** Put faults in, now or later; each ends by itself. */
   z.strictObject({ kind: z.literal('fault'), faults: z.array(FaultPlan).min(1).max(FAULTS_MAX) }),
   z.strictObject({ kind: z.literal('listFaults') }),

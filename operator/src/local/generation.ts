@@ -64,7 +64,7 @@ export class Generation {
     const { signed, drain } = this.state
     const reports = set.reports().map(({ report }) => report)
     const standby = reports.flatMap((report) => report.standby ?? [])
-    const waiting = standby.find(({ phase }) => phase === 'connecting')?.waitsFor
+    const { obstacle } = set
     const reported = reports.flatMap((report) => (report.drain ? [provedOf(report.drain)] : []))
     const waitsFor = drain === undefined ? [] : this.#driver.waitsFor(drain.attempt)
     const proved = waitsFor.length === 0 ? drain : drain && { ...drain, waitsFor }
@@ -74,7 +74,7 @@ export class Generation {
         ? reports.filter(({ isReady }) => isReady).length
         : set.readyCount,
       standbyValidators: standby.filter(({ phase }) => phase === 'standingBy').length,
-      waitsFor: waiting === undefined ? undefined : `One says: ${waiting}.`,
+      waitsFor: obstacle === undefined ? undefined : `One says: ${obstacle}.`,
       accounts: Math.max(0, ...reports.map(({ accounts }) => accounts ?? 0)),
       drainRequest: signed?.request,
       // Only shard 0's drain decides anything; that of the others is counted as progress.

@@ -13,7 +13,13 @@ import { identityOf, isRunning, type ProcessIdentity, waitForEnd } from './proce
 import { refuseChange, refuseOldData, refuseSmallDisks } from './refuse-change.ts'
 import { killTestnet } from './take-down.ts'
 import { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
-import { loadState, newState, revisionAfter, saveState, type TestnetState } from './testnet-state.ts'
+import {
+  loadState,
+  newState,
+  revisionAfter,
+  saveState,
+  type TestnetState,
+} from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
 
 /** Options of {@link launchTestnet}. */
@@ -208,7 +214,9 @@ export function throwIfFailed(status: TestnetStatus, first: TestnetStatus): void
   const before = new Map(allOf(first).map(({ name, restarts }) => [name, restarts]))
   const dying = allOf(status).find(
     ({ name, state, restarts }) =>
-      state !== 'ready' && state !== 'standby' && restarts - (before.get(name) ?? 0) >= DEATHS_AT_LAUNCH_MAX,
+      state !== 'ready' &&
+      state !== 'standby' &&
+      restarts - (before.get(name) ?? 0) >= DEATHS_AT_LAUNCH_MAX,
   )
   if (dying === undefined) return
   const message = `Validator ${dying.name} does not start: ${dying.lastEnd ?? 'no reason given'}. Its log: ${dying.logFile}`

@@ -70,11 +70,10 @@ export class LocalBackend {
   observe(idleMs: number): ObservedTestnet {
     const { document, createdAtMs, revision, lastGeneration } = this.#state
     const all = this.generations
-    const paired = all.flatMap((successor) => {
-      const predecessor = this.find(successor.state.network.predecessor)
-      return predecessor === undefined ? [] : [predecessor, successor]
-    })
-    const generations = all.map((each) => each.observe(document.metadata.name, paired.includes(each)))
+    const isPaired = ({ state: { network } }: Generation): boolean =>
+      this.find(network.predecessor) !== undefined ||
+      all.some(({ state }) => state.network.predecessor?.generation === network.generation)
+    const generations = all.map((each) => each.observe(document.metadata.name, isPaired(each)))
     return { generations, ageMs: Date.now() - createdAtMs, idleMs, revision, lastGeneration }
   }
 
@@ -133,7 +132,8 @@ export class LocalBackend {
       const { network, isEnding } = generation.state
       if (isEnding) continue
       // A predecessor that has decided has nothing more to tell.
-      const isDone = resharding?.phase === 'starting' && resharding.from.generation === network.generation
+      const isDone =
+        resharding?.phase === 'starting' && resharding.from.generation === network.generation
       const isAwaited = resharding !== null && !isDone
       for (const set of generation.sets) isWatching = set.probe(isAwaited) || isWatching
       generation.driveDrain(this.#state.drainTimeoutMs)

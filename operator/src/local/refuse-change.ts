@@ -14,7 +14,8 @@ export function refuseChange(before: Testnet, after: Testnet): void {
   const problems = problemsOfChange(before, after)
   if (problems.length === 0) return
   const policy = (['Live', 'Recreate'] as const).find(
-    (reshard) => problemsOfChange(before, { ...after, spec: { ...after.spec, reshard } }).length === 0,
+    (reshard) =>
+      problemsOfChange(before, { ...after, spec: { ...after.spec, reshard } }).length === 0,
   )
   const hint = policy === undefined ? [] : [`On this machine, add --reshard ${policy}.`]
   throw new LocalError('unsupported', [...problems.map(problemText), ...hint].join('\n'))

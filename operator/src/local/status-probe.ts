@@ -13,6 +13,7 @@ export type ValidatorReport = Pick<
 /** The least time between two questions to one validator. */
 export const PROBE_EVERY_MS = 200
 const ANSWER_MS = 5_000
+const OBSTACLE_AFTER_MS = 3_000
 
 /**
  * The latest status of one validator's process. Nobody awaits a question, so a frozen validator
@@ -24,23 +25,32 @@ export class StatusProbe {
   readonly #address: string
   readonly #onChange: () => void
   #notBeforeMs = 0
+  #changedAtMs = 0
 
   constructor(address: string, onChange: () => void) {
     this.#address = address
     this.#onChange = onChange
   }
 
+  /** What keeps it from standing by, once that has lasted: a start passes many such states. */
+  get obstacle(): string | null {
+    const standby = this.report?.standby
+    const hasLasted = performance.now() - this.#changedAtMs >= OBSTACLE_AFTER_MS
+    return standby?.phase === 'connecting' && hasLasted ? standby.waitsFor : null
+  }
+
   /** Asks, unless a question is open or was just asked. */
-  ask(): void {
+  async ask(): Promise<void> {
     const nowMs = performance.now()
     if (nowMs < this.#notBeforeMs) return
     this.#notBeforeMs = Number.POSITIVE_INFINITY
-    void this.#read().then((report) => {
-      const isNews = !isDeepStrictEqual(report, this.report)
-      this.report = report
-      this.#notBeforeMs = nowMs + PROBE_EVERY_MS
-      if (isNews) this.#onChange()
-    })
+    const report = await this.#read()
+    const isNews = !isDeepStrictEqual(report, this.report)
+    this.report = report
+    this.#notBeforeMs = nowMs + PROBE_EVERY_MS
+    if (!isNews) return
+    this.#changedAtMs = nowMs
+    this.#onChange()
   }
 
   async #read(): Promise<ValidatorReport | null> {

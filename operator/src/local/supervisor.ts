@@ -57,7 +57,10 @@ export class Supervisor {
     this.#state = state
     this.#backend = new LocalBackend({ ...options, onChange: () => this.reconcile() }, state)
     this.#faults = new FaultScheduler(
-      new FaultExecutor(options.folder, () => this.#backend.find(this.#planned().plan.serving)?.sets ?? []),
+      new FaultExecutor(
+        options.folder,
+        () => this.#backend.find(this.#planned().plan.serving)?.sets ?? [],
+      ),
     )
   }
 

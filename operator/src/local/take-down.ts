@@ -100,7 +100,11 @@ export function isSupervised(place: LocalPlace, name: string): boolean {
  * @param drainTimeoutMs after how long a drain is cancelled; by default more than a minute.
  * @throws {LocalError} when the testnet is not running or the change is forbidden.
  */
-export function applyTo(place: LocalPlace, document: Testnet, drainTimeoutMs: number | null = null): Promise<TestnetStatus> {
+export function applyTo(
+  place: LocalPlace,
+  document: Testnet,
+  drainTimeoutMs: number | null = null,
+): Promise<TestnetStatus> {
   const folder = knownFolder(place, document.metadata.name)
   return askSupervisor(folder.controlSocket, { kind: 'apply', document, drainTimeoutMs })
 }

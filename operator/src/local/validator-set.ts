@@ -82,7 +82,7 @@ export class ValidatorSet {
     )
     for (const seat of asked) {
       seat.probe ??= new StatusProbe(httpAddressOf(seat), this.#context.onChange)
-      seat.probe.ask()
+      void seat.probe.ask()
     }
     return asked.length > 0
   }
@@ -97,6 +97,11 @@ export class ValidatorSet {
 
   #mayLackState({ probe }: SupervisedValidator): boolean {
     return this.plan.network.predecessor !== undefined && probe?.report?.standby !== null
+  }
+
+  /** What keeps one of its validators from standing by. */
+  get obstacle(): string | undefined {
+    return this.#seats.flatMap(({ probe }) => probe?.obstacle ?? []).at(0)
   }
 
   /** Next steps for this set. */

@@ -1,5 +1,5 @@
 export type { Action, PlannedCondition } from './action.ts'
-export { discardsLedger, problemsOfChange } from './change.ts'
+export { changesNetwork, discardsLedger, problemsOfChange } from './change.ts'
 export {
   type FaultStep,
   type FaultSteps,

@@ -228,19 +228,23 @@ test('what one run left behind keeps nobody from another testnet of its name', a
   assert.equal(status.network?.generation, 1)
   assert.equal(status.validators.length, 8)
   await next.stop()
-  const narrow = { document, isEphemeral: false, portsFrom: null }
+  const narrow = {
+    document: smallTestnet('again', { reshard: 'Never' }),
+    isEphemeral: false,
+    portsFrom: null,
+  }
   assert.throws(() => launchTestnet(place, narrow), { code: 'unsupported' })
 })
 
-test('more shards are refused, or a new generation where that is asked for: the old one goes when it is ready', async (context) => {
+test('more shards are refused under Never, and a new generation under Recreate: the old one goes when it is ready', async (context) => {
   const place = await createPlace(context)
   const launched = launch(place, 'grow')
   const before = await launched.waitUntilReady(soon())
   const old = identitiesOf(before)
   const wider = { shards: 2, genesis: { accountsPerShard: 4 } }
-  await assert.rejects(applyTo(place, smallTestnet('grow', wider)), {
+  await assert.rejects(applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Never' })), {
     code: 'unsupported',
-    message: /spec.shards: expected 1: .*set spec.reshard to Recreate, got 2\n.*up --recreate/,
+    message: /spec.shards: expected 1: .*spec.reshard is Never.*, got 2\n.*--reshard Live/,
   })
   await applyTo(place, smallTestnet('grow', { ...wider, reshard: 'Recreate' }))
   await waitUntil(() => !old.some(isRunning), 'the old generation is gone')

@@ -62,6 +62,7 @@ export {
   committeeAt,
   committeeHashOf,
   faultyMaxOf,
+  overlapOf,
   ownerOfSlot,
   shardOfKey,
   proposerOf,
