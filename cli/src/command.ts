@@ -13,6 +13,14 @@ export function withTestnetFlags(command: Command): Command {
     .option('--validators <N>', 'validators of each shard')
 }
 
+/** Declares what a change that needs another network does. */
+export function withReshardFlag(command: Command): Command {
+  return command.option(
+    '--reshard <POLICY>',
+    'a change of shards, validators or protocol keeps the ledger (Live, the default), discards it (Recreate), or is refused (Never)',
+  )
+}
+
 /** Declares the flags that change the documents of a load test. */
 export function withLoadFlags(command: Command): Command {
   return command

@@ -11,6 +11,7 @@ import {
   type RunDocuments,
   type Testnet,
 } from '@shardnet/operator/api'
+import { changesNetwork } from '@shardnet/operator/plan'
 import { InputError } from './input-error.ts'
 import { impossibleIn, loadInputOf, type LoadPlace, placeOf } from './load-input.ts'
 import { latencyLimitsOf } from './slo.ts'
@@ -21,6 +22,7 @@ export interface DocumentFlags {
   readonly name?: string
   readonly shards?: string
   readonly validators?: string
+  readonly reshard?: string
   readonly duration?: string
   readonly rate?: string
   readonly crossShard?: string
@@ -36,6 +38,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'metadata.name': '--name',
   'spec.shards': '--shards',
   'spec.validatorsPerShard': '--validators',
+  'spec.reshard': '--reshard',
   'spec.arrivals.schedule[0].for': '--duration',
   'spec.arrivals.schedule[0].rate': '--rate',
   'spec.workload.crossShard': '--cross-shard',
@@ -66,6 +69,21 @@ export function readRun(
     testnet,
     loadTest: { ...loadTest, spec: { ...loadTest.spec, testnet: testnet.metadata.name } },
   }
+}
+
+/**
+ * The document of a testnet that exists, with the flags on top; null after a problem. An earlier
+ * `Recreate` does not hold for this change: whoever wants to lose a ledger says so each time.
+ */
+export function readChange(
+  known: Testnet,
+  flags: DocumentFlags,
+  problems: string[],
+): Testnet | null {
+  const changed = withTestnetFlags(known, flags, problems)
+  if (changed?.spec.reshard !== 'Recreate' || flags.reshard !== undefined) return changed
+  const spec = { ...changed.spec, reshard: 'Live' } as const
+  return changesNetwork(known, changed) ? { ...changed, spec } : changed
 }
 
 /** @throws {InputError} with every problem of the flags. */
@@ -103,6 +121,7 @@ function withTestnetFlags(base: Testnet, flags: DocumentFlags, problems: string[
         ...base.spec,
         shards: numberOr(flags.shards, base.spec.shards),
         validatorsPerShard: numberOr(flags.validators, base.spec.validatorsPerShard),
+        reshard: flags.reshard ?? base.spec.reshard,
       },
     },
     problems,

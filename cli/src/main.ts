@@ -14,6 +14,7 @@ import { addLs } from './commands/ls.ts'
 import { addMatrix } from './commands/matrix.ts'
 import { addOperator } from './commands/operator.ts'
 import { addReport } from './commands/report.ts'
+import { addScale } from './commands/scale.ts'
 import { addSend } from './commands/send.ts'
 import { addSnapshot } from './commands/snapshot.ts'
 import { addStart } from './commands/start.ts'
@@ -29,6 +30,7 @@ import { softwareVersion } from './place.ts'
 const commands: readonly AddCommand[] = [
   addStart,
   addUp,
+  addScale,
   addLoad,
   addMatrix,
   addFault,

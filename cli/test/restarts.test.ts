@@ -5,7 +5,7 @@ import { RestartWatch } from '../src/run/restarts.ts'
 
 function statusAfter(restarts: number): TestnetStatus {
   const validators = [{ name: 'demo-0', restarts, lastEnd: 'signal SIGKILL' }]
-  return { validators } as unknown as TestnetStatus
+  return { validators, otherValidators: [] } as unknown as TestnetStatus
 }
 
 test('a supervisor that answers after the end of the load is asked once, and its restarts count', async (context) => {

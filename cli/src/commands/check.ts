@@ -5,7 +5,10 @@ import { type ExitCode, exitCode } from '../exit-code.ts'
 export function addCheck(program: Command, end: (code: ExitCode) => void): void {
   program
     .command('check')
-    .argument('<DIR>', 'genesis.json, and a copy of each disk under the name of its claim')
+    .argument(
+      '<DIR>',
+      'genesis.json, genesis-N.json of each predecessor, and a copy of each disk under the name of its claim',
+    )
     .description('check the files of validators that were copied from a cluster')
     .action(async (typed: string) => end(await check(typed)))
 }

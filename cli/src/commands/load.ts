@@ -70,7 +70,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
     () => process.exit(exitCode.interrupted),
   )
   try {
-    const { access, status } = await placeOf(loadTest, flags, interrupt.signal)
+    const { access, status } = await placeOf(loadTest, flags, interrupt.signal, view)
     const files = await reportFilesFor(flags.out)
     const request = {
       access,
@@ -113,10 +113,11 @@ async function placeOf(
   { spec }: LoadTest,
   { target, name }: LoadFlags,
   signal: AbortSignal,
+  view: RunView,
 ): Promise<{ readonly access: TestnetAccess; readonly status: TestnetStatus | null }> {
   const { accessOfStatus, accessOfUrls } = await import('../run/testnet-access.ts')
   if (target === undefined) {
-    const status = await runningStatusOf(spec.testnet)
+    const status = await servingStatusOf(spec.testnet, signal, view)
     return { access: await accessOfStatus(status), status }
   }
   const problems: string[] = []
@@ -128,6 +129,25 @@ async function placeOf(
   }
   if (problems.length > 0) throw new InputError(problems)
   return { access: await accessOfUrls(target, signal), status: null }
+}
+
+const POLL_EVERY_MS = 200
+const PAUSED_PHASES = new Set(['draining', 'cancelling', 'starting'])
+
+/** A load that began in the pause of a resharding would measure nothing but the pause. */
+async function servingStatusOf(
+  name: string,
+  signal: AbortSignal,
+  view: RunView,
+): Promise<TestnetStatus> {
+  const { setTimeout: delay } = await import('node:timers/promises')
+  for (let said = ''; ; await delay(POLL_EVERY_MS, undefined, { signal })) {
+    const status = await runningStatusOf(name)
+    const { resharding } = status
+    if (resharding === null || !PAUSED_PHASES.has(resharding.phase)) return status
+    if (resharding.message !== said) view.phase(`Waiting for the resharding. ${resharding.message}`)
+    said = resharding.message
+  }
 }
 
 async function runningStatusOf(name: string): Promise<TestnetStatus> {

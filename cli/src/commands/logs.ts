@@ -1,9 +1,11 @@
 import type { Command } from 'commander'
+import type { TestnetStatus } from '@shardnet/operator/local'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 
 interface LogFlags {
   readonly follow?: boolean
   readonly lines: string
+  readonly generation?: string
 }
 
 /** `shardnet logs`: what the validators of a testnet wrote. */
@@ -14,6 +16,10 @@ export function addLogs(program: Command, end: (code: ExitCode) => void): void {
     .argument('[VALIDATOR]', 'one validator, such as 0/2 (shard/index); all when left out')
     .description('print the last lines of the logs of a testnet’s validators and of its supervisor')
     .option('--follow', 'follow the logs')
+    .option(
+      '--generation <N>',
+      'only this generation, also a removed one (default: those that run)',
+    )
     .option('--lines <N>', 'lines of each log', '20')
     .action(async (name: string | undefined, validator: string | undefined, flags: LogFlags) => {
       end(await logs(name, validator, flags))
@@ -25,7 +31,7 @@ async function logs(
   validator: string | undefined,
   flags: LogFlags,
 ): Promise<ExitCode> {
-  const { statusOf, testnetFolder } = await import('@shardnet/operator/local')
+  const { LocalError, statusOf, testnetFolder } = await import('@shardnet/operator/local')
   const { InputError } = await import('../input-error.ts')
   const { localPlace } = await import('../place.ts')
   const { LogTail } = await import('../log-tail.ts')
@@ -41,27 +47,46 @@ async function logs(
   const place = localPlace()
   const name = testnetName(place, typed)
   const status = await statusOf(place, name)
-  const chosen = status.validators.filter(
-    (each) => validator === undefined || `${each.shard}/${each.validator}` === validator,
-  )
-  if (chosen.length === 0 && validator !== undefined) {
+  const numbers = status.generations.map(({ network }) => String(network.generation))
+  if (flags.generation !== undefined && !numbers.includes(flags.generation)) {
+    const expected = `a generation of ${name} (${numbers.join(', ')})`
+    throw new InputError([`--generation: expected ${expected}, got "${flags.generation}"`])
+  }
+  if (validator !== undefined && chosenOf(status, validator, flags).length === 0)
     throw new InputError([`VALIDATOR: expected a validator of ${name}, got "${validator}"`])
+  const { supervisorLog } = testnetFolder(place.home, name)
+  const tails = new Map<string, InstanceType<typeof LogTail>>()
+  if (validator === undefined) tails.set('', new LogTail('supervisor', supervisorLog, lines))
+  const print = (now: TestnetStatus): void => {
+    for (const { name: title, logFile } of chosenOf(now, validator, flags))
+      if (!tails.has(title)) tails.set(title, new LogTail(title, logFile, lines))
+    for (const tail of tails.values()) tail.print()
   }
-  const files = chosen.map((each) => ({ title: each.name, file: each.logFile }))
-  if (validator === undefined) {
-    files.unshift({ title: 'supervisor', file: testnetFolder(place.home, name).supervisorLog })
-  }
-  const tails = files.map(({ title, file }) => new LogTail(title, file, lines))
-  for (const tail of tails) tail.print()
+  print(status)
   if (flags.follow !== true) return exitCode.passed
   const { setTimeout: delay } = await import('node:timers/promises')
   const unread = new AbortController()
   process.stdout.once('error', () => unread.abort())
   while (!unread.signal.aborted) {
     await delay(FOLLOW_EVERY_MS)
-    for (const tail of tails) tail.print()
+    // A resharding brings new logs. A supervisor that is starting or ending does not answer.
+    const now = await statusOf(place, name).catch((error: unknown) => {
+      if (error instanceof LocalError) return status
+      throw error
+    })
+    print(now)
   }
   return exitCode.passed
 }
 
 const FOLLOW_EVERY_MS = 250
+
+function chosenOf(status: TestnetStatus, seat: string | undefined, { generation }: LogFlags) {
+  const all =
+    generation === undefined
+      ? [...status.validators, ...status.otherValidators]
+      : status.generations.flatMap((each) =>
+          String(each.network.generation) === generation ? each.validators : [],
+        )
+  return all.filter((each) => seat === undefined || `${each.shard}/${each.validator}` === seat)
+}

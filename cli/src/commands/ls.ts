@@ -18,11 +18,12 @@ async function ls(json: string | undefined): Promise<ExitCode> {
   const { writeJson } = await import('../output.ts')
   const place = localPlace()
   const found = await Promise.all(listTestnets(place).map((name) => statusOf(place, name)))
-  const rows = found.map(({ name, state, document, validators, folder }) => ({
+  const rows = found.map(({ name, state, document, network, validators, folder }) => ({
     name,
     state,
-    shards: document.spec.shards,
-    validatorsPerShard: document.spec.validatorsPerShard,
+    shards: (network ?? document.spec).shards,
+    validatorsPerShard: (network ?? document.spec).validatorsPerShard,
+    desiredShards: document.spec.shards,
     ready: validators.filter((validator) => validator.state === 'ready').length,
     folder,
     bytes: folderBytes(folder),
@@ -34,7 +35,9 @@ async function ls(json: string | undefined): Promise<ExitCode> {
     const cells = rows.map((row) => [
       row.name,
       row.state,
-      String(row.shards),
+      row.shards === row.desiredShards
+        ? String(row.shards)
+        : `${row.shards} → ${row.desiredShards}`,
       `${row.ready}/${row.shards * row.validatorsPerShard}`,
       bytesText(row.bytes),
       row.folder,

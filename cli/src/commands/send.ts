@@ -32,7 +32,10 @@ export function addSend(program: Command, end: (code: ExitCode) => void): void {
         .default('transfer'),
     )
     .option('--name <NAME>', 'testnet (default: the one that runs)')
-    .option('--from <ACCOUNT>', 'payer, as shard/index of the first generation (default: 0/0; for the key of a cell, an account of its shard)')
+    .option(
+      '--from <ACCOUNT>',
+      'payer, as shard/index of the first generation (default: 0/0; for the key of a cell, an account of its shard)',
+    )
     .option(
       '--to <ACCOUNT>',
       'transfer: payee, as shard/index or as an address of 64 hexadecimal characters (default: 1/0, or else 0/1)',
@@ -148,7 +151,7 @@ async function stopNotesOf(outcomes: readonly { readonly result: string }[]): Pr
   const { isStoppedResult } = await import('../run/sending.ts')
   if (!outcomes.some(({ result }) => isStoppedResult(result))) return []
   return [
-    'The testnet has stopped for a resharding, and nothing was transferred or written. Send it again when shardnet status says ready.',
+    'The testnet has stopped for a resharding, and nothing was transferred or written. Send it again after the pause; shardnet status shows the phase.',
   ]
 }
 

@@ -1,4 +1,6 @@
 import type { Command } from 'commander'
+import type { RpcReply } from '@shardnet/node/client'
+import type { ValidatorStatus } from '@shardnet/operator/local'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 
 /** `shardnet status`: one testnet, validator by validator. */
@@ -19,32 +21,48 @@ async function status(typed: string | undefined, json: string | undefined): Prom
   const { testnetName } = await import('../testnet-name.ts')
   const { progressOf } = await import('../run/heights.ts')
   const { tableText } = await import('../view/format.ts')
+  const { generationLines } = await import('../view/resharding-text.ts')
   const { writeJson } = await import('../output.ts')
   const place = localPlace()
   const found = await statusOf(place, testnetName(place, typed))
-  const validators = await Promise.all(
-    found.validators.map(async (validator) => {
-      const reply = await progressOf(validator)
-      const { epoch = null, votesFromEpoch = null, notReady = null } = reply ?? {}
-      const height = reply?.committedHeight ?? null
-      return { ...validator, height, epoch, votesFromEpoch, notReady }
-    }),
-  )
+  const withProgress = async (validator: ValidatorStatus) => {
+    const reply = await progressOf(validator)
+    const { epoch = null, votesFromEpoch = null, notReady = null } = reply ?? {}
+    const { accounts = null, drain = null, standby = null } = reply ?? {}
+    const height = standby === null ? (reply?.committedHeight ?? null) : null
+    return { ...validator, height, epoch, votesFromEpoch, notReady, accounts, drain, standby }
+  }
+  const [validators, otherValidators] = await Promise.all([
+    Promise.all(found.validators.map(withProgress)),
+    Promise.all(found.otherValidators.map(withProgress)),
+  ])
   if (json !== undefined) {
-    writeJson(json, { ...found, validators })
+    writeJson(json, { ...found, validators, otherValidators })
     return exitCode.passed
   }
-  const rows = validators.map((each) => [
+  const all = [...validators, ...otherValidators].toSorted((a, b) => a.generation - b.generation)
+  const rows = all.map((each) => [
     each.name,
-    each.notReady?.match(/^(?:joining|observing).*/)?.[0] ?? each.state,
+    stateText(each),
     ...[each.height, each.epoch, each.restarts, each.pid].map((value) => String(value ?? '–')),
     each.httpAddress,
     each.lastEnd ?? '',
   ])
   const head = `Testnet ${found.name}: ${found.state}, network ${found.networkId ?? 'not made yet'}`
-  process.stdout.write(`${head}\nData ${found.folder}\n\n`)
+  const lines = [head, ...generationLines(found), `Data ${found.folder}`]
+  process.stdout.write(`${lines.join('\n')}\n\n`)
   const titles = ['VALIDATOR', 'STATE', 'HEIGHT', 'EPOCH', 'RESTARTS', 'PROCESS', 'RPC', 'LAST END']
   process.stdout.write(`${tableText([titles, ...rows])}\n`)
   if (found.problem !== null) process.stdout.write(`\n${found.problem}\n`)
   return exitCode.passed
+}
+
+type Progress = Pick<RpcReply<'shardnet_status'>, 'notReady' | 'drain' | 'standby'>
+
+const STANDBY_WORDS = { connecting: 'connecting', standingBy: 'standby', inheriting: 'inheriting' }
+
+function stateText({ state, notReady, drain, standby }: ValidatorStatus & Progress): string {
+  if (standby !== null) return STANDBY_WORDS[standby.phase]
+  if (drain !== null && drain.round !== 'open') return `drain: ${drain.round}`
+  return notReady?.match(/^(?:joining|observing).*/)?.[0] ?? state
 }

@@ -1,18 +1,18 @@
 import type { Command } from 'commander'
-import type { Testnet } from '@shardnet/operator/api'
+import { DEFAULT_NAME, type Testnet } from '@shardnet/operator/api'
 import type { LaunchedTestnet, TestnetStatus } from '@shardnet/operator/local'
-import { withTestnetFlags } from '../command.ts'
+import { withReshardFlag, withTestnetFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
-import { type DocumentFlags, readRun } from '../flags.ts'
-import { writeJson } from '../output.ts'
+import { type DocumentFlags, readChange, readRun } from '../flags.ts'
+import { placeProblemsOf, writeJson } from '../output.ts'
 import { portsFromOf } from '../ports-from.ts'
-import { flagProblem } from '../input-error.ts'
+import { flagProblem, InputError } from '../input-error.ts'
+import type { ChangeOutcome } from '../run/follow-change.ts'
 import type { Monitor } from '../run/monitor.ts'
 
 interface UpFlags extends DocumentFlags {
   readonly detach?: boolean
   readonly monitor?: boolean
-  readonly recreate?: boolean
   readonly portsFrom?: string
   readonly json?: string
 }
@@ -21,15 +21,11 @@ interface UpFlags extends DocumentFlags {
 export function addUp(program: Command, end: (code: ExitCode) => void): void {
   const command = program
     .command('up')
-    .argument('[FILE]', 'YAML file with a Testnet')
+    .argument('[FILE]', 'YAML file with a Testnet (default: the testnet as it is, or a new one)')
     .description('launch a testnet and keep it running, or change the one that runs')
-  withTestnetFlags(command)
+  withReshardFlag(withTestnetFlags(command))
     .option('--detach', 'return when it is ready; shardnet down stops it')
     .option('--monitor', 'start Prometheus beside it, with dashboards’ rules and alerts')
-    .option(
-      '--recreate',
-      'let a change start a new, empty network, as reshard: Recreate in FILE does',
-    )
     .option('--ports-from <N>', 'first port to use (default: free ones)')
     .option('--json <FILE>', 'write its status to FILE; - is standard output')
     .action(async (file: string | undefined, flags: UpFlags) => end(await up(file, flags)))
@@ -39,15 +35,17 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const { port, problems } = portsFromOf(flags.portsFrom)
   if (flags.monitor === true && flags.detach === true)
     problems.push(flagProblem('--monitor', 'no --detach: it ends with this command', '--detach'))
-  const { testnet: typed } = readRun(file, flags, problems)
-  const testnet = flags.recreate === true ? recreating(typed) : typed
+  const testnet = await documentFor(file, flags, [...problems, ...placeProblemsOf(flags)])
   // Look for Prometheus first, so that a missing one leaves no testnet behind.
   const prometheus =
     flags.monitor === true ? (await import('../run/monitor.ts')).findPrometheus() : null
   const { isSupervised, launchTestnet } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const place = localPlace()
-  if (isSupervised(place, testnet.metadata.name)) return change(testnet, flags)
+  if (isSupervised(place, testnet.metadata.name)) {
+    const { changeTestnet } = await import('../run/change-testnet.ts')
+    return changeTestnet(testnet, flags)
+  }
   const launched = launchTestnet(place, {
     document: testnet,
     isEphemeral: false,
@@ -56,27 +54,33 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   return keep(launched, flags, prometheus)
 }
 
-function recreating(testnet: Testnet): Testnet {
-  return { ...testnet, spec: { ...testnet.spec, reshard: 'Recreate' } }
+/** Without a file a testnet stays what it is: the defaults would undo a `scale`. */
+async function documentFor(
+  file: string | undefined,
+  flags: UpFlags,
+  problems: string[],
+): Promise<Testnet> {
+  const { documentOf } = await import('@shardnet/operator/local')
+  const { localPlace } = await import('../place.ts')
+  const known = file === undefined ? documentOf(localPlace(), flags.name ?? DEFAULT_NAME) : null
+  if (known === null) return readRun(file, flags, problems).testnet
+  const testnet = readChange(known, flags, problems)
+  if (testnet === null || problems.length > 0) throw new InputError(problems)
+  return testnet
 }
 
-/** A testnet that runs already is changed in place; its own supervisor does the work. */
-async function change(testnet: Testnet, flags: UpFlags): Promise<ExitCode> {
-  const { applyTo, statusOf } = await import('@shardnet/operator/local')
-  const { discardsLedger } = await import('@shardnet/operator/plan')
-  const { localPlace } = await import('../place.ts')
-  const before = await statusOf(localPlace(), testnet.metadata.name)
-  const status = await applyTo(localPlace(), testnet)
-  if (discardsLedger(before.document, testnet)) {
-    process.stderr.write(
-      'This starts a new generation of the network: its ledger begins anew, the old one is removed.\n',
-    )
-  }
-  if (flags.json !== undefined) writeJson(flags.json, status)
-  process.stderr.write(
-    `Testnet ${status.name} is being changed; see: shardnet status ${status.name}\n`,
-  )
-  return exitCode.passed
+/** Waits for the validators, and for a resharding that the document asks for or that was begun. */
+async function bringUp(
+  launched: LaunchedTestnet,
+  signal: AbortSignal,
+  say: (text: string) => void,
+): Promise<ChangeOutcome> {
+  const first = await launched.waitUntilReady(signal)
+  if (first.resharding === null && first.steps.length === 0) return { isDone: true, status: first }
+  const { followChange } = await import('../run/follow-change.ts')
+  const read = async () => (await launched.status()) ?? first
+  const { isDone } = await followChange({ first, knownSteps: 0, read, say, signal })
+  return { isDone, status: await launched.waitUntilReady(signal) }
 }
 
 async function keep(
@@ -98,7 +102,7 @@ async function keep(
   let monitor: Monitor | null = null
   try {
     say(`Starting testnet ${launched.name}`)
-    const status = await launched.waitUntilReady(interrupt.signal)
+    const { isDone, status } = await bringUp(launched, interrupt.signal, say)
     await waitForFirstBlock(status, interrupt.signal)
     for (const line of await addressLines(status)) say(line)
     if (prometheus !== null) {
@@ -111,10 +115,10 @@ async function keep(
       await launched.detach()
       isDetached = true
       say(`It keeps running; shardnet down ${status.name} ends it.`)
-      return exitCode.passed
+      return isDone ? exitCode.passed : exitCode.failed
     }
     say('Ctrl-C ends it; its data stays.')
-    await watch(launched, interrupt.signal, say)
+    await watch(launched, status, { signal: interrupt.signal, say, monitor })
     return exitCode.passed
   } catch (error) {
     if (isInterruption(error, interrupt.signal)) return exitCode.passed
@@ -126,25 +130,43 @@ async function keep(
   }
 }
 
-const POLL_EVERY_MS = 5_000
+const POLL_EVERY_MS = 1_000
+const POLLS_PER_LINE = 5
+
+interface Watcher {
+  readonly signal: AbortSignal
+  readonly say: (text: string) => void
+  readonly monitor: Monitor | null
+}
 
 /** Says how it goes until it is interrupted, or until the testnet ends by itself. */
 async function watch(
   launched: LaunchedTestnet,
-  signal: AbortSignal,
-  say: (text: string) => void,
+  first: TestnetStatus,
+  { signal, say, monitor }: Watcher,
 ): Promise<void> {
   const { setTimeout: delay } = await import('node:timers/promises')
   const { heightsOf } = await import('../run/heights.ts')
-  for (let status: TestnetStatus | null = null; status?.state !== 'ending';) {
+  const { addressLines } = await import('../view/addresses.ts')
+  const { phaseText } = await import('../view/resharding-text.ts')
+  for (let polls = 1, last = first; last.state !== 'ending'; polls++) {
     await delay(POLL_EVERY_MS, undefined, { signal })
-    status = await launched.status()
+    const status = await launched.status()
     if (status === null) continue
+    await monitor?.follow(status)
+    if (status.networkId !== last.networkId && status.networkId !== null)
+      for (const line of await addressLines(status)) say(line)
+    last = status
+    if (polls % POLLS_PER_LINE !== 0) continue
+    const { validators, resharding, problem } = status
     const heights = await heightsOf(status)
-    const ready = status.validators.filter(({ state }) => state === 'ready').length
-    const problem = status.problem === null ? '' : `  ${status.problem}`
-    say(
-      `height ${heights.map((height) => height ?? '–').join('/')}  ${ready}/${status.validators.length} validators ready${problem}`,
-    )
+    const ready = validators.filter(({ state }) => state === 'ready').length
+    const parts = [
+      `height ${heights.map((height) => height ?? '–').join('/')}`,
+      `${ready}/${validators.length} validators ready`,
+      resharding && `resharding: ${phaseText(resharding)}`,
+      problem ?? resharding?.problem,
+    ]
+    say(parts.filter(Boolean).join('  '))
   }
 }

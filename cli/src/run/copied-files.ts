@@ -8,25 +8,43 @@ import { InputError } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 
 /**
- * The files of a testnet that docs/how-to/runbooks/safety-check-failed.md copies from a cluster.
- * Disks of other networks may lie beside them.
+ * The files of a testnet that docs/how-to/runbooks/safety-check-failed.md copies from a cluster:
+ * `genesis.json`, and any `genesis-*.json` of its predecessors. Disks of other networks may lie
+ * beside them.
  * @throws {InputError} when no disk is of the network of the genesis.
  */
 export async function copiedFiles(folder: string): Promise<AuditInput> {
-  const genesisFile = join(folder, 'genesis.json')
+  const names = await readdir(folder)
+  const newest = await generationOf(folder, 'genesis.json', names)
+  if (newest.validators.length === 0) {
+    const expected = `copies of disks of network ${newest.networkId}, named as their claims`
+    throw new InputError([`DIR: expected ${expected}, got none in ${folder}`])
+  }
+  const others = await Promise.all(
+    names
+      .filter((name) => /^genesis-.*\.json$/.test(name))
+      .map((name) => generationOf(folder, name, names)),
+  )
+  const before = ({ genesis }: typeof newest): (typeof newest)[] => {
+    const found = others.find(({ networkId }) => networkId === genesis.predecessor)
+    return found === undefined ? [] : [...before(found), found]
+  }
+  const { seed, accounts } = newest.genesis
+  const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
+  const deriveKeys = (seeds: Uint8Array) => SignatureKernel.load().derivePublicKeys(seeds)
+  const { file } = await ensureAccountTable(localPlace().cacheFolder, plan, deriveKeys)
+  return { ...newest, accountsFile: file, predecessors: before(newest) }
+}
+
+async function generationOf(folder: string, genesisName: string, names: readonly string[]) {
+  const genesisFile = join(folder, genesisName)
   const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
   const networkId = networkIdOf(genesis)
-  const validators = (await readdir(folder)).flatMap((name) => {
+  const validators = names.flatMap((name) => {
     const seat = seatOfClaim(name, networkId)
     return seat === null ? [] : [{ ...seat, dataDirectory: join(folder, name) }]
   })
-  if (validators.length === 0) {
-    const expected = `copies of disks of network ${networkId}, named as their claims`
-    throw new InputError([`DIR: expected ${expected}, got none in ${folder}`])
-  }
-  const { seed, shards, accounts } = genesis
-  const plan = { seed, shards, perShard: accounts.perShard }
-  const deriveKeys = (seeds: Uint8Array) => SignatureKernel.load().derivePublicKeys(seeds)
-  const { file } = await ensureAccountTable(localPlace().cacheFolder, plan, deriveKeys)
-  return { genesisFile, accountsFile: file, validators }
+  const number = /-g(\d+)-shard-\d+-\d+$/.exec(validators[0]?.dataDirectory ?? '')?.[1]
+  const numbered = number === undefined ? {} : { generation: Number(number) }
+  return { ...numbered, genesis, genesisFile, networkId, validators }
 }

@@ -18,7 +18,7 @@ export async function heightsOf(status: TestnetStatus): Promise<readonly (number
 
 /** The answer of one validator to `shardnet_status`; null when it does not answer. */
 export async function progressOf({ httpAddress, state }: ValidatorStatus) {
-  if (state !== 'ready') return null
+  if (state !== 'ready' && state !== 'standby') return null
   try {
     return await new RpcClient(httpAddress).status({ timeoutMs: ANSWER_MS })
   } catch (error) {

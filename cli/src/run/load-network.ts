@@ -1,7 +1,6 @@
-import type { LoadNetwork, Target } from '@shardnet/load-generator'
-import { ACCOUNT_ROW_BYTES } from '@shardnet/node/config'
+import type { FindSuccessor, LoadNetwork, Target } from '@shardnet/load-generator'
 import { hashOfBytes } from '@shardnet/protocol/primitives'
-import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
+import { LocalError, type LocalPlace, statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { readFile } from 'node:fs/promises'
 
 /** Public facts of a testnet that is up. */
@@ -10,7 +9,10 @@ export interface UpNetwork {
   readonly networkId: string
   readonly genesisFile: string
   readonly accountsFile: string
-  readonly network: NonNullable<TestnetStatus['network']>
+  /** `accounts.shards` is that of the first generation, for which the accounts were made. */
+  readonly network: NonNullable<TestnetStatus['network']> & {
+    readonly accounts: { readonly shards: number }
+  }
 }
 
 /** @throws {LocalError} while the testnet has no genesis yet. */
@@ -19,7 +21,8 @@ export function upNetworkOf(status: TestnetStatus): UpNetwork {
   if (networkId === null || genesisFile === null || accountsFile === null || network === null) {
     throw new LocalError('notRunning', `Testnet ${name} has no network yet.`)
   }
-  return { name, networkId, genesisFile, accountsFile, network }
+  const accounts = { ...network.accounts, shards: network.accounts.shards ?? network.shards }
+  return { name, networkId, genesisFile, accountsFile, network: { ...network, accounts } }
 }
 
 /**
@@ -29,23 +32,42 @@ export function upNetworkOf(status: TestnetStatus): UpNetwork {
 export async function loadNetworkOf(status: TestnetStatus): Promise<LoadNetwork> {
   const { name, networkId, accountsFile, network } = upNetworkOf(status)
   const accountTable = await readFile(accountsFile)
-  const { perShard } = network.accounts
+  const { shards, perShard } = network.accounts
   return {
     name,
     networkId: hashOfBytes(Buffer.from(networkId, 'hex')),
     shards: network.shards,
     validatorsPerShard: network.validatorsPerShard,
-    accounts: { shards: accountTable.length / (perShard * ACCOUNT_ROW_BYTES), perShard },
+    accounts: { shards, perShard },
     genesisSeed: network.seed,
     accountTable,
   }
 }
 
 /** Shard, index and HTTP address of every validator of a local testnet. */
-export function targetsOf(status: TestnetStatus): readonly Target[] {
+export function targetsOf(status: Pick<TestnetStatus, 'validators'>): readonly Target[] {
   return status.validators.map(({ shard, validator, httpAddress }) => ({
     shard,
     validator,
     httpAddress,
   }))
+}
+
+/** Lets a load follow a local testnet to its successor, which is known before it serves. */
+export function successorFinder(place: LocalPlace, name: string): FindSuccessor {
+  return async (predecessor) => {
+    try {
+      const status = await statusOf(place, name)
+      const successor = status.generations.findLast(
+        ({ network }) => network.predecessor?.networkId === predecessor,
+      )
+      const validators = [...status.validators, ...status.otherValidators].filter(
+        ({ generation }) => generation === successor?.network.generation,
+      )
+      return targetsOf({ validators })
+    } catch (error) {
+      if (error instanceof LocalError) return [] // The supervisor may be starting again.
+      throw error
+    }
+  }
 }

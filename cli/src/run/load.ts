@@ -7,6 +7,7 @@ import { RestartWatch } from './restarts.ts'
 import { InputError } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 import { impossibleIn, loadInputOf } from '../load-input.ts'
+import { successorFinder } from './load-network.ts'
 import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { announceLoad, isMonitored } from './monitor-files.ts'
 
@@ -56,6 +57,7 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
       arrivals,
       criteria: criteriaOf(loadTest.spec.criteria),
       accounts: isFresh ? 'fresh' : 'used',
+      ...(status === null ? {} : { findSuccessor: successorFinder(localPlace(), status.name) }),
       facts,
       command,
       ...(prices === undefined ? {} : { prices }),

@@ -45,10 +45,14 @@ function processors(): Check {
 }
 
 const MEMORY_BYTES_MIN = 2e9
+const VALIDATOR_BYTES = 150e6
+/** What an idle validator has for itself, apart from the pages that all of them share. */
+export const VALIDATOR_BYTES_MIN = 50e6
 
 function memory(): Check {
-  const found = `${bytesText(freemem())} free of ${bytesText(totalmem())}`
-  const advice = 'a validator takes about 150 MB: start fewer, with --shards 1'
+  const room = `about ${Math.floor(freemem() / VALIDATOR_BYTES)} more validators`
+  const found = `${bytesText(freemem())} free of ${bytesText(totalmem())}: ${room}`
+  const advice = `a validator takes about ${bytesText(VALIDATOR_BYTES)}, and a resharding runs the old and the new ones at once: start fewer, with --shards 1`
   return {
     name: 'memory',
     verdict: totalmem() >= MEMORY_BYTES_MIN ? 'good' : 'poor',

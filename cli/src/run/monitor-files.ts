@@ -38,13 +38,15 @@ export function prometheusConfig(rulesFolder: string, { scrape, evaluation }: Mo
 export function validatorTargets({
   name,
   validators,
-}: Pick<TestnetStatus, 'name' | 'validators'>): string {
+  otherValidators,
+}: Pick<TestnetStatus, 'name' | 'validators' | 'otherValidators'>): string {
   return JSON.stringify(
-    validators.map(({ shard, validator, httpAddress }) => ({
+    [...validators, ...otherValidators].map(({ generation, shard, validator, httpAddress }) => ({
       targets: [httpAddress],
       labels: {
         cluster: 'local',
         testnet: name,
+        generation: String(generation),
         shard: String(shard),
         instance: `${shard}/${validator}`,
       },

@@ -4,6 +4,7 @@ import { mkdir, open, rm, writeFile } from 'node:fs/promises'
 import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { writeFileDurably } from '@shardnet/node/config'
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError } from '../input-error.ts'
 import { PROJECT_ROOT } from '../place.ts'
@@ -23,6 +24,8 @@ const STOP_WITHIN_MS = 10_000
 export interface Monitor {
   /** `http://host:port` */
   readonly address: string
+  /** Has it scrape the validators of this status, of every generation. */
+  follow(status: TestnetStatus): Promise<void>
   stop(): Promise<void>
 }
 
@@ -57,7 +60,14 @@ export async function startMonitor(
   await rm(folder, { recursive: true, force: true })
   await mkdir(join(folder, 'targets'), { recursive: true })
   await writeFile(join(folder, 'prometheus.yml'), prometheusConfig(RULES, pace))
-  await writeFile(join(folder, 'targets', 'validators.json'), validatorTargets(status))
+  let written = ''
+  const follow = async (now: TestnetStatus): Promise<void> => {
+    const targets = validatorTargets(now)
+    if (targets === written) return
+    await writeFileDurably(join(folder, 'targets', 'validators.json'), Buffer.from(targets))
+    written = targets
+  }
+  await follow(status)
   const address = `127.0.0.1:${await freePort()}`
   const log = await open(join(folder, 'prometheus.log'), 'w')
   const child = spawn(
@@ -70,7 +80,7 @@ export async function startMonitor(
     { stdio: ['ignore', log.fd, log.fd] },
   )
   await log.close()
-  const monitor = { address: `http://${address}`, stop: () => stop(child, folder) }
+  const monitor = { address: `http://${address}`, follow, stop: () => stop(child, folder) }
   try {
     await waitUntilReady(child, monitor.address, signal)
     return monitor

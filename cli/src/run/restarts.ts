@@ -48,7 +48,7 @@ export class RestartWatch {
   }
 
   #note(status: TestnetStatus): void {
-    for (const { name, restarts, lastEnd } of status.validators) {
+    for (const { name, restarts, lastEnd } of [...status.validators, ...status.otherValidators]) {
       const before = this.#known.get(name)
       this.#known.set(name, restarts)
       if (before === undefined || restarts <= before) continue

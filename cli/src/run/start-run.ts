@@ -1,7 +1,7 @@
 import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
 import type { RunDocuments } from '@shardnet/operator/api'
-import { type LaunchedTestnet, type TestnetStatus } from '@shardnet/operator/local'
+import { type LaunchedTestnet, statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { localPlace } from '../place.ts'
 import { addressLines } from '../view/addresses.ts'
 import type { RunView } from '../view/run-view.ts'
@@ -65,7 +65,6 @@ async function loadAndCheck(
   signal: AbortSignal,
 ): Promise<FinishedRun> {
   const { view } = request
-  const { testnet } = request.documents
   view.phase('Starting the validators')
   const status = await launched.waitUntilReady(signal)
   for (const line of await addressLines(status, request.reportFolder)) view.say(line)
@@ -74,11 +73,10 @@ async function loadAndCheck(
   view.say(`First block of every shard ${seconds} s after the start.`)
   const measured = await loadFresh(request, status, signal)
   view.phase('Stopping the validators')
-  const last = (await launched.status()) ?? status
   await launched.stop()
   view.phase('Checking the files of all validators')
   const { withSafety } = await import('@shardnet/load-generator')
-  const safety = await checkSafety({ ...status, validators: last.validators, document: testnet })
+  const safety = await checkSafety(await statusOf(localPlace(), launched.name))
   return { result: withSafety(measured, safety), status }
 }
 

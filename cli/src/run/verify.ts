@@ -33,7 +33,10 @@ export interface VerifyFlags {
 export async function runAccount(typed: string, flags: VerifyFlags): Promise<ExitCode> {
   const { key, networkId, target, ageMsMax } = parseRequest('ADDRESS', typed, flags)
   const address = bytesOfHash(key)
-  const source = { client: target ?? ownerOf(await localStatus(flags), address), ageMsMax }
+  const source = {
+    client: target ?? ownerOf(await localStatus(flags, networkId), address),
+    ageMsMax,
+  }
   const genesis = await fetchTrust(networkId, source)
   if (genesis.kind === 'invalid') return refuse(genesis, flags)
   const verdict = await verifyAccount(address, genesis.trust, source)
@@ -50,7 +53,7 @@ export async function runAccount(typed: string, flags: VerifyFlags): Promise<Exi
 /** `shardnet verify transaction`. */
 export async function runTransaction(typed: string, flags: VerifyFlags): Promise<ExitCode> {
   const { key: id, networkId, target } = parseRequest('ID', typed, flags)
-  const source = { client: target ?? (await executorOf(await localStatus(flags), id)) }
+  const source = { client: target ?? (await executorOf(await localStatus(flags, networkId), id)) }
   const genesis = await fetchTrust(networkId, source)
   if (genesis.kind === 'invalid') return refuse(genesis, flags)
   const verdict = await verifyTransaction(id, genesis.trust, source)
@@ -82,9 +85,16 @@ function parseRequest(name: string, typed: string, flags: VerifyFlags) {
   return { key, networkId, ageMsMax, target: address === null ? null : new RpcClient(address) }
 }
 
-function localStatus({ name }: VerifyFlags): Promise<TestnetStatus> {
+/** @throws {InputError} for the id of a predecessor, whose validators are gone. */
+async function localStatus({ name }: VerifyFlags, networkId: Hash): Promise<TestnetStatus> {
   const place = localPlace()
-  return statusOf(place, testnetName(place, name))
+  const status = await statusOf(place, testnetName(place, name))
+  const named = status.generations.find((each) => each.networkId === networkId)?.network
+  if (named === undefined || named.generation >= (status.network?.generation ?? 0)) return status
+  const expected = 'the network id since the resharding (shardnet status prints it)'
+  throw new InputError([
+    flagProblem('--genesis', expected, `that of generation ${named.generation}`),
+  ])
 }
 
 function ownerOf(status: TestnetStatus, address: Uint8Array): RpcClient {

@@ -1,7 +1,8 @@
 import type { TestnetStatus } from '@shardnet/operator/local'
 import { fundedAccount } from '../run/funded-account.ts'
 import { upNetworkOf } from '../run/load-network.ts'
-import { shardsText, tableText } from './format.ts'
+import { tableText } from './format.ts'
+import { layoutText } from './resharding-text.ts'
 
 /**
  * What a newcomer needs to reach a testnet: addresses of the first validator of each shard, and one
@@ -22,7 +23,7 @@ export async function addressLines(
   const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
   return [
     '',
-    `Testnet ${status.name}: ${shardsText(network.shards)} x ${network.validatorsPerShard} validators`,
+    `Testnet ${status.name}: ${layoutText(network)}`,
     `  Genesis hash (network id) ${networkId}`,
     tableText([['', 'Live page and RPC', 'Metrics'], ...rows]),
     `  Funded account 0/0: address ${hex(account.address)}`,

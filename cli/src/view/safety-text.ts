@@ -2,7 +2,18 @@ import type { SafetyCheck } from '@shardnet/load-generator'
 
 /** A safety check as the terminal shows it: what was read, and a line for each finding. */
 export function safetyText({ kind, facts, findings }: SafetyCheck): string {
-  const read = facts.map(({ name, value }) => `${name} ${value}`).join(', ')
-  const lines = [`Safety check ${kind} (${read}).`, ...findings.map((finding) => `  ${finding}`)]
-  return `${lines.join('\n')}\n`
+  const { totals, generations } = factsText(facts)
+  const details = [...generations, ...findings].map((line) => `  ${line}`)
+  return `${[`Safety check ${kind} (${totals}).`, ...details].join('\n')}\n`
+}
+
+/** The totals of a check in one line, and a line for each fact about one generation. */
+export function factsText(facts: SafetyCheck['facts']) {
+  const totals = facts.filter(({ name }) => !/generation \d+$/.test(name))
+  return {
+    totals: totals.map(({ name, value }) => `${name} ${value}`).join(', '),
+    generations: facts
+      .filter((fact) => !totals.includes(fact))
+      .map(({ name, value }) => `${name}: ${value}`),
+  }
 }

@@ -3,6 +3,7 @@ import { scenarioText } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
 import { dollars } from './cost-text.ts'
 import { coloured } from './run-view.ts'
+import { factsText } from './safety-text.ts'
 import { searchText } from './search-text.ts'
 
 const FINDINGS_SHOWN_MAX = 5
@@ -54,6 +55,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ...(generator.wasLimit ? [['Generator', generator.reasons.join('; ')]] : []),
     ...scenarioRows(result.scenario),
     ['Safety', safetyText(safety)],
+    ...factsText(safety.facts).generations.map((line) => ['', line]),
     ['Verdict', verdictText(verdict, stream)],
   ]
   const findings = safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => `  ${finding}`)
@@ -120,7 +122,7 @@ function steadyText({ kind, reasons, warmUpMs, isDisturbed }: LoadResult['steady
 function safetyText(safety: LoadResult['safety']): string {
   switch (safety.kind) {
     case 'passed':
-      return `passed (${safety.facts.map(({ name, value }) => `${name} ${value}`).join(', ')})`
+      return `passed (${factsText(safety.facts).totals})`
     case 'failed':
       return `FAILED with ${safety.findings.length} findings`
     case 'notChecked':

@@ -1,0 +1,72 @@
+import { durationMs } from '@shardnet/load-generator/schema'
+import type { Command } from 'commander'
+import { withReshardFlag } from '../command.ts'
+import type { ExitCode } from '../exit-code.ts'
+import { readChange } from '../flags.ts'
+import { flagProblem, InputError } from '../input-error.ts'
+import { placeProblemsOf } from '../output.ts'
+
+interface ScaleFlags {
+  readonly name?: string
+  readonly validators?: string
+  readonly reshard?: string
+  readonly drainTimeout?: string
+  readonly json?: string
+}
+
+const EPILOGUE = `
+Ctrl-C ends only this command, and another scale replaces the change or takes it back.
+The exit code is 1 if the testnet is not resharded; the last lines say why.
+To change the protocol, use: shardnet up FILE
+For a testnet in a cluster, use: kubectl scale testnet NAME --replicas=N`
+
+/** `shardnet scale`: hands the ledger of a running testnet to another number of shards. */
+export function addScale(program: Command, end: (code: ExitCode) => void): void {
+  const command = program
+    .command('scale')
+    .argument('<N>', 'number of shards')
+    .description('change the number of shards of a running testnet, and keep its ledger')
+    .option('--name <NAME>', 'testnet of this machine (default: the one that runs)')
+    .option('--validators <N>', 'validators of each shard (default: as before)')
+  withReshardFlag(command)
+    .option(
+      '--drain-timeout <TIME>',
+      'cancel a drain after this time, so that the shards resume (default: 60s, ten view timeouts and 0.5s a shard)',
+    )
+    .option('--json <FILE>', 'write its status at the end to FILE; - is standard output')
+    .addHelpText('after', EPILOGUE)
+    .action(async (shards: string, flags: ScaleFlags) => end(await scale(shards, flags)))
+}
+
+async function scale(shards: string, flags: ScaleFlags): Promise<ExitCode> {
+  const { defaultTestnet } = await import('@shardnet/operator/api')
+  const { documentOf, isSupervised, LocalError } = await import('@shardnet/operator/local')
+  const { localPlace } = await import('../place.ts')
+  const { testnetName } = await import('../testnet-name.ts')
+  const { changeTestnet } = await import('../run/change-testnet.ts')
+  const place = localPlace()
+  const name = testnetName(place, flags.name)
+  const known = documentOf(place, name)
+  const problems = [...placeProblemsOf(flags)]
+  const drainTimeoutMs = timeoutOf(flags.drainTimeout, problems)
+  if (known === null) {
+    const cluster = `in a cluster, use kubectl scale testnet ${name} --replicas=${shards}`
+    problems.push(flagProblem('--name', `a testnet of this machine (${cluster})`, name))
+  }
+  const testnet = readChange(known ?? defaultTestnet(), { ...flags, shards }, problems)
+  if (testnet === null || problems.length > 0)
+    throw new InputError(problems.map((line) => line.replace(/^--shards:/, 'N:')))
+  if (isSupervised(place, name)) return changeTestnet(testnet, { json: flags.json, drainTimeoutMs })
+  const message = `Testnet ${name} is stopped: shardnet up --name ${name} brings it up.`
+  throw new LocalError('notRunning', message)
+}
+
+function timeoutOf(typed: string | undefined, problems: string[]): number | null {
+  if (typed === undefined) return null
+  const timeoutMs = /^(?:[0-9]{1,9}(?:ms|s|m|h))+$/.test(typed) ? durationMs(typed) : 0
+  if (timeoutMs === 0) {
+    const expected = 'a duration above zero, such as 30s'
+    problems.push(flagProblem('--drain-timeout', expected, JSON.stringify(typed)))
+  }
+  return timeoutMs
+}

@@ -1,0 +1,83 @@
+import type { Testnet } from '@shardnet/operator/api'
+import { applyTo, LocalError, statusOf, type TestnetStatus } from '@shardnet/operator/local'
+import { changesNetwork, discardsLedger } from '@shardnet/operator/plan'
+import { totalmem } from 'node:os'
+import { type ExitCode, exitCode } from '../exit-code.ts'
+import { InputError } from '../input-error.ts'
+import { textStream, writeJson } from '../output.ts'
+import { localPlace } from '../place.ts'
+import { bytesText } from '../view/format.ts'
+import { layoutText } from '../view/resharding-text.ts'
+import { followChange, stoppedError } from './follow-change.ts'
+import { isInterruption, watchInterrupts } from './interrupt.ts'
+import { VALIDATOR_BYTES_MIN } from './machine-checks.ts'
+
+/** How a change is made and told. */
+export interface ChangeOptions {
+  readonly json?: string | undefined
+  readonly drainTimeoutMs?: number | null
+}
+
+/**
+ * Gives a running testnet another document, and follows the change. Its supervisor does the work,
+ * so the end of this process ends nothing.
+ * @throws {LocalError} when the change is refused, or the testnet does not run.
+ */
+export async function changeTestnet(testnet: Testnet, options: ChangeOptions): Promise<ExitCode> {
+  const { json, drainTimeoutMs = null } = options
+  const { name } = testnet.metadata
+  const stream = textStream(json)
+  const say = (text: string) => void stream.write(`${text}\n`)
+  const before = await statusOf(localPlace(), name)
+  if (changesNetwork(before.document, testnet)) mustFitInMemory(before, testnet)
+  const interrupt = watchInterrupts(
+    () => say(`The change goes on; see: shardnet status ${name}`),
+    () => process.exit(exitCode.interrupted),
+  )
+  try {
+    const first = await applyTo(localPlace(), testnet, drainTimeoutMs)
+    if (first.network === null) {
+      say(`Testnet ${name} is still starting, and takes the change; see: shardnet status ${name}`)
+      if (json !== undefined) writeJson(json, first)
+      return exitCode.passed
+    }
+    if (first.resharding !== null) say(headlineOf(before, testnet))
+    const knownSteps = before.steps.at(-1)?.number ?? 0
+    const read = () => readRunning(name)
+    const { signal } = interrupt
+    const { isDone, status } = await followChange({ first, knownSteps, read, say, signal })
+    if (json !== undefined) writeJson(json, status)
+    return isDone ? exitCode.passed : exitCode.failed
+  } catch (error) {
+    if (isInterruption(error, interrupt.signal)) return exitCode.interrupted
+    throw error
+  } finally {
+    interrupt.release()
+  }
+}
+
+async function readRunning(name: string): Promise<TestnetStatus> {
+  try {
+    return await statusOf(localPlace(), name)
+  } catch (error) {
+    throw error instanceof LocalError && error.code === 'notRunning' ? stoppedError(name) : error
+  }
+}
+
+function headlineOf({ name, network, document }: TestnetStatus, testnet: Testnet): string {
+  const [from, to] = [layoutText(network ?? document.spec), layoutText(testnet.spec)]
+  const change = from === to ? to : `from ${from} to ${to}`
+  return discardsLedger(document, testnet)
+    ? `Recreating testnet ${name}, ${change}: its ledger begins anew, and the old one is removed.`
+    : `Resharding testnet ${name}, ${change}.`
+}
+
+/** The system would end processes to make room, those that have the ledger among them. */
+function mustFitInMemory({ validators }: TestnetStatus, { spec }: Testnet): void {
+  const wanted = spec.shards * spec.validatorsPerShard
+  const room = Math.floor(totalmem() / VALIDATOR_BYTES_MIN) - validators.length
+  if (wanted <= Math.max(room, validators.length)) return
+  throw new InputError([
+    `shards x validators: expected at most ${room} validators, which ${bytesText(totalmem())} of memory hold beside the ${validators.length} that serve, got ${wanted}`,
+  ])
+}

@@ -1,0 +1,93 @@
+import {
+  LocalError,
+  type ReshardingStatus,
+  type TestnetStatus,
+  throwIfFailed,
+} from '@shardnet/operator/local'
+import { changesNetwork } from '@shardnet/operator/plan'
+import { setTimeout as delay } from 'node:timers/promises'
+import { layoutText, phaseText, handoverText } from '../view/resharding-text.ts'
+import { upNetworkOf } from './load-network.ts'
+
+/** A change of a running testnet that somebody waits for. */
+export interface FollowedChange {
+  /** The status when the supervisor had taken the document. */
+  readonly first: TestnetStatus
+  /** How many of the supervisor's steps are of earlier changes. */
+  readonly knownSteps: number
+  readonly read: () => Promise<TestnetStatus>
+  readonly say: (text: string) => void
+  readonly signal: AbortSignal
+}
+
+/** How a change ended: `isDone` if the testnet is what the document asked for. */
+export interface ChangeOutcome {
+  readonly isDone: boolean
+  readonly status: TestnetStatus
+}
+
+const POLL_EVERY_MS = 200
+
+/**
+ * Prints each phase until the change is made, cannot go on, or is replaced by another.
+ * @throws {LocalError} when the testnet stops, or a validator keeps dying.
+ */
+export async function followChange(change: FollowedChange): Promise<ChangeOutcome> {
+  const { first, read, say, signal } = change
+  const startMs = first.steps[0] && change.knownSteps === 0 ? first.steps[0].atMs : Date.now()
+  let { knownSteps } = change
+  let said = ''
+  let isHandedOver = false
+  const tell = (step: ReshardingStatus, atMs: number): void => {
+    isHandedOver ||= step.phase === 'starting'
+    if (step.message === said || step.message === step.problem) return
+    said = step.message
+    const seconds = (Math.max(0, atMs - startMs) / 1_000).toFixed(1)
+    say(`${seconds.padStart(6)} s  ${phaseText(step).padEnd(14)}  ${step.message}`)
+  }
+  if (first.resharding !== null && knownSteps > 0) tell(first.resharding, startMs)
+  for (let status = first; ; status = await read()) {
+    if (status.supervisor === null || status.state === 'ending') throw stoppedError(status.name)
+    const failure = changesNetwork(first.document, status.document) ? replacedText(status) : null
+    for (const step of failure === null ? status.steps : [])
+      if (step.number > knownSteps) tell(step, step.atMs)
+    knownSteps = status.steps.at(-1)?.number ?? 0
+    const reason = failure ?? problemText(status)
+    if (reason !== null || status.resharding === null) {
+      say(reason ?? doneText(status, isHandedOver))
+      return { isDone: reason === null, status }
+    }
+    throwIfFailed(status, first)
+    await delay(POLL_EVERY_MS, undefined, { signal })
+  }
+}
+
+/** For a supervisor that ended in the middle of a change. */
+export function stoppedError(name: string): LocalError {
+  const message = `Testnet ${name} has stopped in the middle of the change. It goes on with: shardnet up --name ${name}`
+  return new LocalError('notRunning', message)
+}
+
+function replacedText({ document }: TestnetStatus): string {
+  return `Another command has replaced this change: the testnet is to have ${layoutText(document.spec)}.`
+}
+
+function problemText(status: TestnetStatus): string | null {
+  const problem = status.resharding?.problem ?? null
+  if (problem === null) return null
+  const { network, name } = upNetworkOf(status)
+  const { shards, validatorsPerShard } = network
+  const back = `shardnet scale ${shards} --validators ${validatorsPerShard} --name ${name}`
+  const asked = {
+    ...status.document,
+    spec: { ...status.document.spec, shards, validatorsPerShard },
+  }
+  const how = changesNetwork(status.document, asked) ? `\nTo take the change back: ${back}` : ''
+  return `Not resharded. ${problem}${how}`
+}
+
+function doneText(status: TestnetStatus, isHandedOver: boolean): string {
+  const { network, networkId, name } = upNetworkOf(status)
+  const now = `Testnet ${name} has ${layoutText(network)}: generation ${network.generation}, network ${networkId}`
+  return isHandedOver && status.handover !== null ? `${now}\n${handoverText(status.handover)}` : now
+}

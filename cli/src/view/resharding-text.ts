@@ -1,0 +1,38 @@
+import type { ReshardingStatus, TestnetStatus } from '@shardnet/operator/local'
+import { countText, shardsText } from './format.ts'
+
+/** Such as `2 shards x 4 validators`. */
+export function layoutText(layout: {
+  readonly shards: number
+  readonly validatorsPerShard: number
+}): string {
+  return `${shardsText(layout.shards)} x ${layout.validatorsPerShard} validators`
+}
+
+/** Such as `standby 12/16`. */
+export function phaseText({ phase, progress }: ReshardingStatus): string {
+  return `${phase} ${progress}`.trim()
+}
+
+/** How a successor took over, as a sentence. */
+export function handoverText(handover: NonNullable<TestnetStatus['handover']>): string {
+  const { pauseMs, accounts, supply } = handover
+  const pause = pauseMs === null ? 'an unknown time' : `${(pauseMs / 1_000).toFixed(1)} s`
+  const ledger =
+    accounts === null || supply === null
+      ? 'the ledger (no validator of some shard told its accounts and supply)'
+      : `${countText(accounts)} accounts with a supply of ${countText(Number(supply))}`
+  return `It inherited ${ledger}, after a pause of ${pause}.`
+}
+
+/** What `status` says of a resharding that is under way, or of the last one. */
+export function generationLines({ network, handover, resharding }: TestnetStatus): string[] {
+  if (resharding !== null) {
+    const { message, problem } = resharding
+    const more = problem === null || problem === message ? [] : [problem]
+    return [`Resharding: ${phaseText(resharding)}. ${message}`, ...more]
+  }
+  if (network?.predecessor === undefined || handover === null) return []
+  const lineage = `Generation ${network.generation} succeeded generation ${network.predecessor.generation}.`
+  return [`${lineage} ${handoverText(handover)}`]
+}
