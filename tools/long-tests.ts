@@ -23,7 +23,11 @@ export const longTests = [
   },
   {
     name: 'loads',
-    paths: ['load-generator/test/run-load.e2e.test.ts', 'load-generator/test/share'],
+    paths: [
+      'load-generator/test/run-load.e2e.test.ts',
+      'load-generator/test/resharding',
+      'load-generator/test/share',
+    ],
     startsTestnets: true,
   },
   { name: 'tutorial', paths: ['verification/e2e/test/tutorial.test.ts'], startsTestnets: true },

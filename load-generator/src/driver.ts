@@ -1,4 +1,5 @@
 import type { Tally } from './counting/tally.ts'
+import type { NetworkFacts, Target } from './network.ts'
 import type { ScenarioResult } from './result/scenario-shape.ts'
 import type { Arrivals } from './workload/arrivals.ts'
 import type { Share } from './workload/share.ts'
@@ -28,6 +29,8 @@ export interface Driver {
   heights(): readonly number[]
   /** Counts what is in flight; called once for each `sweep`. */
   inFlight(): InFlight
+  /** What a pause waits for, in words. Only a driver that reports pauses needs it. */
+  waitsFor?(): string
   /** Reports every transaction that is still in flight as lost. */
   end(): DriverEnd
   /** Releases connections and threads. */
@@ -49,7 +52,28 @@ export interface DriverContext {
   readonly inFlightMax: number
   readonly tally: Tally
   readonly clock: Clock
+  readonly changes: NetworkChanges
   readonly signal: AbortSignal
+}
+
+/**
+ * How a driver tells the engine of a resharding, once the clock has started: `onPause`, then
+ * `onResume` with null if it is cancelled, or `onDrained` and `onResume` with the successor.
+ */
+export interface NetworkChanges {
+  /** The network takes no transactions. The driver takes no arrivals until it resumes. */
+  onPause(): void
+  /** The network has ended for good at these heights, and nothing is in flight any more. */
+  onDrained(heights: readonly number[]): void
+  onResume(next: NextNetwork | null): void
+  /** The run cannot follow the resharding. */
+  onAbort(reason: string): void
+}
+
+/** The network that a run goes on with. */
+export interface NextNetwork {
+  readonly network: NetworkFacts
+  readonly targets: readonly Target[]
 }
 
 /** The transactions that a run will ask for, so that a driver can sign them in time. */

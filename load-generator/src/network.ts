@@ -31,11 +31,15 @@ export interface LoadNetwork extends NetworkFacts {
 }
 
 /**
- * Resolves with the validators of the network whose `predecessor` is the given id, as far as they
- * are known now: with none while there is no such network. A load asks again until f + 1 validators
- * of each shard serve, and checks with them that it is the network which the predecessor named.
+ * Resolves with a target for every seat of the network whose `predecessor` is the given id, or with
+ * none while that network is not known. A load asks again until f + 1 validators of each shard
+ * serve, and takes only validators of `successor`, the network that the predecessor has decided on.
  */
-export type FindSuccessor = (predecessor: Hash, signal: AbortSignal) => Promise<readonly Target[]>
+export type FindSuccessor = (
+  predecessor: Hash,
+  signal: AbortSignal,
+  successor: Hash,
+) => Promise<readonly Target[]>
 
 export const ACCOUNT_ROW_BYTES = 64
 
@@ -63,9 +67,4 @@ export interface LoadProblem {
   readonly path: string
   readonly expected: string
   readonly got: string
-}
-
-/** The accounts that a workload draws from. */
-export function spaceOf({ shards, accounts }: NetworkFacts) {
-  return { shards, accountsPerShard: accounts.perShard }
 }

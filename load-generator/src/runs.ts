@@ -1,4 +1,5 @@
 /** The kinds of run, each with shardnet's own driver. */
+import type { OpenDriver } from './driver.ts'
 import { shardnetDriver, type ShardnetOptions } from './drivers/shardnet/driver.ts'
 import { measure, type Measurement } from './engine/measure.ts'
 import {
@@ -11,8 +12,8 @@ import {
 } from './engine/run.ts'
 import type { LoadResult } from './result/result.ts'
 import type { Overload } from './result/search-shape.ts'
-import type { OverloadPlan } from './search/overload.ts'
-import { findKnee, measureOverload, type KneeSearchOptions } from './search/run-search.ts'
+import { overloadOf, type OverloadPlan } from './search/overload.ts'
+import { findKnee, runOverloaded, type KneeSearchOptions } from './search/run-search.ts'
 import type { Share } from './workload/share.ts'
 
 /** What every run needs: the testnet and its addresses, a workload, criteria and a signal. */
@@ -27,6 +28,7 @@ export type RunSearchOptions = KneeSearchOptions & ShardnetOptions
 /**
  * Sends transactions by a schedule, whatever the testnet does (an open loop), and measures what a
  * client observes. An aborted `signal` ends a started run early, with `interrupted` in its result.
+ * With `findSuccessor` it goes on across a resharding, and has one stage for each network.
  * The result's safety is `notChecked` until the caller adds an audit with `withSafety`.
  * @throws {LoadError} when the testnet cannot be reached or is another one.
  * @example
@@ -52,7 +54,7 @@ export async function runLoad(options: LoadOptions): Promise<LoadResult> {
  * cannot hold so many transactions.
  */
 export async function runSaturation(options: SaturationOptions): Promise<LoadResult> {
-  return runClosedLoop(shardnetDriver(options), options)
+  return runClosedLoop(oneNetworkDriver(options), options)
 }
 
 /** Sends one generator's part of a schedule. `resultOfParts` makes one result of all parts. */
@@ -70,7 +72,7 @@ export async function runPart(options: LoadOptions, share: Share): Promise<Measu
  * const { search } = await runSearch({ network, targets, workload, criteria, signal, ...plan })
  */
 export async function runSearch(options: RunSearchOptions): Promise<LoadResult> {
-  return findKnee(shardnetDriver(options), options)
+  return findKnee(oneNetworkDriver(options), options)
 }
 
 /**
@@ -83,5 +85,15 @@ export async function runOverload(
   knee: number,
   plan: OverloadPlan,
 ): Promise<Overload> {
-  return measureOverload(shardnetDriver(options), options, { knee, plan, fromMs: 0 })
+  return overloadOf(
+    await runOverloaded(oneNetworkDriver(options), options, knee, plan),
+    knee,
+    plan,
+    0,
+  )
+}
+
+/** For a run whose figure is that of one network: a resharding aborts it. */
+function oneNetworkDriver(options: ShardnetOptions): OpenDriver {
+  return shardnetDriver({ ...options, findSuccessor: undefined })
 }

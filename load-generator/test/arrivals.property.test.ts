@@ -90,7 +90,7 @@ test('arrivals come in order, inside the schedule, and do not depend on how ofte
             stepped.push(time)
           }
         }
-        stepped.push(...pace.stop(Number.MAX_VALUE))
+        stepped.push(...pace.takeOverdue(Number.MAX_VALUE))
         assert.deepEqual(stepped, times)
       },
     ),

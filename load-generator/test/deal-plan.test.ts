@@ -5,6 +5,7 @@ import { PLAN_COLUMNS, planColumn, planned } from '../src/drivers/shardnet/plan-
 import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { draftKind } from '../src/workload/profiles/profile.ts'
 import { sourceOf, workloadOf, WorkloadSpec } from '../src/workload/workload.ts'
+import { layoutOf } from './layout.ts'
 
 const SPACE = { shards: 3, accountsPerShard: 100 }
 const workload = (fields: object) => workloadOf(WorkloadSpec.parse(fields))
@@ -27,7 +28,7 @@ test('deals take the place of some transfers, cross shards, and leave the rest a
 
 test('a deal is planned shortly before its time, with a deadline from the height of then', () => {
   const clock = { nextMs: 0, horizonMs: 2_000 }
-  const planner = new Planner(workload({ deals: '100%' }), SPACE, {
+  const planner = new Planner(workload({ deals: '100%' }), layoutOf(SPACE), {
     nextMs: () => (clock.nextMs += 1_000),
     horizonMs: () => clock.horizonMs,
   })
@@ -56,7 +57,7 @@ test('deals beyond the signers or the balances are refused before the start', ()
 
 test('a shard whose accounts have no nonce left holds up no other', () => {
   const space = { shards: 3, accountsPerShard: 4 }
-  const planner = new Planner(workload({ deals: '20%' }), space, { horizonMs: () => 0 })
+  const planner = new Planner(workload({ deals: '20%' }), layoutOf(space), { horizonMs: () => 0 })
   for (let account = 0; account < 4; account++) while (planner.nonces.take(account) !== null);
   let rows = 0
   for (let turn = 0; turn < 30; turn++) rows += planner.plan(10, [0, 0, 0]).length / PLAN_COLUMNS

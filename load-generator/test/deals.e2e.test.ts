@@ -75,5 +75,8 @@ test('generators that share a load with deals never take the same nonce', async 
   const committed = parts.reduce((sum, { tally }) => sum + tally.committed, 0)
   assert.ok(committed > 0)
   assert.equal(committed, decisionsOf(shards, 'SETTLED'))
-  await assert.rejects(runPart(optionsOf({ deals: 1 }), { index: 0, of: 21 }), /need 21 accounts/)
+  await assert.rejects(
+    runPart(optionsOf({ deals: 1 }), { index: 0, of: 21 }),
+    /for each of 21 generators, and shard 0 has 20/,
+  )
 })

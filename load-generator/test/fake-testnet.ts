@@ -1,30 +1,15 @@
-import { createHash, createPrivateKey, createPublicKey, hash } from 'node:crypto'
-import { createServer, type Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { WebSocketServer, type WebSocket } from 'ws'
-import {
-  decodeClientFrame,
-  encodeServerFrame,
-  STREAM_PATH,
-  type EventDetail,
-  type ServerFrame,
-} from '@shardnet/node/client'
+import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
+import { refusalCode } from '@shardnet/node/client'
 import { deriveAccountTable } from '@shardnet/node/config'
+import { ByteWriter, bytesOfHex, hashOfBytes, hexOf, must } from '@shardnet/protocol/primitives'
 import {
-  ByteWriter,
-  bytesOfHex,
-  hashOfBytes,
-  hexOf,
-  must,
-  type Hash,
-} from '@shardnet/protocol/primitives'
-import {
-  arenaOf,
-  transactionLengthAt,
+  encodeReshardRequest,
+  isStopped,
   writeCommitEvent,
   type CommitEvent,
 } from '@shardnet/protocol/wire'
 import type { LoadNetwork, Target } from '../src/network.ts'
+import { FakeValidator, type Block, type Pooled } from './fake-validator.ts'
 import { LedgerShards } from './ledger-shards.ts'
 
 const TRANSACTION_HEAD = 64
@@ -39,21 +24,8 @@ export interface FakeOptions {
   readonly byzantine?: readonly number[]
   /** With it, real ledgers execute, whose accounts begin with so much. */
   readonly balance?: number
-}
-
-interface Session {
-  readonly socket: WebSocket
-  detail: EventDetail
-}
-
-interface Pooled {
-  readonly bytes: Uint8Array
-  readonly validator: number
-}
-
-interface Block {
-  readonly height: number
-  readonly bytes: Uint8Array
+  /** A drained network with ledgers, whose accounts it inherits. */
+  readonly predecessor?: FakeTestnet
 }
 
 /**
@@ -68,6 +40,11 @@ export class FakeTestnet {
   readonly noncesSeen = new Map<string, number[]>()
   readonly shards: LedgerShards | null
   isStalled = false
+  /** Shards that make no block. */
+  readonly standing = new Set<number>()
+  /** Called after each block. */
+  onEvent: (event: CommitEvent) => void = () => undefined
+  readonly #requests: Uint8Array[] = []
   readonly #options: FakeOptions
   readonly #validators: FakeValidator[][] = []
   readonly #chains: Block[][]
@@ -77,20 +54,32 @@ export class FakeTestnet {
 
   constructor(options: FakeOptions) {
     this.#options = options
-    const { shards, validatorsPerShard, accountsPerShard } = options
+    const { shards, validatorsPerShard, accountsPerShard, predecessor } = options
     this.network = {
       name: 'fake',
-      networkId: hashOfBytes(createHash('sha256').update('fake').digest()),
+      networkId:
+        predecessor?.successorId ?? hashOfBytes(createHash('sha256').update('fake').digest()),
       shards,
       validatorsPerShard,
-      accounts: { shards, perShard: accountsPerShard },
+      accounts: predecessor?.network.accounts ?? { shards, perShard: accountsPerShard },
       genesisSeed: 'fake',
-      accountTable: tableOf(shards, accountsPerShard),
+      accountTable: predecessor?.network.accountTable ?? tableOf(shards, accountsPerShard),
     }
-    const { balance } = options
-    this.shards = balance === undefined ? null : new LedgerShards(this.network, balance)
+    const origin = predecessor?.shards ?? options.balance
+    this.shards = origin === undefined ? null : new LedgerShards(this.network, origin)
     this.#chains = Array.from({ length: shards }, () => [])
     this.#credits = Array.from({ length: shards }, () => [])
+  }
+
+  get successorId() {
+    return hashOfBytes(createHash('sha256').update(this.network.networkId).digest())
+  }
+
+  /** Gives shard 0 the owner's request for a successor of so many shards; null cancels. */
+  request(attempt: number, shards: number | null): void {
+    const owner = { networkId: this.network.networkId, key: new Uint8Array(32) }
+    const successor = shards === null ? null : { networkId: this.successorId, shards }
+    this.#requests.push(encodeReshardRequest(owner, { attempt, successor }))
   }
 
   async start(): Promise<void> {
@@ -126,17 +115,24 @@ export class FakeTestnet {
     const committee = must(this.#validators[shard], 'a committee')
     const running = committee.filter((validator) => validator.isRunning)
     // A quorum of four with one faulty is three.
-    if (this.isStalled || running.length * 3 <= committee.length * 2) return
+    if (this.isStalled || this.standing.has(shard) || running.length * 3 <= committee.length * 2)
+      return
     const chain = must(this.#chains[shard], 'a chain')
     const height = chain.length + 1
     const pools = running.map((validator) => validator.takePool())
     const transactions = pools.flat().map(({ bytes }) => bytes)
+    if (shard === 0) transactions.unshift(...this.#requests.splice(0))
     const event = this.shards?.execute(shard, transactions) ?? this.#eventOf(shard, height, pools)
     const writer = new ByteWriter(1_024)
     writeCommitEvent(writer, event)
     const block = { height, bytes: writer.finish() }
     chain.push(block)
-    for (const validator of running) validator.announce(block)
+    for (const validator of running) {
+      if (event.drain !== undefined)
+        validator.refuseWith = isStopped(event.drain) ? refusalCode.RESHARDING : 0
+      validator.announce(block)
+    }
+    this.onEvent(event)
   }
 
   #eventOf(shard: number, height: number, pools: readonly (readonly Pooled[])[]): CommitEvent {
@@ -190,163 +186,6 @@ export class FakeTestnet {
       must(this.#credits[payeeShard], 'credits').push({ source: shard, tag })
     return 0
   }
-}
-
-/** One endpoint: accepts, acknowledges at once, and reports blocks. */
-export class FakeValidator {
-  /** After its welcome it neither reads nor says anything, as with SIGSTOP. */
-  isPaused = false
-  /** Refusal code for everything, or 0. */
-  refuseWith = 0
-  /** Submissions answered with BUSY before any is taken. */
-  busyLeft = 0
-  readonly #networkId: Hash
-  readonly #shard: number
-  readonly #validator: number
-  readonly #chain: readonly Block[]
-  readonly #isByzantine: boolean
-  readonly #sessions = new Set<Session>()
-  #pool: Pooled[] = []
-  #onPooled: () => void = () => undefined
-  #server: Server | null = null
-  port = 0
-
-  constructor(
-    seat: { readonly networkId: Hash; readonly shard: number; readonly validator: number },
-    chain: readonly Block[],
-    isByzantine: boolean,
-  ) {
-    this.#networkId = seat.networkId
-    this.#shard = seat.shard
-    this.#validator = seat.validator
-    this.#chain = chain
-    this.#isByzantine = isByzantine
-  }
-
-  get isRunning(): boolean {
-    return this.#server !== null
-  }
-
-  async start(port = this.port): Promise<void> {
-    const server = createServer((_request, response) => response.writeHead(404).end())
-    const sockets = new WebSocketServer({ server, path: STREAM_PATH })
-    sockets.on('connection', (socket) => this.#onConnection(socket))
-    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve))
-    this.#server = server
-    // A server that listens on a port has an address of this form.
-    this.port = (server.address() as AddressInfo).port
-  }
-
-  /** Dies as with kill -9: what it had taken and no block ordered is gone. */
-  async stop(): Promise<void> {
-    const server = this.#server
-    if (server === null) return
-    this.#server = null
-    this.#pool = []
-    for (const session of this.#sessions) session.socket.terminate()
-    this.#sessions.clear()
-    server.closeAllConnections()
-    await new Promise<void>((resolve) => server.close(() => resolve()))
-  }
-
-  /** Resolves once it has taken something that no block ordered. */
-  async whenPooled(): Promise<void> {
-    if (this.#pool.length > 0) return
-    const { promise, resolve } = Promise.withResolvers<void>()
-    this.#onPooled = resolve
-    await promise
-  }
-
-  takePool(): readonly Pooled[] {
-    const pool = this.#pool
-    this.#pool = []
-    return pool
-  }
-
-  announce(block: Block): void {
-    for (const session of this.#sessions) this.#sendEvent(session, block)
-  }
-
-  #onConnection(socket: WebSocket): void {
-    const session: Session = { socket, detail: 'none' }
-    this.#sessions.add(session)
-    socket.on('close', () => this.#sessions.delete(session))
-    socket.on('message', (data) => this.#onMessage(session, data as Buffer))
-    const { length: height } = this.#chain
-    const welcome = {
-      shard: this.#shard,
-      validator: this.#validator,
-      networkId: this.#networkId,
-      height,
-    }
-    send(session, { kind: 'welcome', ...welcome })
-  }
-
-  #onMessage(session: Session, data: Buffer): void {
-    if (this.isPaused) return
-    const decoded = decodeClientFrame(new Uint8Array(data))
-    if (decoded.kind === 'malformed') throw new Error(decoded.reason)
-    const frame = decoded.value
-    switch (frame.kind) {
-      case 'subscribe':
-        session.detail = frame.detail
-        for (const block of this.#chain)
-          if (block.height >= frame.fromHeight) this.#sendEvent(session, block)
-        return
-      case 'eventRequest': {
-        const block = this.#chain[frame.height - 1]
-        if (block === undefined)
-          return send(session, { kind: 'eventMissing', height: frame.height })
-        return send(session, { kind: 'event', event: this.#reported(block.bytes) })
-      }
-      case 'submit':
-        return this.#onSubmit(session, frame.firstReference, frame.transactions)
-    }
-  }
-
-  #onSubmit(session: Session, firstReference: number, bytes: Uint8Array): void {
-    const transactions: Uint8Array[] = []
-    for (let at = 0; at < bytes.length;)
-      transactions.push(bytes.slice(at, (at += transactionLengthAt(arenaOf(bytes), at))))
-    const count = transactions.length
-    if (this.busyLeft > 0) {
-      this.busyLeft -= 1
-      return send(session, { kind: 'busy', firstReference, count, retryAfterMs: 50 })
-    }
-    if (this.refuseWith !== 0) {
-      const code = this.refuseWith as 1
-      const refusals = Array.from({ length: count }, (_, i) => ({
-        reference: firstReference + i,
-        code,
-      }))
-      return send(session, { kind: 'refused', refusals })
-    }
-    for (const each of transactions) this.#pool.push({ bytes: each, validator: this.#validator })
-    this.#onPooled()
-    send(session, { kind: 'acknowledged', ranges: [{ firstReference, count }] })
-  }
-
-  #sendEvent(session: Session, block: Block): void {
-    if (this.isPaused) return
-    const bytes = this.#reported(block.bytes)
-    if (session.detail === 'full') send(session, { kind: 'event', event: bytes })
-    if (session.detail !== 'digests') return
-    const digest = hashOfBytes(bytesOfHex(hash('sha256', bytes)))
-    send(session, { kind: 'eventDigest', height: block.height, blockHash: digest, digest })
-  }
-
-  /** A Byzantine validator changes the time of the block: well-formed, and not what happened. */
-  #reported(bytes: Uint8Array): Uint8Array {
-    if (!this.#isByzantine) return bytes
-    const changed = bytes.slice()
-    changed[57] = (changed[57] ?? 0) ^ 1
-    return changed
-  }
-}
-
-function send(session: Session, frame: ServerFrame): void {
-  if (session.socket.readyState === session.socket.OPEN)
-    session.socket.send(encodeServerFrame(frame))
 }
 
 function creditOutcomes(

@@ -1,6 +1,6 @@
 import { Ledger } from '@shardnet/protocol/ledger'
 import { KeyedHash, must, ZERO_HASH } from '@shardnet/protocol/primitives'
-import { blockOf } from '@shardnet/protocol/testing'
+import { blockOf, ledgerAfter } from '@shardnet/protocol/testing'
 import type { CommitEvent, ImportBundle } from '@shardnet/protocol/wire'
 import { ACCOUNT_ROW_BYTES, type LoadNetwork } from '../src/network.ts'
 
@@ -14,16 +14,18 @@ export class LedgerShards {
   readonly events: CommitEvent[] = []
   tamper: Tampering = (transaction) => transaction
 
-  constructor({ networkId, shards, accounts, accountTable }: LoadNetwork, balance: number) {
+  /** `origin`: the balance of each account, or the predecessor. */
+  constructor(
+    { networkId, shards, accounts, accountTable }: LoadNetwork,
+    origin: number | LedgerShards,
+  ) {
     const bytes = accounts.perShard * ACCOUNT_ROW_BYTES
-    this.ledgers = Array.from({ length: shards }, (_, shard) =>
-      Ledger.genesis(
-        { networkId, shard, shards, outboxWindow: 4_096, accountsMax: 10_000 },
-        accountTable.subarray(shard * bytes, (shard + 1) * bytes),
-        balance,
-        new KeyedHash(1, 2),
-      ),
-    )
+    this.ledgers = Array.from({ length: shards }, (_, shard) => {
+      const parameters = { networkId, shard, shards, outboxWindow: 4_096, accountsMax: 10_000 }
+      if (typeof origin !== 'number') return ledgerAfter(origin.ledgers, parameters)
+      const rows = accountTable.subarray(shard * bytes, (shard + 1) * bytes)
+      return Ledger.genesis(parameters, rows, origin, new KeyedHash(1, 2))
+    })
   }
 
   execute(shard: number, transactions: readonly Uint8Array[]): CommitEvent {

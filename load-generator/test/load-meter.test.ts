@@ -19,6 +19,7 @@ const progress: LoadProgress = {
   p50Ms: 250,
   p99Ms: 1_500,
   latenessP99Ms: 120,
+  isPaused: false,
   isLimited: true,
   heights: [7],
 }

@@ -4,6 +4,7 @@ import * as fc from 'fast-check'
 import { NonceTracker } from '../src/drivers/shardnet/nonces.ts'
 import { PLAN_COLUMNS, planColumn } from '../src/drivers/shardnet/plan-row.ts'
 import { Planner } from '../src/drivers/shardnet/planner.ts'
+import { layoutOf } from './layout.ts'
 
 /** The validators' rule, written as plainly as possible: a base and the used nonces above it. */
 class PlainAccount {
@@ -76,17 +77,13 @@ test('a plan never has more than 64 of one account outstanding and counts substi
     validityHeights: 100,
     seed: 1,
   } as const
-  const planner = new Planner(workload, { shards: 1, accountsPerShard: 4 })
+  const planner = new Planner(workload, layoutOf({ shards: 1, accountsPerShard: 4 }))
   const rows = planner.plan(1_000, [7])
   const planned = rows.length / PLAN_COLUMNS
   assert.ok(planned > 192 && planned <= 256, 'it ends when only the payee has a free nonce')
   assert.ok(planner.substitutions > 0)
   for (let i = 0; i < rows.length; i += PLAN_COLUMNS) {
-    assert.notEqual(
-      rows[i + planColumn.payerIndex],
-      rows[i + planColumn.payeeIndex],
-      'nobody pays itself',
-    )
+    assert.notEqual(rows[i + planColumn.payer], rows[i + planColumn.payee], 'nobody pays itself')
     assert.equal(rows[i + planColumn.validUntil], 107)
   }
   const outstanding = [0, 1, 2, 3].map((account) => planner.nonces.outstandingOf(account))

@@ -15,6 +15,7 @@ import { Planner } from '../src/drivers/shardnet/planner.ts'
 import { Signer } from '../src/drivers/shardnet/signer.ts'
 import { payloadBytesMaxOf, profileNames, type Workload } from '../src/workload/workload.ts'
 import { FakeTestnet } from './fake-testnet.ts'
+import { layoutOf } from './layout.ts'
 
 const SHARDS = 2
 const SPKI_PREFIX = bytesOfHex('302a300506032b6570032100')
@@ -37,21 +38,20 @@ for (const profile of profileNames) {
       blobBytesMax: 900,
       cellsPerShard: 4,
     }
-    const planner = new Planner(workload, { shards: SHARDS, accountsPerShard: 30 })
+    const planner = new Planner(workload, layoutOf({ shards: SHARDS, accountsPerShard: 30 }))
     const rows = planner.plan(60, [5, 9])
     const count = rows.length / PLAN_COLUMNS
     const accountTable = new SharedArrayBuffer(network.accountTable.length)
     new Uint8Array(accountTable).set(network.accountTable)
-    const { networkId, accounts } = network
-    const accountsPerShard = accounts.perShard
-    const settings = { networkId, accountTable, shards: SHARDS, accountsPerShard, fee: 1, seed: 3 }
+    const { networkId } = network
+    const settings = { accountTable, fee: 1, seed: 3 }
     const seeds = Buffer.concat(
       Array.from({ length: count }, (_, i) =>
-        accountSeed(network.genesisSeed, at(rows, i, 'payerShard'), at(rows, i, 'payerIndex')),
+        accountSeed(network.genesisSeed, at(rows, i, 'payerShard'), at(rows, i, 'payer') % 30),
       ),
     )
     const signer = new Signer({ ...settings, payloadBytesMax: payloadBytesMaxOf(workload) })
-    const signed = signer.sign({ rows, seeds: new Uint8Array(seeds) })
+    const signed = signer.sign({ network, rows, seeds: new Uint8Array(seeds) })
     let offset = 0
     for (let i = 0; i < count; i++) {
       const transaction = signed.subarray(offset, offset + plannedBytes(rows, i))

@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { Evidence } from '../src/result/evidence.ts'
 import { LoadResult, resultJsonSchema, type SafetyCheck } from '../src/result/result.ts'
-import {
-  exitCodeOf,
-  verdictOf,
-  withMarks,
-  withSafety,
-  type Evidence,
-} from '../src/result/verdict.ts'
+import { exitCodeOf, verdictOf, withMarks, withSafety } from '../src/result/verdict.ts'
 import { verdictKinds, type Verdict } from '../src/result/verdict-shape.ts'
 import { exampleResult, exampleSearchResult } from './example-result.ts'
 import { notSteadySection } from './example-sections.ts'

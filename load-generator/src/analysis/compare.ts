@@ -236,6 +236,13 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
   const warnings = all
     .filter(({ result }) => result.verdict.kind !== 'passed')
     .map(({ name, result }) => `${name}: its verdict is ${result.verdict.kind}`)
+  for (const { name, result } of all) {
+    if (result.resharding === null) continue
+    const { mainStage, stages } = result.resharding
+    warnings.push(
+      `${name}: it met a resharding; stage ${mainStage + 1} of ${stages.length} is compared`,
+    )
+  }
   const differing = (what: string, of: (result: LoadResult) => unknown): void => {
     const values = new Set(all.map(({ result }) => JSON.stringify(of(result))))
     if (values.size > 1) warnings.push(`The runs differ in ${what}`)

@@ -5,9 +5,9 @@ export const UNSENT_SHARE_MAX = 0.01
 /** When transactions leave later than this, the generator or its machine was the limit. */
 export const LATENESS_P99_MAX_MS = 100
 
-/** Part of the schedule that never left. */
-function unsentShareOf({ scheduled, sent }: Tally): number {
-  return scheduled > 0 ? (scheduled - sent) / scheduled : 0
+/** Part of the schedule that never left, although the testnet would have taken it. */
+function unsentShareOf({ scheduled, sent, unsentInPause }: Tally): number {
+  return scheduled > 0 ? (scheduled - sent - unsentInPause) / scheduled : 0
 }
 
 /**
@@ -17,7 +17,7 @@ function unsentShareOf({ scheduled, sent }: Tally): number {
 export function generatorReasons(tally: Tally): string[] {
   const reasons: string[] = []
   if (unsentShareOf(tally) > UNSENT_SHARE_MAX) {
-    const unsent = tally.scheduled - tally.sent
+    const unsent = tally.scheduled - tally.sent - tally.unsentInPause
     reasons.push(`${unsent} of ${tally.scheduled} scheduled transactions could not be sent in time`)
   }
   const lateness = tally.lateness.percentileMs(99)

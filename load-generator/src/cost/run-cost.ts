@@ -1,3 +1,4 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { Reading } from '../resources/reading.ts'
 import type { Cost } from '../result/cost-shape.ts'
 import { costSectionOf, priced, type MachineGroup } from './cost.ts'
@@ -14,15 +15,17 @@ export interface RunPrices {
 
 /** What a run was, for its price. */
 export interface PricedRun {
-  readonly shards: number
-  readonly validatorsPerShard: number
+  /** In the order of the run's stages; the estimate is that of the first. */
+  readonly networks: readonly {
+    readonly size: { readonly shards: number; readonly validatorsPerShard: number }
+    readonly readings: readonly Reading[]
+  }[]
   readonly transactionBytes: number
   readonly crossShard: number
   readonly plannedMs: number
   readonly plannedTransactions: number
   readonly elapsedMs: number
   readonly committed: number
-  readonly readings: readonly Reading[]
 }
 
 /**
@@ -36,11 +39,11 @@ export function spentBy({ machines }: RunPrices, elapsedMs: number): number {
 /** Cost of a run: what it was expected to be, and what it was. */
 export function runCost(prices: RunPrices, run: PricedRun): Cost | null {
   const { machines, placeOf, budget } = prices
-  const size = { shards: run.shards, validatorsPerShard: run.validatorsPerShard }
+  const first = must(run.networks[0], 'a run has a network')
   const estimate = priced({
     machines,
     traffic: estimatedTraffic({
-      ...size,
+      ...first.size,
       placeOf,
       committed: run.plannedTransactions,
       transactionBytes: run.transactionBytes,
@@ -51,15 +54,20 @@ export function runCost(prices: RunPrices, run: PricedRun): Cost | null {
   })
   const actual = priced({
     machines,
-    traffic: measuredTraffic(run.readings, size, placeOf),
+    traffic: run.networks.flatMap(({ readings, size }) => measuredTraffic(readings, size, placeOf)),
     runMs: run.elapsedMs,
     committed: run.committed,
   })
   const spent = actual.kind === 'priced' ? actual.figures.run : 0
   const endedTheRun = budget !== null && spentBy(prices, run.elapsedMs) >= budget
-  return costSectionOf(
+  const cost = costSectionOf(
     estimate,
     actual,
     budget === null ? null : { limit: budget, spent, endedTheRun },
   )
+  if (cost === null || run.networks.length === 1) return cost
+  return { ...cost, notes: [...cost.notes, SAME_MACHINES] }
 }
+
+const SAME_MACHINES =
+  'The figures are those of all stages together, on the same machines: what a resharding adds or frees is not priced.'

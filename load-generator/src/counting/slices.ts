@@ -74,8 +74,9 @@ export class Slices {
     this.#endMs = endMs
   }
 
+  /** An arrival before time zero has waited for this network: only its commit is observed. */
   offered(timeMs: number): void {
-    if (timeMs >= this.#endMs) return
+    if (timeMs < 0 || timeMs >= this.#endMs) return
     const slice = this.#at(timeMs)
     bump(slice.offered, this.#stepOf(timeMs))
   }
@@ -86,7 +87,8 @@ export class Slices {
       bump(slice.committed, this.#stepOf(nowMs))
       bump(slice.ended, this.#stepOf(nowMs))
     }
-    if (scheduledMs < this.#endMs) this.#at(scheduledMs).latency.recordMs(nowMs - scheduledMs)
+    if (scheduledMs >= 0 && scheduledMs < this.#endMs)
+      this.#at(scheduledMs).latency.recordMs(nowMs - scheduledMs)
   }
 
   /** Another final status than committed. */

@@ -1,7 +1,9 @@
+import { must } from '@shardnet/protocol/primitives'
 import type { FinalStatus } from './final-status.ts'
-import { Slices, type SlicesRecord } from './slices.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
+import { PauseLog, type PauseRecord } from './pause-log.ts'
 import { Series, type SeriesRecord } from './series.ts'
+import { StageTally, type StageRecord, type Successor } from './stage-tally.ts'
 
 /** A transaction at the moment, `nowMs`, at which its final status became known. */
 export interface Completion {
@@ -23,6 +25,7 @@ export interface MeasuredWindow {
 export const counters = [
   'scheduled',
   'scheduledInWindow',
+  'unsentInPause',
   'sent',
   'committed',
   'committedCrossShard',
@@ -39,18 +42,17 @@ export const counters = [
 type Counter = (typeof counters)[number]
 
 export const codeCounters = ['failedByCode', 'refusedByCode', 'refusalsByCode'] as const
-export const shardCounters = ['sentByShard', 'committedByShard'] as const
 
 /** A tally as JSON data, which `Tally.add` merges into the tally of another process. */
 export interface TallyRecord {
   readonly window: MeasuredWindow
   readonly counts: Readonly<Record<Counter, number>>
   readonly byCode: Readonly<Record<(typeof codeCounters)[number], Readonly<Record<string, number>>>>
-  readonly byShard: Readonly<Record<(typeof shardCounters)[number], readonly number[]>>
   readonly latency: HistogramRecord
   readonly lateness: HistogramRecord
   readonly series: SeriesRecord
-  readonly slices: SlicesRecord
+  readonly stages: readonly StageRecord[]
+  readonly pauses: readonly PauseRecord[]
 }
 
 /**
@@ -59,12 +61,15 @@ export interface TallyRecord {
  */
 export class Tally {
   readonly series = new Series()
-  /** What the end of the warm-up, trends and intervals are found in. */
-  readonly slices: Slices
+  /** One for each network that the run has sent to. */
+  readonly stages: StageTally[]
+  readonly pauses = new PauseLog()
   readonly latency = new LatencyHistogram()
   readonly lateness = new LatencyHistogram()
   scheduled = 0
   scheduledInWindow = 0
+  /** Arrivals that still waited for the end of a pause when the run ended. */
+  unsentInPause = 0
   sent = 0
   committed = 0
   committedCrossShard = 0
@@ -81,15 +86,21 @@ export class Tally {
   readonly failedByCode = new Map<string, number>()
   readonly refusedByCode = new Map<string, number>()
   readonly refusalsByCode = new Map<string, number>()
-  readonly sentByShard: number[]
-  readonly committedByShard: number[]
   #window: MeasuredWindow
 
   constructor(shards: number, window: MeasuredWindow) {
     this.#window = window
-    this.slices = new Slices(shards, window.toMs)
-    this.sentByShard = Array.from({ length: shards }, () => 0)
-    this.committedByShard = Array.from({ length: shards }, () => 0)
+    this.stages = [new StageTally(shards, 0, window.toMs)]
+  }
+
+  /** The latest stage. */
+  get stage(): StageTally {
+    return must(this.stages.at(-1), 'a run has a stage')
+  }
+
+  beginStage({ networkId, shards, validatorsPerShard }: Successor, fromMs: number): void {
+    const successor = { networkId, shards, validatorsPerShard }
+    this.stages.push(new StageTally(successor, fromMs, this.#window.toMs))
   }
 
   get window(): MeasuredWindow {
@@ -107,11 +118,11 @@ export class Tally {
       window: this.#window,
       counts: named(counters, (name) => this[name]),
       byCode: named(codeCounters, (name) => Object.fromEntries(this[name])),
-      byShard: named(shardCounters, (name) => [...this[name]]),
       latency: this.latency.record(),
       lateness: this.lateness.record(),
       series: this.series.record(),
-      slices: this.slices.record(),
+      stages: this.stages.map((stage) => stage.record()),
+      pauses: structuredClone(this.pauses.all),
     }
   }
 
@@ -129,13 +140,15 @@ export class Tally {
     for (const name of codeCounters)
       for (const [code, count] of Object.entries(record.byCode[name]))
         increment(this[name], code, count)
-    for (const name of shardCounters)
-      for (const [shard, count] of record.byShard[name].entries())
-        this[name][shard] = (this[name][shard] ?? 0) + count
     this.latency.addRecord(record.latency)
     this.lateness.addRecord(record.lateness)
     this.series.add(record.series)
-    this.slices.add(record.slices)
+    for (const [index, stage] of record.stages.entries()) {
+      if (index === this.stages.length && stage.successor !== null)
+        this.beginStage(stage.successor, stage.fromMs)
+      this.stages[index]?.add(stage)
+    }
+    this.pauses.add(record.pauses)
   }
 
   /** An arrival of the schedule, sent or not. */
@@ -143,20 +156,41 @@ export class Tally {
     this.scheduled += 1
     if (this.#holds(scheduledMs)) this.scheduledInWindow += 1
     this.series.count('offered', scheduledMs)
-    this.slices.offered(scheduledMs)
+    const { slices, fromMs } = this.stage
+    slices.offered(scheduledMs - fromMs)
+  }
+
+  /** An arrival that was due when the sending stopped. */
+  onUnsent(scheduledMs: number): void {
+    this.onScheduled(scheduledMs)
+    const pause = this.pauses.open
+    if (pause === null) return
+    pause.waited += 1
+    this.unsentInPause += 1
+  }
+
+  /** A confirmed block with that many entries, that long after it was proposed. */
+  onBlock(nowMs: number, shard: number, entries: number, busyMs: number): void {
+    const { slices, fromMs } = this.stage
+    slices.block(nowMs - fromMs, shard, entries, busyMs)
   }
 
   /** A transaction that leaves the generator for the first time. */
   onSent(payerShard: number, scheduledMs: number, nowMs: number): void {
     this.sent += 1
-    this.sentByShard[payerShard] = (this.sentByShard[payerShard] ?? 0) + 1
-    this.lateness.recordMs(nowMs - scheduledMs)
+    const { sentByShard } = this.stage
+    sentByShard[payerShard] = (sentByShard[payerShard] ?? 0) + 1
+    const lateMs = this.pauses.onSent(scheduledMs, nowMs)
+    if (lateMs !== null) this.lateness.recordMs(lateMs)
     this.series.count('sent', nowMs)
   }
 
   onFinalStatus(completion: Completion): void {
     const { status } = completion
-    if (status.kind !== 'committed' && status.kind !== 'lost') this.slices.ended(completion.nowMs)
+    if (status.kind !== 'committed' && status.kind !== 'lost') {
+      this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
+      this.pauses.onUnsuccessful(status)
+    }
     switch (status.kind) {
       case 'committed':
         return this.#onCommitted(completion)
@@ -185,12 +219,14 @@ export class Tally {
    */
   #onCommitted({ payerShard, crossShard, isDeal, scheduledMs, nowMs }: Completion): void {
     this.committed += 1
-    this.committedByShard[payerShard] = (this.committedByShard[payerShard] ?? 0) + 1
+    const { committedByShard, slices, fromMs } = this.stage
+    committedByShard[payerShard] = (committedByShard[payerShard] ?? 0) + 1
     if (crossShard) this.committedCrossShard += 1
     if (isDeal === true) this.committedDeals += 1
     if (this.#holds(nowMs)) this.committedInWindow += 1
     if (this.#holds(scheduledMs)) this.latency.recordMs(nowMs - scheduledMs)
-    this.slices.committed(scheduledMs, nowMs)
+    slices.committed(scheduledMs - fromMs, nowMs - fromMs)
+    this.pauses.onCommitted(payerShard, scheduledMs, nowMs)
     this.series.count('committed', nowMs)
     this.series.latency(scheduledMs, nowMs - scheduledMs)
   }

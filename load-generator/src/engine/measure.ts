@@ -8,12 +8,15 @@ import type { Reading } from '../resources/reading.ts'
 import type { ScenarioResult } from '../result/scenario-shape.ts'
 import type { Workload } from '../workload/workload.ts'
 import type { Pace } from './pace.ts'
+import { PauseWatch } from './pause-watch.ts'
 import { RunClock } from './run-clock.ts'
 import { SendLoop, type LoadProgress, type LoadRunEnd } from './send-loop.ts'
 
 const IN_FLIGHT_MAX = 200_000
 /** The default wait after the last send, so that what a slow testnet commits late is not lost. */
 export const DRAIN_MS_MAX = 60_000
+/** The default wait for the end of a pause: longer than an operator lets a drain take. */
+export const PAUSE_MS_MAX = 180_000
 /** Readings of metrics: often enough for the ends of any window, seldom enough to cost nothing. */
 const READINGS_PER_RUN = 12
 const READ_EVERY_MS_MIN = 2_000
@@ -33,6 +36,8 @@ export interface MeasureOptions {
   readonly inFlightMax?: number
   /** The longest wait for final statuses after the last send; a minute by default. */
   readonly drainMsMax?: number
+  /** The longest pause of a resharding that a run waits out; three minutes by default. */
+  readonly pauseMsMax?: number
   /** What the machines cost; a budget ends the run when it is used up. */
   readonly prices?: RunPrices
   /** Awaited when the driver is prepared: the clock starts when it resolves. */
@@ -64,22 +69,27 @@ export interface Measurement {
 export async function measure(
   openDriver: OpenDriver,
   options: MeasureOptions,
-  { demand, pace, warmUpMs, endMs, onPrepared }: RunPlan,
+  { demand, pace: planned, warmUpMs, endMs, onPrepared }: RunPlan,
 ): Promise<Measurement> {
   const { network, targets, workload, signal, onProgress = () => undefined } = options
-  const { inFlightMax = IN_FLIGHT_MAX, drainMsMax = DRAIN_MS_MAX } = options
+  const {
+    inFlightMax = IN_FLIGHT_MAX,
+    drainMsMax = DRAIN_MS_MAX,
+    pauseMsMax = PAUSE_MS_MAX,
+  } = options
   const tally = new Tally(network.shards, { fromMs: warmUpMs ?? 0, toMs: endMs })
   const clock = new RunClock()
   const metrics = new MetricsWatch(targets, () => clock.nowMs())
-  const driver = openDriver({ workload, demand, inFlightMax, tally, clock, signal })
+  const pace = new PauseWatch({ clock, tally, metrics, pace: planned, pauseMsMax })
+  const driver = openDriver({ workload, demand, inFlightMax, tally, clock, changes: pace, signal })
   try {
     await driver.prepare()
     onPrepared?.()
     await options.beforeStart?.()
     metrics.start(Math.max(READ_EVERY_MS_MIN, endMs / READINGS_PER_RUN))
-    const loop = new SendLoop({ driver, clock, tally, drainMsMax, onProgress, signal })
+    const loop = new SendLoop({ driver, clock, tally, pace, drainMsMax, onProgress, signal })
     const { substitutions, scenario, ...end } = await loop.run(
-      withinBudget(pace, options.prices),
+      (nowMs) => isOverBudget(options.prices, nowMs),
       () => metrics.read(),
     )
     const cores = options.cores ?? (metrics.isOneMachine ? availableParallelism() : null)
@@ -90,9 +100,6 @@ export async function measure(
   }
 }
 
-/** The same pace, which also ends when the budget is used up. */
-function withinBudget(pace: Pace, prices: RunPrices | undefined): Pace {
-  const budget = prices?.budget ?? null
-  if (prices === undefined || budget === null) return pace
-  return { ...pace, isOver: (nowMs) => pace.isOver(nowMs) || spentBy(prices, nowMs) >= budget }
+function isOverBudget(prices: RunPrices | undefined, nowMs: number): boolean {
+  return prices !== undefined && prices.budget !== null && spentBy(prices, nowMs) >= prices.budget
 }

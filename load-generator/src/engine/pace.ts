@@ -7,8 +7,8 @@ import { PartClock, type SchedulePart } from '../workload/schedule-part.ts'
 export interface Pace extends DueArrivals {
   /** Nothing more will be sent. */
   isOver(nowMs: number): boolean
-  /** Stops, and returns what was due by then and never taken. */
-  stop(nowMs: number): readonly number[]
+  /** Takes all that is overdue; nothing where no schedule says when a transaction is due. */
+  takeOverdue(nowMs: number): readonly number[]
 }
 
 /** Overdue arrivals may still leave for so long after the schedule's end. */
@@ -31,7 +31,7 @@ function paceOf(clock: Clock, arrivals: Arrivals, isOver: (nowMs: number) => boo
   return {
     take: (nowMs) => (clock.nextMs <= nowMs ? takeFinite(clock) : NOTHING_DUE),
     isOver: (nowMs) => isOver(nowMs) || nowMs > endMs + OVERDUE_MS,
-    stop(nowMs) {
+    takeOverdue(nowMs) {
       const missed: number[] = []
       while (clock.nextMs <= nowMs && clock.nextMs < Number.POSITIVE_INFINITY)
         missed.push(clock.take())
@@ -60,6 +60,6 @@ export function saturationPace(count: number, forMsMax: number): Pace {
       return nowMs
     },
     isOver: (nowMs) => left === 0 || nowMs >= forMsMax,
-    stop: () => [],
+    takeOverdue: () => [],
   }
 }

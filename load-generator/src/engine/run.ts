@@ -1,12 +1,13 @@
 import { runCost, type RunPrices } from '../cost/run-cost.ts'
 import type { OpenDriver } from '../driver.ts'
-import { LoadError, spaceOf } from '../network.ts'
-import type { Reading } from '../resources/reading.ts'
+import { LoadError } from '../network.ts'
+import { readingsOfStage, type Reading } from '../resources/reading.ts'
 import { assembleResult, type RunRequest } from '../result/assemble.ts'
 import type { Criteria } from '../result/criteria.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { ResultFact } from '../result/shapes.ts'
 import { withVerdict } from '../result/verdict.ts'
+import { AccountLayout } from '../workload/account-layout.ts'
 import { scheduleMs, type Arrivals } from '../workload/arrivals.ts'
 import { SchedulePart } from '../workload/schedule-part.ts'
 import { type Share, WHOLE } from '../workload/share.ts'
@@ -80,7 +81,10 @@ export function openPlan(options: OpenLoopOptions, share: Share = WHOLE): RunPla
     pace:
       share.of === 1
         ? openPace(arrivals, workload.seed)
-        : partPace(arrivals, new SchedulePart(workload, arrivals, spaceOf(network), share)),
+        : partPace(
+            arrivals,
+            new SchedulePart(workload, arrivals, new AccountLayout(network), share),
+          ),
     warmUpMs: options.warmUpMs === undefined ? null : Math.min(endMs, options.warmUpMs),
     endMs,
   }
@@ -121,11 +125,12 @@ function withCost(
   plan: RunPlan,
   readings: readonly Reading[],
 ): LoadResult {
-  const { shards, validatorsPerShard } = result.configuration
+  const sizes = result.resharding?.stages.map(({ shards, validatorsPerShard }) => {
+    return { shards: shards.length, validatorsPerShard }
+  }) ?? [result.configuration]
   const { committed, committedCrossShard, committedDeals } = result.counts
   const cost = runCost(prices, {
-    shards,
-    validatorsPerShard,
+    networks: sizes.map((size, stage) => ({ size, readings: readingsOfStage(readings, stage) })),
     transactionBytes: result.counting.clientBytesPerTransaction ?? 0,
     // A deal sends a deposit as well as a credit.
     crossShard: committed > 0 ? (committedCrossShard + committedDeals) / committed : 0,
@@ -136,7 +141,6 @@ function withCost(
     ),
     elapsedMs: result.elapsedMs,
     committed,
-    readings,
   })
   return withVerdict({ ...result, cost })
 }

@@ -3,7 +3,8 @@ import { ClockWatch, type ClockJump } from '../analysis/clock-watch.ts'
 import { generatorReasons } from '../analysis/generator-limit.ts'
 import type { Tally } from '../counting/tally.ts'
 import type { Driver, DriverEnd, InFlight } from '../driver.ts'
-import type { Pace } from './pace.ts'
+import type { EarlyEnd } from '../result/resharding-shape.ts'
+import type { PauseWatch } from './pause-watch.ts'
 import type { RunClock } from './run-clock.ts'
 
 /**
@@ -39,6 +40,9 @@ export interface LoadProgress {
   readonly latenessP99Ms: number | null
   /** The generator, not the testnet, limits the run so far. */
   readonly isLimited: boolean
+  /** A resharding keeps the testnet from taking transactions; arrivals wait. */
+  readonly isPaused: boolean
+  /** Of the network that the run sends to now. */
   readonly heights: readonly number[]
 }
 
@@ -47,7 +51,8 @@ export interface SendLoopParts {
   readonly driver: Driver
   readonly clock: RunClock
   readonly tally: Tally
-  /** Longest wait for final statuses after the last send. */
+  readonly pace: PauseWatch
+  /** Longest wait for final statuses after the last send, pauses apart. */
   readonly drainMsMax: number
   readonly onProgress: (progress: LoadProgress) => void
   readonly signal: AbortSignal
@@ -60,7 +65,11 @@ export interface LoadRunEnd {
   /** When the sending stopped. */
   readonly stoppedMs: number
   readonly interrupted: boolean
+  /** Absent unless a resharding ended the run. */
+  readonly earlyEnd?: EarlyEnd | undefined
+  /** Of the first network. */
   readonly heightsFirst: readonly number[]
+  /** Of the last network. */
   readonly heightsLast: readonly number[]
   readonly connectionsLost: number
   readonly contradictions: number
@@ -82,18 +91,27 @@ export class SendLoop {
   }
 
   /** Starts the clock and runs once. `onStopped` is called when the sending has ended. */
-  async run(pace: Pace, onStopped: () => void): Promise<LoadRunEnd & DriverEnd> {
-    const { driver, clock, tally, signal, drainMsMax } = this.#parts
+  async run(
+    isOverBudget: (nowMs: number) => boolean,
+    onStopped: () => void,
+  ): Promise<LoadRunEnd & DriverEnd> {
+    const { driver, clock, tally, pace, signal, drainMsMax } = this.#parts
     const startedAt = new Date()
     clock.start()
-    await this.#loop(() => !driver.send(pace) || pace.isOver(clock.nowMs()) || signal.aborted)
+    const isOver = (nowMs: number) => pace.isOver(nowMs) || isOverBudget(nowMs) || signal.aborted
+    await this.#loop(() => !driver.send(pace) || isOver(clock.nowMs()))
     const stoppedMs = clock.nowMs()
     onStopped()
-    for (const scheduledMs of pace.stop(stoppedMs)) tally.onScheduled(scheduledMs)
+    for (const scheduledMs of pace.stop(stoppedMs)) tally.onUnsent(scheduledMs)
     tally.endWindow(stoppedMs)
     const interrupted = signal.aborted
-    const drainMs = interrupted ? Math.min(drainMsMax, INTERRUPTED_DRAIN_MS) : drainMsMax
-    await this.#loop(() => driver.drain() || clock.nowMs() - stoppedMs > drainMs)
+    const pausedMs = pace.pausedMs(stoppedMs)
+    const isWaitOver = (nowMs: number): boolean => {
+      const isCut = interrupted || pace.earlyEnd !== null || (signal.aborted && pace.isPaused)
+      if (isCut) return nowMs - stoppedMs > Math.min(drainMsMax, INTERRUPTED_DRAIN_MS)
+      return nowMs - stoppedMs - (pace.pausedMs(nowMs) - pausedMs) > drainMsMax
+    }
+    await this.#loop(() => driver.drain() || isWaitOver(clock.nowMs()))
     const elapsedMs = clock.nowMs()
     return {
       ...driver.end(),
@@ -101,6 +119,7 @@ export class SendLoop {
       elapsedMs,
       stoppedMs,
       interrupted,
+      earlyEnd: pace.earlyEnd ?? undefined,
       heightsLast: driver.heights(),
       clockJumps: this.#clockWatch.jumps,
     }
@@ -123,10 +142,11 @@ export class SendLoop {
   }
 
   #sweep(): void {
-    const { driver, clock, tally, onProgress } = this.#parts
+    const { driver, clock, tally, pace, onProgress } = this.#parts
     const now = clock.nowMs()
     this.#clockWatch.observe(now, Date.now())
     driver.sweep()
+    pace.check(now, () => driver.waitsFor?.() ?? 'the cause is unknown')
     const heights = driver.heights()
     const inFlight = driver.inFlight()
     tally.series.gauge(now, inFlight.count, heights)
@@ -136,7 +156,7 @@ export class SendLoop {
   }
 
   #progress(now: number, inFlight: InFlight, heights: readonly number[]): LoadProgress {
-    const { tally } = this.#parts
+    const { tally, pace } = this.#parts
     this.#recent.push({ atMs: now, committed: tally.committed })
     const oldestOf = () => must(this.#recent[0], 'the newest count is kept')
     while (now - oldestOf().atMs > 2_000) this.#recent.shift()
@@ -144,7 +164,7 @@ export class SendLoop {
     const spanMs = now - oldest.atMs
     return {
       elapsedMs: now,
-      scheduled: tally.scheduled,
+      scheduled: tally.scheduled + pace.waiting,
       sent: tally.sent,
       committed: tally.committed,
       committedPerSecond: spanMs > 0 ? ((tally.committed - oldest.committed) * 1_000) / spanMs : 0,
@@ -158,6 +178,7 @@ export class SendLoop {
       p99Ms: tally.latency.percentileMs(99),
       latenessP99Ms: tally.lateness.percentileMs(99),
       isLimited: generatorReasons(tally).length > 0,
+      isPaused: pace.isPaused,
       heights,
     }
   }

@@ -60,6 +60,11 @@ export const loadCatalogue = {
     name: 'shardnet_load_limited',
     help: '1 while the generator, not the testnet, is what limits the run: such a run gets no verdict.',
   },
+  paused: {
+    kind: 'gauge',
+    name: 'shardnet_load_paused',
+    help: '1 while a resharding keeps the testnet from taking transactions, and arrivals wait.',
+  },
   verdict: {
     kind: 'gauge',
     name: 'shardnet_load_verdict',

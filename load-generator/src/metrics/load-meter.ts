@@ -61,12 +61,14 @@ export class LoadMeter {
     handles.latency.set((progress.p50Ms ?? 0) / 1_000, { quantile: '0.5' })
     handles.latency.set((progress.p99Ms ?? 0) / 1_000, { quantile: '0.99' })
     handles.lateness.set((progress.latenessP99Ms ?? 0) / 1_000)
+    handles.paused.set(progress.isPaused ? 1 : 0)
     handles.limited.set(progress.isLimited ? 1 : 0)
   }
 
   onVerdict({ kind }: Verdict): void {
     const { handles } = this.#metrics
     handles.running.set(0)
+    handles.paused.set(0)
     for (const verdict of loadCatalogue.verdict.labels.verdict)
       handles.verdict.set(verdict === kind ? 1 : 0, { verdict })
   }

@@ -13,6 +13,7 @@ import {
   REPORT_MS_MAX,
   START_AHEAD_MS,
 } from './rendezvous.ts'
+import { bodyOf, parsedJson } from './request-body.ts'
 import { Barrier } from './barrier.ts'
 
 const REPORT_BYTES_MAX = 32 * 2 ** 20
@@ -88,7 +89,7 @@ export class Coordinator implements Rendezvous {
   }
 
   async #take(request: IncomingMessage, response: ServerResponse, index: number): Promise<void> {
-    const body = await bodyOf(request)
+    const body = await bodyOf(request, REPORT_BYTES_MAX)
     const text = body === null ? null : await inflated(body)
     const parsed = text === null ? null : PartReport.safeParse(parsedJson(text))
     if (parsed?.success !== true) return say(response, 400, 'a report that cannot be read')
@@ -126,31 +127,12 @@ function say(response: ServerResponse, status: number, text: string): void {
   response.end(text)
 }
 
-async function bodyOf(request: IncomingMessage): Promise<Buffer | null> {
-  const chunks: Buffer[] = []
-  let length = 0
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    length += chunk.length
-    if (length > REPORT_BYTES_MAX) return null
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks)
-}
-
 async function inflated(body: Buffer): Promise<string | null> {
   try {
     const bytes = await promisify(gunzip)(body, { maxOutputLength: REPORT_TEXT_BYTES_MAX })
     return bytes.toString('utf8')
   } catch {
     // Whatever it is, it is no report.
-    return null
-  }
-}
-
-function parsedJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
     return null
   }
 }

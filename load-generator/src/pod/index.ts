@@ -9,3 +9,4 @@ export {
   TRACE_FOLDER,
 } from './load-pod.ts'
 export { resultLines, resultOfLog } from './result-lines.ts'
+export { Successors, SUCCESSORS_PATH } from './successors.ts'

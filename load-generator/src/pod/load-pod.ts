@@ -5,7 +5,7 @@ import { SearchSpec } from '../search/search-spec.ts'
 import { GENERATORS_MAX } from '../workload/share.ts'
 import { WorkloadSpec } from '../workload/workload.ts'
 
-/** The port of a load generator pod's `GET /started`, and of the rendezvous with the other pods. */
+/** The port of a load generator pod's `GET /started`, of its successors and of its rendezvous. */
 export const LOAD_PORT = 8_080
 /** The port of a load generator pod's `GET /metrics`. */
 export const LOAD_METRICS_PORT = 9_100

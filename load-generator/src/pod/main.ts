@@ -62,7 +62,7 @@ async function main(): Promise<void> {
   const { run, coordinator } = pod
   const first =
     share.of > 1 && share.index === 0 ? new Coordinator({ run, of: share.of, signal }) : null
-  const server = new PodServer(first)
+  const server = new PodServer(run, first)
   await server.listen(LOAD_PORT)
   const meter = new LoadMeter()
   await meter.start(LOAD_METRICS_PORT)
@@ -71,6 +71,7 @@ async function main(): Promise<void> {
   await rendezvous.present()
   const options: LoadOptions = {
     ...(await loadOf(pod)),
+    findSuccessor: server.findSuccessor,
     signal,
     onProgress: (progress) => {
       meter.onProgress(progress)

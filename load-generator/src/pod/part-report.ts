@@ -4,6 +4,7 @@ import { adherenceOf, worstAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { Measurement } from '../engine/measure.ts'
 import type { LoadResult } from '../result/result.ts'
+import { EarlyEnd } from '../result/resharding-shape.ts'
 import { Tally } from '../counting/tally.ts'
 import { TallyShape } from './tally-shape.ts'
 
@@ -21,6 +22,7 @@ export const PartReport = z.strictObject({
     elapsedMs: finite,
     stoppedMs: finite,
     interrupted: z.boolean(),
+    earlyEnd: EarlyEnd.optional(),
     heightsFirst: perShard,
     heightsLast: perShard,
     connectionsLost: count,
@@ -61,9 +63,17 @@ export function resultOfParts(
     return tally
   })
   const adherence = worstAdherence([first.tally, ...tallies].map(adherenceOf))
+  // A generator that had nothing left to send did not follow the last resharding.
+  const stages = Math.max(...[first.tally, ...tallies].map((tally) => tally.stages.length))
+  const furthest = others.find(({ tally }) => tally.stages.length === stages)
+  const { heightsLast } = first.tally.stages.length === stages ? first.end : (furthest ?? first).end
   for (const { tally } of others) first.tally.add(tally)
   const substitutions = others.reduce((sum, each) => sum + each.substitutions, first.substitutions)
-  const end = others.reduce((all, each) => togetherOf(all, each.end), first.end)
+  const end = others.reduce<LoadRunEnd>(
+    (all, { tally, end: theirs }) =>
+      togetherOf(all, tally.stages.length === stages ? theirs : { ...theirs, heightsLast: [] }),
+    { ...first.end, heightsLast },
+  )
   return assembleResult(request, first.tally, end, { ...first, substitutions, adherence })
 }
 
@@ -79,6 +89,7 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     elapsedMs: Math.max(one.elapsedMs, other.elapsedMs),
     stoppedMs: Math.max(one.stoppedMs, other.stoppedMs),
     interrupted: one.interrupted || other.interrupted,
+    earlyEnd: one.earlyEnd ?? other.earlyEnd,
     heightsFirst: each(Math.min, one.heightsFirst, other.heightsFirst),
     heightsLast: each(Math.max, one.heightsLast, other.heightsLast),
     connectionsLost: one.connectionsLost + other.connectionsLost,

@@ -1,5 +1,5 @@
 import type { RunRequest } from '../result/assemble.ts'
-import { DRAIN_MS_MAX, type Measurement } from '../engine/measure.ts'
+import { DRAIN_MS_MAX, PAUSE_MS_MAX, type Measurement } from '../engine/measure.ts'
 import type { LoadResult } from '../result/result.ts'
 import { resultOfParts } from './part-report.ts'
 
@@ -27,10 +27,10 @@ export const PRESENT_MS_MAX = 300_000
 /** Longest wait for all to be ready after that: they sign meanwhile. */
 export const READY_MS_MAX = 180_000
 /**
- * Longest wait for the parts of the others after one's own end: they may wait for final statuses so
- * much longer.
+ * Longest wait for the parts of the others after one's own end: they may wait for the end of a
+ * pause and for final statuses so much longer.
  */
-export const REPORT_MS_MAX = DRAIN_MS_MAX + 30_000
+export const REPORT_MS_MAX = PAUSE_MS_MAX + DRAIN_MS_MAX + 30_000
 /**
  * The same for a generator that was stopped: together with waiting for the final statuses before
  * it, less than the half minute that a pod has.

@@ -1,12 +1,14 @@
 import { z } from 'zod'
 import { STEPS_PER_SLICE } from '../counting/slices.ts'
-import { codeCounters, counters, shardCounters, type TallyRecord } from '../counting/tally.ts'
+import { shardCounters } from '../counting/stage-tally.ts'
+import { codeCounters, counters, type TallyRecord } from '../counting/tally.ts'
 
 const SHARDS_MAX = 4_096
 const ROWS_MAX = 3_600
 const SLICES_MAX = 128
 const BINS_MAX = 320
 const CODES_MAX = 64
+const PAUSES_MAX = 10_000
 const ENCODED_CHARACTERS_MAX = 1_000_000
 
 const count = z.number().min(0)
@@ -18,6 +20,38 @@ const Histogram = z.strictObject({
 })
 const steps = z.array(count).length(STEPS_PER_SLICE)
 
+const Stage = z.strictObject({
+  successor: z
+    .strictObject({
+      networkId: z.string().length(64),
+      shards: z.int().min(1).max(SHARDS_MAX),
+      validatorsPerShard: z.int().min(1),
+    })
+    .nullable(),
+  fromMs: count,
+  heightsLast: z.array(count).max(SHARDS_MAX).nullable(),
+  byShard: z.record(z.enum(shardCounters), z.array(count).max(SHARDS_MAX)),
+  slices: z.strictObject({
+    sliceMs: z.number().min(1),
+    slices: z
+      .array(z.strictObject({ offered: steps, committed: steps, ended: steps, latency: Histogram }))
+      .max(SLICES_MAX),
+  }),
+})
+
+const Pause = z.strictObject({
+  stage: z.int().min(0),
+  fromMs: count,
+  stoppedMs: count,
+  drainedMs: count.nullable(),
+  resumedMs: count.nullable(),
+  firstCommitsMs: z.array(count.nullable()).max(SHARDS_MAX),
+  waited: count,
+  latencyMaxMs: count,
+  expired: count,
+  dealsTimedOut: count,
+})
+
 /** A tally that another process sent: bounded in everything. */
 export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
   window: z.strictObject({ fromMs: count, toMs: count }),
@@ -28,7 +62,6 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
       .record(z.string().max(64), count)
       .refine((codes) => Object.keys(codes).length <= CODES_MAX, `at most ${CODES_MAX} codes`),
   ),
-  byShard: z.record(z.enum(shardCounters), z.array(count).max(SHARDS_MAX)),
   latency: Histogram,
   lateness: Histogram,
   series: z.strictObject({
@@ -47,10 +80,9 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
       )
       .max(ROWS_MAX),
   }),
-  slices: z.strictObject({
-    sliceMs: z.number().min(1),
-    slices: z
-      .array(z.strictObject({ offered: steps, committed: steps, ended: steps, latency: Histogram }))
-      .max(SLICES_MAX),
-  }),
+  stages: z
+    .array(Stage)
+    .min(1)
+    .max(PAUSES_MAX + 1),
+  pauses: z.array(Pause).max(PAUSES_MAX),
 })

@@ -46,11 +46,12 @@ export function transactionsSection({ counts, admission: api }: LoadResult): Mar
 }
 
 /** Shards side by side; bars compare what each committed. */
-export function shardsSection({ shards, elapsedMs }: LoadResult): Markup {
+export function shardsSection({ shards, elapsedMs, resharding }: LoadResult): Markup {
+  const { fromMs = 0, toMs = elapsedMs } = resharding?.stages[resharding.mainStage] ?? {}
   const most = Math.max(1, ...shards.map(({ committed }) => committed))
   const rows = shards.map((shard) => {
     const blocks = shard.heightLast - shard.heightFirst
-    const perSecond = elapsedMs > 0 ? (blocks * 1_000) / elapsedMs : 0
+    const perSecond = toMs > fromMs ? (blocks * 1_000) / (toMs - fromMs) : 0
     return [
       `Shard ${shard.shard}`,
       bar(shard.committed / most),
@@ -111,6 +112,7 @@ function signedTime(ms: number): string {
 const MARK_WORDS: Readonly<Record<LoadResult['marks'][number]['kind'], string>> = {
   fault: 'Fault',
   restart: 'Restart',
+  pause: 'Pause',
   epoch: 'Epoch',
   connection: 'Connection',
   phase: 'Phase',

@@ -1,6 +1,8 @@
+import type { Stage } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import { countText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
+import { mainStageText } from './resharding-section.ts'
 import { figureTable, section } from './tables.ts'
 
 /**
@@ -25,6 +27,30 @@ export function plotsSection(result: LoadResult): Markup {
     heightsPlot(result),
   ]
   return markup`${plots.map(plotSection)}`
+}
+
+type PlottedStage = Pick<Stage, 'window' | 'shards' | 'offeredPerSecond' | 'committedPerSecond'>
+
+/** A run that met no resharding is one stage. */
+export function stagesOf(result: LoadResult): readonly PlottedStage[] {
+  return result.resharding?.stages ?? [result]
+}
+
+/** The shards of the largest network of a run. */
+export function shardNumbersOf(result: LoadResult): readonly number[] {
+  const length = Math.max(...stagesOf(result).map(({ shards }) => shards.length))
+  return Array.from({ length }, (_, shard) => shard)
+}
+
+/** One text for each stage, which is named if there are several. */
+function byStage(result: LoadResult, textOf: (stage: PlottedStage) => string): string {
+  const texts = stagesOf(result).map(textOf)
+  return texts.map((text, i) => (texts.length === 1 ? text : `Stage ${i + 1}: ${text}`)).join('. ')
+}
+
+function ofMainStage(result: LoadResult, sentence: string): string {
+  const stage = mainStageText(result)
+  return stage === '' ? sentence : `Of ${stage}: ${sentence}`
 }
 
 /** The place of a plot, with how it is used with the keyboard. */
@@ -53,18 +79,19 @@ function plotSection(plot: Plot): Markup {
   )
 }
 
-function throughputPlot({
-  series,
-  committedPerSecond,
-  offeredPerSecond,
-  window,
-}: LoadResult): Plot {
+function throughputPlot(result: LoadResult): Plot {
+  const { series } = result
+  const rates = byStage(
+    result,
+    ({ committedPerSecond, offeredPerSecond, window }) =>
+      `${rateText(committedPerSecond)} committed of ${rateText(offeredPerSecond)} offered per second in the measured window, ${timeText(window.fromMs)} to ${timeText(window.toMs)}`,
+  )
   const seconds = series.intervalMs / 1_000
   const per = (counts: readonly number[], i: number): string => rateText((counts[i] ?? 0) / seconds)
   return {
     id: 'throughput',
     title: 'Throughput',
-    sentence: `${rateText(committedPerSecond)} committed of ${rateText(offeredPerSecond)} offered per second in the measured window, ${timeText(window.fromMs)} to ${timeText(window.toMs)}; what is shaded does not count.`,
+    sentence: `${rates}; what is shaded does not count.`,
     heads: ['Time', 'Offered/s', 'Sent/s', 'Committed/s', 'Failed/s'],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
@@ -78,15 +105,19 @@ function throughputPlot({
 
 const NOTHING_COMMITTED = 'Nothing was committed in the measured window.'
 
-function latencyPlot({ series, latency }: LoadResult): Plot {
-  const { summary } = latency
+function latencyPlot(result: LoadResult): Plot {
+  const { series } = result
+  const { summary } = result.latency
   return {
     id: 'latency',
     title: 'Latency over time',
     sentence:
       summary === null
         ? NOTHING_COMMITTED
-        : `Half of the transactions took up to ${timeText(summary.p50Ms)}, 99 % up to ${timeText(summary.p99Ms)}; by the second they were scheduled in.`,
+        : ofMainStage(
+            result,
+            `Half of the transactions took up to ${timeText(summary.p50Ms)}, 99 % up to ${timeText(summary.p99Ms)}; by the second they were scheduled in.`,
+          ),
     heads: ['Time', 'Median', '99th percentile'],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
@@ -96,7 +127,8 @@ function latencyPlot({ series, latency }: LoadResult): Plot {
   }
 }
 
-function distributionPlot({ latency }: LoadResult): Plot {
+function distributionPlot(result: LoadResult): Plot {
+  const { latency } = result
   const { summary } = latency
   return {
     id: 'distribution',
@@ -104,7 +136,10 @@ function distributionPlot({ latency }: LoadResult): Plot {
     sentence:
       summary === null
         ? NOTHING_COMMITTED
-        : `${countText(summary.count)} transactions; mean ${timeText(summary.meanMs)}, 99.9th percentile ${timeText(summary.p999Ms)}, longest ${timeText(summary.maxMs)}.`,
+        : ofMainStage(
+            result,
+            `${countText(summary.count)} transactions; mean ${timeText(summary.meanMs)}, 99.9th percentile ${timeText(summary.p999Ms)}, longest ${timeText(summary.maxMs)}.`,
+          ),
     heads: ['From', 'To', 'Transactions'],
     rows: latency.bins.map((bin) => [
       timeText(bin.fromMs),
@@ -128,18 +163,26 @@ function backlogPlot({ series }: LoadResult): Plot {
   }
 }
 
-function heightsPlot({ series, shards }: LoadResult): Plot {
-  const blocks = shards.map(
-    (shard) => `shard ${shard.shard}: ${countText(shard.heightLast - shard.heightFirst)}`,
+function heightsPlot(result: LoadResult): Plot {
+  const { series } = result
+  const shards = shardNumbersOf(result)
+  const blocks = byStage(result, (stage) =>
+    stage.shards
+      .map((shard) => `shard ${shard.shard}: ${countText(shard.heightLast - shard.heightFirst)}`)
+      .join(', '),
   )
   return {
     id: 'heights',
     title: 'Heights',
-    sentence: `Blocks that f + 1 validators reported. ${blocks.join(', ')}.`,
-    heads: ['Time', ...shards.map((shard) => `Shard ${shard.shard}`)],
+    sentence: `Blocks that f + 1 validators reported. ${blocks}.`,
+    heads: ['Time', ...shards.map((shard) => `Shard ${shard}`)],
     rows: series.timeMs.map((timeMs, i) => [
       timeText(timeMs),
-      ...shards.map((_, shard) => countText(series.heights[i]?.[shard] ?? 0)),
+      ...shards.map((shard) => heightText(series.heights[i]?.[shard])),
     ]),
   }
+}
+
+function heightText(height: number | undefined): string {
+  return height === undefined ? '–' : countText(height)
 }

@@ -2,7 +2,7 @@
 // Runs in the page of a report, after uPlot. Reads the numbers that the page carries; asks nobody for anything.
 ;(() => {
   const data = JSON.parse(document.getElementById('result').textContent)
-  const { series, window: measured, marks, shards, bins, summary, knee, trials } = data
+  const { series, windows, marks, shards, bins, summary, knee, trials } = data
   const HEIGHT = 280
   const seconds = series.timeMs.map((ms) => ms / 1000)
   const perSecond = (counts) => counts.map((count) => (count * 1000) / series.intervalMs)
@@ -41,8 +41,20 @@
     ]
   }
 
-  const MARK_COLORS = { fault: 'bad', restart: 'orange', epoch: 'good', clock: 'open' }
-  const MARK_NAMES = { fault: 'Fault', restart: 'Restart', epoch: 'Epoch', clock: 'Clock' }
+  const MARK_COLORS = {
+    fault: 'bad',
+    restart: 'orange',
+    epoch: 'good',
+    clock: 'open',
+    pause: 'open',
+  }
+  const MARK_NAMES = {
+    fault: 'Fault',
+    restart: 'Restart',
+    epoch: 'Epoch',
+    clock: 'Clock',
+    pause: 'Pause',
+  }
 
   /** Shades what the figures leave out, and draws what happened: a band while it lasted, else a line. */
   function drawTime(plot) {
@@ -51,8 +63,12 @@
     const x = (ms) => Math.min(right, Math.max(bbox.left, plot.valToPos(ms / 1000, 'x', true)))
     ctx.save()
     ctx.fillStyle = color('shade')
-    ctx.fillRect(bbox.left, bbox.top, x(measured.fromMs) - bbox.left, bbox.height)
-    ctx.fillRect(x(measured.toMs), bbox.top, right - x(measured.toMs), bbox.height)
+    let from = bbox.left
+    for (const { fromMs, toMs } of windows) {
+      ctx.fillRect(from, bbox.top, x(fromMs) - from, bbox.height)
+      from = x(toMs)
+    }
+    ctx.fillRect(from, bbox.top, right - from, bbox.height)
     for (const mark of marks) {
       const at = x(mark.atMs)
       const stroke = color(MARK_COLORS[mark.kind] ?? 'grey')

@@ -14,7 +14,8 @@ import {
 } from './detail-sections.ts'
 import { jsonForScript, markup, trusted, type Markup } from './markup.ts'
 import { assetOf, pageOf } from './page.ts'
-import { plotsSection } from './plot-sections.ts'
+import { plotsSection, shardNumbersOf, stagesOf } from './plot-sections.ts'
+import { mainStageText, reshardingSection } from './resharding-section.ts'
 import { searchSection } from './search-section.ts'
 import { steadySection } from './steady-section.ts'
 import { scenarioSection } from './scenario-section.ts'
@@ -38,24 +39,33 @@ ${sections}
 
 /** In the order of the questions that a sceptic asks. Those that have nothing to say are empty. */
 function sectionsOf(result: LoadResult): readonly Markup[] {
+  const ofStage = (part: Markup): Markup => withStageNote(part, mainStageText(result))
   return [
+    reshardingSection(result),
     criteriaSection(result),
     scenarioSection(result),
     searchSection(result),
     plotsSection(result),
     marksSection(result),
-    steadySection(result),
-    countingSection(result),
-    bottleneckSection(result),
-    shardsSection(result),
+    ofStage(steadySection(result)),
+    ofStage(countingSection(result)),
+    ofStage(bottleneckSection(result)),
+    ofStage(shardsSection(result)),
     transactionsSection(result),
     safetySection(result),
     generatorSection(result),
     costSection(result),
     commandSection(result),
-    configurationSection(result),
+    ofStage(configurationSection(result)),
     methodSection(),
   ].filter(({ text }) => text !== '')
+}
+
+/** Says under a section's heading that it is about one stage of several. */
+function withStageNote(part: Markup, stage: string): Markup {
+  if (stage === '') return part
+  const note = markup`</h2><p class="quiet">Of ${stage}.</p>`
+  return trusted(part.text.replace('</h2>', () => note.text))
 }
 
 /** Links to the sections, made of their headings: the two cannot part. */
@@ -70,13 +80,14 @@ function contents(sections: readonly Markup[]): Markup {
   return markup`<nav aria-label="Contents"><ul>${links}</ul></nav>`
 }
 
-function plottedPartOf({ series, latency, window, marks, shards, search }: LoadResult): unknown {
+function plottedPartOf(result: LoadResult): unknown {
+  const { series, latency, marks, search } = result
   const trials = (search?.trials ?? []).toSorted((a, b) => a.rate - b.rate)
   return {
     series,
-    window,
+    windows: stagesOf(result).map(({ window }) => window),
     marks: marks.toSorted((a, b) => a.atMs - b.atMs),
-    shards: shards.map((shard) => shard.shard),
+    shards: shardNumbersOf(result),
     bins: latency.bins,
     summary: latency.summary,
     knee: search?.knee ?? null,

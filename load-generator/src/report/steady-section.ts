@@ -5,7 +5,8 @@ import { figureTable, pairTable, section, type Row } from './tables.ts'
 
 type SteadyState = LoadResult['steadyState']
 
-const WORDS: Readonly<Record<SteadyState['kind'], string>> = {
+/** The answer of the steady-state test, for people. */
+export const STEADY_WORDS: Readonly<Record<SteadyState['kind'], string>> = {
   steady: 'Steady',
   notSteady: 'Not steady',
   unknown: 'Cannot tell',
@@ -21,7 +22,7 @@ export function steadySection({ steadyState }: LoadResult): Markup {
   return section(
     'steady-state',
     'Steady state',
-    markup`<p><strong>${WORDS[steadyState.kind]}.</strong> ${steadyState.method}</p>
+    markup`<p><strong>${STEADY_WORDS[steadyState.kind]}.</strong> ${steadyState.method}</p>
       ${list}
       <div class="columns">
         ${pairTable('Tests of the steady state', testRows(steadyState))}
@@ -34,7 +35,7 @@ export function steadySection({ steadyState }: LoadResult): Markup {
 function testRows(steady: SteadyState): readonly Row[] {
   const by = { test: 'found by the test', request: 'as asked for' } as const
   return [
-    ['Warm-up', `${timeText(steady.warmUpMs)}, ${by[steady.warmUpChosenBy]}`],
+    ['Warm-up', `until ${timeText(steady.warmUpMs)}, ${by[steady.warmUpChosenBy]}`],
     [
       'Observations after it',
       `${countText(steady.observations)} of ${timeText(steady.stepMs)} each`,
@@ -42,7 +43,7 @@ function testRows(steady: SteadyState): readonly Row[] {
     ['Trend of the committed rate', trendText(steady.rateTrend)],
     ['Trend of the backlog', trendText(steady.backlogTrend)],
     ...(steady.isDisturbed
-      ? [['Disturbed', 'a fault or restart lies in the window'] satisfies Row]
+      ? [['Disturbed', 'a fault, a restart or a pause lies in the window'] satisfies Row]
       : []),
   ]
 }

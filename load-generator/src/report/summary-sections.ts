@@ -1,3 +1,5 @@
+import type { Resharding } from '../result/resharding-shape.ts'
+import { layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { CriterionOutcome } from '../result/verdict-shape.ts'
 import {
@@ -48,31 +50,24 @@ export function verdictSection(result: LoadResult): Markup {
   </header>`
 }
 
-function subtitleOf({ configuration, startedAt, elapsedMs, interrupted }: LoadResult): string {
+function subtitleOf(result: LoadResult): string {
+  const { configuration, resharding, startedAt, elapsedMs, interrupted } = result
   const { shards, validatorsPerShard } = configuration
-  const size = `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`
+  const size =
+    resharding?.stages.map(layoutText).join(' → ') ??
+    `${shards} ${shards === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`
   return `${size} · ${momentText(startedAt)} · ${timeText(elapsedMs)}${interrupted ? ', interrupted' : ''}`
 }
 
 /** The figures that a run is remembered by, with how sure they are. */
 export function figuresSection(result: LoadResult): Markup {
-  const { counts, latency, steadyState, cost } = result
+  const { counts, resharding, cost } = result
   const share = counts.committed > 0 ? counts.committedCrossShard / counts.committed : 0
-  const { committedPerSecond: interval } = steadyState
-  const within = interval === null ? '' : `, ${intervalText(interval, rateText)}`
   const perMillion = cost?.actual?.perMillionCommitted ?? cost?.estimate?.perMillionCommitted
   const figures = [
-    figure(
-      'Committed per second',
-      rateText(result.committedPerSecond),
-      `of ${rateText(result.offeredPerSecond)} offered${within}`,
-    ),
-    figure('Latency, median', timeText(latency.summary?.p50Ms ?? null), 'scheduled to committed'),
-    figure(
-      'Latency, 99th percentile',
-      timeText(latency.summary?.p99Ms ?? null),
-      `longest ${timeText(latency.summary?.maxMs ?? null)}`,
-    ),
+    ...(resharding !== null && resharding.stages.length > 1
+      ? stageFigures(resharding)
+      : windowFigures(result)),
     figure('Committed', countText(counts.committed), `${percentText(share)} cross-shard`),
     figure(
       'Lost',
@@ -84,6 +79,44 @@ export function figuresSection(result: LoadResult): Markup {
       : [figure('Per million committed', dollarText(perMillion), `prices of ${cost?.pricesAsOf}`)]),
   ]
   return markup`<section aria-label="Key figures"><dl class="figures">${figures}</dl></section>`
+}
+
+function windowFigures(result: LoadResult): readonly Markup[] {
+  const { latency, steadyState } = result
+  const { committedPerSecond: interval } = steadyState
+  const within = interval === null ? '' : `, ${intervalText(interval, rateText)}`
+  return [
+    figure(
+      'Committed per second',
+      rateText(result.committedPerSecond),
+      `of ${rateText(result.offeredPerSecond)} offered${within}`,
+    ),
+    figure('Latency, median', timeText(latency.summary?.p50Ms ?? null), 'scheduled to committed'),
+    figure(
+      'Latency, 99th percentile',
+      timeText(latency.summary?.p99Ms ?? null),
+      `longest ${timeText(latency.summary?.maxMs ?? null)}`,
+    ),
+  ]
+}
+
+/** No figure is an average over networks: each stage has its own. */
+function stageFigures({ stages, pauses }: Resharding): readonly Markup[] {
+  const lengthsMs = pauses.map(({ fromMs, untilMs }) => untilMs - fromMs)
+  return [
+    ...stages.map(({ shards, window, committedPerSecond, latency }, index) =>
+      figure(
+        `Stage ${index + 1}: ${shards.length} ${shards.length === 1 ? 'shard' : 'shards'}`,
+        window.toMs > window.fromMs ? `${rateText(committedPerSecond)}/s` : '–',
+        `median ${timeText(latency?.p50Ms ?? null)}, p99 ${timeText(latency?.p99Ms ?? null)}`,
+      ),
+    ),
+    figure(
+      pauses.length === 1 ? 'Pause' : `Longest of ${pauses.length} pauses`,
+      timeText(Math.max(...lengthsMs)),
+      'last commit to first commit',
+    ),
+  ]
 }
 
 function figure(name: string, value: string, note: string): Markup {

@@ -9,10 +9,15 @@ import { scrape } from './scrape.ts'
 const SAMPLE_MAX = 64
 const ANSWER_MS = 3_000
 const READINGS_MAX = 720
+/** A successor's validators are left alone for so long: their first commits end the pause. */
+const AFTER_PAUSE_MS = 1_000
 
 /** Reads the validators' metrics now and then while a run goes on. */
 export class MetricsWatch {
-  readonly #targets: readonly Target[]
+  #targets: readonly Target[]
+  #stage = 0
+  #everyMs = 0
+  #isSuspended = false
   readonly #elapsedMs: () => number
   readonly #readings: Reading[] = []
   readonly #abort = new AbortController()
@@ -37,13 +42,32 @@ export class MetricsWatch {
 
   /** Reads now and then every so often. */
   start(everyMs: number): void {
+    this.#everyMs = everyMs
     this.read()
     this.#timer = setInterval(() => this.read(), everyMs)
   }
 
+  /** A pause begins: one reading ends the window, and none follows while validators come and go. */
+  suspend(): void {
+    clearInterval(this.#timer)
+    this.read()
+    this.#isSuspended = true
+  }
+
+  /** Goes on, with the validators of the next stage if there is one. */
+  resume(targets: readonly Target[] | null): void {
+    this.#isSuspended = false
+    this.#timer = setTimeout(() => this.start(this.#everyMs), AFTER_PAUSE_MS)
+    if (targets === null) return
+    this.#targets = sampleOf(targets)
+    this.#stage += 1
+  }
+
   /** One reading more, unless the one before is still under way. */
   read(): void {
-    this.#turn = this.#turn.then(() => this.#readAll())
+    if (this.#isSuspended) return
+    const [targets, stage] = [this.#targets, this.#stage]
+    this.#turn = this.#turn.then(() => this.#readAll(targets, stage))
   }
 
   /** Takes a last reading and ends. */
@@ -60,14 +84,14 @@ export class MetricsWatch {
     this.#abort.abort()
   }
 
-  async #readAll(): Promise<void> {
+  async #readAll(targets: readonly Target[], stage: number): Promise<void> {
     if (this.#abort.signal.aborted || this.#readings.length >= READINGS_MAX) return
     const atMs = this.#elapsedMs()
     const { user, system } = process.cpuUsage()
     const machineCpuSeconds = this.#isOneMachine ? busySecondsOfMachine() : null
-    const validators = await Promise.all(this.#targets.map((target) => this.#readOne(target)))
+    const validators = await Promise.all(targets.map((target) => this.#readOne(target)))
     const generatorCpuSeconds = (user + system) / 1e6
-    this.#readings.push({ atMs, validators, generatorCpuSeconds, machineCpuSeconds })
+    this.#readings.push({ atMs, stage, validators, generatorCpuSeconds, machineCpuSeconds })
   }
 
   /** A validator that does not answer is part of what is measured, and no error. */

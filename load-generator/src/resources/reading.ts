@@ -38,11 +38,18 @@ export interface ValidatorReading {
 /** All validators that were asked at one moment of a run. */
 export interface Reading {
   readonly atMs: number
+  /** Whose validators they are; those of the first stage, if not said. */
+  readonly stage?: number
   /** In the order in which they are asked; null where none answered. */
   readonly validators: readonly (ValidatorReading | null)[]
   readonly generatorCpuSeconds: number
   /** Of the whole machine, where generator and validators share one. */
   readonly machineCpuSeconds: number | null
+}
+
+/** The readings of one network's validators. */
+export function readingsOfStage(readings: readonly Reading[], index: number): readonly Reading[] {
+  return readings.filter(({ stage = 0 }) => stage === index)
 }
 
 /** The totals that resources are counted from. Names come from the validators' own catalogue. */

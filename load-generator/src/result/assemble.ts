@@ -1,28 +1,21 @@
 import type { z } from 'zod'
+import { must } from '@shardnet/protocol/primitives'
 import { style2018Of } from '../analysis/block-count.ts'
-import { bottleneckOf } from '../analysis/bottleneck.ts'
 import { countingOf } from '../analysis/counting.ts'
-import { epochMarksOf } from '../analysis/epoch-marks.ts'
-import { resourcesOf } from '../analysis/resource-use.ts'
-import type { SliceColumns } from '../counting/slices.ts'
-import { mergedLatency, steadyStateOf } from '../analysis/steady-state.ts'
 import type { Arrivals, Phase } from '../workload/arrivals.ts'
 import type { Criteria } from './criteria.ts'
-import {
-  adherenceOf,
-  LATENESS_P99_MAX_MS,
-  type ScheduleAdherence,
-  UNSENT_SHARE_MAX,
-} from '../analysis/generator-limit.ts'
-import type { LatencyHistogram } from '../counting/latency-histogram.ts'
+import { adherenceOf, type ScheduleAdherence } from '../analysis/generator-limit.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { NetworkFacts } from '../network.ts'
 import type { Reading } from '../resources/reading.ts'
 import { RESULT_FORMAT, type LoadResult, type SafetyCheck } from './result.ts'
 import type { ResultFact } from './shapes.ts'
-import type { SteadyState } from './steady-state-shape.ts'
+import type { Resharding, Stage } from './resharding-shape.ts'
+import { pauseText } from './resharding-text.ts'
+import type { ResultMark } from './series-shape.ts'
+import { analyseStage, epochMarksOfStages, pausesOf } from './stages.ts'
 import { totalOf, type Tally } from '../counting/tally.ts'
-import { withVerdict } from './verdict.ts'
+import { withMarks } from './verdict.ts'
 import { settingsOf, type Workload } from '../workload/workload.ts'
 
 type ResultPhase = LoadResult['configuration']['arrivals']['schedule'][number]
@@ -56,18 +49,10 @@ const NO_SCHEDULE: ScheduleAdherence = { reasons: [], latenessP99Ms: null, unsen
 
 const SAFETY_NOT_CHECKED: SafetyCheck = { kind: 'notChecked', findings: [], facts: [] }
 
-/** The part of a run that figures are taken from, with the figures. */
-interface Measured {
-  readonly window: LoadResult['window']
-  readonly committed: number
-  readonly scheduled: number
-  readonly latency: LatencyHistogram
-  readonly firstSlice: number
-}
-
 /**
- * Builds `result.json` from the counts of a run: finds the window, tests for a steady state, names
- * the bottleneck and decides the verdict. Safety is `notChecked`, and `search` and `cost` are null.
+ * Builds `result.json` from the counts of a run: finds the window of each stage, tests for a steady
+ * state, names the bottleneck and decides the verdict. Safety is `notChecked`, and `search` and
+ * `cost` are null.
  */
 export function assembleResult(
   request: RunRequest,
@@ -75,105 +60,75 @@ export function assembleResult(
   end: LoadRunEnd,
   { readings, cores, substitutions, scenario = null, adherence = adherenceOf(tally) }: RunReadings,
 ): LoadResult {
-  const { reasons, latenessP99Ms, unsentShare } = request.mode === 'open' ? adherence : NO_SCHEDULE
-  const generatorReasons = [...reasons]
-  const columns = tally.slices.columns(tally.window.toMs)
-  const { warmUpMs, network } = request
-  const steadyState = steadyStateOf({ columns, warmUpMs, generatorReasons })
-  const measured =
-    warmUpMs === null ? testedWindow(columns, steadyState) : askedWindow(tally, columns)
-  const { window } = measured
-  const seconds = (window.toMs - window.fromMs) / 1_000
-  const perSecond = (count: number): number => (seconds > 0 ? count / seconds : 0)
-  const committedPerSecond = perSecond(measured.committed)
-  const resources = resourcesOf(readings, window, cores)
+  const kept = request.mode === 'open' ? adherence : NO_SCHEDULE
+  const run = { ...request, tally, end, readings, cores, adherence: kept }
+  const analysed = tally.stages.map((_, index) => analyseStage(run, index))
+  const stages = analysed.map((each) => each.stage)
+  const mainStage = Math.max(
+    0,
+    stages.findLastIndex((each) => each.committedPerSecond > 0),
+  )
+  const { stage, columns, firstSlice, latency } = must(analysed[mainStage], 'a run has a stage')
+  const { window, committedPerSecond, resources } = stage
+  const pauses = pausesOf(run)
+  const earlyEnd = end.earlyEnd ?? null
+  const resharding = pauses.length === 0 ? null : { stages, pauses, mainStage, earlyEnd }
   const series = mutableColumns(tally)
-  return withVerdict({
+  const result: LoadResult = {
     format: RESULT_FORMAT,
-    name: network.name,
+    name: request.network.name,
     startedAt: end.startedAt.toISOString(),
     elapsedMs: end.elapsedMs,
     interrupted: end.interrupted,
     verdict: { kind: 'undecided', reasons: [], criteria: [] },
     safety: SAFETY_NOT_CHECKED,
     scenario,
+    resharding,
     window,
-    offeredPerSecond: perSecond(measured.scheduled),
+    offeredPerSecond: stage.offeredPerSecond,
     committedPerSecond,
     counts: countsOf(tally),
-    latency: latencyOf(measured),
-    steadyState,
+    latency: { summary: stage.latency, bins: latency.bins(), encoded: latency.encoded() },
+    steadyState: stage.steadyState,
     counting: countingOf({
       committedPerSecond,
       windowMs: window.toMs - window.fromMs,
-      validators: network.shards * network.validatorsPerShard,
-      style2018: unlessJumped(end, style2018Of(columns, measured.firstSlice, committedPerSecond)),
+      validators: stage.shards.length * stage.validatorsPerShard,
+      style2018: unlessJumped(end, style2018Of(columns, firstSlice, committedPerSecond)),
       clientBytes: tally.clientBytes,
       committed: tally.committed,
       resources,
     }),
     resources,
-    bottleneck: bottleneckOf({
-      resources,
-      latenessP99Ms,
-      latenessLimitMs: LATENESS_P99_MAX_MS,
-      unsentShare,
-      unsentLimit: UNSENT_SHARE_MAX,
-    }),
+    bottleneck: stage.bottleneck,
     search: null,
     cost: null,
     admission: answersOf(tally, end),
     generator: {
-      wasLimit: generatorReasons.length > 0,
-      reasons: generatorReasons,
+      wasLimit: kept.reasons.length > 0,
+      reasons: [...kept.reasons],
       lateness: tally.lateness.summary(),
       substitutions,
       clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
     },
-    shards: shardsOf(tally, end),
+    shards: stage.shards,
     series,
-    marks: epochMarksOf(readings, series, end.heightsFirst),
-    configuration: configurationOf(request),
+    marks: epochMarksOfStages(stages, readings, series),
+    configuration: configurationOf(request, stage),
+  }
+  return withMarks(result, resharding === null ? [] : pauseMarksOf(resharding))
+}
+
+function pauseMarksOf(resharding: Resharding): ResultMark[] {
+  return resharding.pauses.map((pause) => {
+    const text = pauseText(pause, resharding)
+    return { atMs: pause.fromMs, untilMs: pause.untilMs, kind: 'pause', text }
   })
-}
-
-/** The window that begins where the test saw the warm-up end. */
-function testedWindow(columns: SliceColumns, steadyState: SteadyState): Measured {
-  const firstSlice = Math.round(steadyState.warmUpMs / columns.sliceMs)
-  const steps = columns.latency.length === 0 ? 0 : columns.offered.length / columns.latency.length
-  const after = (counts: readonly number[]): number =>
-    counts.slice(firstSlice * steps).reduce((sum, count) => sum + count, 0)
-  return {
-    window: {
-      fromMs: firstSlice * columns.sliceMs,
-      toMs: columns.latency.length * columns.sliceMs,
-    },
-    committed: after(columns.committed),
-    scheduled: after(columns.offered),
-    latency: mergedLatency(columns, firstSlice),
-    firstSlice,
-  }
-}
-
-/** The window that was asked for, to the millisecond. */
-function askedWindow(tally: Tally, columns: SliceColumns): Measured {
-  const { window } = tally
-  return {
-    window,
-    committed: tally.committedInWindow,
-    scheduled: tally.scheduledInWindow,
-    latency: tally.latency,
-    firstSlice: Math.min(columns.latency.length, Math.ceil(window.fromMs / columns.sliceMs)),
-  }
 }
 
 /** Proposers' clocks compared with ours say nothing after a jump. */
 function unlessJumped<Figure>({ clockJumps }: LoadRunEnd, figure: Figure): Figure | null {
   return clockJumps.length > 0 ? null : figure
-}
-
-function latencyOf({ latency }: Measured): LoadResult['latency'] {
-  return { summary: latency.summary(), bins: latency.bins(), encoded: latency.encoded() }
 }
 
 function countsOf(tally: Tally): LoadResult['counts'] {
@@ -204,16 +159,6 @@ function answersOf(tally: Tally, end: LoadRunEnd): LoadResult['admission'] {
   }
 }
 
-function shardsOf(tally: Tally, end: LoadRunEnd): LoadResult['shards'] {
-  return tally.sentByShard.map((sent, shard) => ({
-    shard,
-    heightFirst: end.heightsFirst[shard] ?? 0,
-    heightLast: end.heightsLast[shard] ?? 0,
-    sent,
-    committed: tally.committedByShard[shard] ?? 0,
-  }))
-}
-
 function mutableColumns(tally: Tally): LoadResult['series'] {
   const columns = tally.series.columns()
   return {
@@ -231,13 +176,14 @@ function mutableColumns(tally: Tally): LoadResult['series'] {
   }
 }
 
-function configurationOf(request: RunRequest): LoadResult['configuration'] {
+function configurationOf(request: RunRequest, stage: Stage): LoadResult['configuration'] {
   const { network, workload, arrivals, criteria } = request
+  const shards = stage.shards.length
   return {
-    networkId: network.networkId,
-    shards: network.shards,
-    validatorsPerShard: network.validatorsPerShard,
-    accountsPerShard: network.accounts.perShard,
+    networkId: stage.networkId,
+    shards,
+    validatorsPerShard: stage.validatorsPerShard,
+    accountsPerShard: Math.round((network.accounts.shards * network.accounts.perShard) / shards),
     workload: workloadFacts(workload),
     arrivals: {
       process: request.mode === 'open' ? arrivals.process : 'saturation',

@@ -16,7 +16,7 @@ export const Configuration = z.strictObject({
   networkId: z.string(),
   shards: count,
   validatorsPerShard: count,
-  accountsPerShard: count,
+  accountsPerShard: count.describe('Accounts of the genesis; on average after a resharding.'),
   workload: z.strictObject({
     profile: z.string(),
     fee: count,

@@ -2,28 +2,23 @@ import { z } from 'zod'
 import { Configuration } from './configuration-shape.ts'
 import { Cost } from './cost-shape.ts'
 import { Counting } from './counting-shape.ts'
+import { Resharding } from './resharding-shape.ts'
 import { Bottleneck, Resources } from './resources-shape.ts'
 import { Search } from './search-shape.ts'
 import { Mark, Series } from './series-shape.ts'
-import { count, Fact, ms, Summary } from './shapes.ts'
+import { count, Fact, ms, ShardResult, Summary, Window } from './shapes.ts'
 import { SteadyState } from './steady-state-shape.ts'
 import { ScenarioResult } from './scenario-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
-export const RESULT_FORMAT = 3
+export const RESULT_FORMAT = 4
 
 const Safety = z.strictObject({
   kind: z.enum(['passed', 'failed', 'notChecked']),
   findings: z.array(z.string()).describe('What the check objects to; empty when it passed.'),
   facts: z.array(Fact).describe('What the check inspected.'),
 })
-
-const Window = z
-  .strictObject({ fromMs: ms, toMs: ms })
-  .describe(
-    'The part of the run that figures are taken from: after the warm-up, until the schedule ends.',
-  )
 
 const Counts = z.strictObject({
   scheduled: count.describe('Arrivals of the schedule up to its end, or to the interruption.'),
@@ -36,7 +31,9 @@ const Counts = z.strictObject({
     'Ordered by a block with another result than OK, or a deal that was REFUSED or TIMED_OUT; by code below.',
   ),
   refused: count.describe('Refused by f + 1 validators for a reason that stays, by code below.'),
-  expired: count.describe('In no block up to a certified one above validUntil.'),
+  expired: count.describe(
+    'Without effect up to a certified block above validUntil, or up to the end of its network in a resharding.',
+  ),
   lost: count.describe('Without a final status when the run ended.'),
   failedByCode: z.record(z.string(), count),
   refusedByCode: z.record(z.string(), count),
@@ -59,7 +56,9 @@ const Generator = z
   .strictObject({
     wasLimit: z.boolean().describe('The generator could not hold the schedule.'),
     reasons: z.array(z.string()),
-    lateness: Summary.nullable().describe('From scheduled to actual sending.'),
+    lateness: Summary.nullable().describe(
+      'From scheduled to actual sending, without the arrivals that waited for the end of a pause.',
+    ),
     substitutions: count.describe(
       'Payers replaced because 64 of their transactions were in flight.',
     ),
@@ -68,14 +67,6 @@ const Generator = z
       .describe('Moments at which the clock of the machine ran away from the time that passed.'),
   })
   .describe('The load generator itself.')
-
-const ShardResult = z.strictObject({
-  shard: count,
-  heightFirst: count.describe('Confirmed height at the start.'),
-  heightLast: count,
-  sent: count.describe('Transactions whose payer lives here.'),
-  committed: count,
-})
 
 const Latency = z
   .strictObject({
@@ -103,6 +94,7 @@ export const LoadResult = z.strictObject({
   verdict: Verdict,
   safety: Safety,
   scenario: ScenarioResult.nullable().describe('Null for a profile without a scenario.'),
+  resharding: Resharding.nullable().describe('Null for a run that met no resharding.'),
   window: Window,
   offeredPerSecond: z.number().min(0).describe('Scheduled in the window, per second.'),
   committedPerSecond: z

@@ -18,12 +18,21 @@ export const Series = z
       .describe('Scheduled and without a final status, sent or not, at the end of each interval.'),
     p50Ms: z.array(ms.nullable()).describe('By the interval in which a transaction was scheduled.'),
     p99Ms: z.array(ms.nullable()),
-    heights: z.array(z.array(count)),
+    heights: z.array(z.array(count)).describe('By shard; they begin anew with each stage.'),
   })
   .describe('The run over time; counts are per interval.')
 
 /** Kinds of marks on the time line. */
-const markKinds = ['fault', 'restart', 'epoch', 'connection', 'phase', 'clock', 'note'] as const
+const markKinds = [
+  'fault',
+  'restart',
+  'pause',
+  'epoch',
+  'connection',
+  'phase',
+  'clock',
+  'note',
+] as const
 
 export const Mark = z
   .strictObject({

@@ -25,3 +25,19 @@ export type ResultFact = z.infer<typeof Fact>
 export const Summary = z
   .strictObject({ count, meanMs: ms, p50Ms: ms, p90Ms: ms, p99Ms: ms, p999Ms: ms, maxMs: ms })
   .describe('Distribution of times in milliseconds.')
+
+/** The measured part of a run, or of one of its stages. */
+export const Window = z
+  .strictObject({ fromMs: ms, toMs: ms })
+  .describe(
+    'The part of the run that figures are taken from: after the warm-up, until the schedule ends.',
+  )
+
+/** What one shard did. */
+export const ShardResult = z.strictObject({
+  shard: count,
+  heightFirst: count.describe('Confirmed height at the start.'),
+  heightLast: count,
+  sent: count.describe('Transactions whose payer lives here.'),
+  committed: count,
+})

@@ -35,7 +35,9 @@ export const SteadyState = z
     reasons: z.array(z.string()).describe('The causes in sentences with their figures.'),
     isDisturbed: z
       .boolean()
-      .describe('A fault or restart fell into the window: the criteria apply, steady or not.'),
+      .describe(
+        'A fault, a restart or a cancelled resharding fell into the window: the criteria apply, steady or not.',
+      ),
     method: z.string().describe('Tests that decided, in one sentence.'),
     warmUpMs: ms.describe('Where the warm-up ended: start of the window.'),
     warmUpChosenBy: z

@@ -47,7 +47,7 @@ export const Verdict = z.strictObject({
         'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
         'generatorLimited: the load generator could not hold the schedule.',
         'clockJumped: the machine slept or its clock was set during the run.',
-        'aborted: it was interrupted, or its budget was used up.',
+        'aborted: it was interrupted, its budget was used up, or it could not follow a resharding.',
         'undecided: what a criterion asks for was not measured, or too short.',
       ].join(' '),
     ),

@@ -1,39 +1,15 @@
-import type { Criteria } from './criteria.ts'
 import { durationText } from '../duration.ts'
+import { evidenceOf, isMarked, type Evidence } from './evidence.ts'
 import type { LoadResult, SafetyCheck } from './result.ts'
+import type { Stage } from './resharding-shape.ts'
 import type { ResultMark } from './series-shape.ts'
-import { scenarioText, type ScenarioResult } from './scenario-shape.ts'
+import { scenarioText } from './scenario-shape.ts'
 import type { CriterionOutcome, Verdict } from './verdict-shape.ts'
 
 /** Least part of the knee that still commits while ten times as much is offered. */
 const OVERLOAD_SHARE_MIN = 0.8
 /** Least part of what is offered that commits again after an overload. */
 const AFTER_SHARE_MIN = 0.95
-
-/**
- * The inputs of a verdict. All are in `result.json`, so a stored result's verdict can be
- * recomputed.
- */
-export interface Evidence {
-  readonly criteria: Criteria
-  readonly safety: SafetyCheck
-  readonly scenario?: ScenarioResult | null
-  readonly committedPerSecond: number
-  readonly p99Ms: number | null
-  readonly lost: number
-  readonly shards: LoadResult['shards']
-  readonly generatorReasons: readonly string[]
-  readonly clockJumps: LoadResult['generator']['clockJumps']
-  /** Validators ended in the window, and nobody had ordered it. */
-  readonly hasRestarts: boolean
-  readonly steadyState: Pick<LoadResult['steadyState'], 'kind' | 'reasons' | 'isDisturbed'>
-  readonly search: Pick<
-    NonNullable<LoadResult['search']>,
-    'limit' | 'endedBecause' | 'overload'
-  > | null
-  readonly budgetEndedTheRun: boolean
-  readonly interrupted: boolean
-}
 
 /**
  * Decides the verdict of a run. A safety finding, a broken invariant, too many lost transactions or
@@ -59,7 +35,7 @@ export function verdictOf(evidence: Evidence): Verdict {
     criteria,
   })
   const doubts = doubtsOf(evidence)
-  const notes = doubts.flatMap((doubt) => doubt.reasons)
+  const notes = [...doubts.flatMap((doubt) => doubt.reasons), ...(evidence.pauses?.notes ?? [])]
   const broken = always.filter((criterion) => criterion.outcome === 'missed')
   if (broken.length > 0) return verdict('failed', [...broken.map(inWords), ...notes])
   const end = endOf(evidence)
@@ -75,7 +51,10 @@ export function verdictOf(evidence: Evidence): Verdict {
   )
   if (unknown.length > 0) return verdict('undecided', [...unknown.map(inWords), ...notes])
   if (evidence.criteria.steady && evidence.steadyState.kind === 'unknown' && !evidence.search)
-    return verdict('undecided', evidence.steadyState.reasons)
+    return verdict('undecided', [
+      ...evidence.steadyState.reasons,
+      ...(evidence.pauses?.notes ?? []),
+    ])
   const unchecked = evidence.safety.kind === 'notChecked' ? ['Safety was not checked'] : []
   return verdict('passed', [...unchecked, ...notes])
 }
@@ -91,13 +70,35 @@ export function withSafety(result: LoadResult, safety: SafetyCheck): LoadResult 
  */
 export function withMarks(result: LoadResult, marks: readonly ResultMark[]): LoadResult {
   const marked = { ...result, marks: [...result.marks, ...marks] }
-  const hasRestarts = isMarked(marked, 'restart')
-  const isDisturbed = hasRestarts || isMarked(marked, 'fault')
+  const { resharding } = marked
+  const stages = resharding?.stages.map((stage, index) => disturbed(stage, marked, index)) ?? []
   return withVerdict({
-    ...marked,
-    steadyState: { ...result.steadyState, isDisturbed },
-    ...(hasRestarts ? { bottleneck: { ...result.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
+    ...disturbed(marked, marked, resharding?.mainStage ?? 0),
+    resharding: resharding && { ...resharding, stages },
   })
+}
+
+/** The figures of a stage, with what the events in its window mean for them. */
+function disturbed<Figures extends Pick<Stage, 'window' | 'steadyState' | 'bottleneck'>>(
+  figures: Figures,
+  { marks, resharding }: LoadResult,
+  index: number,
+): Figures {
+  const { window } = figures
+  const hasRestarts = isMarked({ marks, window }, 'restart')
+  const hasPause = (resharding?.pauses ?? []).some(
+    ({ stage, outcome, fromMs, untilMs }) =>
+      stage === index &&
+      outcome === 'cancelled' &&
+      fromMs <= window.toMs &&
+      untilMs >= window.fromMs,
+  )
+  const isDisturbed = hasRestarts || hasPause || isMarked({ marks, window }, 'fault')
+  return {
+    ...figures,
+    steadyState: { ...figures.steadyState, isDisturbed },
+    ...(hasRestarts ? { bottleneck: { ...figures.bottleneck, ...WITHOUT_VALIDATORS } } : {}),
+  }
 }
 
 /** What was full says little while those who should have used it were away. */
@@ -105,13 +106,6 @@ const WITHOUT_VALIDATORS = {
   kind: 'unknown',
   text: 'Validators ended while the load ran: nothing else is known to have been the limit.',
 } as const
-
-function isMarked({ marks, window }: LoadResult, wanted: ResultMark['kind']): boolean {
-  return marks.some(
-    ({ kind, atMs, untilMs }) =>
-      kind === wanted && atMs <= window.toMs && (untilMs ?? atMs) >= window.fromMs,
-  )
-}
 
 /** Recomputes a result's verdict from its figures, as is needed after any change to them. */
 export function withVerdict(result: LoadResult): LoadResult {
@@ -131,25 +125,6 @@ export function exitCodeOf(verdict: Verdict): 0 | 1 | 3 {
     case 'aborted':
     case 'undecided':
       return 3
-  }
-}
-
-function evidenceOf(result: LoadResult): Evidence {
-  return {
-    criteria: result.configuration.criteria,
-    safety: result.safety,
-    scenario: result.scenario,
-    committedPerSecond: result.committedPerSecond,
-    p99Ms: result.latency.summary?.p99Ms ?? null,
-    lost: result.counts.lost,
-    shards: result.shards,
-    generatorReasons: result.generator.reasons,
-    clockJumps: result.generator.clockJumps,
-    hasRestarts: isMarked(result, 'restart'),
-    steadyState: result.steadyState,
-    search: result.search,
-    budgetEndedTheRun: result.cost?.budget?.endedTheRun ?? false,
-    interrupted: result.interrupted,
   }
 }
 
@@ -178,14 +153,16 @@ function doubtsOf(evidence: Evidence): readonly Doubt[] {
   if (limits.length > 0)
     doubts.push({ kind: hasRestarts ? 'notSteady' : 'generatorLimited', reasons: limits })
   if (steadyState.kind === 'notSteady' && search === null) {
-    const word = steadyState.isDisturbed ? 'Not steady, with a fault in the window' : 'Not steady'
+    const cause = evidence.pauses === undefined ? 'a fault' : 'a fault or a pause'
+    const word = steadyState.isDisturbed ? `Not steady, with ${cause} in the window` : 'Not steady'
     const reasons = steadyState.reasons.map((reason) => `${word}: ${reason}`)
     doubts.push({ kind: steadyState.isDisturbed ? null : 'notSteady', reasons })
   }
   return doubts
 }
 
-function endOf({ budgetEndedTheRun, interrupted }: Evidence): string | null {
+function endOf({ budgetEndedTheRun, interrupted, pauses }: Evidence): string | null {
+  if (pauses?.earlyEnd?.kind === 'aborted') return pauses.earlyEnd.reason
   if (budgetEndedTheRun) return 'The budget was used up before the schedule ended'
   return interrupted ? 'The run was interrupted before its schedule ended' : null
 }
@@ -236,7 +213,12 @@ function lostOutcome({ lost, criteria }: Evidence): CriterionOutcome {
 }
 
 function progressOutcome(evidence: Evidence): CriterionOutcome {
-  const { shards } = evidence
+  const { shards, pauses } = evidence
+  const criterion = { name: 'progress', expected: 'every shard commits' } as const
+  if (pauses?.earlyEnd?.kind === 'stuck')
+    return { ...criterion, measured: pauses.earlyEnd.reason, outcome: 'missed' }
+  if (pauses?.isDrained === true)
+    return { ...criterion, measured: 'every shard drained', outcome: 'met' }
   const stuck = shards.filter(
     (shard) => shard.heightLast <= shard.heightFirst || (shard.sent > 0 && shard.committed === 0),
   )
@@ -246,8 +228,7 @@ function progressOutcome(evidence: Evidence): CriterionOutcome {
       : `no progress in shard ${stuck.map((shard) => shard.shard).join(', ')}`
   const isMet = stuck.length === 0 && shards.length > 0
   return {
-    name: 'progress',
-    expected: 'every shard commits',
+    ...criterion,
     measured,
     // A load that sends nothing may be over before the next block.
     outcome: isMet ? 'met' : isIdle(evidence) ? 'unknown' : 'missed',

@@ -2,11 +2,19 @@ import type { OpenDriver } from '../driver.ts'
 import { DRAIN_MS_MAX } from '../engine/measure.ts'
 import { type EngineOptions, mustBeNoScenario, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../network.ts'
+import type { EarlyEnd, Resharding } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
-import type { Overload, Search, Trial } from '../result/search-shape.ts'
+import type { Search, Trial } from '../result/search-shape.ts'
 import { withVerdict } from '../result/verdict.ts'
 import { DEFAULT_OVERLOAD, overloadOf, type OverloadPlan } from './overload.ts'
-import { afterTrial, nextStep, searchResult, startSearch, type SearchOptions } from './search.ts'
+import {
+  afterTrial,
+  nextStep,
+  searchResult,
+  startSearch,
+  type SearchOptions,
+  type SearchState,
+} from './search.ts'
 import { trialFiguresOf } from './trial-figures.ts'
 
 /** A saturation search on a testnet. */
@@ -53,7 +61,9 @@ export async function findKnee(
           : { limit: 'interrupted', knee: null, endedBecause: 'The search was interrupted.' }
       const result = best ?? last
       if (result === null) throw new LoadError('unreachable', 'no trial was run')
-      const overload = await overloadAfter(openDriver, options, ending, performance.now() - startMs)
+      const fromMs = performance.now() - startMs
+      const { run, overload } = await overloadAfter(openDriver, options, ending, fromMs)
+      if (run !== null && run.resharding !== null) return abortedBy(run, run.resharding, state)
       return withVerdict({
         ...result,
         interrupted: ending.limit === 'interrupted',
@@ -68,6 +78,7 @@ export async function findKnee(
       workload: { ...options.workload, seed: options.workload.seed + state.trials.length },
       arrivals: { process: 'poisson', schedule: [{ rate, forMs: options.search.trialMs }] },
     })
+    if (last.resharding !== null) return abortedBy(last, last.resharding, state)
     if (last.interrupted) continue
     state = afterTrial(state, { rate, purpose, fromMs }, trialFiguresOf(last))
     const trial = state.trials.at(-1)
@@ -78,27 +89,40 @@ export async function findKnee(
 
 type Ending = Pick<Search, 'limit' | 'knee' | 'endedBecause'>
 
+/** Trials on both sides of a pause may be those of two networks, and one within it says nothing. */
+function abortedBy(run: LoadResult, resharding: Resharding, state: SearchState): LoadResult {
+  const reason = 'A resharding paused the testnet, and a search measures one network'
+  const ending: Ending = { limit: 'interrupted', knee: null, endedBecause: `${reason}.` }
+  const earlyEnd: EarlyEnd =
+    resharding.earlyEnd?.kind === 'stuck' ? resharding.earlyEnd : { kind: 'aborted', reason }
+  const search = searchResult(state, ending, null)
+  return withVerdict({ ...run, resharding: { ...resharding, earlyEnd }, search })
+}
+
 async function overloadAfter(
   openDriver: OpenDriver,
   options: KneeSearchOptions,
   { limit, knee }: Ending,
   fromMs: number,
-): Promise<Search['overload']> {
+): Promise<{ readonly run: LoadResult | null; readonly overload: Search['overload'] }> {
   const plan = options.overload === undefined ? DEFAULT_OVERLOAD : options.overload
-  if (plan === null || knee === null || limit === 'interrupted') return null
+  if (plan === null || knee === null || limit === 'interrupted')
+    return { run: null, overload: null }
   options.onPhase?.(`Offering ${plan.factor} times the knee for ${plan.forMs / 1_000} s`)
-  return measureOverload(openDriver, options, { knee: knee.value, plan, fromMs })
+  const run = await runOverloaded(openDriver, options, knee.value, plan)
+  return { run, overload: overloadOf(run, knee.value, plan, fromMs) }
 }
 
 /** Overloads a testnet whose knee is known, and watches it recover. */
-export async function measureOverload(
+export async function runOverloaded(
   openDriver: OpenDriver,
   options: EngineOptions,
-  { knee, plan, fromMs }: { knee: number; plan: OverloadPlan; fromMs: number },
-): Promise<Overload> {
+  knee: number,
+  plan: OverloadPlan,
+): Promise<LoadResult> {
   const rate = Math.max(1, Math.round(plan.factor * knee))
   const ordinary = Math.max(1, Math.round(plan.ordinaryShare * knee))
-  const result = await runOpenLoop(openDriver, {
+  return runOpenLoop(openDriver, {
     ...options,
     arrivals: {
       process: 'poisson',
@@ -112,5 +136,4 @@ export async function measureOverload(
     inFlightMax: IN_FLIGHT_MAX,
     drainMsMax: OVERLOAD_DRAIN_MS_MAX,
   })
-  return overloadOf(result, knee, plan, fromMs)
 }

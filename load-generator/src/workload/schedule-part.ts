@@ -1,8 +1,9 @@
+import type { AccountLayout } from './account-layout.ts'
 import { ArrivalClock } from './arrival-clock.ts'
 import type { Arrivals } from './arrivals.ts'
-import type { AccountSpace, Draft } from './profiles/profile.ts'
+import type { Draft } from './profiles/profile.ts'
 import { sourceOf, type Workload } from './workload.ts'
-import { owns, type Share } from './share.ts'
+import type { Share } from './share.ts'
 
 /** A transaction of the schedule, and when it is to be sent. */
 export interface ScheduledDraft {
@@ -19,12 +20,14 @@ export class SchedulePart {
   readonly share: Share
   readonly #clock: ArrivalClock
   readonly #source: ReturnType<typeof sourceOf>
+  readonly #layout: AccountLayout
   #lastMs = 0
 
-  constructor(workload: Workload, arrivals: Arrivals, space: AccountSpace, share: Share) {
+  constructor(workload: Workload, arrivals: Arrivals, layout: AccountLayout, share: Share) {
     this.share = share
     this.#clock = new ArrivalClock(arrivals, workload.seed)
-    this.#source = sourceOf(workload, space)
+    this.#source = sourceOf(workload, layout.space)
+    this.#layout = layout
   }
 
   /** When the last transaction drawn so far is to be sent, whoever sends it. */
@@ -37,8 +40,9 @@ export class SchedulePart {
     while (this.#clock.nextMs < Number.POSITIVE_INFINITY) {
       const scheduledMs = this.#clock.take()
       this.#lastMs = scheduledMs
-      const draft = this.#source.next(scheduledMs)
-      if (owns(this.share, draft.payerShard, draft.payerIndex)) return { scheduledMs, draft }
+      const draft = this.#layout.place(this.#source.next(scheduledMs))
+      if (this.#layout.isOwned(this.share, draft.payerShard, draft.payerIndex))
+        return { scheduledMs, draft }
     }
     return null
   }

@@ -60,12 +60,12 @@ test('what several generators counted adds up to what one would have counted, th
         sum.add(TallyShape.parse(JSON.parse(JSON.stringify(other.record()))))
       assert.deepEqual(sum.record().counts, one.record().counts)
       assert.deepEqual(sum.failedByCode, one.failedByCode)
-      assert.deepEqual(sum.sentByShard, one.sentByShard)
+      assert.deepEqual(sum.stage.sentByShard, one.stage.sentByShard)
       assert.deepEqual(sum.latency.summary(), one.latency.summary())
       assert.deepEqual(sum.latency.bins(), one.latency.bins())
       assert.deepEqual(sum.lateness.summary(), one.lateness.summary())
       const slices = (tally: Tally) => {
-        const { latency, blocks: _blocks, ...columns } = tally.slices.columns(RUN_MS)
+        const { latency, blocks: _blocks, ...columns } = tally.stage.slices.columns(RUN_MS)
         return { ...columns, latency: latency.map((each) => each.summary()) }
       }
       assert.deepEqual(slices(sum), slices(one))

@@ -26,7 +26,7 @@ async function company(t: TestContext, of: number): Promise<Company> {
   const stop = new AbortController()
   const { signal } = stop
   const first = new Coordinator({ run: RUN, of, signal })
-  const server = new PodServer(first)
+  const server = new PodServer(RUN, first)
   const address = `127.0.0.1:${await server.listen(0, '127.0.0.1')}`
   t.after(() => server.close())
   const others = Array.from({ length: of - 1 }, (_, at) => {

@@ -9,6 +9,7 @@ import { Planner } from '../../src/drivers/shardnet/planner.ts'
 import { SchedulePart, type ScheduledDraft } from '../../src/workload/schedule-part.ts'
 import { owns } from '../../src/workload/share.ts'
 import { sourceOf, WorkloadSpec, workloadOf, type Workload } from '../../src/workload/workload.ts'
+import { layoutOf } from '../layout.ts'
 
 const setting = fc.record({
   of: fc.integer({ min: 2, max: 16 }),
@@ -48,7 +49,7 @@ function whole({ workload, arrivals, space }: Setting): ScheduledDraft[] {
 }
 
 function part({ workload, arrivals, space, of }: Setting, index: number): ScheduledDraft[] {
-  const drawn = new SchedulePart(workload, arrivals, space, { index, of })
+  const drawn = new SchedulePart(workload, arrivals, layoutOf(space), { index, of })
   const mine: ScheduledDraft[] = []
   for (let next = drawn.next(); next !== null; next = drawn.next()) mine.push(next)
   return mine
@@ -108,7 +109,10 @@ test('parts are paced at the times of the whole, and end with it', () => {
       const expected = times(openPace(arrivals, workload.seed))
       const last = expected.at(-1) ?? 0
       const all = Array.from({ length: of }, (_, index) => {
-        const pace = partPace(arrivals, new SchedulePart(workload, arrivals, space, { index, of }))
+        const pace = partPace(
+          arrivals,
+          new SchedulePart(workload, arrivals, layoutOf(space), { index, of }),
+        )
         const taken = times(pace)
         assert.ok(pace.isOver(last), 'nothing is left of it')
         assert.ok(last === 0 || !pace.isOver(last - 1e-6), 'it measures as long as the others')
@@ -127,19 +131,20 @@ test('no generator signs for an account of another one, also where the drawn pay
   const workload = workloadOf(WorkloadSpec.parse({}))
   const arrivals = { process: 'constant' as const, schedule: [{ rate: 2_000, forMs: 1_000 }] }
   for (const index of [0, 1, 2]) {
-    const drafts = new SchedulePart(workload, arrivals, space, { index, of: 3 })
+    const drafts = new SchedulePart(workload, arrivals, layoutOf(space), { index, of: 3 })
     const expected = part({ of: 3, space, workload, arrivals }, index).length
-    const planner = new Planner(workload, space, { part: drafts })
+    const planner = new Planner(workload, layoutOf(space), { part: drafts })
     const inFlight: (readonly [account: number, nonce: number])[] = []
     let count = 0
     for (;;) {
       const rows = planner.plan(64, [0, 0])
       for (let row = 0; row < rows.length / PLAN_COLUMNS; row++) {
         const shard = planned(rows, row, planColumn.payerShard)
-        const payer = planned(rows, row, planColumn.payerIndex)
+        const account = planned(rows, row, planColumn.payer)
+        const payer = account % space.accountsPerShard
         assert.ok(owns({ index, of: 3 }, shard, payer), `generator ${index} pays as ${payer}`)
         const nonce = planned(rows, row, planColumn.nonce)
-        inFlight.push([planner.accountOf(shard, payer), nonce])
+        inFlight.push([account, nonce])
       }
       count += rows.length / PLAN_COLUMNS
       if (rows.length > 0) continue

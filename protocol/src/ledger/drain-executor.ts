@@ -98,7 +98,9 @@ export class DrainExecutor {
     if (round === drainRound.open) this.#set(drain)
   }
 
-  /** Enters each round whose condition holds. After the imports, batches and timeouts of a block. */
+  /**
+   * Enters each round whose condition holds. After the imports, batches and timeouts of a block.
+   */
   advance(): void {
     if (!this.#isStopped) return
     const { count } = this.#state.escrows

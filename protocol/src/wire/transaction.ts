@@ -18,9 +18,8 @@ import { transactionKind } from './transaction-kind.ts'
  *    40  u64  nonce                 64       items, data, 64-byte signature
  *
  * An item of a transfer is an address (32) and an amount (u64), its data is the payload; what the
- * data of the other kinds is stands in `cell-form.ts`, `deal.ts` and `reshard-request.ts`. The length
- * follows in one way for all kinds.
- * The signature is over networkId || bytes before it.
+ * data of the other kinds is stands in `cell-form.ts`, `deal.ts` and `reshard-request.ts`. The
+ * length follows in one way for all kinds. The signature is over networkId || bytes before it.
  */
 const TRANSACTION_VERSION = 1
 /** Length of the header that all kinds of transactions share. */

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { RpcClient, rpcMethods } from '@shardnet/node/client'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { ACCOUNT_ROW_BYTES, LoadError, type LoadNetwork, type Target } from '../../network.ts'
+import { AccountLayout } from '../../workload/account-layout.ts'
 import type { NonceTracker } from './nonces.ts'
 
 /** Calls that a validator takes in one request. */
@@ -23,14 +24,13 @@ export async function readNonces(
   nonces: NonceTracker,
   signal: AbortSignal,
 ): Promise<void> {
-  const requests: { readonly shard: number; readonly first: number; readonly count: number }[] = []
-  for (let shard = 0; shard < network.shards; shard++) {
-    for (let first = 0; first < network.accounts.perShard; first += CALLS_PER_REQUEST) {
-      requests.push({
-        shard,
-        first,
-        count: Math.min(CALLS_PER_REQUEST, network.accounts.perShard - first),
-      })
+  const layout = new AccountLayout(network)
+  const requests: Pick<NonceRequest, 'shard' | 'accounts'>[] = []
+  for (const shard of layout.populated) {
+    for (let first = 0; first < layout.countIn(shard); first += CALLS_PER_REQUEST) {
+      const length = Math.min(CALLS_PER_REQUEST, layout.countIn(shard) - first)
+      const accounts = Array.from({ length }, (_, i) => layout.accountOf(shard, first + i))
+      requests.push({ shard, accounts })
     }
   }
   const current = await withoutUnready(targets)
@@ -62,8 +62,7 @@ async function withoutUnready(targets: readonly Target[]): Promise<readonly Targ
 
 interface NonceRequest {
   readonly shard: number
-  readonly first: number
-  readonly count: number
+  readonly accounts: readonly number[]
   readonly nonces: NonceTracker
   readonly signal: AbortSignal
 }
@@ -74,13 +73,12 @@ async function readSome(
   request: NonceRequest,
 ): Promise<void> {
   let cause: unknown
-  const start = request.shard * network.accounts.perShard + request.first
   for (const validator of validators) {
     request.signal.throwIfAborted()
     try {
-      const answers = await ask(validator, network.accountTable, start, request.count)
+      const answers = await ask(validator, network.accountTable, request.accounts)
       for (const { id, result } of answers) {
-        if (result !== null && id >= start && id < start + request.count) {
+        if (result !== null && request.accounts.includes(id)) {
           request.nonces.begin(id, result.nonceBase, result.nonceBitmap)
         }
       }
@@ -100,13 +98,12 @@ async function readSome(
 async function ask(
   validator: Target,
   table: Uint8Array,
-  start: number,
-  count: number,
+  accounts: readonly number[],
 ): Promise<z.infer<typeof Answers>> {
-  const calls = Array.from({ length: count }, (_, i) => {
-    const at = (start + i) * ACCOUNT_ROW_BYTES + 32
+  const calls = accounts.map((account) => {
+    const at = account * ACCOUNT_ROW_BYTES + 32
     const params = { address: hexOf(table.subarray(at, at + 32)) }
-    return { jsonrpc: '2.0', id: start + i, method: 'shardnet_getAccount', params }
+    return { jsonrpc: '2.0', id: account, method: 'shardnet_getAccount', params }
   })
   const response = await fetch(`http://${validator.httpAddress}/`, {
     method: 'POST',

@@ -86,6 +86,24 @@ export class ConnectionPool {
       GRACE_MS,
       signal,
     )
+    this.#follow()
+  }
+
+  /** Connects to a network that may not have started yet, and keeps trying; see `unstarted`. */
+  open(): void {
+    for (const link of this.#links.flat().filter(hasAddress)) link.connect(true)
+  }
+
+  /** After `open`, called until it is empty: the shards that have no confirmed block yet. */
+  unstarted(nowMs: number): number[] {
+    const unreached = this.#shardsWithout(hasEnough)
+    if (unreached.length > 0) return unreached
+    if (this.#feeds.length === 0) this.#follow()
+    this.tick(nowMs)
+    return this.#feeds.filter(({ height }) => height === 0).map(({ shard }) => shard)
+  }
+
+  #follow(): void {
     this.#feeds = this.#links.map(
       (links, shard) => new ShardFeed(shard, links, this.#startHeightOf(shard)),
     )

@@ -1,10 +1,8 @@
 import { must } from '@shardnet/protocol/primitives'
-import type { CommitEvent } from '@shardnet/protocol/wire'
+import type { CommitEvent, Drain } from '@shardnet/protocol/wire'
 import { busyMsOf } from '../../analysis/block-count.ts'
 import type { FinalStatus } from '../../counting/final-status.ts'
-import type { Tally } from '../../counting/tally.ts'
 import {
-  type Clock,
   type Driver,
   type DriverContext,
   type DriverEnd,
@@ -15,7 +13,6 @@ import {
 } from '../../driver.ts'
 import {
   ACCOUNT_ROW_BYTES,
-  spaceOf,
   type FindSuccessor,
   type LoadNetwork,
   type Target,
@@ -23,15 +20,14 @@ import {
 import { readNonces } from './account-nonces.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher, type RetryPauses } from './dispatcher.ts'
+import { DrainWatch } from './drain-watch.ts'
 import { FinalStatusTracker } from './final-status-tracker.ts'
 import { flightRole, flightState, FlightTable, NO_ROW } from './flight-table.ts'
 import { NonceTracker } from './nonces.ts'
-import { Planner } from './planner.ts'
-import { SignedSupply } from './signed-supply.ts'
-import { windowsOf } from './signing-plan.ts'
-import { SigningPool } from './signing-pool.ts'
+import { payingAccountsOf, windowsOf } from './signing-plan.ts'
 import type { OpenStream } from './stream.ts'
-import { supplyPlanOf } from './supply-plan.ts'
+import { type Connected, SuccessorSearch } from './successor-search.ts'
+import { Supplier } from './supplier.ts'
 import { transactionBytesMaxOf } from './transaction-bytes.ts'
 import { openWebSocketStream } from './websocket-stream.ts'
 
@@ -52,7 +48,7 @@ export interface ShardnetOptions {
   /** The accounts' nonces, kept by a caller that loads the same testnet several times. */
   readonly nonces?: NonceTracker
   /** Lets a load go on across a resharding. Without it, a resharding aborts the run. */
-  readonly findSuccessor?: FindSuccessor
+  readonly findSuccessor?: FindSuccessor | undefined
   readonly pauses?: RetryPauses
   /** Replaces the WebSocket connections, for tests. */
   readonly openStream?: OpenStream
@@ -80,117 +76,117 @@ interface RunSetup extends ShardnetOptions {
   readonly readsNonces: boolean
 }
 
+/** The network that a run sends to now. */
+interface Current extends Connected {
+  readonly dispatcher: Dispatcher
+}
+
+/** `drained`: the network has ended, and its successor does not serve yet. */
+type Phase = 'sending' | 'stopped' | 'drained'
+
 class ShardnetDriver implements Driver {
   readonly #setup: RunSetup
-  readonly #signal: AbortSignal
-  readonly #tally: Tally
-  readonly #clock: Clock
-  readonly #planner: Planner
-  readonly #signers: SigningPool
-  readonly #supply: SignedSupply
+  readonly #context: DriverContext
+  readonly #supplier: Supplier
   readonly #flight: FlightTable
-  readonly #connections: ConnectionPool
   readonly #statuses: FinalStatusTracker
-  readonly #dispatcher: Dispatcher
   /** The rows that leave in this tick. */
   readonly #leaving = new Int32Array(SENDS_PER_TICK_MAX)
+  /** Of the networks that have ended. */
+  readonly #earlier = { connectionsLost: 0, contradictions: 0 }
+  #current: Current
+  #drains: DrainWatch
+  #phase: Phase = 'sending'
+  #search: SuccessorSearch | null = null
   #heightsFirst: readonly number[] = []
 
   constructor(setup: RunSetup, context: DriverContext) {
-    const { network, targets, nonces, openStream = openWebSocketStream } = setup
-    const { workload, tally, clock } = context
-    const plan = supplyPlanOf(network, context)
+    const { network, targets, nonces } = setup
     this.#setup = setup
-    this.#signal = context.signal
-    this.#tally = tally
-    this.#clock = clock
-    this.#planner = new Planner(workload, spaceOf(network), { nonces, ...plan.drafts })
+    this.#context = context
     this.#flight = flightTableOf(network, context)
     this.#statuses = new FinalStatusTracker(this.#flight, {
       onNonce: (row, spent) => this.#onNonce(row, spent),
       onFinalStatus: (row, status) => this.#onFinalStatus(row, status),
-      onTraceless: (row) => this.#dispatcher.retrySoon(row),
-      onRead: (row, value) => this.#planner.scenario?.onRead(this.#flight.step[row] ?? 0, value),
+      onTraceless: (row) => this.#current.dispatcher.retrySoon(row),
+      onRead: (row, value) => this.#supplier.scenario?.onRead(this.#flight.step[row] ?? 0, value),
     })
-    this.#connections = new ConnectionPool(network, targets, openStream, {
-      onConfirmed: (event) => this.#onConfirmed(event),
-      onAnswer: (link, answer) => this.#dispatcher.onAnswer(link, answer),
-      onLost: (link) => this.#dispatcher.onLost(link),
-    })
-    this.#dispatcher = new Dispatcher({
-      flight: this.#flight,
-      connections: this.#connections,
-      statuses: this.#statuses,
-      tally,
-      validatorsPerShard: network.validatorsPerShard,
-      homeOf: (account) => homeOf(network, account),
-      pauses: setup.pauses ?? DEFAULT_PAUSES,
-      nowMs: () => clock.nowMs(),
-    })
-    this.#signers = new SigningPool(network, workload, plan.workers)
-    this.#supply = new SignedSupply(
-      this.#planner,
-      (rows) => this.#signers.sign(rows),
-      plan.limits,
-      () => this.heights(),
-    )
+    this.#drains = new DrainWatch(network.shards)
+    this.#current = this.#using({ network, targets, connections: this.#poolOf(network, targets) })
+    // A successor is signed for before it has a block.
+    const heights = () => (this.#phase === 'drained' ? [] : this.heights())
+    this.#supplier = new Supplier(network, context, nonces, heights)
   }
 
   async prepare(): Promise<void> {
     const { network, targets, nonces, readsNonces } = this.#setup
-    if (readsNonces) await readNonces(network, targets, nonces, this.#signal)
-    await this.#connections.connect(CONNECT_MS, this.#signal)
+    const { signal } = this.#context
+    if (readsNonces) await readNonces(network, targets, nonces, signal)
+    await this.#current.connections.connect(CONNECT_MS, signal)
     this.#heightsFirst = this.heights()
-    await this.#supply.whenReady()
+    await this.#supplier.supply.whenReady()
   }
 
   send(due: DueArrivals): boolean {
-    const [flight, supply, tally] = [this.#flight, this.#supply, this.#tally]
+    this.#follow(true)
+    if (this.#phase !== 'sending') return true
+    const [flight, { supply }, { tally, clock }] = [this.#flight, this.#supplier, this.#context]
+    const { dispatcher, connections } = this.#current
     const left = supply.readyCount(SENDS_PER_TICK_MAX)
     let sent = 0
     for (; sent < left && supply.fitsInto(flight); sent++) {
-      const scheduledMs = due.take(this.#clock.nowMs())
+      const scheduledMs = due.take(clock.nowMs())
       if (scheduledMs === NOTHING_DUE) break
       const transaction = must(supply.take(), 'what is ready can be taken')
       tally.onScheduled(scheduledMs)
       const row = flight.add(transaction, scheduledMs)
       this.#leaving[sent] = row
-      this.#dispatcher.dispatch(row)
+      dispatcher.dispatch(row)
       const second = flight.partner[row] ?? NO_ROW
       if (second === NO_ROW) continue
-      this.#dispatcher.dispatch(second)
+      dispatcher.dispatch(second)
       tally.sentDeals += 1
     }
-    this.#connections.flush()
+    connections.flush()
     // They left with the flush: an earlier time would understate their lateness.
-    const now = this.#clock.nowMs()
+    const now = clock.nowMs()
     for (let i = 0; i < sent; i++) {
       const row = this.#leaving[i] ?? 0
       tally.onSent(flight.payerShard[row] ?? 0, flight.scheduledMs[row] ?? 0, now)
     }
+    this.#supplier.onSent(sent)
     supply.fill()
     return !supply.isExhausted
   }
 
   sweep(): void {
+    if (this.#phase === 'drained') return
+    const { connections, dispatcher } = this.#current
     const heights = this.heights()
-    this.#connections.tick(this.#clock.nowMs())
+    connections.tick(this.#context.clock.nowMs())
     this.#statuses.expire(heights)
-    this.#dispatcher.resendDue(heights)
-    this.#connections.flush()
+    if (this.#phase === 'sending') dispatcher.resendDue(heights)
+    connections.flush()
   }
 
   drain(): boolean {
-    const { scenario } = this.#planner
-    if (scenario === null) return this.#flight.count === 0
+    const { scenario } = this.#supplier
+    if (scenario === null) {
+      this.#follow(false)
+      return this.#flight.count === 0
+    }
     // A scenario finishes what it has begun: its invariant needs the last steps.
     if (!scenario.isClosing) scenario.close()
     this.send(AT_ONCE)
-    return this.#flight.count === 0 && scenario.isOver
+    return this.#flight.count === 0 && (scenario.isOver || this.#phase === 'drained')
   }
 
   heights(): readonly number[] {
-    return this.#connections.heights()
+    return this.#current.connections.heights()
+  }
+
+  waitsFor(): string {
+    return this.#search?.waitsFor(this.#context.clock.nowMs()) ?? this.#drains.waitsFor()
   }
 
   inFlight(): InFlight {
@@ -205,32 +201,119 @@ class ShardnetDriver implements Driver {
   }
 
   end(): DriverEnd {
-    const { scenario } = this.#planner
+    const { scenario, supply, substitutions } = this.#supplier
+    const { connectionsLost, contradictions } = this.#current.connections
     scenario?.stop()
     this.#statuses.close()
-    this.#supply.dispose()
+    supply.dispose()
     return {
       heightsFirst: this.#heightsFirst,
-      connectionsLost: this.#connections.connectionsLost,
-      contradictions: this.#connections.contradictions,
-      substitutions: this.#planner.substitutions,
+      connectionsLost: this.#earlier.connectionsLost + connectionsLost,
+      contradictions: this.#earlier.contradictions + contradictions,
+      substitutions,
       scenario: scenario?.result() ?? null,
     }
   }
 
   async close(): Promise<void> {
-    this.#connections.close()
-    await this.#signers.close()
+    this.#search?.close()
+    this.#current.connections.close()
+    await this.#supplier.close()
+  }
+
+  #poolOf(network: LoadNetwork, targets: readonly Target[]): ConnectionPool {
+    return new ConnectionPool(network, targets, this.#setup.openStream ?? openWebSocketStream, {
+      onConfirmed: (event) => this.#onConfirmed(event),
+      onAnswer: (link, answer) => this.#current.dispatcher.onAnswer(link, answer),
+      onLost: (link) => this.#current.dispatcher.onLost(link),
+    })
+  }
+
+  #using(connected: Connected): Current {
+    const { network, connections } = connected
+    const { tally, clock } = this.#context
+    const dispatcher = new Dispatcher({
+      flight: this.#flight,
+      connections,
+      statuses: this.#statuses,
+      tally,
+      validatorsPerShard: network.validatorsPerShard,
+      homeOf: (account) => homeOf(network, account),
+      pauses: this.#setup.pauses ?? DEFAULT_PAUSES,
+      nowMs: () => clock.nowMs(),
+    })
+    return { ...connected, dispatcher }
+  }
+
+  /** Takes the steps of a resharding. Without `sendsMore`, nobody needs the successor. */
+  #follow(sendsMore: boolean): void {
+    const { changes, clock } = this.#context
+    const next = this.#search?.take(clock.nowMs()) ?? null
+    if (next !== null) {
+      this.#earlier.connectionsLost += this.#current.connections.connectionsLost
+      this.#earlier.contradictions += this.#current.connections.contradictions
+      this.#current = this.#using(next)
+      this.#search = null
+    }
+    if (next !== null || (this.#phase === 'stopped' && !this.#drains.isStopped)) {
+      this.#phase = 'sending'
+      this.#supplier.onResume()
+      changes.onResume(next)
+    }
+    this.#pauseIfStopped()
+    const decision = this.#phase === 'stopped' ? this.#drains.decision : null
+    if (decision === null) return
+    this.#phase = 'drained'
+    this.#supplier.scenario?.stop()
+    this.#statuses.onDrained()
+    this.#current.connections.close()
+    changes.onDrained(this.heights())
+    if (sendsMore) this.#turnTo(decision)
+  }
+
+  #pauseIfStopped(): void {
+    const { changes, clock } = this.#context
+    if (this.#phase !== 'sending' || !clock.isStarted || !this.#drains.isStopped) return
+    this.#phase = 'stopped'
+    this.#supplier.onPause()
+    changes.onPause()
+  }
+
+  /**
+   * No nonces are read: the successor inherits the windows, and the drain has shown of every
+   * transaction whether it used its nonce.
+   */
+  #turnTo({ successor: networkId, shards }: Drain): void {
+    const { findSuccessor: find } = this.#setup
+    const { network } = this.#current
+    const successor = { ...network, networkId, shards }
+    const abort = (why: string): void =>
+      this.#context.changes.onAbort(
+        `The testnet went from ${network.shards} to ${shards} shards in a resharding, and ${why}`,
+      )
+    if (this.#supplier.scenario !== null)
+      return abort('the cells of a scenario belong to one layout')
+    if (find === undefined) return abort('this run knows only the validators of the old network')
+    const problem = this.#supplier.turnTo(successor)
+    if (problem !== null) return abort(problem)
+    this.#drains = new DrainWatch(shards)
+    const poolOf = this.#poolOf.bind(this)
+    this.#search = new SuccessorSearch({ predecessor: network.networkId, successor, find, poolOf })
   }
 
   #onConfirmed(event: CommitEvent): void {
+    const { tally, clock } = this.#context
+    this.#drains.onEvent(event)
+    if (this.#phase === 'drained') return
+    // First, because the block that stops a shard also times out its deals.
+    if (event.drain !== undefined) this.#pauseIfStopped()
     this.#statuses.onEvent(event)
     const entries =
       event.batches.reduce((sum, batch) => sum + batch.count, 0) +
       event.credits.reduce((sum, credit) => sum + credit.count, 0)
     const busyMs = busyMsOf(event.timeMs, Date.now())
-    if (this.#clock.isStarted && busyMs !== null)
-      this.#tally.slices.block(this.#clock.nowMs(), event.shard, entries, busyMs)
+    if (clock.isStarted && busyMs !== null)
+      tally.onBlock(clock.nowMs(), event.shard, entries, busyMs)
   }
 
   #onNonce(row: number, spent: boolean): void {
@@ -242,16 +325,16 @@ class ShardnetDriver implements Driver {
 
   #onFinalStatus(row: number, status: FinalStatus): void {
     const flight = this.#flight
-    this.#dispatcher.forget(row)
+    this.#current.dispatcher.forget(row)
     if (flight.role[row] === flightRole.secondLock) return
-    this.#planner.scenario?.onFinalStatus(flight.step[row] ?? 0, status)
-    this.#tally.onFinalStatus({
+    this.#supplier.scenario?.onFinalStatus(flight.step[row] ?? 0, status)
+    this.#context.tally.onFinalStatus({
       status,
       isDeal: flight.role[row] === flightRole.deal,
       payerShard: flight.payerShard[row] ?? 0,
       crossShard: flight.crossShard[row] === 1,
       scheduledMs: flight.scheduledMs[row] ?? 0,
-      nowMs: this.#clock.nowMs(),
+      nowMs: this.#context.clock.nowMs(),
     })
   }
 }
@@ -259,7 +342,7 @@ class ShardnetDriver implements Driver {
 /** The accounts' nonce windows bound the table too. It has two rows at least, for one deal. */
 function flightTableOf(network: LoadNetwork, context: DriverContext): FlightTable {
   return new FlightTable({
-    capacity: Math.max(2, Math.min(context.inFlightMax, windowsOf(spaceOf(network)))),
+    capacity: Math.max(2, Math.min(context.inFlightMax, windowsOf(payingAccountsOf(network)))),
     transactionBytesMax: transactionBytesMaxOf(context.workload),
     bytesMax: IN_FLIGHT_BYTES_MAX,
   })

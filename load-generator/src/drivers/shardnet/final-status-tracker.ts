@@ -94,9 +94,21 @@ export class FinalStatusTracker {
    * as its second lock did.
    */
   close(): void {
+    this.#endAll(LOST)
+  }
+
+  /**
+   * The network has drained, and all its events up to there were seen. What has had no effect never
+   * will, and is expired. A drain leaves no credit and no deal open: one that is, is lost.
+   */
+  onDrained(): void {
+    this.#endAll(EXPIRED)
+  }
+
+  #endAll(withoutEffect: FinalStatus): void {
     for (let row = 0; row < this.#flight.rowsUsed; row++) {
       const state = this.#flight.state[row]
-      if (state === flightState.pending) this.#endWithoutTrace(row, LOST)
+      if (state === flightState.pending) this.#endWithoutTrace(row, withoutEffect)
       else if (state === flightState.debited) this.#end(row, LOST)
     }
     for (let row = 0; row < this.#flight.rowsUsed; row++) {
@@ -137,6 +149,9 @@ export class FinalStatusTracker {
         this.#flight.tracelessResult[row] = 1 + code
         this.#listener.onTraceless(row)
         return
+      case resultCode.stopped:
+        // The same bytes execute if the resharding is cancelled, and expire if it is not.
+        return this.#listener.onTraceless(row)
       case resultCode.expired:
         this.#listener.onNonce(row, false)
         this.#end(row, { kind: 'failed', code: 'EXPIRED' })

@@ -4,7 +4,7 @@ import { NONCE_WINDOW } from '@shardnet/protocol/wire'
 /**
  * Allocates nonces within each account's window of 64, which validators accept above the lowest
  * unspent nonce. A nonce is taken, and then either spent by a block or given back because its
- * transaction can never execute. Accounts are numbered `shard * accountsPerShard + index`.
+ * transaction can never execute. Accounts are numbered by their rows in the account table.
  */
 export class NonceTracker {
   readonly #base: Uint32Array

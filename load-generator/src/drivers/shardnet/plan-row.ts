@@ -5,6 +5,7 @@ import {
   SIGNATURE_BYTES,
   TRANSACTION_HEADER_BYTES,
 } from '@shardnet/protocol/wire'
+import type { AccountLayout } from '../../workload/account-layout.ts'
 import { CELL_VALUE_BYTES, draftKind, type Draft } from '../../workload/profiles/profile.ts'
 
 /** Numbers per planned transaction in a row of a plan, in the order of `planColumn`. */
@@ -12,9 +13,10 @@ export const PLAN_COLUMNS = 16
 export const planColumn = {
   kind: 0,
   payerShard: 1,
-  payerIndex: 2,
+  /** Payer and payee by their rows in the account table. */
+  payer: 2,
   payeeShard: 3,
-  payeeIndex: 4,
+  payee: 4,
   amount: 5,
   cell: 6,
   value: 7,
@@ -34,6 +36,7 @@ export type PlanRows = Float64Array<ArrayBuffer>
 
 /** What a planner adds to what was drawn. */
 export interface PlannedPayer {
+  /** In its shard. */
   readonly index: number
   readonly nonce: number
   readonly validUntil: number
@@ -51,13 +54,15 @@ export function writePlanRow(
   i: number,
   draft: Draft,
   payer: PlannedPayer,
+  layout: AccountLayout,
 ): void {
   const row = i * PLAN_COLUMNS
+  const payeeIndex = payer.second?.index ?? draft.payeeIndex
   rows[row + planColumn.kind] = draft.kind
   rows[row + planColumn.payerShard] = draft.payerShard
-  rows[row + planColumn.payerIndex] = payer.index
+  rows[row + planColumn.payer] = layout.accountOf(draft.payerShard, payer.index)
   rows[row + planColumn.payeeShard] = draft.payeeShard
-  rows[row + planColumn.payeeIndex] = payer.second?.index ?? draft.payeeIndex
+  rows[row + planColumn.payee] = layout.accountOf(draft.payeeShard, payeeIndex)
   rows[row + planColumn.amount] = draft.amount
   rows[row + planColumn.cell] = draft.cell
   rows[row + planColumn.value] = draft.value

@@ -7,14 +7,10 @@ import {
   type PlanRows,
   type PlannedPayer,
 } from './plan-row.ts'
-import {
-  draftKind,
-  type AccountSpace,
-  type Draft,
-  type DraftSource,
-} from '../../workload/profiles/profile.ts'
+import { draftKind, type Draft, type DraftSource } from '../../workload/profiles/profile.ts'
+import type { AccountLayout } from '../../workload/account-layout.ts'
 import type { ScheduledDraft, SchedulePart } from '../../workload/schedule-part.ts'
-import { owns, type Share } from '../../workload/share.ts'
+import type { Share } from '../../workload/share.ts'
 import { ScenarioRun } from '../../workload/scenarios/scenario-run.ts'
 import { sourceOf, type Workload } from '../../workload/workload.ts'
 
@@ -33,7 +29,7 @@ export interface PlannerOptions {
    */
   readonly nextMs?: () => number
   /** What to plan, for one of several generators; the whole, if not said. */
-  readonly part?: SchedulePart
+  readonly part?: Pick<SchedulePart, 'share' | 'next'>
   /** What is to be sent after this time of the run is not planned yet; no bound, if not said. */
   readonly horizonMs?: () => number
 }
@@ -56,25 +52,20 @@ export class Planner {
   readonly #share: Share | null
   /** Drawn and not planned yet. */
   #held: ScheduledDraft | null = null
-  readonly #space: AccountSpace
+  readonly #layout: AccountLayout
   readonly #validityHeights: number
 
-  constructor(workload: Workload, space: AccountSpace, options: PlannerOptions = {}) {
+  constructor(workload: Workload, layout: AccountLayout, options: PlannerOptions = {}) {
     const { part, nextMs = () => 0 } = options
-    const source = part === undefined ? sourceOf(workload, space) : null
+    const source = part === undefined ? sourceOf(workload, layout.space) : null
     this.scenario = source instanceof ScenarioRun ? source : null
-    this.#next = source === null ? () => part?.next() ?? null : drawing(source, nextMs)
+    this.#next = source === null ? () => part?.next() ?? null : drawing(source, layout, nextMs)
     this.#substitutes = this.scenario === null ? source : null
     this.#horizonMs = options.horizonMs ?? null
     this.#share = part?.share ?? null
-    this.#space = space
+    this.#layout = layout
     this.#validityHeights = workload.validityHeights
-    this.nonces = options.nonces ?? new NonceTracker(space.shards * space.accountsPerShard)
-  }
-
-  /** Number of an account in the nonce tracker. */
-  accountOf(shard: number, index: number): number {
-    return shard * this.#space.accountsPerShard + index
+    this.nonces = options.nonces ?? new NonceTracker(layout.count)
   }
 
   /**
@@ -97,7 +88,7 @@ export class Planner {
       const payer = this.#payersFor(draft, heights)
       this.#held = payer === null ? this.#afterUnpaid() : null
       if (payer === null) break
-      writePlanRow(rows, count, draft, payer)
+      writePlanRow(rows, count, draft, payer, this.#layout)
       bytes += draftBytes(draft)
       count += 1
     }
@@ -112,7 +103,7 @@ export class Planner {
     if (this.#substitutes === null || this.#held === null) return this.#held
     if (this.#horizonMs === null) return null
     const { scheduledMs } = this.#held
-    return { scheduledMs, draft: this.#substitutes.next(scheduledMs) }
+    return { scheduledMs, draft: this.#layout.place(this.#substitutes.next(scheduledMs)) }
   }
 
   /** The next draft, once its time is near enough; null before that, and at the end of a part. */
@@ -129,13 +120,14 @@ export class Planner {
     const validity = Math.min(this.#validityHeights, isDeal ? DEADLINE_HEIGHTS_MAX : Infinity)
     const untilIn = (shard: number): number => (heights[shard] ?? 0) + validity
     // The second payer of a deal gives way to the first.
-    const taboo = isLocal && !isDeal ? payeeIndex : NOBODY
+    const isAlone = this.#layout.countIn(payerShard) === 1
+    const taboo = isLocal && !isDeal && !isAlone ? payeeIndex : NOBODY
     const first = this.#payerNear(payerShard, payerIndex, taboo, untilIn(payerShard))
     if (first === null) return null
     const other = isLocal ? first.index : NOBODY
     const second = isDeal && this.#payerNear(payeeShard, payeeIndex, other, untilIn(payeeShard))
     if (second === null) {
-      this.nonces.giveBack(this.accountOf(payerShard, first.index), first.nonce)
+      this.nonces.giveBack(this.#layout.accountOf(payerShard, first.index), first.nonce)
       return null
     }
     if (first.index !== payerIndex) this.substitutions += 1
@@ -144,13 +136,13 @@ export class Planner {
 
   /** The first account from `from` on, other than `taboo`, that is ours and has a nonce. */
   #payerNear(shard: number, from: number, taboo: number, validUntil: number): PlannedPayer | null {
-    const { accountsPerShard } = this.#space
-    const tries = Math.min(SUBSTITUTES_MAX, accountsPerShard)
+    const count = this.#layout.countIn(shard)
+    const tries = Math.min(SUBSTITUTES_MAX, count)
     for (let step = 0; step < tries; step++) {
-      const index = (from + step) % accountsPerShard
+      const index = (from + step) % count
       if (index === taboo) continue
-      if (this.#share !== null && !owns(this.#share, shard, index)) continue
-      const nonce = this.nonces.take(this.accountOf(shard, index))
+      if (this.#share !== null && !this.#layout.isOwned(this.#share, shard, index)) continue
+      const nonce = this.nonces.take(this.#layout.accountOf(shard, index))
       if (nonce !== null) return { index, nonce, validUntil }
     }
     return null
@@ -161,15 +153,16 @@ export class Planner {
  * Draws each draft when its time is within the horizon, and no sooner. After the schedule a
  * scenario's steps are due at once.
  */
-function drawing(source: DraftSource, nextMs: () => number): NextDraft {
+function drawing(source: DraftSource, layout: AccountLayout, nextMs: () => number): NextDraft {
   let waitingMs: number | null = null
   return (horizonMs) => {
     if (source instanceof ScenarioRun && source.isClosing) {
       const draft = source.followUp()
-      return draft === null ? null : { scheduledMs: 0, draft }
+      return draft === null ? null : { scheduledMs: 0, draft: layout.place(draft) }
     }
     const scheduledMs = waitingMs ?? nextMs()
     waitingMs = scheduledMs > horizonMs ? scheduledMs : null
-    return waitingMs === null ? { scheduledMs, draft: source.next(scheduledMs) } : null
+    if (waitingMs !== null) return null
+    return { scheduledMs, draft: layout.place(source.next(scheduledMs)) }
   }
 }

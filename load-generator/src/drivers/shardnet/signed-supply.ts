@@ -34,16 +34,16 @@ interface Chunk {
 }
 
 /** Where a row of a plan has a payer. */
-type PayerColumns = Readonly<Record<'shard' | 'index' | 'nonce' | 'validUntil', number>>
+type PayerColumns = Readonly<Record<'shard' | 'account' | 'nonce' | 'validUntil', number>>
 const FIRST_PAYER: PayerColumns = {
   shard: planColumn.payerShard,
-  index: planColumn.payerIndex,
+  account: planColumn.payer,
   nonce: planColumn.nonce,
   validUntil: planColumn.validUntil,
 }
 const SECOND_PAYER: PayerColumns = {
   shard: planColumn.payeeShard,
-  index: planColumn.payeeIndex,
+  account: planColumn.payee,
   nonce: planColumn.secondNonce,
   validUntil: planColumn.secondValidUntil,
 }
@@ -170,7 +170,7 @@ export class SignedSupply {
       bytes,
       offset,
       length,
-      account: this.#planner.accountOf(payerShard, planned(rows, i, payer.index)),
+      account: planned(rows, i, payer.account),
       payerShard,
       nonce: planned(rows, i, payer.nonce),
       validUntil: planned(rows, i, payer.validUntil),
@@ -194,9 +194,8 @@ export class SignedSupply {
     this.#untakenBytes = 0
   }
 
-  #giveBack(rows: Float64Array, i: number, { shard, index, nonce }: PayerColumns): void {
-    const account = this.#planner.accountOf(planned(rows, i, shard), planned(rows, i, index))
-    this.#planner.nonces.giveBack(account, planned(rows, i, nonce))
+  #giveBack(rows: Float64Array, i: number, { account, nonce }: PayerColumns): void {
+    this.#planner.nonces.giveBack(planned(rows, i, account), planned(rows, i, nonce))
   }
 
   #start(rows: PlanRows): void {

@@ -1,13 +1,6 @@
 import { createPrivateKey, sign, type KeyObject } from 'node:crypto'
 import { CELL_CREATION_FEE } from '@shardnet/protocol/ledger'
-import {
-  bytesOfHash,
-  hashOfBytes,
-  bytesOfHex,
-  must,
-  type Hash,
-  Random,
-} from '@shardnet/protocol/primitives'
+import { bytesOfHash, must, Random } from '@shardnet/protocol/primitives'
 import {
   ADDRESS_BYTES,
   encodeTransfer,
@@ -30,7 +23,7 @@ import {
   type PlanRows,
 } from './plan-row.ts'
 import { CELL_VALUE_BYTES, draftKind } from '../../workload/profiles/profile.ts'
-import type { SigningJob, SigningSettings } from './signing-job.ts'
+import type { SignedFor, SigningJob, SigningSettings } from './signing-job.ts'
 
 const KEY_BYTES = 32
 /** Keys kept ready: a key object costs as much to make as a signature. */
@@ -44,22 +37,18 @@ interface Unsigned {
 /** Encodes and signs planned transactions: same plan, same bytes. */
 export class Signer {
   readonly #settings: SigningSettings
-  readonly #networkId: Hash
-  readonly #networkBytes: Uint8Array
   readonly #table: Uint8Array
   readonly #noise: Uint8Array
   readonly #keys = new Map<number, KeyObject>()
 
   constructor(settings: SigningSettings) {
     this.#settings = settings
-    this.#networkBytes = bytesOfHex(settings.networkId)
-    this.#networkId = hashOfBytes(this.#networkBytes)
-    this.#networkBytes = bytesOfHash(this.#networkId)
     this.#table = new Uint8Array(settings.accountTable)
     this.#noise = noiseOf(settings)
   }
 
-  sign({ rows, seeds }: SigningJob): Uint8Array<ArrayBuffer> {
+  sign({ network, rows, seeds }: SigningJob): Uint8Array<ArrayBuffer> {
+    const networkBytes = bytesOfHash(network.networkId)
     const count = rows.length / PLAN_COLUMNS
     let bytes = 0
     for (let i = 0; i < count; i++) bytes += plannedBytes(rows, i)
@@ -67,10 +56,10 @@ export class Signer {
     let offset = 0
     let seedAt = 0
     for (let i = 0; i < count; i++) {
-      for (const { payer, transaction } of this.#unsigned(rows, i)) {
+      for (const { payer, transaction } of this.#unsigned(network, rows, i)) {
         const key = this.#keyOf(payer, seeds.subarray(seedAt, (seedAt += KEY_BYTES)))
         const signedBytes = transaction.subarray(0, -SIGNATURE_BYTES)
-        const message = Buffer.concat([this.#networkBytes, signedBytes])
+        const message = Buffer.concat([networkBytes, signedBytes])
         transaction.set(sign(null, message, key), signedBytes.length)
         transactions.set(transaction, offset)
         offset += transaction.length
@@ -79,14 +68,14 @@ export class Signer {
     return transactions
   }
 
-  #unsigned(rows: PlanRows, i: number): readonly Unsigned[] {
+  #unsigned(network: SignedFor, rows: PlanRows, i: number): readonly Unsigned[] {
     const at = (column: number): number => planned(rows, i, column)
-    const payer = this.#accountNumber(at(planColumn.payerShard), at(planColumn.payerIndex))
-    const header = this.#headerOf(payer, at(planColumn.nonce), at(planColumn.validUntil))
+    const payer = at(planColumn.payer)
+    const header = this.#headerOf(network, payer, at(planColumn.nonce), at(planColumn.validUntil))
     const payload = this.#payloadOf(at(planColumn.salt), at(planColumn.payloadBytes))
     if (!isPlannedDeal(rows, i))
-      return [{ payer, transaction: this.#encoded(rows, i, header, payload) }]
-    const second = this.#accountNumber(at(planColumn.payeeShard), at(planColumn.payeeIndex))
+      return [{ payer, transaction: this.#encoded(network, rows, i, { ...header, payload }) }]
+    const second = at(planColumn.payee)
     const party = (account: number, column: number) => ({
       address: this.#addressOf(account),
       amount: at(column),
@@ -101,6 +90,7 @@ export class Signer {
     const lock = (fields: HeaderFields, index: number): Uint8Array =>
       encodeLock({ ...fields, fee: Math.max(fields.fee, LOCK_FEE) }, { terms, index })
     const other = this.#headerOf(
+      network,
       second,
       at(planColumn.secondNonce),
       at(planColumn.secondValidUntil),
@@ -111,9 +101,14 @@ export class Signer {
     ]
   }
 
-  #headerOf(payer: number, nonce: number, validUntil: number): HeaderFields {
+  #headerOf(
+    { networkId }: SignedFor,
+    payer: number,
+    nonce: number,
+    validUntil: number,
+  ): HeaderFields {
     return {
-      networkId: this.#networkId,
+      networkId,
       payerSlot: slotOf(this.#addressOf(payer)),
       payerKey: this.#publicKeyOf(payer),
       nonce,
@@ -122,28 +117,29 @@ export class Signer {
     }
   }
 
-  #encoded(rows: PlanRows, i: number, header: HeaderFields, payload: Uint8Array): Uint8Array {
+  #encoded(
+    network: SignedFor,
+    rows: PlanRows,
+    i: number,
+    header: HeaderFields & { readonly payload: Uint8Array },
+  ): Uint8Array {
     const kind = planned(rows, i, planColumn.kind)
     if (kind !== draftKind.transfer) {
-      const operation = this.#operationOf(rows, i)
+      const operation = this.#operationOf(network, rows, i)
       const fee = operation.kind === 'get' ? header.fee : Math.max(header.fee, CELL_CREATION_FEE)
-      return encodeCellTransaction({ ...header, fee, operation, payload })
+      return encodeCellTransaction({ ...header, fee, operation })
     }
-    const payee = this.#accountNumber(
-      planned(rows, i, planColumn.payeeShard),
-      planned(rows, i, planColumn.payeeIndex),
-    )
+    const payee = planned(rows, i, planColumn.payee)
     const amount = planned(rows, i, planColumn.amount)
     return encodeTransfer({
       ...header,
       payees: [{ address: this.#addressOf(payee), amount }],
-      payload,
     })
   }
 
-  #operationOf(rows: PlanRows, i: number): CellOperation {
+  #operationOf(network: SignedFor, rows: PlanRows, i: number): CellOperation {
     const shard = planned(rows, i, planColumn.payerShard)
-    const cell = this.#cellKeyOf(shard, planned(rows, i, planColumn.cell))
+    const cell = loadCellKeyOf(network, shard, planned(rows, i, planColumn.cell))
     const value = numberBytes(planned(rows, i, planColumn.value))
     switch (planned(rows, i, planColumn.kind)) {
       case draftKind.put:
@@ -155,16 +151,6 @@ export class Signer {
       default:
         return { kind: 'get', cell }
     }
-  }
-
-  /** Cells go round the slots of their shard; whoever pays, one number is one cell. */
-  #cellKeyOf(shard: number, cell: number): Uint8Array {
-    const { first, end } = slotRangeOf(shard, this.#settings.shards)
-    return cellKeyOf(first + (cell % (end - first)), Buffer.from(`load/${cell}`))
-  }
-
-  #accountNumber(shard: number, index: number): number {
-    return shard * this.#settings.accountsPerShard + index
   }
 
   #publicKeyOf(account: number): Uint8Array {
@@ -210,6 +196,15 @@ function noiseOf(settings: SigningSettings): Uint8Array {
   const noise = new Uint8Array(2 * settings.payloadBytesMax + 1)
   for (let i = 0; i < noise.length; i++) noise[i] = random.uint32() & 0xff
   return noise
+}
+
+/**
+ * Cells go round the slots of their shard; whoever pays, one number is one cell. Each network has
+ * its own, because a workload expects nothing in a cell that it has not written.
+ */
+function loadCellKeyOf({ networkId, shards }: SignedFor, shard: number, cell: number): Uint8Array {
+  const { first, end } = slotRangeOf(shard, shards)
+  return cellKeyOf(first + (cell % (end - first)), Buffer.from(`load/${networkId}/${cell}`))
 }
 
 function slotOf(address: Uint8Array): number {

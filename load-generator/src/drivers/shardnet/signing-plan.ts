@@ -1,3 +1,4 @@
+import type { NetworkFacts } from '../../network.ts'
 import type { Arrivals } from '../../workload/arrivals.ts'
 import { expectedCount, peakRate } from '../../workload/arrivals.ts'
 
@@ -25,6 +26,11 @@ export interface SigningPlan {
 export interface PayingAccounts {
   readonly shards: number
   readonly accountsPerShard: number
+}
+
+/** All accounts of a genesis; how many there are does not depend on the network's layout. */
+export function payingAccountsOf({ accounts }: NetworkFacts): PayingAccounts {
+  return { shards: accounts.shards, accountsPerShard: accounts.perShard }
 }
 
 /** What else is known of a run. */

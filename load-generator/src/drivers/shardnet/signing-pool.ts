@@ -2,7 +2,7 @@ import { accountSeed } from '@shardnet/node/config'
 import { Tinypool } from 'tinypool'
 import { LoadError, type LoadNetwork } from '../../network.ts'
 import { isPlannedDeal, PLAN_COLUMNS, planColumn, planned, type PlanRows } from './plan-row.ts'
-import type { SigningJob, SigningSettings } from './signing-job.ts'
+import type { SignedFor, SigningJob, SigningSettings } from './signing-job.ts'
 import { payloadBytesMaxOf, type Workload } from '../../workload/workload.ts'
 
 const WORKER_FILE = new URL('./signing-worker.ts', import.meta.url)
@@ -36,8 +36,8 @@ export class SigningPool {
    * The signed transactions of a plan, laid end to end.
    * @throws {LoadError} when a worker failed, or the pool was closed meanwhile.
    */
-  async sign(rows: PlanRows): Promise<Uint8Array<ArrayBuffer>> {
-    const job: SigningJob = { rows, seeds: this.#seedsOf(rows) }
+  async sign(rows: PlanRows, { networkId, shards }: SignedFor): Promise<Uint8Array<ArrayBuffer>> {
+    const job: SigningJob = { network: { networkId, shards }, rows, seeds: this.#seedsOf(rows) }
     try {
       if (this.#failure !== null) throw this.#failure
       return await this.#pool.run(job, { transferList: [job.seeds.buffer] })
@@ -53,12 +53,12 @@ export class SigningPool {
   #seedsOf(rows: Float64Array): Uint8Array<ArrayBuffer> {
     const count = rows.length / PLAN_COLUMNS
     const seeds: Uint8Array[] = []
-    const seedAt = (i: number, shard: number, index: number): Uint8Array =>
-      accountSeed(this.#network.genesisSeed, planned(rows, i, shard), planned(rows, i, index))
+    const { genesisSeed, accounts } = this.#network
+    const seedOf = (account: number): Uint8Array =>
+      accountSeed(genesisSeed, Math.floor(account / accounts.perShard), account % accounts.perShard)
     for (let i = 0; i < count; i++) {
-      seeds.push(seedAt(i, planColumn.payerShard, planColumn.payerIndex))
-      if (isPlannedDeal(rows, i))
-        seeds.push(seedAt(i, planColumn.payeeShard, planColumn.payeeIndex))
+      seeds.push(seedOf(planned(rows, i, planColumn.payer)))
+      if (isPlannedDeal(rows, i)) seeds.push(seedOf(planned(rows, i, planColumn.payee)))
     }
     // A copy: the buffer is handed to a worker, and a short `Buffer` shares its own with others.
     return new Uint8Array(Buffer.concat(seeds))
@@ -69,10 +69,7 @@ function settingsOf(network: LoadNetwork, workload: Workload): SigningSettings {
   const accountTable = new SharedArrayBuffer(network.accountTable.length)
   new Uint8Array(accountTable).set(network.accountTable)
   return {
-    networkId: network.networkId,
     accountTable,
-    shards: network.shards,
-    accountsPerShard: network.accounts.perShard,
     payloadBytesMax: payloadBytesMaxOf(workload),
     fee: workload.fee,
     seed: workload.seed,

@@ -1,14 +1,16 @@
 import { availableParallelism } from 'node:os'
 import type { Clock, Demand, DriverContext } from '../../driver.ts'
-import { LoadError, spaceOf, type LoadNetwork } from '../../network.ts'
+import { LoadError, type LoadNetwork } from '../../network.ts'
+import type { AccountLayout } from '../../workload/account-layout.ts'
 import { ArrivalClock } from '../../workload/arrival-clock.ts'
 import { scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
 import { SchedulePart } from '../../workload/schedule-part.ts'
-import type { Share } from '../../workload/share.ts'
+import { type Share, WHOLE } from '../../workload/share.ts'
 import { dealShareOf, isScenario, isSignedInTime, type Workload } from '../../workload/workload.ts'
+import { Drafting } from './drafting.ts'
 import type { PlannerOptions } from './planner.ts'
 import type { SupplyLimits } from './signed-supply.ts'
-import { AHEAD_MS, signingPlanOf, windowsOf } from './signing-plan.ts'
+import { AHEAD_MS, payingAccountsOf, signingPlanOf, windowsOf } from './signing-plan.ts'
 
 /** Scenarios are signed only this far ahead, because a step waits behind all that is signed. */
 const SCENARIO_AHEAD_MS = 250
@@ -19,15 +21,22 @@ export interface SupplyPlan {
   /** `aheadCount` of them are signed before the clock starts. */
   readonly limits: SupplyLimits
   readonly workers: number
-  readonly drafts: Omit<PlannerOptions, 'nonces'>
+  readonly drafting: Drafting
+  readonly horizon: Pick<PlannerOptions, 'horizonMs'>
 }
 
 /** @throws {LoadError} when the testnet has too few accounts for the demand. */
-export function supplyPlanOf(network: LoadNetwork, context: DriverContext): SupplyPlan {
+export function supplyPlanOf(
+  network: LoadNetwork,
+  layout: AccountLayout,
+  context: DriverContext,
+): SupplyPlan {
   const { workload, demand } = context
-  if (demand.mode === 'open') return scheduledSupply(network, demand, context)
+  const problem = payersProblemOf(layout, context)
+  if (problem !== null) throw new LoadError('accounts', problem)
+  if (demand.mode === 'open') return scheduledSupply(network, layout, demand, context)
   const { signedCount, totalCount } = demand
-  const holds = Math.floor(windowsOf(spaceOf(network)) / (1 + dealShareOf(workload)))
+  const holds = Math.floor(windowsOf(payingAccountsOf(network)) / (1 + dealShareOf(workload)))
   if (signedCount > holds) {
     throw new LoadError(
       'tooManyTransactions',
@@ -37,20 +46,21 @@ export function supplyPlanOf(network: LoadNetwork, context: DriverContext): Supp
   return {
     limits: { aheadCount: signedCount, aheadBytes: Number.POSITIVE_INFINITY, totalCount },
     workers: availableParallelism(),
-    drafts: {},
+    drafting: new Drafting(workload, () => 0),
+    horizon: {},
   }
 }
 
 function scheduledSupply(
   network: LoadNetwork,
+  layout: AccountLayout,
   { arrivals, share, signsBefore }: Extract<Demand, { mode: 'open' }>,
   { workload, clock }: DriverContext,
 ): SupplyPlan {
   const dealShare = dealShareOf(workload)
-  if (dealShare > 0) mustHavePayers(network, share)
   const { isBefore, aheadCount, aheadBytes, workers } = signingPlanOf(
     arrivals,
-    spaceOf(network),
+    payingAccountsOf(network),
     availableParallelism(),
     {
       wantsBefore: signsBefore,
@@ -62,25 +72,39 @@ function scheduledSupply(
   const isWhole = share.of === 1
   // A part ends by itself, and is as large as its accounts are popular.
   const totalCount = isBefore && isWhole ? aheadCount : Number.POSITIVE_INFINITY
-  const drafts = isWhole
-    ? { nextMs: plannedTimes(arrivals, workload) }
-    : { part: new SchedulePart(workload, arrivals, spaceOf(network), share) }
+  const schedule = isWhole
+    ? plannedTimes(arrivals, workload)
+    : new SchedulePart(workload, arrivals, layout, share)
   return {
     limits: { aheadCount, aheadBytes, totalCount },
     workers,
-    drafts: { ...drafts, ...horizonOf(workload, clock) },
+    drafting: new Drafting(workload, schedule),
+    horizon: horizonOf(workload, clock),
   }
 }
 
-/** A generator signs both locks of its deals, so it needs two accounts wherever they are drawn. */
-function mustHavePayers(network: LoadNetwork, { of }: Share): void {
-  const { shards, accountsPerShard } = spaceOf(network)
-  const needed = shards > 1 ? of : 2 * of
-  if (accountsPerShard >= needed) return
-  throw new LoadError(
-    'accounts',
-    `deals from ${of} generators need ${needed} accounts in each shard, and the testnet has ${accountsPerShard}`,
-  )
+/**
+ * A generator signs both locks of its deals, so it needs two accounts wherever they are drawn. Null
+ * if it has them.
+ */
+export function payersProblemOf(
+  layout: AccountLayout,
+  { workload, demand }: DriverContext,
+): string | null {
+  if (dealShareOf(workload) === 0) return null
+  const { of } = demand.mode === 'open' ? demand.share : WHOLE
+  const needed = layout.populated.length > 1 && !isScenario(workload) ? 1 : 2
+  const shares = Array.from({ length: of }, (_, index): Share => ({ index, of }))
+  const hasEnough = (shard: number, share: Share): boolean => {
+    let owned = 0
+    for (let index = 0; index < layout.countIn(shard) && owned < needed; index++)
+      if (layout.isOwned(share, shard, index)) owned += 1
+    return owned === needed
+  }
+  const poor = layout.populated.find((shard) => !shares.every((share) => hasEnough(shard, share)))
+  if (poor === undefined) return null
+  const whose = of === 1 ? '' : ` for each of ${of} generators`
+  return `deals need ${needed === 1 ? 'an account' : 'two accounts'} in each shard${whose}, and shard ${poor} has ${layout.countIn(poor)} in all`
 }
 
 /** The same times as the engine will give out: a second clock of one schedule and seed. */

@@ -5,6 +5,8 @@ import type { OpenStream, ValidatorStream } from './stream.ts'
 
 const RECONNECT_MS_MIN = 100
 const RECONNECT_MS_MAX = 1_000
+/** The wait for a validator that is about to start would count as part of a pause. */
+const EXPECTED_WITHIN_MS = 60_000
 const FRAME_BYTES_MAX = 512 * 1_024
 const FRAME_BYTES_MIN = 16 * 1_024
 /** When more bytes than this wait, the validator does not read: it gets nothing more for now. */
@@ -37,6 +39,7 @@ export class ValidatorLink {
   #isClosed = false
   #heardMs = 0
   #pauseMs = RECONNECT_MS_MIN
+  #expectedUntilMs = 0
   #timer: NodeJS.Timeout | undefined
   /** The next frame; grows to what the link has needed, at most to a frame. */
   #frame = new Uint8Array(FRAME_BYTES_MIN)
@@ -70,7 +73,9 @@ export class ValidatorLink {
     return this.isTaking && performance.now() - this.#heardMs < SILENT_MS
   }
 
-  connect(): void {
+  /** `isExpected`: it is about to start, so the first tries follow each other without backoff. */
+  connect(isExpected = false): void {
+    if (isExpected) this.#expectedUntilMs = performance.now() + EXPECTED_WITHIN_MS
     this.#stream = this.#openStream(this.target, {
       onFrame: (frame) => {
         this.#heardMs = performance.now()
@@ -144,7 +149,8 @@ export class ValidatorLink {
     this.#queueBytes = 0
     if (this.#isClosed) return
     this.#timer = setTimeout(() => this.connect(), this.#pauseMs)
-    this.#pauseMs = Math.min(RECONNECT_MS_MAX, this.#pauseMs * 2)
+    if (performance.now() >= this.#expectedUntilMs)
+      this.#pauseMs = Math.min(RECONNECT_MS_MAX, this.#pauseMs * 2)
     if (wasReady) this.#listener.onLost(this)
   }
 

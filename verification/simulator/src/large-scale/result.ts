@@ -118,7 +118,7 @@ function tallyOf(
   const tally = createTally(plan)
   for (const record of records) tally.add(record)
   for (const { shard, blocks } of shards)
-    for (const { atMs, entries, busyMs } of blocks) tally.slices.block(atMs, shard, entries, busyMs)
+    for (const { atMs, entries, busyMs } of blocks) tally.onBlock(atMs, shard, entries, busyMs)
   const { intervalMs, timeMs, backlog } = tally.series.columns()
   for (const [row, fromMs] of timeMs.entries()) {
     const heights = shards.map(

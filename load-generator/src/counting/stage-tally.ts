@@ -1,0 +1,58 @@
+import { Slices, type SlicesRecord } from './slices.ts'
+
+export const shardCounters = ['sentByShard', 'committedByShard'] as const
+
+/** The network of a stage after the first one. */
+export interface Successor {
+  readonly networkId: string
+  readonly shards: number
+  readonly validatorsPerShard: number
+}
+
+/** A stage's tally as JSON data. */
+export interface StageRecord {
+  readonly successor: Successor | null
+  readonly fromMs: number
+  readonly heightsLast: readonly number[] | null
+  readonly byShard: Readonly<Record<(typeof shardCounters)[number], readonly number[]>>
+  readonly slices: SlicesRecord
+}
+
+/** What is counted for each network of a run by itself. */
+export class StageTally {
+  /** Null for the network on which the run began. */
+  readonly successor: Successor | null
+  /** When the sending to this network began. */
+  fromMs: number
+  /** Confirmed when the network had ended for good; null while it has not. */
+  heightsLast: readonly number[] | null = null
+  /** Their times count from `fromMs`, so that a late stage is sliced as finely as the first. */
+  readonly slices: Slices
+  readonly sentByShard: number[]
+  readonly committedByShard: number[]
+
+  constructor(network: number | Successor, fromMs: number, endMs: number) {
+    const shards = typeof network === 'number' ? network : network.shards
+    this.successor = typeof network === 'number' ? null : network
+    this.fromMs = fromMs
+    this.slices = new Slices(shards, endMs - fromMs)
+    this.sentByShard = Array.from({ length: shards }, () => 0)
+    this.committedByShard = Array.from({ length: shards }, () => 0)
+  }
+
+  record(): StageRecord {
+    const { successor, fromMs, heightsLast, sentByShard, committedByShard } = this
+    const byShard = { sentByShard: [...sentByShard], committedByShard: [...committedByShard] }
+    return { successor, fromMs, heightsLast, byShard, slices: this.slices.record() }
+  }
+
+  /** Generators go on at nearly the same moment; from the latest, all slices are complete. */
+  add(record: StageRecord): void {
+    this.fromMs = Math.max(this.fromMs, record.fromMs)
+    this.heightsLast ??= record.heightsLast
+    for (const name of shardCounters)
+      for (const [shard, count] of record.byShard[name].entries())
+        this[name][shard] = (this[name][shard] ?? 0) + count
+    this.slices.add(record.slices)
+  }
+}

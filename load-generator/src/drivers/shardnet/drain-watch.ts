@@ -1,0 +1,61 @@
+import {
+  DRAIN_ROUND_NAMES,
+  isLastRound,
+  isStopped,
+  type CommitEvent,
+  type Drain,
+} from '@shardnet/protocol/wire'
+
+/** Where the shards of one network stand in a resharding, by their confirmed commit events. */
+export class DrainWatch {
+  readonly #drains: (Drain | undefined)[]
+
+  constructor(shards: number) {
+    this.#drains = Array.from({ length: shards }, () => undefined)
+  }
+
+  onEvent({ shard, drain }: CommitEvent): void {
+    this.#drains[shard] = drain
+  }
+
+  /**
+   * Shard 0 begins and ends an attempt. Another shard counts only while shard 0's events are behind
+   * it: one that stands still never hears of a cancel, and must not hold up the others.
+   */
+  get isStopped(): boolean {
+    const [first] = this.#drains
+    const latest = first?.attempt ?? 0
+    return (
+      isStopped(first) ||
+      this.#drains.some((each) => isStopped(each) && (each?.attempt ?? 0) > latest)
+    )
+  }
+
+  /**
+   * Shard 0's decision, once all other shards have drained in that attempt too: from then on no
+   * transaction of this network changes anything. Null until then.
+   */
+  get decision(): Drain | null {
+    const [first] = this.#drains
+    return isLastRound(first, 0) && this.#behind().length === 0 ? first : null
+  }
+
+  /** The shards that are not in their last round, in words. */
+  waitsFor(): string {
+    const behind = this.#behind()
+    const shown = behind.slice(0, SHARDS_SHOWN).map((shard) => {
+      return `shard ${shard} is ${DRAIN_ROUND_NAMES[this.#drains[shard]?.round ?? 0]}`
+    })
+    const more = behind.length > SHARDS_SHOWN ? ', and others' : ''
+    return `the drain is not over (${shown.join(', ')}${more})`
+  }
+
+  #behind(): number[] {
+    const attempt = this.#drains[0]?.attempt
+    return this.#drains.flatMap((drain, shard) =>
+      isLastRound(drain, shard) && drain.attempt === attempt ? [] : [shard],
+    )
+  }
+}
+
+const SHARDS_SHOWN = 4

@@ -1,0 +1,116 @@
+import { DEADLINE_HEIGHTS_MAX } from '@shardnet/protocol/wire'
+import type { DriverContext } from '../../driver.ts'
+import type { LoadNetwork } from '../../network.ts'
+import { AccountLayout } from '../../workload/account-layout.ts'
+import type { ScenarioRun } from '../../workload/scenarios/scenario-run.ts'
+import type { NonceTracker } from './nonces.ts'
+import { Planner } from './planner.ts'
+import { SignedSupply } from './signed-supply.ts'
+import type { SignedFor } from './signing-job.ts'
+import { SigningPool } from './signing-pool.ts'
+import { payersProblemOf, supplyPlanOf, type SupplyPlan } from './supply-plan.ts'
+
+/** What was signed before a pause is signed anew when the pause took this part of its validity. */
+const STALE_SHARE = 0.25
+
+/** Plans and signs the transactions of one run, for one network after the other. */
+export class Supplier {
+  supply: SignedSupply
+  readonly #context: DriverContext
+  readonly #nonces: NonceTracker
+  readonly #heights: () => readonly number[]
+  readonly #plan: SupplyPlan
+  readonly #signers: SigningPool
+  #network: SignedFor
+  #layout: AccountLayout
+  #planner: Planner
+  #substitutionsBefore = 0
+  #signedAt: readonly number[] = []
+
+  /**
+   * `heights`: confirmed, of the network that is signed for.
+   * @throws {LoadError} when the testnet has too few accounts for the demand.
+   */
+  constructor(
+    network: LoadNetwork,
+    context: DriverContext,
+    nonces: NonceTracker,
+    heights: () => readonly number[],
+  ) {
+    this.#context = context
+    this.#nonces = nonces
+    this.#heights = heights
+    this.#network = network
+    this.#layout = new AccountLayout(network)
+    this.#plan = supplyPlanOf(network, this.#layout, context)
+    this.#planner = this.#newPlanner()
+    this.#signers = new SigningPool(network, context.workload, this.#plan.workers)
+    this.supply = this.#newSupply()
+  }
+
+  get scenario(): ScenarioRun | null {
+    return this.#planner.scenario
+  }
+
+  get substitutions(): number {
+    return this.#substitutionsBefore + this.#planner.substitutions
+  }
+
+  onSent(count: number): void {
+    this.#plan.drafting.onSent(count)
+  }
+
+  onPause(): void {
+    this.#signedAt = this.#heights()
+  }
+
+  /** Begins to sign for a successor at once. Returns why the load cannot run there, or null. */
+  turnTo(successor: LoadNetwork): string | null {
+    const layout = new AccountLayout(successor)
+    const problem = payersProblemOf(layout, this.#context)
+    if (problem !== null) return problem
+    this.#network = successor
+    this.#layout = layout
+    this.#signedAt = []
+    this.#signAnew()
+    return null
+  }
+
+  /** Shards make empty blocks during a pause. A scenario's steps cannot be drawn again. */
+  onResume(): void {
+    const validity = Math.min(this.#context.workload.validityHeights, DEADLINE_HEIGHTS_MAX)
+    const isStale = this.#heights().some(
+      (height, shard) => height - (this.#signedAt[shard] ?? 0) > STALE_SHARE * validity,
+    )
+    if (isStale && this.scenario === null) this.#signAnew()
+  }
+
+  close(): Promise<void> {
+    return this.#signers.close()
+  }
+
+  #signAnew(): void {
+    this.supply.dispose()
+    this.#substitutionsBefore = this.substitutions
+    this.#planner = this.#newPlanner()
+    this.supply = this.#newSupply()
+    this.supply.fill()
+  }
+
+  #newPlanner(): Planner {
+    const { drafting, horizon } = this.#plan
+    const { workload, ...drafts } = drafting.draftsFor(this.#layout)
+    return new Planner(workload, this.#layout, { nonces: this.#nonces, ...drafts, ...horizon })
+  }
+
+  #newSupply(): SignedSupply {
+    const { limits, drafting } = this.#plan
+    const network = this.#network
+    return new SignedSupply(
+      this.#planner,
+      (rows) => this.#signers.sign(rows, network),
+      { ...limits, totalCount: limits.totalCount - drafting.sent },
+      this.#heights,
+    )
+  }
+}

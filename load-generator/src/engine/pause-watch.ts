@@ -1,0 +1,126 @@
+import { must } from '@shardnet/protocol/primitives'
+import type { Tally } from '../counting/tally.ts'
+import {
+  type Clock,
+  type DueArrivals,
+  type NetworkChanges,
+  NOTHING_DUE,
+  type NextNetwork,
+} from '../driver.ts'
+import { durationText } from '../duration.ts'
+import type { MetricsWatch } from '../resources/metrics-watch.ts'
+import type { EarlyEnd } from '../result/resharding-shape.ts'
+import type { Pace } from './pace.ts'
+
+/** After a pause, what has waited may leave beyond the schedule's end: as long again, and this. */
+const CATCH_UP_MS = 10_000
+
+/** What a pause watch works with. */
+export interface PauseWatchParts {
+  readonly clock: Clock
+  readonly tally: Tally
+  readonly metrics: Pick<MetricsWatch, 'suspend' | 'resume'>
+  readonly pace: Pace
+  readonly pauseMsMax: number
+}
+
+/**
+ * The engine's side of a resharding. It is the pace of the run: arrivals of a pause wait here, and
+ * the schedule is not over before they had their turn. It knows no chain.
+ */
+export class PauseWatch implements NetworkChanges, DueArrivals {
+  /** Why the run cannot go on; null while it can. */
+  earlyEnd: EarlyEnd | null = null
+  readonly #parts: PauseWatchParts
+  #waiting: number[] = []
+  #taken = 0
+  #catchUpUntilMs = 0
+  #endedPausesMs = 0
+  #isStopped = false
+
+  constructor(parts: PauseWatchParts) {
+    this.#parts = parts
+  }
+
+  get isPaused(): boolean {
+    return this.#parts.tally.pauses.open !== null
+  }
+
+  /** Arrivals that are due and wait here. */
+  get waiting(): number {
+    return this.#waiting.length - this.#taken
+  }
+
+  /** The length of all pauses up to now. */
+  pausedMs(nowMs: number): number {
+    return this.#endedPausesMs + nowMs - (this.#parts.tally.pauses.open?.stoppedMs ?? nowMs)
+  }
+
+  onPause(): void {
+    const { tally, clock, metrics } = this.#parts
+    tally.pauses.begin(tally.stages.length - 1, clock.nowMs())
+    this.#catchUpUntilMs = Number.POSITIVE_INFINITY
+    metrics.suspend()
+  }
+
+  onDrained(heights: readonly number[]): void {
+    const { tally, clock } = this.#parts
+    must(tally.pauses.open, 'a network drains in a pause').drainedMs = clock.nowMs()
+    tally.stage.heightsLast = heights
+  }
+
+  onResume(next: NextNetwork | null): void {
+    const { tally, clock, metrics } = this.#parts
+    const pause = must(tally.pauses.open, 'a pause ends once')
+    const nowMs = clock.nowMs()
+    this.#endedPausesMs = this.pausedMs(nowMs)
+    this.#catchUpUntilMs = nowMs + (nowMs - pause.stoppedMs) + CATCH_UP_MS
+    pause.resumedMs = nowMs
+    if (next !== null) tally.beginStage(next.network, nowMs)
+    metrics.resume(next?.targets ?? null)
+  }
+
+  onAbort(reason: string): void {
+    this.earlyEnd ??= { kind: 'aborted', reason }
+  }
+
+  /** Called a few times a second; ends the run when a pause has lasted too long. */
+  check(nowMs: number, waitsFor: () => string): void {
+    const { tally, pauseMsMax } = this.#parts
+    const { open } = tally.pauses
+    if (open === null) return
+    this.#hold(nowMs)
+    if (nowMs - open.stoppedMs <= pauseMsMax) return
+    const reason = `the pause of a resharding did not end within ${durationText(pauseMsMax)}: ${waitsFor()}`
+    this.earlyEnd ??= { kind: 'stuck', reason }
+  }
+
+  take(nowMs: number): number {
+    if (this.waiting === 0) return this.#parts.pace.take(nowMs)
+    const scheduledMs = this.#waiting[this.#taken++] ?? NOTHING_DUE
+    if (this.waiting === 0) [this.#waiting, this.#taken] = [[], 0]
+    return scheduledMs
+  }
+
+  isOver(nowMs: number): boolean {
+    if (this.earlyEnd !== null) return true
+    if (!this.#parts.pace.isOver(nowMs)) return false
+    if (nowMs >= this.#catchUpUntilMs) return true
+    this.#hold(nowMs)
+    return this.waiting === 0
+  }
+
+  /** Ends the sending, and returns what was due by then and never taken. */
+  stop(nowMs: number): readonly number[] {
+    this.#hold(nowMs)
+    this.#isStopped = true
+    const overdue = this.#waiting.slice(this.#taken)
+    ;[this.#waiting, this.#taken] = [[], 0]
+    return overdue
+  }
+
+  #hold(nowMs: number): void {
+    if (this.#isStopped) return
+    for (const scheduledMs of this.#parts.pace.takeOverdue(nowMs)) this.#waiting.push(scheduledMs)
+  }
+}

@@ -1,0 +1,76 @@
+import type { Resharding, Stage } from '../result/resharding-shape.ts'
+import { changeText, layoutText } from '../result/resharding-text.ts'
+import type { LoadResult } from '../result/result.ts'
+import { countText, rateText, timeText } from './figures.ts'
+import { markup, type Markup } from './markup.ts'
+import { STEADY_WORDS } from './steady-section.ts'
+import { figureTable, section } from './tables.ts'
+
+/** The networks of a run side by side, and the pauses between them; empty without a resharding. */
+export function reshardingSection({ resharding }: LoadResult): Markup {
+  if (resharding === null) return markup``
+  return section(
+    'resharding',
+    'Stages and pauses',
+    markup`<p class="quiet">
+      Each network is a stage with a window of its own. A pause lasts from the last commit before it to the
+      first commit in every shard after it.
+    </p>`,
+    stageTable(resharding),
+    pauseTable(resharding),
+    stageNotes(resharding),
+  )
+}
+
+/** Which stage the figures of a window belong to; empty where there is only one. */
+export function mainStageText({ resharding }: LoadResult): string {
+  const stage = resharding?.stages[resharding.mainStage]
+  if (resharding === null || stage === undefined || resharding.stages.length === 1) return ''
+  return `stage ${resharding.mainStage + 1} (${layoutText(stage)})`
+}
+
+function stageTable({ stages }: Resharding): Markup {
+  const rows = stages.map((stage, index) => {
+    const { window, committedPerSecond, latency, steadyState } = stage
+    const isEmpty = window.toMs <= window.fromMs
+    return [
+      `Stage ${index + 1}`,
+      layoutText(stage),
+      isEmpty ? 'none' : `${timeText(window.fromMs)} to ${timeText(window.toMs)}`,
+      isEmpty ? '–' : rateText(stage.offeredPerSecond),
+      isEmpty ? '–' : rateText(committedPerSecond),
+      timeText(latency?.p50Ms ?? null),
+      timeText(latency?.p99Ms ?? null),
+      STEADY_WORDS[steadyState.kind],
+    ]
+  })
+  const figures = ['Offered/s', 'Committed/s', 'Median', '99th percentile']
+  const heads = ['Stage', { words: 'Network' }, 'Window', ...figures, { words: 'State' }]
+  return figureTable('Stages', heads, rows)
+}
+
+function pauseTable(resharding: Resharding): Markup {
+  const rows = resharding.pauses.map((pause) => [
+    changeText(pause, resharding),
+    timeText(pause.fromMs),
+    timeText(pause.untilMs - pause.fromMs),
+    timeText(pause.drainedMs === null ? null : pause.drainedMs - pause.fromMs),
+    countText(pause.waited),
+    timeText(pause.latencyMaxMs),
+    countText(pause.expired),
+    countText(pause.dealsTimedOut),
+  ])
+  const heads = ['Pause', 'From', 'Length', 'Drain', 'Waited', 'Longest latency', 'Expired']
+  return figureTable('Pauses', [...heads, 'Deals timed out'], rows)
+}
+
+function stageNotes({ stages }: Resharding): Markup {
+  if (stages.length === 1) return markup``
+  const notes = stages.map((stage, index) => markup`<li>Stage ${index + 1}: ${noteOf(stage)}</li>`)
+  return markup`<ul class="notes">${notes}</ul>`
+}
+
+function noteOf({ steadyState: { kind, reasons }, bottleneck }: Stage): string {
+  const state = kind === 'steady' ? '' : `${STEADY_WORDS[kind]} (${reasons.join('; ')}). `
+  return `${state}${bottleneck.text}`
+}

@@ -1,0 +1,67 @@
+import { z } from 'zod'
+import { Bottleneck, Resources } from './resources-shape.ts'
+import { count, ms, ShardResult, Summary, Window } from './shapes.ts'
+import { SteadyState } from './steady-state-shape.ts'
+
+const Stage = z
+  .strictObject({
+    networkId: z.string(),
+    validatorsPerShard: count,
+    shards: z.array(ShardResult),
+    fromMs: ms.describe('When the sending to this network began.'),
+    toMs: ms.describe('When the network had drained, or the run ended.'),
+    window: Window,
+    offeredPerSecond: z.number().min(0),
+    committedPerSecond: z.number().min(0),
+    latency: Summary.nullable().describe('Of transactions scheduled in the window.'),
+    steadyState: SteadyState,
+    resources: Resources.nullable(),
+    bottleneck: Bottleneck,
+  })
+  .describe('The part of a run on one network, with figures of its own.')
+/** The part of a run on one network. */
+export type Stage = z.infer<typeof Stage>
+
+const Pause = z
+  .strictObject({
+    stage: count.describe('Index of the stage that it ended or interrupted.'),
+    outcome: z
+      .enum(['resharded', 'cancelled', 'unfinished'])
+      .describe('The load went on with the successor, with the same network, or not at all.'),
+    fromMs: ms.describe('The last commit of the load before a shard stopped.'),
+    drainedMs: ms.nullable().describe('When all shards had drained; null if they did not.'),
+    resumedMs: ms.nullable().describe('When the sending went on.'),
+    untilMs: ms.describe(
+      'When every shard that the load commits in had its first commit again; of an unfinished pause, the end of the run.',
+    ),
+    waited: count.describe('Arrivals that waited for its end, sent afterwards or not.'),
+    latencyMaxMs: ms.nullable().describe('Longest latency among them, from the schedule.'),
+    expired: count.describe('Sent, and without effect when the network ended.'),
+    dealsTimedOut: count.describe('Deals that ended TIMED_OUT during it.'),
+  })
+  .describe('A time in which a resharding kept the testnet from taking transactions.')
+/** A time in which a resharding kept the testnet from taking transactions. */
+export type Pause = z.infer<typeof Pause>
+
+/** Why a resharding ended a run. */
+export const EarlyEnd = z.strictObject({
+  kind: z
+    .enum(['aborted', 'stuck'])
+    .describe('aborted: this kind of run cannot follow. stuck: a pause did not end.'),
+  reason: z.string(),
+})
+export type EarlyEnd = z.infer<typeof EarlyEnd>
+
+/** The stages and pauses of a run that met a resharding. */
+export const Resharding = z.strictObject({
+  stages: z.array(Stage).min(1),
+  pauses: z.array(Pause).min(1),
+  mainStage: count.describe(
+    [
+      'Index of the last stage in whose window anything committed. The window, rates, latency, steady state,',
+      'counting, resources, bottleneck, shards and configuration of the result are those of this stage alone.',
+    ].join(' '),
+  ),
+  earlyEnd: EarlyEnd.nullable().describe('Null unless the resharding ended the run.'),
+})
+export type Resharding = z.infer<typeof Resharding>

@@ -1,0 +1,30 @@
+import { countText, timeText } from '../report/figures.ts'
+import type { Pause, Resharding, Stage } from './resharding-shape.ts'
+
+/** The layout of a stage, such as `4 shards × 4 validators`. */
+export function layoutText({ shards, validatorsPerShard }: Stage): string {
+  return `${shards.length} ${shards.length === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`
+}
+
+/** What a pause was for, such as `Resharding 2 → 4 shards`. */
+export function changeText(
+  { stage, outcome }: Pause,
+  { stages }: Pick<Resharding, 'stages'>,
+): string {
+  if (outcome === 'cancelled') return 'Cancelled resharding'
+  if (outcome === 'unfinished') return 'Unfinished resharding'
+  return `Resharding ${stages[stage]?.shards.length} → ${stages[stage + 1]?.shards.length} shards`
+}
+
+/** A pause in one sentence. */
+export function pauseText(pause: Pause, resharding: Pick<Resharding, 'stages'>): string {
+  const { fromMs, untilMs, drainedMs, waited, expired, dealsTimedOut } = pause
+  const drain = drainedMs === null ? '' : ` (drain ${timeText(drainedMs - fromMs)})`
+  const parts = [
+    `paused for ${timeText(untilMs - fromMs)}${drain}`,
+    `${countText(waited)} arrivals waited`,
+    ...(expired > 0 ? [`${countText(expired)} transactions expired`] : []),
+    ...(dealsTimedOut > 0 ? [`${countText(dealsTimedOut)} deals timed out`] : []),
+  ]
+  return `${changeText(pause, resharding)}: ${parts.join(', ')}`
+}

@@ -1,0 +1,179 @@
+import { must } from '@shardnet/protocol/primitives'
+import { bottleneckOf } from '../analysis/bottleneck.ts'
+import { epochMarksOf } from '../analysis/epoch-marks.ts'
+import {
+  LATENESS_P99_MAX_MS,
+  type ScheduleAdherence,
+  UNSENT_SHARE_MAX,
+} from '../analysis/generator-limit.ts'
+import { resourcesOf } from '../analysis/resource-use.ts'
+import { mergedLatency, steadyStateOf } from '../analysis/steady-state.ts'
+import type { LatencyHistogram } from '../counting/latency-histogram.ts'
+import type { PauseRecord } from '../counting/pause-log.ts'
+import type { SeriesColumns } from '../counting/series.ts'
+import { STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
+import type { StageTally } from '../counting/stage-tally.ts'
+import type { Tally } from '../counting/tally.ts'
+import type { LoadRunEnd } from '../engine/send-loop.ts'
+import type { NetworkFacts } from '../network.ts'
+import { readingsOfStage, type Reading } from '../resources/reading.ts'
+import type { Pause, Stage } from './resharding-shape.ts'
+import type { ResultMark } from './series-shape.ts'
+import type { SteadyState } from './steady-state-shape.ts'
+
+/** What the stages of a run are analysed from. */
+export interface CountedRun {
+  readonly network: NetworkFacts
+  /** Of the first stage; null for the test to find it, as it does for every later one. */
+  readonly warmUpMs: number | null
+  readonly tally: Tally
+  readonly end: LoadRunEnd
+  readonly readings: readonly Reading[]
+  readonly cores: number | null
+  readonly adherence: ScheduleAdherence
+}
+
+/** A stage, with the data that further figures of its window come from. */
+export interface AnalysedStage {
+  readonly stage: Stage
+  readonly columns: SliceColumns
+  readonly firstSlice: number
+  readonly latency: LatencyHistogram
+}
+
+/** The part of a stage that figures are taken from, with the figures. */
+interface Measured {
+  readonly window: Stage['window']
+  readonly committed: number
+  readonly scheduled: number
+  readonly latency: LatencyHistogram
+  readonly firstSlice: number
+}
+
+/** Finds the window of one stage, tests it for a steady state and names its bottleneck. Pure. */
+export function analyseStage(run: CountedRun, index: number): AnalysedStage {
+  const { tally, end, adherence } = run
+  const counted = must(tally.stages[index], 'a stage of the run')
+  const { fromMs } = counted
+  const last = tally.pauses.all.findLast((pause) => pause.stage === index && !isCancelled(pause))
+  const untilMs = Math.min(tally.window.toMs, last?.stoppedMs ?? Number.POSITIVE_INFINITY)
+  const columns = counted.slices.columns(Math.max(0, untilMs - fromMs))
+  const warmUpMs = index === 0 ? run.warmUpMs : null
+  const steadyState = steadyStateOf({ columns, warmUpMs, generatorReasons: adherence.reasons })
+  const measured =
+    warmUpMs === null || last !== undefined
+      ? slicedWindow(columns, steadyState, fromMs)
+      : askedWindow(tally, columns)
+  const { window, latency, firstSlice } = measured
+  const seconds = (window.toMs - window.fromMs) / 1_000
+  const perSecond = (count: number): number => (seconds > 0 ? count / seconds : 0)
+  const resources = resourcesOf(readingsOfStage(run.readings, index), window, run.cores)
+  const { networkId, validatorsPerShard } = counted.successor ?? run.network
+  const stage: Stage = {
+    networkId,
+    validatorsPerShard,
+    shards: shardsOf(counted, end),
+    fromMs,
+    toMs: last?.drainedMs ?? end.elapsedMs,
+    window,
+    offeredPerSecond: perSecond(measured.scheduled),
+    committedPerSecond: perSecond(measured.committed),
+    latency: latency.summary(),
+    steadyState: shifted(steadyState, fromMs),
+    resources,
+    bottleneck: bottleneckOf({
+      resources,
+      latenessP99Ms: adherence.latenessP99Ms,
+      latenessLimitMs: LATENESS_P99_MAX_MS,
+      unsentShare: adherence.unsentShare,
+      unsentLimit: UNSENT_SHARE_MAX,
+    }),
+  }
+  return { stage, columns, firstSlice, latency }
+}
+
+/** The pauses of a run, as its result lists them. */
+export function pausesOf({ tally, end }: CountedRun): Pause[] {
+  return tally.pauses.all.map((pause) => {
+    const { stage, fromMs, drainedMs, resumedMs, waited, expired, dealsTimedOut } = pause
+    const commitsMs = pause.firstCommitsMs.filter((ms) => ms !== null)
+    return {
+      stage,
+      outcome: resumedMs === null ? 'unfinished' : isCancelled(pause) ? 'cancelled' : 'resharded',
+      fromMs,
+      drainedMs,
+      resumedMs,
+      untilMs: Math.max(resumedMs ?? end.elapsedMs, ...commitsMs),
+      waited,
+      latencyMaxMs: pause.latencyMaxMs > 0 ? pause.latencyMaxMs : null,
+      expired,
+      dealsTimedOut,
+    }
+  })
+}
+
+/** The epoch ends of all stages. Heights begin anew with each, so each has its own rows. */
+export function epochMarksOfStages(
+  stages: readonly Stage[],
+  readings: readonly Reading[],
+  { timeMs, heights, intervalMs }: Pick<SeriesColumns, 'timeMs' | 'heights' | 'intervalMs'>,
+): ResultMark[] {
+  const rowOf = (stage?: Stage) => stage && Math.floor(stage.fromMs / intervalMs)
+  return stages.flatMap((stage, index) => {
+    const rows = [rowOf(stage), rowOf(stages[index + 1])] as const
+    const series = { timeMs: timeMs.slice(...rows), heights: heights.slice(...rows) }
+    // A successor's first epoch is one block, which belongs to the pause.
+    const first = stage.shards.map(({ heightFirst }) => (index === 0 ? heightFirst : 1))
+    return epochMarksOf(readingsOfStage(readings, index), series, first)
+  })
+}
+
+function isCancelled({ drainedMs, resumedMs }: PauseRecord): boolean {
+  return drainedMs === null && resumedMs !== null
+}
+
+/** The whole slices after the warm-up. */
+function slicedWindow(columns: SliceColumns, { warmUpMs }: SteadyState, fromMs: number): Measured {
+  const { sliceMs, latency } = columns
+  const firstSlice = Math.min(latency.length, Math.ceil(warmUpMs / sliceMs))
+  const after = (counts: readonly number[]): number =>
+    counts.slice(firstSlice * STEPS_PER_SLICE).reduce((sum, count) => sum + count, 0)
+  return {
+    window: { fromMs: fromMs + firstSlice * sliceMs, toMs: fromMs + latency.length * sliceMs },
+    committed: after(columns.committed),
+    scheduled: after(columns.offered),
+    latency: mergedLatency(columns, firstSlice),
+    firstSlice,
+  }
+}
+
+/** The window that was asked for, to the millisecond. */
+function askedWindow(tally: Tally, columns: SliceColumns): Measured {
+  const { window } = tally
+  return {
+    window,
+    committed: tally.committedInWindow,
+    scheduled: tally.scheduledInWindow,
+    latency: tally.latency,
+    firstSlice: Math.min(columns.latency.length, Math.ceil(window.fromMs / columns.sliceMs)),
+  }
+}
+
+/** From the times of a stage to those of the run. */
+function shifted(state: SteadyState, byMs: number): SteadyState {
+  const batches = state.batches && {
+    ...state.batches,
+    fromMs: state.batches.fromMs.map((ms) => ms + byMs),
+  }
+  return { ...state, warmUpMs: state.warmUpMs + byMs, batches }
+}
+
+function shardsOf(stage: StageTally, end: LoadRunEnd): Stage['shards'] {
+  return stage.sentByShard.map((sent, shard) => ({
+    shard,
+    heightFirst: stage.successor === null ? (end.heightsFirst[shard] ?? 0) : 0,
+    heightLast: (stage.heightsLast ?? end.heightsLast)[shard] ?? 0,
+    sent,
+    committed: stage.committedByShard[shard] ?? 0,
+  }))
+}

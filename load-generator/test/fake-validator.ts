@@ -1,0 +1,204 @@
+import { hash } from 'node:crypto'
+import { createServer, type Server } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { WebSocketServer, type WebSocket } from 'ws'
+import {
+  decodeClientFrame,
+  encodeServerFrame,
+  STREAM_PATH,
+  type EventDetail,
+  type ServerFrame,
+} from '@shardnet/node/client'
+import {
+  ByteReader,
+  ByteWriter,
+  bytesOfHex,
+  hashOfBytes,
+  type Hash,
+} from '@shardnet/protocol/primitives'
+import {
+  arenaOf,
+  readCommitEvent,
+  transactionLengthAt,
+  writeCommitEvent,
+  type CommitEvent,
+} from '@shardnet/protocol/wire'
+
+interface Session {
+  readonly socket: WebSocket
+  detail: EventDetail
+}
+
+export interface Pooled {
+  readonly bytes: Uint8Array
+  readonly validator: number
+}
+
+export interface Block {
+  readonly height: number
+  readonly bytes: Uint8Array
+}
+
+/** One endpoint: accepts, acknowledges at once, and reports blocks. */
+export class FakeValidator {
+  /** After its welcome it neither reads nor says anything, as with SIGSTOP. */
+  isPaused = false
+  /** Refusal code for everything, or 0. */
+  refuseWith = 0
+  /** Submissions answered with BUSY before any is taken. */
+  busyLeft = 0
+  /** What it reports in place of an event. */
+  lie: ((event: CommitEvent) => CommitEvent) | null = null
+  readonly #networkId: Hash
+  readonly #shard: number
+  readonly #validator: number
+  readonly #chain: readonly Block[]
+  readonly #isByzantine: boolean
+  readonly #sessions = new Set<Session>()
+  #pool: Pooled[] = []
+  #onPooled: () => void = () => undefined
+  #server: Server | null = null
+  port = 0
+
+  constructor(
+    seat: { readonly networkId: Hash; readonly shard: number; readonly validator: number },
+    chain: readonly Block[],
+    isByzantine: boolean,
+  ) {
+    this.#networkId = seat.networkId
+    this.#shard = seat.shard
+    this.#validator = seat.validator
+    this.#chain = chain
+    this.#isByzantine = isByzantine
+  }
+
+  get isRunning(): boolean {
+    return this.#server !== null
+  }
+
+  async start(port = this.port): Promise<void> {
+    const server = createServer((_request, response) => response.writeHead(404).end())
+    const sockets = new WebSocketServer({ server, path: STREAM_PATH })
+    sockets.on('connection', (socket) => this.#onConnection(socket))
+    await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve))
+    this.#server = server
+    // A server that listens on a port has an address of this form.
+    this.port = (server.address() as AddressInfo).port
+  }
+
+  /** Dies as with kill -9: what it had taken and no block ordered is gone. */
+  async stop(): Promise<void> {
+    const server = this.#server
+    if (server === null) return
+    this.#server = null
+    this.#pool = []
+    for (const session of this.#sessions) session.socket.terminate()
+    this.#sessions.clear()
+    server.closeAllConnections()
+    await new Promise<void>((resolve) => server.close(() => resolve()))
+  }
+
+  /** Resolves once it has taken something that no block ordered. */
+  async whenPooled(): Promise<void> {
+    if (this.#pool.length > 0) return
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#onPooled = resolve
+    await promise
+  }
+
+  takePool(): readonly Pooled[] {
+    const pool = this.#pool
+    this.#pool = []
+    return pool
+  }
+
+  announce(block: Block): void {
+    for (const session of this.#sessions) this.#sendEvent(session, block)
+  }
+
+  #onConnection(socket: WebSocket): void {
+    const session: Session = { socket, detail: 'none' }
+    this.#sessions.add(session)
+    socket.on('close', () => this.#sessions.delete(session))
+    socket.on('message', (data) => this.#onMessage(session, data as Buffer))
+    const { length: height } = this.#chain
+    const welcome = {
+      shard: this.#shard,
+      validator: this.#validator,
+      networkId: this.#networkId,
+      height,
+    }
+    send(session, { kind: 'welcome', ...welcome })
+  }
+
+  #onMessage(session: Session, data: Buffer): void {
+    if (this.isPaused) return
+    const decoded = decodeClientFrame(new Uint8Array(data))
+    if (decoded.kind === 'malformed') throw new Error(decoded.reason)
+    const frame = decoded.value
+    switch (frame.kind) {
+      case 'subscribe':
+        session.detail = frame.detail
+        for (const block of this.#chain)
+          if (block.height >= frame.fromHeight) this.#sendEvent(session, block)
+        return
+      case 'eventRequest': {
+        const block = this.#chain[frame.height - 1]
+        if (block === undefined)
+          return send(session, { kind: 'eventMissing', height: frame.height })
+        return send(session, { kind: 'event', event: this.#reported(block.bytes) })
+      }
+      case 'submit':
+        return this.#onSubmit(session, frame.firstReference, frame.transactions)
+    }
+  }
+
+  #onSubmit(session: Session, firstReference: number, bytes: Uint8Array): void {
+    const transactions: Uint8Array[] = []
+    for (let at = 0; at < bytes.length;)
+      transactions.push(bytes.slice(at, (at += transactionLengthAt(arenaOf(bytes), at))))
+    const count = transactions.length
+    if (this.busyLeft > 0) {
+      this.busyLeft -= 1
+      return send(session, { kind: 'busy', firstReference, count, retryAfterMs: 50 })
+    }
+    if (this.refuseWith !== 0) {
+      const code = this.refuseWith as 1
+      const refusals = Array.from({ length: count }, (_, i) => ({
+        reference: firstReference + i,
+        code,
+      }))
+      return send(session, { kind: 'refused', refusals })
+    }
+    for (const each of transactions) this.#pool.push({ bytes: each, validator: this.#validator })
+    this.#onPooled()
+    send(session, { kind: 'acknowledged', ranges: [{ firstReference, count }] })
+  }
+
+  #sendEvent(session: Session, block: Block): void {
+    if (this.isPaused) return
+    const bytes = this.#reported(block.bytes)
+    if (session.detail === 'full') send(session, { kind: 'event', event: bytes })
+    if (session.detail !== 'digests') return
+    const digest = hashOfBytes(bytesOfHex(hash('sha256', bytes)))
+    send(session, { kind: 'eventDigest', height: block.height, blockHash: digest, digest })
+  }
+
+  /** A Byzantine validator changes the time of the block: well-formed, and not what happened. */
+  #reported(bytes: Uint8Array): Uint8Array {
+    if (this.lie !== null) {
+      const writer = new ByteWriter()
+      writeCommitEvent(writer, this.lie(readCommitEvent(new ByteReader(bytes))))
+      return writer.finish()
+    }
+    if (!this.#isByzantine) return bytes
+    const changed = bytes.slice()
+    changed[57] = (changed[57] ?? 0) ^ 1
+    return changed
+  }
+}
+
+function send(session: Session, frame: ServerFrame): void {
+  if (session.socket.readyState === session.socket.OPEN)
+    session.socket.send(encodeServerFrame(frame))
+}
