@@ -148,7 +148,9 @@ export function contextOf(genesis: Genesis, shard: number): Hash {
   return contextHashOf(networkIdOf(genesis), shard, GENESIS_EPOCH, committeeHash)
 }
 
-/** The input of {@link createGenesis}. The keys of owner and validators derive from `rootSecret`. */
+/**
+ * The input of {@link createGenesis}. The keys of owner and validators derive from `rootSecret`.
+ */
 export interface GenesisOptions {
   /** 32 hexadecimal characters; random when absent. */
   readonly instance?: string

@@ -121,6 +121,14 @@ function controlLoadTests(
     // The end of one is the beginning of the next.
     for (const each of loadTests.all()) role.add(keyOf(each))
   })
+  // Generators have to know a successor before the pause, and it shows in the testnet's status.
+  informers.testnets.onChange((_key, { metadata }) => {
+    for (const each of loadTests.all()) {
+      const { testnet } = (each['spec'] ?? {}) as { readonly testnet?: string }
+      const isOfIt = testnet === metadata.name && each.metadata.namespace === metadata.namespace
+      if (isOfIt) role.add(keyOf(each))
+    }
+  })
   jobs.onChange((_key, { metadata }) => {
     const name = metadata.labels?.[LABEL.loadTest]
     if (name !== undefined) role.add(`${metadata.namespace ?? ''}/${name}`)

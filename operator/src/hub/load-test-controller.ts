@@ -1,20 +1,13 @@
-import {
-  arrivalsOf,
-  LoadResult,
-  peakRate,
-  type ResultMark,
-  withMarks,
-} from '@shardnet/load-generator'
+import { arrivalsOf, LoadResult, peakRate, withMarks } from '@shardnet/load-generator'
 import { resultOfLog } from '@shardnet/load-generator/pod'
 import { documentOf, problemsOfObject, statusOf } from '../api/cluster-object.ts'
 import type { LoadTest } from '../api/load-test.ts'
-import { FaultStatus, LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
-import { faultName, loadFaults } from '../objects/load-faults.ts'
+import { LoadTestStatus } from '../api/testnet-status.ts'
+import { loadFaults } from '../objects/load-faults.ts'
 import type { KubernetesObject, OwnerReference } from '../objects/kubernetes-object.ts'
 import { loadJobName, loadObjects } from '../objects/load-job.ts'
 import { resultConfigMap, resultName } from '../objects/result-config-map.ts'
 import { endOfLoad, failedGenerators } from '../plan/generator-end.ts'
-import { markOfFault } from '../plan/fault-mark.ts'
 import {
   type Cause,
   kstatusConditions,
@@ -33,17 +26,16 @@ import {
   planLoadTest,
   STARTING,
 } from '../plan/load-test-plan.ts'
-import { type AddressBook, addressBookOf, shardsOutOfReach } from '../plan/address-book.ts'
-import { networkPlanOf } from '../plan/network-plan.ts'
-import { isApiError } from '../client/api-error.ts'
 import type { ClusterSession } from '../client/cluster-session.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import { hasEnded, isOwnedBy, jobOf, logOfLoad, podsOfLoad, problemOfLoad } from './load-pods.ts'
-import { type HubInformers, partsFrom, shardsEverywhere } from './hub-snapshot.ts'
+import type { HubInformers } from './hub-snapshot.ts'
+import { type LoadedTestnet, loadedTestnetOf } from './loaded-testnet.ts'
+import { marksOfFaults } from './load-marks.ts'
+import { SuccessorNotices } from './successor-notices.ts'
 import type { MemberClusters } from './member-clusters.ts'
 import { FailedCreateEvents } from '../client/failed-create-events.ts'
-import { objectPath, RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 
 export interface LoadTestControllerOptions {
@@ -66,6 +58,7 @@ export class LoadTestController {
   readonly #options: LoadTestControllerOptions
   readonly #writer: Writer
   readonly #failedCreates: FailedCreateEvents
+  readonly #notices = new SuccessorNotices()
 
   constructor(options: LoadTestControllerOptions) {
     this.#options = options
@@ -77,19 +70,40 @@ export class LoadTestController {
     const { loadTests, informers, jobs } = this.#options
     const object = loadTests.get(key)
     const loadTest = object === undefined ? null : documentOf(object)
-    if (object === undefined || object.metadata.deletionTimestamp !== undefined) return null
+    if (object === undefined || object.metadata.deletionTimestamp !== undefined) {
+      this.#notices.forget(key)
+      return null
+    }
     const status: LoadTestStatus = statusOf(LoadTestStatus, object)
     if (loadTest?.kind !== 'LoadTest') return this.#refuse(object, status)
     const { namespace = '', name } = object.metadata
     const testnet = informers.testnets.get(`${namespace}/${loadTest.spec.testnet}`)
+    const isSeen = testnet !== undefined && status.verdict === undefined
+    const loaded = isSeen ? loadedTestnetOf(testnet, this.#options) : null
     const job = jobs.get(`${namespace}/${loadJobName(name)}`)
     const step = planLoadTest({
       status,
-      testnet: testnet === undefined ? null : this.#reachOf(testnet),
+      testnet: loaded?.observed ?? null,
       job: job === undefined ? null : await this.#observe(job, object, status),
       ahead: this.#aheadOf(object, loadTest),
     })
-    return this.#take(step, { object, loadTest, status, testnet, job })
+    const test = { object, loadTest, status, testnet, loaded, job }
+    const againMs = await this.#take(step, test)
+    if (againMs === null) this.#notices.forget(key)
+    return againMs === null || (await this.#tellSuccessors(key, test)) ? againMs : POLL_FAST_MS
+  }
+
+  /** False while a generator does not know where its load may go on. */
+  async #tellSuccessors(key: string, test: RunningTest): Promise<boolean> {
+    const { object, loadTest, loaded, job } = test
+    if (loaded === null || job === undefined || !isOwnedBy(job, object.metadata)) return true
+    const { name, uid: run = '' } = object.metadata
+    return this.#notices.tell(key, loaded.successorsAfter(jobOf(job, object).generation), {
+      run,
+      job: job.metadata.uid ?? '',
+      generators: loadTest.spec.generators,
+      pods: () => podsOfLoad(this.#options.session.client, name, job.metadata),
+    })
   }
 
   /** Pods are asked for only while they are on their way. */
@@ -125,20 +139,6 @@ export class LoadTestController {
     return first === metadata.name ? null : first
   }
 
-  #reachOf(testnet: KubernetesObject) {
-    const desired = documentOf(testnet)
-    const outOfReach =
-      desired?.kind === 'Testnet' ? shardsOutOfReach(desired, this.#bookOf(testnet)) : []
-    return { ...testnetOf(testnet), outOfReach }
-  }
-
-  /** Where load generators, which run in this cluster, find the validators of the network. */
-  #bookOf(testnet: KubernetesObject): AddressBook {
-    const { generation } = testnetOf(testnet)
-    const shards = shardsEverywhere(testnet, this.#options)
-    return addressBookOf(partsFrom(this.#options, generation, shards), 'http')
-  }
-
   /**
    * What no rule of the kind says and the load generator would refuse, such as a field of another
    * profile.
@@ -166,6 +166,8 @@ export class LoadTestController {
         return POLL_MS
       case 'createJob':
         return this.#createJob(test)
+      case 'withdrawJob':
+        return this.#withdrawJob(test)
       case 'recordStart':
         return this.#recordStart(test)
       case 'awaitPods':
@@ -185,17 +187,16 @@ export class LoadTestController {
   }
 
   async #createJob(test: RunningTest): Promise<number | null> {
-    const { object, loadTest, testnet } = test
+    const { object, loadTest, testnet, loaded } = test
     const desired = testnet === undefined ? null : documentOf(testnet)
-    if (testnet === undefined || desired?.kind !== 'Testnet') return POLL_MS
-    const network = networkPlanOf(desired, testnetOf(testnet).generation)
+    const serving = loaded?.serving ?? null
+    if (serving === null || desired?.kind !== 'Testnet') return POLL_MS
     const image = desired.spec.image ?? this.#options.defaultImage
     const { generators, search, arrivals } = loadTest.spec
     // Whoever names a private image has named the Secrets for its registry.
     const { imagePullSecrets } = desired.spec
     const pulled = { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } }
-    const book = this.#bookOf(testnet)
-    for (const each of loadObjects(pulled, { network, book }, image, contextOf(object))) {
+    for (const each of loadObjects(pulled, serving, image, contextOf(object))) {
       const isJob = each.kind === 'Job'
       const written = await this.#writer.apply(each, isJob ? null : undefined)
       if (isJob) this.#options.jobs.note(written)
@@ -203,6 +204,15 @@ export class LoadTestController {
     const rate = search?.rateMax ?? Math.round(peakRate(arrivalsOf(arrivals)))
     const started = { ...test.status, generators, rate }
     await this.#report(test, started, unknown(STARTING))
+    return POLL_FAST_MS
+  }
+
+  /** The status goes first: a Job that is gone while the status counts generators is an abort. */
+  async #withdrawJob(test: RunningTest): Promise<number> {
+    const { generators: _, ...unstarted } = test.status
+    const message = 'The testnet was resharded before the load began: it begins on the new network.'
+    await this.#report(test, unstarted, unknown({ reason: 'Waiting', message }))
+    if (test.job !== undefined) await this.#writer.remove(test.job)
     return POLL_FAST_MS
   }
 
@@ -230,7 +240,10 @@ export class LoadTestController {
       const why = 'The load generator ended without a complete result in its log.'
       return this.#end(test, { kind: 'end', verdict: 'Error', why })
     }
-    const result = withMarks(parsed.data, await this.#marks(test, parsed.data))
+    const result = withMarks(
+      parsed.data,
+      await marksOfFaults(client, object, test.loadTest, parsed.data),
+    )
     const isKept = await this.#storeResult(test, result)
     const ended: LoadTestStatus = {
       ...status,
@@ -276,23 +289,6 @@ export class LoadTestController {
       })
       return false
     }
-  }
-
-  /** What its faults did when, on the clock of the load. */
-  async #marks({ object, loadTest }: RunningTest, result: LoadResult): Promise<ResultMark[]> {
-    const { client } = this.#options.session
-    const { namespace = '', name } = object.metadata
-    const marks = loadTest.spec.faults.map(async (fault, index) => {
-      const path = objectPath(RESOURCES.faults, { namespace, name: faultName(name, index) })
-      try {
-        const found = (await client.request({ verb: 'get', path })) as KubernetesObject
-        return markOfFault(fault, statusOf(FaultStatus, found), Date.parse(result.startedAt))
-      } catch (error) {
-        if (isApiError(error, 404)) return null
-        throw error
-      }
-    })
-    return (await Promise.all(marks)).filter((mark) => mark !== null)
   }
 
   async #diagnoseFailure(test: RunningTest, failure: string): Promise<null> {
@@ -363,6 +359,7 @@ interface ReportedTest {
 interface RunningTest extends ReportedTest {
   readonly loadTest: LoadTest
   readonly testnet: KubernetesObject | undefined
+  readonly loaded: LoadedTestnet | null
   /** The Job of its name, which may be an earlier load test's. */
   readonly job: KubernetesObject | undefined
 }
@@ -377,13 +374,4 @@ function contextOf(object: KubernetesObject) {
 
 function ownerOf({ apiVersion, kind, metadata }: KubernetesObject): OwnerReference {
   return { apiVersion, kind, name: metadata.name, uid: metadata.uid ?? '', controller: true }
-}
-
-function testnetOf(object: KubernetesObject) {
-  const status = statusOf(TestnetStatus, object)
-  const ready = status.conditions?.find(({ type }) => type === 'Ready')
-  return {
-    isReady: ready?.status === 'True' && status.observedGeneration === object.metadata.generation,
-    generation: status.generation ?? 0,
-  }
 }

@@ -8,12 +8,16 @@ import { genesisName } from './names.ts'
 export const READ_BY_GROUP = 0o440
 
 /** The parts of a genesis as one folder. */
-export function genesisVolume(network: NetworkPlan): Wire<V1Volume> {
+export function genesisVolume(
+  network: NetworkPlan,
+  options: { readonly optional?: true } = {},
+): Wire<V1Volume> {
   const sources = Array.from(
     { length: genesisParts(network) },
     (_, part): Wire<V1VolumeProjection> => ({
       configMap: {
         name: genesisName(network, part),
+        ...options,
         items: [{ key: GENESIS_KEY, path: `genesis-${part}` }],
       },
     }),

@@ -34,7 +34,7 @@ import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
 import { COMPONENT, LABEL, METRICS_PODS, networkLabels } from './labels.ts'
 import { networkName, PORTS } from './names.ts'
-import { ADMITTED } from './network-policy.ts'
+import { ADMITTED, OPERATOR } from './network-policy.ts'
 import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
 
@@ -124,7 +124,8 @@ function podSpec(
 ): Wire<V1PodSpec> {
   const { generators, traceConfigMap } = loadTest.spec
   const volumes: Wire<V1Volume>[] = [
-    genesisVolume(loaded.network),
+    // Optional, because the pods outlive it in a resharding.
+    genesisVolume(loaded.network, { optional: true }),
     { name: 'tmp', emptyDir: { sizeLimit: '512Mi' } },
   ]
   if (isRemote(loaded)) volumes.push(addressBookVolume(loaded.network, bookNames(loadTest)))
@@ -169,7 +170,7 @@ function generatorService(
   }
 }
 
-/** Admits the other generators, and metrics scrapes from admitted namespaces. */
+/** Admits the other generators, the operator, and metrics scrapes from admitted namespaces. */
 function generatorPolicy(
   loadTest: LoadTest,
   network: NetworkPlan,
@@ -184,7 +185,7 @@ function generatorPolicy(
       podSelector: pods,
       policyTypes: ['Ingress'],
       ingress: [
-        { from: [{ podSelector: pods }], ports: [{ protocol: 'TCP', port: LOAD_PORT }] },
+        { from: [{ podSelector: pods }, OPERATOR], ports: [{ protocol: 'TCP', port: LOAD_PORT }] },
         { from: [ADMITTED], ports: [{ protocol: 'TCP', port: LOAD_METRICS_PORT }] },
       ],
     },
@@ -236,15 +237,20 @@ function container(
   }
 }
 
-function podOf({ metadata, spec }: LoadTest, network: NetworkPlan, context: BuildContext): LoadPod {
+/** Host and port of a network's validators in their own cluster, as a pattern. */
+export function httpHostOf(network: NetworkPlan): string {
   const set = `${networkName(network)}-shard-{shard}`
+  return `${set}-{validator}.${set}:${PORTS.http}`
+}
+
+function podOf({ metadata, spec }: LoadTest, network: NetworkPlan, context: BuildContext): LoadPod {
   const job = loadJobName(metadata.name)
   return {
     format: 2,
     run: context.owner?.uid ?? '',
     testnet: network.testnet,
     genesisParts: genesisParts(network),
-    httpHost: `${set}-{validator}.${set}:${PORTS.http}`,
+    httpHost: httpHostOf(network),
     generators: spec.generators,
     coordinator: `${job}-0.${job}:${LOAD_PORT}`,
     workload: spec.workload,

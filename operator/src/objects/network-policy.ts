@@ -17,6 +17,11 @@ import { networkName, PORTS } from './names.ts'
 export const ADMITTED: Wire<V1NetworkPolicyPeer> = {
   namespaceSelector: { matchLabels: { 'shardnet.dev/access': 'true' } },
 }
+/** The pods of operators, in any namespace. */
+export const OPERATOR: Wire<V1NetworkPolicyPeer> = {
+  namespaceSelector: {},
+  podSelector: { matchLabels: { 'app.kubernetes.io/name': 'shardnet-operator' } },
+}
 /** The range that the API servers of other clusters take NodePorts from. */
 export interface NodePorts {
   readonly port: number
@@ -35,14 +40,10 @@ export function networkPolicy(
     'app.kubernetes.io/component': COMPONENT.validator,
   }
   const peers: Wire<V1NetworkPolicyPeer[]> = [{ podSelector: { matchLabels: validators } }]
-  const operator: Wire<V1NetworkPolicyPeer> = {
-    namespaceSelector: {},
-    podSelector: { matchLabels: { 'app.kubernetes.io/name': 'shardnet-operator' } },
-  }
   const clients: Wire<V1NetworkPolicyPeer[]> = [
     { podSelector: { matchLabels: { [LABEL.testnet]: network.testnet } } },
     ADMITTED,
-    operator,
+    OPERATOR,
   ]
   const tcp = (port: number): Wire<V1NetworkPolicyPort[]> => [{ protocol: 'TCP', port }]
   return {
@@ -56,7 +57,7 @@ export function networkPolicy(
         gateways !== null ? { ports: tcp(PORTS.p2p) } : { from: peers, ports: tcp(PORTS.p2p) },
         // Clients in other clusters come by the machines, whose addresses change.
         gateways !== null ? { ports: tcp(PORTS.http) } : { from: clients, ports: tcp(PORTS.http) },
-        { from: [operator], ports: tcp(PORTS.admin) },
+        { from: [OPERATOR], ports: tcp(PORTS.admin) },
       ],
       egress: [
         { to: peers, ports: tcp(PORTS.p2p) },

@@ -9,7 +9,12 @@ export interface LoadTestSnapshot {
   readonly status: LoadTestStatus
   readonly testnet: {
     readonly isReady: boolean
+    /** The one that takes transactions. */
     readonly generation: number
+    /** That generation has the ledger of the one before. */
+    readonly isInherited: boolean
+    /** That generation has a successor. */
+    readonly isResharding: boolean
     /** Shards that load generators would not reach. */
     readonly outOfReach: readonly number[]
   } | null
@@ -58,6 +63,8 @@ export interface ObservedJob {
 export type LoadTestStep =
   | { readonly kind: 'wait'; readonly reason: 'Waiting' | 'OutOfReach'; readonly why: string }
   | { readonly kind: 'createJob' }
+  /** Its network was resharded before its load began: it waits for a Job of the successor. */
+  | { readonly kind: 'withdrawJob' }
   /** Its generators are on their way, or kept from it. */
   | { readonly kind: 'awaitPods'; readonly cause: Cause }
   | { readonly kind: 'running' }
@@ -75,8 +82,8 @@ export type LoadTestStep =
   | { readonly kind: 'done' }
 
 /**
- * Decides the next step of a LoadTest. Pure. A load test runs once, on one generation of its
- * testnet.
+ * Decides the next step of a LoadTest. Pure. A load test runs once, on one ledger: it goes on
+ * with a generation that inherits it, and is aborted by one that does not.
  */
 export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot): LoadTestStep {
   if (status.verdict !== undefined) return { kind: 'done' }
@@ -86,6 +93,7 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
       return { kind: 'end', verdict: 'Aborted', why: 'Its load generator was removed.' }
     }
     if (testnet === null) return waiting('There is no such testnet yet.')
+    if (testnet.isResharding) return waiting('It begins when the resharding has ended.')
     if (!testnet.isReady) return waiting('The testnet is not ready yet: its conditions say why.')
     const [first] = testnet.outOfReach
     if (first !== undefined) return { kind: 'wait', reason: 'OutOfReach', why: beyond(first) }
@@ -96,12 +104,14 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
   // What came out before the network changed is a result of the network that it was about.
   if (job.isComplete) return { kind: 'collectResult' }
   if (testnet === null) return { kind: 'end', verdict: 'Aborted', why: 'The testnet is gone.' }
-  if (testnet.generation !== job.generation) {
+  const isElsewhere = testnet.generation !== job.generation
+  if (isElsewhere && !testnet.isInherited) {
     const why = `Generation ${testnet.generation} of the testnet replaced generation ${job.generation}, which it loaded.`
     return { kind: 'end', verdict: 'Aborted', why }
   }
-  if (job.failure !== null) return { kind: 'diagnoseFailure', failure: job.failure }
   const hasBegun = status.startTime !== undefined
+  if (isElsewhere && !hasBegun && !job.isUnderWay) return { kind: 'withdrawJob' }
+  if (job.failure !== null) return { kind: 'diagnoseFailure', failure: job.failure }
   if (job.isUnderWay) return { kind: hasBegun ? 'running' : 'recordStart' }
   return hasBegun ? { kind: 'pollResult' } : awaited(job)
 }

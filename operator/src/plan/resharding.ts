@@ -170,7 +170,9 @@ function planAttempt(
   return courseOf(pair, stateOf, drainRequests(holder, request))
 }
 
-/** A request is replaced only by a later one or by its cancel, and withdrawn only when it is over. */
+/**
+ * A request is replaced only by a later one or by its cancel, and withdrawn only when it is over.
+ */
 function drainRequests(
   holder: ObservedGeneration,
   request: DrainRequest | null,

@@ -13,7 +13,13 @@ import {
   planLoadTest as planInLine,
 } from '../../src/plan/load-test-plan.ts'
 
-const ready = { isReady: true, generation: 2, outOfReach: [] }
+const ready = {
+  isReady: true,
+  generation: 2,
+  isInherited: false,
+  isResharding: false,
+  outOfReach: [],
+}
 const running = {
   ...{ isOurs: true, generation: 2, isUnderWay: true, isComplete: false, failure: null },
   ...{ podProblem: null, ageMs: 0 },
@@ -49,6 +55,28 @@ test('a load test waits for its testnet, starts once, and collects what came out
     kind({ status: { ...started, verdict: 'Passed' }, testnet: null, job: null }),
     'done',
   )
+})
+
+test('a load test goes on with a generation that inherits, and does not begin in a resharding', () => {
+  const kind = (snapshot: Parameters<typeof planLoadTest>[0]) => planLoadTest(snapshot).kind
+  const resharding = { ...ready, isResharding: true }
+  const successor = { ...ready, generation: 4, isInherited: true }
+  assert.deepEqual(planLoadTest({ status: {}, testnet: resharding, job: null }), {
+    kind: 'wait',
+    reason: 'Waiting',
+    why: 'It begins when the resharding has ended.',
+  })
+  assert.equal(kind({ status: started, testnet: resharding, job: running }), 'running')
+  assert.equal(kind({ status: started, testnet: successor, job: running }), 'running')
+  assert.equal(kind({ status: starting, testnet: successor, job: running }), 'recordStart')
+  const waiting = { ...running, isUnderWay: false }
+  const failed = { ...waiting, failure: 'BackoffLimitExceeded' }
+  assert.equal(kind({ status: starting, testnet: resharding, job: waiting }), 'awaitPods')
+  assert.equal(kind({ status: starting, testnet: successor, job: waiting }), 'withdrawJob')
+  assert.equal(kind({ status: starting, testnet: successor, job: failed }), 'withdrawJob')
+  assert.equal(kind({ status: {}, testnet: successor, job: null }), 'createJob')
+  assert.equal(kind({ status: started, testnet: successor, job: waiting }), 'pollResult')
+  assert.equal(kind({ status: started, testnet: successor, job: failed }), 'diagnoseFailure')
 })
 
 test('a load test whose generators would not reach the validators says so, and starts once they would', () => {

@@ -84,7 +84,8 @@ export function executeFinal(
 
 /**
  * The replica's input for an executed block. No author answers for STOPPED, which it could not
- * foresee, nor for what a stopped shard orders: each member has its own copy of the owner's request.
+ * foresee, nor for what a stopped shard orders: each member has its own copy of the owner's
+ * request.
  */
 export function executedInputOf({
   height,

@@ -8,8 +8,8 @@ import { ConfigError } from '../../config/problems.ts'
 const WATCH_MS = 250
 
 /**
- * The HTTP addresses of the predecessor's validators. A file that is missing or wrong stops nothing,
- * because the own committee may have the state: `problem` says what is wrong with it.
+ * The HTTP addresses of the predecessor's validators. A file that is missing or wrong stops
+ * nothing, because the own committee may have the state: `problem` says what is wrong with it.
  */
 export class PredecessorBook {
   readonly #file: string

@@ -155,8 +155,9 @@ export class Retention {
   }
 
   /**
-   * A successor starts from the snapshots that show a last round, and needs its predecessor until it
-   * has one of its own. These lie outside the budget, which must not keep a whole network stopped.
+   * A successor starts from the snapshots that show a last round, and needs its predecessor until
+   * it has one of its own. These lie outside the budget, which must not keep a whole network
+   * stopped.
    */
   #isAwaited(epoch: number): boolean {
     const { index, context, isSuccessor = false } = this.#options

@@ -1,0 +1,68 @@
+import type { Successors } from '@shardnet/load-generator/pod'
+import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { TestnetStatus } from '../api/testnet-status.ts'
+import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { httpHostOf, type LoadedNetwork } from '../objects/load-job.ts'
+import { addressBookOf, shardsOutOfReach } from '../plan/address-book.ts'
+import type { LoadTestSnapshot } from '../plan/load-test-plan.ts'
+import { networkPlanOf } from '../plan/network-plan.ts'
+import type { ClusterSession } from '../client/cluster-session.ts'
+import { type HubInformers, partsFrom, shardsEverywhere } from './hub-snapshot.ts'
+import type { MemberClusters } from './member-clusters.ts'
+
+/** A testnet as its load tests see it, from the cluster in which their generators run. */
+export interface LoadedTestnet {
+  readonly observed: NonNullable<LoadTestSnapshot['testnet']>
+  /** The network that takes transactions; null where the object is no Testnet. */
+  readonly serving: LoadedNetwork | null
+  /** The networks after a generation that inherit a ledger. */
+  successorsAfter(generation: number): Successors
+}
+
+/** Reads a testnet and its Shards in all clusters from the informer caches. */
+export function loadedTestnetOf(
+  object: KubernetesObject,
+  sources: {
+    readonly session: ClusterSession
+    readonly informers: HubInformers
+    readonly members: MemberClusters
+  },
+): LoadedTestnet {
+  const document = documentOf(object)
+  const desired = document?.kind === 'Testnet' ? document : null
+  const { conditions, observedGeneration, generation = 0 } = statusOf(TestnetStatus, object)
+  const shards = shardsEverywhere(object, sources)
+  const networks = new Map(shards.map(({ plan: { network } }) => [network.generation, network]))
+  const bookOf = (of: number) => addressBookOf(partsFrom(sources, of, shards), 'http')
+  const successorsAfter = (after: number): Successors =>
+    [...networks.values()]
+      .sort((one, other) => one.generation - other.generation)
+      .flatMap((network) => {
+        const { predecessor, shards: count, validatorsPerShard } = network
+        if (predecessor === undefined || network.generation <= after) return []
+        const { local, gateways } = bookOf(network.generation)
+        return {
+          predecessor: predecessor.networkId,
+          shards: count,
+          validatorsPerShard,
+          httpHost: httpHostOf(network),
+          book: { format: 1, local: [...local], gateways: [...gateways] },
+        }
+      })
+  const found = networks.get(generation)
+  const book = bookOf(generation)
+  const ready = conditions?.find(({ type }) => type === 'Ready')
+  return {
+    observed: {
+      isReady: ready?.status === 'True' && observedGeneration === object.metadata.generation,
+      generation,
+      // Its Shards may reach the cache later than the status that names them.
+      isInherited:
+        found === undefined ? desired?.spec.reshard === 'Live' : found.predecessor !== undefined,
+      isResharding: successorsAfter(generation).length > 0,
+      outOfReach: desired === null ? [] : shardsOutOfReach(desired, book),
+    },
+    serving: desired && { network: found ?? networkPlanOf(desired, generation), book },
+    successorsAfter,
+  }
+}
