@@ -107,6 +107,24 @@ test('drained shards give nothing until shard 0 is proved to have decided for th
   }
 })
 
+test('a validator is silent after two failed requests, and is asked again until it answers', () => {
+  const { network, cancelled } = historyOf(3)
+  const inheritance = fetched(successorOf(2, 3), ({ shard, validator }) =>
+    validator < 2 ? serving(network, cancelled, shard) : null,
+  )
+  const seat = { shard: 2, validator: 1 }
+  const askedAt = (nowMs: number) =>
+    inheritance.requests(nowMs).filter(({ to }) => to.shard === 2 && to.validator === 1)
+  assert.deepEqual(askedAt(600), [], 'its offer waits for the decision')
+  inheritance.onFailure(seat, 600)
+  assert.deepEqual([inheritance.unheard, inheritance.isAnswering(seat)], [[], false])
+  inheritance.onAnswer(seat, Uint8Array.of(9), 600)
+  assert.deepEqual([inheritance.unheard, askedAt(1_599)], [[2], []])
+  const { bytes } = must(askedAt(1_600)[0], 'a request')
+  inheritance.onAnswer(seat, must(serving(network, cancelled, 2)(bytes), 'an answer'), 1_600)
+  assert.deepEqual([inheritance.unheard, inheritance.isAnswering(seat)], [[], true])
+})
+
 test('files of another attempt, of another shard, or without a decision are refused', () => {
   const { cancelled, undecided, decision, decided } = historyOf(3)
   const inherit = (link: typeof decision, snapshots: Uint8Array[]) => () =>
