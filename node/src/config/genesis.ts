@@ -217,7 +217,10 @@ export function draftGenesis(options: GenesisOptions): Genesis {
   }
   // Counts and bounds first: keys for a billion validators are not worth waiting for.
   const parsed = GenesisDocument.safeParse(document)
-  const shapeProblems = parsed.success ? [] : problemsOf(parsed.error, document)
+  const found = parsed.success ? [] : problemsOf(parsed.error, document)
+  // What only repeats `shards` is not told twice.
+  const isGiven = options.accounts.shards !== undefined
+  const shapeProblems = found.filter(({ path }) => isGiven || path !== 'accounts.shards')
   const problems = [...shapeProblems, ...genesisProblems({ ...document, committees: undefined })]
   if (!parsed.success || problems.length > 0) throw new ConfigError('testnet', problems)
   return parsed.data

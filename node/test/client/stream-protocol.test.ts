@@ -21,7 +21,7 @@ const u16 = fc.integer({ min: 0, max: 0xffff })
 const u32 = fc.integer({ min: 0, max: 0xffff_ffff })
 const height = fc.nat({ max: Number.MAX_SAFE_INTEGER })
 const hash = fc.uint8Array({ minLength: 32, maxLength: 32 }).map(hashOfBytes)
-// Every byte from 1 to 16 is a refusal.
+// Every byte from 1 to 19 is a refusal.
 const code = fc.integer({ min: 1, max: REFUSAL_NAMES.length }).map((byte) => byte as RefusalCode)
 
 const clientFrames: fc.Arbitrary<ClientFrame> = fc.oneof(
@@ -145,9 +145,9 @@ test('the bytes are those of docs/reference/wire-format.md', () => {
 test('refusal codes are 1 to 16 and name themselves', () => {
   assert.deepEqual(
     Object.values(refusalCode),
-    Array.from({ length: 16 }, (_, i) => i + 1),
+    Array.from({ length: 19 }, (_, i) => i + 1),
   )
   for (const name of REFUSAL_NAMES) assert.equal(refusalNameOf(refusalCode[name]), name)
   assert.equal(refusalNameOf(0), null)
-  assert.equal(refusalNameOf(17), null)
+  assert.equal(refusalNameOf(20), null)
 })

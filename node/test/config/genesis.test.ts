@@ -80,15 +80,19 @@ test('the network id is the hash of these bytes, proofs left out', () => {
   )
   const expected = domainHash(
     'shardnet/genesis/v1',
-    u(3, 4),
+    u(4, 4),
     bytesOfHex('00112233445566778899aabbccddeeff'),
     u(4, 4),
     new TextEncoder().encode('demo'),
+    bytesOfHex(genesis.ownerKey),
+    u(0, 1),
     u(2, 2),
     u(4, 2),
     ...[2_000, 1_000, 50, 524_288, 50, 65_536, 16_384, 100].map((value) => u(value, 4)),
     u(3_600, 4),
     u(536_870_912, 8),
+    u(0, 1),
+    u(2, 2),
     u(10, 4),
     u(1_000_000, 8),
     new Uint8Array(32),
@@ -106,6 +110,9 @@ test('every field but the proofs changes the network id', () => {
   const variants: [string, Genesis][] = [
     ['instance', { ...genesis, instance: 'f'.repeat(32) }],
     ['seed', { ...genesis, seed: 'demo2' }],
+    ['ownerKey', { ...genesis, ownerKey: 'f'.repeat(64) }],
+    ['predecessor', { ...genesis, predecessor: '0'.repeat(64) }],
+    ['funded', { ...genesis, accounts: { ...genesis.accounts, shards: 3 } }],
     ['shards', { ...genesis, shards: 3 }],
     ['validatorsPerShard', { ...genesis, validatorsPerShard: 5 }],
     ['perShard', { ...genesis, accounts: { ...genesis.accounts, perShard: 11 } }],
@@ -152,7 +159,7 @@ test('all problems of a file are told at once, each with its path', () => {
   const { seed: _, ...rest } = genesis
   const found = problemsOf({
     ...rest,
-    format: 4,
+    format: 5,
     instance: 'XYZ',
     shards: 3,
     colour: 'blue',
@@ -164,25 +171,27 @@ test('all problems of a file are told at once, each with its path', () => {
     })),
   })
   assert.deepEqual(found, [
-    'format: expected 3, got 4',
+    'format: expected 4, got 5',
     'instance: expected 32 lower-case hexadecimal characters, got "XYZ"',
     'seed: expected a string, got nothing',
     'protocol.batchAgeMs: expected at least 1, got 0',
     'colour: expected no such field, got "blue"',
     'protocol.viewTimeoutMs: expected more than 1600 (idleBlockIntervalMs + 6 x networkDelayMs), got 900',
     'protocol.batchBytesMax: expected at least 66304 (the largest transaction at payloadBytesMax 65536), got 20000',
-    'accounts.balance: expected at most 300239975158033, so that all 3 x 10 accounts together hold at most 2^53 - 1, got "999999999999999"',
+    'accounts.balance: expected at most 450359962737049, so that all 2 x 10 accounts together hold at most 2^53 - 1, got "999999999999999"',
+    'accounts.shards: expected 3 (shards of a network without a predecessor), got 2',
     'committees: expected one per shard, 3, got 2',
     'committees[0].members: expected validatorsPerShard (4) members, got 3',
     'committees[1].members: expected validatorsPerShard (4) members, got 3',
   ])
 })
 
-test('a genesis from before epochs or deals is refused with one sentence', () => {
+test('a genesis from before epochs, deals or resharding is refused with one sentence', () => {
   const found = problemsOf({ ...genesis, format: 1, colour: 'blue' })
   assert.equal(found.length, 1)
-  assert.match(found.join(), /^format: expected 3, got 1, from before epochs; its data is left/)
+  assert.match(found.join(), /^format: expected 4, got 1, from before epochs; its data is left/)
   assert.match(problemsOf({ ...genesis, format: 2 }).join(), /got 2, from before deals; its data/)
+  assert.match(problemsOf({ ...genesis, format: 3 }).join(), /got 3, from before resharding; its/)
 })
 
 test('text that is no JSON is told with its place and without its content', () => {
@@ -195,7 +204,7 @@ test('text that is no JSON is told with its place and without its content', () =
 })
 
 test('a supply of 2^53 - 1 is the most', () => {
-  const most = { perShard: 1, balance: String(2 ** 53 - 1), tableHash: genesis.accounts.tableHash }
+  const most = { ...genesis.accounts, shards: 1, perShard: 1, balance: String(2 ** 53 - 1) }
   const single = { ...genesis, shards: 1, committees: genesis.committees.slice(0, 1) }
   // Only the proofs, which sign another network, are wrong.
   assert.ok(
