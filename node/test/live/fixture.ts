@@ -17,12 +17,20 @@ export function executionOf(
   const results = new Uint8Array(count).fill(resultCode.stale, committed)
   const tags = new Uint8Array(8 * count)
   for (let at = 0; at < count; at++) tags.set([height, at], 8 * at)
-  const credit = { source: importsFrom ?? 0, count: 1, tags: Uint8Array.of(9, 9, 9, 9, 9, 9, 9, 9) }
+  const credit = {
+    source: importsFrom ?? 0,
+    first: 0,
+    count: 1,
+    tags: Uint8Array.of(9, 9, 9, 9, 9, 9, 9, 9),
+  }
   const resultCounts = [committed, 0, stale]
   return {
     hash: domainHash('test/live', Uint8Array.of(height)),
     proposal: { header: { view: height + 2, proposer: height % 4, timeMs: 1000 * height } },
-    imports: importsFrom === undefined ? [] : [{ header: { shard: importsFrom, height: 77 } }],
+    imports:
+      importsFrom === undefined
+        ? []
+        : [{ header: { shard: importsFrom, height: 77 }, first: 0, messages: new Uint8Array(96) }],
     executed: {
       height,
       event: {

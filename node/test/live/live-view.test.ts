@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { decisionCode, resultCode } from '@shardnet/protocol/wire'
+import { decisionCode, outboxMessageKind, resultCode } from '@shardnet/protocol/wire'
 import { BLOCK_ROWS_MAX, LiveStats, TRANSACTION_ROWS_MAX } from '../../src/host/live/live-stats.ts'
 import { liveView } from '../../src/host/live/live-view.ts'
 import type { LiveReading } from '../../src/host/rpc/validator-api.ts'
@@ -158,7 +158,7 @@ test('a settled deal is one committed transaction; a lock is none, and no failur
   )
   const event = {
     batches: [{ author: 3, count: 5, tags: new Uint8Array(40).fill(1), results }],
-    credits: [{ source: 2, count: 1, tags: new Uint8Array(8) }],
+    credits: [{ source: 2, first: 0, count: 1, tags: new Uint8Array(8) }],
     decisions: Object.values(decisionCode).map((code) => ({ code })),
   }
   stats.onExecuted({ ...executionOf(1, 0), executed: { height: 1, event, resultCounts } })
@@ -166,4 +166,17 @@ test('a settled deal is one committed transaction; a lock is none, and no failur
   assert.partialDeepStrictEqual(blocks[0], { transactions: 5, committed: 2, failed: 1 })
   assert.equal(throughput.committedTotal, 2)
   assert.equal(transactions.at(-1)?.['kind'], 'dealMessage')
+})
+
+test('a marker is not shown as part of a deal', () => {
+  const stats = new LiveStats(() => 0)
+  const messages = new Uint8Array(3 * 96).fill(outboxMessageKind.marker, 2 * 96)
+  const imports = [{ header: { shard: 2, height: 1 }, first: 4, messages }]
+  const credits = [{ source: 2, first: 5, count: 2, tags: new Uint8Array(16) }]
+  const executed = { height: 1, event: { batches: [], credits, decisions: [] }, resultCounts: [] }
+  stats.onExecuted({ ...executionOf(1, 0), imports, executed })
+  assert.deepEqual(
+    stats.record.transactions.map(({ kind }) => kind),
+    ['marker', 'dealMessage'],
+  )
 })

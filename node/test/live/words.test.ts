@@ -58,6 +58,21 @@ test('a validator is well, stands still, or says what it lacks', () => {
     assert.deepEqual(words.stateOf(data(5_000, text)), { state: 'wait', text })
 })
 
+test('a resharding is told in a sentence', () => {
+  const textOf = (round: string, waitsFor: number[]) => {
+    const drain = { round, waitsFor, successor: 'ab'.repeat(32), escrows: 3 }
+    return words.stateOf({ ...data(5_000), drain }).text.replace('abababababababab…', 'N')
+  }
+  assert.equal(textOf('stopped', [1, 2]), 'draining for network N: stopped, waits for shard 1, 2')
+  assert.equal(textOf('stopped', []), 'draining for network N: stopped, waits for 3 open deals')
+  assert.equal(textOf('drained', [0]), 'drained for network N; shard 0 has the decision')
+  assert.equal(textOf('decided', []), 'handed over to network N')
+  assert.equal(textOf('open', []), 'ready')
+  const waiting = { ...data(5_000, 'standby: why'), standby: { phase: 'standingBy' } }
+  assert.deepEqual(words.stateOf(waiting), { state: 'wait', text: 'standby: why' })
+  assert.equal(words.tilesOf(waiting)[0]?.[1], '–')
+})
+
 test('tiles say what is known, and why something is not', () => {
   const tiles = new Map(words.tilesOf(data(5_000)).map(([name, ...rest]) => [name, rest]))
   assert.deepEqual(tiles.get('Height'), ['8', 'epoch 2, executed 7, view 9'])

@@ -6,6 +6,8 @@ import {
   type CreditOutcome,
   type Decision,
   decisionCode,
+  OUTBOX_MESSAGE_BYTES,
+  outboxMessageKind,
   resultCode,
   resultNameOf,
   type ResultName,
@@ -31,7 +33,7 @@ export interface BlockRow {
 
 /**
  * One transaction of an executed block, or the part of one that arrived from another shard: a
- * credit, or a deposit, refusal or return of a deal.
+ * credit, a deposit, refusal or return of a deal, or a marker of a drain.
  */
 export type TransactionRow = {
   /** First 8 bytes of its signature. */
@@ -39,7 +41,7 @@ export type TransactionRow = {
   readonly height: number
 } & (
   | { readonly kind: 'ordered'; readonly author: number; readonly result: ResultName }
-  | { readonly kind: 'credit' | 'dealMessage'; readonly source: number }
+  | { readonly kind: 'credit' | 'dealMessage' | 'marker'; readonly source: number }
 )
 
 /** A duration and when it ended, in monotonic milliseconds. */
@@ -58,7 +60,7 @@ export interface HeardShard {
 export interface LiveExecution {
   readonly hash: Hash
   readonly proposal: { readonly header: Pick<BlockHeader, 'view' | 'proposer' | 'timeMs'> }
-  readonly imports: readonly { readonly header: Pick<BlockHeader, 'shard' | 'height'> }[]
+  readonly imports: readonly LiveImport[]
   readonly executed: {
     readonly height: number
     readonly event: LiveEvent
@@ -66,9 +68,15 @@ export interface LiveExecution {
   }
 }
 
+interface LiveImport {
+  readonly header: Pick<BlockHeader, 'shard' | 'height'>
+  readonly first: number
+  readonly messages: Uint8Array
+}
+
 interface LiveEvent {
   readonly batches: readonly Pick<BatchOutcome, 'author' | 'count' | 'tags' | 'results'>[]
-  readonly credits: readonly Pick<CreditOutcome, 'source' | 'count' | 'tags'>[]
+  readonly credits: readonly Pick<CreditOutcome, 'source' | 'first' | 'count' | 'tags'>[]
   readonly decisions: readonly Pick<Decision, 'code'>[]
 }
 
@@ -141,7 +149,7 @@ export class LiveStats {
     })
     this.#blocks.length = Math.min(this.#blocks.length, BLOCK_ROWS_MAX)
     this.#proposedHeights.set(header.proposer, height)
-    this.#transactions = [...newestOf(event, height), ...this.#transactions].slice(
+    this.#transactions = [...newestOf(event, imports, height), ...this.#transactions].slice(
       0,
       TRANSACTION_ROWS_MAX,
     )
@@ -196,7 +204,11 @@ export class LiveStats {
 }
 
 /** The last rows of a block, newest first: at most as many as are shown. */
-function newestOf(event: LiveEvent, height: number): TransactionRow[] {
+function newestOf(
+  event: LiveEvent,
+  imports: readonly LiveImport[],
+  height: number,
+): TransactionRow[] {
   const rows: TransactionRow[] = []
   const isFull = (): boolean => rows.length >= TRANSACTION_ROWS_MAX
   for (const { author, count, tags, results } of event.batches.toReversed()) {
@@ -205,13 +217,22 @@ function newestOf(event: LiveEvent, height: number): TransactionRow[] {
       rows.push({ kind: 'ordered', tag: tagAt(tags, at), height, author, result })
     }
   }
-  for (const { source, count, tags } of event.credits.toReversed()) {
+  for (const { source, first, count, tags } of event.credits.toReversed()) {
     for (let at = count - 1; at >= 0 && !isFull(); at--) {
       const tag = tagAt(tags, at)
-      rows.push({ kind: tag === NO_TAG ? 'dealMessage' : 'credit', tag, height, source })
+      const untagged = isMarker(imports, source, first + at) ? 'marker' : 'dealMessage'
+      rows.push({ kind: tag === NO_TAG ? untagged : 'credit', tag, height, source })
     }
   }
   return rows
+}
+
+function isMarker(imports: readonly LiveImport[], source: number, sequence: number): boolean {
+  return imports.some(
+    ({ header, first, messages }) =>
+      header.shard === source &&
+      messages[(sequence - first) * OUTBOX_MESSAGE_BYTES] === outboxMessageKind.marker,
+  )
 }
 
 function tagAt(tags: Uint8Array, at: number): string {

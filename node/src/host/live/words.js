@@ -36,9 +36,11 @@ export function rateOf(perSecond, seconds) {
 }
 
 /** How the validator is, in words, with the colour of a light. */
-export function stateOf({ notReady, timeMs, blocks }) {
-  if (/^(joining|observing)/.test(notReady ?? '')) return { state: 'wait', text: notReady }
+export function stateOf({ notReady, timeMs, blocks, drain }) {
+  if (/^(joining|observing|standby|starting)/.test(notReady ?? ''))
+    return { state: 'wait', text: notReady }
   if (notReady !== null) return { state: 'bad', text: `not ready: ${notReady}` }
+  if (drain !== null && drain.round !== 'open') return { state: 'wait', text: drainText(drain) }
   const [newest] = blocks
   if (newest === undefined) return { state: 'wait', text: 'ready, no block since it started' }
   const ageMs = timeMs - newest.timeMs
@@ -47,17 +49,29 @@ export function stateOf({ notReady, timeMs, blocks }) {
     : { state: 'good', text: 'ready' }
 }
 
+function drainText({ round, successor, waitsFor, escrows }) {
+  const network = `network ${successor.slice(0, 16)}…`
+  if (round === 'decided') return `handed over to ${network}`
+  if (round === 'drained' && waitsFor.join() === '0')
+    return `drained for ${network}; shard 0 has the decision`
+  const shards = `shard ${waitsFor.slice(0, 8).join(', ')}${waitsFor.length > 8 ? ', …' : ''}`
+  const missing = waitsFor.length > 0 ? shards : `${count(escrows)} open deals`
+  return `draining for ${network}: ${round}, waits for ${missing}`
+}
+
 export function tilesOf(data) {
   const { throughput, latency, peers, executedHeight, committedHeight, view, upSeconds } = data
   const rate = rateOf(throughput.perSecond, 10)
   const connected = peers.filter(({ isConnected }) => isConnected).length
   const { commit } = latency
   return [
-    [
-      'Height',
-      count(committedHeight),
-      `epoch ${count(data.epoch)}, executed ${count(executedHeight)}, view ${count(view)}`,
-    ],
+    data.standby !== null
+      ? ['Height', '–', 'it has no state yet']
+      : [
+          'Height',
+          count(committedHeight),
+          `epoch ${count(data.epoch)}, executed ${count(executedHeight)}, view ${count(view)}`,
+        ],
     [
       'Transactions a second',
       rate === null ? '–' : count(rate),
@@ -148,16 +162,20 @@ export function blockCells({ height, hash, proposer, failed, ...row }, nowMs) {
 }
 
 /** A lock that paid is neither committed nor failed: the decision of its deal comes later. */
-const RESULT_STATES = { OK: { state: 'good' }, LOCKED: {} }
+const RESULT_STATES = { OK: { state: 'good' }, LOCKED: {}, STOPPED: {} }
+const ARRIVALS = {
+  credit: { text: 'credit', state: 'good' },
+  dealMessage: { text: 'part of a deal' },
+  marker: { text: 'marker of a drain' },
+}
 
 export function transactionCells({ tag, height, kind, ...row }) {
-  const arrived = kind === 'credit' ? { text: 'credit', state: 'good' } : { text: 'part of a deal' }
   return [
-    { text: kind === 'dealMessage' ? '–' : tag, kind: 'code' },
+    { text: kind === 'ordered' || kind === 'credit' ? tag : '–', kind: 'code' },
     { text: count(height), kind: 'number' },
     kind === 'ordered'
       ? { text: row.result, ...(RESULT_STATES[row.result] ?? { state: 'bad' }) }
-      : arrived,
+      : ARRIVALS[kind],
     { text: kind === 'ordered' ? `validator ${row.author}` : `shard ${row.source}` },
   ]
 }
