@@ -123,7 +123,8 @@ export function signLock(
 
 /**
  * Waits until f + 1 validators of the coordinator shard report the same decision. Null when
- * `signal` ends it first; a deal whose first lock is never executed gets no decision.
+ * `signal` ends it first; a deal whose first lock is never executed, or ends
+ * STOPPED, gets no decision. A resharding ends open deals TIMED_OUT.
  * @throws RpcCallError when f + 1 of the validators answer that another shard decides.
  */
 export async function awaitDecision(
