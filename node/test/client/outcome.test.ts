@@ -111,3 +111,16 @@ test('without agreement the caller ends the waiting, and the outcome stays open'
   controller.abort()
   assert.equal(await outcome, null)
 })
+
+test('who sends STOPPED bytes again waits for their next result', async () => {
+  const { apis, validators } = await fourValidators()
+  const question = { validators, signal: new AbortController().signal, pauseMs: 1 }
+  for (const api of apis) api.answer = said('STOPPED')
+  const stopped = await awaitOutcome(ID, question)
+  assert.equal(stopped?.result, 'STOPPED')
+  for (const api of apis) api.asked = 0
+  const outcome = awaitOutcome(ID, question, stopped.height)
+  while (apis.every(({ asked }) => asked < 3)) await new Promise((resolve) => setImmediate(resolve))
+  for (const api of apis) api.answer = said('OK', null, 9)
+  assert.equal((await outcome)?.result, 'OK')
+})

@@ -101,6 +101,30 @@ test('all problems of a configuration at once', async () => {
   })
 })
 
+test('a first generation needs a table of accounts, and a successor its predecessor', async () => {
+  const swapped = { accountsFile: undefined, predecessorFile: 'old.json' }
+  const successor = formatGenesis(createTestGenesis({ predecessor: 'ab'.repeat(32) }).genesis)
+  await withValidator(swapped, async (file, folder) => {
+    await assert.rejects(
+      loadNodeSetup(file),
+      /accountsFile: expected the table.*predecessorFile: expected nothing/s,
+    )
+    await writeFile(join(folder, 'genesis.json'), successor)
+    assert.equal((await loadNodeSetup(file)).config.predecessorFile, join(folder, 'old.json'))
+    await writeFile(file, JSON.stringify(config))
+    await assert.rejects(
+      loadNodeSetup(file),
+      /predecessorFile: expected the address book of network abab/,
+    )
+  })
+})
+
+test("a successor's disk holds its share of the first generation's accounts", () => {
+  const neededBy = (shards: number, perShard: number) =>
+    diskBytesNeeded({ ...genesis, accounts: { shards, perShard } })
+  assert.equal(neededBy(8, 1_000), neededBy(genesis.shards, 4_000))
+})
+
 test('files that do not belong together are refused', async () => {
   await withValidator({ validator: 3 }, async (file) => {
     await assert.rejects(

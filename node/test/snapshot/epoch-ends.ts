@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { ZERO_HASH } from '@shardnet/protocol/primitives'
 import { draftSnapshot } from '@shardnet/protocol/snapshot'
-import { bodyRootOf, EMPTY_BODY, type EpochStart } from '@shardnet/protocol/wire'
+import { bodyRootOf, EMPTY_BODY, type Drain, type EpochStart } from '@shardnet/protocol/wire'
 import { trustOf } from '../../src/client/commit-proof.ts'
 import { certify, ledgerOf } from '../client/certified-state.ts'
 import { genesis } from '../wire/support/fixed-testnet.ts'
@@ -11,10 +11,11 @@ export const ledger = ledgerOf(1, 500)
 export const context = { parameters: ledger.parameters, trust: trustOf(genesis), checksum: crc32 }
 
 /** Each epoch has one block, its end. */
-export function startOf(epoch: number): EpochStart {
+export function startOf(epoch: number, drain?: Drain): EpochStart {
   const mark = { kind: 'end', previous: ZERO_HASH, committee: ZERO_HASH } as const
   const bodyRoot = bodyRootOf({ ...EMPTY_BODY, mark })
-  const end = certify(ledger, { epoch: epoch - 1, height: epoch, bodyRoot })
+  const executed = { height: ledger.height, roots: { ...ledger.roots, ...(drain && { drain }) } }
+  const end = certify(ledger, { epoch: epoch - 1, height: epoch, bodyRoot, executed })
   return { link: { ...end, mark, filler: null }, inNext: [0, 0], acknowledged: [0, 0] }
 }
 

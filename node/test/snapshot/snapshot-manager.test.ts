@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { Join, SNAPSHOT_HEAD_BYTES } from '@shardnet/protocol/snapshot'
-import { EMPTY_BODY, type Proposal } from '@shardnet/protocol/wire'
+import { drainRound, EMPTY_BODY, type Drain, type Proposal } from '@shardnet/protocol/wire'
 import { ChainIndex } from '../../src/host/chain/chain-index.ts'
 import { openLog } from '../../src/host/chain/opened-chain.ts'
 import { WriteAheadLog } from '../../src/host/log/write-ahead-log.ts'
+import { SuccessorOffers } from '../../src/host/resharding/successor-offers.ts'
 import { Retention } from '../../src/host/snapshot/retention.ts'
 import { SnapshotFolder } from '../../src/host/snapshot/snapshot-folder.ts'
 import { SnapshotManager } from '../../src/host/snapshot/snapshot-manager.ts'
@@ -16,6 +17,7 @@ import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
 async function managerOf({
   diskBytesMax = 2 ** 20,
   partsMax = 0,
+  isSuccessor = false,
   files = new FaultyFiles(),
   freeBytes = (): number => Infinity,
 } = {}) {
@@ -24,7 +26,7 @@ async function managerOf({
   assert.ok((await recovered[Symbol.asyncIterator]().next()).done)
   const [index, folder] = [new ChainIndex(), new SnapshotFolder('/snapshot', files)]
   const retention = new Retention(
-    { context, index, log, diskBytesMax, partsMax, freeBytes },
+    { context, index, log, diskBytesMax, partsMax, freeBytes, isSuccessor },
     await folder.open(),
   )
   const warnings: string[] = []
@@ -32,9 +34,9 @@ async function managerOf({
   const manager = new SnapshotManager({ context, folder, retention, log }, pace, (one) =>
     warnings.push(one),
   )
-  const endEpochs = async (count: number): Promise<void> => {
+  const endEpochs = async (count: number, drain?: Drain): Promise<void> => {
     for (let left = count; left > 0; left--) {
-      const start = startOf(index.height + 1)
+      const start = startOf(index.height + 1, drain)
       const { header, mark } = start.link
       const [position] = await log.append([Uint8Array.of(1)], true)
       index.addFinal({ height: header.height, hash: ZERO_HASH })
@@ -44,7 +46,7 @@ async function managerOf({
     }
   }
   const names = () => files.list(folder.path)
-  return { files, folder, log, retention, manager, warnings, endEpochs, names }
+  return { files, folder, index, log, retention, manager, warnings, endEpochs, names }
 }
 
 for (const kind of ['create', 'write', 'sync', 'rename'])
@@ -88,6 +90,71 @@ test('a snapshot above the budget is left out with a sentence, and its log stays
   await endEpochs(3)
   assert.match(warnings.join(), /epoch 3 \(\d+ bytes\) does not fit into diskBytesMax/)
   assert.deepEqual([await names(), log.earlier.length], [[], 2])
+})
+
+const drainOf = (attempt: number): Drain => ({
+  attempt,
+  round: drainRound.drained,
+  successor: ZERO_HASH,
+  shards: 3,
+  escrows: 0,
+  overfullShard: null,
+})
+
+const AWAITED = [
+  ["a drained shard's snapshot", { isSuccessor: false }, drainOf(1)],
+  ["a successor's first snapshot", { isSuccessor: true }, undefined],
+] as const
+
+for (const [name, options, drain] of AWAITED) {
+  test(`${name} is written beyond the budget, and takes none of it from the log`, async () => {
+    const { retention, warnings, endEpochs, names } = await managerOf({
+      ...options,
+      diskBytesMax: snapshotOf(1).length,
+    })
+    await endEpochs(1, drain)
+    assert.deepEqual([await names(), warnings, retention.bytesUsed], [['00000001.state'], [], 0])
+    await endEpochs(1)
+    assert.match(warnings.join(), /epoch 2 .* does not fit/)
+  })
+
+  test(`${name} is tried until it is durable, and no checkpoint passes it`, async () => {
+    let free = 0
+    const { files, retention, manager, endEpochs, names } = await managerOf({
+      ...options,
+      freeBytes: () => free,
+    })
+    const state = async () => [await names(), retention.isOwing, retention.isHoldingCheckpoint]
+    await endEpochs(1, drain)
+    assert.deepEqual(await state(), [[], true, true])
+    free = Infinity
+    files.before = ({ kind, path }) => {
+      if (kind === 'sync' && path === '/snapshot/new') throw diskError('EIO', kind)
+    }
+    await manager.work()
+    assert.deepEqual(await state(), [[], true, true])
+    files.before = () => {}
+    await manager.work()
+    assert.deepEqual(await state(), [['00000001.state'], false, false])
+  })
+}
+
+test('a successor waits for a snapshot of the present attempt, and is offered no other', async () => {
+  const { index, retention, endEpochs } = await managerOf({ partsMax: 16 })
+  const drained = { parameters: ledger.parameters, roots: { ...ledger.roots, drain: drainOf(2) } }
+  const offers = new SuccessorOffers({ ledger: drained, index, retention })
+  const offered = (successor: string) => offers.filesFor(successor).map(({ epoch }) => epoch)
+  const ended: string[] = []
+  const waits = [ZERO_HASH, 'other'].map((id) => offers.wait(id, 1e9).then(() => ended.push(id)))
+  await endEpochs(1)
+  await endEpochs(1, drainOf(1))
+  offers.onWritten()
+  await endEpochs(1, drainOf(2))
+  assert.deepEqual([offered(ZERO_HASH), offered('other'), ended], [[3], [], []])
+  offers.onWritten()
+  await waits[0]
+  await offers.wait(ZERO_HASH, 1e9)
+  assert.deepEqual(ended, [ZERO_HASH])
 })
 
 test('a snapshot never takes the last bytes of the disk, which the log needs', async () => {

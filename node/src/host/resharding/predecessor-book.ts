@@ -52,17 +52,19 @@ export class PredecessorBook {
   }
 
   #read(): Promise<void> {
-    this.#reading = this.#reading.then(async () => {
-      try {
-        const text = await readText(this.#file)
-        const peers = text.trim() === '' ? [] : parseAddressBook(text, this.#file)
-        this.#addresses = new Map(peers.map((peer) => [seatName(peer), peer.address]))
-        this.#problem = null
-      } catch (error) {
-        if (!(error instanceof ConfigError)) throw error
-        this.#problem = error.message.replaceAll(/\s*\n\s*/g, ' ')
-      }
-    })
+    this.#reading = this.#reading.then(() => this.#load())
     return this.#reading
+  }
+
+  async #load(): Promise<void> {
+    try {
+      const text = await readText(this.#file)
+      const peers = text.trim() === '' ? [] : parseAddressBook(text, this.#file)
+      this.#addresses = new Map(peers.map((peer) => [seatName(peer), peer.address]))
+      this.#problem = null
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error
+      this.#problem = error.message.replaceAll(/\s*\n\s*/g, ' ')
+    }
   }
 }

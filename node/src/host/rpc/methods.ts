@@ -1,11 +1,6 @@
 import type { z } from 'zod'
 import { refusalNameOf, type RefusalCode, type RefusalName } from '../../client/refusal-code.ts'
-import {
-  type ReadParams,
-  type RpcMethod,
-  rpcMethods,
-  type WrittenResult,
-} from '../../client/rpc-methods.ts'
+import { type RpcMethod, rpcMethods, type WrittenResult } from '../../client/rpc-methods.ts'
 import { problemsOf } from '../../config/problems.ts'
 import { hexOf, bytesOfHash } from '@shardnet/protocol/primitives'
 import {
@@ -43,12 +38,13 @@ export function createDispatch(context: MethodContext, client: ClientConnection)
     if (!isMethod(name))
       return fault(rpcErrorCode.methodNotFound, `no method ${JSON.stringify(name)}`)
     if (name === 'shardnet_fetchState')
-      return withParams(rpcMethods[name].params, params, async (read) => {
+      return withParams(rpcMethods[name].params, params, async ({ successor, waitMs }) => {
         // Before its turn: a request that waits must not take the place of one that reads.
-        await context.api.awaitOffer(read.successor, read.waitMs)
-        return lookup(name, read, mine)
+        await context.api.awaitOffer(successor, waitMs)
+        return lookup(name, context.api.lookups[name], params, mine)
       })
-    if (name !== 'shardnet_sendTransaction') return parseAndLookUp(name, params, mine)
+    if (name !== 'shardnet_sendTransaction')
+      return lookup(name, context.api.lookups[name], params, mine)
     return withParams(rpcMethods[name].params, params, ({ transaction }) =>
       sendTransaction(transaction, mine),
     )
@@ -80,32 +76,30 @@ const WITHOUT_STATE: ReadonlySet<LookupMethod> = new Set([
   'shardnet_getGenesis',
 ])
 
-function parseAndLookUp<M extends LookupMethod>(name: M, raw: unknown, context: CallContext) {
-  return withParams(rpcMethods[name].params, raw, (params) => lookup(name, params, context))
-}
-
 /** Reads something when it is the client's turn. */
 function lookup<M extends LookupMethod>(
   name: M,
-  params: ReadParams<M>,
+  find: Lookups[M],
+  raw: unknown,
   { api, reads, client }: CallContext,
 ): Promise<RpcResult> {
-  const find: Lookups[M] = api.lookups[name]
-  return reads.run(client, async () => {
-    if (!client.isOpen) return fault(rpcErrorCode.internal, 'the connection is closed')
-    const joining = WITHOUT_STATE.has(name) ? null : api.joining()
-    if (joining !== null) return fault(rpcErrorCode.joining, `${joining}; ask another validator`)
-    try {
-      const found = find(params)
-      if (!(found instanceof Promise)) return ok(found)
-      const write = await found
-      return reads.timed(client, () => ok(write()))
-    } catch (error) {
-      if (!(error instanceof WrongShardError)) throw error
-      const { message, shard } = error
-      return fault(rpcErrorCode.wrongShard, message, { code: 'WRONG_SHARD', shard })
-    }
-  })
+  return withParams(rpcMethods[name].params, raw, (params) =>
+    reads.run(client, async () => {
+      if (!client.isOpen) return fault(rpcErrorCode.internal, 'the connection is closed')
+      const joining = WITHOUT_STATE.has(name) ? null : api.joining()
+      if (joining !== null) return fault(rpcErrorCode.joining, `${joining}; ask another validator`)
+      try {
+        const found = find(params)
+        if (!(found instanceof Promise)) return ok(found)
+        const write = await found
+        return reads.timed(client, () => ok(write()))
+      } catch (error) {
+        if (!(error instanceof WrongShardError)) throw error
+        const { message, shard } = error
+        return fault(rpcErrorCode.wrongShard, message, { code: 'WRONG_SHARD', shard })
+      }
+    }),
+  )
 }
 
 /** Waits until the one transaction is durable here or refused. */

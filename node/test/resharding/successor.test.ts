@@ -1,0 +1,169 @@
+import assert from 'node:assert/strict'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { crc32 } from 'node:zlib'
+import { pino } from 'pino'
+import type { ExecutedBlock } from '@shardnet/protocol/ledger'
+import { must } from '@shardnet/protocol/primitives'
+import { draftSnapshot } from '@shardnet/protocol/snapshot'
+import { bodyRootOf, drainRound, EMPTY_BODY, resultCode, type Drain } from '@shardnet/protocol/wire'
+import { trustOf } from '../../src/client/commit-proof.ts'
+import { formatGenesis, type GenesisOptions } from '../../src/config/genesis.ts'
+import { formatAddressBook } from '../../src/config/node-config.ts'
+import { loadNodeSetup, type NodeSetup } from '../../src/config/node-setup.ts'
+import { saveValidatorKeys } from '../../src/config/validator-keys.ts'
+import { executedInputOf } from '../../src/host/chain/final-block.ts'
+import { openChain } from '../../src/host/chain/opened-chain.ts'
+import { dataFoldersOf } from '../../src/host/data-folders.ts'
+import { HeldFrames } from '../../src/host/held-frames.ts'
+import { initialise } from '../../src/host/init.ts'
+import { InheritanceFiles } from '../../src/host/resharding/inheritance-files.ts'
+import { Standby } from '../../src/host/resharding/standby.ts'
+import { certify, ledgerOf } from '../client/certified-state.ts'
+import { createTestGenesis } from '../config/test-genesis.ts'
+import { startServer } from '../rpc/fixture.ts'
+import { startOf } from '../snapshot/epoch-ends.ts'
+import { ACCOUNTS_PER_SHARD, genesis, networkId } from '../wire/support/fixed-testnet.ts'
+
+/** An activated validator of a successor that merges the two shards of the vectors. */
+async function successorOf(t: TestContext, changes: Partial<GenesisOptions> = {}) {
+  const folder = await mkdtemp(join(tmpdir(), 'shardnet-successor-'))
+  t.after(() => rm(folder, { recursive: true }))
+  const accounts = genesis.accounts as GenesisOptions['accounts']
+  const same = { seed: genesis.seed, accounts, predecessor: networkId }
+  const made = createTestGenesis({ shards: 1, ...same, ...changes })
+  const files = {
+    genesisFile: 'genesis',
+    keyFile: 'key',
+    peersFile: 'peers',
+    predecessorFile: 'old',
+  }
+  const listen = { p2p: '127.0.0.1:0', http: '127.0.0.1:0' }
+  const config = { format: 1, shard: 0, validator: 0, dataDirectory: 'data', ...files, listen }
+  await saveValidatorKeys(join(folder, 'key'), must(made.keys[0]?.[0], 'keys'))
+  await writeFile(join(folder, 'genesis'), formatGenesis(made.genesis))
+  await writeFile(join(folder, 'peers'), formatAddressBook([]))
+  await writeFile(join(folder, 'node.json'), JSON.stringify(config))
+  await initialise([join(folder, 'node.json')])
+  return loadNodeSetup(join(folder, 'node.json'))
+}
+
+function drainOf(round: Drain['round'], successor = networkId): Drain {
+  return { attempt: 3, round, successor, shards: 1, escrows: 0, overfullShard: null }
+}
+
+/** Saves what a standby would fetch from shards in which each account has that balance. */
+function saveFetched(setup: NodeSetup, balance: number): Promise<void> {
+  const { mark } = startOf(1).link
+  const ends = [drainRound.decided, drainRound.drained].map((round, shard) => {
+    const ledger = ledgerOf(shard, balance)
+    const roots = { ...ledger.roots, drain: drainOf(round, setup.networkId) }
+    const bodyRoot = bodyRootOf({ ...EMPTY_BODY, mark })
+    const end = certify(ledger, { height: 1, bodyRoot, executed: { height: 0, roots } })
+    const link = { ...end, mark, filler: null }
+    const context = { parameters: ledger.parameters, trust: trustOf(genesis), checksum: crc32 }
+    return { link, file: Buffer.concat([...draftSnapshot(ledger.freeze(), link, context).chunks]) }
+  })
+  const decision = must(ends[0], 'shard 0').link
+  const snapshots = ends.map(({ file }) => file)
+  return new InheritanceFiles(setup).saveFetched(genesis, { decision, snapshots })
+}
+
+/** What a start finds. */
+async function opened(setup: NodeSetup) {
+  const warnings: string[] = []
+  const chain = await openChain(
+    setup,
+    () => {},
+    (one) => warnings.push(one),
+  )
+  await chain.store.close()
+  await chain.log.close()
+  const { hasState, inherited, ledger, replica } = chain
+  const { canVote, parameters } = replica
+  return { hasState, inherited, canVote, roots: ledger.roots, base: parameters.base, warnings }
+}
+
+test('a start after any step of an inheritance has the same first block, and may vote', async (t) => {
+  const setup = await successorOf(t)
+  const folders = dataFoldersOf(setup.config.dataDirectory)
+  await writeFile(`${folders.inheritance}.new`, 'half of it')
+  assert.partialDeepStrictEqual(await opened(setup), { hasState: false, inherited: null })
+  await saveFetched(setup, 500)
+  const first = await opened(setup)
+  const accounts = 2 * ACCOUNTS_PER_SHARD
+  const inherited = { attempt: 3, accounts, balance: `${500 * accounts}`, roots: first.roots }
+  const base = { roots: first.roots }
+  assert.partialDeepStrictEqual(first, { hasState: true, canVote: true, inherited, base })
+  await rm(folders.state, { recursive: true })
+  assert.deepEqual(await opened(setup), first)
+  await rm(folders.inheritance)
+  assert.deepEqual(await opened(setup), first)
+})
+
+test('a fetched file that rots is no state, and no other state can take its place', async (t) => {
+  const setup = await successorOf(t)
+  const folders = dataFoldersOf(setup.config.dataDirectory)
+  await saveFetched(setup, 500)
+  const { base } = await opened(setup)
+  await rm(folders.state, { recursive: true })
+  await writeFile(folders.inheritance, (await readFile(folders.inheritance)).fill(1, 20, 30))
+  const rotten = await opened(setup)
+  assert.deepEqual([rotten.hasState, rotten.base], [false, base])
+  assert.match(rotten.warnings.join(), /^thrown away: .*inheritance has another checksum$/)
+  await saveFetched(setup, 501)
+  await assert.rejects(opened(setup), /the predecessor left another state/)
+})
+
+test('a wiped validator inherits again, and does not vote', async (t) => {
+  const setup = await successorOf(t)
+  await rm(dataFoldersOf(setup.config.dataDirectory).log, { recursive: true })
+  await saveFetched(setup, 500)
+  assert.partialDeepStrictEqual(await opened(setup), { hasState: true, canVote: false })
+})
+
+test('a successor with other accounts than its predecessor is refused before it stands by', async (t) => {
+  const accounts = { ...genesis.accounts, balance: '1' } as GenesisOptions['accounts']
+  const setup = await successorOf(t, { seed: 'other', accounts })
+  const { api, address } = await startServer()
+  api.lookups.shardnet_getGenesis = () => ({
+    ...genesis,
+    committees: genesis.committees.map(({ shard, members }) => ({
+      shard,
+      members: members.map(({ blsKey, peerKey }) => ({ blsKey, peerKey })),
+    })),
+  })
+  const book = formatAddressBook([{ shard: 0, validator: 0, address }])
+  await writeFile(must(setup.config.predecessorFile, 'a book'), book)
+  await assert.rejects(new Standby(setup, pino({ enabled: false })).run(), {
+    name: 'ConfigError',
+    message: /seed: expected .*, got "other".*accounts: expected .* as in the predecessor/s,
+  })
+})
+
+test('in standby a peer that floods loses its own oldest frames, and none of another', () => {
+  const held = new HeldFrames(0, { shards: 2, validatorsPerShard: 4 })
+  const frameOf = (mark: number, length: number) => new Uint8Array(length).fill(mark)
+  held.add({ shard: 0, validator: 1 }, 'consensus', frameOf(200, 10))
+  held.add({ shard: 1, validator: 1 }, 'crossshard', frameOf(201, 600_000))
+  for (let mark = 0; mark < 100; mark++)
+    held.add({ shard: 0, validator: 2 }, 'data', frameOf(mark, 400_000))
+  assert.deepEqual(
+    held.takeAll().map(({ frame }) => frame[0]),
+    [200, 98, 99],
+  )
+  assert.deepEqual(held.takeAll(), [])
+})
+
+test('no author answers for STOPPED, nor for what a stopped shard orders', () => {
+  const results = Uint8Array.of(resultCode.ok, resultCode.stopped, resultCode.stale)
+  const idleCountIn = (drain: Drain) => {
+    const block = { height: 1, roots: { drain }, event: { batches: [{ author: 0, results }] } }
+    // All that the function reads.
+    return executedInputOf(block as unknown as ExecutedBlock).batches?.[0]?.idleCount
+  }
+  assert.equal(idleCountIn(drainOf(drainRound.open)), 1)
+  assert.equal(idleCountIn(drainOf(drainRound.stopped)), 0)
+})
