@@ -1,26 +1,50 @@
 import * as pulumi from '@pulumi/pulumi'
 import type { Cluster } from './clusters/cluster.ts'
 import { makeCluster } from './clusters/make-cluster.ts'
-import { parseConfig, capacityOf } from './config/parse-config.ts'
-import { problemsText } from './config/problem.ts'
+import { type ClusterLayout, layoutsOf } from './config/layout.ts'
+import { parseConfig } from './config/parse-config.ts'
+import { keyOf, type Problem, problemsText } from './config/problem.ts'
 import { readStackConfig } from './config/read-config.ts'
 import { clusterNameOf, hubNameOf, type StackConfig } from './config/stack-config.ts'
 import { estimate, estimateText, type Estimate } from './cost/estimate.ts'
 import { LaunchedTestnet, type Member } from './platform/launch-testnet.ts'
 import { type Monitoring, Platform } from './platform/platform.ts'
+import { changeProblems } from './preflight/change-check.ts'
+import { type Deployed, exportState, parseDeployed } from './preflight/deployed.ts'
 import { preflight } from './preflight/preflight.ts'
 
-/** The Pulumi program. It reports every detectable problem before it creates the first resource. */
-export async function program(): Promise<Record<string, unknown>> {
-  const parsed = parseConfig(readStackConfig(), new Date().toISOString().slice(0, 10))
+/**
+ * The Pulumi program. It reports every detectable problem before it touches the first resource.
+ * @param readState gives the stack's state, as `pulumi stack export` prints it.
+ */
+export async function program(readState = exportState): Promise<Record<string, unknown>> {
+  const deployed = parseDeployed(await readState())
+  const parsed = parseConfig(readStackConfig(), new Date().toISOString().slice(0, 10), deployed)
   if (parsed.kind === 'problems') throw new pulumi.RunError(problemsText(parsed.problems))
   const { config } = parsed
   const estimated = estimateOf(config)
   await pulumi.log.info(estimateText(estimated))
-  if (config.estimateOnly) return { usdPerHour: estimated.usdPerHour }
-  const { problems, kubeconfigs } = await preflight(config, estimated)
+  if (config.estimateOnly) {
+    const text =
+      'would delete all that this stack has made; `pulumi preview` prints the estimate too'
+    refuse(deployed === null ? [] : [{ key: keyOf(['estimateOnly']), text }])
+    return { usdPerHour: estimated.usdPerHour }
+  }
+  const { problems, kubeconfigs, servers } = await preflight(config, estimated)
+  refuse(problems)
+  const layouts = layoutsOf(config, servers)
+  refuse(changeProblems(config, layouts, deployed))
+  return launch(config, { kubeconfigs, layouts, deployed }, estimated)
+}
+
+function refuse(problems: readonly Problem[]): void {
   if (problems.length > 0) throw new pulumi.RunError(problemsText(problems))
-  return launch(config, kubeconfigs, estimated)
+}
+
+interface Found {
+  readonly kubeconfigs: ReadonlyMap<number, string>
+  readonly layouts: readonly ClusterLayout[]
+  readonly deployed: Deployed | null
 }
 
 /** Of a configuration in which everything has a price. */
@@ -32,7 +56,7 @@ function estimateOf(config: StackConfig): Estimate {
 
 async function launch(
   config: StackConfig,
-  kubeconfigs: ReadonlyMap<number, string>,
+  { kubeconfigs, layouts, deployed }: Found,
   estimated: Estimate,
 ): Promise<Record<string, unknown>> {
   const names = config.clouds.map(clusterNameOf)
@@ -60,21 +84,21 @@ async function launch(
     ),
     hubName,
   )
-  const members = config.clouds.map((cloud, index): Member => {
-    const name = clusterNameOf(cloud)
+  const members = layouts.map((layout, index): Member => {
+    const { name } = layout
     const { cloud: kind = 'other', region = '' } = clusters[index] ?? {}
     return {
       name,
       cloud: kind,
       region,
-      validatorsMax: capacityOf(cloud),
+      layout,
       usdPerHour: estimated.clusters.find((each) => each.name === name)?.usdPerHour ?? 0,
       platform: others.get(name) ?? hub,
     }
   })
-  new LaunchedTestnet(config.testnet.name, { config, members, hub })
+  const launched = new LaunchedTestnet(config.testnet.name, { config, members, hub, deployed })
   return {
-    testnet: config.testnet.name,
+    testnet: launched.name,
     hub: hubName,
     usdPerHour: estimated.usdPerHour,
     pricesOf: estimated.asOf,

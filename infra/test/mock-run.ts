@@ -24,7 +24,7 @@ export interface MockRun {
   readonly error: string | null
 }
 
-/** Failures to inject into a run under mocks. */
+/** What a run under mocks meets: failures, and what is there already. */
 export interface MockFaults {
   /** The resource `type::name` cannot be made. */
   readonly failAt?: string
@@ -32,6 +32,10 @@ export interface MockFaults {
   readonly refuse?: string
   /** What the refusal says, when it is another one. */
   readonly refusal?: string
+  /** What `pulumi stack export` prints; an empty stack when left out. */
+  readonly state?: string
+  /** The status with which the provider's wait for the Testnet ends. */
+  readonly status?: object
 }
 
 /**
@@ -110,12 +114,13 @@ class RecordingMonitor extends MockMonitor {
 
   constructor(
     asked: Asked[],
-    { failAt, refuse, refusal = 'ExpiredToken: the security token is expired' }: MockFaults,
+    { failAt, status, refuse, refusal = 'ExpiredToken: the security token is expired' }: MockFaults,
   ) {
     super({
       newResource: ({ type, name, inputs }) => {
         if (`${type}::${name}` === failAt) throw new Error(`${name} cannot be made`)
-        return outputsOf(type, name, inputs)
+        const isTestnet = type.endsWith('v1alpha1:Testnet') && status !== undefined
+        return outputsOf(type, name, isTestnet ? { ...inputs, status } : inputs)
       },
       call: ({ token, inputs }) => {
         // As gRPC has it: the SDK reads the details alone.

@@ -17,7 +17,8 @@ let turn: Promise<void> = Promise.resolve()
 
 async function answer(before: Promise<void>, { id, config, faults }: MockRequest): Promise<void> {
   await before
-  const run = await runIn(config, program, faults)
+  const { state = '{"deployment":{}}' } = faults
+  const run = await runIn(config, () => program(() => Promise.resolve(state)), faults)
   parentPort?.postMessage({ id, run }, [])
 }
 

@@ -229,11 +229,9 @@ describe('three clouds', () => {
     assert.equal(secrets.length, 2)
     assert.deepEqual(run.secrets, ['aws-us-east-1', 'gcp-europe-west4', 'azure-westeurope'])
     const [testnet] = of('kubernetes:shardnet.dev/v1alpha1:Testnet')
-    assert.deepEqual(record(testnet?.inputs['metadata'])['annotations'], {
-      'pulumi.com/waitFor': 'condition=Ready',
-    })
     const spec = record(testnet?.inputs['spec'])
     assert.equal(spec['shards'], 4)
+    assert.equal(spec['reshard'], 'Live')
     assert.equal(spec['image'], threeClouds.image)
     assert.equal(records(record(spec['placement'])['clusters']).length, 3)
   })

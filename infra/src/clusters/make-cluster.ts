@@ -1,5 +1,10 @@
 import * as pulumi from '@pulumi/pulumi'
-import { clusterNameOf, type MadeCloud, type StackConfig } from '../config/stack-config.ts'
+import {
+  clusterNameOf,
+  networkOf,
+  type MadeCloud,
+  type StackConfig,
+} from '../config/stack-config.ts'
 import type { Cluster, ClusterArgs } from './cluster.ts'
 import { poolsOf } from './pools.ts'
 
@@ -66,7 +71,7 @@ function argsOf(
 ): ClusterArgs {
   return {
     region: cloud.region,
-    networkIndex: FIRST_NETWORK + index,
+    networkIndex: FIRST_NETWORK + networkOf(cloud, index),
     pools: poolsOf(cloud),
     isHub: hub.isHub && config.clouds.length > 1,
     apiAllowedCidrs:

@@ -23,30 +23,48 @@ interface KindRule {
   readonly message?: string
   readonly messageExpression?: string
   readonly fieldPath?: string
+  readonly optionalOldSelf?: boolean
+}
+
+type Kind = 'testnets' | 'loadtests'
+
+const schemas = new Map<Kind, KindSchema>()
+
+function schemaOf(kind: Kind): KindSchema {
+  const known = schemas.get(kind)
+  if (known !== undefined) return known
+  const text = readFileSync(new URL(`${KINDS}/${kind}.yaml`, import.meta.url), 'utf8')
+  const schema = parse(text, closed).spec.versions[0].schema.openAPIV3Schema.properties.spec
+  schemas.set(kind, schema)
+  return schema
+}
+
+/** A specification as an API server stores it. */
+export function withKindDefaults(kind: Kind, spec: object): unknown {
+  return withDefaults(schemaOf(kind), spec)
 }
 
 /**
- * What an API server would refuse of the specification of a new object, found before anything is
- * made: by the kind's own schema and rules. `key` is where it stands in the stack's configuration.
+ * What an API server would refuse of a specification, found before anything is made: by the kind's
+ * own schema and rules. `key` is where it stands in the stack's configuration, and `before` what it
+ * was, unless the object is new.
  */
 export function kindProblems(
-  kind: 'testnets' | 'loadtests',
+  kind: Kind,
   key: string,
   spec: object,
+  before?: object,
 ): readonly Problem[] {
-  const text = readFileSync(new URL(`${KINDS}/${kind}.yaml`, import.meta.url), 'utf8')
-  const { versions } = parse(text, closed).spec
-  const schema = versions[0].schema.openAPIV3Schema.properties.spec
-  const form = z.object({ [key]: z.fromJSONSchema(schema) })
+  const schema = schemaOf(kind)
+  const form = z.object({ [key]: z.fromJSONSchema(schema as z.core.JSONSchema.JSONSchema) })
   const checked = form.safeParse({ [key]: spec }, { reportInput: true })
   const ofForm = checked.success ? [] : problemsOf(checked.error)
   const known = ofForm.map((problem) => problem.key)
   // What has the wrong form already would only be an error in a rule.
   const isReadable = (path: Path) => !known.some((other) => other.startsWith(keyOf(path)))
-  return [
-    ...ofForm,
-    ...brokenRules(schema, celValueOf(withDefaults(schema, spec)), [key], isReadable),
-  ]
+  const self = celValueOf(withDefaults(schema, spec))
+  const oldSelf = before === undefined ? undefined : celValueOf(withDefaults(schema, before))
+  return [...ofForm, ...brokenRules(schema, { self, oldSelf }, [key], isReadable)]
 }
 
 /** A structural schema takes no field that it does not name. */
@@ -68,17 +86,29 @@ function withDefaults(schema: KindSchema, value: unknown): unknown {
 
 const cel = kubernetesCel(Environment)
 
+/** A value, and what it was; undefined where it is new. */
+type Values = Readonly<Record<'self' | 'oldSelf', unknown>>
+
+function holds({ rule, optionalOldSelf }: KindRule, { self, oldSelf }: Values): boolean {
+  const isNew = oldSelf === undefined
+  if (isNew && optionalOldSelf !== true && /\boldSelf\b/.test(rule)) return true
+  const plain = rule
+    .replaceAll('oldSelf.hasValue()', String(!isNew))
+    .replaceAll('oldSelf.value()', 'oldSelf')
+  return cel.evaluate(plain, { self, oldSelf: oldSelf ?? {} }) === true
+}
+
 function brokenRules(
   schema: KindSchema,
-  self: unknown,
+  values: Values,
   path: Path,
   isReadable: (path: Path) => boolean,
 ): readonly Problem[] {
+  const { self, oldSelf } = values
   if (self === undefined) return []
   const rules = isReadable(path) ? (schema['x-kubernetes-validations'] ?? []) : []
   const own = rules
-    // Of a new object there is no old one.
-    .filter(({ rule }) => !/\boldSelf\b/.test(rule) && cel.evaluate(rule, { self }) !== true)
+    .filter((rule) => !holds(rule, values))
     .map(({ message, messageExpression = '', fieldPath = '' }) => ({
       key: `${keyOf(path)}${fieldPath}`,
       text: message ?? String(cel.evaluate(messageExpression, { self })),
@@ -86,7 +116,8 @@ function brokenRules(
   return [
     ...own,
     ...partsOf(schema, self).flatMap(([name, child, part]) => {
-      return brokenRules(child, part, [...path, name], isReadable)
+      const old: unknown = Reflect.get(Object(oldSelf), name)
+      return brokenRules(child, { self: part, oldSelf: old }, [...path, name], isReadable)
     }),
   ]
 }

@@ -1,15 +1,15 @@
 import { isArm, tooManyMachines } from '../clusters/pools.ts'
-import { estimate, vcpusOf, type Estimate } from '../cost/estimate.ts'
+import { estimate, type Estimate } from '../cost/estimate.ts'
 import { kindProblems } from './kind-schema.ts'
+import { capacityOf, testnetSpecOf, VALIDATORS_PER_VCPU } from './layout.ts'
 import { keyOf, problemsOf, type Problem } from './problem.ts'
 import {
   clusterNameOf,
   hubNameOf,
   isMade,
   loadSpecOf,
+  networkOf,
   StackConfig,
-  testnetSpecOf,
-  type CloudConfig,
 } from './stack-config.ts'
 
 /** A valid configuration, or all of its problems. */
@@ -17,25 +17,33 @@ export type Parsed =
   | { readonly kind: 'config'; readonly config: StackConfig }
   | { readonly kind: 'problems'; readonly problems: readonly Problem[] }
 
-/** Validators that a vCPU carries under load. */
-const VALIDATORS_PER_VCPU = 2
 const HOURS_PER_DAY = 24
 
 /**
  * Checks a configuration as a whole: form first, then what its parts say about each other and about
- * prices and quotas. `today` is a day such as 2026-12-01.
+ * prices and quotas. `today` is a day such as 2026-12-01, and `deployed` the stack's Testnet if it
+ * has one.
  */
-export function parseConfig(raw: unknown, today: string): Parsed {
+export function parseConfig(
+  raw: unknown,
+  today: string,
+  deployed: { readonly name: string; readonly spec: object } | null = null,
+): Parsed {
   const parsed = StackConfig.safeParse(raw, { reportInput: true })
   if (!parsed.success) return { kind: 'problems', problems: problemsOf(parsed.error) }
   const config = parsed.data
   const estimated = estimate(config)
+  const before = deployed?.name === config.testnet.name ? deployed.spec : undefined
   const problems = [
     ...nameProblems(config),
+    ...networkProblems(config),
     ...(config.expires < today
       ? [{ key: keyOf(['expires']), text: `${config.expires} is past: say how long you need this` }]
       : []),
-    ...kindProblems('testnets', 'testnet', testnetSpecOf(config)),
+    // Its placement is made of `clouds`, which have checks of their own.
+    ...kindProblems('testnets', 'testnet', testnetSpecOf(config), before).filter(
+      ({ key }) => !key.startsWith(keyOf(['testnet', 'placement', 'clusters'])),
+    ),
     ...(config.load === undefined
       ? []
       : kindProblems('loadtests', 'load', loadSpecOf(config.load, config.testnet.name))),
@@ -75,6 +83,15 @@ function nameProblems(config: StackConfig): readonly Problem[] {
       ? [{ key: keyOf(['image']), text: 'clusters in a cloud cannot pull from this machine' }]
       : []),
   ]
+}
+
+function networkProblems({ clouds }: StackConfig): readonly Problem[] {
+  const networks = clouds.map((cloud, index) => (isMade(cloud) ? networkOf(cloud, index) : null))
+  return networks.flatMap((network, index) =>
+    network === null || networks.indexOf(network) === index
+      ? []
+      : [{ key: keyOf(['clouds', index, 'network']), text: `two clusters have ${network}` }],
+  )
 }
 
 /**
@@ -133,12 +150,6 @@ function spotProblems(config: StackConfig): readonly Problem[] {
         ]
       : [],
   )
-}
-
-/** How many validators the machines of an entry of `clouds` can run. */
-export function capacityOf(cloud: CloudConfig): number {
-  if (!isMade(cloud)) return cloud.validatorsMax
-  return cloud.machines * vcpusOf(cloud) * VALIDATORS_PER_VCPU
 }
 
 /** Quotas that the stack's machines exceed, the stack's own or those that a cloud told. */

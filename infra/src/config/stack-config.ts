@@ -10,7 +10,23 @@ const resourceName = z
   .max(20)
 const machines = z.int().min(1).max(5000, 'at most 5,000, what one Kubernetes cluster holds')
 
+const weight = z
+  .int()
+  .min(0)
+  .max(100)
+  .optional()
+  .describe(
+    'Its share of the validators; 0 for none. When left out, its capacity in percent of the largest.',
+  )
+
 const Made = {
+  weight,
+  network: z
+    .int()
+    .min(0)
+    .max(63)
+    .optional()
+    .describe('Its addresses are in 10.(16 + network); its index in `clouds` when left out.'),
   region: z.string().min(1),
   name: resourceName.optional().describe('Of the cluster; made of cloud and region when left out.'),
   machines: machines.describe('On-demand machines: they hold every validator.'),
@@ -56,6 +72,7 @@ const Cloud = z.discriminatedUnion('cloud', [
     region: z.string().min(1).default('unknown'),
     kubeconfigFile: z.string().min(1).describe('Of a cluster that is there already.'),
     validatorsMax: z.int().min(1).default(100),
+    weight,
   }),
 ])
 
@@ -67,6 +84,8 @@ const Testnet = z.looseObject({
   shards: z.int().min(1).max(1024),
   validatorsPerShard: z.int().min(4).max(256),
   spread: z.enum(['Shards', 'Validators']).default('Shards'),
+  // Written out, so that no value that somebody set in the cluster decides over the ledger.
+  reshard: z.enum(['Live', 'Recreate', 'Never']).default('Live'),
   ttl: z.string().default('8h'),
   imagePullSecrets: z
     .array(z.looseObject({ name: z.string() }))
@@ -95,7 +114,14 @@ export const StackConfig = z.strictObject({
     ),
   testnet: Testnet,
   load: Load.optional(),
-  clouds: z.array(Cloud).min(1).max(32),
+  clouds: z
+    .array(Cloud)
+    .min(1)
+    .max(32)
+    .refine(
+      (clouds) => clouds.length === 0 || clouds.some((cloud) => cloud.weight !== 0),
+      'at least one cluster with a weight above 0',
+    ),
   hub: resourceName.optional().describe('Cluster that runs the hub; the first one when left out.'),
   owner: z
     .string()
@@ -160,10 +186,9 @@ export function isMade(cloud: CloudConfig): cloud is MadeCloud {
   return cloud.cloud !== 'existing'
 }
 
-/** The `spec` of the stack's Testnet. */
-export function testnetSpecOf({ image, testnet }: StackConfig): Readonly<Record<string, unknown>> {
-  const { name: _name, spread: _spread, placement: _placement, ...spec } = testnet
-  return { ...spec, image }
+/** The number of an entry's network. */
+export function networkOf({ network }: MadeCloud, index: number): number {
+  return network ?? index
 }
 
 /** The `spec` of the stack's LoadTest. */

@@ -1,8 +1,11 @@
 import * as pulumi from '@pulumi/pulumi'
 import { CustomResource } from '@pulumi/kubernetes/apiextensions/index.js'
 import { Secret } from '@pulumi/kubernetes/core/v1/index.js'
-import { loadSpecOf, testnetSpecOf, type StackConfig } from '../config/stack-config.ts'
+import { type ClusterLayout, LAYOUT_ANNOTATION, testnetSpecOf } from '../config/layout.ts'
+import { loadSpecOf, type StackConfig } from '../config/stack-config.ts'
+import { type Deployed, WAITS_ANNOTATION } from '../preflight/deployed.ts'
 import { NAMESPACE, type Platform } from './platform.ts'
+import { failureOf, TestnetStatus, WAIT_FOR } from './testnet-outcome.ts'
 
 const API_VERSION = 'shardnet.dev/v1alpha1'
 
@@ -11,14 +14,15 @@ export interface Member {
   readonly name: string
   readonly cloud: 'aws' | 'gcp' | 'azure' | 'other'
   readonly region: string
-  readonly validatorsMax: number
+  readonly layout: ClusterLayout
   readonly usdPerHour: number
   readonly platform: Platform
 }
 
 /** Creates the Cluster objects in the hub, then the Testnet. Deletion runs in reverse order. */
 export class LaunchedTestnet extends pulumi.ComponentResource {
-  readonly testnet: CustomResource
+  /** The testnet's name. If the testnet fails, so does `up`, which then deletes nothing. */
+  readonly name: pulumi.Output<string>
 
   constructor(
     name: string,
@@ -26,38 +30,32 @@ export class LaunchedTestnet extends pulumi.ComponentResource {
       readonly config: StackConfig
       readonly members: readonly Member[]
       readonly hub: Platform
+      readonly deployed: Deployed | null
     },
     options?: pulumi.ComponentResourceOptions,
   ) {
     super('shardnet:platform:Testnet', name, {}, options)
-    const { config, members, hub } = args
+    const { config, members, hub, deployed } = args
     const own = { parent: this, provider: hub.provider }
     const platforms = members.map(({ platform }) => platform)
     const clusters = members.map((member) => clusterObject(member, own, platforms))
-    this.testnet = new CustomResource(
+    // The state has the status with which the last wait ended, and the testnet has gone on since.
+    const waits = (deployed?.waits ?? 1) + (deployed?.outcome === 'unknown' ? 1 : 0)
+    const annotations = { 'pulumi.com/waitFor': WAIT_FOR, [WAITS_ANNOTATION]: String(waits) }
+    const testnet = new CustomResource(
       name,
       {
         apiVersion: API_VERSION,
         kind: 'Testnet',
-        // `up` ends when the testnet serves, or says what it waits for.
-        metadata: {
-          name,
-          namespace: NAMESPACE,
-          annotations: { 'pulumi.com/waitFor': 'condition=Ready' },
-        },
-        spec: {
-          ...testnetSpecOf(config),
-          placement: {
-            spread: config.testnet.spread,
-            clusters: members.map(({ name: cluster, validatorsMax }) => ({
-              name: cluster,
-              weight: weightOf(validatorsMax, members),
-            })),
-          },
-        },
+        metadata: { name, namespace: NAMESPACE, annotations },
+        spec: testnetSpecOf(config),
+        // Only what is named here becomes an output.
+        status: undefined,
       },
       { ...own, dependsOn: clusters, customTimeouts: { create: '30m', update: '30m' } },
     )
+    // A preview has an old status, or none.
+    this.name = pulumi.runtime.isDryRun() ? pulumi.output(name) : afterSuccess(name, testnet)
     if (config.load !== undefined)
       new CustomResource(
         `${name}-load`,
@@ -70,7 +68,7 @@ export class LaunchedTestnet extends pulumi.ComponentResource {
         // A load test runs once: another one takes its place.
         {
           ...own,
-          dependsOn: [this.testnet],
+          dependsOn: this.name.apply(() => [testnet]),
           replaceOnChanges: ['spec'],
           deleteBeforeReplace: true,
         },
@@ -79,16 +77,23 @@ export class LaunchedTestnet extends pulumi.ComponentResource {
   }
 }
 
-const WEIGHT_MAX = 100
-
-/** A cluster's placement weight, from 1 to 100, in proportion to its capacity. */
-function weightOf(validatorsMax: number, members: readonly Member[]): number {
-  const largest = Math.max(...members.map((member) => member.validatorsMax))
-  return Math.max(1, Math.round((validatorsMax / largest) * WEIGHT_MAX))
+function afterSuccess(name: string, testnet: CustomResource): pulumi.Output<string> {
+  const reported: pulumi.Output<unknown> = Reflect.get(testnet, 'status')
+  return reported.apply(async (found) => {
+    const status = TestnetStatus.parse(found ?? {})
+    const failure = failureOf(status)
+    if (failure !== null)
+      throw new pulumi.RunError(
+        `Testnet ${name} is ${failure}\nNothing was deleted. Remove the cause or take the change back, and run \`pulumi up\` again.`,
+      )
+    if (status.ended !== undefined)
+      await pulumi.log.warn(`Testnet ${name} was taken down because ${status.ended}.`, testnet)
+    return name
+  })
 }
 
 function clusterObject(
-  { name, cloud, region, validatorsMax, usdPerHour, platform }: Member,
+  { name, cloud, region, layout, usdPerHour, platform }: Member,
   own: { readonly parent: pulumi.Resource; readonly provider: pulumi.ProviderResource },
   platforms: readonly Platform[],
 ): CustomResource {
@@ -109,11 +114,15 @@ function clusterObject(
     {
       apiVersion: API_VERSION,
       kind: 'Cluster',
-      metadata: { name, namespace: NAMESPACE },
+      metadata: {
+        name,
+        namespace: NAMESPACE,
+        annotations: { [LAYOUT_ANNOTATION]: JSON.stringify(layout) },
+      },
       spec: {
         cloud,
         region,
-        capacity: { validators: validatorsMax },
+        capacity: { validators: layout.capacity },
         pricePerHour: usdPerHour.toFixed(4),
         ...(secret === null ? {} : { kubeconfigSecret: { name: secret.metadata.name } }),
       },

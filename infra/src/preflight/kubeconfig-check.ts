@@ -40,7 +40,7 @@ const Kubeconfig = z.looseObject({
 
 /** A working kubeconfig, or the reason why it does not work. */
 export type KubeconfigCheck =
-  | { readonly kind: 'answers'; readonly text: string }
+  | { readonly kind: 'answers'; readonly text: string; readonly server: string }
   | { readonly kind: 'problem'; readonly problem: string }
 
 /**
@@ -59,7 +59,7 @@ export async function checkKubeconfig(path: string): Promise<KubeconfigCheck> {
   if (cluster === undefined || user === undefined)
     return problem(`${path}: its current context names no cluster, or no user`)
   const reason = await problemOfServer(cluster, user)
-  return reason === null ? { kind: 'answers', text } : problem(reason)
+  return reason === null ? { kind: 'answers', text, server: cluster.server } : problem(reason)
 }
 
 type ClusterEntry = z.infer<typeof Kubeconfig>['clusters'][number]['cluster']

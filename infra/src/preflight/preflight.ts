@@ -11,6 +11,8 @@ export interface Preflight {
   readonly problems: readonly Problem[]
   /** Texts of the kubeconfigs of existing clusters, by the index of their entry. */
   readonly kubeconfigs: ReadonlyMap<number, string>
+  /** Their API servers. */
+  readonly servers: ReadonlyMap<number, string>
 }
 
 /**
@@ -20,6 +22,7 @@ export interface Preflight {
 export async function preflight(config: StackConfig, estimated: Estimate): Promise<Preflight> {
   const { clouds } = config
   const kubeconfigs = new Map<number, string>()
+  const servers = new Map<number, string>()
   const found = await Promise.all(
     clouds.map(async (cloud, index): Promise<readonly Problem[]> => {
       if (cloud.cloud === 'existing') {
@@ -27,6 +30,7 @@ export async function preflight(config: StackConfig, estimated: Estimate): Promi
         if (checked.kind === 'problem')
           return [{ key: keyOf(['clouds', index, 'kubeconfigFile']), text: checked.problem }]
         kubeconfigs.set(index, checked.text)
+        servers.set(index, checked.server)
         return []
       }
       const refusal = await credentialsRefusal(cloud)
@@ -41,9 +45,9 @@ export async function preflight(config: StackConfig, estimated: Estimate): Promi
     }),
   )
   const problems = found.flat()
-  if (problems.length > 0) return { problems, kubeconfigs }
+  if (problems.length > 0) return { problems, kubeconfigs, servers }
   const quotas = await quotasOf(config)
-  return { problems: quotaProblems({ ...config, quotas }, estimated), kubeconfigs }
+  return { problems: quotaProblems({ ...config, quotas }, estimated), kubeconfigs, servers }
 }
 
 /** Null if the cloud accepts the credentials. The SDKs are large, so each is loaded on demand. */

@@ -1,5 +1,10 @@
 import type { Testnet } from '../api/testnet.ts'
 
+/** What of a Testnet decides where its validators run. */
+export interface Placed {
+  readonly spec: Pick<Testnet['spec'], 'shards' | 'validatorsPerShard' | 'placement'>
+}
+
 /** A run of committee indexes that lives in one cluster. */
 export interface Part {
   readonly shard: number
@@ -18,7 +23,7 @@ export function faultyMax(validatorsPerShard: number): number {
  * Where every validator of a testnet runs: a function of the specification alone, so that it never
  * moves by itself.
  */
-export function placementOf(testnet: Testnet): readonly Part[] {
+export function placementOf(testnet: Placed): readonly Part[] {
   const { shards, placement } = testnet.spec
   if (placement.clusters.length > 0 && placement.spread === 'Validators')
     return spreadValidators(testnet)
@@ -32,13 +37,13 @@ export function placementOf(testnet: Testnet): readonly Part[] {
  * False if `spread: Validators` has too few clusters to keep at most f validators of a shard in
  * each. Always true for other placements, which do not ask for that.
  */
-export function survivesOneCluster(testnet: Testnet): boolean {
+export function survivesOneCluster(testnet: Placed): boolean {
   const { placement, validatorsPerShard } = testnet.spec
   if (placement.clusters.length === 0 || placement.spread === 'Shards') return true
   return placement.clusters.length * faultyMax(validatorsPerShard) >= validatorsPerShard
 }
 
-function wholeShard(testnet: Testnet, shard: number, cluster: string | null): Part {
+function wholeShard(testnet: Placed, shard: number, cluster: string | null): Part {
   return { shard, cluster, ordinals: { start: 0, count: testnet.spec.validatorsPerShard } }
 }
 
@@ -63,7 +68,7 @@ function weightedRoundRobin(clusters: readonly Weighted[], turns: number): reado
 }
 
 /** At most f of a shard in one cluster where the numbers allow it; else as even as they allow. */
-function spreadValidators(testnet: Testnet): readonly Part[] {
+function spreadValidators(testnet: Placed): readonly Part[] {
   const { shards, validatorsPerShard, placement } = testnet.spec
   const cap = survivesOneCluster(testnet)
     ? faultyMax(validatorsPerShard)

@@ -5,14 +5,17 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { type Cluster, startCluster } from '../cluster/cluster.ts'
 import { makeProject, type PulumiProject } from './pulumi-project.ts'
 
-/** What the operator would say of a testnet that serves, of whatever generation. */
-const READY = {
+/** The one condition with the status True that the fixture reports in place of an operator. */
+export interface Reported {
+  readonly type: string
+  readonly reason: string
+  readonly message: string
+}
+
+export const READY: Reported = {
   type: 'Ready',
-  status: 'True',
   reason: 'AllReady',
   message: 'all validators are ready',
-  lastTransitionTime: '2026-01-01T00:00:00Z',
-  observedGeneration: 1_000_000,
 }
 const REPORT_EVERY_MS = 2_000
 
@@ -24,6 +27,8 @@ export class InfraFixture {
   readonly folder: string
   readonly clusters: readonly Cluster[]
   readonly project: PulumiProject
+  /** What is reported of the next changes of the testnet, in turn. The last one stays. */
+  nextReports: readonly Reported[] = [READY]
   readonly #end = new AbortController()
   readonly #reports: Promise<void>
 
@@ -31,7 +36,7 @@ export class InfraFixture {
     this.folder = folder
     this.clusters = clusters
     this.project = project
-    this.#reports = this.#reportReady()
+    this.#reports = this.#report()
   }
 
   static async create(names: readonly string[]): Promise<InfraFixture> {
@@ -47,20 +52,40 @@ export class InfraFixture {
     }
   }
 
-  /**
-   * Operators run on fake nodes and do nothing, and `up` waits until one says that the testnet is
-   * ready.
-   */
-  async #reportReady(): Promise<void> {
-    const [hub] = this.clusters
+  /** Operators run on fake nodes and do nothing, and `up` waits for what one would report. */
+  async #report(): Promise<void> {
     const { signal } = this.#end
-    const patch = JSON.stringify({ status: { conditions: [READY] } })
-    const words = ['patch', 'testnets.shardnet.dev', 'demo', '--subresource=status', '--type=merge']
+    let seen = ''
+    let reports = this.nextReports
     while (!signal.aborted) {
-      // There may be none yet; one that is ready stays as it is.
-      await hub?.run('kubectl', ['--namespace', 'shardnet', ...words, '--patch', patch])
+      const found = await this.#kubectl(
+        'get',
+        '-o',
+        'jsonpath={.metadata.uid} {.metadata.generation}',
+      )
+      // There may be none yet.
+      if (found?.code === 0) {
+        if (found.text !== seen) reports = this.nextReports
+        seen = found.text
+        const [next, ...later] = reports
+        if (next !== undefined) await this.report(next, Number(seen.split(' ')[1]))
+        reports = later
+      }
       await delay(REPORT_EVERY_MS, undefined, { signal }).catch(() => undefined)
     }
+  }
+
+  /** Writes the status of the testnet, as of one generation of its `spec`. */
+  async report(condition: Reported, observedGeneration: number): Promise<void> {
+    const lastTransitionTime = '2026-01-01T00:00:00Z'
+    const conditions = [{ ...condition, status: 'True', lastTransitionTime, observedGeneration }]
+    const patch = JSON.stringify({ status: { observedGeneration, conditions } })
+    await this.#kubectl('patch', '--subresource=status', '--type=merge', '--patch', patch)
+  }
+
+  #kubectl(verb: string, ...words: readonly string[]) {
+    const testnet = ['--namespace', 'shardnet', verb, 'testnets.shardnet.dev', 'demo']
+    return this.clusters[0]?.run('kubectl', [...testnet, ...words])
   }
 
   async stop(): Promise<void> {

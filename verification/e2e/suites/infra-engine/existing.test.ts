@@ -7,7 +7,7 @@ import type { ApiCall } from '../../cluster/api-proxy/api-call.ts'
 import { ApiProxy, type ServerCertificate } from '../../cluster/api-proxy/api-proxy.ts'
 import type { CallAction } from '../../cluster/api-proxy/interference.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import { InfraFixture } from '../../pulumi/infra-fixture.ts'
+import { InfraFixture, READY } from '../../pulumi/infra-fixture.ts'
 import { objectVersions, written } from '../../pulumi/object-versions.ts'
 import { changes, PulumiStack, succeeded } from '../../pulumi/pulumi-stack.ts'
 
@@ -169,26 +169,44 @@ describe('infra/ on two clusters that are there already', () => {
     assert.deepEqual(await writtenSince(made), [[], []])
   })
 
-  test('`up` with another number of shards changes the testnet, and what its price stands in', async () => {
+  test('a resharding that stalls fails the `up` with the reason, and nothing is deleted', async () => {
+    config = { ...config, testnet: { name: 'demo', shards: 3, validatorsPerShard: 4 } }
+    // Without monitoring, an `up` that ended well would delete its release.
+    await stack.configure({ ...config, monitoring: false })
+    fixture.nextReports = [
+      { type: 'Progressing', reason: 'Resharding', message: 'Generation 2 stands by.' },
+      { type: 'Degraded', reason: 'DrainTimedOut', message: 'It will be repeated.' },
+      { type: 'Stalled', reason: 'DrainTimedOut', message: 'It waited for shard 1.' },
+    ]
+    const run = await stack.up()
+    fixture.nextReports = [READY]
+    assert.notEqual(run.code, 0)
+    assert.match(run.said, /Testnet demo is Stalled \(DrainTimedOut\): It waited for shard 1/)
+    assert.deepEqual(changes(run), [`update ${TESTNET}`])
+  })
+
+  test('a resharding keeps its clusters until an `up` has seen it end, in the same Testnet', async () => {
     const made = await versions()
-    const more = { name: 'demo', shards: 3, validatorsPerShard: 4 }
-    await stack.configure({ ...config, testnet: more })
+    const [east] = config['clouds'] as readonly unknown[]
+    await stack.configure({ ...config, clouds: [east] })
     const refused = await stack.up()
-    assert.notEqual(refused.code, 0)
-    assert.match(refused.said, /spec\.shards: Forbidden: .*set spec\.reshard to Recreate/)
-    config = { ...config, testnet: { ...more, reshard: 'Recreate' } }
+    assert.match(refused.said, /shardnet:clouds: west would be removed, but .* not seen to end/)
+    assert.deepEqual(changes(refused), [])
+
+    const { metadata } = await read(hub, 'testnet', 'demo')
+    await fixture.report(READY, metadata.generation)
     await stack.configure(config)
     const run = await stack.up()
     succeeded(run)
-    const changed = changes(run)
-    assert.ok(changed.includes(`update ${TESTNET}`), changed.join('\n'))
-    const others = changed.filter(
-      (step) => !/^update .*(?:Testnet::demo|Release::\w+-platform-monitoring)$/.test(step),
-    )
-    assert.deepEqual(others, [])
+    assert.deepEqual(changes(run), [`update ${TESTNET}`])
     for (const keys of await writtenSince(made))
-      for (const key of keys) assert.match(key, /^Testnet | shardnet-monitoring\//)
-    assert.equal((await read(hub, 'testnet', 'demo')).spec['shards'], 3)
+      for (const key of keys) assert.match(key, /^Testnet /)
+    const now = await read(hub, 'testnet', 'demo')
+    assert.deepEqual(
+      [now.metadata.uid, now.spec['shards'], now.spec['reshard']],
+      [metadata.uid, 3, 'Live'],
+    )
+    succeeded(await stack.up('--expect-no-changes'))
   })
 
   test('`refresh` sees what a hand changed and what a hand deleted, and `up` puts both right', async () => {
@@ -274,6 +292,7 @@ function isWriteOf(resource: string, name: string): (call: ApiCall) => boolean {
 async function read(cluster: Cluster, kind: string, name: string) {
   const words = ['--namespace', 'shardnet', 'get', kind, name, ...JSON_OBJECT]
   return JSON.parse(await cluster.mustRun('kubectl', words)) as {
+    readonly metadata: { readonly uid: string; readonly generation: number }
     readonly spec: Readonly<Record<string, unknown>>
   }
 }

@@ -1,0 +1,142 @@
+import { isDeepStrictEqual } from 'node:util'
+import { placementOf, type Placed } from '../../../operator/src/plan/placement.ts'
+import { withKindDefaults } from '../config/kind-schema.ts'
+import { type ClusterLayout, testnetSpecOf } from '../config/layout.ts'
+import { keyOf, type Problem } from '../config/problem.ts'
+import type { StackConfig } from '../config/stack-config.ts'
+import type { Deployed } from './deployed.ts'
+
+type Spec = Placed['spec'] & { readonly protocol: unknown }
+
+const OR_DISCARD = 'To discard the ledger instead, set testnet.reshard to Recreate'
+
+/**
+ * What would endanger the ledger on the way from what is deployed to what is configured, or find no
+ * room. Pulumi updates networks, machines and operators before the Testnet that depends on them, so
+ * whatever they lose is gone before a resharding begins.
+ */
+export function changeProblems(
+  config: StackConfig,
+  layouts: readonly ClusterLayout[],
+  deployed: Deployed | null,
+): readonly Problem[] {
+  const wanted = specOf(testnetSpecOf(config))
+  if (deployed === null || deployed.outcome === 'ended') return roomProblems(layouts, wanted, null)
+  const isKept = config.testnet.reshard !== 'Recreate'
+  const moves = testnetMoves(config, layouts, deployed)
+  if (moves.length > 0) return isKept ? moves : roomProblems(layouts, wanted, null)
+  const running = specOf(deployed.spec)
+  const reshards = !isDeepStrictEqual(networkIn(running), networkIn(wanted))
+  const isUnknown = deployed.outcome === 'unknown'
+  const change = { layouts, running, reshards, isUnknown }
+  const losses = isKept ? deployed.clusters.flatMap((before) => lossesOf(before, change)) : []
+  if (losses.length > 0) return losses
+  // If it is unknown what runs, the operator counts, and starts no validator without room.
+  return roomProblems(layouts, wanted, reshards && !isUnknown ? running : null)
+}
+
+/** The kind's schema has checked it, here or in an API server. */
+function specOf(spec: object): Spec {
+  return withKindDefaults('testnets', spec) as Spec
+}
+
+/** What the operator compares to tell whether it needs another generation. */
+function networkIn(spec: Spec): readonly unknown[] {
+  return [spec.protocol, placementOf({ spec })]
+}
+
+function validatorsIn(cluster: string, spec: Spec): number {
+  return placementOf({ spec })
+    .filter((part) => part.cluster === cluster)
+    .reduce((sum, { ordinals }) => sum + ordinals.count, 0)
+}
+
+function roomProblems(
+  layouts: readonly ClusterLayout[],
+  wanted: Spec,
+  replaced: Spec | null,
+): readonly Problem[] {
+  return layouts.flatMap(({ name, capacity, machineType }, index) => {
+    const fresh = validatorsIn(name, wanted)
+    const old = replaced === null ? 0 : validatorsIn(name, replaced)
+    if (fresh === 0 || fresh + old <= capacity) return []
+    const needed =
+      old === 0
+        ? `${fresh} are placed there`
+        : `a resharding needs ${fresh + old}: ${fresh} new ones beside the ${old} that run. Raise it, and lower it again in a later \`up\``
+    return [
+      {
+        key: keyOf(['clouds', index, machineType === null ? 'validatorsMax' : 'machines']),
+        text: `${name} has room for ${capacity} validators, and ${needed}`,
+      },
+    ]
+  })
+}
+
+/** Changes for which Pulumi would delete the Testnet and create another. */
+function testnetMoves(
+  { testnet }: StackConfig,
+  layouts: readonly ClusterLayout[],
+  deployed: Deployed,
+): readonly Problem[] {
+  const hub = deployed.clusters.find(({ isHub }) => isHub)?.name
+  const isSameHub = hub === undefined || layouts.some(({ name, isHub }) => isHub && name === hub)
+  const replaces = (what: string): string =>
+    `${what}; another one would replace the testnet. ${OR_DISCARD}`
+  return [
+    ...(testnet.name === deployed.name
+      ? []
+      : [{ key: keyOf(['testnet', 'name']), text: replaces(`is ${deployed.name}`) }]),
+    ...(isSameHub ? [] : [{ key: keyOf(['hub']), text: replaces(`is ${hub}`) }]),
+  ]
+}
+
+interface Change {
+  readonly layouts: readonly ClusterLayout[]
+  readonly running: Spec
+  /** This `up` asks for another generation. */
+  readonly reshards: boolean
+  /** An earlier one may have, and was not seen to end. */
+  readonly isUnknown: boolean
+}
+
+/** What the `up` would take from one deployed cluster while the ledger may need it. */
+function lossesOf(before: ClusterLayout, change: Change): readonly Problem[] {
+  const { layouts, running, reshards, isUnknown } = change
+  const { name } = before
+  if (!before.isHub && !isUnknown && validatorsIn(name, running) === 0 && !reshards) return []
+  const index = layouts.findIndex((each) => each.name === name)
+  const after = layouts[index]
+  const problem = (path: readonly string[], text: string): readonly Problem[] => [
+    { key: keyOf(['clouds', ...(after === undefined ? [] : [index]), ...path]), text },
+  ]
+  const unfinished =
+    'the last change of the testnet was not seen to end. Keep it until an `up` has succeeded'
+  const empty = isUnknown
+    ? unfinished
+    : 'the running network may need it. Give it `weight: 0` in one `up`, which moves its validators away, and change nothing else about the testnet in the next'
+  if (after === undefined) return problem([], `${name} would be removed, but ${empty}`)
+  if (after.place !== before.place) {
+    const text = `${name} is at ${before.place} and would be replaced by one at ${after.place}`
+    return problem([], before.isHub ? `${text}. ${OR_DISCARD}` : `${text}, but ${empty}`)
+  }
+  if (after.network !== before.network)
+    return problem(['network'], `set it to ${before.network}: another one would replace ${name}`)
+  const isRetyped = after.machineType !== before.machineType
+  if (isSmaller(after, before) ? !reshards && !isUnknown : !reshards || !isRetyped) return []
+  const weights = running.placement.clusters.map((each) => `${each.name}: ${each.weight}`)
+  const apart = `this \`up\` also reshards. Change the machines in an \`up\` of their own, with the weights that the clusters have now (${weights.join(', ')})`
+  return problem(
+    [isRetyped ? 'machineType' : 'machines'],
+    `${name} would lose machines that the running network may need, and ${isUnknown ? unfinished : apart}`,
+  )
+}
+
+/** More machines may be spread over more pools, each of which is then smaller. */
+function isSmaller(after: ClusterLayout, before: ClusterLayout): boolean {
+  if (before.machineType !== null && after.capacity < before.capacity) return true
+  return before.pools.some(([least, most], index) => {
+    const [newLeast = 0, newMost = 0] = after.pools[index] ?? []
+    return newLeast < least || newMost < most
+  })
+}

@@ -1,0 +1,236 @@
+import assert from 'node:assert/strict'
+import { after, describe, test } from 'node:test'
+import { threeClouds } from './example-config.ts'
+import type { MockFaults, MockRun } from './mock-run.ts'
+import { MockRunner } from './mock-runner.ts'
+
+const runner = new MockRunner()
+after(() => runner.close())
+
+type Config = Readonly<Record<string, unknown>>
+const TESTNET = 'kubernetes:shardnet.dev/v1alpha1:Testnet'
+const [aws, gcp, azure] = threeClouds.clouds
+const [AWS, GCP, AZURE] = ['aws-us-east-1', 'gcp-europe-west4', 'azure-westeurope']
+
+/** The example has 4 shards of 7 on three clusters, each with room for 48 validators. */
+const stack = (testnet: object, clouds: readonly unknown[] = threeClouds.clouds): Config => ({
+  ...threeClouds,
+  testnet: { ...threeClouds.testnet, ...testnet },
+  clouds,
+})
+const statusWith = (type: string, reason: string) => ({
+  conditions: [{ type, status: 'True', reason, message: 'Words of the operator.' }],
+})
+const READY = statusWith('Ready', 'AllReady')
+const STALLED = statusWith('Stalled', 'DrainTimedOut')
+
+/** The state that the engine keeps of a run; `testnet` changes the entry of the Testnet. */
+function stateOf(
+  { asked }: MockRun,
+  testnet: object = {},
+  pending: readonly object[] = [],
+): string {
+  const resources = asked.map(({ type, inputs }) => ({
+    type,
+    inputs,
+    ...(type === TESTNET ? { outputs: { status: READY }, ...testnet } : {}),
+  }))
+  return JSON.stringify({ deployment: { resources, pending_operations: pending } })
+}
+
+/** Runs `up` with each configuration in turn. All but the last must succeed. */
+async function ups(...configs: readonly Config[]): Promise<MockRun> {
+  const runs: MockRun[] = []
+  for (const config of configs) {
+    const last = runs.at(-1)
+    assert.equal(last?.error ?? null, null)
+    const found: MockFaults = last === undefined ? {} : { state: stateOf(last) }
+    runs.push(await runner.run(config, { ...found, status: READY }))
+  }
+  return runs.at(-1) ?? assert.fail('no configuration')
+}
+
+function refuses({ asked, error }: MockRun, key: string, text: RegExp): void {
+  assert.deepEqual(asked, [])
+  const line = error?.split('\n').find((each) => each.includes(`shardnet:${key}: `))
+  assert.match(line ?? error ?? 'no error', text)
+  assert.ok(line !== undefined, error ?? '')
+}
+
+const testnetOf = ({ asked }: MockRun) =>
+  asked.find(({ type }) => type === TESTNET)?.inputs as {
+    readonly metadata: { readonly annotations: Readonly<Record<string, string>> }
+    readonly spec: { readonly placement: { readonly clusters: readonly { name: string }[] } }
+  }
+
+describe('a change of the network', () => {
+  for (const change of [
+    { shards: 8 },
+    { shards: 1 },
+    { validatorsPerShard: 4 },
+    { spread: 'Validators' },
+  ])
+    test(`${JSON.stringify(change)} changes the spec of the same Testnet, and neither machines nor price`, async () => {
+      const before = await ups(threeClouds)
+      const run = await runner.run(stack(change), { state: stateOf(before), status: READY })
+      assert.equal(run.error, null)
+      const others = ({ asked }: MockRun) =>
+        asked
+          .filter(({ type }) => type !== TESTNET && !type.startsWith('shardnet:'))
+          .map(({ type, name, inputs }) => JSON.stringify([type, name, inputs]))
+          .toSorted()
+      assert.deepEqual(others(run), others(before))
+      assert.deepEqual(testnetOf(run).metadata, testnetOf(before).metadata)
+      assert.notDeepEqual(testnetOf(run).spec, testnetOf(before).spec)
+      assert.equal(run.outputs['usdPerHour'], before.outputs['usdPerHour'])
+    })
+
+  test('needs room for both generations in each cluster, and may bring its machines along', async () => {
+    const [small, large] = [stack({ shards: 2 }, [aws]), stack({ shards: 5 }, [aws])]
+    assert.equal((await ups(large)).error, null)
+    refuses(await ups(small, large), 'clouds[0].machines', /room for 48 .* needs 49: 35 new .* 14/)
+    const protocol = { viewTimeoutMs: 9_000 }
+    refuses(await ups(large, stack({ shards: 5, protocol }, [aws])), 'clouds[0].machines', /70/)
+    const grown = {
+      ...stack({ shards: 5 }, [{ ...aws, machines: 4 }]),
+      quotas: { 'aws/us-east-1': { vcpus: 64 } },
+    }
+    assert.equal((await ups(small, grown, large)).error, null)
+  })
+
+  test('has the supply of the first generation, unless it begins a new ledger', async () => {
+    const genesis = { accountsPerShard: 1_000, balance: '2000000000000' }
+    const [four, eight] = [stack({ genesis }), stack({ genesis, shards: 8 })]
+    refuses(await ups(eight), 'testnet.genesis.balance', /at most/)
+    assert.equal((await ups(four, eight, eight)).error, null)
+    const anew = stack({ genesis, shards: 8, reshard: 'Recreate' })
+    refuses(await ups(four, anew), 'testnet.genesis.balance', /at most/)
+  })
+
+  test('that the API server would refuse is refused before a machine is bought', async () => {
+    refuses(
+      await ups(threeClouds, stack({ shards: 5, reshard: 'Never' })),
+      'testnet.shards',
+      /Never/,
+    )
+  })
+})
+
+describe('scaling down', () => {
+  const fewer = { ...aws, machines: 1 }
+
+  test('takes machines away after the resharding, and not with it', async () => {
+    const [before, resharded] = [stack({ shards: 3 }, [aws]), stack({ shards: 2 }, [aws])]
+    const shrunk = stack({ shards: 2 }, [fewer])
+    refuses(await ups(before, shrunk), 'clouds[0].machines', /would lose machines/)
+    assert.equal((await ups(before, resharded, shrunk)).error, null)
+    const retyped = stack({ shards: 2 }, [
+      { ...aws, machineType: 'm7i.2xlarge', pricePerHour: 0.4, vcpus: 8, spotMachines: 0 },
+    ])
+    refuses(await ups(before, retyped), 'clouds[0].machineType', /would lose machines/)
+    assert.equal((await ups(resharded, retyped)).error, null)
+  })
+
+  test('of one cluster keeps the weights, which would else reshard, and must leave room', async () => {
+    const run = await ups(threeClouds, stack({}, [fewer, gcp, azure]))
+    refuses(run, 'clouds[0].machines', new RegExp(`weights .*${AWS}: 100, ${GCP}: 100`))
+    const kept = [{ ...fewer, weight: 100 }, gcp, azure]
+    assert.equal((await ups(threeClouds, stack({}, kept))).error, null)
+    const tooFew = await ups(stack({ shards: 9 }), stack({ shards: 9 }, kept))
+    refuses(tooFew, 'clouds[0].machines', /room for 16 validators, and 21 are placed/)
+  })
+
+  test('is also what more machines mean to a pool that has to be divided', async () => {
+    const on = (machines: number, shards: number): Config => ({
+      ...stack({ shards }, [{ ...azure, machines }]),
+      budget: { ...threeClouds.budget, usd: 5_000 },
+    })
+    refuses(await ups(on(16, 2), on(17, 4)), 'clouds[0].machines', /would lose machines/)
+    assert.equal((await ups(on(16, 2), on(17, 2), on(17, 4))).error, null)
+  })
+
+  test('removes a cluster once its validators have moved, and replaces no other', async () => {
+    const without = stack({}, [aws, { ...azure, network: 2 }])
+    refuses(
+      await ups(threeClouds, without),
+      'clouds',
+      new RegExp(`${GCP} would be removed.*weight: 0`),
+    )
+    const emptied = stack({}, [aws, { ...gcp, weight: 0 }, azure])
+    const moved = await ups(threeClouds, emptied)
+    const names = testnetOf(moved).spec.placement.clusters.map(({ name }) => name)
+    assert.deepEqual(names, [AWS, AZURE])
+    refuses(await ups(emptied, stack({}, [aws, azure])), 'clouds[1].network', /set it to 2/)
+    const removed = await ups(emptied, without)
+    assert.equal(removed.error, null)
+    assert.deepEqual(testnetOf(removed), testnetOf(moved))
+    assert.ok(JSON.stringify(removed.asked).includes('10.18.0.0/16'))
+  })
+})
+
+describe('what would replace the ledger’s place is refused, unless the ledger is given up', () => {
+  const others = [{ ...aws, spotMachines: 0 }, gcp, azure]
+  const cases: readonly (readonly [key: string, testnet: object, more: Config])[] = [
+    ['testnet.name', { name: 'other' }, {}],
+    ['hub', {}, { hub: GCP, clouds: others }],
+    ['clouds[1]', {}, { clouds: [aws, { ...gcp, project: 'q' }, azure] }],
+  ]
+  for (const [key, testnet, more] of cases)
+    test(key, async () => {
+      refuses(await ups(threeClouds, { ...stack(testnet), ...more }), key, /replace/)
+      const anew = { ...stack({ ...testnet, reshard: 'Recreate' }), ...more }
+      assert.equal((await ups(threeClouds, anew)).error, null)
+    })
+
+  test('and so is a mere estimate, for which Pulumi would delete everything', async () => {
+    refuses(
+      await ups(threeClouds, { ...threeClouds, estimateOnly: true }),
+      'estimateOnly',
+      /delete/,
+    )
+  })
+})
+
+describe('a resharding that does not succeed', () => {
+  const load = { arrivals: { schedule: [{ rate: 20, for: '20s' }] } }
+
+  for (const [type, reason] of [
+    ['Stalled', 'TooManyAccounts'],
+    ['Degraded', 'InsufficientCapacity'],
+  ] as const)
+    test(`fails the \`up\` with ${reason}, and starts no load`, async () => {
+      const status = statusWith(type, reason)
+      const { asked, error } = await runner.run({ ...stack({}, [aws]), load }, { status })
+      assert.match(
+        error ?? '',
+        new RegExp(`demo is ${type} \\(${reason}\\): Words of the operator`),
+      )
+      assert.ok(!asked.some((each) => each.type.endsWith(':LoadTest')))
+    })
+
+  const endings = {
+    stalled: [{ outputs: { status: STALLED } }, []],
+    'timed out': [{ initErrors: ['timed out waiting for the condition'] }, []],
+    killed: [{}, [{ resource: { type: TESTNET } }]],
+    'seen under way': [{ outputs: { status: statusWith('Progressing', 'Resharding') } }, []],
+  } as const
+  for (const [how, [testnet, pending]] of Object.entries(endings))
+    test(`(${how}) is waited for again, and keeps its machines meanwhile`, async () => {
+      const config = stack({ shards: 2 }, [aws])
+      const first = await ups(config)
+      const found = { state: stateOf(first, testnet, pending), status: READY }
+      const shrunk = stack({ shards: 2 }, [{ ...aws, machines: 1 }])
+      refuses(await runner.run(shrunk, found), 'clouds[0].machines', /not seen to end/)
+      const again = await runner.run(config, found)
+      assert.equal(again.error, null)
+      assert.notDeepEqual(testnetOf(again).metadata, testnetOf(first).metadata)
+      const later = await runner.run(shrunk, { state: stateOf(again), status: READY })
+      assert.deepEqual(testnetOf(later), testnetOf(again))
+    })
+
+  test('is not what a testnet is whose time is over: it has no ledger to keep', async () => {
+    const status = { ...statusWith('Stalled', 'TakenDown'), ended: 'its ttl is over' }
+    const state = stateOf(await ups(threeClouds), { outputs: { status } })
+    assert.equal((await runner.run(stack({ shards: 1 }, [aws]), { state, status })).error, null)
+  })
+})
