@@ -26,13 +26,17 @@ class Twins {
   readonly ledger: Ledger
   readonly replay: Replay
 
-  constructor(network: FixtureNetwork, shard: number) {
-    const limits = { accountsMax: ACCOUNTS_MAX, escrowsMax: 32 }
+  constructor(network: FixtureNetwork, shard: number, balance = 1000) {
+    const limits = { accountsMax: ACCOUNTS_MAX, escrowsMax: 512 }
     const parameters = { ...network.shard(shard).ledger.parameters, ...limits }
     const accounts = accountsOfShard(network.table, ACCOUNTS, shard)
-    this.ledger = Ledger.genesis(parameters, accounts, 1000, tableHash)
+    this.ledger = Ledger.genesis(parameters, accounts, balance, tableHash)
     const slotFirst = slotRangeOf(shard, parameters.shards).first
-    const own = { slotFirst, networkIdBytes: bytesOfHash(network.networkId), balance: 1000n }
+    const own = {
+      slotFirst,
+      networkIdBytes: bytesOfHash(network.networkId),
+      balance: BigInt(balance),
+    }
     this.replay = new Replay({ ...parameters, ...own, accounts })
   }
 
@@ -153,6 +157,27 @@ test('through any drains, the replay and the ledger agree on every root', () => 
   assert.deepEqual(
     wanted.filter((one) => !seen.has(one)),
     [],
+  )
+})
+
+test('both wait for escrows that one block cannot time out', () => {
+  const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
+  const twins = new Twins(network, 0, 100_000)
+  const payers = [0, 1].map((index) => ({ shard: 0, index, amount: 1 }))
+  const terms = { payers, payees: payers, deadline: 900, index: 0 }
+  twins.execute(Array.from({ length: 260 }, (_, nonce) => network.lock({ ...terms, nonce })))
+  const drains = [
+    twins.execute([requestOf(network, 1, 1)]),
+    twins.execute([], [], true),
+    twins.execute([]),
+  ]
+  assert.deepEqual(
+    drains.map((drain) => [drain?.round, drain?.escrows]),
+    [
+      [1, 4],
+      [1, 4],
+      [4, 0],
+    ],
   )
 })
 
