@@ -52,12 +52,14 @@ export async function auditGeneration(
 ): Promise<AuditedGeneration> {
   const { facts, validators, faulty } = generation
   const { findings, verifier, hooks } = tools
-  if (validators.length === 0 && !tools.isNewest) return withoutReplay(generation, 'absent')
+  // A successor whose validators were never started has no folders.
+  const mayBeAbsent = !tools.isNewest || facts.predecessor !== null
+  if (validators.length === 0 && mayBeAbsent) return withoutReplay(generation, 'absent')
   const shardRecords = shardRulesOf(facts).map((rules) => new ShardRecords(rules, findings))
   const folders = await readFolders(shardRecords, validators, { findings, verifier, faulty })
   for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
   const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
-  if (isStandby && validators.length > 0) return withoutReplay(generation, 'standby')
+  if (isStandby) return withoutReplay(generation, 'standby')
   const { starts, cut } =
     facts.predecessor === null
       ? { starts: shardRecords.map(({ rules }) => startOf(new Replay(rules, hooks))), cut: null }
@@ -88,7 +90,7 @@ function checkCut(
   { findings, hooks, predecessor }: GenerationTools,
 ): { readonly starts: readonly ShardStart[]; readonly cut: CutReport } {
   const source = inheritableOf(predecessor, must(shardRecords[0], 'a shard').rules)
-  if (source.kind === 'refused' && folders.flat().some((one) => one.hasStarted))
+  if (source.kind === 'refused')
     findings.add({ code: 'successorUndecided', shard: 0, message: `it runs, but ${source.reason}` })
   const checks = shardRecords.map((records, shard) =>
     new CutCheck(records, must(folders[shard], 'facts'), findings).run(source, hooks),

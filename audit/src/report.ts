@@ -268,8 +268,8 @@ export interface GenerationReport {
   readonly networkId: Hash
   readonly shards: number
   /**
-   * `standby`: a successor of which no validator has a state. `absent`: an earlier generation that
-   * was given without folders. Neither has shard reports.
+   * `standby`: a successor of which no validator has a state. `absent`: a generation that was given
+   * without folders. Neither has shard reports.
    */
   readonly state: 'ran' | 'standby' | 'absent'
   readonly perShard: readonly ShardReport[]

@@ -181,6 +181,17 @@ test('a successor in standby proves nothing by itself', async () => {
   assert.deepEqual(codesOf(await run(alone)), ['nothingCommitted'])
 })
 
+test('a successor without folders is no violation, and is reported as not checked', async () => {
+  const first = new FixtureNetwork({ shards: 1 })
+  step(first, 0)
+  const report = await run(successorOf(first, { shards: 1 }), {
+    predecessors: [first],
+    damage: (written) => Promise.resolve({ ...written, validators: [] }),
+  })
+  assert.deepEqual(report.findings, [])
+  assert.equal(linesOf(report)[3], 'generation 2: 1 shard, not checked: no folder was given')
+})
+
 test("validators that lack the predecessor's last blocks are no violation", async () => {
   const [first, second] = smallHistory()
   const { logs, snapshots } = first.shard(0)
