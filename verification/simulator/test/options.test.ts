@@ -11,6 +11,12 @@ test('options say what is to be done', () => {
     without: [],
   })
   assert.deepEqual(parseOptions(['--seeds=5']).task, { kind: 'seeds', first: 1, count: 5 })
+  assert.deepEqual(parseOptions(['--reshard', '--seeds=5']).task, {
+    kind: 'seeds',
+    first: 1,
+    count: 5,
+    isReshardOnly: true,
+  })
   assert.deepEqual(parseOptions(['--twins', '9', '--first=20']).task, {
     kind: 'twins',
     first: 20,
@@ -34,6 +40,8 @@ test('a wrong or contradicting flag is refused in one line that names it', () =>
     ['--mutants --twins 1', /--twins .*cannot be used with.*--mutants/],
     ['--seed 1 --first 3', /--first .*cannot be used with/],
     [`--twins 2 --first ${2 ** 40}`, /--first: expected a range/],
+    ['--reshard --seed 7', /--reshard.*cannot be used with/],
+    ['--reshard --first 0', /--first: expected a range from 1/],
     ['--trace', /^--trace: needs --seed or --twin$/],
     ['--quick', /^--quick: needs --mutants$/],
     ['--json --trace', /--json .*Expected a value/],

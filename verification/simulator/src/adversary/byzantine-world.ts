@@ -1,6 +1,7 @@
 import type { Seat } from '@shardnet/protocol/wire'
 import type { Actor } from '../world/actor.ts'
 import { Random } from '@shardnet/protocol/primitives'
+import type { Predecessor } from '../world/predecessor.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
 import { World, type Adversary } from '../world/world.ts'
 import { Forger } from './forger.ts'
@@ -14,11 +15,16 @@ const AUDIENCE_MS_MAX = 6_000
  * Builds the simulated testnet of a plan. If the plan has Byzantine validators, up to f seats of
  * each shard get twins or forgers.
  * @param print receives every line of the trace; null for none.
+ * @param predecessor the world whose ledger this one inherits.
  * @example
  * const { violation, traceHash } = createWorld(drawWorldPlan(42)).run()
  */
-export function createWorld(plan: WorldPlan, print: ((line: string) => void) | null = null): World {
-  if (plan.byzantine === 'none') return new World(plan, print)
+export function createWorld(
+  plan: WorldPlan,
+  print: ((line: string) => void) | null = null,
+  predecessor: Predecessor | null = null,
+): World {
+  if (plan.byzantine === 'none') return new World(plan, print, [], predecessor)
   const random = new Random(plan.seed, 'liars of the world')
   const seats = Array.from({ length: plan.size }, (_, validator) => validator)
   const audienceMs = random.between(AUDIENCE_MS_MIN, AUDIENCE_MS_MAX)
@@ -29,7 +35,7 @@ export function createWorld(plan: WorldPlan, print: ((line: string) => void) | n
     const create = plan.byzantine === 'twins' ? twinsOf(audienceMs) : forgerOf
     return random.sample(seats, count).map((validator) => ({ seat: { shard, validator }, create }))
   })
-  return new World(plan, print, adversaries.flat())
+  return new World(plan, print, adversaries.flat(), predecessor)
 }
 
 function forgerOf(world: World, seat: Seat): Actor {

@@ -1,6 +1,7 @@
 import { ZERO_HASH, type Random } from '@shardnet/protocol/primitives'
 import {
   bodyRootOf,
+  drainRound,
   EMPTY_BODY,
   type BlockBody,
   type PeerMessage,
@@ -44,6 +45,21 @@ function wrongBodiesOf({ header, body }: Proposal): readonly (BlockBody | null)[
     closing,
     null,
   ]
+}
+
+/**
+ * A block with the true roots, whose header claims that the ledger is handed over, or denies it
+ * where it is. Its signature is left as it was.
+ */
+export function withWrongDrain(proposal: Proposal): Proposal {
+  const { header } = proposal
+  const { roots } = header.executed
+  const last = header.shard === 0 ? drainRound.decided : drainRound.drained
+  const made = { attempt: 1, successor: header.parentHash, shards: 1, escrows: 0 }
+  const round = roots.drain?.round === last ? drainRound.open : last
+  const drain = { ...made, overfullShard: null, ...roots.drain, round }
+  const executed = { ...header.executed, roots: { ...roots, drain } }
+  return { ...proposal, header: { ...header, executed } }
 }
 
 /** A piece of a snapshot with a wrong row, or under another number; null for other messages. */

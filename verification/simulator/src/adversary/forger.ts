@@ -24,13 +24,14 @@ import {
 } from '@shardnet/protocol/wire'
 import { CommitteeFacts } from '../checkers/committee-facts.ts'
 import type { Actor } from '../world/actor.ts'
+import type { ClientTransfer } from '../world/client-transfer.ts'
 import { Frame } from '../world/frame.ts'
 import { Machine } from '../world/machine.ts'
 import type { World } from '../world/world.ts'
 import { type Behaviour, drawBehaviour } from './forger-behaviour.ts'
 import { CrossContextSigner, type ForeignContext } from './cross-context-signer.ts'
 import { TableFiller } from './table-filler.ts'
-import { falseAnswerTo, withWrongMark, withWrongPiece } from './epoch-attacks.ts'
+import { falseAnswerTo, withWrongDrain, withWrongMark, withWrongPiece } from './epoch-attacks.ts'
 import { drawFlood, drawOfEpochs } from './flood.ts'
 import { passedOn } from './byzantine-forwarder.ts'
 import { ChunkForger } from './chunk-forger.ts'
@@ -118,6 +119,10 @@ export class Forger implements Actor {
     this.#machine.onFrame(from, frame)
   }
 
+  submit(transfers: readonly ClientTransfer[]): void {
+    this.#machine.submit(transfers)
+  }
+
   fillTables(): void {
     this.#isFillingTables = true
     const { process } = this.#machine
@@ -176,13 +181,20 @@ export class Forger implements Actor {
     )
   }
 
-  /** In two turns of three it builds on a block without a certificate, or ends an epoch wrongly. */
+  /**
+   * In two turns of three it builds on a block without a certificate, ends an epoch wrongly, or
+   * shows a round of a drain that its shard is not in.
+   */
   #misbuilt(message: PeerMessage): PeerMessage {
     const replica = this.#machine.process?.replica
     if (message.kind !== 'proposal' || replica === undefined) return message
     const { proposer, view } = message.proposal.header
     const turn = Math.floor(view / this.#world.plan.size)
     if (proposer !== this.seat.validator || turn % 3 === 2) return message
+    if (this.#world.plan.reshard && turn % 3 === 1) {
+      this.#world.counts.add('byzantine: wrong drain')
+      return this.#signed({ kind: 'proposal', proposal: withWrongDrain(message.proposal) })
+    }
     const moved = onUncertifiedParent(replica, message.proposal)
     const proposal = moved ?? withWrongMark(message.proposal)
     if (proposal === null) return message

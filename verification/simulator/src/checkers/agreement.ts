@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Roots, Seat } from '@shardnet/protocol/wire'
 import type { CommitEffect } from '@shardnet/node/parts'
@@ -86,9 +87,7 @@ export class Agreement {
       return this.#verdict.report('I1 agreement', `${machine.name} executes what nobody committed`)
     }
     agreed.executedBy.add(machine.name)
-    const { state, outbox, result } = executed.roots
-    const roots = (agreed.roots ??= executed.roots)
-    const isSame = roots.state === state && roots.outbox === outbox && roots.result === result
+    const isSame = isSameExecution((agreed.roots ??= executed.roots), executed.roots)
     this.#verdict.check(
       isSame && (agreed.digest ??= notice.digest) === notice.digest,
       'I1 agreement',
@@ -97,4 +96,10 @@ export class Agreement {
       },
     )
   }
+}
+
+/** The checkers' own comparison of roots, with the drain that stands beside them. */
+export function isSameExecution(a: Roots, b: Roots): boolean {
+  const isSameState = a.state === b.state && a.outbox === b.outbox && a.result === b.result
+  return isSameState && isDeepStrictEqual(a.drain, b.drain)
 }

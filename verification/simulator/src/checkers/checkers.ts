@@ -1,4 +1,5 @@
 import type { Input, ServeRequest } from '@shardnet/protocol/consensus'
+import type { Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
 import {
   encodePeerMessage,
@@ -18,14 +19,17 @@ import type {
   Restored,
   StopReason,
 } from '../world/machine-watch.ts'
+import type { Predecessor } from '../world/predecessor.ts'
 import { Agreement } from './agreement.ts'
 import { answerFault } from './answer-fault.ts'
 import { Blame } from './blame.ts'
 import { ClientHistory } from './client-history.ts'
 import { CommitteeFacts } from './committee-facts.ts'
 import { DealOutcomes } from './deal-outcomes.ts'
+import { Drains } from './drains.ts'
 import { EpochOrder } from './epoch-order.ts'
 import { Folders } from './folders.ts'
+import { inheritedFault } from './inherited-fault.ts'
 import { LogOrder } from './log-order.ts'
 import { splitByEpoch, type PartRecords } from './log-parts.ts'
 import { ReExecution } from './re-execution.ts'
@@ -45,6 +49,10 @@ export class Checkers implements MachineWatch {
   readonly reExecution: ReExecution
   readonly clients: ClientHistory
   readonly deals: DealOutcomes
+  readonly drains: Drains
+  /** By shard and epoch: every snapshot that a world which reshards ever had. */
+  readonly archive: readonly Map<number, Uint8Array>[]
+  readonly #predecessor: Predecessor | null
   readonly #facts: readonly CommitteeFacts[]
   readonly #tap: SignatureTap
   readonly logs: LogOrder
@@ -57,7 +65,12 @@ export class Checkers implements MachineWatch {
   /** Byzantine validators that some honest machine has evidence against, by shard and validator. */
   readonly accused = new Set<string>()
 
-  constructor(verdict: Verdict, world: MachineWorld, isHonest: (seat: Seat) => boolean) {
+  constructor(
+    verdict: Verdict,
+    world: MachineWorld,
+    isHonest: (seat: Seat) => boolean,
+    predecessor: Predecessor | null,
+  ) {
     const { genesis, plan, counts } = world
     const shards = genesis.committees.length
     this.verdict = verdict
@@ -65,8 +78,11 @@ export class Checkers implements MachineWatch {
     this.#facts = genesis.committees.map((_, shard) => new CommitteeFacts(genesis, shard))
     this.#epochs = this.#facts.map((facts) => new EpochOrder(verdict, facts, plan.epochs, counts))
     this.folders = new Folders(verdict, this.#epochs)
+    this.archive = this.#facts.map(() => new Map())
+    this.#predecessor = predecessor
     this.agreement = new Agreement(verdict, shards)
-    this.reExecution = new ReExecution(verdict, this.#facts, genesis)
+    this.reExecution = new ReExecution(verdict, this.#facts, genesis, predecessor?.replays)
+    this.drains = new Drains(verdict, world, this.reExecution.replays, predecessor)
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientHistory(verdict, shards)
     this.deals = new DealOutcomes(verdict, world)
@@ -92,11 +108,25 @@ export class Checkers implements MachineWatch {
     this.agreement.onBoot(machine)
     for (const part of this.logs.onRecovered(machine, restored.records)) this.#take(machine, part)
     this.folders.onBoot(machine, restored.hasState)
-    this.reExecution.onRestored(machine, restored)
+    if (restored.hasState) this.reExecution.onRestored(machine, restored)
   }
 
   onFolder(machine: Machine, event: FolderEvent): void {
-    if (this.verdict.isClean) this.folders.take(machine, event)
+    if (!this.verdict.isClean) return
+    const { world, seat, folder } = machine
+    if (event.kind === 'inherited') return this.#onInherited(machine, event.ledger)
+    this.folders.take(machine, event)
+    if (event.kind === 'saved' && world.plan.reshard && !this.archive[seat.shard]?.has(event.epoch))
+      this.archive[seat.shard]?.set(
+        event.epoch,
+        folder.snapshots.read(event.epoch, 0, Infinity).slice(),
+      )
+  }
+
+  #onInherited({ name, seat, world }: Machine, ledger: Ledger): void {
+    const { genesisRoots } = world.genesis.replicaOptionsOf(seat)
+    const fault = inheritedFault(ledger, this.#predecessor?.replays ?? [], genesisRoots)
+    this.verdict.check(fault === null, 'I23 inheritance', () => `${name} inherits ${fault}`)
   }
 
   onServed(machine: Machine, request: ServeRequest, answer: PeerMessage | null): void {
@@ -175,9 +205,10 @@ export class Checkers implements MachineWatch {
   onExecuted(machine: Machine, execution: MachineExecution): void {
     this.agreement.onExecuted(machine, execution)
     if (!this.verdict.isClean) return
-    this.deals.take(machine.seat.shard, execution)
-    this.reExecution.take(machine.seat.shard, execution)
-    this.clients.take(machine.seat.shard, execution)
+    const { shard } = machine.seat
+    this.deals.take(shard, execution)
+    this.drains.take(shard, execution, () => this.reExecution.take(shard, execution))
+    this.clients.take(shard, execution)
   }
 
   onAcknowledged(machine: Machine, transfers: readonly ClientTransfer[]): void {

@@ -25,6 +25,7 @@ export class CommitteeFacts {
   readonly faultyMax: number
   readonly quorum: number
   readonly genesisHash: Hash
+  readonly isSuccessor: boolean
   readonly #keys: readonly string[]
   /** One certificate is looked at when it is sent, when it is logged and when it commits. */
   readonly #faults = new WeakMap<Certificate, { epoch: number; fault: string | null }>()
@@ -42,6 +43,7 @@ export class CommitteeFacts {
     this.#networkId = genesis.networkId
     this.#committee = committee
     this.genesisHash = genesisHash
+    this.isSuccessor = genesis.isSuccessor
     this.#keys = committee.members.map(({ blsKey }) => blsKey)
     this.#crypto = options.crypto
   }

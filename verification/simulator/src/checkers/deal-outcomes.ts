@@ -3,6 +3,7 @@ import {
   dealIdOf,
   decisionNameOf,
   decodeLock,
+  isStopped,
   isWithoutTrace,
   OUTBOX_MESSAGE_BYTES,
   outboxMessageKind,
@@ -13,6 +14,7 @@ import {
   type DealTerms,
   type Decision,
   type DecisionName,
+  type Drain,
   type OutboxMessage,
 } from '@shardnet/protocol/wire'
 import type { MachineExecution, MachineWorld } from '../world/machine-watch.ts'
@@ -67,7 +69,7 @@ export class DealOutcomes {
         if (transaction[1] === transactionKind.lock)
           this.#onLock(transaction.slice(), results[position] ?? 0)
     }
-    for (const decision of event.decisions) this.#onDecision(decision, block.height)
+    for (const decision of event.decisions) this.#onDecision(decision, block.height, event.drain)
   }
 
   /** Call it when no escrow is left and no message is on its way. */
@@ -109,6 +111,7 @@ export class DealOutcomes {
   }
 
   #onMessage({ kind, index, tag, from, to, amount }: OutboxMessage): void {
+    if (kind === outboxMessageKind.marker) return
     const isReturn = kind === outboxMessageKind.return
     if (!isReturn && kind !== outboxMessageKind.credit) {
       const name = kind === outboxMessageKind.deposit ? 'deposit' : 'refusal'
@@ -124,7 +127,7 @@ export class DealOutcomes {
     times[index] = (times[index] ?? 0) + 1
   }
 
-  #onDecision({ deal: id, tag, code }: Decision, height: number): void {
+  #onDecision({ deal: id, tag, code }: Decision, height: number, drain: Drain | undefined): void {
     const decision = decisionNameOf(code)
     this.#world.counts.add(`deal: ${decision}`)
     const deal = this.#byTag.get(hexOf(tag))
@@ -133,7 +136,9 @@ export class DealOutcomes {
     this.#check(deal.decision === null, deal, `is ${deal.decision}, and then ${decision}`)
     deal.decision = decision
     const { payers, deadline } = deal.terms
-    if (decision !== 'REFUSED') {
+    // A lack of room ends an attempt behind the timeouts of the same block.
+    const isDraining = isStopped(drain) || (drain?.overfullShard ?? null) !== null
+    if (decision === 'SETTLED' || (decision === 'TIMED_OUT' && !isDraining)) {
       const isInTime = height <= deadline
       this.#check(isInTime === (decision === 'SETTLED'), deal, `is ${decision} at height ${height}`)
     }

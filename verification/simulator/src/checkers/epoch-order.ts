@@ -1,7 +1,7 @@
 import type { CommitEffect } from '@shardnet/node/parts'
 import type { EpochLimits } from '@shardnet/protocol/consensus'
 import type { Hash } from '@shardnet/protocol/primitives'
-import { blockHashOf, type EpochStart, type Proposal } from '@shardnet/protocol/wire'
+import { blockHashOf, type Drain, type EpochStart, type Proposal } from '@shardnet/protocol/wire'
 import type { FaultCounts } from '../faults/fault-counts.ts'
 import type { CommitteeFacts } from './committee-facts.ts'
 import type { Verdict } from './verdict.ts'
@@ -16,13 +16,17 @@ export class EpochOrder {
   readonly #counts: FaultCounts
   /** By the epoch that they end. `carried`: the counters in the first epoch start behind it. */
   readonly #ends: { readonly hash: Hash; readonly height: number; carried?: string }[] = []
-  #closedAt: number | null = null
+  #closedAt: number | null
+  /** The attempt whose last round the latest epoch end shows. */
+  #finished: number | null = null
   #bytes = 0
 
   constructor(verdict: Verdict, facts: CommitteeFacts, limits: EpochLimits, counts: FaultCounts) {
     this.#verdict = verdict
     this.#facts = facts
     this.#limits = limits
+    // The first epoch of a successor orders nothing.
+    this.#closedAt = facts.isSuccessor ? 0 : null
     this.#counts = counts
   }
 
@@ -38,7 +42,8 @@ export class EpochOrder {
 
   /** Takes each final block once, in order. */
   onFinal({ hash, proposal }: CommitEffect): void {
-    const { height } = proposal.header
+    const { height, shard, executed } = proposal.header
+    const finished = finishedAttemptOf(executed.roots.drain, shard)
     const { batches, imports, mark } = proposal.body
     const fault = this.#faultOf(proposal)
     this.#verdict.check(fault === null, 'I18 epochs', () => `the final block ${height} ${fault}`)
@@ -47,11 +52,16 @@ export class EpochOrder {
       this.#ends.push({ hash, height })
       this.#closedAt = null
       this.#bytes = 0
+      this.#finished = finished
       return
     }
     const { epochBlocks, epochBytes } = this.#limits
     if (this.#closedAt !== null) return this.#counts.add('epoch end: closing block before it')
     if (epochBlocks === 0) return
+    if (finished !== null && finished !== this.#finished) {
+      this.#closedAt = height
+      return this.#counts.add('epoch end: by a drain')
+    }
     for (const { length } of batches) this.#bytes += length + 256
     for (const { count } of imports) this.#bytes += 96 * count + 2_048
     const isLong = height === (this.#ends.at(-1)?.height ?? 0) + epochBlocks
@@ -93,4 +103,9 @@ export class EpochOrder {
     const { committeeHash } = this.#facts.at(this.epoch + 1)
     return mark.committee === committeeHash ? null : 'names another committee'
   }
+}
+
+/** The attempt in whose last round a shard is: decided for shard 0, drained for the others. */
+export function finishedAttemptOf(drain: Drain | undefined, shard: number): number | null {
+  return drain?.round === (shard === 0 ? 4 : 3) ? drain.attempt : null
 }

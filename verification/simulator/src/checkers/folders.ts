@@ -11,12 +11,17 @@ class History {
   wipedIn: number | null = null
   /** Both last from a fault until the next snapshot. */
   isDamaged = false
-  mayBeWithoutState = false
+  mayBeWithoutState: boolean
   /** Snapshots since the last fault or join. */
   written = 0
   /** A fault may have cost the snapshots up to this epoch. */
   excusedThrough = 0
   readonly rotten = new Set<number>()
+
+  /** The folder of a successor's validator begins without a state. */
+  constructor(isSuccessor: boolean) {
+    this.mayBeWithoutState = isSuccessor
+  }
 }
 
 /**
@@ -72,7 +77,7 @@ export class Folders {
       this.#report(machine, 'has no state that fits its log')
   }
 
-  take(machine: Machine, event: FolderEvent): void {
+  take(machine: Machine, event: Exclude<FolderEvent, { kind: 'inherited' }>): void {
     const history = this.#historyOf(machine)
     const { counts } = machine.world
     switch (event.kind) {
@@ -129,7 +134,7 @@ export class Folders {
   }
 
   #historyOf(machine: Machine): History {
-    const history = this.#histories.get(machine) ?? new History()
+    const history = this.#histories.get(machine) ?? new History(machine.world.genesis.isSuccessor)
     this.#histories.set(machine, history)
     return history
   }

@@ -1,6 +1,5 @@
-import { checkBatchForm, messageLeafOf, Replay } from '@shardnet/audit'
-import { ESCROWS_MAX } from '@shardnet/protocol/ledger'
-import { bytesOfHash, hexOf, type Hash } from '@shardnet/protocol/primitives'
+import { checkBatchForm, messageLeafOf, type Replay } from '@shardnet/audit'
+import { hexOf, type Hash } from '@shardnet/protocol/primitives'
 import {
   decisionNameOf,
   networkTagOf,
@@ -11,6 +10,7 @@ import {
 import type { SimulatedGenesis } from '../world/genesis.ts'
 import type { Machine } from '../world/machine.ts'
 import type { MachineExecution, Restored } from '../world/machine-watch.ts'
+import { isSameExecution } from './agreement.ts'
 import type { CommitteeFacts } from './committee-facts.ts'
 import { transactionsOf } from './deal-outcomes.ts'
 import type { Verdict } from './verdict.ts'
@@ -37,12 +37,20 @@ export class ReExecution {
   readonly #facts: readonly CommitteeFacts[]
   readonly #shards: ShardReplay[]
   readonly #supply: bigint
+  /** By shard. */
+  readonly replays: readonly Replay[]
 
-  constructor(verdict: Verdict, facts: readonly CommitteeFacts[], genesis: SimulatedGenesis) {
+  constructor(
+    verdict: Verdict,
+    facts: readonly CommitteeFacts[],
+    genesis: SimulatedGenesis,
+    predecessor?: readonly Replay[],
+  ) {
     this.#verdict = verdict
     this.#facts = facts
     this.#shards = facts.map((_, shard) => new ShardReplay(genesis, shard))
-    this.#supply = this.#total()
+    this.replays = this.#shards.map(({ replay }) => replay)
+    this.#supply = moneyOf(predecessor ?? this.replays)
   }
 
   /**
@@ -85,9 +93,13 @@ export class ReExecution {
     )
     for (const entry of [...roots, ledger]) {
       const known = own?.rootsAt(entry.height) ?? null
-      this.#verdict.check(known === null || isSame(known, entry.roots), 'I4 checkpoint', () => {
-        return `${name} starts with other roots for height ${entry.height} than its blocks lead to`
-      })
+      this.#verdict.check(
+        known === null || isSameExecution(known, entry.roots),
+        'I4 checkpoint',
+        () => {
+          return `${name} starts with other roots for height ${entry.height} than its blocks lead to`
+        },
+      )
     }
   }
 
@@ -104,10 +116,14 @@ export class ReExecution {
     const effects = own.execute(execution)
     const named = effect.proposal.header.executed
     const known = own.rootsAt(named.height)
-    this.#verdict.check(known !== null && isSame(known, named.roots), 'I2 validity', () => {
-      return `${name}: the header names other roots for height ${named.height} than its blocks lead to`
-    })
-    this.#verdict.check(isSame(own.roots, executed.roots), 'I2 validity', () => {
+    this.#verdict.check(
+      known !== null && isSameExecution(known, named.roots),
+      'I2 validity',
+      () => {
+        return `${name}: the header names other roots for height ${named.height} than its blocks lead to`
+      },
+    )
+    this.#verdict.check(isSameExecution(own.roots, executed.roots), 'I2 validity', () => {
       return `${name}: the ledger's roots are not those of an independent execution`
     })
     this.#verdict.check(own.replay.accounts.firstBrokenWindow() === null, 'I6 exactly once', () => {
@@ -116,7 +132,7 @@ export class ReExecution {
     this.#checkEvent(name, execution, effects)
     for (const fault of own.dealFaults(execution))
       this.#verdict.report('I21 deals', `${name}: ${fault}`)
-    const total = this.#total()
+    const total = moneyOf(this.replays)
     this.#verdict.check(total === this.#supply, 'I7 conservation', () => {
       return `${name}: balances, escrows and money in flight are ${total}, the genesis made ${this.#supply}`
     })
@@ -153,15 +169,15 @@ export class ReExecution {
       })
     }
   }
+}
 
-  #total(): bigint {
-    let total = 0n
-    for (const { replay } of this.#shards) {
-      total += replay.accounts.balances() + replay.deals.escrows.total()
-      for (const channel of replay.channels) total += channel.totalSent - channel.totalTaken
-    }
-    return total
+function moneyOf(replays: readonly Replay[]): bigint {
+  let total = 0n
+  for (const replay of replays) {
+    total += replay.accounts.balances() + replay.deals.escrows.total()
+    for (const channel of replay.channels) total += channel.totalSent - channel.totalTaken
   }
+  return total
 }
 
 /** One shard's replay with its own ordering state. */
@@ -179,29 +195,14 @@ class ShardReplay {
   readonly #named = new Set<Hash>()
 
   constructor(genesis: SimulatedGenesis, shard: number) {
-    const {
-      shards,
-      outboxWindow,
-      accountsMax,
-      escrowsMax = ESCROWS_MAX,
-    } = genesis.ledgerParametersOf(shard)
-    const slots = slotRangeOf(shard, shards)
-    this.replay = new Replay({
-      shard,
-      shards,
-      slotFirst: slots.first,
-      outboxWindow,
-      accountsMax,
-      escrowsMax,
-      networkIdBytes: bytesOfHash(genesis.networkId),
-      balance: BigInt(genesis.balance),
-      accounts: genesis.accountRowsOf(shard),
-    })
+    const slots = slotRangeOf(shard, genesis.committees.length)
+    this.replay = genesis.replayOf(shard)
     this.#form = {
       networkTag: networkTagOf(genesis.networkId),
       slotFirst: slots.first,
       slotEnd: slots.end,
       payloadBytesMax: PAYLOAD_BYTES_MAX,
+      ownerKey: genesis.ownerKey,
     }
     this.roots = this.replay.roots()
     this.#roots = [this.roots]
@@ -235,8 +236,8 @@ class ShardReplay {
   }
 
   /**
-   * After a block, whose roots show that the ledger has the replay's escrows. No world has more
-   * escrows than the 256 that one block times out, so only a mark excuses a late one.
+   * After a block, whose roots show that the ledger has the replay's escrows. In no world do more
+   * deadlines pass at once than the 256 that a block takes, so only a mark excuses a late one.
    */
   dealFaults({ block, effect }: MachineExecution): string[] {
     const { deals } = this.replay
@@ -280,10 +281,6 @@ class ShardReplay {
     const form = checkBatchForm(body, transactionsOf(body).length, this.#form)
     return form.kind === 'valid' ? form.rows : null
   }
-}
-
-function isSame(a: Roots, b: Roots): boolean {
-  return a.state === b.state && a.outbox === b.outbox && a.result === b.result
 }
 
 function bufferOf(bytes: Uint8Array): Buffer {

@@ -23,6 +23,14 @@ const SEGMENT = ['segment made', 'segment synced'] as const
 const CHECKPOINT = ['checkpoint written', 'checkpoint saved'] as const
 const RELAY = ['push'] as const
 export const EPOCH_EDGES = ['epoch start logged', ...Object.values(STEP_EDGES)]
+/** What a successor's validator passes until it has a snapshot of its own. */
+export const FIRST_START_EDGES = [
+  'inheritance saved',
+  'recovery done',
+  'send',
+  'executed',
+  ...EPOCH_EDGES.slice(0, 6),
+]
 export const JOIN_EDGES = ['join piece', 'join renamed', 'join logged']
 
 /**

@@ -25,6 +25,7 @@ export class FolderFaults {
     if (!this.#stop(machine, 'wipe', random)) return
     machine.disk.erase()
     machine.folder.erase()
+    machine.folder.inheritedRoots = null
     checkers.onWiped(machine)
     if (random.chance(0.3)) later(random.exponential(1_500), () => this.wipe(machine, random))
   }

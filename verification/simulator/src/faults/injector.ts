@@ -1,6 +1,7 @@
 import type { Machine } from '../world/machine.ts'
 import type { EventQueue } from '@shardnet/protocol/memory'
 import { Random } from '@shardnet/protocol/primitives'
+import { FIRST_START_EDGES } from './edge-crash.ts'
 import { isEpochFault, type EpochFaultKind, type FaultKind } from './fault-plan.ts'
 import type { FaultTargets, InjectionTargets } from './fault-targets.ts'
 import { FolderFaults } from './folder-faults.ts'
@@ -68,6 +69,32 @@ export class Injector {
     const { plan } = this.#targets
     for (const [kind, pauseMs] of plan.faults)
       this.#schedule(kind, pauseMs, new Random(plan.seed, `fault ${kind}`))
+  }
+
+  /**
+   * A successor's first start is over before most faults come, so it gets some of its own: machines
+   * that are late, crashes, and wiped or full disks.
+   */
+  disturbFirstStart(): void {
+    const { plan, machines, later } = this.#targets
+    const random = new Random(plan.seed, 'first start')
+    const share = plan.faults.size === 0 ? 0 : random.pick([0, 0.25, 0.25, 0.8])
+    for (const machine of machines.flat().filter(() => random.chance(share))) {
+      const kind = random.pick(['late', 'late', 'crash', 'crash', 'wipe', 'state', 'full'] as const)
+      const soon = (run: () => void) => later(random.exponential(200), run)
+      if (kind === 'wipe') soon(() => this.#folder.wipe(machine, random))
+      else if (kind === 'state') soon(() => this.#folder.loseState(machine, random))
+      else if (kind === 'full') this.#folder.refuseSnapshots(machine, random)
+      else if (kind === 'crash')
+        this.#machine.crashAtEdge(machine, random, {
+          edges: 1,
+          name: random.pick(FIRST_START_EDGES),
+        })
+      else {
+        machine.crash('kill')
+        later(random.exponential(1_500), () => machine.start())
+      }
+    }
   }
 
   /**

@@ -8,11 +8,18 @@ import type { LargeScaleTask } from '../large-scale/task.ts'
 import { InputError } from './input-error.ts'
 import { integerIn, parseText, SEED_MAX } from './option-values.ts'
 import type { ReplayOptions } from './run-one.ts'
+import { reshardSeedAt } from './seed-rule.ts'
 
 /** What the command line asks the simulator to do. */
 export type SimulatorTask =
   | { readonly kind: 'help'; readonly text: string }
-  | { readonly kind: 'seeds' | 'twins'; readonly first: number; readonly count: number }
+  | {
+      readonly kind: 'seeds' | 'twins'
+      readonly first: number
+      readonly count: number
+      /** `first` and `count` are among the seeds that reshard. */
+      readonly isReshardOnly?: true
+    }
   | ({ readonly kind: 'seed'; readonly seed: number } & ReplayOptions)
   | ({ readonly kind: 'twin'; readonly index: number } & ReplayOptions)
   | {
@@ -29,6 +36,7 @@ interface Options extends LargeScaleOptions {
   readonly twins?: number
   readonly twin?: number
   readonly first?: number
+  readonly reshard?: true
   readonly trace?: true
   readonly without?: string
   readonly mutants?: true
@@ -94,6 +102,8 @@ function createCommand(): Command {
   add('--seeds <n>', seeds, integerIn(1), ['twins', ...notRanges])
   add('--twins <n>', 'run n Twins scenarios on all cores', integerIn(1), notRanges)
   add('--first <n>', 'the first of those seeds or scenarios (default 1)', integerIn(0), notRanges)
+  const reshard = 'run only seeds that reshard; --seeds and --first count among these'
+  command.addOption(new Option('--reshard', reshard).conflicts(['twins', ...notRanges]))
   add('--seed <n>', 'run one seed; with --size, its seed (default 1)', integerIn(0), ['twin'])
   add('--twin <n>', 'run one Twins scenario', integerIn(0), ['size'])
   command.addOption(
@@ -130,6 +140,11 @@ function taskOf(options: Options, words: readonly string[]): SimulatorTask {
     return { kind: 'mutants', only, seedsMax: within, isQuick: quick }
   }
   const count = twins ?? seeds
+  if (options.reshard) {
+    if (first < 1 || reshardSeedAt(first + count - 1) > SEED_MAX)
+      throw new InputError([`--first: expected a range from 1 whose seeds end by ${SEED_MAX}`])
+    return { kind: 'seeds', first, count, isReshardOnly: true }
+  }
   if (first + count - 1 > SEED_MAX)
     throw new InputError([`--first: expected a range that ends at ${SEED_MAX} or before`])
   return { kind: twins === undefined ? 'seeds' : 'twins', first, count }

@@ -2,6 +2,7 @@ import type { TwinsTotals } from '../twins/twins-totals.ts'
 import type { Totals } from './totals.ts'
 
 const COLUMN = 52
+const OF_RESHARDING = 'reshard: '
 
 /** Totals for people. */
 export function totalsText(totals: Totals, seconds: number): string {
@@ -28,9 +29,18 @@ export function totalsText(totals: Totals, seconds: number): string {
   return lines.join('\n')
 }
 
-/** How often each fault really happened. */
+/** How often each fault really happened, and what the reshardings met. */
 export function faultsText({ faults }: Totals): string {
-  return ['faults that happened', ...countRows(faults)].join('\n')
+  const all = Object.entries(faults)
+  const others = all.filter(([name]) => !name.startsWith(OF_RESHARDING))
+  const met = all
+    .filter(([name]) => name.startsWith(OF_RESHARDING))
+    .map(([name, times]) => [name.slice(OF_RESHARDING.length), times] as const)
+  return [
+    'faults that happened',
+    ...countRows(Object.fromEntries(others)),
+    ...(met.length === 0 ? [] : ['reshardings', ...countRows(Object.fromEntries(met))]),
+  ].join('\n')
 }
 
 function countRows(counts: Readonly<Record<string, number>>): string[] {

@@ -1,5 +1,5 @@
-import { createWorld } from '../adversary/byzantine-world.ts'
-import type { RunResult, World } from '../world/world.ts'
+import { runGenerations } from '../reshard/generations.ts'
+import type { RunResult } from '../world/world.ts'
 import { InputError } from './input-error.ts'
 import { number } from './report.ts'
 import { runFork, type ForkRun } from './run-fork.ts'
@@ -84,8 +84,7 @@ function mustHave(seed: number, without: readonly string[]): void {
 }
 
 function runWorld(seed: number, without: readonly string[], print: Log | null): RunResult {
-  const stamp = (line: string) =>
-    print?.(`${(world.queue.nowMs / 1_000).toFixed(6).padStart(12)} ${line}`)
-  const world: World = createWorld(planWithout(seed, without), print === null ? null : stamp)
-  return world.run()
+  const stamp = (line: string, atMs: number) =>
+    print?.(`${(atMs / 1_000).toFixed(6).padStart(12)} ${line}`)
+  return runGenerations(planWithout(seed, without), print === null ? null : stamp)
 }

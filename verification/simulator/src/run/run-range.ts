@@ -9,7 +9,7 @@ const PROGRESS_MS = 5_000
 interface RangeKind<Totals, Result> {
   /** In the plural, for messages. */
   readonly name: string
-  readonly flag: '--seeds' | '--twins'
+  readonly flag: string
   readonly jobs: JobRunner<Result>
   readonly emptyTotals: () => Totals
   readonly mergeTotals: (into: Totals, more: Totals) => void

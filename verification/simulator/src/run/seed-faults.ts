@@ -2,7 +2,8 @@ import type { FaultName } from '@shardnet/node/config'
 import { FAULT_OF } from '../faults/fault-plan.ts'
 import { NO_DEALS } from '../world/deal-plan.ts'
 import type { NetworkPlan } from '../world/network-plan.ts'
-import { drawWorldPlan, type WorldPlan } from '../world/world-plan.ts'
+import type { WorldPlan } from '../world/world-plan.ts'
+import { planOfSeed } from './seed-rule.ts'
 
 /** Faults of the network that a world can be without, by the name on the command line. */
 const NETWORK_FAULTS: Readonly<Record<string, Partial<NetworkPlan>>> = {
@@ -54,7 +55,7 @@ export function partsOf(plan: WorldPlan): string[] {
 
 /** The plan of a seed, short of some faults and parts. */
 export function planWithout(seed: number, without: readonly string[]): WorldPlan {
-  const plan = drawWorldPlan(seed, without.includes('deals') ? { deals: NO_DEALS } : {})
+  const plan = planOfSeed(seed, without.includes('deals') ? { deals: NO_DEALS } : {})
   const isOut = (name: string) => namesOf(name).some((one) => without.includes(one))
   const healthy = Object.entries(NETWORK_FAULTS).map(([name, rates]) => (isOut(name) ? rates : {}))
   const oddShare = isOut('odd transfers') ? 0 : plan.load.oddShare

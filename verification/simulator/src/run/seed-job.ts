@@ -1,9 +1,8 @@
 import { runForkWorld } from '../adversary/fork-world.ts'
 import type { Violation } from '../checkers/verdict.ts'
-import { drawWorldPlan } from '../world/world-plan.ts'
-import { createWorld } from '../adversary/byzantine-world.ts'
+import { runGenerations } from '../reshard/generations.ts'
 import type { Job, JobResult } from './job.ts'
-import { isForkSeed, isRepeatedSeed } from './seed-rule.ts'
+import { isForkSeed, isRepeatedSeed, planOfSeed, reshardSeedAt } from './seed-rule.ts'
 import { addRun, emptyTotals, type Totals } from './totals.ts'
 
 /** A seed that violated an invariant. */
@@ -20,13 +19,24 @@ export interface SeedJobResult extends JobResult {
 
 /** How the worker pool runs seeds. */
 export const SEED_JOBS = { filename: import.meta.url, run: runSeedJob, perJob: 16 }
+/** The same for the seeds that reshard, by their numbers among these. */
+export const RESHARD_JOBS = { filename: import.meta.url, run: runReshardJob, perJob: 8 }
 
 /**
  * Runs the seeds of a job, in order. @throws with the seed when the simulator itself has a defect
  */
 export function runSeedJob(job: Job): SeedJobResult {
+  return runSeeds(job, (seed) => seed)
+}
+
+export function runReshardJob(job: Job): SeedJobResult {
+  return runSeeds(job, reshardSeedAt)
+}
+
+function runSeeds(job: Job, seedAt: (n: number) => number): SeedJobResult {
   const totals = emptyTotals()
-  for (let seed = job.first; seed < job.first + job.count; seed++) {
+  for (let n = job.first; n < job.first + job.count; n++) {
+    const seed = seedAt(n)
     const violation = runSeed(seed, totals)
     if (violation !== null) return { job, totals, failure: { seed, violation } }
   }
@@ -45,11 +55,11 @@ function runSeed(seed: number, totals: Totals): Violation | null {
 }
 
 function runOne(seed: number, totals: Totals): Violation | null {
-  const plan = drawWorldPlan(seed)
-  const result = createWorld(plan).run()
+  const plan = planOfSeed(seed)
+  const result = runGenerations(plan)
   addRun(totals, result)
   if (result.violation !== null || !isRepeatedSeed(seed)) return result.violation
-  const again = createWorld({ ...plan, isDecodingApart: !plan.isDecodingApart }).run()
+  const again = runGenerations({ ...plan, isDecodingApart: !plan.isDecodingApart })
   totals.repeated++
   return again.traceHash === result.traceHash
     ? null

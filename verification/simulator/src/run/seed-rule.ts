@@ -1,6 +1,12 @@
+import { drawReshardingWorld } from '../reshard/generation-plans.ts'
+import { drawWorldPlan, type PlanChanges, type WorldPlan } from '../world/world-plan.ts'
+
 /** One seed of so many is run twice, and one is the world with too many Byzantine validators. */
 const REPEATED_ONE_IN = 64
 const FORK_ONE_IN = 500
+/** None of these is a fork, a large world or one with real signatures. */
+const RESHARD_ONE_IN = 15
+const RESHARD_FIRST = 7
 
 /** The seed stands for the world with too many Byzantine validators. */
 export function isForkSeed(seed: number): boolean {
@@ -10,4 +16,20 @@ export function isForkSeed(seed: number): boolean {
 /** The seed's world is run a second time, and has to leave the same trace. */
 export function isRepeatedSeed(seed: number): boolean {
   return !isForkSeed(seed) && seed % REPEATED_ONE_IN === 1
+}
+
+/** The seed's world hands its ledger to a successor. */
+function isReshardSeed(seed: number): boolean {
+  return seed % RESHARD_ONE_IN === RESHARD_FIRST
+}
+
+/** The n-th seed that reshards, from 1. */
+export function reshardSeedAt(n: number): number {
+  return RESHARD_FIRST + (n - 1) * RESHARD_ONE_IN
+}
+
+/** The world that a seed stands for, unless it forks. */
+export function planOfSeed(seed: number, changes: Pick<PlanChanges, 'deals'> = {}): WorldPlan {
+  if (!isReshardSeed(seed)) return drawWorldPlan(seed, changes)
+  return { ...drawReshardingWorld(seed), ...changes }
 }

@@ -1,4 +1,5 @@
 import type { Seat } from '@shardnet/protocol/wire'
+import type { ClientTransfer } from './client-transfer.ts'
 import type { Frame } from './frame.ts'
 
 /** The occupant of a seat: an honest validator, or an adversary with the seat's keys. */
@@ -6,6 +7,8 @@ export interface Actor {
   readonly seat: Seat
   start(): void
   onFrame(from: Seat, frame: Frame): void
+  /** Puts transactions into a batch, unchecked. */
+  submit?(transfers: readonly ClientTransfer[]): void
   /** From now on, keeps full every table that honest validators hold for this member (I16). */
   fillTables?(): void
 }

@@ -6,3 +6,20 @@ export interface ClientTransfer {
   readonly validUntil: number
   readonly bytes: Uint8Array
 }
+
+/** A client's account. */
+export interface SimulatedAccount {
+  readonly shard: number
+  readonly slot: number
+  readonly key: Uint8Array
+  readonly keyText: string
+  readonly address: Uint8Array
+}
+
+/** What clients take along to a successor network. */
+export interface ClientMemory {
+  /** The next nonce of each account, by its key. */
+  readonly nonces: ReadonlyMap<string, number>
+  /** Their latest payments and cell transactions, with or without effect. */
+  readonly sent: readonly ClientTransfer[]
+}

@@ -8,8 +8,9 @@ import {
   type DealTerms,
   type Payee,
 } from '@shardnet/protocol/wire'
-import type { ClientTransfer } from './client-transfer.ts'
-import type { SimulatedAccount, SimulatedGenesis } from './genesis.ts'
+import type { ClientTransfer, SimulatedAccount } from './client-transfer.ts'
+import type { SimulatedGenesis } from './genesis.ts'
+import { signedTransfer } from './transfer-signature.ts'
 import type { WorldPlan } from './world-plan.ts'
 
 const ODDITIES = [
@@ -26,6 +27,8 @@ type Oddity = (typeof ODDITIES)[number] | null
 const AMOUNT_MAX = 20
 const VALID_HEIGHTS = 10_000
 const DELAY_MS_MAX = 400
+/** Of a batch in `beginMany`. Two are more than the 256 escrows that a block times out. */
+const MANY_LOCKS = 135
 
 /** What clients that make deals see of their world, and how they reach it. */
 export interface DealWorld {
@@ -35,30 +38,24 @@ export interface DealWorld {
   submitLater(delayMs: number, lock: ClientTransfer): void
 }
 
-/** What deals share with the other transactions of the same clients. */
-interface Wallets {
-  /** Next nonce of each account, by shard. */
-  readonly nonces: number[][]
-  sign(payer: SimulatedAccount, bytes: Uint8Array, validUntil: number): ClientTransfer
-}
-
 /** Clients that make deals. Their random stream is their own. */
 export class DealLoad {
   readonly #plan: WorldPlan
   readonly #genesis: SimulatedGenesis
   readonly #world: DealWorld
-  readonly #wallets: Wallets
+  /** Next nonce of each account, by shard; shared with the other transactions of the clients. */
+  readonly #nonces: number[][]
   readonly #random: Random
   /** By shard: locks that go with its next clients. */
   readonly #waiting: ClientTransfer[][]
   /** Locks that were handed in apart from other transactions. */
   submittedApart = 0
 
-  constructor(plan: WorldPlan, genesis: SimulatedGenesis, world: DealWorld, wallets: Wallets) {
+  constructor(plan: WorldPlan, genesis: SimulatedGenesis, world: DealWorld, nonces: number[][]) {
     this.#plan = plan
     this.#genesis = genesis
     this.#world = world
-    this.#wallets = wallets
+    this.#nonces = nonces
     this.#random = new Random(plan.seed, 'deals')
     this.#waiting = genesis.accounts.map(() => [])
   }
@@ -81,6 +78,23 @@ export class DealLoad {
       }
     }
     return { deals, locks }
+  }
+
+  /** Two batches of first locks, of deals that only a drain will end. */
+  beginMany(shard: number): ClientTransfer[][] {
+    const [first, second] = must(this.#genesis.accounts[shard], 'a shard')
+    if (first === undefined || second === undefined) return []
+    const begin = () => {
+      const terms = {
+        payers: [first, second].map(({ address }) => ({ address, amount: 1 })),
+        payees: [{ address: second.address, amount: 2 }],
+        deadline: DEADLINE_HEIGHTS_MAX,
+        firstNonce: this.#nextNonceOf(first),
+        payload: new Uint8Array(0),
+      }
+      return this.#lock(first, { terms, index: 0, fee: LOCK_FEE })
+    }
+    return [0, 1].map(() => Array.from({ length: MANY_LOCKS }, begin).flat())
   }
 
   #draw(): ClientTransfer[] {
@@ -130,7 +144,9 @@ export class DealLoad {
     const random = this.#random
     const count = random.pick([1, 2, 2, 4])
     return Array.from({ length: count }, (_, index) => {
-      const known = random.pick(random.pick(this.#genesis.accounts)).address
+      const known = random.pick(
+        random.pick(this.#genesis.accounts.filter(({ length }) => length > 0)),
+      ).address
       // Somebody new, in a slot that others have already.
       const fresh = random.chance(0.1)
         ? Uint8Array.of(...known.slice(0, 2), ...random.bytes(30))
@@ -144,6 +160,8 @@ export class DealLoad {
     if (odd === 'short deadline') return Math.max(0, height - 2 + random.below(6))
     // No world gets high enough for an escrow to take this one.
     if (odd === 'far deadline') return height + 10 * DEADLINE_HEIGHTS_MAX
+    // A drain ends the escrows that it meets.
+    if (this.#plan.reshard) return height + 6 + random.below(40)
     // A world ends with its last escrow, which should not make it longer.
     const latest = Math.max(this.#plan.targetHeight - 2, height + 6)
     return Math.min(height + 6 + random.below(14), latest)
@@ -161,12 +179,12 @@ export class DealLoad {
     const header = { networkId, payerSlot: slot, payerKey: key, nonce, validUntil, fee }
     const bytes = encodeLock(header, lock)
     if (checkForm(arenaOf(bytes), 0, must(forms[shard], 'a shard')) !== bytes.length) return []
-    must(this.#wallets.nonces[shard], 'a shard')[this.#indexOf(payer)] = nonce + 1
-    return [this.#wallets.sign(payer, bytes, validUntil)]
+    must(this.#nonces[shard], 'a shard')[this.#indexOf(payer)] = nonce + 1
+    return [signedTransfer(networkId, shard, bytes)]
   }
 
   #nextNonceOf(account: SimulatedAccount): number {
-    return this.#wallets.nonces[account.shard]?.[this.#indexOf(account)] ?? 0
+    return this.#nonces[account.shard]?.[this.#indexOf(account)] ?? 0
   }
 
   #indexOf(account: SimulatedAccount): number {

@@ -1,123 +1,185 @@
+import { crc32 } from 'node:zlib'
+import { inheritedStateOf, Replay } from '@shardnet/audit'
 import type { ReplicaOptions } from '@shardnet/protocol/consensus'
 import { Ledger, type LedgerParameters } from '@shardnet/protocol/ledger'
 import {
+  bytesOfHash,
   type CryptoPort,
   domainHash,
   type Hash,
+  hexOf,
   joinBytes,
   KeyedHash,
   must,
   Random,
+  ZERO_HASH,
 } from '@shardnet/protocol/primitives'
+import type { InheritanceContext } from '@shardnet/protocol/snapshot'
 import {
   addressOf,
   networkTagOf,
+  ownerOfSlot,
   type Seat,
   slotRangeOf,
   type Committee,
   type FormRules,
-  type Roots,
 } from '@shardnet/protocol/wire'
 import { createCrypto } from '@shardnet/node/parts'
-import { Secret, shardSecretOf, validatorKeysOf } from '@shardnet/node/config'
+import {
+  draftGenesis,
+  networkIdOf,
+  Secret,
+  shardSecretOf,
+  validatorKeysOf,
+} from '@shardnet/node/config'
 import { createStandInCrypto, standInKeysOf } from '@shardnet/protocol/memory'
+import type { SimulatedAccount } from './client-transfer.ts'
+import type { Predecessor } from './predecessor.ts'
+import type { SuccessorShape } from './reshard-plan.ts'
 import type { WorldPlan } from './world-plan.ts'
-
-/** A client's account. */
-export interface SimulatedAccount {
-  readonly shard: number
-  readonly slot: number
-  readonly key: Uint8Array
-  readonly keyText: string
-  readonly address: Uint8Array
-}
 
 /** What all validators and clients of a world know. */
 export interface SimulatedGenesis {
   readonly networkId: Hash
   readonly committees: readonly Committee[]
-  /** By shard. */
+  readonly ownerKey: Uint8Array
+  readonly isSuccessor: boolean
+  /** By shard. That of a successor may have none. */
   readonly accounts: readonly (readonly SimulatedAccount[])[]
-  readonly roots: readonly Roots[]
-  readonly balance: number
   /** By shard, then seat. */
   readonly crypto: readonly (readonly CryptoPort[])[]
   /** By shard. */
   readonly forms: readonly FormRules[]
+  /** The state at height 0; empty in a successor, whose validators have to fetch it. */
   ledgerOf(shard: number): Ledger
+  /** The state at height 0 in the audit's own execution. */
+  replayOf(shard: number): Replay
   ledgerParametersOf(shard: number): LedgerParameters
   /** For the tables of one process: another secret each time. */
   tableHash(): KeyedHash
-  accountRowsOf(shard: number): Uint8Array
+  /** With the true `genesisRoots`, which the validator of a successor has to find for itself. */
   replicaOptionsOf(seat: Seat): ReplicaOptions
+  /** Only in a successor. */
+  inheritanceOf(seat: Seat): InheritanceContext
 }
 
 const PAYLOAD_BYTES_MAX = 256
+const OWNER_KEY = new Uint8Array(32).fill(7)
 
 /** The public facts and the keys of a world. */
-export function createGenesis(plan: WorldPlan): SimulatedGenesis {
-  const { shards, balance, outboxWindow, batchBytesMax, timing } = plan
+export function createGenesis(
+  plan: WorldPlan,
+  predecessor: Predecessor | null = null,
+): SimulatedGenesis {
   const random = new Random(plan.seed, 'genesis')
-  const networkId = domainHash('shardnet/simulated-network/v1', random.bytes(32))
+  const networkId = predecessor
+    ? successorIdOf(predecessor.networkId, plan)
+    : domainHash('shardnet/simulated-network/v1', random.bytes(32))
   const seats = plan.isCryptoReal ? realSeats(plan, random) : standInSeats(plan, random)
   const committees = seats.map((members, shard) => ({
     shard,
     epoch: 0,
     members: members.map(({ blsKey, peerKey }) => ({ blsKey, peerKey })),
   }))
-  const accounts = Array.from({ length: shards }, (_, shard) => createAccounts(plan, random, shard))
-  const rows = accounts.map((ofShard) =>
-    joinBytes(ofShard.map(({ key, address }) => joinBytes([key, address]))),
+  const states = createStates(plan, networkId, random, predecessor)
+  const roots = committees.map((_, shard) =>
+    predecessor ? states.replayOf(shard).roots() : states.ledgerOf(shard).roots,
   )
-  const accountsMax = plan.accountsPerShard + plan.accountsSpare
-  const ledgerParametersOf = (shard: number) => {
-    return {
-      networkId,
-      shard,
-      shards,
-      outboxWindow,
-      accountsMax,
-      escrowsMax: plan.deals.escrowsMax,
-    }
-  }
-  const accountRowsOf = (shard: number) => must(rows[shard], 'the shard exists')
-  const secrets = new Random(plan.seed, 'tables')
-  const tableHash = () => new KeyedHash(secrets.uint32(), secrets.uint32())
-  const ledgerOf = (shard: number) =>
-    Ledger.genesis(ledgerParametersOf(shard), accountRowsOf(shard), balance, tableHash())
-  const roots = committees.map((_, shard) => ledgerOf(shard).roots)
   const crypto = seats.map((members) => members.map((member) => member.crypto))
-  const replicaOptionsOf = ({ shard, validator }: Seat): ReplicaOptions => ({
+  const cryptoOf = ({ shard, validator }: Seat) => must(crypto[shard]?.[validator], 'a seat')
+  const isSuccessor = predecessor !== null
+  const replicaOptionsOf = (seat: Seat): ReplicaOptions => ({
     networkId,
     epoch: 0,
-    shard,
+    shard: seat.shard,
     committees,
-    self: validator,
-    genesisRoots: must(roots[shard], 'the shard exists'),
-    batchBytesMax,
-    timing,
+    self: seat.validator,
+    genesisRoots: must(roots[seat.shard], 'the shard exists'),
+    isSuccessor,
+    batchBytesMax: plan.batchBytesMax,
+    timing: plan.timing,
     epochLimits: plan.epochs,
     testing: {
       ...(plan.hasTree === undefined ? {} : { hasTree: plan.hasTree }),
       hasTinyChunks: plan.uplink !== undefined,
     },
-    crypto: must(crypto[shard]?.[validator], 'the seat exists'),
+    crypto: cryptoOf(seat),
   })
-  const forms = committees.map((_, shard) => formRulesOf(networkId, shard, shards))
-  return {
+  const inheritanceOf = (seat: Seat) => {
+    const parameters = states.ledgerParametersOf(seat.shard)
+    return inheritanceContextOf(plan, parameters, must(predecessor, 'a successor'), cryptoOf(seat))
+  }
+  const forms = committees.map((_, shard) => formRulesOf(networkId, shard, plan.shards))
+  const facts = { networkId, committees, ownerKey: OWNER_KEY, isSuccessor, crypto, forms }
+  return { ...facts, ...states, replicaOptionsOf, inheritanceOf }
+}
+
+/** The id that the node gives to the genesis of a successor. */
+export function successorIdOf(predecessor: Hash, { seed, shards, size }: SuccessorShape): Hash {
+  const random = new Random(seed, 'instance')
+  const draft = draftGenesis({
+    instance: hexOf(random.bytes(16)),
+    seed: 'simulated',
+    shards,
+    validatorsPerShard: size,
+    predecessor,
+    accounts: { shards: 1, perShard: 1, balance: '1', tableHash: ZERO_HASH },
+    rootSecret: new Secret(random.bytes(32)),
+  })
+  return networkIdOf(draft)
+}
+
+/** What the shard with these parameters reads the files of a predecessor with. */
+export function inheritanceContextOf(
+  { epochs: { pieceBytes } }: WorldPlan,
+  parameters: LedgerParameters,
+  { networkId, committees }: Pick<Predecessor, 'networkId' | 'committees'>,
+  crypto: CryptoPort,
+): InheritanceContext {
+  const predecessor = {
     networkId,
     committees,
-    accounts,
-    roots,
-    balance,
-    crypto,
-    forms,
-    ledgerOf,
-    ledgerParametersOf,
-    tableHash,
-    accountRowsOf,
-    replicaOptionsOf,
+    verifyAggregate: crypto.verifyAggregate.bind(crypto),
   }
+  return { parameters, predecessor, checksum: crc32, pieceBytes }
+}
+
+function createStates(
+  plan: WorldPlan,
+  networkId: Hash,
+  random: Random,
+  predecessor: Predecessor | null,
+) {
+  const { shards, balance, outboxWindow } = plan
+  const accounts = Array.from({ length: shards }, (_, shard) => {
+    const own = predecessor?.accounts.filter(({ slot }) => ownerOfSlot(slot, shards) === shard)
+    return own?.map((account) => ({ ...account, shard })) ?? createAccounts(plan, random, shard)
+  })
+  const rowsOf = (shard: number) => {
+    const funded = predecessor ? [] : must(accounts[shard], 'the shard exists')
+    return joinBytes(funded.flatMap(({ key, address }) => [key, address]))
+  }
+  const accountsMax = plan.accountsPerShard + plan.accountsSpare
+  const { escrowsMax } = plan.deals
+  const limits = { shards, outboxWindow, accountsMax, escrowsMax }
+  const ledgerParametersOf = (shard: number) => ({ networkId, shard, ...limits })
+  const secrets = new Random(plan.seed, 'tables')
+  const tableHash = () => new KeyedHash(secrets.uint32(), secrets.uint32())
+  const ledgerOf = (shard: number) =>
+    Ledger.genesis(ledgerParametersOf(shard), rowsOf(shard), balance, tableHash())
+  const replayOf = (shard: number) => {
+    const rules = {
+      ...limits,
+      shard,
+      slotFirst: slotRangeOf(shard, shards).first,
+      networkIdBytes: bytesOfHash(networkId),
+      balance: BigInt(balance),
+      accounts: rowsOf(shard),
+    }
+    const state = predecessor ? inheritedStateOf(predecessor.replays, shard, shards) : undefined
+    return new Replay(rules, {}, state)
+  }
+  return { accounts, ledgerParametersOf, tableHash, ledgerOf, replayOf }
 }
 
 function formRulesOf(networkId: Hash, shard: number, shards: number): FormRules {
@@ -126,7 +188,7 @@ function formRulesOf(networkId: Hash, shard: number, shards: number): FormRules 
     networkTag: networkTagOf(networkId),
     slotFirst: slots.first,
     slotEnd: slots.end,
-    ownerKey: null,
+    ownerKey: OWNER_KEY,
     payloadBytesMax: PAYLOAD_BYTES_MAX,
   }
 }
@@ -162,8 +224,15 @@ function createAccounts(plan: WorldPlan, random: Random, shard: number): Simulat
   return Array.from({ length: plan.accountsPerShard }, () => {
     const key = random.bytes(32)
     // Few slots, so that some hold several accounts.
-    const slot = slots.first + random.below(3)
+    const slot = plan.reshard ? slotAtBorder(slots, random) : slots.first + random.below(3)
     const keyText = Buffer.from(key).toString('hex')
     return { shard, slot, key, keyText, address: addressOf(slot, key) }
   })
+}
+
+/** On either side of a border between the shards of some layout: twelfths cover one to four. */
+function slotAtBorder({ first, end }: { first: number; end: number }, random: Random): number {
+  const borders = Array.from({ length: 12 }, (_, part) => slotRangeOf(part, 12).first)
+  const slots = borders.flatMap((slot) => [slot, (slot + 65_535) % 65_536])
+  return random.pick(slots.filter((slot) => slot >= first && slot < end))
 }

@@ -1,14 +1,21 @@
-import { bytesOfHash, hexOf, joinBytes, must, Random } from '@shardnet/protocol/primitives'
-import { encodeCellTransaction, encodeTransfer, type HeaderFields } from '@shardnet/protocol/wire'
+import { must, Random } from '@shardnet/protocol/primitives'
+import {
+  arenaOf,
+  encodeCellTransaction,
+  encodeTransfer,
+  networkTagOf,
+  offsetOf,
+  ownerOfSlot,
+  type HeaderFields,
+} from '@shardnet/protocol/wire'
 import { drawCellOperation } from './cell-draw.ts'
-import type { ClientTransfer } from './client-transfer.ts'
+import type { ClientMemory, ClientTransfer, SimulatedAccount } from './client-transfer.ts'
 import { DealLoad, type DealWorld } from './deal-load.ts'
-import type { SimulatedAccount, SimulatedGenesis } from './genesis.ts'
+import type { SimulatedGenesis } from './genesis.ts'
 import type { Machine } from './machine.ts'
-import { signTransfer } from './transfer-signature.ts'
+import { payerOf, signedTransfer } from './transfer-signature.ts'
 import type { WorldPlan } from './world-plan.ts'
 
-const SIGNATURE_BYTES = 64
 const ADDRESS_BYTES = 32
 const VALID_HEIGHTS = 10_000
 const NONCE_WINDOW = 64
@@ -18,6 +25,9 @@ const NONCE_WINDOW = 64
  */
 const PAID_AT_ONCE = 4
 const PAYEES = 12
+/** So many transactions clients remember, and so often they sign one again for a successor. */
+const REMEMBERED = 32
+const SIGNED_AGAIN_SHARE = 0.4
 
 /**
  * The clients: accounts that pay each other, within shards and across, make deals, and write and
@@ -30,16 +40,38 @@ export class Load {
   /** Next nonce of each account, by shard. */
   readonly #nonces: number[][]
   readonly #past: ClientTransfer[] = []
+  readonly #sent: ClientTransfer[] = []
+  /** What they sent to the predecessor. */
+  readonly #old: readonly ClientTransfer[]
   readonly #deals: DealLoad
   #submitted = 0
 
-  constructor(plan: WorldPlan, genesis: SimulatedGenesis, world: DealWorld) {
+  constructor(plan: WorldPlan, genesis: SimulatedGenesis, world: DealWorld, memory?: ClientMemory) {
     this.#plan = plan
     this.#genesis = genesis
     this.#random = new Random(plan.seed, 'load')
-    this.#nonces = genesis.accounts.map((accounts) => accounts.map(() => 0))
-    const wallets = { nonces: this.#nonces, sign: this.#signed.bind(this) }
-    this.#deals = new DealLoad(plan, genesis, world, wallets)
+    this.#nonces = genesis.accounts.map((accounts) =>
+      accounts.map(({ keyText }) => memory?.nonces.get(keyText) ?? 0),
+    )
+    this.#old = memory?.sent ?? []
+    this.#deals = new DealLoad(plan, genesis, world, this.#nonces)
+  }
+
+  memory(): ClientMemory {
+    const nonces = this.#genesis.accounts.flatMap((accounts, shard) =>
+      accounts.map(({ keyText }, index) => [keyText, this.#nonces[shard]?.[index] ?? 0] as const),
+    )
+    return { nonces: new Map(nonces), sent: this.#sent }
+  }
+
+  /** More deals than a block times out begin in one shard, and wait for a payer who never locks. */
+  openManyEscrows(machines: readonly (readonly Machine[])[]): void {
+    const shard = this.#random.below(machines.length)
+    const machine = this.#random.pick(machines[shard] ?? [])
+    for (const locks of this.#deals.beginMany(shard)) {
+      this.#submitted += locks.length
+      machine.submit(locks)
+    }
   }
 
   get submitted(): number {
@@ -54,6 +86,7 @@ export class Load {
   /** Some clients of a shard hand in transfers at one of its validators. */
   arrive(shard: number, machines: readonly Machine[], height: number): void {
     const random = this.#random
+    if (this.#accountsOf(shard).length === 0) return
     const clients = 1 + random.below(this.#plan.load.transfersMax)
     const { deals, locks } = this.#deals.arrive(shard, clients)
     const others = Array.from({ length: clients - deals }, () => this.#draw(shard, height))
@@ -88,7 +121,7 @@ export class Load {
     const validUntil = height + VALID_HEIGHTS
     const header = this.#headerOf(payer, { nonce, validUntil })
     const bytes = encodeTransfer({ ...header, fee: 1, payees, payload: new Uint8Array(0) })
-    return this.#signed(payer, bytes, validUntil)
+    return signedTransfer(this.#genesis.networkId, shard, bytes)
   }
 
   #headerOf(
@@ -106,8 +139,13 @@ export class Load {
       const again = random.pick(past)
       if (again.shard === shard) return again
     }
+    const old = this.#old.filter(
+      ({ bytes }) => ownerOfSlot(payerOf(bytes).slot, this.#plan.shards) === shard,
+    )
+    if (old.length > 0 && random.chance(SIGNED_AGAIN_SHARE))
+      return this.#signAgain(random.pick(old), shard, height)
     const odd = random.chance(oddShare) ? random.below(6) : -1
-    const index = random.below(this.#plan.accountsPerShard)
+    const index = random.below(this.#accountsOf(shard).length)
     const payer = this.#accountOf(shard, index)
     const ofShard = must(this.#nonces[shard], 'the shard exists')
     const next = must(ofShard[index], 'an account has a nonce')
@@ -117,7 +155,17 @@ export class Load {
       odd === 3 ? Math.max(0, height + random.below(8) - 2) : height + VALID_HEIGHTS
     const transfer = this.#sign(payer, { nonce, validUntil, odd })
     if (past.length < 64) past.push(transfer)
+    if (this.#sent.push(transfer) > REMEMBERED) this.#sent.shift()
     return transfer
+  }
+
+  /** With the same nonce, as a client does that has not heard what became of a transaction. */
+  #signAgain(old: ClientTransfer, shard: number, height: number): ClientTransfer {
+    const { networkId } = this.#genesis
+    const { bytes, view } = arenaOf(old.bytes.slice())
+    view.setUint32(offsetOf.networkTag, networkTagOf(networkId))
+    view.setUint32(offsetOf.validUntil, height + VALID_HEIGHTS)
+    return signedTransfer(networkId, shard, bytes)
   }
 
   #nonceOf(odd: number, next: number): number {
@@ -138,15 +186,7 @@ export class Load {
     const bytes = random.chance(this.#plan.load.cellShare)
       ? this.#encodeOnCell(header, payer)
       : this.#encodeTransfer(header, payer, odd === 4)
-    return this.#signed({ ...payer, key }, bytes, validUntil)
-  }
-
-  #signed({ shard, key }: SimulatedAccount, bytes: Uint8Array, validUntil: number): ClientTransfer {
-    const end = bytes.length - SIGNATURE_BYTES
-    const signed = joinBytes([bytesOfHash(this.#genesis.networkId), bytes.subarray(0, end)])
-    bytes.set(signTransfer(hexOf(key), signed), end)
-    const tag = hexOf(bytes.subarray(end, end + 8))
-    return { tag, shard, validUntil, bytes }
+    return signedTransfer(this.#genesis.networkId, payer.shard, bytes)
   }
 
   #encodeTransfer(
@@ -161,7 +201,7 @@ export class Load {
       amount: isTooMuch ? balance * 3 : 1 + random.below(balance / 10),
     }))
     // Such a fee leaves nothing, so where deals are made every other account never offers it.
-    const index = must(this.#genesis.accounts[payer.shard], 'the shard exists').indexOf(payer)
+    const index = this.#accountsOf(payer.shard).indexOf(payer)
     const isThrifty = this.#plan.deals.share > 0 && index % 2 === 0
     const fee = random.pick([0, 1, 1, isThrifty ? 2 : balance])
     const payload = random.bytes(random.pick([0, 0, 8]))
@@ -179,16 +219,21 @@ export class Load {
 
   #payeeOf(shard: number): Uint8Array {
     const random = this.#random
-    const { shards, load, accountsPerShard } = this.#plan
+    const { shards, load } = this.#plan
     let to = shard
     if (shards > 1 && random.chance(load.crossShare))
       to = (shard + 1 + random.below(shards - 1)) % shards
-    const account = this.#accountOf(to, random.below(accountsPerShard))
+    const accounts = this.#accountsOf(to)
+    const account = random.pick(accounts.length > 0 ? accounts : this.#accountsOf(shard))
     if (!random.chance(0.1)) return account.address
     // Somebody new, in a slot that others have already.
     const address = random.bytes(ADDRESS_BYTES)
     address.set(account.address.subarray(0, 2))
     return address
+  }
+
+  #accountsOf(shard: number): readonly SimulatedAccount[] {
+    return must(this.#genesis.accounts[shard], 'the shard exists')
   }
 
   #accountOf(shard: number, index: number): SimulatedAccount {

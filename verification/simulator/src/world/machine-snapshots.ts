@@ -17,6 +17,8 @@ export const STEP_EDGES = {
   removeSegment: 'segment removed',
 } as const
 
+const RETRY_MS = 1_000
+
 type Steps = ReturnType<Retention['steps']>
 
 /**
@@ -30,6 +32,7 @@ export class MachineSnapshots {
   readonly #server: StateServer
   #isRunning = false
   #isDue = false
+  #isRetrying = false
   #joined: { readonly epoch: number; readonly done: () => void } | null = null
 
   constructor(machine: MachineHost, opened: OpenedFolder) {
@@ -62,12 +65,12 @@ export class MachineSnapshots {
     this.#advance(this.retention.steps())
   }
 
-  /** The answer to a `fetchState`. */
-  answer(request: Uint8Array): PeerMessage | null {
+  /** The answer to a `fetchState`: of a member, or of a successor that is offered some files. */
+  answer(request: Uint8Array, offered = this.retention.files): PeerMessage | null {
     const { snapshots } = this.#machine.folder
     let epoch = 0
     try {
-      const search = this.#server.answer(request, this.retention.files)
+      const search = this.#server.answer(request, offered)
       let step = search.next(new Uint8Array(0))
       while (step.done !== true) {
         epoch = step.value.epoch
@@ -87,6 +90,7 @@ export class MachineSnapshots {
     const next = steps.next()
     for (const file of this.retention.files)
       if (!before.includes(file)) this.#report({ kind: 'saved', ...file })
+    if (this.retention.files.length > 0) machine.folder.inheritedFiles = null
     if (next.done === true) return this.#endRun()
     // Into the page cache, which takes no time.
     if (next.value.kind === 'write') return this.#take(next.value, steps)
@@ -137,10 +141,21 @@ export class MachineSnapshots {
   #endRun(): void {
     this.#isRunning = false
     if (this.#isDue) return this.work()
+    if (this.retention.isOwing) this.#retryLater()
     const joined = this.#joined
     if (joined === null) return this.#report({ kind: 'idle' })
     if (this.retention.files.some(({ epoch }) => epoch >= joined.epoch)) return joined.done()
     this.#machine.stop({ kind: 'disk', code: 'diskFull', message: 'no space for a fetched state' })
+  }
+
+  /** A resharding waits for a snapshot that the disk refused. */
+  #retryLater(): void {
+    if (this.#isRetrying) return
+    this.#isRetrying = true
+    this.#machine.later(RETRY_MS, () => {
+      this.#isRetrying = false
+      this.#machine.guarded(() => this.work())
+    })
   }
 
   #report(event: FolderEvent): void {

@@ -1,5 +1,5 @@
 import type { ExecutedRoots, Input, ServeRequest } from '@shardnet/protocol/consensus'
-import type { CommittedBlock, ExecutedBlock } from '@shardnet/protocol/ledger'
+import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
 import type { LogRecord, PeerMessage, Seat } from '@shardnet/protocol/wire'
 import type { CommitEffect, CommitNotice } from '@shardnet/node/parts'
@@ -51,6 +51,8 @@ export type FolderEvent =
   /** It continues its log behind a snapshot from peers. */
   | { readonly kind: 'joined' }
   | { readonly kind: 'checkpoint'; readonly height: number }
+  /** It has cut its state at height 0 from the snapshots of the predecessor. */
+  | { readonly kind: 'inherited'; readonly ledger: Ledger }
   /** It has nothing more to write or to prune. */
   | { readonly kind: 'idle' }
 
@@ -61,6 +63,12 @@ export interface MachineWorld {
   readonly queue: EventQueue
   readonly trace: Trace
   readonly counts: FaultCounts
+  /** What a validator of the predecessor answers to a `fetchState`, and when; null if nothing. */
+  askPredecessor(
+    asker: string,
+    to: Seat,
+    request: Uint8Array,
+  ): { readonly bytes: Uint8Array; readonly delayMs: number } | null
 }
 
 /** What is around one machine; an adversary that runs machines of its own puts itself there. */

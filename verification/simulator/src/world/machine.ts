@@ -43,6 +43,7 @@ const DISK_FAULTS: Readonly<Record<string, string>> = {
 const SYNCED_EDGES: ReadonlySet<string> = new Set(['group synced', 'segment synced'])
 const WALL_START_MS = 1_800_000_000_000
 const HELD_MAX = 20_000
+const EARLY_MAX = 200
 /** Reading a log back takes a moment. */
 const START_MEAN_MS = 30
 
@@ -72,6 +73,8 @@ export class Machine implements Actor, MachineHost {
   #startedAtMs = 0
   /** Of this incarnation. */
   #thread: MainThread
+  /** What came during a standby, for the process that follows it, as `HeldFrames` keeps it. */
+  #early: (readonly [Seat, Frame])[] | null = null
   #onEdgeCrash: ((edge: string) => void) | null = null
 
   constructor(seat: Seat, world: MachineWorld, ports: MachinePorts, variant = '') {
@@ -141,6 +144,7 @@ export class Machine implements Actor, MachineHost {
   }
 
   onFrame(from: Seat, frame: Frame): void {
+    if (this.#early !== null && this.#early.push([from, frame]) > EARLY_MAX) this.#early.shift()
     if (this.#thread.isFree) this.process?.onFrame(from, frame)
     else if (this.#thread.heldCount < HELD_MAX) this.#hold(() => this.process?.onFrame(from, frame))
   }
@@ -181,7 +185,9 @@ export class Machine implements Actor, MachineHost {
   }
 
   restart(): void {
+    const early = this.#early
     this.#end('off')
+    this.#early = early
     this.start()
   }
 
@@ -290,13 +296,17 @@ export class Machine implements Actor, MachineHost {
       this.process = process
       this.state = 'up'
       this.world.trace.line(() => `${this.name} is up at view ${process.replica.view}`)
+      const early = this.#early ?? []
+      this.#early = process.isStandby ? [] : null
       process.begin()
+      for (const [from, frame] of early) this.onFrame(from, frame)
     })
   }
 
   #end(state: 'off' | 'lost'): void {
     this.state = state
     this.process = null
+    this.#early = null
     this.#incarnation++
     this.#thread.end()
     this.#thread = new MainThread(this.world.queue)

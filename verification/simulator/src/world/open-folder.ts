@@ -1,10 +1,15 @@
 import { crc32 } from 'node:zlib'
 import { ChainIndex, LogReplay, RootsHistory, stateSourcesOf } from '@shardnet/node/parts'
-import { Recovery, trustOf } from '@shardnet/protocol/consensus'
+import { Recovery, trustOf, type ReplicaOptions } from '@shardnet/protocol/consensus'
 import { Ledger } from '@shardnet/protocol/ledger'
 import { LogError, placeOf, recordBytes, type LoggedRecord } from '@shardnet/protocol/log'
-import { decodeWith, must } from '@shardnet/protocol/primitives'
-import { readSnapshot, SnapshotError, type SnapshotContext } from '@shardnet/protocol/snapshot'
+import { decodeWith, must, ZERO_HASH } from '@shardnet/protocol/primitives'
+import {
+  inheritLedger,
+  readSnapshot,
+  SnapshotError,
+  type SnapshotContext,
+} from '@shardnet/protocol/snapshot'
 import {
   encodeLogRecord,
   readLogRecord,
@@ -41,17 +46,19 @@ interface OpenedState {
  * @throws LogError when the log is damaged.
  */
 export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) => void): void {
-  const options = machine.world.genesis.replicaOptionsOf(machine.seat)
+  const inherited = loadInherited(machine)
+  const options = replicaOptionsOf(machine)
   const crypto = new ChargedCrypto(options.crypto)
   const recovery = new Recovery({ ...options, crypto, coder: createChargedCoder(crypto) }, [])
   const { log, index, read, take } = replayLog(machine, recovery)
   if (log === null || machine.edge('recovery done')) return
   const context = contextOf(machine)
-  const state = openState(machine, index, context)
+  const state = openState(machine, index, context, inherited)
   const finish = (): void => {
     const { source, ledger, roots } = state
     if (source !== 'checkpoint') machine.folder.dropCheckpoint()
-    if (source === 'snapshot') {
+    // An inherited ledger counts as stored, like that of a snapshot.
+    if (source === 'snapshot' || (source === 'genesis' && options.isSuccessor === true)) {
       const puts = [...ledger.allEntries()].flat()
       machine.folder.saveCheckpoint({ height: ledger.height, puts, deletes: [] })
     }
@@ -71,6 +78,25 @@ export function openFolder(machine: MachineHost, done: (opened: OpenedFolder) =>
       if (!machine.edge('join logged')) finish()
     }),
   )
+}
+
+/** A successor's validator that has not inherited takes no part in epoch 0, whatever its roots. */
+function replicaOptionsOf({ world: { genesis }, seat, folder }: MachineHost): ReplicaOptions {
+  const options = genesis.replicaOptionsOf(seat)
+  if (!genesis.isSuccessor) return options
+  const unknown = { state: ZERO_HASH, outbox: ZERO_HASH, result: ZERO_HASH }
+  return { ...options, genesisRoots: folder.inheritedRoots ?? unknown }
+}
+
+/** The state that fetched files give. Its roots are kept for good before the log can need them. */
+function loadInherited(machine: MachineHost): Ledger | null {
+  const { world, seat, folder } = machine
+  if (folder.inheritedFiles === null) return null
+  const context = world.genesis.inheritanceOf(seat)
+  const ledger = inheritLedger(folder.inheritedFiles, context, world.genesis.tableHash())
+  machine.ports.watch.onFolder(machine, { kind: 'inherited', ledger })
+  folder.inheritedRoots = ledger.roots
+  return ledger
 }
 
 function contextOf({ world: { genesis, plan }, seat }: MachineHost): SnapshotContext {
@@ -103,7 +129,12 @@ function replayLog(machine: MachineHost, recovery: Recovery) {
   return { log, index, read, take }
 }
 
-function openState(machine: MachineHost, index: ChainIndex, context: SnapshotContext): OpenedState {
+function openState(
+  machine: MachineHost,
+  index: ChainIndex,
+  context: SnapshotContext,
+  inherited: Ledger | null,
+): OpenedState {
   const { folder, seat } = machine
   const { genesis } = machine.world
   const roots = new RootsHistory()
@@ -111,7 +142,11 @@ function openState(machine: MachineHost, index: ChainIndex, context: SnapshotCon
   folder.snapshots.syncNames()
   for (const source of stateSourcesOf(index, folder.checkpointHeight, folder.files())) {
     const found = { source: source.kind, roots }
-    if (source.kind === 'genesis') return { ...found, ledger: genesis.ledgerOf(seat.shard) }
+    if (source.kind === 'genesis') {
+      const ledger = genesis.isSuccessor ? inherited : genesis.ledgerOf(seat.shard)
+      if (ledger === null) continue
+      return { ...found, ledger }
+    }
     if (source.kind === 'checkpoint') {
       const entries = roots.load(folder.loadCheckpoint())
       return { ...found, ledger: Ledger.restore(context.parameters, entries, genesis.tableHash()) }

@@ -1,5 +1,7 @@
 import type { StateChanges, StateEntry } from '@shardnet/protocol/ledger'
 import type { Random } from '@shardnet/protocol/primitives'
+import type { InheritedFiles } from '@shardnet/protocol/snapshot'
+import type { Roots } from '@shardnet/protocol/wire'
 import { Disk } from './disk.ts'
 
 /** What a machine's disk has beside the log. */
@@ -8,6 +10,10 @@ export class StateFolder {
   readonly snapshots: Disk
   /** What a join has fetched so far; never synced. */
   pieces: Uint8Array[] = []
+  /** What a successor's validator fetched, until it has a snapshot of its own. */
+  inheritedFiles: InheritedFiles | null = null
+  /** As in `inherited.json`. They go only with the log, whose first block depends on them. */
+  inheritedRoots: Roots | null = null
   #checkpoint: { readonly height: number; readonly entries: Map<string, StateEntry> } | null = null
   readonly #random: Random
 
@@ -51,6 +57,7 @@ export class StateFolder {
     this.dropCheckpoint()
     this.snapshots.erase()
     this.pieces = []
+    this.inheritedFiles = null
   }
 }
 

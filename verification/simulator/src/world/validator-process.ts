@@ -33,6 +33,7 @@ import { checkBatch } from './batch-check.ts'
 import { BlockQueue } from './block-queue.ts'
 import { ClientApi } from './client-api.ts'
 import { Frame } from './frame.ts'
+import { MachineInheritance } from './machine-inheritance.ts'
 import { MachineJoin } from './machine-join.ts'
 import { MachineSnapshots } from './machine-snapshots.ts'
 import type { MachineHost } from './machine-watch.ts'
@@ -104,9 +105,15 @@ export class ValidatorProcess {
         nowMs: () => machine.monotonicMs(),
         push: (shard, to, bytes) => this.#pushAcross({ shard, validator: to }, bytes),
       },
-      plan.isForwarding === true ? xor : null,
+      plan.isForwarding === true && plan.shards > 2 ? xor : null,
     )
-    this.#blocks.catchUp(opened.recovery)
+    if (opened.source !== 'peers') this.#blocks.catchUp(opened.recovery)
+  }
+
+  /** Whether it is of a successor, and has no state to begin with. */
+  get isStandby(): boolean {
+    const { isSuccessor } = this.machine.world.genesis
+    return isSuccessor && this.#opened.source === 'peers' && this.index.first.epoch === 0
   }
 
   /** Calls back when the log proves durably what is executed now. */
@@ -119,7 +126,7 @@ export class ValidatorProcess {
     // Reading the log is part of the start, and delays nobody.
     this.#opened.crypto.takeChargedMs()
     this.snapshots.work()
-    if (this.#opened.source === 'peers') return this.#fetchState(this.index.first.epoch)
+    if (this.#opened.source === 'peers') return this.#findState()
     this.relay.start()
     if (shards > 1) this.#tickRelay()
     this.feed({ kind: 'start', nonce: this.machine.random.uint32() })
@@ -180,6 +187,12 @@ export class ValidatorProcess {
     else if (message.kind === 'state')
       this.machine.guarded(() => this.#join?.onAnswer(from, message.bytes))
     else this.feed({ kind: 'message', from, message })
+  }
+
+  /** A young successor has no snapshot yet, and an older one may have no predecessor any more. */
+  #findState(): void {
+    this.#fetchState(this.index.first.epoch)
+    if (this.isStandby) new MachineInheritance(this.machine).start()
   }
 
   /** A join only leaves a snapshot: the next start goes on from there. */

@@ -3,6 +3,7 @@ import { drawFaultPlan, type FaultPlan, type RunKind } from '../faults/fault-pla
 import { drawDealPlan, type DealPlan } from './deal-plan.ts'
 import { drawEpochPlan, type EpochPlan } from './epoch-plan.ts'
 import { drawNetworkPlan, type NetworkPlan } from './network-plan.ts'
+import type { ReshardPlan } from './reshard-plan.ts'
 import { Random } from '@shardnet/protocol/primitives'
 
 /**
@@ -37,6 +38,8 @@ export interface WorldPlan {
   readonly checkpointMs: number | null
   readonly load: LoadPlan
   readonly deals: DealPlan
+  /** The world hands its ledger to a successor. */
+  readonly reshard?: ReshardPlan
   readonly network: NetworkPlan
   readonly faults: FaultPlan
   /**

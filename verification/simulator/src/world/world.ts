@@ -1,4 +1,4 @@
-import { type Seat, seatName } from '@shardnet/protocol/wire'
+import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
 import { checkBounds } from '../checkers/bounds.ts'
 import { Checkers } from '../checkers/checkers.ts'
@@ -12,12 +12,17 @@ import { freezeMachines } from '../faults/freeze.ts'
 import { Injector } from '../faults/injector.ts'
 import type { Actor } from './actor.ts'
 import type { DealWorld } from './deal-load.ts'
+import type { ClientMemory } from './client-transfer.ts'
 import { EventQueue } from '@shardnet/protocol/memory'
 import { createGenesis, type SimulatedGenesis } from './genesis.ts'
+import { Intruder } from './intruder.ts'
 import { Load } from './load.ts'
 import { Machine } from './machine.ts'
 import { Network } from './network.ts'
 import { HEALTHY_NETWORK } from './network-plan.ts'
+import type { Predecessor } from './predecessor.ts'
+import { PredecessorLink } from './predecessor-link.ts'
+import { Resharding } from './resharding.ts'
 import { Random } from '@shardnet/protocol/primitives'
 import { describeMessage } from './describe-message.ts'
 import type { Frame } from './frame.ts'
@@ -56,6 +61,11 @@ const RECOVERY_MS_MAX = 1_200_000
 const CHECK_EVERY_MS = 250
 /** Byzantine validators have so long to fill all tables before an honest entry comes. */
 const TABLE_FILLING_MS = 2_000
+/** By then validators are up, and few clients have been there. */
+const MANY_ESCROWS_AT_MS = 150
+const STOPPED_ONE_IN = 4
+/** While a resharding waits for timeouts and resends, a busy load would only add blocks. */
+const ENDING_PAUSE_FACTOR = 4
 /** The longest view: eight slow rounds, doubled five times (`viewTimeoutOf`). */
 const TIMEOUT_FACTOR_MAX = 8 * 2 ** 5
 /** Reading a log and executing it again, at the end of which a validator takes part. */
@@ -73,9 +83,15 @@ export class World {
   /** By shard; adversaries' seats are missing. */
   readonly machines: readonly (readonly Machine[])[]
   readonly faultyMax: number
+  /** Null unless the plan has a successor. */
+  readonly resharding: Resharding | null
+  readonly #link: PredecessorLink | null
+  readonly #intruder: Intruder | null
   readonly #actors: (Actor | null)[]
   readonly #adversarySeats: ReadonlySet<string>
   #isLoadOver = false
+  /** Arrivals of clients at stopped shards. */
+  #stopped = 0
   readonly #load: Load
   readonly #verdict: Verdict
 
@@ -83,10 +99,11 @@ export class World {
     plan: WorldPlan,
     print: ((line: string) => void) | null = null,
     adversaries: readonly Adversary[] = [],
+    predecessor: Predecessor | null = null,
   ) {
     this.plan = plan
     this.trace = new Trace(print)
-    this.genesis = createGenesis(plan)
+    this.genesis = createGenesis(plan, predecessor)
     this.faultyMax = Math.trunc((plan.size - 1) / 3)
     this.#verdict = new Verdict(() => this.queue.nowMs)
     this.#actors = Array.from({ length: plan.shards * plan.size }, () => null)
@@ -95,6 +112,7 @@ export class World {
       this.#verdict,
       this,
       (seat) => this.#adversarySeats.size === 0 || !this.#adversarySeats.has(seatName(seat)),
+      predecessor,
     )
     this.network = new Network({
       plan: plan.network,
@@ -106,8 +124,15 @@ export class World {
       deliver: (from, to, frame) => this.#deliver(from, to, frame),
     })
     this.machines = this.#createMachines()
-    for (const { seat, create } of adversaries) this.#seat(create(this, seat))
-    this.#load = new Load(plan, this.genesis, this.#dealWorld())
+    const byzantine = adversaries.map(({ seat, create }) => create(this, seat))
+    for (const actor of byzantine) this.#seat(actor)
+    this.#load = new Load(plan, this.genesis, this.#dealWorld(), predecessor?.clients)
+    const { queue, genesis } = this
+    const parts = { ...this.#targets(), queue, genesis, runUntil: this.#runUntil.bind(this) }
+    const old = predecessor?.clients.sent ?? []
+    this.resharding = plan.reshard ? new Resharding(parts, plan.reshard) : null
+    this.#link = predecessor && new PredecessorLink(predecessor, parts)
+    this.#intruder = plan.reshard || predecessor ? new Intruder(parts, byzantine, old) : null
   }
 
   /** Runs the fault phase and, unless it is a mere safety run, the recovery phase. */
@@ -118,14 +143,27 @@ export class World {
     this.machines.forEach((_, shard) => this.#arriveLater(shard))
     const injector = new Injector(this.queue, this.#targets())
     injector.start()
-    this.#runUntil(plan.faultPhaseMs, () => false)
+    if (this.genesis.isSuccessor) injector.disturbFirstStart()
+    this.#intruder?.start()
+    this.resharding?.owner.start()
+    if (plan.reshard?.hasManyEscrows === true)
+      this.queue.at(MANY_ESCROWS_AT_MS, () => this.#load.openManyEscrows(this.machines))
+    this.#runUntil(plan.faultPhaseMs, () => this.resharding?.isFaultPhaseOver() === true)
     injector.stop()
     if (plan.kind === 'liveness') {
-      if (plan.isFrozen && this.#verdict.isClean) this.#freeze()
+      if (this.#verdict.isClean) this.#endFaults()
       if (this.#verdict.isClean) this.#recover()
       if (plan.hasTableFilling && this.#verdict.isClean) this.#fillTables()
     }
     return this.#result()
+  }
+
+  clientMemory(): ClientMemory {
+    return this.#load.memory()
+  }
+
+  askPredecessor(asker: string, to: Seat, request: Uint8Array) {
+    return this.#link?.ask(asker, to, request) ?? null
   }
 
   #targets(): FaultTargets {
@@ -201,9 +239,13 @@ export class World {
   }
 
   #arriveLater(shard: number): void {
-    this.queue.at(this.#load.nextPauseMs(), () => {
+    const isEnding = this.resharding !== null && this.queue.nowMs > this.plan.faultPhaseMs
+    this.queue.at(this.#load.nextPauseMs() * (isEnding ? ENDING_PAUSE_FACTOR : 1), () => {
       if (this.#isSilent()) return
-      this.#load.arrive(shard, this.machines[shard] ?? [], this.checkers.agreement.heightOf(shard))
+      const { agreement, drains } = this.checkers
+      // Admission refuses most of what comes to a stopped shard, but a slow validator takes some.
+      if (!isStopped(drains.of(shard)) || this.#stopped++ % STOPPED_ONE_IN === 0)
+        this.#load.arrive(shard, this.machines[shard] ?? [], agreement.heightOf(shard))
       this.#arriveLater(shard)
     })
   }
@@ -227,17 +269,19 @@ export class World {
   }
 
   /**
-   * Faults outside of a healthy quorum freeze: up to f machines of each shard stay as they are, for
-   * good. Everybody else is well, and must make progress alone: a new block in time, a turn of
-   * every proposer, and all that was acknowledged until now.
+   * In some worlds faults outside of a healthy quorum freeze: up to f machines of each shard stay
+   * as they are. Everybody else is well, and must make progress alone: a resharding, or else a new
+   * block in time, a turn of every proposer, and all that was acknowledged until now.
    */
-  #freeze(): void {
-    const { checkers, machines, plan } = this
-    const frozen = freezeMachines(this.#targets(), new Random(plan.seed, 'freeze'))
-    if (frozen.size === 0) return
+  #endFaults(): void {
+    const { checkers, machines, plan, resharding } = this
+    const random = new Random(plan.seed, 'freeze')
+    const frozen = plan.isFrozen ? freezeMachines(this.#targets(), random) : new Set<Machine>()
+    if (frozen.size === 0 && resharding === null) return
     const isExcused = (machine: Machine) => frozen.has(machine)
     this.#heal(isExcused)
-    this.trace.line(() => `frozen: ${[...frozen].map(({ name }) => name).join(', ')}`)
+    this.trace.line(() => `frozen: ${[...frozen].map(({ name }) => name).join(', ') || 'nobody'}`)
+    if (resharding !== null) return resharding.finish(frozen)
     const obligations = currentObligations(checkers, machines, { heights: plan.size, isExcused })
     this.#demand(obligations, 'with the faults frozen')
   }

@@ -1,0 +1,87 @@
+import { crc32 } from 'node:zlib'
+import { SuccessorOffers } from '@shardnet/node/parts'
+import { trustOf } from '@shardnet/protocol/consensus'
+import { must, Random } from '@shardnet/protocol/primitives'
+import { StateServer } from '@shardnet/protocol/snapshot'
+import { isLastRound, seatName, type Seat } from '@shardnet/protocol/wire'
+import { withWrongPiece } from '../adversary/epoch-attacks.ts'
+import type { ServedState } from '../world/predecessor.ts'
+import type { World } from '../world/world.ts'
+
+/** Of the shards that had no Byzantine validator while they ran. */
+const TURNED_SHARE = 0.7
+const SWITCH_RATE = 0.1
+const WRONG_PIECE_RATE = 0.05
+
+/**
+ * The validators of a world that has ended, as its successor finds them. Honest ones serve their
+ * folders. Byzantine ones show any snapshot that ever existed, and most gladly one of an attempt
+ * that was cancelled.
+ */
+export class PredecessorServers {
+  readonly #world: World
+  readonly #random: Random
+  readonly #servers: readonly StateServer[]
+  /** By shard: the seat that has turned Byzantine since, or -1. */
+  readonly #turned: readonly number[]
+  /** The epoch that a Byzantine seat shows to an asker. */
+  readonly #shown = new Map<string, number>()
+
+  constructor(world: World) {
+    const { genesis, plan, machines } = world
+    this.#world = world
+    this.#random = new Random(plan.seed, 'servers')
+    this.#servers = machines.map((_, shard) => {
+      const trust = trustOf(genesis.replicaOptionsOf({ shard, validator: 0 }))
+      const parameters = genesis.ledgerParametersOf(shard)
+      const { pieceBytes } = plan.epochs
+      return new StateServer({ parameters, trust, checksum: crc32, pieceBytes })
+    })
+    this.#turned = machines.map(({ length }) =>
+      length === plan.size && this.#random.chance(TURNED_SHARE) ? this.#random.below(length) : -1,
+    )
+  }
+
+  answer(to: Seat, asker: string, request: Uint8Array): ServedState | null {
+    const machine = this.#world.machines[to.shard]?.find((one) => one.name === seatName(to))
+    if (machine !== undefined && this.#turned[to.shard] !== to.validator) {
+      if (machine.process === null) return null
+      const { ledger, index, snapshots } = machine.process
+      const offers = new SuccessorOffers({ ledger, index, retention: snapshots.retention })
+      const successor = this.#world.checkers.drains.of(0)?.successor ?? ''
+      const message = snapshots.answer(request, offers.filesFor(successor))
+      return message?.kind === 'state' ? { bytes: message.bytes, isByzantine: false } : null
+    }
+    const random = this.#random
+    const name = `${asker} at ${seatName(to)}`
+    const kept = random.chance(SWITCH_RATE) ? undefined : this.#shown.get(name)
+    const epoch = kept ?? this.#drawEpoch(to.shard)
+    this.#shown.set(name, epoch)
+    const bytes = this.show(to.shard, epoch, request)
+    if (bytes === null) return null
+    const isForged = random.chance(WRONG_PIECE_RATE)
+    const forged = isForged ? withWrongPiece({ kind: 'state', bytes }, random) : null
+    return { bytes: forged?.kind === 'state' ? forged.bytes : bytes, isByzantine: true }
+  }
+
+  /** The answer of a validator that has only the snapshot of this epoch. */
+  show(shard: number, epoch: number, request: Uint8Array): Uint8Array | null {
+    const file = must(this.#world.checkers.archive[shard]?.get(epoch), 'the snapshot existed')
+    const server = must(this.#servers[shard], 'the shard exists')
+    const search = server.answer(request, [{ epoch, bytes: file.length }])
+    let step = search.next(new Uint8Array(0))
+    while (step.done !== true)
+      step = search.next(file.subarray(step.value.offset, step.value.offset + step.value.length))
+    return step.value
+  }
+
+  #drawEpoch(shard: number): number {
+    const { archive, drains } = this.#world.checkers
+    const all = [...must(archive[shard], 'the shard exists').keys()]
+    const wrong = all.filter((epoch) => !drains.isOfDecision(shard, epoch))
+    const draining = wrong.filter((epoch) => drains.inSnapshot(shard, epoch) !== undefined)
+    const drained = wrong.filter((epoch) => isLastRound(drains.inSnapshot(shard, epoch), shard))
+    const choices = [all, draining, draining, drained, drained, drained]
+    return this.#random.pick(this.#random.pick(choices.filter(({ length }) => length > 0)))
+  }
+}

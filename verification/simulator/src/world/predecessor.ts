@@ -1,0 +1,24 @@
+import type { Replay } from '@shardnet/audit'
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { Committee, Seat } from '@shardnet/protocol/wire'
+import type { ClientMemory, SimulatedAccount } from './client-transfer.ts'
+
+/** What a world that has decided leaves to the world of its successor. */
+export interface Predecessor {
+  readonly networkId: Hash
+  readonly committees: readonly Committee[]
+  readonly accounts: readonly SimulatedAccount[]
+  /** By shard: the audit's execution of its blocks. Only checkers read them. */
+  readonly replays: readonly Replay[]
+  readonly clients: ClientMemory
+  /** Payer and nonce of each transaction that took effect in any earlier generation. */
+  readonly usedNonces: ReadonlySet<string>
+  /** What one of its validators answers to a `fetchState` of `asker`; null if nothing. */
+  answer(to: Seat, asker: string, request: Uint8Array): ServedState | null
+}
+
+/** The payload of a `state` message, and whether a Byzantine validator sent it. */
+export interface ServedState {
+  readonly bytes: Uint8Array
+  readonly isByzantine: boolean
+}

@@ -1,0 +1,134 @@
+import { Random } from '@shardnet/protocol/primitives'
+import { isStopped } from '@shardnet/protocol/wire'
+import type { Machine } from './machine.ts'
+import { Owner, type OwnerWorld } from './owner.ts'
+import type { ReshardPlan } from './reshard-plan.ts'
+
+/** Faults still hit the snapshots of a decision for so long. */
+const FAULTS_AFTER_DECISION_MS = 500
+/** Several resends of a relay at their longest pause, and less than a long epoch. */
+const BLOCKS_MAX = 400
+const WAIT_MS_MAX = 1_200_000
+const QUIET_MS = 1_000
+
+interface ReshardingWorld extends OwnerWorld {
+  /** Runs to a time, or until something is found or reached; true if it is reached. */
+  runUntil(endMs: number, isReached: () => boolean): boolean
+}
+
+/** Takes a world to its decision, and demands on the way what I24 promises. */
+export class Resharding {
+  readonly owner: Owner
+  readonly #world: ReshardingWorld
+  readonly #plan: ReshardPlan
+  readonly #random: Random
+  #decidedAtMs = Infinity
+
+  constructor(world: ReshardingWorld, plan: ReshardPlan) {
+    this.owner = new Owner(world, plan)
+    this.#world = world
+    this.#plan = plan
+    this.#random = new Random(world.plan.seed, 'resharding')
+  }
+
+  /** Whether more faults would only meet empty blocks. */
+  isFaultPhaseOver(): boolean {
+    const { checkers, queue } = this.#world
+    if (checkers.drains.isDecided) this.#decidedAtMs = Math.min(this.#decidedAtMs, queue.nowMs)
+    return queue.nowMs >= this.#decidedAtMs + FAULTS_AFTER_DECISION_MS
+  }
+
+  /** After the faults. The `frozen` machines, up to f of each shard, take no part. */
+  finish(frozen: ReadonlySet<Machine>): void {
+    const { checkers, queue, plan, counts } = this.#world
+    const { ending } = this.#plan
+    const isTakenBack = ending === 'takenBack' || ending === 'standing'
+    if (isTakenBack && !checkers.drains.isDecided) this.#takeBack(frozen)
+    if (ending === 'timed') this.#awaitQuiet()
+    this.owner.pursue('decided')
+    const unmet = () =>
+      checkers.drains.isDecided ? this.#missingSnapshot(frozen) : 'shard 0 has not decided'
+    if (ending !== 'timed') return this.#demand(unmet)
+    counts.add('reshard: drains timed against the idle interval')
+    const boundMs = plan.timing.idleBlockIntervalMs / 3
+    if (!this.#world.runUntil(queue.nowMs + boundMs, () => unmet() === null))
+      this.#fail(`${unmet()} after ${boundMs} ms without faults, idle blocks or full epochs`)
+  }
+
+  /**
+   * A first view is lost where its proposer was up before the others, and takes a whole timeout.
+   */
+  #awaitQuiet(): void {
+    const { checkers, queue, machines } = this.#world
+    this.#demand(() => {
+      const isUp = machines.every((_, shard) => checkers.agreement.heightOf(shard) > 0)
+      return isUp ? null : 'a shard has no block'
+    })
+    this.#world.runUntil(queue.nowMs + QUIET_MS, () => false)
+  }
+
+  #takeBack(frozen: ReadonlySet<Machine>): void {
+    const { checkers, queue, machines, counts } = this.#world
+    const { drains } = checkers
+    const random = this.#random
+    const mayStand = this.#plan.ending === 'standing' && machines.length > 1
+    const standing = mayStand ? 1 + random.below(machines.length - 1) : -1
+    const down = (machines[standing] ?? []).filter((machine) => !frozen.has(machine))
+    const runFor = (ms: number) => this.#world.runUntil(queue.nowMs + ms, () => drains.isDecided)
+    this.owner.pursue('decided')
+    runFor(random.between(0, 300))
+    for (const machine of down) machine.crash('power')
+    if (mayStand) runFor(random.between(0, 1_000))
+    this.owner.pursue('open')
+    this.#demand(() => (drains.isDecided || this.owner.isSettled ? null : 'no cancel succeeds'))
+    if (!drains.isDecided) {
+      this.#demandResumed([...machines.keys()].filter((shard) => shard !== standing))
+      counts.add(`reshard: resumed ${mayStand ? 'beside a standing shard' : 'after the faults'}`)
+    }
+    for (const machine of down) machine.start()
+  }
+
+  /** Each shard takes what shard 0 has sent by now, is open then, and executes a transaction. */
+  #demandResumed(shards: readonly number[]): void {
+    const { checkers, genesis } = this.#world
+    const { drains, reExecution } = checkers
+    const sent = genesis.committees.map((_, shard) => reExecution.transit(0, shard).sent)
+    this.#demand(() => {
+      const late = shards.find(
+        (shard) =>
+          reExecution.transit(0, shard).taken < (sent[shard] ?? 0) || isStopped(drains.of(shard)),
+      )
+      return late === undefined ? null : `shard ${late} has not resumed after a cancel`
+    })
+    const before = genesis.committees.map((_, shard) => drains.admittedOf(shard))
+    const withClients = shards.filter((shard) => genesis.accounts[shard]?.length)
+    this.#demand(() => {
+      const idle = withClients.find((shard) => drains.admittedOf(shard) === before[shard])
+      return idle === undefined ? null : `shard ${idle} executes no transaction after a cancel`
+    })
+  }
+
+  #missingSnapshot(frozen: ReadonlySet<Machine>): string | null {
+    const { machines, checkers } = this.#world
+    const without = machines.flat().find((machine) => {
+      if (frozen.has(machine) || checkers.isImpaired(machine)) return false
+      const newest = machine.process?.snapshots.retention.files.at(-1)?.epoch ?? 0
+      return !checkers.drains.isOfDecision(machine.seat.shard, newest)
+    })
+    return without === undefined ? null : `${without.name} has no snapshot of the decision`
+  }
+
+  #demand(unmet: () => string | null): void {
+    const { checkers, queue } = this.#world
+    const heightMax = checkers.agreement.heightOf(0) + BLOCKS_MAX
+    const isOver = () => unmet() === null || checkers.agreement.heightOf(0) > heightMax
+    this.#world.runUntil(queue.nowMs + WAIT_MS_MAX, isOver)
+    const left = unmet()
+    if (left !== null) this.#fail(`${left}, long after the faults`)
+  }
+
+  #fail(message: string): void {
+    const { verdict } = this.#world.checkers
+    if (verdict.isClean) verdict.report('I24 resharding ends', message)
+  }
+}
