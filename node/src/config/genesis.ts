@@ -106,6 +106,7 @@ export function networkIdOf(genesis: Genesis): Hash {
     })
     hasher.update(committee.finish())
   }
+  // mutant: same-network-id
   return hasher.digest('hex') as Hash
 }
 

@@ -28,9 +28,11 @@ const NO_SHARES = { first: { accounts: 0, cells: 0 }, last: { accounts: 0, cells
  * next attempt uses up its number, so that a request which is still under way becomes STALE.
  */
 export function checkReshardRequest(drain: Drain | undefined, request: ReshardRequest): ResultCode {
+  // mutant: replayed-request
   const latest = drain?.attempt ?? 0
   if (request.attempt > latest)
     return request.attempt === latest + 1 && !isStopped(drain) ? resultCode.ok : resultCode.ahead
+  // mutant: late-cancel
   const isRunning = isStopped(drain) && drain?.round !== drainRound.decided
   const isCancel = request.attempt === latest && request.successor === null
   return isCancel && isRunning ? resultCode.ok : resultCode.stale
@@ -80,6 +82,7 @@ export class DrainExecutor {
     if (result !== resultCode.ok) return result
     const { attempt, successor } = request
     const begun = { attempt, escrows: 0, overfullShard: null }
+    // mutant: cancel-keeps-attempt
     if (successor !== null) {
       const target = { successor: successor.networkId, shards: successor.shards }
       this.#enter({ ...begun, ...target, round: drainRound.stopped })
@@ -91,6 +94,7 @@ export class DrainExecutor {
   /** A marker of another shard, as its 96 bytes. Only shard 0 begins and ends an attempt. */
   onMarker(bytes: Uint8Array): void {
     const { round, source, attempt, successor, shards } = decodeMarker(bytes)
+    // mutant: marker-in-memory-1
     this.#write(source, bytes)
     if (source !== 0) return
     const drain = { attempt, round, successor, shards, escrows: 0, overfullShard: null }
@@ -105,9 +109,13 @@ export class DrainExecutor {
     if (!this.#isStopped) return
     const { count } = this.#state.escrows
     if (count !== this.#current().escrows) this.#set({ ...this.#current(), escrows: count })
+    // mutant: escrows-ignored
     if (this.#haveAllReached(drainRound.stopped) && count === 0) this.#goTo(drainRound.flushed)
+    // mutant: one-round
     if (this.#haveAllReached(drainRound.flushed)) this.#goTo(drainRound.drained)
+    // mutant: no-third-round
     if (this.#parameters.shard !== 0 || !this.#haveAllReached(drainRound.drained)) return
+    // mutant: no-limit
     const overfullShard = this.#overfullShard()
     if (overfullShard === null) this.#set({ ...this.#current(), round: drainRound.decided })
     else this.#resume(overfullShard)
@@ -124,6 +132,7 @@ export class DrainExecutor {
 
   #hasReached(other: number, { attempt, round }: Drain): boolean {
     const marker = this.#markerOf(other)
+    // mutant: marker-of-any-attempt
     return marker !== null && marker.attempt === attempt && marker.round >= round
   }
 
@@ -132,6 +141,7 @@ export class DrainExecutor {
   }
 
   #resume(overfullShard: number | null): void {
+    // mutant: no-resume
     this.#enter({ ...this.#current(), round: drainRound.open, escrows: 0, overfullShard })
   }
 
@@ -144,6 +154,7 @@ export class DrainExecutor {
     const marker = { ...drain, source, ...(isDrained ? this.#shares() : NO_SHARES) }
     for (const destination of isDrained ? [0] : this.#others()) {
       const outbox = this.#state.pairs.outboxOf(destination)
+      // mutant: marker-needs-window
       const at = outbox.extend()
       outbox.bytes.set(encodeMarker(marker, slotRangeOf(destination, shards).first), at)
     }
@@ -203,6 +214,7 @@ export class DrainExecutor {
   }
 
   #markerOf(source: number): Marker | null {
+    // mutant: marker-in-memory-2
     const stored = this.#read(source)
     return stored === null ? null : decodeMarker(stored)
   }

@@ -54,6 +54,7 @@ export function executeImport(
       continue
     }
     if (kind === outboxMessageKind.marker) {
+      // mutant: credited-marker
       executor.drain.onMarker(arena.bytes.subarray(at, at + OUTBOX_MESSAGE_BYTES))
       continue
     }

@@ -164,7 +164,7 @@ export class Ledger {
         resultCounts[code] = must(resultCounts[code], 'a result has a known code') + 1
       return outcome
     })
-    // mutant: deadline-in-closing
+    // mutant: deadline-in-closing, drain-in-closing
     if (!block.isClosing) this.#endBlock(block.height)
     this.#height = block.height
     this.#roots = this.#seal(resultRootOf(this.#roots.result, batchesRootOf(resultLeaves)))
@@ -352,6 +352,7 @@ export class Ledger {
   /** In a stopped shard every escrow is overdue. */
   #endBlock(height: number): void {
     const { deals, drain } = this.#executor
+    // mutant: escrows-keep-deadline
     deals.timeOut(drain.isStopped ? Infinity : height)
     drain.advance()
   }

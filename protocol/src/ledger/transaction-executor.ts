@@ -132,10 +132,12 @@ export class TransactionExecutor {
     const { view } = arena
     const offset = must(this.#payers.offsets[i], 'start of a transaction')
     const kind = view.getUint8(offset + offsetOf.kind)
+    // mutant: stopped-cancel
     if (kind === transactionKind.reshard)
       return this.drain.onRequest(reshardRequestAt(arena, offset))
     // mutant: early-expiry
     if (height > view.getUint32(offset + offsetOf.validUntil)) return resultCode.expired
+    // mutant: executes-while-stopped
     if (this.drain.isStopped) return resultCode.stopped
     const payer = this.#accounts.find(this.#payers.view, i * ADDRESS_BYTES)
     if (payer === NO_ACCOUNT) return resultCode.unknown

@@ -52,6 +52,7 @@ export function sourceContextOf(context: InheritanceContext, shard: number): Sna
 export function isDecision(link: EpochLink, context: InheritanceContext): boolean {
   const { drain } = link.header.executed.roots
   const { networkId, shards } = context.parameters
+  // mutant: no-decision, any-successor
   if (!isLastRound(drain, 0) || drain.successor !== networkId) return false
   return drain.shards === shards && checkEpochLink(link, 0, context.predecessor) === null
 }
@@ -63,6 +64,7 @@ export function isDecision(link: EpochLink, context: InheritanceContext): boolea
 export function isOfDecision({ header }: EpochLink, decision: EpochLink): boolean {
   const { drain } = header.executed.roots
   const decided = decision.header.executed.roots.drain
+  // mutant: undrained-snapshot, snapshot-of-any-attempt
   return isLastRound(drain, header.shard) && drain.attempt === decided?.attempt
 }
 
@@ -89,7 +91,9 @@ export function inheritLedger(
     for (const group of manifest.escrows) if (group !== null) rows.raw(lengthOf(group))
     const own = (kind: TreeKind, places: number) =>
       ownRows(rows.raw(manifest[kind] * ROW_BYTES[kind]), kind, parameters, places)
+    // mutant: dropped-nonces
     addAccountRows(accounts, own('accounts', accounts.freeRows))
+    // mutant: dropped-cells
     addCellRows(cells, own('cells', cells.clientPlaces))
   }
   const pairs = new PairTable(parameters.shard, parameters.shards)
@@ -111,6 +115,7 @@ function ownRows(
   let length = 0
   for (let at = 0; at < rows.length; at += rowBytes) {
     if (ownerOfSlot(view.getUint16(at), shards) !== shard) continue
+    // mutant: inherited-system-cells
     if (kind === 'cells' && isSystemKey(view, at)) continue
     own.set(rows.subarray(at, at + rowBytes), length)
     length += rowBytes

@@ -37,6 +37,7 @@ export function readRoots(reader: ByteReader): Roots {
 /** Whether two executions led to the same roots. */
 export function isSameRoots(a: Roots, b: Roots): boolean {
   const isSameState = a.state === b.state && a.outbox === b.outbox && a.result === b.result
+  // mutant: any-drain
   return isSameState && isSameDrain(a.drain, b.drain)
 }
 

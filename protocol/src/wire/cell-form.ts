@@ -70,6 +70,7 @@ export function checkCellForm(
   if (payload < 0) return 'MALFORMED'
   if (expected > CELL_VALUE_BYTES_MAX || value > CELL_VALUE_BYTES_MAX) return 'TOO_LARGE'
   if (payload > rules.payloadBytesMax) return 'TOO_LARGE'
+  // mutant: written-system-cell, planted-system-cell
   if (isSystemKey(view, offset + cellOffsetOf.key)) return 'RESERVED_KEY'
   const slot = view.getUint16(offset + cellOffsetOf.key)
   return slot < rules.slotFirst || slot >= rules.slotEnd ? 'WRONG_SHARD' : null

@@ -118,6 +118,7 @@ export function checkForm(arena: Arena, offset: number, rules: FormRules): numbe
 function checkReshardForm(arena: Arena, offset: number, rules: FormRules): FormRejection | null {
   const { bytes, view } = arena
   const key = bytes.subarray(offset + offsetOf.payerKey, offset + offsetOf.nonce)
+  // mutant: any-owner
   if (rules.ownerKey === null || !equalBytes(key, rules.ownerKey)) return 'NOT_OWNER'
   if (view.getUint16(offset + offsetOf.payerSlot) !== 0) return 'MALFORMED'
   const attempt = amountAt(arena, offset + offsetOf.nonce)

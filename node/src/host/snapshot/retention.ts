@@ -149,6 +149,7 @@ export class Retention {
         yield { kind: 'overBudget', epoch, bytes }
       }
     } finally {
+      // mutant: owed-snapshot-given-up
       if (isOwed) this.#frozen ??= frozen
     }
     return !isOwed

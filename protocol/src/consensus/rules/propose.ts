@@ -99,6 +99,7 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
   const orders = body.batches.length > 0 || body.imports.some(({ count }) => count > 0)
   // A drain moves on by empty blocks too: they time out escrows, and show markers to the relay.
   const { drain } = executed.roots
+  // mutant: idle-drain
   const drains = !isSameDrain(drain, parent.executed.roots.drain) || (drain?.escrows ?? 0) > 0
   return { parent, body, executed, hasWork: showsResults || orders || drains }
 }

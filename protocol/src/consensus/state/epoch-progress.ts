@@ -59,6 +59,7 @@ export function applyProgress(
   if (epochBlocks === 0) return parent
   const bytes = parent.bytes + loggedBytesOf(body)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes
+  // mutant: no-early-close
   const isDue = isFull || needsSnapshot(executed.roots.drain, parameters)
   return isDue ? { kind: 'closed', height } : { kind: 'open', bytes }
 }
@@ -75,6 +76,7 @@ function needsSnapshot(drain: Drain | undefined, { shard, base }: ReplicaParamet
  * certifies the inherited state, and validators can fetch that from each other as a snapshot.
  */
 export function startProgressOf({ base, isSuccessor }: ReplicaParameters): EpochProgress {
+  // mutant: open-first-epoch
   const isInherited = isSuccessor === true && base.height === 0
   return isInherited ? { kind: 'closed', height: 0 } : { kind: 'open', bytes: 0 }
 }

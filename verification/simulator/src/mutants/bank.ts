@@ -5,6 +5,7 @@ import { EXECUTION_MUTANTS } from './execution-mutants.ts'
 import { HOST_MUTANTS } from './host-mutants.ts'
 import { LIE_MUTANTS } from './lie-mutants.ts'
 import type { Mutant } from './mutant.ts'
+import { RESHARD_MUTANTS } from './reshard-mutants.ts'
 import { RULE_MUTANTS } from './rule-mutants.ts'
 import { STANDSTILL_MUTANTS } from './standstill-mutants.ts'
 
@@ -16,6 +17,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...EXECUTION_MUTANTS,
   ...HOST_MUTANTS,
   ...LIE_MUTANTS,
+  ...RESHARD_MUTANTS,
   ...RULE_MUTANTS,
   ...STANDSTILL_MUTANTS,
 ]

@@ -12,6 +12,8 @@ const missed = mutateOnLoad(mutant.edits)
 const { drawWorldPlan } = await import('../world/world-plan.ts')
 const { drawFocusedPlan } = await import('../world/focused-plan.ts')
 const { createWorld } = await import('../adversary/byzantine-world.ts')
+const { drawDirectedWorld } = await import('../reshard/generation-plans.ts')
+const { runGenerations } = await import('../reshard/generations.ts')
 const { drawTwinsPlan } = await import('../twins/twins-plan.ts')
 const { TwinsWorld } = await import('../twins/twins-world.ts')
 const { LoneVoter } = await import('../adversary/lone-voter.ts')
@@ -33,6 +35,7 @@ function inTwins(seed: number): Violation | null {
 }
 
 function inTestnets(seed: number): Violation | null {
+  if (mutant.reshard) return runGenerations(drawDirectedWorld(seed, mutant.reshard)).violation
   if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
   return createWorld(drawWorldPlan(seed, mutant.changes)).run().violation ?? inTwins(seed)
 }

@@ -1,3 +1,4 @@
+import type { ReshardFocus } from '../reshard/generation-plans.ts'
 import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import type { Focus } from '../world/focused-plan.ts'
 import type { PlanChanges } from '../world/world-plan.ts'
@@ -23,6 +24,8 @@ export interface Mutant {
   readonly rule?: string
   /** Searched for in worlds with short epochs and these faults alone, which find it sooner. */
   readonly focus?: Focus
+  /** Or in a resharding that goes this way. */
+  readonly reshard?: ReshardFocus
   /** Or in drawn worlds with these changes. */
   readonly changes?: PlanChanges
   /** Takes hundreds of seeds, so `--quick` leaves it out. */

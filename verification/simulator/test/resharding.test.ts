@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { must } from '@shardnet/protocol/primitives'
+import { RESHARD_MUTANTS } from '../src/mutants/reshard-mutants.ts'
+import { drawDirectedWorld } from '../src/reshard/generation-plans.ts'
+import { runGenerations } from '../src/reshard/generations.ts'
+import { isForkSeed, planOfSeed, reshardSeedAt } from '../src/run/seed-rule.ts'
+import { World } from '../src/world/world.ts'
+import type { WorldPlan } from '../src/world/world-plan.ts'
+
+/** Runs a plan that must be clean, and returns what its reshardings met. */
+function metIn(plan: WorldPlan): (name: string) => number {
+  const { violation, faults } = runGenerations(plan)
+  assert.equal(violation, null, `seed ${plan.seed}: ${violation?.message}`)
+  return (name) => faults[`reshard: ${name}`] ?? 0
+}
+
+test('the seeds that --reshard runs are ordinary seeds, and all of those that reshard', () => {
+  const seeds = Array.from({ length: 1_500 }, (_, seed) => seed)
+  assert.deepEqual(
+    seeds.filter((seed) => !isForkSeed(seed) && planOfSeed(seed).reshard !== undefined),
+    Array.from({ length: 100 }, (_, n) => reshardSeedAt(n + 1)),
+  )
+})
+
+test('the worlds that catch the seeded bugs are clean without them', () => {
+  const focuses = RESHARD_MUTANTS.map(({ reshard }) => must(reshard, 'a focus'))
+  for (const focus of new Set(focuses))
+    assert.equal(metIn(drawDirectedWorld(1, focus))('generation 2 ran'), 1)
+})
+
+test('a ledger passes through three generations, and leaves one trace', () => {
+  const successors = [{ seed: 5, shards: 1, size: 5 }]
+  const attempts = { beginMs: 1_000, cancels: [], ending: 'plain', hasManyEscrows: false } as const
+  const plan = drawDirectedWorld(1, { shards: [2, 3], next: { ...attempts, successors } })
+  const [first, again] = [plan, plan].map((one) => runGenerations(one))
+  assert.deepEqual([first?.violation, first?.faults['reshard: generation 3 ran']], [null, 1])
+  assert.equal(again?.traceHash, first?.traceHash)
+})
+
+test('a successor without room leaves the ledger where it is, for one that has room', () => {
+  const met = metIn(drawDirectedWorld(1, { shards: [2, 1], world: { accountsSpare: 4 } }))
+  assert.ok(met('no room') >= 1)
+  assert.deepEqual([met('decisions'), met('generation 2 ran')], [1, 1])
+})
+
+test('beside a shard that stands, a cancel lets the others execute transactions again', () => {
+  const focus = { shards: [3, 1], beginMs: Infinity, ending: 'standing' } as const
+  const met = metIn(drawDirectedWorld(1, { ...focus, world: { faultPhaseMs: 1_000 } }))
+  assert.equal(met('resumed beside a standing shard'), 1)
+})
+
+test('a shard that never returns keeps the others stopped if nobody cancels, and that is seen', () => {
+  const world = new World(drawDirectedWorld(1, { shards: [2, 1] }))
+  world.queue.at(500, () => {
+    for (const machine of world.machines[1] ?? []) {
+      machine.start = () => {}
+      machine.crash('kill')
+    }
+  })
+  assert.equal(world.run().violation?.invariant, 'I24 resharding ends')
+  assert.equal(world.checkers.drains.isDecided, false)
+})
