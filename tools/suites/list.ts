@@ -22,6 +22,7 @@ export const fixedSuites: readonly Suite[] = [
   { name: 'test', command: 'npm test', exhaustive: 'npm test -- --exhaustive' },
   { name: 'start', command: 'npm start -- --rate 50 --duration 10s' },
   { name: 'seeds-short', command: 'npm run sim -- --seeds 200' },
+  { name: 'reshard-seeds-short', command: 'npm run sim -- --reshard --seeds 40 --first 21' },
   { name: 'infra-mocks', command: 'npm run test:infra' },
   { name: 'cli-short', command: `npm test -- ${CLI_SHORT.join(' ')}` },
   { name: 'pods-short', command: 'npm run e2e -- pods --short --install' },
@@ -45,6 +46,11 @@ export const slowSuites: readonly Suite[] = [
     name: 'seeds',
     command: 'npm run sim -- --seeds 2000',
     exhaustive: `npm run sim -- --seeds ${ofToday(50_000)}`,
+  },
+  {
+    name: 'reshard-seeds',
+    command: 'npm run sim -- --reshard --seeds 2000',
+    exhaustive: `npm run sim -- --reshard --seeds ${ofToday(20_000)}`,
   },
   {
     name: 'twins',
