@@ -146,6 +146,11 @@ export class MonitoredTestnet {
     await start(this.#home, ['fault', ...words, '--name', this.#name]).mustSucceed()
   }
 
+  /** `shardnet scale`, over when it resolves. */
+  async scale(shards: number): Promise<void> {
+    await start(this.#home, ['scale', String(shards), '--name', this.#name]).mustSucceed()
+  }
+
   async validator(shard: number, validator: number): Promise<SeenValidator> {
     const { validators } = await statusOf(this.#home, this.#name)
     const found = validators.find((seen) => seen.shard === shard && seen.validator === validator)
