@@ -39,6 +39,7 @@ async function mounted(context: TestContext, activations: string | null) {
     genesis: place('genesis'),
     keys: place('keys'),
     peers: place('peers'),
+    predecessor: place('predecessor'),
   }
   for (const folder of Object.values(places)) await mkdir(folder)
   const plan = { seed: 'pods', shards: 2, perShard: 8 }

@@ -1,7 +1,7 @@
 import { SHARDS_MAX } from '@shardnet/node/config'
 import { DRAIN_ROUND_NAMES } from '@shardnet/protocol/wire'
 import { z } from 'zod'
-import { oneOf, wholeNumber } from './field.ts'
+import { oneOf, textLike, wholeNumber } from './field.ts'
 
 const NUMBER_MAX = 2_147_483_647
 const whole = () => wholeNumber(0, Number.MAX_SAFE_INTEGER)
@@ -22,6 +22,16 @@ export const DrainRequest = z.strictObject({
 /** A value that passed the schema {@link DrainRequest}. */
 export type DrainRequest = z.infer<typeof DrainRequest>
 
+const signed = () => textLike(/^([0-9a-f]{2})+$/, 512, 'a transaction in hexadecimal digits')
+
+/** A {@link DrainRequest} with the owner's two transactions, as a Shard's `spec.drain`. */
+export const DrainOrder = DrainRequest.extend({
+  request: signed().describe('The signed request that stops the network.'),
+  cancel: signed().describe('The signed cancel, which the member also submits after a timeout.'),
+})
+/** A value that passed the schema {@link DrainOrder}. */
+export type DrainOrder = z.infer<typeof DrainOrder>
+
 /** Where a shard stands in its latest attempt, as `verifyDrain` proved it. */
 export const ProvedDrain = z.strictObject({
   attempt: wholeNumber(1, NUMBER_MAX).describe('Number of the attempt.'),
@@ -41,7 +51,7 @@ export const ProvedDrain = z.strictObject({
     .describe('The first shards that it waits for, or last waited for, by one validator’s word.'),
   stoppedAtMs: whole()
     .optional()
-    .describe('Time of the first block that was seen stopped, in milliseconds since 1970.'),
+    .describe('Once decided: time of the block that stopped it, in milliseconds since 1970.'),
 })
 /** A value that passed the schema {@link ProvedDrain}. */
 export type ProvedDrain = z.infer<typeof ProvedDrain>
@@ -67,3 +77,68 @@ export const AttemptRecord = z.strictObject({
 })
 /** A value that passed the schema {@link AttemptRecord}. */
 export type AttemptRecord = z.infer<typeof AttemptRecord>
+
+/** The fields of a Shard's status about a resharding. */
+export const shardReshardingFields = {
+  standby: z
+    .strictObject({
+      validators: whole().describe('Validators that stand by for the predecessor’s decision.'),
+      waitsFor: z.string().max(256).optional().describe('What one of the others waits for.'),
+      isInheriting: z.boolean().optional().describe('Whether they have seen the decision.'),
+    })
+    .optional()
+    .describe('Of a successor whose validators have not all been ready yet.'),
+  drain: ProvedDrain.optional().describe('The shard’s drain, proved by a commit certificate.'),
+  drainSeen: z
+    .strictObject({
+      attempt: wholeNumber(1, NUMBER_MAX).describe('Number of the attempt.'),
+      atMs: whole().describe('Milliseconds since 1970.'),
+    })
+    .optional()
+    .describe('When the member first saw spec.drain; its timeout counts from then.'),
+  inherited: z
+    .strictObject({
+      accounts: whole().describe('Number of accounts.'),
+      cells: whole().describe('Number of cells.'),
+      balance: textLike(/^[0-9]+$/, 20, 'decimal digits').describe('Sum of their balances.'),
+      resumedAtMs: whole()
+        .optional()
+        .describe('Time of the first block that could hold transactions, in ms since 1970.'),
+    })
+    .optional()
+    .describe('What the shard took from the predecessor, as its validators report it.'),
+}
+
+const side = () =>
+  z.strictObject({
+    generation: wholeNumber(1, NUMBER_MAX).describe('Its generation.'),
+    shards: wholeNumber(1, SHARDS_MAX).describe('Its number of shards.'),
+  })
+const sides = { from: side().describe('The predecessor.'), to: side().describe('The successor.') }
+
+/** The fields of a Testnet's status about a resharding. */
+export const testnetReshardingFields = {
+  resharding: z
+    .strictObject({
+      phase: oneOf(['Standby', 'Draining', 'Cancelling', 'Starting']).describe(
+        'In Standby the predecessor serves. From Starting on there is no way back.',
+      ),
+      ...sides,
+    })
+    .optional()
+    .describe('The resharding that is wanted or under way.'),
+  lastResharding: z
+    .strictObject({
+      ...sides,
+      pause: z
+        .string()
+        .max(24)
+        .optional()
+        .describe('From the block that stopped shard 0 until every new shard took transactions.'),
+      accounts: whole().describe('Inherited accounts.'),
+      cells: whole().describe('Inherited cells.'),
+      supply: z.string().max(32).describe('Sum of the inherited balances, in decimal digits.'),
+    })
+    .optional()
+    .describe('The resharding that began the serving network, as its validators report it.'),
+}

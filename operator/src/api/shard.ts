@@ -3,6 +3,7 @@ import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { z } from 'zod'
 import { API_VERSION, resourceName, textLike, wholeNumber } from './field.ts'
 import { Metadata } from './metadata.ts'
+import { DrainOrder } from './resharding.ts'
 import { ValidatorPod } from './testnet.ts'
 
 /** What the genesis is made from. */
@@ -18,6 +19,10 @@ export const NetworkOfShard = z.strictObject({
     .strictObject({
       generation: wholeNumber(1, 2_147_483_647).describe('Generation of the predecessor.'),
       networkId: z.string().max(64).describe('Network id of the predecessor.'),
+      shards: wholeNumber(1, SHARDS_MAX).describe('Shards of the predecessor.'),
+      validatorsPerShard: wholeNumber(4, VALIDATORS_PER_SHARD_MAX).describe(
+        'Size of each of its committees.',
+      ),
     })
     .optional()
     .describe('The network whose ledger this one inherits.'),
@@ -58,6 +63,7 @@ const Spec = z.strictObject({
   gateways: wholeNumber(0, VALIDATORS_PER_SHARD_MAX)
     .optional()
     .describe('Number of validators, from the first ordinal on, that other clusters can reach.'),
+  drain: DrainOrder.optional().describe('The attempt to hand the ledger to a successor.'),
   ...ValidatorPod.shape,
 })
 

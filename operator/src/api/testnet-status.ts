@@ -1,7 +1,8 @@
 import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import { conditions, moment, observedGeneration } from './condition.ts'
-import { resourceName, wholeNumber } from './field.ts'
+import { oneOf, resourceName, wholeNumber } from './field.ts'
+import { shardReshardingFields, testnetReshardingFields } from './resharding.ts'
 
 const COUNT_MAX = 1_000_000
 const HEIGHT_MAX = Number.MAX_SAFE_INTEGER
@@ -45,11 +46,11 @@ function state(words: string) {
 export const TestnetStatus = z.strictObject({
   observedGeneration: observedGeneration().optional(),
   state: state(
-    'Starting, Available, Updating, Replacing, Unavailable, Degraded, Paused, Ends in …, Ending or Ended',
+    'Starting, Available, Updating, Resharding, Replacing, Unavailable, Degraded, Paused, Ends in …, Ending or Ended',
   ),
   generation: wholeNumber(0, 2_147_483_647)
     .optional()
-    .describe('Generation of the serving network; each recreation increments it.'),
+    .describe('Generation of the serving network; each resharding or recreation increments it.'),
   networkId: z.string().max(64).optional().describe('Id of the serving network.'),
   endpoints: Endpoints.optional().describe(
     'In-cluster RPC addresses. Absent if no validator runs in this cluster or another Service has the name.',
@@ -83,6 +84,7 @@ export const TestnetStatus = z.strictObject({
   lastCommitTime: moment()
     .optional()
     .describe('When the operator last observed an executed transaction.'),
+  ...testnetReshardingFields,
   ended: z.string().max(256).optional().describe('Why the testnet was taken down.'),
   clusters: z
     .array(ClusterPart)
@@ -112,6 +114,17 @@ const Gateway = z.strictObject({
 /** What a member cluster found of its part of a shard. */
 export const ShardStatus = z.strictObject({
   observedGeneration: observedGeneration().optional(),
+  phase: oneOf([
+    'Starting',
+    'Standby',
+    'Inheriting',
+    'Serving',
+    'Unavailable',
+    'Draining',
+    'Drained',
+  ])
+    .optional()
+    .describe('Summary for kubectl get.'),
   validators: wholeNumber(0, COUNT_MAX).optional().describe('Desired validators in this cluster.'),
   readyValidators: wholeNumber(0, COUNT_MAX).optional().describe('Number of ready validators.'),
   updatedValidators: wholeNumber(0, COUNT_MAX)
@@ -138,6 +151,8 @@ export const ShardStatus = z.strictObject({
       'Whether the Shard needs to borrow disruption budget, for a cordoned node or a deleted volume claim.',
     ),
   height: wholeNumber(0, HEIGHT_MAX).optional().describe('Height of the newest committed block.'),
+  accounts: wholeNumber(0, HEIGHT_MAX).optional().describe('Accounts in the shard’s state.'),
+  ...shardReshardingFields,
   lag: wholeNumber(0, HEIGHT_MAX)
     .optional()
     .describe('Blocks by which the slowest scraped validator is behind the fastest.'),

@@ -46,6 +46,7 @@ export const columnsOfKind: Readonly<Record<Document['kind'], readonly PrinterCo
     number('Shard', '.spec.shard'),
     text('Cluster', '.spec.cluster'),
     text('Ready', '.status.ready'),
+    text('Phase', '.status.phase'),
     number('Height', '.status.height'),
     number('TPS', '.status.committedPerSecond'),
     number('Lag', '.status.lag'),

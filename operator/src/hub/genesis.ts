@@ -68,7 +68,7 @@ export async function buildGenesis(job: GenesisJob): Promise<NetworkGenesis> {
   })
   return buildCommittees(draft, rootSecret, async (networkId, proven) => {
     const genesis = await pipeline(genesisText(draft, proven), createGzip(), buffer)
-    return { network, networkId, genesis }
+    return { network, networkId, ownerKey: draft.ownerKey, genesis }
   })
 }
 

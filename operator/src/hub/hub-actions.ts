@@ -1,5 +1,7 @@
 import type { V1Secret } from '@kubernetes/client-node'
 import { shardSecretOf } from '@shardnet/node/config'
+import type { DrainOrder, DrainRequest } from '../api/resharding.ts'
+import type { Shard } from '../api/shard.ts'
 import { withoutUndefined } from '../api/wire.ts'
 import type { KubernetesObject, Manifest, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import { TESTNET_UID } from '../objects/labels.ts'
@@ -8,9 +10,11 @@ import type { Action } from '../plan/action.ts'
 import type { ApplyShard } from '../plan/budget-lending.ts'
 import { hubShard } from '../plan/hub-shard.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
+import { shardObject } from '../plan/shard-object.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
 import { isApiError } from '../client/api-error.ts'
 import type { Attempts } from './attempts.ts'
+import { ownerProblem, signedOrder } from './drain-orders.ts'
 import type { GenesisCache } from './genesis-cache.ts'
 import { adminTokenOf } from './genesis.ts'
 import { type FoundShard, networkIdOf, type TestnetSnapshot } from './hub-snapshot.ts'
@@ -65,8 +69,9 @@ export class HubActions {
       case 'applyShard':
         return this.#applyShard(action, snapshot, parts)
       case 'recordAttempt':
+        return this.#networks.recordAttempt(action.network, action.record, snapshot)
       case 'requestDrain':
-        throw new RangeError('the hub cannot reshard yet')
+        return this.#requestDrain(action.shard, action.request, snapshot)
       case 'removeShard':
         return this.#removeShard(action.shard, snapshot)
       case 'removeNetwork':
@@ -80,6 +85,7 @@ export class HubActions {
   async refresh(
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
+    parts: readonly ShardPlan[],
     attempts: Attempts,
   ): Promise<void> {
     const shards = snapshot.shards.filter(
@@ -87,7 +93,9 @@ export class HubActions {
     )
     for (const member of new Set(shards.map((shard) => shard.member))) {
       if (!member.isReachable) continue
-      await attempts.make(member.name, () => this.#networks.reconcile(member, network, snapshot))
+      await attempts.make(member.name, () =>
+        this.#networks.reconcile(member, network, snapshot, parts),
+      )
     }
   }
 
@@ -99,7 +107,7 @@ export class HubActions {
     const member = memberOf(snapshot, shard.cluster)
     if (member === null) return
     const found = foundShard(snapshot, shard)
-    if (found === undefined) await this.#networks.reconcile(member, shard.network, snapshot)
+    if (found === undefined) await this.#networks.reconcile(member, shard.network, snapshot, parts)
     const { metadata } = snapshot.object
     const { configMaps } = this.#options.own.networks
     // Recorded before any Shard is applied: a genesis takes minutes where there are many
@@ -107,9 +115,54 @@ export class HubActions {
     const recorded = networkIdOf(shard.network, metadata.namespace ?? '', configMaps)
     const networkId =
       recorded ?? (await this.#options.genesisCache.of(shard.network, snapshot)).networkId
-    const wanted = hubShard(shard, { testnet: snapshot.desired, networkId, parts, maxUnavailable })
+    const { spec } = hubShard(shard, { networkId, parts, maxUnavailable })
+    const drain = found?.spec.drain
+    const applied = await this.#writeShard({ shard, member }, { ...spec, drain }, snapshot)
+    if (found === undefined) await this.#giveKeys(shard, member, applied, snapshot)
+  }
+
+  async #requestDrain(
+    shard: ShardPlan,
+    request: DrainRequest | null,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
+    const found = foundShard(snapshot, shard)
+    if (found === undefined) return
+    const drain = request === null ? undefined : await this.#orderOf(request, found, snapshot)
+    await this.#writeShard({ shard, member: found.member }, { ...found.spec, drain }, snapshot)
+  }
+
+  /** What was signed once is used again, so that a cancel needs no root Secret. */
+  async #orderOf(
+    request: DrainRequest,
+    { plan, spec }: FoundShard,
+    snapshot: TestnetSnapshot,
+  ): Promise<DrainOrder> {
+    const signed = snapshot.shards
+      .flatMap((each) => each.spec.drain ?? [])
+      .filter(({ attempt }) => attempt === request.attempt)
+      .find(({ successor }) => successor.networkId === request.successor.networkId)
+    if (signed !== undefined) return { ...signed, ...request }
+    const { generation } = plan.network
+    const root = (await readRoot(this.#options.own.session.client, snapshot.object))?.secret ?? null
+    const problem = ownerProblem(snapshot, generation, root)
+    if (root !== null && problem === undefined)
+      return signedOrder(request, spec.networkId ?? '', root)
+    throw new RangeError(
+      `generation ${generation} cannot be asked to drain: ${problem ?? 'there is no root Secret'}`,
+    )
+  }
+
+  async #writeShard(
+    { shard, member }: { readonly shard: ShardPlan; readonly member: MemberCluster },
+    spec: Shard['spec'],
+    snapshot: TestnetSnapshot,
+  ): Promise<KubernetesObject> {
+    const { metadata } = snapshot.object
+    const wanted = shardObject(shard)
     const object: KubernetesObject = {
       ...wanted,
+      spec: withoutUndefined<Shard['spec']>(spec),
       metadata: withoutUndefined<ObjectMetadata>({
         name: wanted.metadata.name,
         labels: wanted.metadata.labels ?? {},
@@ -118,9 +171,10 @@ export class HubActions {
         ownerReferences: this.#isOwn(member) ? [testnetOwner(snapshot.object)] : undefined,
       }),
     }
-    const applied = await member.writer.apply(object, found?.object.metadata ?? null)
+    const observed = foundShard(snapshot, shard)?.object.metadata ?? null
+    const applied = await member.writer.apply(object, observed)
     member.shards.note(applied)
-    if (found === undefined) await this.#giveKeys(shard, member, applied, snapshot)
+    return applied
   }
 
   /** Gives a Shard its keys again, when its member reports that they are missing. */
@@ -211,6 +265,7 @@ export class HubActions {
     attempts: Attempts,
   ): Promise<void> {
     const { own } = this.#options
+    if (snapshot.hub.observed.isDeleted !== true) await this.#networks.noteEnding(network, snapshot)
     const root = await readRoot(own.session.client, snapshot.object)
     if (root !== null && root.retired < network.generation) {
       await own.writer.apply(retiredRoot(snapshot.object, network.generation), root.metadata)

@@ -1,13 +1,17 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
 import { documentOf, statusOf } from '../api/cluster-object.ts'
 import { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
-import type { Testnet } from '../api/testnet.ts'
+import { AttemptRecord } from '../api/resharding.ts'
+import type { Shard } from '../api/shard.ts'
+import { Placement, type Testnet } from '../api/testnet.ts'
 import {
+  ATTEMPT_ANNOTATION,
   ENDING_ANNOTATION,
   NETWORK_ANNOTATION,
   NETWORK_ID_ANNOTATION,
+  PLACEMENT_ANNOTATION,
 } from '../objects/genesis-config-map.ts'
-import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import { LABEL, TESTNET_UID } from '../objects/labels.ts'
 import { genesisName } from '../objects/names.ts'
 import type { PartFound } from '../plan/address-book.ts'
@@ -42,6 +46,7 @@ export interface KnownCluster extends ObservedCluster {
 export interface FoundShard {
   readonly object: KubernetesObject
   readonly member: MemberCluster
+  readonly spec: Shard['spec']
   readonly plan: ShardPlan
   readonly status: ShardStatus
 }
@@ -55,6 +60,11 @@ export interface TestnetSnapshot {
   readonly shards: readonly FoundShard[]
   /** Shards of an earlier testnet of the same name. */
   readonly orphans: readonly FoundShard[]
+  /**
+   * The first genesis ConfigMap of each generation, as it was when this was observed: attempts and
+   * removal marks are written conditionally on these versions.
+   */
+  readonly records: ReadonlyMap<number, ObjectMetadata>
   readonly hub: HubSnapshot
 }
 
@@ -81,8 +91,12 @@ export function snapshotOf(
   const plans = shards.map(({ plan }) => plan)
   const placed = placedClusters(before, plans).difference(abandoned)
   const createdMs = Date.parse(object.metadata.creationTimestamp ?? '')
+  const recorded = recordedNetworks(object.metadata, sources.members.own.networks.configMaps)
+  const records = new Map(recorded.map(([{ generation }, record]) => [generation, record]))
+  const networks = [...plans.map(({ network }) => network), ...recorded.map(([network]) => network)]
   const observed = {
-    generations: generationsOf(object, shards, sources.members.own.networks.configMaps),
+    generations: generationsOf(networks, shards, records),
+    revision: object.metadata.generation ?? 0,
     ageMs: nowMs - createdMs,
     ...idleOf({ uid, desired, shards, ended: before.ended }, sources.idle),
     isDeleted,
@@ -93,6 +107,7 @@ export function snapshotOf(
     before,
     clusters,
     shards,
+    records,
     orphans: all.filter((each) => uidOf(each.object) !== uid),
     hub: { observed, clusters, progress: shards.map(progressOf), placed },
   }
@@ -206,32 +221,34 @@ function shardsOf(
       const plan = shardPlanOf(shard)
       // The hub's own cluster may have a name too; each Shard is counted where it says it is.
       if (plan.cluster !== name) return []
-      return [{ object, member, plan, status: statusOf(ShardStatus, object) }]
+      return [{ object, member, spec: shard.spec, plan, status: statusOf(ShardStatus, object) }]
     })
   })
 }
 
 /** A generation is there while its genesis or any of its Shards is. */
 function generationsOf(
-  { metadata }: KubernetesObject,
+  networks: readonly NetworkPlan[],
   shards: readonly FoundShard[],
-  configMaps: KindInformers,
+  records: TestnetSnapshot['records'],
 ): readonly ObservedGeneration[] {
-  const networks = new Map<number, NetworkPlan>()
-  for (const { plan } of shards) networks.set(plan.network.generation, plan.network)
-  for (const network of recordedNetworks(metadata, configMaps)) {
-    networks.set(network.generation, network)
-  }
-  return [...networks.values()]
+  return [...new Map(networks.map((network) => [network.generation, network])).values()]
     .sort((one, other) => one.generation - other.generation)
-    .map((network) => ({
-      network,
-      networkId: networkIdOf(network, metadata.namespace ?? '', configMaps) ?? '',
-      shards: shards
-        .filter(({ plan }) => plan.network.generation === network.generation)
-        .map(observedShard),
-      isEnding: isEnding(network, metadata, configMaps),
-    }))
+    .map((network) => {
+      const own = shards.filter(({ plan }) => plan.network.generation === network.generation)
+      const annotations = records.get(network.generation)?.annotations ?? {}
+      const [placement, attempt] = [PLACEMENT_ANNOTATION, ATTEMPT_ANNOTATION].map(
+        (name): unknown => JSON.parse(annotations[name] ?? 'null') ?? undefined,
+      )
+      return {
+        network,
+        networkId: annotations[NETWORK_ID_ANNOTATION] ?? own[0]?.spec.networkId ?? '',
+        shards: own.map(observedShard),
+        placement: Placement.optional().parse(placement),
+        attempt: AttemptRecord.optional().parse(attempt),
+        isEnding: annotations[ENDING_ANNOTATION] !== undefined,
+      }
+    })
 }
 
 /** Whether the removal of a generation has begun. */
@@ -244,18 +261,29 @@ export function isEnding(
   return map?.metadata.annotations?.[ENDING_ANNOTATION] !== undefined
 }
 
-function observedShard({ object, plan, status }: FoundShard): ObservedShard {
-  const isGoing = object.metadata.deletionTimestamp !== undefined
-  const { maxUnavailable } = object['spec'] as { readonly maxUnavailable?: number }
-  const { readyValidators = 0, draining: isDraining = false } = status
-  return { plan, readyValidators, maxUnavailable, isGoing, isDraining }
+function observedShard({ object, spec, plan, status }: FoundShard): ObservedShard {
+  const { maxUnavailable, gateways, drain: order } = spec
+  const { readyValidators = 0, draining: isDraining = false, standby, accounts, drain } = status
+  return {
+    ...{ plan, readyValidators, maxUnavailable, gateways, isDraining, accounts, drain },
+    isGoing: object.metadata.deletionTimestamp !== undefined,
+    standbyValidators: standby?.validators,
+    waitsFor: standby?.waitsFor,
+    drainRequest: order && {
+      attempt: order.attempt,
+      successor: order.successor,
+      isCancelled: order.isCancelled,
+    },
+  }
 }
+
+type Recorded = readonly [NetworkPlan, ObjectMetadata]
 
 function recordedNetworks(
   { name, namespace, uid }: KubernetesObject['metadata'],
   configMaps: KindInformers,
-): readonly NetworkPlan[] {
-  return configMaps.all().flatMap((map): readonly NetworkPlan[] => {
+): readonly Recorded[] {
+  return configMaps.all().flatMap((map): readonly Recorded[] => {
     const { annotations, ownerReferences } = map.metadata
     const text = annotations?.[NETWORK_ANNOTATION]
     if (text === undefined || map.metadata.namespace !== namespace) return []
@@ -265,7 +293,7 @@ function recordedNetworks(
     // them here it would count as another network, and be replaced.
     const network = { ...recorded, protocol: { ...DEFAULT_PROTOCOL, ...recorded.protocol } }
     const isFirst = map.metadata.name === genesisName(network, 0)
-    return isFirst && network.testnet === name ? [network] : []
+    return isFirst && network.testnet === name ? [[network, map.metadata]] : []
   })
 }
 
@@ -282,7 +310,10 @@ export function networkIdOf(
 function progressOf({ object, plan, status }: FoundShard) {
   const { count } = plan.ordinals
   const isReported = status.observedGeneration === object.metadata.generation
+  const { readyValidators = 0, updatedValidators, activated = false } = status
+  // A successor's validators are not ready before the decision, and have no votes to take away.
+  const isWaiting = plan.network.predecessor !== undefined && !activated && readyValidators === 0
   const isSettled =
-    isReported && status.updatedValidators === count && (status.readyValidators ?? 0) >= count
+    isReported && (isWaiting || (updatedValidators === count && readyValidators >= count))
   return { place: placeOf(plan), generation: plan.network.generation, isSettled }
 }

@@ -1,12 +1,20 @@
 import { must } from '@shardnet/protocol/primitives'
-import { addressBookConfigMaps, addressBooks } from '../objects/address-book-config-map.ts'
+import type { AttemptRecord } from '../api/resharding.ts'
+import {
+  addressBookConfigMaps,
+  addressBooks,
+  predecessorBooks,
+} from '../objects/address-book-config-map.ts'
 import type { BuildContext } from '../objects/build-context.ts'
 import { driftOf } from '../objects/drift.ts'
 import {
-  endingMark,
+  ATTEMPT_ANNOTATION,
+  ENDING_ANNOTATION,
   genesisConfigMaps,
+  genesisMark,
   genesisParts,
   NETWORK_ID_ANNOTATION,
+  PLACEMENT_ANNOTATION,
 } from '../objects/genesis-config-map.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { LABEL, TESTNET_UID } from '../objects/labels.ts'
@@ -14,6 +22,7 @@ import { addressBookName, genesisName, networkName } from '../objects/names.ts'
 import { networkPolicy, type NodePorts } from '../objects/network-policy.ts'
 import { addressBookOf } from '../plan/address-book.ts'
 import type { NetworkPlan } from '../plan/network-plan.ts'
+import type { ShardPlan } from '../plan/shard-plan.ts'
 import { usedClusters } from '../plan/used-clusters.ts'
 import type { Attempts } from './attempts.ts'
 import type { GenesisCache } from './genesis-cache.ts'
@@ -33,6 +42,7 @@ export interface NetworkReconcilerOptions {
 }
 
 const ENDING_MANAGER = 'shardnet-hub-ending'
+const ATTEMPT_MANAGER = 'shardnet-hub-attempt'
 /** How many deleted testnets are remembered, to clean up late writes for them. */
 const REMOVED_MAX = 1_000
 
@@ -56,33 +66,61 @@ export class NetworkReconciler {
       await genesisCache.of(network, snapshot),
       this.#contextIn(own, snapshot),
     )
-    await apply(own.networks.configMaps, own, must(first, 'a genesis has a first part'))
+    const { metadata, ...map } = must(first, 'a genesis has a first part')
+    const placement = JSON.stringify(snapshot.desired.spec.placement)
+    const annotations = { ...metadata.annotations, [PLACEMENT_ANNOTATION]: placement }
+    const record = { ...map, metadata: { ...metadata, annotations } }
+    own.networks.configMaps.note(await own.writer.apply(record, null))
+  }
+
+  /**
+   * Stores a successor's attempt, unless another operator has stored one or marked the successor
+   * for removal since it was observed. A deleted ConfigMap is restored first, by `reconcile`.
+   */
+  async recordAttempt(
+    network: NetworkPlan,
+    record: AttemptRecord,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
+    if (!snapshot.records.has(network.generation)) return
+    const marks = { [ATTEMPT_ANNOTATION]: JSON.stringify(record) }
+    await this.#mark(network, marks, ATTEMPT_MANAGER, snapshot)
   }
 
   /**
    * Notes that the removal of a generation begins, before anything of it goes: from then on nothing
-   * of it is made anew.
+   * of it is made anew. It fails if an attempt was recorded since the generation was observed.
    */
   async noteEnding(network: NetworkPlan, snapshot: TestnetSnapshot): Promise<void> {
+    if (isEnding(network, snapshot.object.metadata, this.#options.own.networks.configMaps)) return
+    await this.#mark(network, { [ENDING_ANNOTATION]: 'true' }, ENDING_MANAGER, snapshot)
+  }
+
+  async #mark(
+    network: NetworkPlan,
+    marks: Readonly<Record<string, string>>,
+    manager: string,
+    snapshot: TestnetSnapshot,
+  ): Promise<void> {
     const { own } = this.#options
-    const { configMaps } = own.networks
-    if (isEnding(network, snapshot.object.metadata, configMaps)) return
-    const mark = endingMark(network, this.#contextIn(own, snapshot))
-    const found = configMaps.get(keyOf(mark))
-    const writer = own.session.writer(ENDING_MANAGER)
-    configMaps.note(await writer.apply(mark, found?.metadata ?? null))
+    const mark = genesisMark(network, marks, this.#contextIn(own, snapshot))
+    const observed = snapshot.records.get(network.generation) ?? null
+    own.networks.configMaps.note(await own.session.writer(manager).apply(mark, observed))
   }
 
   /**
    * Puts right what lacks or differs of a network in a cluster. Where nothing does, nothing is
    * written.
+   * @param sets all of the plan.
    */
   async reconcile(
     member: MemberCluster,
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
+    sets: readonly ShardPlan[],
   ): Promise<void> {
-    await this.#reconcilePolicy(member, network, snapshot)
+    const isAlone = sets.every(({ cluster }) => cluster === sets[0]?.cluster)
+    await this.#reconcilePolicy(member, network, snapshot, isAlone)
     await this.#reconcileGenesis(member, network, snapshot)
     await this.#reconcileAddresses(member, network, snapshot)
   }
@@ -91,9 +129,9 @@ export class NetworkReconciler {
     member: MemberCluster,
     network: NetworkPlan,
     snapshot: TestnetSnapshot,
+    isAlone: boolean,
   ): Promise<void> {
-    const clusters = new Set(snapshot.desired.spec.placement.clusters.map(({ name }) => name))
-    const nodePorts = clusters.size > 1 ? this.#options.nodePorts : null
+    const nodePorts = isAlone ? null : this.#options.nodePorts
     const policy = this.#marked(
       member,
       networkPolicy(network, nodePorts, this.#contextIn(member, snapshot)),
@@ -145,7 +183,15 @@ export class NetworkReconciler {
     const isAlone = new Set(snapshot.shards.map(({ plan }) => plan.cluster)).size <= 1
     if (isAlone && book.gateways.length === 0) return
     const { configMaps } = member.networks
-    for (const each of addressBookConfigMaps(network, book, this.#contextIn(member, snapshot))) {
+    const context = this.#contextIn(member, snapshot)
+    const maps = [...addressBookConfigMaps(network, book, context)]
+    const books = predecessorBooks(network)
+    const parts = partsFrom(member, network.predecessor?.generation ?? 0, snapshot.shards)
+    if (books !== null && parts.length > 0) {
+      const clients = addressBookOf(parts, 'http')
+      maps.push(...addressBookConfigMaps(books.network, clients, context, books.nameOf))
+    }
+    for (const each of maps) {
       const map = this.#marked(member, each, snapshot)
       const found = configMaps.get(keyOf(map))
       if (found === undefined || !hasSameData(map, found)) await apply(configMaps, member, map)
@@ -181,6 +227,11 @@ export class NetworkReconciler {
     await writer.removeNamed(RESOURCES.networkPolicies, namespace, networkName(network))
     for (let book = addressBooks(network) - 1; book >= 0; book--) {
       await writer.removeNamed(RESOURCES.configMaps, namespace, addressBookName(network, book))
+    }
+    const books = predecessorBooks(network)
+    if (books !== null) {
+      for (let book = 0; book < addressBooks(books.network); book++)
+        await writer.removeNamed(RESOURCES.configMaps, namespace, books.nameOf(book))
     }
     for (let part = genesisParts(network) - 1; part >= 0; part--) {
       await writer.removeNamed(RESOURCES.configMaps, namespace, genesisName(network, part))

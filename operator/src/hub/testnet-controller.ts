@@ -18,6 +18,7 @@ import {
 import { usedClusters } from '../plan/used-clusters.ts'
 import { hasLeft } from './cluster-finalizer.ts'
 import { Attempts } from './attempts.ts'
+import { withOwnerProblems } from './drain-orders.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
 import { GenesisCache } from './genesis-cache.ts'
 import { HubActions } from './hub-actions.ts'
@@ -117,8 +118,9 @@ export class TestnetController {
       return null
     }
     // The next reconciliation observes what these actions changed, and reports it.
-    if (hub.actions.length > 0) return SOON_MS
-    return this.#report(object, snapshot, hub)
+    if (hub.actions.length === 0) return this.#report(object, snapshot, hub)
+    if (isWaitingForRemovals(hub, snapshot)) await this.#report(object, snapshot, hub)
+    return SOON_MS
   }
 
   /**
@@ -138,16 +140,17 @@ export class TestnetController {
   }
 
   async #carryOut(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
-    let isRecorded = true
+    let unrecorded: number | null = null
     for (const action of hub.actions) {
       // What is not recorded is never applied anywhere.
-      if (action.kind === 'applyShard' && !isRecorded) continue
-      await this.#announce(snapshot.object, snapshot, action.kind)
+      if (action.kind === 'applyShard' && action.shard.network.generation === unrecorded) continue
+      if (action.kind === 'createNetwork' && action.network.predecessor === undefined)
+        await this.#announce(snapshot)
       const cluster = 'shard' in action ? action.shard.cluster : null
       const step = (): Promise<void> =>
-        this.#actions.carryOut(action, snapshot, hub.plan.shards, attempts)
+        this.#actions.carryOut(action, snapshot, hub.plan.sets, attempts)
       const isDone = await attempts.make(cluster, step)
-      if (action.kind === 'createNetwork') isRecorded = isDone
+      if (action.kind === 'createNetwork' && !isDone) unrecorded = action.network.generation
     }
   }
 
@@ -173,7 +176,7 @@ export class TestnetController {
 
   /**
    * A generation that is to be made takes a number that none had before, which only the root Secret
-   * knows.
+   * knows. A resharding also needs its key.
    */
   async #plan(snapshot: TestnetSnapshot): Promise<HubPlan> {
     const key = keyOf(snapshot.object)
@@ -184,15 +187,18 @@ export class TestnetController {
       return hub
     }
     const hub = planned(snapshot.hub.observed)
-    if (!hub.actions.some(({ kind }) => kind === 'createNetwork')) return hub
+    const isCreating = hub.actions.some(({ kind }) => kind === 'createNetwork')
+    if (!isCreating && hub.plan.resharding?.phase !== 'standby') return hub
     const root = await readRoot(this.#options.members.own.session.client, snapshot.object)
-    return planned({ ...snapshot.hub.observed, lastGeneration: root?.retired ?? 0 })
+    const observed = withOwnerProblems(snapshot.hub.observed, snapshot, root?.secret ?? null)
+    return planned({ ...observed, lastGeneration: root?.retired ?? 0 })
   }
 
   /** What was applied once and may have been lost since: keys, genesis, addresses. */
   async #restore(hub: HubPlan, snapshot: TestnetSnapshot, attempts: Attempts): Promise<void> {
-    const { network } = hub.plan
-    await this.#actions.refresh(network, snapshot, attempts)
+    const { sets } = hub.plan
+    for (const network of new Set(sets.map((set) => set.network)))
+      await this.#actions.refresh(network, snapshot, sets, attempts)
     for (const shard of snapshot.shards) {
       const isMissing = shard.status.conditions?.some(
         ({ type, status, reason }) =>
@@ -217,13 +223,9 @@ export class TestnetController {
     return SOON_MS
   }
 
-  async #announce(
-    object: KubernetesObject,
-    snapshot: TestnetSnapshot,
-    kind: string,
-  ): Promise<void> {
-    const older = snapshot.hub.observed.generations.at(-1)
-    if (kind !== 'createNetwork' || older === undefined) return
+  async #announce({ object, hub }: TestnetSnapshot): Promise<void> {
+    const older = hub.observed.generations.at(-1)
+    if (older === undefined) return
     const { generation } = older.network
     await this.#options.events.report(object, {
       type: 'Warning',
@@ -266,6 +268,9 @@ export class TestnetController {
         namespace,
         this.#options.members.own.networks.configMaps,
       ),
+      stoppedAtMs: snapshot.hub.observed.generations.find(
+        (each) => each.network.generation === hub.plan.serving.generation,
+      )?.attempt?.stoppedAtMs,
       image: imageOf(seen, this.#options.defaultImage),
       nowMs,
     }
@@ -337,6 +342,14 @@ function isStatusOutdated(
     (before.ended ?? null) !== ending ||
     (ending === null && before.generation !== serving.generation)
   )
+}
+
+/** A generation that is slow to go must not freeze the status of those that stay. */
+function isWaitingForRemovals({ plan, actions }: HubPlan, { hub }: TestnetSnapshot): boolean {
+  const sets = hub.observed.generations.flatMap(({ shards }) => shards)
+  const going = new Set(sets.filter(({ isGoing }) => isGoing).map((set) => set.plan))
+  const isWaiting = actions.every((each) => each.kind === 'removeShard' && going.has(each.shard))
+  return plan.ending === null && isWaiting
 }
 
 function nameOf(key: string): { readonly namespace: string; readonly name: string } {

@@ -38,10 +38,10 @@ function shardRole(options: RoleOptions, shards: KindInformers): Role {
       project: claimSummary,
     }),
   }
-  const controller = new ShardController({ ...options, informers })
+  const controller = new ShardController({ ...options, informers, wake: (key) => role.add(key) })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'shard', reconcile })
-  const role = new Controlled(queue, reconcile, () => shards.all().map(keyOf))
+  const role: Controlled = new Controlled(queue, reconcile, () => shards.all().map(keyOf))
   shards.onChange((key) => role.add(key))
   for (const informer of [informers.statefulSets, informers.services, informers.budgets]) {
     informer.onChange((_key, object) => role.add(ownerKey(object)))

@@ -14,6 +14,7 @@ import { changedConditions, type ConditionUpdate } from '../plan/conditions.ts'
 import { type PodProblem, podProblemOf } from '../plan/pod-problem.ts'
 import { planRollout } from '../plan/rollout.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
+import type { ReshardingReport } from '../plan/shard-phase.ts'
 import {
   isActivated,
   NO_FIGURES,
@@ -28,10 +29,12 @@ import {
   type ShardObservation,
   type ShardStep,
 } from '../plan/shard-steps.ts'
+import { Trusts } from './drain-watch.ts'
 import { isDraining } from './machine-drains.ts'
 import { PodPolling } from './pod-polling.ts'
 import { type PodSurvey, type Survey, surveyPods } from './pod-survey.ts'
 import { FailedCreateEvents } from '../client/failed-create-events.ts'
+import { ReshardingWatch } from './resharding-watch.ts'
 import { budgetReportOf, evictionsIn, hasOutdatedPods, setStatus } from './set-report.ts'
 import { ShardActivations } from './shard-activations.ts'
 import { type ChildInformers, ShardChildren } from './shard-children.ts'
@@ -47,6 +50,8 @@ export interface ShardControllerOptions {
   readonly events: EventRecorder
   readonly metrics: OperatorMetrics
   readonly defaultImage: string
+  /** Asks for another reconciliation of a Shard. */
+  readonly wake: (key: string) => void
 }
 
 const MANAGER = 'shardnet-member'
@@ -61,6 +66,8 @@ export class ShardController {
   readonly #throttle = new StatusThrottle()
   readonly #polling = new Map<string, PodPolling>()
   readonly #recoveries = new Map<string, ShardRecovery>()
+  readonly #watches = new Map<string, ReshardingWatch>()
+  readonly #trusts = new Trusts()
   readonly #failedCreates: FailedCreateEvents
 
   constructor(options: ShardControllerOptions) {
@@ -80,6 +87,7 @@ export class ShardController {
       this.#throttle.forget(key)
       this.#polling.delete(key)
       this.#recoveries.delete(key)
+      this.#watches.delete(key)
       this.#children.forget(key)
       return null
     }
@@ -90,7 +98,7 @@ export class ShardController {
       const observed = this.#observe(run)
       const step = planShard(observed)
       const againMs = await this.#carryOut(step, run, observed)
-      if (againMs !== null) return againMs
+      if (againMs !== null) return Math.min(againMs, run.watch.dueInMs)
       run.done.add(step.kind)
     }
   }
@@ -103,6 +111,9 @@ export class ShardController {
     const before = statusOf(ShardStatus, object)
     const polling = this.#pollingOf(object, shard)
     const set = this.#children.setReport(object)
+    // First of all: a drain is cancelled in time although the API server refuses everything else.
+    const watch = this.#watchOf(object)
+    const resharding = watch.advance(shard, before, set?.ready ?? 0)
     const { client } = this.#options.session
     let keys: ShardKeysFound | null = null
     if (before.activated === true && isActivated({ shard, set })) polling.hasKeys = true
@@ -115,7 +126,18 @@ export class ShardController {
     const survey = (): Promise<PodSurvey> =>
       (taken ??= surveyPods(client, object.metadata.namespace ?? '', shardPlanOf(shard)))
     const hadSet = set !== null
-    return { object, shard, before, polling, keys, hadSet, survey, done: new Set(), refused: null }
+    const found = { object, shard, before, polling, keys, hadSet, survey, watch, resharding }
+    return { ...found, done: new Set(), refused: null }
+  }
+
+  #watchOf(object: KubernetesObject): ReshardingWatch {
+    const key = keyOf(object)
+    const { namespace = '' } = object.metadata
+    const wake = (): void => this.#options.wake(key)
+    const options = { namespace, trusts: this.#trusts, isDry: this.#writer.isDry, wake }
+    const watch = this.#watches.get(key) ?? new ReshardingWatch(options)
+    this.#watches.set(key, watch)
+    return watch
   }
 
   #pollingOf(object: KubernetesObject, { spec }: Shard): PodPolling {
@@ -227,7 +249,7 @@ export class ShardController {
 
   /** What is reported of a Shard, with what only its validators and machines know. */
   async #snapshotOf(
-    { object, shard, before, polling, survey, refused }: Run,
+    { object, shard, before, polling, survey, refused, resharding }: Run,
     { set, defaultImage }: ShardObservation,
     problem: PodProblem | null,
   ): Promise<ShardSnapshot> {
@@ -247,6 +269,7 @@ export class ShardController {
       set,
       before,
       defaultImage,
+      resharding,
       podProblem:
         problem ?? polling.podProblem ?? refused ?? (gateways === null ? GATEWAYS_UNKNOWN : null),
       figures: isUp
@@ -305,6 +328,8 @@ interface Run {
   readonly keys: ShardKeysFound | null
   readonly hadSet: boolean
   readonly survey: Survey
+  readonly watch: ReshardingWatch
+  readonly resharding: ReshardingReport
   readonly done: Set<ShardStep['kind']>
   /** What the API server refuses of the Shard's objects, while the others go on. */
   refused: PodProblem | null

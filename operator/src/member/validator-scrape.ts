@@ -6,6 +6,8 @@ export interface Scrape {
   readonly height: number
   /** Results of executed transactions since its start. */
   readonly results: number
+  /** In its state; absent if it does not say. */
+  readonly accounts?: number
   /** Batches committed within each bound, in seconds: cumulative, ascending. */
   readonly orderSeconds: readonly { readonly bound: number; readonly count: number }[]
 }
@@ -32,7 +34,9 @@ export function validatorFiguresOf(text: string): Scrape | null {
   const orderSeconds = [...metrics.buckets(catalogue.batchOrderSeconds.name)]
     .map(([bound, count]) => ({ bound, count }))
     .sort((one, other) => one.bound - other.bound)
-  return { height, results, orderSeconds }
+  const accounts = metrics.samples(catalogue.accounts.name)[0]?.value ?? -1
+  const isCount = Number.isSafeInteger(accounts) && accounts >= 0
+  return { height, results, orderSeconds, ...(isCount ? { accounts } : {}) }
 }
 
 function bodyOf(host: string, port: number): Promise<string> {

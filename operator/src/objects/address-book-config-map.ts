@@ -6,7 +6,7 @@ import { type BuildContext, metadataOf } from './build-context.ts'
 import { READ_BY_GROUP } from './genesis-volume.ts'
 import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, networkLabels } from './labels.ts'
-import { addressBookName } from './names.ts'
+import { addressBookName, predecessorBookName } from './names.ts'
 
 /** Key of a book in its ConfigMap. */
 const ADDRESS_BOOK_KEY = 'peers.json'
@@ -67,6 +67,21 @@ function tooLong(bytes: number): string {
     `an address book of ${bytes} bytes does not fit a ConfigMap: give the machines of the other clusters ` +
     'addresses instead of long names, or the testnet fewer validators'
   )
+}
+
+/**
+ * A successor's books of its predecessor, as the functions here take them: they belong to the
+ * successor, and have the predecessor's size. Null for a network without a predecessor.
+ */
+export function predecessorBooks(
+  successor: NetworkPlan,
+): { readonly network: NetworkPlan; readonly nameOf: NameOf } | null {
+  if (successor.predecessor === undefined) return null
+  const { shards, validatorsPerShard } = successor.predecessor
+  return {
+    network: { ...successor, shards, validatorsPerShard },
+    nameOf: (book) => predecessorBookName(successor, book),
+  }
 }
 
 /** The books as one folder of a pod, which is empty while the network lies in one cluster. */

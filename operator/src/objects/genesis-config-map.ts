@@ -21,6 +21,12 @@ export const GENESIS_KEY = 'genesis'
  */
 export const NETWORK_ANNOTATION = 'shardnet.dev/network'
 export const NETWORK_ID_ANNOTATION = 'shardnet.dev/network-id'
+/** Annotation with the public key that may ask for a resharding. An older genesis has none. */
+export const OWNER_KEY_ANNOTATION = 'shardnet.dev/owner-key'
+/** Annotation on the hub's first part: the `spec.placement` that the generation was created with. */
+export const PLACEMENT_ANNOTATION = 'shardnet.dev/placement'
+/** Annotation on the hub's first part of a successor: its `AttemptRecord`. */
+export const ATTEMPT_ANNOTATION = 'shardnet.dev/attempt'
 /** Annotation on the first part, from before anything of the generation is removed. */
 export const ENDING_ANNOTATION = 'shardnet.dev/ending'
 
@@ -37,18 +43,22 @@ export function genesisParts(network: Pick<NetworkPlan, 'shards' | 'validatorsPe
 export interface NetworkGenesis {
   readonly network: NetworkPlan
   readonly networkId: string
+  readonly ownerKey: string
   /** The file that validators read, compressed: at 41,440 validators the text is 19 MB. */
   readonly genesis: Uint8Array
 }
 
 /**
- * A patch to the first genesis ConfigMap, for a separate field manager, which records that the
- * removal of the generation has begun. It identifies the generation even if that ConfigMap was
- * deleted.
+ * A patch that adds annotations to the first genesis ConfigMap, for a separate field manager. It
+ * identifies the generation even if that ConfigMap was deleted.
  */
-export function endingMark(network: NetworkPlan, context: BuildContext): Manifest<V1ConfigMap> {
+export function genesisMark(
+  network: NetworkPlan,
+  marks: Readonly<Record<string, string>>,
+  context: BuildContext,
+): Manifest<V1ConfigMap> {
   const labels = { ...networkLabels(network), [LABEL.part]: 'genesis' }
-  const annotations = { [NETWORK_ANNOTATION]: JSON.stringify(network), [ENDING_ANNOTATION]: 'true' }
+  const annotations = { [NETWORK_ANNOTATION]: JSON.stringify(network), ...marks }
   const metadata = metadataOf(genesisName(network, 0), labels, context)
   return { apiVersion: 'v1', kind: 'ConfigMap', metadata: { ...metadata, annotations } }
 }
@@ -61,7 +71,7 @@ export function genesisConfigMaps(
   built: NetworkGenesis,
   context: BuildContext,
 ): readonly Manifest<V1ConfigMap>[] {
-  const { network, networkId, genesis } = built
+  const { network, networkId, ownerKey, genesis } = built
   const bytes = Buffer.from(genesis.buffer, genesis.byteOffset, genesis.byteLength)
   const count = genesisParts(network)
   const size = Math.ceil(bytes.length / count)
@@ -80,6 +90,7 @@ export function genesisConfigMaps(
       annotations: {
         [NETWORK_ANNOTATION]: JSON.stringify(network),
         [NETWORK_ID_ANNOTATION]: networkId,
+        [OWNER_KEY_ANNOTATION]: ownerKey,
       },
     },
     immutable: true,

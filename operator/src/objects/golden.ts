@@ -43,7 +43,7 @@ export function goldenObjects(): readonly KubernetesObject[] {
   const testnet = goldenTestnet()
   const { shards: parts } = planTestnet(testnet, NOTHING_OBSERVED)
   const shard = must(parts[0], 'a testnet has a shard')
-  const object = hubShard(shard, { testnet, networkId: '00'.repeat(32), parts })
+  const object = hubShard(shard, { networkId: '00'.repeat(32), parts })
   const nothing = new Secret(new Uint8Array(32))
   const book = {
     local: [{ shard: 0, start: 0, count: 4 }],

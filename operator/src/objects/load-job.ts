@@ -33,7 +33,7 @@ import { genesisVolume } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
 import { COMPONENT, LABEL, METRICS_PODS, networkLabels } from './labels.ts'
-import { networkName, PORTS } from './names.ts'
+import { hostPatternOf, PORTS } from './names.ts'
 import { ADMITTED, OPERATOR } from './network-policy.ts'
 import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
@@ -239,8 +239,7 @@ function container(
 
 /** Host and port of a network's validators in their own cluster, as a pattern. */
 export function httpHostOf(network: NetworkPlan): string {
-  const set = `${networkName(network)}-shard-{shard}`
-  return `${set}-{validator}.${set}:${PORTS.http}`
+  return `${hostPatternOf(network)}:${PORTS.http}`
 }
 
 function podOf({ metadata, spec }: LoadTest, network: NetworkPlan, context: BuildContext): LoadPod {

@@ -12,6 +12,12 @@ export function networkName({
   return `${testnet}-g${generation}`
 }
 
+/** The DNS name of a network's validators, with `{shard}` and `{validator}` in it. */
+export function hostPatternOf(network: Pick<NetworkPlan, 'testnet' | 'generation'>): string {
+  const set = `${networkName(network)}-shard-{shard}`
+  return `${set}-{validator}.${set}`
+}
+
 /** The secret that all keys of a testnet come from. Only the operator of the hub reads it. */
 export function rootSecretName(testnet: string): string {
   return `${testnet}-root`
@@ -31,6 +37,14 @@ export function addressBookName(
   book: number,
 ): string {
   return `${networkName(network)}-peers${book === 0 ? '' : `-${book}`}`
+}
+
+/** One book with the HTTP addresses of a successor's predecessor. */
+export function predecessorBookName(
+  successor: Pick<NetworkPlan, 'testnet' | 'generation'>,
+  book: number,
+): string {
+  return `${networkName(successor)}-predecessor${book === 0 ? '' : `-${book}`}`
 }
 
 /** The secret of one shard, which its pods mount. */

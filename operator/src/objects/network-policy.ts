@@ -40,6 +40,10 @@ export function networkPolicy(
     'app.kubernetes.io/component': COMPONENT.validator,
   }
   const peers: Wire<V1NetworkPolicyPeer[]> = [{ podSelector: { matchLabels: validators } }]
+  // A successor fetches the ledger as a client of its predecessor.
+  const predecessors = [network.predecessor ?? []].flat().map(({ generation }) => {
+    return { matchLabels: { ...validators, [LABEL.generation]: String(generation) } }
+  })
   const clients: Wire<V1NetworkPolicyPeer[]> = [
     { podSelector: { matchLabels: { [LABEL.testnet]: network.testnet } } },
     ADMITTED,
@@ -61,6 +65,7 @@ export function networkPolicy(
       ],
       egress: [
         { to: peers, ports: tcp(PORTS.p2p) },
+        ...predecessors.map((podSelector) => ({ to: [{ podSelector }], ports: tcp(PORTS.http) })),
         {
           ports: [
             { protocol: 'UDP', port: 53 },

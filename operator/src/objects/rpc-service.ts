@@ -4,7 +4,7 @@ import type { NetworkPlan } from '../plan/network-plan.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { Manifest } from './kubernetes-object.ts'
 import { LABEL, testnetLabels } from './labels.ts'
-import { networkName, PORTS } from './names.ts'
+import { hostPatternOf, PORTS } from './names.ts'
 
 /** Value of the label `part`, by which the hub finds these Services among all others. */
 export const RPC_PART = 'rpc'
@@ -35,7 +35,6 @@ export function endpointsOf(
   serving: NetworkPlan,
   namespace: string,
 ): NonNullable<TestnetStatus['endpoints']> {
-  const set = `${networkName(serving)}-shard-{shard}`
   const urlOf = (host: string): string => `http://${host}.${namespace}.svc:${PORTS.http}`
-  return { rpc: urlOf(serving.testnet), validators: urlOf(`${set}-{validator}.${set}`) }
+  return { rpc: urlOf(serving.testnet), validators: urlOf(hostPatternOf(serving)) }
 }

@@ -14,7 +14,7 @@ import { quantityBytes } from '../api/quantity.ts'
 import type { Wire } from '../api/wire.ts'
 import { diskBytesMaxOf } from '../plan/disk-budget.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
-import { addressBookVolume } from './address-book-config-map.ts'
+import { addressBookVolume, predecessorBooks } from './address-book-config-map.ts'
 import { type BuildContext, metadataOf } from './build-context.ts'
 import type { ClaimTemplate } from './disk-claims.ts'
 import { genesisParts } from './genesis-config-map.ts'
@@ -22,7 +22,7 @@ import { genesisVolume, READ_BY_GROUP } from './genesis-volume.ts'
 import { IMAGE_PROGRAMS } from './image-programs.ts'
 import type { Manifest } from './kubernetes-object.ts'
 import { METRICS_PODS, shardLabels, shardSelector } from './labels.ts'
-import { PORTS, shardSecretName } from './names.ts'
+import { hostPatternOf, PORTS, shardSecretName } from './names.ts'
 import { podMetadata, podScheduling, podResources } from './pod-fields.ts'
 import { containerSecurity, podSecurity } from './pod-security.ts'
 
@@ -34,6 +34,7 @@ const POD_PATHS = {
   genesis: '/etc/shardnet/genesis',
   keys: '/etc/shardnet/keys',
   peers: '/etc/shardnet/peers',
+  predecessor: '/etc/shardnet/predecessor',
 } as const
 
 const STOP_SECONDS = 30
@@ -158,6 +159,9 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): Wire
       { name: 'genesis', mountPath: POD_PATHS.genesis, readOnly: true },
       { name: 'keys', mountPath: POD_PATHS.keys, readOnly: true },
       { name: 'peers', mountPath: POD_PATHS.peers, readOnly: true },
+      ...(shard.network.predecessor === undefined
+        ? []
+        : [{ name: 'predecessor', mountPath: POD_PATHS.predecessor, readOnly: true }]),
       { name: 'tmp', mountPath: '/tmp' },
     ],
   }
@@ -167,18 +171,21 @@ function validatorContainer(shard: ShardPlan, { image, claims }: SetParts): Wire
  * What `main.ts pod` is told (node/src/host/pod/pod-config.ts); which of the set it is, it knows
  * from its name.
  */
-function podConfigOf(shard: ShardPlan): PodConfig {
+function podConfigOf({ shard, network, storage }: ShardPlan): PodConfig {
+  const { testnet, predecessor: from } = network
+  const predecessor = from && {
+    host: hostPatternOf({ testnet, generation: from.generation }),
+    shards: from.shards,
+    validatorsPerShard: from.validatorsPerShard,
+  }
   return {
     format: 1,
-    shard: shard.shard,
-    genesisParts: genesisParts(shard.network),
-    peerHost: shard.name.replace(/-[0-9]+$/, '-{shard}-{validator}.') + hostOfSet(shard),
-    diskBytesMax: diskBytesMaxOf(shard.storage.size, 'pods'),
+    shard,
+    genesisParts: genesisParts(network),
+    peerHost: hostPatternOf(network),
+    diskBytesMax: diskBytesMaxOf(storage.size, 'pods'),
+    ...(predecessor && { predecessor }),
   }
-}
-
-function hostOfSet({ name }: ShardPlan): string {
-  return name.replace(/-[0-9]+$/, '-{shard}')
 }
 
 function nodeOptions({ resources }: ShardPlan): string {
@@ -191,6 +198,7 @@ function nodeOptions({ resources }: ShardPlan): string {
 }
 
 function volumesOf(shard: ShardPlan): Wire<V1Volume[]> {
+  const books = predecessorBooks(shard.network)
   return [
     { name: 'run', emptyDir: { medium: 'Memory', sizeLimit: '64Mi' } },
     { name: 'tmp', emptyDir: { sizeLimit: '64Mi' } },
@@ -200,5 +208,8 @@ function volumesOf(shard: ShardPlan): Wire<V1Volume[]> {
       secret: { secretName: shardSecretName(shard), defaultMode: READ_BY_GROUP },
     },
     addressBookVolume(shard.network),
+    ...(books === null
+      ? []
+      : [{ ...addressBookVolume(books.network, books.nameOf), name: 'predecessor' }]),
   ]
 }

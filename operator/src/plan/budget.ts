@@ -1,4 +1,3 @@
-import type { Testnet } from '../api/testnet.ts'
 import { faultyMax } from './placement.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
@@ -19,10 +18,15 @@ export function budgetOf(part: ShardPlan, parts: readonly ShardPlan[]): number {
  * How many validators of a part other clusters reach. One honest gateway is enough for a shard that
  * lies in one cluster, so f + 1 of it are gateways; a shard that is spread needs all of its
  * validators to meet.
+ * @param sets of its network, and of a successor, whose validators fetch the ledger by them.
  */
-export function gatewaysOf(part: ShardPlan, parts: readonly ShardPlan[], testnet: Testnet): number {
-  const clusters = new Set(parts.map(({ cluster }) => cluster))
-  if (clusters.size <= 1) return 0
-  if (testnet.spec.placement.spread === 'Validators') return part.ordinals.count
-  return Math.min(part.ordinals.count, faultyMax(part.network.validatorsPerShard) + 1)
+export function gatewaysOf(part: ShardPlan, sets: readonly ShardPlan[]): number {
+  const { generation, validatorsPerShard } = part.network
+  const isAsked = sets.some(({ cluster, network }) => {
+    const isCaller = [network.generation, network.predecessor?.generation].includes(generation)
+    return isCaller && cluster !== part.cluster
+  })
+  if (!isAsked) return 0
+  const { count } = part.ordinals
+  return count < validatorsPerShard ? count : faultyMax(validatorsPerShard) + 1
 }

@@ -35,6 +35,8 @@ export function hasOutcome(attempt: number, proved: ProvedDrain | undefined): bo
   return proved.attempt > attempt || proved.round === 'open' || proved.round === 'decided'
 }
 
+type Stage = Pick<ProvedDrain, 'attempt' | 'round'>
+
 const ROUND_ORDER = ['stopped', 'flushed', 'drained', 'open', 'decided']
 
 /** The most advanced drain that a set of one shard has proved. */
@@ -47,7 +49,7 @@ export function provedDrainOf(
 }
 
 /** Positive if `one` is the later of two drains of a shard. */
-export function compareDrains(one: ProvedDrain, other: ProvedDrain): number {
+export function compareDrains(one: Stage, other: Stage): number {
   const rounds = ROUND_ORDER.indexOf(one.round) - ROUND_ORDER.indexOf(other.round)
   return one.attempt - other.attempt || rounds
 }

@@ -7,6 +7,7 @@ import {
   type SetProgress,
   withLending,
 } from './budget-lending.ts'
+import { gatewaysOf } from './budget.ts'
 import { diskProblem } from './disk-budget.ts'
 import type { ObservedTestnet } from './observed.ts'
 import { type Plan, planTestnet } from './plan-testnet.ts'
@@ -58,7 +59,10 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const creationBlocker = noCapacity.length > 0 ? NO_CAPACITY : diskBlocker(desired, plan)
   const started = new Set<string>()
   const isChanged = plan.ending === null && !desired.spec.paused
-  const wanted = isChanged ? withLending(plan, snapshot.observed, snapshot.progress) : plan.actions
+  const { observed, progress } = snapshot
+  const wanted = isChanged
+    ? withLending(withGateways(plan, observed), observed, progress)
+    : plan.actions
   const actions = wanted.filter((action) => {
     const turn = { creationBlocker, started, sets: plan.sets }
     const blocker = blockerOf(action, desired, snapshot, turn)
@@ -67,6 +71,21 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
     return blocker === null
   })
   return { plan, actions, blockers }
+}
+
+/** A set gets gateways for a successor in another cluster, and loses them when that is removed. */
+function withGateways(plan: Plan, { generations }: ObservedTestnet): Plan {
+  if (plan.resharding === null && generations.length <= 1) return plan
+  const keyOf = (set: ShardPlan): string => `${set.name}/${placeOf(set)}`
+  const sets = generations.flatMap(({ shards }) => shards)
+  const told = new Map(sets.map(({ plan: set, gateways }) => [keyOf(set), gateways]))
+  for (const action of plan.actions) {
+    if (action.kind === 'applyShard') told.delete(keyOf(action.shard))
+  }
+  const changed = plan.sets
+    .filter((set) => ![undefined, gatewaysOf(set, plan.sets)].includes(told.get(keyOf(set))))
+    .map((shard): Action => ({ kind: 'applyShard', shard }))
+  return { ...plan, actions: [...plan.actions, ...changed] }
 }
 
 /** Only a network that is yet to be made is refused: one from before epochs needs no such disks. */

@@ -1,14 +1,12 @@
 import type { Shard } from '../api/shard.ts'
-import type { Testnet } from '../api/testnet.ts'
 import { budgetOf, gatewaysOf } from './budget.ts'
 import { shardObject } from './shard-object.ts'
-import type { ShardPlan } from './shard-plan.ts'
+import { setsOfNetwork, type ShardPlan } from './shard-plan.ts'
 
 /** Network id and neighbours of a set: what a member cluster cannot know by itself. */
 export interface HubKnowledge {
-  readonly testnet: Testnet
   readonly networkId: string
-  /** All sets of the network. */
+  /** All sets of the plan: of its network, and of the other one in a resharding. */
   readonly parts: readonly ShardPlan[]
   /** Left out, its share of f. */
   readonly maxUnavailable?: number | undefined
@@ -22,8 +20,9 @@ export function hubShard(shard: ShardPlan, knowledge: HubKnowledge): Shard {
     spec: {
       ...object.spec,
       networkId: knowledge.networkId,
-      maxUnavailable: knowledge.maxUnavailable ?? budgetOf(shard, knowledge.parts),
-      gateways: gatewaysOf(shard, knowledge.parts, knowledge.testnet),
+      maxUnavailable:
+        knowledge.maxUnavailable ?? budgetOf(shard, setsOfNetwork(knowledge.parts, shard.network)),
+      gateways: gatewaysOf(shard, knowledge.parts),
     },
   }
 }

@@ -3,6 +3,14 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Testnet } from '../api/testnet.ts'
 import { type Backend, chooseEpochBytes, diskBytesMaxOf } from './disk-budget.ts'
 
+/** What a successor knows of the network before it, also after that is gone. */
+export interface Predecessor {
+  readonly generation: number
+  readonly networkId: string
+  readonly shards: number
+  readonly validatorsPerShard: number
+}
+
 /**
  * The inputs of the genesis of one generation of a testnet. Changing any of them makes a different
  * network.
@@ -17,7 +25,7 @@ export interface NetworkPlan {
   readonly validatorsPerShard: number
   readonly protocol: ProtocolParameters
   /** The network whose ledger it inherits; absent if it begins with the accounts of its genesis. */
-  readonly predecessor?: { readonly generation: number; readonly networkId: string } | undefined
+  readonly predecessor?: Predecessor | undefined
   readonly accounts: {
     /** Of a successor: the shards of the first generation, for which the accounts were made. */
     readonly shards?: number | undefined
@@ -49,13 +57,14 @@ export function successorPlanOf(
   backend: Backend,
 ): NetworkPlan {
   const { network, networkId } = from
+  const { shards, validatorsPerShard } = network
   const draft = networkWith(testnet, generation, DEFAULT_PROTOCOL.epochBytes)
   const diskBytesMax = diskBytesMaxOf(testnet.spec.storage.size, backend)
   const epochBytes = chooseEpochBytes(diskFactorsOf(draft, from.accounts), diskBytesMax)
   return {
     ...networkWith(testnet, generation, epochBytes),
-    predecessor: { generation: network.generation, networkId },
-    accounts: { ...network.accounts, shards: network.accounts.shards ?? network.shards },
+    predecessor: { generation: network.generation, networkId, shards, validatorsPerShard },
+    accounts: { ...network.accounts, shards: network.accounts.shards ?? shards },
   }
 }
 

@@ -26,6 +26,8 @@ export interface ObservedShard {
    * f.
    */
   readonly maxUnavailable?: number | undefined
+  /** How many of its validators other clusters can reach, as it was told last. */
+  readonly gateways?: number | undefined
   /** Some of its validators are on machines that are to be emptied. */
   readonly isDraining?: boolean
 }

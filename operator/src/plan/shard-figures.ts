@@ -4,6 +4,7 @@ import { type Figures, NO_FIGURES } from './shard-status.ts'
 export interface Reading {
   readonly height: number
   readonly results: number
+  readonly accounts?: number
   readonly orderSeconds: readonly { readonly bound: number; readonly count: number }[]
 }
 
@@ -29,7 +30,11 @@ export function figuresOf(before: ShardReading | null, now: ShardReading, last: 
   const results = Math.max(...readings.map((reading) => reading.results))
   const isFirst = before === null || before.of.size === 0
   const hasCommitted = isFirst ? results > 0 : (rate ?? 0) > 0
+  // The lower median, which one faulty validator of four cannot raise.
+  const counts = readings.flatMap((each) => each.accounts ?? []).sort((one, other) => one - other)
+  const accounts = counts[Math.floor((counts.length - 1) / 2)]
   return {
+    ...(accounts === undefined ? {} : { accounts }),
     height,
     lag: height - Math.min(...heights),
     committedPerSecond: rate,

@@ -2,6 +2,7 @@ import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
 import { mergeConditions, momentText, type ConditionUpdate } from './conditions.ts'
 import type { PodProblem } from './pod-problem.ts'
+import { phaseOf, type ReshardingReport } from './shard-phase.ts'
 
 /** What the StatefulSet of a Shard says of its pods. */
 export interface SetReport {
@@ -19,6 +20,7 @@ export interface SetReport {
 export interface Figures {
   readonly height: number | null
   readonly lag: number | null
+  readonly accounts?: number | undefined
   readonly committedPerSecond: number | null
   readonly p99Ms: number | null
   readonly lastCommitMs: number | null
@@ -41,6 +43,7 @@ export interface ShardSnapshot {
   readonly figures: Figures
   readonly gateways: NonNullable<ShardStatus['gateways']>
   readonly isDraining: boolean
+  readonly resharding?: ReshardingReport
   readonly before: ShardStatus
   /** By `defaultImageOf`. */
   readonly defaultImage: string
@@ -67,7 +70,8 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
   const ready = set?.ready ?? 0
   const commit =
     figures.lastCommitMs === null ? before.lastCommitTime : momentText(figures.lastCommitMs)
-  return {
+  const accounts = figures.accounts ?? before.accounts
+  const status = {
     validators,
     readyValidators: ready,
     updatedValidators: set?.isCurrent === true ? set.updated : 0,
@@ -83,7 +87,10 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     ...(figures.p99Ms === null ? {} : { p99: `${twoDigits(figures.p99Ms)}ms` }),
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
     ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
+    ...(accounts === undefined ? {} : { accounts }),
+    ...snapshot.resharding,
   }
+  return { phase: phaseOf(shard, status), ...status }
 }
 
 /**
@@ -157,30 +164,30 @@ function twoDigits(value: number): number {
 }
 
 /** What a Shard's conditions say. */
-export function shardConditions({
-  shard,
-  set,
-  podProblem,
-  before,
-}: ShardSnapshot): readonly ConditionUpdate[] {
+export function shardConditions(snapshot: ShardSnapshot): readonly ConditionUpdate[] {
+  const { shard, set, podProblem, before } = snapshot
   const wanted = shard.spec.ordinals.count
   const ready = set?.ready ?? 0
   const isReady = set !== null && set.isCurrent && ready >= wanted
   const isUpdated = set !== null && set.isCurrent && set.updated >= wanted
   // Before all of them were up once there is nothing to roll over.
   const isRollOut = !isUpdated && before.activated === true
-  const count = `${ready} of ${wanted} validators are ready`
+  const isStandby = shardStatus(snapshot).phase === 'Standby'
+  const starting = isStandby ? 'Standby' : 'StartingValidators'
+  const count = isStandby
+    ? `All ${wanted} validators stand by until the predecessor has drained`
+    : `${ready} of ${wanted} validators are ready`
   return [
     {
       type: 'Ready',
       status: isReady ? 'True' : 'False',
-      reason: isReady ? 'AllValidatorsReady' : (podProblem?.reason ?? 'StartingValidators'),
+      reason: isReady ? 'AllValidatorsReady' : (podProblem?.reason ?? starting),
       message: podProblem === null ? `${count}.` : `${count}. ${podProblem.message}`,
     },
     {
       type: 'Progressing',
       status: isReady && isUpdated ? 'False' : 'True',
-      reason: isUpdated && isReady ? 'UpToDate' : isRollOut ? 'RollingOut' : 'StartingValidators',
+      reason: isUpdated && isReady ? 'UpToDate' : isRollOut ? 'RollingOut' : starting,
       message: isUpdated
         ? `${count}.`
         : `${set?.updated ?? 0} of ${wanted} validators are up to date.`,
@@ -210,5 +217,16 @@ export function significantShardFields(status: ShardStatus): unknown {
   const claims = conditions
     .map(({ type, status: value, reason }) => `${type} ${value} ${reason}`)
     .sort()
-  return [activated, defaultImage, draining, gateways, claims, status.observedGeneration]
+  // The hub waits for these while clients do.
+  const { phase, standby, drain, drainSeen, inherited } = status
+  const resharding = [
+    standby && [standby.validators, status.readyValidators],
+    drain && [drain.attempt, drain.round],
+    // The first start of a set needs no write of its own for it.
+    activated === true || standby !== undefined ? phase : null,
+    drainSeen,
+    inherited,
+  ]
+  const { observedGeneration } = status
+  return [activated, defaultImage, draining, gateways, claims, observedGeneration, resharding]
 }

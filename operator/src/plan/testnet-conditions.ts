@@ -27,6 +27,8 @@ export interface StatusSnapshot {
   readonly clusters: readonly (ObservedCluster & { readonly pricePerHour: string | null })[]
   /** Identity of the network that serves; null while it is not made. */
   readonly networkId: string | null
+  /** When the predecessor of that network stopped, where its record says so. */
+  readonly stoppedAtMs?: number | undefined
   readonly image: string
   readonly before: TestnetStatus
   readonly nowMs: number
@@ -68,7 +70,7 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
   const progressing = progressingCondition(snapshot)
   const obstacle = obstacleOf(snapshot)
   const degraded = degradedCondition(snapshot, obstacle)
-  const isStuck = obstacle !== null && STALLED_REASONS.has(obstacle.reason)
+  const isStuck = obstacle?.isStalled ?? STALLED_REASONS.has(obstacle?.reason ?? '')
   return [
     ...ready,
     availableCondition(snapshot),
@@ -85,11 +87,13 @@ export function testnetConditions(snapshot: StatusSnapshot): readonly ConditionU
 /** The short text of the STATUS column of a Testnet. */
 export function testnetState(snapshot: StatusSnapshot): string {
   const { hub, shards, desired } = snapshot
-  const { ending, network, serving, endsInMs } = hub.plan
+  const { ending, network, serving, endsInMs, resharding } = hub.plan
   if (ending !== null) return isGone(snapshot) ? 'Ended' : 'Ending'
   const obstacle = obstacleOf(snapshot)
   if (obstacle !== null) return `Degraded: ${obstacle.reason}`
   if (desired.spec.paused) return 'Paused'
+  if (resharding !== null)
+    return `Resharding: ${resharding.phase} ${resharding.done}/${resharding.total}`
   const wanted = network.shards * network.validatorsPerShard
   const countOf = (count: 'readyValidators' | 'updatedValidators'): string =>
     `${shards.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${wanted}`
@@ -106,7 +110,12 @@ export function testnetState(snapshot: StatusSnapshot): string {
 
 /** Whether every shard of the network that serves can commit: what users of a testnet ask. */
 function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
-  const { shards, validatorsPerShard } = snapshot.hub.plan.serving
+  const { serving, resharding } = snapshot.hub.plan
+  if (resharding?.phase !== 'standby' && resharding?.from.generation === serving.generation) {
+    const message = `Neither generation takes transactions. ${resharding.message}`
+    return { type: 'Available', status: 'False', reason: 'Resharding', message }
+  }
+  const { shards, validatorsPerShard } = serving
   const quorum = quorumOf(validatorsPerShard)
   const isAway = new Map(snapshot.clusters.map(({ name, isReachable }) => [name, !isReachable]))
   const ready = Array.from({ length: shards }, () => 0)
@@ -184,11 +193,19 @@ function progressingCondition({ hub, shards }: StatusSnapshot): ConditionUpdate 
   return { type: 'Progressing', status: 'True', reason: 'RollingOut', message }
 }
 
+interface Obstacle extends Cause {
+  /** Left out, its reason says so. */
+  readonly isStalled?: boolean
+}
+
 /** What keeps the testnet from being as it is wanted; null where nothing does but time. */
-function obstacleOf({ hub, shards }: StatusSnapshot): Cause | null {
-  const blocker = hub.blockers.find(({ reason }) => reason !== 'RollingOut')
-  if (blocker !== undefined) return blocker
-  const broken = shards.flatMap((shard) => {
+function obstacleOf({ hub, shards, older = [] }: StatusSnapshot): Obstacle | null {
+  const { resharding, sets } = hub.plan
+  const blocker = hub.blockers.find(({ reason }) => reason !== 'RollingOut') ?? resharding?.problem
+  if (blocker !== undefined && blocker !== null) return blocker
+  const kept = new Set(sets.map(({ network }) => network.generation))
+  const others = older.filter(({ plan }) => kept.has(plan.network.generation))
+  const broken = [...shards, ...others].flatMap((shard) => {
     const { plan, status, ageMs } = shard
     const isUnclaimed = status.conditions === undefined && ageMs >= UNCLAIMED_MS
     const bad = isUnclaimed
@@ -199,7 +216,14 @@ function obstacleOf({ hub, shards }: StatusSnapshot): Cause | null {
   const [first] = broken
   if (first === undefined) return null
   const more = broken.length > 1 ? ` (and ${broken.length - 1} more shards)` : ''
-  const message = `Shard ${first.plan.shard}: ${first.bad.message}${more}`
+  const { shard, network } = first.plan
+  const of = resharding === null ? '' : ` of generation ${network.generation}`
+  const isSpared =
+    resharding?.phase === 'standby' && network.generation !== resharding.from.generation
+  const meanwhile = isSpared
+    ? ` Generation ${resharding.from.generation} keeps the ledger meanwhile.`
+    : ''
+  const message = `Shard ${shard}${of}: ${first.bad.message}${more}${meanwhile}`
   return { reason: first.bad.reason, message }
 }
 

@@ -22,7 +22,12 @@ export function testnetEvents(
   observed: ObservedTestnet,
   change: StatusChange,
 ): readonly PlannedEvent[] {
-  return [...imageEvents(change), ...endEvents(desired, observed)]
+  return [
+    ...imageEvents(change),
+    ...reshardingEvents(change),
+    ...reshardedEvents(change),
+    ...endEvents(desired, observed),
+  ]
 }
 
 function imageEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
@@ -32,6 +37,38 @@ function imageEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
   if (from === undefined || to === undefined || from === to || !isSameNetwork) return []
   const note = `The validators are replaced, a few at a time: the image changes from ${from} to ${to}.`
   return [{ type: 'Normal', reason: 'ImageChanged', action: 'RollOut', note }]
+}
+
+function reshardingEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
+  const [was, is] = [before.resharding, after.resharding]
+  const event = (reason: string, note: string): readonly PlannedEvent[] => [
+    { type: 'Normal', reason, action: 'Reshard', note },
+  ]
+  if (is === undefined) {
+    if (was === undefined || after.generation !== was.from.generation || after.ended) return []
+    const note = `Generation ${was.to.generation} is given up: generation ${was.from.generation} keeps the ledger.`
+    return event('ReshardingCancelled', note)
+  }
+  if (was?.phase === is.phase && was.to.generation === is.to.generation) return []
+  const [from, to] = [is.from, is.to].map(({ generation }) => `generation ${generation}`)
+  const notes = {
+    Standby: `Until ${to} (shards: ${is.to.shards}) stands by, ${from} (shards: ${is.from.shards}) serves.`,
+    Draining: `Transactions pause: ${from} drains for ${to}.`,
+    Cancelling: `The Testnet changed, so the drain for ${to} is cancelled.`,
+    Starting: `The drain is decided: ${to} inherits the ledger of ${from}.`,
+  }
+  return event(`Resharding${is.phase}`, notes[is.phase])
+}
+
+function reshardedEvents({ before, after }: StatusChange): readonly PlannedEvent[] {
+  const last = after.lastResharding
+  if (last === undefined || last.to.generation === before.lastResharding?.to.generation) return []
+  const { from, to, pause, accounts, cells, supply } = last
+  const paused = pause === undefined ? 'a pause of unknown length' : `a pause of ${pause}`
+  const note =
+    `Generation ${to.generation} (shards: ${to.shards}) took over from generation ${from.generation} (shards: ${from.shards}) after ${paused}. ` +
+    `Its validators report ${accounts} accounts, ${cells} cells and a supply of ${supply}.`
+  return [{ type: 'Normal', reason: 'Resharded', action: 'Reshard', note }]
 }
 
 const WARNING_MS = 600_000

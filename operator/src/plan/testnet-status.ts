@@ -2,6 +2,7 @@ import type { Condition } from '../api/condition.ts'
 import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import { STATUS_NAMES_MAX } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { reshardingFields } from './resharding-status.ts'
 import {
   isGone,
   type ReportedShard,
@@ -49,6 +50,7 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
     ...costPerHour(snapshot),
     ...(lastCommitTime === '' ? {} : { lastCommitTime }),
     ...(hub.plan.ending === null ? {} : { ended: hub.plan.ending }),
+    ...reshardingFields(snapshot, shards),
     ...clusterParts(snapshot),
     worstShards: worstOf(shards),
   }
@@ -157,7 +159,8 @@ export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
   } = status
   return {
     ...rest,
-    state: state.replaceAll(/\d+/g, ''),
+    // People watch a resharding, which is over before the next write would be due.
+    state: rest.resharding === undefined ? state.replaceAll(/\d+/g, '') : state,
     clusters: clusters.map((each) => ({ ...each, readyValidators: 0 })),
     conditions: conditions.map((each) => ({ ...each, message: '', lastTransitionTime: '' })),
   }

@@ -246,7 +246,7 @@ test('a genesis travels in parts that fit, and comes out whole', () => {
   const largest = { ...small, shards: 64, validatorsPerShard: 64 }
   assert.equal(genesisParts(largest), 2)
   const genesis = JSON.stringify(Array.from({ length: 2_000 }, (_, index) => index * 7_919))
-  const built = { network: largest, networkId: 'ab', genesis: gzipSync(genesis) }
+  const built = { network: largest, networkId: 'ab', ownerKey: 'cd', genesis: gzipSync(genesis) }
   const maps = genesisConfigMaps(built, { namespace: 'default', owner: null })
   const bytes = maps.map((map) => {
     const data = map['binaryData'] as Readonly<Record<string, string>>

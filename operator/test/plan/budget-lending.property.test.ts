@@ -55,7 +55,7 @@ class SpreadShard {
     this.#size = desired.spec.validatorsPerShard
     const { shards } = planTestnet(desired, NOTHING_OBSERVED)
     this.places = shards.map((plan) => {
-      const known = { testnet: desired, networkId: '', parts: shards }
+      const known = { networkId: '', parts: shards }
       const reported = hubShard(plan, known).spec.maxUnavailable ?? 0
       return {
         plan,

@@ -4,20 +4,29 @@ import { SeatNumber, ShardNumber } from '../../config/shapes.ts'
 
 const GENESIS_PARTS_MAX = 64
 
+const HostPattern = z
+  .string()
+  .max(253)
+  .refine((text) => text.includes('{shard}') && text.includes('{validator}'), {
+    error: 'a host name with {shard} and {validator} in it',
+  })
+
 /** The configuration that all pods of one shard share, in the variable `SHARDNET_POD`. */
 export const PodConfig = z
   .strictObject({
     format: z.literal(1).describe('Version of this document.'),
     shard: ShardNumber.describe('Shard that the pod’s validator serves.'),
     genesisParts: z.int().min(1).max(GENESIS_PARTS_MAX).describe('Files that the genesis lies in.'),
-    peerHost: z
-      .string()
-      .max(253)
-      .refine((text) => text.includes('{shard}') && text.includes('{validator}'), {
-        error: 'a host name with {shard} and {validator} in it',
-      })
-      .describe('Host of each validator of the same cluster.'),
+    peerHost: HostPattern.describe('Host of each validator of the same cluster.'),
     diskBytesMax: z.int().min(1).describe('Budget of log and snapshots.'),
+    predecessor: z
+      .strictObject({
+        host: HostPattern.describe('Host of each of its validators in the same cluster.'),
+        shards: z.int().min(1),
+        validatorsPerShard: z.int().min(1),
+      })
+      .optional()
+      .describe('Of a successor: the network whose ledger it inherits.'),
   })
   .readonly()
 /** A parsed `SHARDNET_POD`. */

@@ -7,7 +7,11 @@ import { ensureAccountTable } from '../../config/accounts.ts'
 import { readText, writeFileDurably } from '../../config/files.ts'
 import { parseUnprovenGenesis } from '../../config/genesis.ts'
 import type { Genesis } from '../../config/genesis-document.ts'
-import { formatAddressBook, type NodeConfigInput } from '../../config/node-config.ts'
+import {
+  formatAddressBook,
+  type NodeConfigInput,
+  type PeerAddress,
+} from '../../config/node-config.ts'
 import { ConfigError } from '../../config/problems.ts'
 import { Secret } from '../../config/secret.ts'
 import { saveValidatorKeys, validatorKeysOf } from '../../config/validator-keys.ts'
@@ -27,6 +31,8 @@ export interface PodPaths {
   readonly keys: string
   /** Mounted, and empty while the network lies in one cluster. */
   readonly peers: string
+  /** The same for a successor, with the HTTP addresses of its predecessor. */
+  readonly predecessor: string
 }
 
 export const POD_PATHS: PodPaths = {
@@ -35,6 +41,7 @@ export const POD_PATHS: PodPaths = {
   genesis: '/etc/shardnet/genesis',
   keys: '/etc/shardnet/keys',
   peers: '/etc/shardnet/peers',
+  predecessor: '/etc/shardnet/predecessor',
 }
 
 const P2P_PORT = 9_000
@@ -48,7 +55,7 @@ export interface PodSetup {
   readonly configFile: string
   /** Whether an empty disk may be activated: it may not once its validator was seen ready. */
   readonly mayBeActivated: boolean
-  /** Writes the address book again, when the mounted one changed. */
+  /** Writes the address books again, when a mounted one changed. */
   readonly refreshPeers: () => Promise<void>
 }
 
@@ -69,11 +76,12 @@ export async function setUpPod(
     genesis: join(places.run, 'genesis.json'),
     key: join(places.run, 'validator.key'),
     peers: join(places.run, BOOK_FILE),
+    predecessor: join(places.run, 'predecessor.json'),
   }
-  const { seed, shards, accounts } = genesis
-  const plan = { seed, shards, perShard: accounts.perShard }
-  const deriveKeys = (seeds: Uint8Array) => SignatureKernel.load().derivePublicKeys(seeds)
-  const table = await ensureAccountTable(join(places.data, 'accounts'), plan, deriveKeys)
+  const origin =
+    config.predecessor === undefined
+      ? { accountsFile: await accountsFileOf(genesis, places) }
+      : { predecessorFile: files.predecessor }
   // Testnets are there to be broken; who may is in the shard's Secret.
   const token = join(places.keys, 'admin-token')
   const interfaces = Object.values(networkInterfaces()).flatMap((all) => all ?? [])
@@ -84,7 +92,7 @@ export async function setUpPod(
     validator,
     dataDirectory: join(places.data, 'validator'),
     genesisFile: files.genesis,
-    accountsFile: table.file,
+    ...origin,
     keyFile: files.key,
     peersFile: files.peers,
     listen: { p2p: `${host}:${P2P_PORT}`, http: `${host}:${HTTP_PORT}` },
@@ -92,7 +100,7 @@ export async function setUpPod(
     diskBytesMax: config.diskBytesMax,
   }
   const keys = validatorKeysOf(await shardSecret(places), config.shard, validator)
-  const refreshPeers = () => writePeers(files.peers, { genesis, config, places })
+  const refreshPeers = () => writeBooks(files, { genesis, config, places })
   await writeFileDurably(files.genesis, new TextEncoder().encode(text))
   await saveValidatorKeys(files.key, keys)
   await refreshPeers()
@@ -103,6 +111,12 @@ export async function setUpPod(
     mayBeActivated: mayBeActivated(activations, validator),
     refreshPeers,
   }
+}
+
+async function accountsFileOf({ seed, accounts }: Genesis, places: PodPaths): Promise<string> {
+  const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
+  const deriveKeys = (seeds: Uint8Array) => SignatureKernel.load().derivePublicKeys(seeds)
+  return (await ensureAccountTable(join(places.data, 'accounts'), plan, deriveKeys)).file
 }
 
 /** Where a pod with these addresses listens. `[::]` takes IPv4 too, and needs IPv6 switched on. */
@@ -138,10 +152,18 @@ interface BookSources {
   readonly places: PodPaths
 }
 
-async function writePeers(file: string, { genesis, config, places }: BookSources): Promise<void> {
-  const byName = `${config.peerHost}:${P2P_PORT}`
-  const peers = addressesIn(genesis, byName, await mountedBook(places.peers))
-  await writeFileDurably(file, new TextEncoder().encode(formatAddressBook(peers)))
+async function writeBooks(
+  files: { readonly peers: string; readonly predecessor: string },
+  { genesis, config, places }: BookSources,
+): Promise<void> {
+  const write = (file: string, addresses: readonly PeerAddress[]) =>
+    writeFileDurably(file, new TextEncoder().encode(formatAddressBook(addresses)))
+  const peers = await mountedBook(places.peers)
+  await write(files.peers, addressesIn(genesis, `${config.peerHost}:${P2P_PORT}`, peers))
+  const { predecessor } = config
+  if (predecessor === undefined) return
+  const book = await mountedBook(places.predecessor)
+  await write(files.predecessor, addressesIn(predecessor, `${predecessor.host}:${HTTP_PORT}`, book))
 }
 
 async function readIfThere(file: string): Promise<string | null> {

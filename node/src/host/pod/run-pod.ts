@@ -31,13 +31,18 @@ export async function runPod(stopped: Promise<string>, die: (error: unknown) => 
     }
   }
   let timer: NodeJS.Timeout | undefined
-  watch(POD_PATHS.peers, { persistent: false }, () => {
+  const onChange = (): void => {
     clearTimeout(timer)
     timer = setTimeout(() => {
       refreshPeers().catch((error: unknown) => {
         logger.warn({ err: error }, 'the addresses of other clusters are not used')
       })
     }, SETTLE_MS)
-  })
+  }
+  watch(POD_PATHS.peers, { persistent: false }, onChange)
+  if (config.predecessor !== undefined)
+    watch(POD_PATHS.predecessor, { persistent: false }, onChange)
+  // A book may have arrived since it was read.
+  onChange()
   await run(configFile, stopped, die)
 }

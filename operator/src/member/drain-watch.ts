@@ -1,0 +1,163 @@
+import { fetchTrust, type RpcClient, verifyDrain } from '@shardnet/node/client'
+import { type Hash, must } from '@shardnet/protocol/primitives'
+import type { Trust } from '@shardnet/protocol/wire'
+import { isDeepStrictEqual } from 'node:util'
+import type { ProvedDrain } from '../api/resharding.ts'
+import type { Shard } from '../api/shard.ts'
+import type { ShardStatus } from '../api/testnet-status.ts'
+import { compareDrains, drainSubmission, drainTimeoutMs, hasOutcome } from '../plan/drain.ts'
+import type { ReshardingReport } from '../plan/shard-phase.ts'
+import { drainAfter, provedDrainFrom } from '../plan/validator-reports.ts'
+
+type Client = Pick<RpcClient, 'call'>
+
+const SUBMIT_AGAIN_MS = 2_000
+const PROOF_MS = 10_000
+const TRUSTS_MAX = 4
+
+/** The committees of the networks that drain. Their Shards share one download of each genesis. */
+export class Trusts {
+  readonly #known = new Map<string, Promise<Trust | null>>()
+
+  /** Null if the validator that was asked has sent something else. @throws RpcCallError */
+  async of(networkId: string, client: Client): Promise<Trust | null> {
+    const known = this.#known.get(networkId)
+    if (known !== undefined) return known
+    const [oldest] = this.#known.keys()
+    if (this.#known.size >= TRUSTS_MAX && oldest !== undefined) this.#known.delete(oldest)
+    const fetching = fetchTrust(networkId as Hash, { client }).then((found) =>
+      found.kind === 'trusted' ? found.trust : null,
+    )
+    this.#known.set(networkId, fetching)
+    if ((await fetching.catch(() => null)) === null) this.#known.delete(networkId)
+    return fetching
+  }
+}
+
+export interface DrainWatchOptions {
+  readonly trusts: Trusts
+  readonly isDry: boolean
+  readonly wake: () => void
+  /** Runs requests in the background. */
+  readonly run: (work: () => Promise<void>) => void
+}
+
+/**
+ * Carries out the `spec.drain` of a predecessor's Shard: submits the request or its cancel, and
+ * proves the shard's drain. It needs no hub, and a new leader continues from the Shard's status.
+ */
+export class DrainWatch {
+  readonly #options: DrainWatchOptions
+  #drain: ProvedDrain | undefined
+  #seen: ShardStatus['drainSeen']
+  #submitted = { bytes: '', atMs: 0 }
+  /** Validators that have yet to answer, by their place in the set. */
+  readonly #asked = new Set<number>()
+  #turn = 0
+  #askedMs = Number.NEGATIVE_INFINITY
+  /** After how long `advance` has something to do. */
+  dueInMs = Number.POSITIVE_INFINITY
+
+  constructor(options: DrainWatchOptions) {
+    this.#options = options
+  }
+
+  /** Starts the requests that are due, and returns what is known by now. */
+  advance(
+    { spec }: Shard,
+    before: ShardStatus,
+    clients: readonly Client[],
+    pauseMs: number,
+  ): Pick<ReshardingReport, 'drain' | 'drainSeen'> {
+    const { drain: order, shard, network } = spec
+    this.#drain = drainAfter(this.#drain, before.drain, null, network.shards)
+    this.dueInMs = Number.POSITIVE_INFINITY
+    // The hub numbers the next attempt by shard 0's last outcome. Any other round would go stale.
+    const isOutcome = shard === 0 && hasOutcome(this.#drain?.attempt ?? 0, this.#drain)
+    if (order === undefined && !isOutcome) this.#drain = undefined
+    const drain = this.#drain && { drain: this.#drain }
+    if (order === undefined) return { ...drain }
+    const { attempt } = order
+    const seen = [before.drainSeen, this.#seen].find((each) => each?.attempt === attempt)
+    const drainSeen = seen ?? { attempt, atMs: Date.now() }
+    this.#seen = drainSeen
+    if (hasOutcome(attempt, this.#drain)) return { ...drain, drainSeen }
+    const isOverdue = Date.now() - drainSeen.atMs >= drainTimeoutMs(network)
+    const submission = shard === 0 ? drainSubmission(order, this.#drain, isOverdue) : null
+    if (submission !== null && !this.#options.isDry) this.#submit(order[submission], clients)
+    if (performance.now() - this.#askedMs >= pauseMs) this.#askNext(spec, clients)
+    this.dueInMs = pauseMs
+    return { ...drain, drainSeen }
+  }
+
+  /** To all, since any of them may be faulty. Whether it took effect, only a proof says. */
+  #submit(transaction: string, clients: readonly Client[]): void {
+    const { bytes, atMs } = this.#submitted
+    if (bytes === transaction && performance.now() - atMs < SUBMIT_AGAIN_MS) return
+    this.#submitted = { bytes: transaction, atMs: performance.now() }
+    for (const client of clients) {
+      this.#options.run(async () => {
+        await client.call('shardnet_sendTransaction', { transaction })
+      })
+    }
+  }
+
+  /** Each in turn, without waiting for the last: none can hold back what the others prove. */
+  #askNext(spec: Shard['spec'], clients: readonly Client[]): void {
+    const turns = clients.map((_, step) => (this.#turn + step) % clients.length)
+    const index = turns.find((each) => !this.#asked.has(each))
+    if (index === undefined) return
+    this.#turn = index + 1
+    this.#askedMs = performance.now()
+    this.#asked.add(index)
+    const client = must(clients[index], 'a validator of the set')
+    this.#options.run(() => this.#ask(spec, client).finally(() => this.#asked.delete(index)))
+  }
+
+  async #ask(spec: Shard['spec'], client: Client): Promise<void> {
+    const { drain: said } = await client.call('shardnet_status', {})
+    const isNews = said !== null && (!this.#drain || compareDrains(said, this.#drain) > 0)
+    const proved = isNews ? await this.#prove(spec, client) : undefined
+    const before = this.#drain
+    this.#drain = drainAfter(before, proved, said, spec.network.shards)
+    if (!isDeepStrictEqual(before, this.#drain)) this.#options.wake()
+  }
+
+  async #prove(spec: Shard['spec'], client: Client): Promise<ProvedDrain | undefined> {
+    const trust = await this.#options.trusts.of(spec.networkId ?? '', client)
+    if (trust === null) return undefined
+    // An old proof is as good as a new one, so the clocks need not agree.
+    const source = { client, timeoutMs: PROOF_MS, ageMsMax: Number.POSITIVE_INFINITY }
+    const verdict = await verifyDrain(spec.shard, trust, source)
+    if (verdict.kind !== 'proved' || verdict.drain === null) return undefined
+    const proved = provedDrainFrom(verdict.drain)
+    if (proved.round !== 'decided') return proved
+    const stoppedAtMs = await stoppedAtMsOf(client, proved.attempt, verdict.header.height)
+    return stoppedAtMs === null ? proved : { ...proved, stoppedAtMs }
+  }
+}
+
+/**
+ * The time of the block that stopped the shard, by one validator's word; null if it does not say.
+ * The chain is searched, because the member may have been away when that happened.
+ * @param height of a header that shows the attempt.
+ */
+async function stoppedAtMsOf(
+  client: Client,
+  attempt: number,
+  height: number,
+): Promise<number | null> {
+  const signal = AbortSignal.timeout(SUBMIT_AGAIN_MS)
+  const blockAt = (at: number) =>
+    client.call('shardnet_getBlock', { height: at }, { signal }).catch(() => null)
+  let [open, stopped] = [0, height]
+  while (stopped - open > 1) {
+    const middle = Math.floor((open + stopped) / 2)
+    const shown = (await blockAt(middle))?.executed.drain?.attempt ?? 0
+    ;[open, stopped] = shown >= attempt ? [open, middle] : [middle, stopped]
+  }
+  const [last, first] = await Promise.all([blockAt(Math.max(1, open)), blockAt(stopped)])
+  // Without the block before it, the one that was found may be only the oldest that is left.
+  if (last === null || first === null) return null
+  return (await blockAt(first.executed.height))?.timeMs ?? null
+}

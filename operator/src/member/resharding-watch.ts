@@ -1,0 +1,146 @@
+import { RpcCallError, RpcClient } from '@shardnet/node/client'
+import { isDeepStrictEqual } from 'node:util'
+import type { Shard } from '../api/shard.ts'
+import type { ShardStatus } from '../api/testnet-status.ts'
+import { PORTS } from '../objects/names.ts'
+import { shardPlanOf } from '../plan/shard-object.ts'
+import type { ReshardingReport } from '../plan/shard-phase.ts'
+import { validatorsOf } from '../plan/shard-plan.ts'
+import { inheritedOf, standbyOf } from '../plan/validator-reports.ts'
+import { DrainWatch, type Trusts } from './drain-watch.ts'
+
+export interface ReshardingWatchOptions {
+  readonly namespace: string
+  readonly trusts: Trusts
+  /** A dry run submits nothing. */
+  readonly isDry: boolean
+  /** Called when the report has changed. */
+  readonly wake: () => void
+  /** In place of the client of a validator's host. */
+  readonly clientOf?: ((host: string) => Pick<RpcClient, 'call'>) | undefined
+}
+
+const ANSWER_MS = 2_000
+/** All Shards of a network together make at most 200 requests a second. */
+const PAUSE_MS_PER_VALIDATOR = 5
+const PAUSE_MS_MIN = 250
+/** While nothing changes, the pause grows to so many times that. */
+const STANDBY_BACK_OFF_MAX = 8
+/** Validators that joined later, or fake ones, never say what they inherited. */
+const INHERITED_BACK_OFF_MAX = 2_048
+/** Block 1 of a successor only closes its first epoch. */
+const FIRST_OPEN_HEIGHT = 2
+
+/**
+ * Follows one Shard through a resharding: as a predecessor by its drain, as a successor by its
+ * standby and inheritance. Validators are asked in the background, so that one that does not answer
+ * delays no reconciliation.
+ */
+export class ReshardingWatch {
+  readonly #options: ReshardingWatchOptions
+  readonly #drain: DrainWatch
+  #successor: Pick<ReshardingReport, 'standby' | 'inherited'> = {}
+  #isAsking = false
+  #askedMs = Number.NEGATIVE_INFINITY
+  #backOff = 1
+  #ready = 0
+  #failure: { readonly error: unknown } | null = null
+  /** After how long `advance` has something to do. */
+  dueInMs = Number.POSITIVE_INFINITY
+
+  constructor(options: ReshardingWatchOptions) {
+    this.#options = options
+    this.#drain = new DrainWatch({ ...options, run: (work) => this.#run(work) })
+  }
+
+  /**
+   * Starts the requests that are due, and returns what is known by now.
+   * @throws what an earlier request threw, other than a validator's failure to answer.
+   */
+  advance(shard: Shard, before: ShardStatus, ready: number): ReshardingReport {
+    const failure = this.#failure
+    this.#failure = null
+    if (failure !== null) throw failure.error
+    const { network, drain } = shard.spec
+    const { activated = false } = before
+    const inherited = before.inherited ?? this.#successor.inherited
+    const isOpen = network.predecessor !== undefined && !(activated && inherited !== undefined)
+    const pauseMs = Math.max(
+      PAUSE_MS_MIN,
+      PAUSE_MS_PER_VALIDATOR * network.shards * network.validatorsPerShard,
+    )
+    const validators = isOpen || drain !== undefined ? this.#validatorsOf(shard) : []
+    const clients = validators.map(([, client]) => client)
+    const drained = this.#drain.advance(shard, before, clients, pauseMs)
+    if (ready !== this.#ready) this.#backOff = 1
+    this.#ready = ready
+    const standbyInMs = isOpen ? this.#askWhenDue(validators, pauseMs, activated) : Infinity
+    this.dueInMs = Math.min(standbyInMs, this.#drain.dueInMs)
+    const standby = activated ? undefined : (this.#successor.standby ?? before.standby)
+    return { ...drained, ...(standby && { standby }), ...(inherited && { inherited }) }
+  }
+
+  #validatorsOf(shard: Shard): readonly Validator[] {
+    const { namespace, clientOf = httpClientOf } = this.#options
+    return validatorsOf(shardPlanOf(shard)).map(({ name }) => [
+      name,
+      clientOf(`${name}.${shard.metadata.name}.${namespace}.svc`),
+    ])
+  }
+
+  #askWhenDue(validators: readonly Validator[], pauseMs: number, isActivated: boolean): number {
+    const dueInMs = this.#askedMs + this.#backOff * pauseMs - performance.now()
+    if (dueInMs > 0) return dueInMs
+    if (!this.#isAsking) {
+      this.#isAsking = true
+      this.#askedMs = performance.now()
+      const most = isActivated ? INHERITED_BACK_OFF_MAX : STANDBY_BACK_OFF_MAX
+      this.#run(() => this.#ask(validators, most).finally(() => (this.#isAsking = false)))
+    }
+    return this.#backOff * pauseMs
+  }
+
+  async #ask(validators: readonly Validator[], backOffMax: number): Promise<void> {
+    const reports = await Promise.all(
+      validators.map(async ([name, client]) => {
+        const status = await answerOf(client.call('shardnet_status', {}))
+        return [name, status, client] as const
+      }),
+    )
+    const standby = standbyOf(reports.map(([name, status]) => [name, status]))
+    const taken = inheritedOf(reports.map(([, status]) => status))
+    const [, , witness] =
+      reports.find(([, status]) => (status?.committedHeight ?? 0) >= FIRST_OPEN_HEIGHT) ?? []
+    const before = this.#successor
+    this.#successor = { ...before, standby }
+    if (taken !== null && witness !== undefined && before.inherited === undefined) {
+      const block = await answerOf(witness.call('shardnet_getBlock', { height: FIRST_OPEN_HEIGHT }))
+      const inherited = block === null ? taken : { ...taken, resumedAtMs: block.timeMs }
+      this.#successor = { standby, inherited }
+    }
+    const isSame = isDeepStrictEqual(before, this.#successor)
+    this.#backOff = isSame ? Math.min(backOffMax, 2 * this.#backOff) : 1
+    if (!isSame) this.#options.wake()
+  }
+
+  #run(work: () => Promise<void>): void {
+    work().catch((error: unknown) => {
+      if (!(error instanceof RpcCallError)) this.#failure = { error }
+    })
+  }
+}
+
+type Validator = readonly [name: string, client: Pick<RpcClient, 'call'>]
+
+function httpClientOf(host: string): RpcClient {
+  return new RpcClient(`${host}:${PORTS.http}`, { timeoutMs: ANSWER_MS })
+}
+
+async function answerOf<Reply>(call: Promise<Reply>): Promise<Reply | null> {
+  try {
+    return await call
+  } catch (error) {
+    if (error instanceof RpcCallError) return null
+    throw error
+  }
+}
