@@ -34,6 +34,9 @@ spec:
         - name: Ready
           type: string
           jsonPath: .status.ready
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
         - name: Height
           type: integer
           jsonPath: .status.height
@@ -265,6 +268,8 @@ spec:
                       required:
                         - generation
                         - networkId
+                        - shards
+                        - validatorsPerShard
                       properties:
                         generation:
                           type: integer
@@ -276,6 +281,18 @@ spec:
                           type: string
                           description: Network id of the predecessor.
                           maxLength: 64
+                        shards:
+                          type: integer
+                          description: Shards of the predecessor.
+                          minimum: 1
+                          maximum: 1024
+                          format: int32
+                        validatorsPerShard:
+                          type: integer
+                          description: Size of each of its committees.
+                          minimum: 4
+                          maximum: 512
+                          format: int32
                     accounts:
                       type: object
                       description: State at height 0.
@@ -315,6 +332,63 @@ spec:
                   minimum: 0
                   maximum: 512
                   format: int32
+                drain:
+                  type: object
+                  description: The attempt to hand the ledger to a successor.
+                  required:
+                    - attempt
+                    - successor
+                    - isCancelled
+                    - request
+                    - cancel
+                  properties:
+                    attempt:
+                      type: integer
+                      description: Number of the attempt.
+                      minimum: 1
+                      maximum: 2147483647
+                      format: int32
+                    successor:
+                      type: object
+                      description: The network that is to inherit the ledger.
+                      required:
+                        - generation
+                        - networkId
+                        - shards
+                      properties:
+                        generation:
+                          type: integer
+                          description: Generation of the successor.
+                          minimum: 1
+                          maximum: 2147483647
+                          format: int32
+                        networkId:
+                          type: string
+                          description: Network id of the successor.
+                          maxLength: 64
+                        shards:
+                          type: integer
+                          description: Shards of the successor.
+                          minimum: 1
+                          maximum: 1024
+                          format: int32
+                    isCancelled:
+                      type: boolean
+                      description: Whether to submit the cancel in place of the request.
+                    request:
+                      type: string
+                      description: The signed request that stops the network.
+                      maxLength: 512
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9a-f]{2})+$")
+                          message: a transaction in hexadecimal digits
+                    cancel:
+                      type: string
+                      description: The signed cancel, which the member also submits after a timeout.
+                      maxLength: 512
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9a-f]{2})+$")
+                          message: a transaction in hexadecimal digits
                 image:
                   type: string
                   description: Container image of the validators; by default the operator’s. Ignored for a local testnet.
@@ -1278,6 +1352,17 @@ spec:
                   description: The metadata.generation that this status describes.
                   minimum: 0
                   format: int64
+                phase:
+                  type: string
+                  description: Summary for kubectl get.
+                  enum:
+                    - Starting
+                    - Standby
+                    - Inheriting
+                    - Serving
+                    - Unavailable
+                    - Draining
+                    - Drained
                 validators:
                   type: integer
                   description: Desired validators in this cluster.
@@ -1316,6 +1401,125 @@ spec:
                   description: Height of the newest committed block.
                   minimum: 0
                   format: int64
+                accounts:
+                  type: integer
+                  description: Accounts in the shard’s state.
+                  minimum: 0
+                  format: int64
+                standby:
+                  type: object
+                  description: Of a successor whose validators have not all been ready yet.
+                  required:
+                    - validators
+                  properties:
+                    validators:
+                      type: integer
+                      description: Validators that stand by for the predecessor’s decision.
+                      minimum: 0
+                      format: int64
+                    waitsFor:
+                      type: string
+                      description: What one of the others waits for.
+                      maxLength: 256
+                    isInheriting:
+                      type: boolean
+                      description: Whether they have seen the decision.
+                drain:
+                  type: object
+                  description: The shard’s drain, proved by a commit certificate.
+                  required:
+                    - attempt
+                    - round
+                    - successor
+                  properties:
+                    attempt:
+                      type: integer
+                      description: Number of the attempt.
+                      minimum: 1
+                      maximum: 2147483647
+                      format: int32
+                    round:
+                      type: string
+                      description: Round of the drain.
+                      enum:
+                        - open
+                        - stopped
+                        - flushed
+                        - drained
+                        - decided
+                    successor:
+                      type: string
+                      description: Network id of the successor; zeros if the attempt was cancelled before it began.
+                      maxLength: 64
+                    overfullShard:
+                      type: integer
+                      description: Shard of the successor whose lack of room ended the attempt.
+                      minimum: 0
+                      maximum: 1023
+                      format: int32
+                    waitsFor:
+                      type: array
+                      description: The first shards that it waits for, or last waited for, by one validator’s word.
+                      maxItems: 8
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 1023
+                        format: int32
+                    stoppedAtMs:
+                      type: integer
+                      description: "Once decided: time of the block that stopped it, in milliseconds since 1970."
+                      minimum: 0
+                      format: int64
+                drainSeen:
+                  type: object
+                  description: When the member first saw spec.drain; its timeout counts from then.
+                  required:
+                    - attempt
+                    - atMs
+                  properties:
+                    attempt:
+                      type: integer
+                      description: Number of the attempt.
+                      minimum: 1
+                      maximum: 2147483647
+                      format: int32
+                    atMs:
+                      type: integer
+                      description: Milliseconds since 1970.
+                      minimum: 0
+                      format: int64
+                inherited:
+                  type: object
+                  description: What the shard took from the predecessor, as its validators report it.
+                  required:
+                    - accounts
+                    - cells
+                    - balance
+                  properties:
+                    accounts:
+                      type: integer
+                      description: Number of accounts.
+                      minimum: 0
+                      format: int64
+                    cells:
+                      type: integer
+                      description: Number of cells.
+                      minimum: 0
+                      format: int64
+                    balance:
+                      type: string
+                      description: Sum of their balances.
+                      maxLength: 20
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[0-9]+$")
+                          message: decimal digits
+                    resumedAtMs:
+                      type: integer
+                      description: Time of the first block that could hold transactions, in ms since 1970.
+                      minimum: 0
+                      format: int64
                 lag:
                   type: integer
                   description: Blocks by which the slowest scraped validator is behind the fastest.

@@ -1399,12 +1399,12 @@ spec:
                   format: int64
                 state:
                   type: string
-                  description: "Summary for kubectl get: Starting, Available, Updating, Replacing, Unavailable, Degraded, Paused, Ends in
-                    …, Ending or Ended."
+                  description: "Summary for kubectl get: Starting, Available, Updating, Resharding, Replacing, Unavailable, Degraded,
+                    Paused, Ends in …, Ending or Ended."
                   maxLength: 160
                 generation:
                   type: integer
-                  description: Generation of the serving network; each recreation increments it.
+                  description: Generation of the serving network; each resharding or recreation increments it.
                   minimum: 0
                   maximum: 2147483647
                   format: int32
@@ -1481,6 +1481,126 @@ spec:
                   description: When the operator last observed an executed transaction.
                   format: date-time
                   maxLength: 40
+                resharding:
+                  type: object
+                  description: The resharding that is wanted or under way.
+                  required:
+                    - phase
+                    - from
+                    - to
+                  properties:
+                    phase:
+                      type: string
+                      description: In Standby the predecessor serves. From Starting on there is no way back.
+                      enum:
+                        - Standby
+                        - Draining
+                        - Cancelling
+                        - Starting
+                    from:
+                      type: object
+                      description: The predecessor.
+                      required:
+                        - generation
+                        - shards
+                      properties:
+                        generation:
+                          type: integer
+                          description: Its generation.
+                          minimum: 1
+                          maximum: 2147483647
+                          format: int32
+                        shards:
+                          type: integer
+                          description: Its number of shards.
+                          minimum: 1
+                          maximum: 1024
+                          format: int32
+                    to:
+                      type: object
+                      description: The successor.
+                      required:
+                        - generation
+                        - shards
+                      properties:
+                        generation:
+                          type: integer
+                          description: Its generation.
+                          minimum: 1
+                          maximum: 2147483647
+                          format: int32
+                        shards:
+                          type: integer
+                          description: Its number of shards.
+                          minimum: 1
+                          maximum: 1024
+                          format: int32
+                lastResharding:
+                  type: object
+                  description: The resharding that began the serving network, as its validators report it.
+                  required:
+                    - from
+                    - to
+                    - accounts
+                    - cells
+                    - supply
+                  properties:
+                    from:
+                      type: object
+                      description: The predecessor.
+                      required:
+                        - generation
+                        - shards
+                      properties:
+                        generation:
+                          type: integer
+                          description: Its generation.
+                          minimum: 1
+                          maximum: 2147483647
+                          format: int32
+                        shards:
+                          type: integer
+                          description: Its number of shards.
+                          minimum: 1
+                          maximum: 1024
+                          format: int32
+                    to:
+                      type: object
+                      description: The successor.
+                      required:
+                        - generation
+                        - shards
+                      properties:
+                        generation:
+                          type: integer
+                          description: Its generation.
+                          minimum: 1
+                          maximum: 2147483647
+                          format: int32
+                        shards:
+                          type: integer
+                          description: Its number of shards.
+                          minimum: 1
+                          maximum: 1024
+                          format: int32
+                    pause:
+                      type: string
+                      description: From the block that stopped shard 0 until every new shard took transactions.
+                      maxLength: 24
+                    accounts:
+                      type: integer
+                      description: Inherited accounts.
+                      minimum: 0
+                      format: int64
+                    cells:
+                      type: integer
+                      description: Inherited cells.
+                      minimum: 0
+                      format: int64
+                    supply:
+                      type: string
+                      description: Sum of the inherited balances, in decimal digits.
+                      maxLength: 32
                 ended:
                   type: string
                   description: Why the testnet was taken down.

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdir, mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -29,7 +29,7 @@ const POD = {
 } as const
 
 /** What kubelet would have mounted for a pod of shard 1. */
-async function mounted(context: TestContext, activations: string | null) {
+async function mounted(context: TestContext, activations: string | null, predecessor?: string) {
   const root = await mkdtemp(join(tmpdir(), 'shardnet-pod-'))
   context.after(() => rm(root, { recursive: true, force: true }))
   const place = (name: string) => join(root, name)
@@ -49,6 +49,7 @@ async function mounted(context: TestContext, activations: string | null) {
   const { genesis } = createGenesis({
     seed: 'pods',
     ...SHAPE,
+    ...(predecessor === undefined ? {} : { predecessor }),
     accounts: { perShard: 8, balance: '1000', tableHash: accountTableHashOf(table) },
     rootSecret,
   })
@@ -138,4 +139,20 @@ test('what is wrong with a pod is told in one sentence', () => {
 test('the address book of one cluster names every seat once', () => {
   const peers = addressesIn(SHAPE, 's{shard}v{validator}:1', null)
   assert.equal(new Set(peers.map(({ address }) => address)).size, 8)
+})
+
+test('a successor’s pod derives no accounts, and finds its predecessor by name and by gateways', async (context) => {
+  const places = await mounted(context, 'open', 'ab'.repeat(32))
+  const predecessor = { host: 'old-{shard}-{validator}', shards: 3, validatorsPerShard: 4 }
+  const pod = await setUpPod({ ...POD, predecessor }, 0, places)
+  const { config } = await loadNodeSetup(pod.configFile)
+  assert.deepEqual(await readdir(places.data), [])
+  const addresses = async () =>
+    (await loadAddressBook(config.predecessorFile ?? '')).map(({ address }) => address)
+  assert.equal((await addresses()).at(-1), 'old-2-3:8080')
+  const gateways = [{ shard: 2, validator: 0, address: '192.0.2.7:31001' }]
+  const book = JSON.stringify({ format: 1, local: [], gateways })
+  await writeFile(join(places.predecessor, 'peers.json'), book)
+  await pod.refreshPeers()
+  assert.deepEqual(await addresses(), ['192.0.2.7:31001'])
 })

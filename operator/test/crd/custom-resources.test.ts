@@ -74,7 +74,7 @@ test('the columns are those that people know, and scale works on shards', () => 
       .map(({ name }) => name)
       .join(' ')
   assert.equal(shown('Testnet'), 'Shards Validators Ready Status TPS P99 Height Cost/h Age')
-  assert.equal(shown('Shard'), 'Testnet Shard Cluster Ready Height TPS Lag Age')
+  assert.equal(shown('Shard'), 'Testnet Shard Cluster Ready Phase Height TPS Lag Age')
   assert.equal(shown('LoadTest'), 'Testnet Rate Committed P50 P99 Status Verdict Age')
   const shortNames = kinds.flatMap((kind) => namesOfKind[kind].shortNames)
   assert.deepEqual(shortNames, ['tn', 'lt', 'tnc'])

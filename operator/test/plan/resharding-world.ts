@@ -144,7 +144,9 @@ export class ReshardingWorld {
     { edits }: Cursors,
   ): ObservedTestnet {
     const all = [...sets.values()]
-    const networks = [...all.map(({ plan }) => plan), ...records.values()].map((each) => each.network)
+    const networks = [...all.map(({ plan }) => plan), ...records.values()].map(
+      (each) => each.network,
+    )
     const generations = [...new Map(networks.map((each) => [each.generation, each])).values()]
       .sort((one, other) => one.generation - other.generation)
       .map((network) => ({
@@ -211,7 +213,11 @@ export class ReshardingWorld {
     return true
   }
 
-  #storeSet(plan: plans.ShardPlan, seen: StoredSet | undefined, fields: Partial<StoredSet>): boolean {
+  #storeSet(
+    plan: plans.ShardPlan,
+    seen: StoredSet | undefined,
+    fields: Partial<StoredSet>,
+  ): boolean {
     const sets = last(this.#sets)
     if (sets.get(plan.name)?.version !== seen?.version) return false
     const version = ++this.#version

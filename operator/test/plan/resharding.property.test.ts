@@ -60,12 +60,24 @@ test('under two operators, stale reads and late writes the holder of the ledger 
     }
   }
   assert.ok(handovers > SEEDS / 2, `the ledger moved in ${handovers} runs`)
-  const states = ['standby', 'draining', 'cancelling', 'starting', 'DrainTimedOut', 'TooManyAccounts']
+  const states = [
+    'standby',
+    'draining',
+    'cancelling',
+    'starting',
+    'DrainTimedOut',
+    'TooManyAccounts',
+  ]
   assert.deepEqual(seen, new Set(['none', ...states]))
 })
 
 /** Each replaces a part of plan/resharding.ts, and has to break the assertion that is named. */
-const BUGS: readonly (readonly [name: string, part: string, replacement: string, caught: RegExp])[] = [
+const BUGS: readonly (readonly [
+  name: string,
+  part: string,
+  replacement: string,
+  caught: RegExp,
+])[] = [
   [
     'the successor is removed as soon as the edit is taken back',
     'isUnsettled(attempt))',
@@ -92,7 +104,7 @@ const BUGS: readonly (readonly [name: string, part: string, replacement: string,
   ],
   [
     'the request is signed before its attempt is recorded',
-    "network: successor.network, record }]",
+    'network: successor.network, record }]',
     `network: successor.network, record }, ...drainRequests(holder, { attempt, isCancelled: false,
       successor: { ...successor.network, networkId: successor.networkId } })]`,
     /is removed/,

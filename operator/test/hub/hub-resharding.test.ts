@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import { Shard } from '../../src/api/index.ts'
+import { TestnetStatus } from '../../src/api/testnet-status.ts'
+import type { FakeApiServer } from '../client/fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
+import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
+
+const OLD = `${OWN}/shards/demo-g1-shard-0`
+const NEW = `${OWN}/shards/demo-g2-shard-0`
+const RECORD = `${MAPS}/demo-g2-genesis-0`
+const ROOT = '/api/v1/namespaces/default/secrets/demo-root'
+const ATTEMPT = 'shardnet.dev/attempt'
+const SERVING = { activated: true, readyValidators: 4, updatedValidators: 4, observedGeneration: 1 }
+const STANDING_BY = { standby: { validators: 4 } }
+
+const placedIn = (name: string) => ({ placement: { clusters: [{ name }] } })
+const specOf = (server: FakeApiServer, path: string) =>
+  Shard.shape.spec.parse(server.get(path)?.['spec'])
+const statusIn = (hub: FakeApiServer) => TestnetStatus.parse(hub.get(TESTNET)?.['status'] ?? {})
+
+function edit(hub: FakeApiServer, changes: object): void {
+  const testnet = hub.get(TESTNET) ?? assert.fail('no testnet')
+  const metadata = { ...testnet.metadata, generation: (testnet.metadata.generation ?? 0) + 1 }
+  hub.put(TESTNET, { ...testnet, metadata, spec: { ...(testnet['spec'] as object), ...changes } })
+}
+
+function shows(hub: FakeApiServer, state: string): Promise<void> {
+  return waitUntil(() => statusIn(hub).state === state, state)
+}
+
+/** A testnet of one shard in east; the tests report in place of the members. */
+async function serving(context: TestContext) {
+  const spec = { shards: 1, ...placedIn('east') }
+  const servers = await startHub(context, { spec, only: 'east', onlyShards: [0] })
+  setStatus(servers.east, OLD, SERVING)
+  return servers
+}
+
+async function movingWest(context: TestContext) {
+  const servers = await serving(context)
+  edit(servers.hub, placedIn('west'))
+  await waitUntil(() => specOf(servers.east, OLD).gateways === 2, 'gateways for the successor')
+  await shows(servers.hub, 'Resharding: standby 0/4')
+  return servers
+}
+
+test('a ledger moves to another cluster, and its old Shard goes only when the new one has a quorum', async (context) => {
+  const { hub, east, west } = await movingWest(context)
+  const old = { ...SERVING, gateways: [{ validator: 0, address: 'a:1', http: '192.0.2.7:31001' }] }
+  setStatus(east, OLD, old)
+  const book = () => JSON.stringify(west.get(`${MAPS}/demo-g2-predecessor`)?.['data'] ?? {})
+  await waitUntil(() => book().includes('192.0.2.7:31001'), 'the predecessor’s address in west')
+  setStatus(west, NEW, STANDING_BY)
+  await shows(hub, 'Resharding: draining 0/1')
+  const available = () => statusIn(hub).conditions?.find(({ type }) => type === 'Available')?.status
+  assert.equal(available(), 'False')
+  const { networkId: successor } = specOf(west, NEW)
+  assert.equal(specOf(east, OLD).drain?.successor.networkId, successor)
+  const drain = { attempt: 1, round: 'decided', successor, stoppedAtMs: 1_000 }
+  setStatus(east, OLD, { ...old, drain })
+  setStatus(west, NEW, { readyValidators: 2 })
+  await shows(hub, 'Resharding: starting 2/4')
+  assert.deepEqual([available(), statusIn(hub).generation], ['False', 1])
+  assert.ok(east.get(OLD) !== undefined)
+  const inherited = { accounts: 11, cells: 2, balance: '10000000', resumedAtMs: 7_250 }
+  setStatus(west, NEW, { readyValidators: 3, inherited })
+  await waitUntil(() => hub.get(`${MAPS}/demo-g1-genesis-0`) === undefined, 'the end of the old')
+  assert.equal(east.get(OLD), undefined)
+  assert.equal(available(), 'True')
+  assert.partialDeepStrictEqual(statusIn(hub), {
+    generation: 2,
+    lastResharding: { pause: '6.3s', accounts: 11, cells: 2, supply: '10000000' },
+  })
+})
+
+test('a hub that has missed another’s attempt cannot remove the successor, and cancels instead', async (context) => {
+  const { hub, east, west } = await movingWest(context)
+  const record = hub.get(RECORD) ?? assert.fail('no record')
+  const attempt = { attempt: 1, state: 'running', atAgeMs: 0, revision: 2, timeouts: 0 }
+  const annotations = { ...record.metadata.annotations, [ATTEMPT]: JSON.stringify(attempt) }
+  hub.put(RECORD, { ...record, metadata: { ...record.metadata, annotations } }, false)
+  edit(hub, placedIn('east'))
+  const isCancelled = () => specOf(east, OLD).drain?.isCancelled === true
+  await waitUntil(() => isCancelled() || west.get(NEW) === undefined, 'a cancel')
+  assert.ok(west.get(NEW) !== undefined, 'the successor stays')
+  const drain = { attempt: 1, round: 'open', successor: specOf(west, NEW).networkId }
+  setStatus(east, OLD, { ...SERVING, drain })
+  await waitUntil(() => hub.get(RECORD) === undefined, 'the end of the successor')
+  assert.equal(specOf(east, OLD).drain, undefined)
+})
+
+test('without its root Secret a testnet cannot reshard, and stays as it is until that is back', async (context) => {
+  const { hub, east } = await serving(context)
+  const root = hub.get(ROOT) ?? assert.fail('no root')
+  const degraded = () => statusIn(hub).conditions?.find(({ type }) => type === 'Degraded')?.message
+  hub.put(ROOT, { ...root, data: { root: Buffer.from('ab'.repeat(32)).toString('base64') } })
+  edit(hub, { shards: 2 })
+  await shows(hub, 'Degraded: CannotReshard')
+  assert.match(degraded() ?? '', /Secret demo-root .* was replaced/)
+  hub.remove(ROOT)
+  edit(hub, { shards: 3 })
+  await waitUntil(() => degraded()?.includes('was deleted') === true, 'a word of the loss')
+  assert.deepEqual([east.get(NEW), hub.get(RECORD)], [undefined, undefined])
+  hub.put(ROOT, root)
+  edit(hub, { shards: 2 })
+  await shows(hub, 'Resharding: standby 0/8')
+})

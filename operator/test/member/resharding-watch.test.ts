@@ -1,0 +1,95 @@
+import { RpcCallError, type RpcClient } from '@shardnet/node/client'
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setImmediate as turn } from 'node:timers/promises'
+import { API_VERSION, Shard } from '../../src/api/index.ts'
+import { shardSpec } from '../../src/api/rules.ts'
+import { Trusts } from '../../src/member/drain-watch.ts'
+import { ReshardingWatch } from '../../src/member/resharding-watch.ts'
+import { drainTimeoutMs } from '../../src/plan/drain.ts'
+import { drainAfter } from '../../src/plan/validator-reports.ts'
+
+const successor = { generation: 2, networkId: 'ab', shards: 3 }
+const ORDER = { attempt: 2, successor, isCancelled: false, request: '01', cancel: '00' }
+const NOTHING = { drain: null, standby: null, inherited: null, committedHeight: 0 }
+
+function shardWith(spec: object): Shard {
+  const metadata = { name: 'demo-g1-shard-0' }
+  return Shard.parse({ apiVersion: API_VERSION, kind: 'Shard', metadata, spec: shardSpec(spec) })
+}
+
+/** Validators that answer `shardnet_status` as given, by their index, and nothing else. */
+function watchOf(statusOf: (validator: number) => object | null, isDry = false) {
+  const submitted: string[] = []
+  const clientOf = (host: string) => {
+    const call = async (method: string, { transaction }: { transaction?: string }) => {
+      if (transaction !== undefined) submitted.push(transaction)
+      const status = statusOf(Number(/-(\d)\./.exec(host)?.[1]))
+      if (method === 'shardnet_status' && status !== null) return { ...NOTHING, ...status }
+      throw new RpcCallError('no answer', { kind: 'unreachable' })
+    }
+    return { call } as Pick<RpcClient, 'call'>
+  }
+  const options = { namespace: 'demo', trusts: new Trusts(), wake: () => undefined }
+  return { watch: new ReshardingWatch({ ...options, isDry, clientOf }), submitted }
+}
+
+test('a member submits the request to all validators of shard 0, and the cancel when it is asked to or the time is over', () => {
+  const shard = shardWith({ drain: ORDER })
+  const overdue = { attempt: 2, atMs: Date.now() - drainTimeoutMs(shard.spec.network) }
+  const stopped = { attempt: 2, round: 'stopped', successor: 'ab' } as const
+  const table = [
+    [shard, {}, '01'],
+    [shard, { drainSeen: { ...overdue, attempt: 1 } }, '01'],
+    [shard, { drainSeen: overdue, drain: stopped }, '00'],
+    [shardWith({ drain: { ...ORDER, isCancelled: true } }), {}, '00'],
+    [shard, { drain: stopped }, null],
+    [shard, { drainSeen: overdue, drain: { ...stopped, round: 'decided' } }, null],
+    [shardWith({ drain: ORDER, shard: 1 }), {}, null],
+  ] as const
+  for (const [each, before, transaction] of table) {
+    const { watch, submitted } = watchOf(() => null)
+    watch.advance(each, before, 4)
+    assert.deepEqual(submitted, transaction === null ? [] : Array(4).fill(transaction))
+  }
+  const dry = watchOf(() => null, true)
+  dry.watch.advance(shard, {}, 4)
+  assert.deepEqual(dry.submitted, [])
+})
+
+test('validators that say the drain is decided, and do not prove it, change nothing', async () => {
+  const drain = { attempt: 2, round: 'decided', successor: 'ab', waitsFor: [] }
+  const { watch } = watchOf(() => ({ drain }))
+  const shard = shardWith({ drain: ORDER })
+  watch.advance(shard, {}, 4)
+  await turn()
+  assert.equal(watch.advance(shard, {}, 4).drain, undefined)
+})
+
+test('a drain never goes back, and after a cancel still names the shard that it waited for', () => {
+  const stopped = { attempt: 2, round: 'stopped', successor: 'ab' } as const
+  const said = { ...stopped, escrows: 0, overfullShard: null, waitsFor: [1, 9] }
+  const waiting = drainAfter(undefined, stopped, said as Parameters<typeof drainAfter>[2], 2)
+  const open = drainAfter(waiting, { ...stopped, round: 'open' }, null, 2)
+  assert.deepEqual(open, { ...stopped, round: 'open', waitsFor: [1] })
+  assert.deepEqual(drainAfter(open, stopped, null, 2), open)
+  assert.deepEqual(drainAfter(open, { ...stopped, attempt: 3 }, null, 2), {
+    ...stopped,
+    attempt: 3,
+  })
+})
+
+test('a successor’s Shard counts the validators that stand by, and says what another waits for', async () => {
+  const predecessor = { generation: 1, networkId: 'cd', shards: 2, validatorsPerShard: 4 }
+  const shard = shardWith({ network: { ...shardSpec({}).network, generation: 2, predecessor } })
+  const connecting = { standby: { phase: 'connecting', waitsFor: 'shard 1 is silent' } }
+  for (const [last, waitsFor] of [
+    [null, 'demo-g1-shard-0-3 does not answer yet.'],
+    [connecting, 'demo-g1-shard-0-3: shard 1 is silent.'],
+  ] as const) {
+    const { watch } = watchOf((index) => (index < 3 ? { standby: { phase: 'standingBy' } } : last))
+    watch.advance(shard, {}, 0)
+    await turn()
+    assert.deepEqual(watch.advance(shard, {}, 0).standby, { validators: 3, waitsFor })
+  }
+})
