@@ -79,6 +79,7 @@ export const slowSuites: readonly Suite[] = [
   { name: 'hostile-member', command: 'npm run chaos -- --scenario hostile-member' },
   { name: 'live-page', command: 'npm run e2e -- live-page --install' },
   { name: 'pods', command: 'npm run e2e -- pods --install' },
+  { name: 'pods-reshard', command: 'npm run e2e -- pods-reshard --install' },
   { name: 'pods-newest', command: 'npm run e2e -- pods --install --kubernetes newest' },
   {
     name: 'control-plane',

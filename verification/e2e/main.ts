@@ -11,6 +11,7 @@ const USAGE = `usage: npm run e2e [-- SUITE] [OPTIONS]
   infra-engine    the Pulumi program under the real engine against real API servers; needs micromamba and Go
   control-plane   the operator against a real API server and fake nodes; needs micromamba and Go
   pods            the image on real nodes in network namespaces; needs Linux, root, micromamba and system packages
+  pods-reshard    a testnet of real pods is scaled under load, and keeps its ledger; needs what pods needs
   clouds          infra/'s example stack under load on real nodes in three clusters; needs Go and what pods needs
   all             all of them (default)
 

@@ -42,6 +42,7 @@ export function toolsOf(suite: SuiteName): readonly ToolSet[] {
     'infra-engine': [cluster, kwokTools, pulumiTools],
     'control-plane': isOwnCluster ? [cluster] : [cluster, kwokTools],
     pods: [cluster],
+    'pods-reshard': [cluster],
     clouds: [cluster, pulumiTools],
   }
   return sets[suite]
@@ -85,7 +86,7 @@ export async function installSystemPackages(
 }
 
 function hasRealNodes(suite: SuiteName): boolean {
-  return suite === 'pods' || suite === 'clouds'
+  return suite === 'pods' || suite === 'pods-reshard' || suite === 'clouds'
 }
 
 async function missingBesidePackages(suite: SuiteName): Promise<string[]> {

@@ -96,6 +96,7 @@ const AT_ONCE: Readonly<Record<SuiteName, number>> = {
   'infra-engine': 1,
   'control-plane': 5,
   pods: 2,
+  'pods-reshard': 1,
   clouds: 1,
 }
 

@@ -5,6 +5,7 @@ export const suiteNames = [
   'infra-engine',
   'control-plane',
   'pods',
+  'pods-reshard',
   'clouds',
 ] as const
 export type SuiteName = (typeof suiteNames)[number]

@@ -219,6 +219,63 @@ describe('a testnet over two member clusters', () => {
       assert.equal((await cluster.mustRun('kubectl', [...words, '--output', 'name'])).trim(), '')
     }
   })
+
+  test('moves its ledger from one member to two others', async () => {
+    const north = await startCluster({ name: 'north', fakeNodes: { count: 3 } })
+    const [east, west] = members
+    assert.ok(east !== undefined && west !== undefined)
+    members.push(north)
+    await installKinds(north)
+    await startOperator(north, 'member')
+    await joinHub(north.name, kubeconfigText(north.name, north.access))
+    const read = (cluster: Cluster, object: string, path: string): Promise<string> => {
+      const words = [
+        'get',
+        object,
+        '-n',
+        NAMESPACE,
+        '--ignore-not-found',
+        '-o',
+        `jsonpath={${path}}`,
+      ]
+      return cluster.mustRun('kubectl', words)
+    }
+    const has = (cluster: Cluster, object: string, path: string, pattern: RegExp) =>
+      waitUntil(`${path} of ${object}`, MAX_MS, async () =>
+        pattern.test(await read(cluster, object, path)),
+      )
+    // Fake nodes run no validators, so the test says what a member would have heard from them.
+    const report = (cluster: Cluster, shard: string, status: object): Promise<string> => {
+      const words = ['patch', shard, '-n', NAMESPACE, '--subresource=status', '--type=merge']
+      return cluster.mustRun('kubectl', [...words, '--patch', JSON.stringify({ status })])
+    }
+    await demo.apply({ shards: 1, placement: { clusters: [{ name: 'east' }] } })
+    await demo.becomes('Ready', 'True', MAX_MS)
+    await demo.apply({ placement: { clusters: [{ name: 'west' }, { name: 'north' }] } })
+    const old = 'shard/demo-g1-shard-0'
+    for (const [index, cluster] of [west, north].entries()) {
+      const shard = `shard/demo-g2-shard-${index}`
+      await has(cluster, 'configmap/demo-g2-predecessor', '.data', /validator\\":1/)
+      await has(cluster, shard, '.status.activated', /true/)
+      assert.equal(await read(east, old, '.spec.drain'), '', 'no drain before all stand by')
+      await report(cluster, shard, { standby: { validators: 4 } })
+    }
+    await demo.becomes('Available', 'False', MAX_MS, 'Resharding')
+    await has(east, old, '.status.drainSeen.attempt', /1/)
+    const successor = await read(west, 'shard/demo-g2-shard-0', '.spec.networkId')
+    await report(east, old, { drain: { attempt: 1, round: 'decided', successor } })
+    await demo.becomes('Progressing', 'False', MAX_MS)
+    assert.equal(await read(hub, 'testnet/demo', '.status.networkId'), successor)
+    const ours = ['-n', NAMESPACE, '-l', 'shardnet.dev/testnet=demo', '-o', 'name']
+    const leftIn = async (cluster: Cluster) =>
+      (await cluster.mustRun('kubectl', ['get', 'shards,configmaps,networkpolicies', ...ours])) !==
+      ''
+    await waitUntil('nothing in east', MAX_MS, async () => !(await leftIn(east)))
+    await demo.remove()
+    await demo.isGone(MAX_MS)
+    for (const cluster of [west, north]) assert.ok(!(await leftIn(cluster)), cluster.name)
+  })
+
   describe('with a shard that is spread over both', () => {
     const POD = `demo-g1-shard-0-3`
     const spread = { shards: 1, placement: { ...placement, spread: 'Validators' } }

@@ -167,7 +167,8 @@ describe('a testnet on a cluster', () => {
     await demo.becomes('Ready', 'True', MAX_MS)
   })
 
-  test('loses no ledger to an autoscaler, whose events say why it may not scale', async () => {
+  test('refuses an autoscaler under reshard: Never, and its events say why', async () => {
+    await kubectl('patch', 'tn/demo', '--type=merge', '--patch', '{"spec":{"reshard":"Never"}}')
     const before = await demo.shards()
     const scaleTargetRef = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Testnet', name: 'demo' }
     // Below its least it needs no metrics to want more.
@@ -187,16 +188,40 @@ describe('a testnet on a cluster', () => {
       said = await kubectl(...failed)
       return said.includes('FailedRescale')
     })
-    assert.match(said.replaceAll(/\s+/g, ' '), /discards the ledger.*spec\.reshard to Recreate/)
+    assert.match(said.replaceAll(/\s+/g, ' '), /spec\.reshard is Never: set it to Live/)
     assert.deepEqual(await demo.shards(), before)
     await kubectl('delete', 'hpa', 'demo')
   })
 
-  test('is scaled by kubectl only where somebody wrote that its ledger may go', async () => {
+  test('takes kubectl scale under Live, and is Ready again when that is taken back', async () => {
     const scale = ['--namespace', fixture.namespace, 'scale', 'tn/demo', '--replicas=3']
     const refused = await fixture.cluster.run('kubectl', scale)
-    assert.notEqual(refused.code, 0)
-    assert.match(refused.text, /spec\.shards: Forbidden: .*set spec\.reshard to Recreate/)
+    assert.match(refused.text, /spec\.shards: Forbidden: .*spec\.reshard is Never/)
+    const before = await demo.shards()
+    // Paused, it stays where it is also on a cluster whose validators would reshard.
+    const live = '{"spec":{"reshard":"Live","paused":true}}'
+    await kubectl('patch', 'tn/demo', '--type=merge', '--patch', live)
+    assert.match(await kubectl('scale', 'tn/demo', '--replicas=3'), /scaled/)
+    await demo.becomes('Ready', 'False', MAX_MS)
+    await kubectl('scale', 'tn/demo', '--replicas=2')
+    await kubectl('patch', 'tn/demo', '--type=merge', '--patch', '{"spec":{"paused":false}}')
+    await demo.becomes('Ready', 'True', MAX_MS)
+    assert.deepEqual(await demo.shards(), before)
+  })
+
+  test('counts the supply by its first generation, unless it is recreated', async () => {
+    const rich = new TestnetHandle(fixture.cluster.api, fixture.namespace, 'rich')
+    const genesis = { accountsPerShard: 1, balance: String(2 ** 51) }
+    await rich.apply({ genesis, paused: true })
+    assert.match(await kubectl('scale', 'tn/rich', '--replicas=8'), /scaled/)
+    const recreate = '{"spec":{"reshard":"Recreate","shards":9}}'
+    const refused = kubectl('patch', 'tn/rich', '--type=merge', '--patch', recreate)
+    await assert.rejects(refused, /shards x accountsPerShard x balance/)
+    await rich.remove()
+    await rich.isGone(MAX_MS)
+  })
+
+  test('begins an empty network when it is scaled under reshard: Recreate', async () => {
     const consent = '{"spec":{"reshard":"Recreate"}}'
     await kubectl('patch', 'tn/demo', '--type=merge', '--patch', consent)
     assert.match(await kubectl('scale', 'tn/demo', '--replicas=3'), /scaled/)

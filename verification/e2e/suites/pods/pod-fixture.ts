@@ -9,7 +9,7 @@ import { install } from '../../operator/install.ts'
 import { NamespaceReader } from '../../operator/snapshot.ts'
 import { startRealNodes, suiteCluster } from '../../operator/suite-cluster.ts'
 
-const NAMESPACE = 'shardnet'
+export const NAMESPACE = 'shardnet'
 export const MAX_MS = 300_000
 const CLI = programFile('cli/src/main.ts')
 const ROOT = join(import.meta.dirname, '../../../..')

@@ -37,7 +37,7 @@ function longTest(name: string, body: () => Promise<void>): void {
 }
 
 /**
- * Two shards of four validators, loads, faults, a rollout and a reshard, in pods of the image, as a
+ * Two shards of four validators, loads, faults, a rollout and a recreation, in pods of the image, as a
  * user would have them.
  */
 describe('a testnet of real pods', () => {
@@ -222,7 +222,7 @@ describe('a testnet of real pods', () => {
   })
 
   longTest(
-    'is scaled to three shards: the old network serves until the new one is ready, and a load test says why it ended',
+    'is recreated with three shards: the old network serves until the new one is ready, and a load test says why it ended',
     async () => {
       await fixture.apply('LoadTest', 'replaced', {
         testnet: 'demo',

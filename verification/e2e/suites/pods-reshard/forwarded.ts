@@ -1,0 +1,34 @@
+import { RpcClient } from '@shardnet/node/client'
+import { spawn } from 'node:child_process'
+import { join } from 'node:path'
+import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { MAX_MS, NAMESPACE, type PodFixture } from '../pods/pod-fixture.ts'
+
+/** A `kubectl` that runs until it is disposed of. */
+export interface Running extends Disposable {
+  /** What it has printed so far. */
+  readonly text: () => string
+}
+
+/** Starts a `kubectl` that does not end by itself, such as one with `--watch`. */
+export function runningKubectl({ cluster }: PodFixture, ...words: readonly string[]): Running {
+  const child = spawn(join(cluster.tools, 'kubectl'), ['--namespace', NAMESPACE, ...words], {
+    env: cluster.environment(),
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
+  let text = ''
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (part: string) => (text += part))
+  return { text: () => text, [Symbol.dispose]: () => void child.kill() }
+}
+
+/** A client of one validator, through `kubectl port-forward`. */
+export async function forwarded(
+  fixture: PodFixture,
+  pod: string,
+): Promise<Disposable & { readonly client: RpcClient }> {
+  const forward = runningKubectl(fixture, 'port-forward', pod, ':8080')
+  const address = () => /127\.0\.0\.1:\d+/.exec(forward.text())?.[0]
+  await waitUntil(`a port to ${pod}`, MAX_MS, () => address() !== undefined, forward.text)
+  return { ...forward, client: new RpcClient(address() ?? '') }
+}

@@ -1,0 +1,152 @@
+import { AccountSigner, fetchTrust, verifyAccount } from '@shardnet/node/client'
+import { accountSeed, accountSlot } from '@shardnet/node/config'
+import type { Hash } from '@shardnet/protocol/primitives'
+import assert from 'node:assert/strict'
+import { readFile, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { formOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
+import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
+import { forwarded, type Running, runningKubectl } from './forwarded.ts'
+
+const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
+const HEADING = 'Resharding'
+/** In the last slot, so of the last shard. No load pays to it, and no genesis funds it. */
+const PAYEE = new Uint8Array(32).fill(0xff)
+const AMOUNT = 4_321
+/** Of operator/examples/cluster.yaml. */
+const SUPPLY = String(2 * 1_000 * 1_000_000)
+
+interface Status {
+  readonly generation: number
+  readonly networkId: Hash
+  readonly shards: number
+  readonly ready: string
+  readonly lastResharding?: { readonly pause?: string; readonly supply: string }
+  readonly conditions: readonly Record<'type' | 'status' | 'message', string>[]
+}
+
+describe('a testnet of real pods that is resharded', () => {
+  let fixture: PodFixture
+  let watch: Running
+  let firstNetwork: Hash
+
+  before(async () => {
+    fixture = await PodFixture.create('pods-reshard')
+    watch = runningKubectl(fixture, 'get', 'testnet', '--watch')
+    await fixture.typed('kubectl create -f operator/examples/cluster.yaml')
+    await fixture.until('condition=Ready', 'testnet/demo')
+  })
+  after(async () => {
+    if (fixture === undefined) return
+    watch[Symbol.dispose]()
+    console.log(`$ kubectl get testnet --watch\n${watch.text()}`)
+    console.log(`$ kubectl events --for testnet/demo\n${await events()}`)
+    await fixture.stop()
+  })
+
+  const status = async () => (await fixture.read('testnet', 'demo')) as unknown as Status
+  const events = () => fixture.kubectl('events', '--for', 'testnet/demo')
+  const until = (what: string, holds: () => boolean | Promise<boolean>) =>
+    waitUntil(what, MAX_MS, holds, () => fixture.account())
+  const killOperator = () =>
+    fixture.kubectl('delete', 'pod', '-l', 'app.kubernetes.io/name=shardnet-operator', '--now')
+
+  /** The payee's balance, proved by the serving network against the trust in `networkId`. */
+  async function provedBalance(networkId?: Hash): Promise<number | string> {
+    const now = await status()
+    using source = await forwarded(fixture, `demo-g${now.generation}-shard-${now.shards - 1}-0`)
+    const trusted = await fetchTrust(networkId ?? now.networkId, source)
+    if (trusted.kind === 'invalid') return trusted.kind
+    const verdict = await verifyAccount(PAYEE, trusted.trust, source)
+    return verdict.kind === 'proved' ? Number(verdict.account?.balance ?? 0) : verdict.reason
+  }
+
+  async function hasTheLedger(generation: number, ready: string): Promise<void> {
+    assert.partialDeepStrictEqual(await status(), { generation, ready }, 'when it is Ready')
+    assert.equal(await provedBalance(), AMOUNT)
+    await fixture.until(`jsonpath={.status.lastResharding.to.generation}=${generation}`, 'tn/demo')
+    const { lastResharding } = await status()
+    console.log(JSON.stringify(lastResharding))
+    assert.equal(lastResharding?.supply, SUPPLY)
+    assert.match(lastResharding.pause ?? '', /^\d+\.\ds$/)
+  }
+
+  test('pays an account that its genesis does not have', async () => {
+    firstNetwork = (await status()).networkId
+    using first = await forwarded(fixture, 'demo-g1-shard-0-0')
+    const { committedHeight } = await first.client.status()
+    const signer = new AccountSigner(firstNetwork, accountSeed('demo', 0, 0), accountSlot(0, 2, 0))
+    const terms = { nonce: 0, validUntil: committedHeight + 200, fee: 1 }
+    await first.client.sendTransaction(signer.transfer(terms, [{ address: PAYEE, amount: AMOUNT }]))
+    await until('the payment', async () => (await provedBalance()) === AMOUNT)
+  })
+
+  test('goes from 2 to 4 to 2 shards under one LoadTest, as the Kubernetes how-to shows', async () => {
+    const page = await readFile(PAGE, 'utf8')
+    const typed: Typed[] = []
+    let generation = 1
+    for (const { command } of typedIn(page, HEADING)) {
+      typed.push({ command, answer: await fixture.typed(command) })
+      if (command.includes('--replicas=4')) await printStandby()
+      if (command.includes('condition=Ready'))
+        await hasTheLedger(++generation, generation === 2 ? '16/16' : '8/8')
+    }
+    assert.equal(generation, 3)
+    if (process.env['SHARDNET_TRANSCRIPT'] !== undefined)
+      await writeFile(PAGE, withTyped(page, HEADING, typed))
+    const { counts, resharding, verdict } = await fixture.report('long')
+    console.log(JSON.stringify({ counts, verdict, pauses: resharding?.pauses }))
+    assert.equal(verdict.kind, 'passed')
+    assert.equal(counts.lost, 0)
+    assert.deepEqual(
+      resharding?.stages.map(({ shards }) => shards.length),
+      [2, 4, 2],
+    )
+    assert.equal(await provedBalance(firstNetwork), 'invalid', 'the first network’s id is no trust')
+    const formsOf = (steps: readonly Typed[]) =>
+      steps.map(({ command, answer }) => `$ ${command}\n${formOf(answer)}`)
+    assert.deepEqual(formsOf(typed), formsOf(typedIn(await readFile(PAGE, 'utf8'), HEADING)))
+  })
+
+  /** For whoever reads the log: which Shards stand by at that moment is left to chance. */
+  async function printStandby(): Promise<void> {
+    await until('a standby', () => /standby [1-9]\d|draining|starting/.test(watch.text()))
+    console.log(`$ kubectl get shards\n${await fixture.kubectl('get', 'shards')}`)
+  }
+
+  test('resumes when the edit is taken back while a shard is cut off and the operator is killed', async () => {
+    const { generation } = await status()
+    const cut = { testnet: 'demo', action: 'partition', selector: { shards: [1] }, for: '10m' }
+    await fixture.apply('Fault', 'cut', cut)
+    await fixture.until('jsonpath={.status.state}=Active', 'fault/cut')
+    await fixture.kubectl('scale', 'testnet', 'demo', '--replicas=1')
+    await until('a drain that waits for shard 1', async () => {
+      const available = (await status()).conditions.find(({ type }) => type === 'Available')
+      return available?.status === 'False' && available.message.includes('waits for shard 1')
+    })
+    console.log(`$ kubectl get tn,shards\n${await fixture.kubectl('get', 'tn,shards')}`)
+    await killOperator()
+    await fixture.kubectl('scale', 'testnet', 'demo', '--replicas=2')
+    await fixture.until('condition=Ready', 'testnet/demo')
+    await fixture.kubectl('delete', 'fault', 'cut')
+    assert.partialDeepStrictEqual(await status(), { generation, ready: '8/8' })
+    await until('the balance', async () => (await provedBalance()) === AMOUNT)
+    assert.match(await events(), /ReshardingCancelled/)
+  })
+
+  test('gets committees of seven, although the operator is killed in the pause', async () => {
+    const { generation } = await status()
+    const seen = watch.text().length
+    const patch = JSON.stringify({ spec: { validatorsPerShard: 7 } })
+    await fixture.kubectl('patch', 'testnet', 'demo', '--type=merge', '--patch', patch)
+    await until('the pause', () => /draining|starting/.test(watch.text().slice(seen)))
+    await killOperator()
+    await fixture.until('condition=Ready', 'testnet/demo')
+    // The successor that was given up has used a number.
+    await hasTheLedger(generation + 2, '14/14')
+    const disks = async () => (await fixture.kubectl('get', 'pvc', '-o', 'name')).trim().split('\n')
+    await until('the end of all older disks', async () => (await disks()).length === 14)
+  })
+})
