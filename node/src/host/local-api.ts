@@ -36,6 +36,7 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
 const READY_LAG_MAX = 8
+const NOT_ACTIVATED = 'it could not vote, because its log has no activation record'
 
 /** Implements the RPC server's `ValidatorApi` over the parts of a shard runtime. */
 export class LocalApi implements ValidatorApi {
@@ -152,7 +153,7 @@ export class LocalApi implements ValidatorApi {
     const { snapshots, replica } = this.#parts
     const { standby } = snapshots
     if (standby?.phase !== 'standingBy') return standby
-    const waitsFor = replica.canVote ? this.#unconnected() : 'its log has no activation record'
+    const waitsFor = replica.canVote ? this.#unconnected() : NOT_ACTIVATED
     return waitsFor === null ? standby : { phase: 'connecting', waitsFor }
   }
 

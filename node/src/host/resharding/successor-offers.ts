@@ -54,8 +54,10 @@ export class SuccessorOffers {
     })
   }
 
-  /** A snapshot may have become durable. */
-  onWritten(): void {
-    for (const [end, successor] of this.#waiting) if (this.filesFor(successor).length > 0) end()
+  /** A snapshot may have become durable. Returns how many requests have waited for it. */
+  onWritten(): number {
+    const due = [...this.#waiting].filter(([, successor]) => this.filesFor(successor).length > 0)
+    for (const [end] of due) end()
+    return due.length
   }
 }

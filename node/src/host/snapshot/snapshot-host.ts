@@ -202,7 +202,8 @@ export class SnapshotHost {
   async #afterWork(): Promise<void> {
     const { retention } = this.#chain.snapshots
     if (this.#isStopped) return
-    this.#offers.onWritten()
+    const waiting = this.#offers.onWritten()
+    if (waiting > 0) this.#reports.logger.info({ waiting }, 'the successor is offered a snapshot')
     clearTimeout(this.#retry)
     if (retention.isOwing) this.#retry = setTimeout(() => this.work(), RETRY_MS)
     const inheritance = this.#inheritance
