@@ -39,6 +39,7 @@ interface Cutting {
   readonly table: FrozenTable
   readonly rowsMax: number
   readonly manifest: ByteWriter
+  readonly context: SnapshotContext
 }
 
 /**
@@ -105,7 +106,7 @@ function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotC
     writePairState(manifest, state)
     manifest.list(frontier, (to, hash) => to.hash(hash))
   }
-  yield* cutEscrows(frozen.escrows, manifest)
+  yield* cutEscrows(frozen.escrows, manifest, context)
   for (const kind of ['accounts', 'cells'] as const) {
     const table = frozen[kind]
     const order = new Int32Array(table.count)
@@ -114,7 +115,7 @@ function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotC
       if (row % MOVES_PER_PAUSE === 0) yield PAUSE_WORK
     }
     yield* cutTree(
-      { kind, table, manifest, rowsMax: rowsMaxOf(kind, context) },
+      { kind, table, manifest, context, rowsMax: rowsMaxOf(kind, context) },
       order,
       ROOT_DEPTHS[kind],
     )
@@ -122,7 +123,12 @@ function* cutState(frozen: FrozenState, manifest: ByteWriter, context: SnapshotC
   for (const pair of pairs) {
     let offset = 0
     for (const shape of messageShapesOf(pair, context)) {
-      yield* addPiece(manifest, shape, pair.messages.slice(offset, offset + lengthOf(shape)))
+      yield* addPiece(
+        manifest,
+        shape,
+        pair.messages.slice(offset, offset + lengthOf(shape)),
+        context,
+      )
       offset += lengthOf(shape)
     }
   }
@@ -132,13 +138,13 @@ function groupCountOf(escrows: EscrowPlaces): number {
   return Math.ceil((escrows.findLastIndex((escrow) => escrow !== null) + 1) / GROUP_PLACES)
 }
 
-function* cutEscrows(escrows: EscrowPlaces, manifest: ByteWriter): Steps {
+function* cutEscrows(escrows: EscrowPlaces, manifest: ByteWriter, context: SnapshotContext): Steps {
   const groups = groupCountOf(escrows)
   manifest.u16(groups)
   for (let group = 0; group < groups; group++) {
     const bytes = encodeGroup(escrows, group).slice()
     manifest.u32(bytes.length)
-    if (bytes.length > 0) yield* addPiece(manifest, escrowsShapeOf(bytes.length), bytes)
+    if (bytes.length > 0) yield* addPiece(manifest, escrowsShapeOf(bytes.length), bytes, context)
   }
 }
 
@@ -153,7 +159,7 @@ function* cutTree(cutting: Cutting, order: Int32Array, depth: number): Steps {
     manifest.u8(NODE_TAGS.piece).u32(order.length)
     const rows = packRows(cutting, order)
     yield order.length
-    yield* addPiece(manifest, treeShapeOf(kind, depth, order.length), rows)
+    yield* addPiece(manifest, treeShapeOf(kind, depth, order.length), rows, cutting.context)
   } else {
     const zeros = yield* partitionSlowly(table, order, depth)
     const sides = [order.subarray(0, zeros), order.subarray(zeros)]
@@ -164,8 +170,13 @@ function* cutTree(cutting: Cutting, order: Int32Array, depth: number): Steps {
   }
 }
 
-function* addPiece(manifest: ByteWriter, shape: PieceShape, rows: Uint8Array): Steps {
-  manifest.hash(must(yield* pieceHashOf(shape, rows), 'own rows are a piece'))
+function* addPiece(
+  manifest: ByteWriter,
+  shape: PieceShape,
+  rows: Uint8Array,
+  context: SnapshotContext,
+): Steps {
+  manifest.hash(must(yield* pieceHashOf(shape, rows, context), 'own rows are a piece'))
   yield rows
 }
 

@@ -90,7 +90,7 @@ export class Join {
     if (decoded.kind === 'malformed') return
     const { piece, rows } = decoded.value
     const key = keyOf(piece)
-    if (this.#restored.has(key) || !isPiece(piece, rows)) return
+    if (this.#restored.has(key) || !isPiece(piece, rows, this.#options)) return
     this.#saved.add(key)
     this.#restored.set(key, new Uint8Array(rows))
     this.#restoredBytes += rows.length
@@ -226,7 +226,7 @@ export class Join {
     peer.pending.delete(key)
     if (peer.download?.rows.has(key) === true) return null
     // mutant: unchecked-piece, misplaced-piece
-    if (!isPiece(piece, rows)) {
+    if (!isPiece(piece, rows, this.#options)) {
       // Not for ever: it may be the one honest peer, with a fault that passes.
       rest(peer, nowMs + this.#options.timeoutMs)
       return null

@@ -102,22 +102,27 @@ export function foldNodes(
 }
 
 /** Null when the rows cannot be a piece of this shape. */
-export function* pieceHashOf(shape: PieceShape, rows: Uint8Array): Work<Hash | null> {
+export function* pieceHashOf(
+  shape: PieceShape,
+  rows: Uint8Array,
+  { parameters }: SnapshotContext,
+): Work<Hash | null> {
   if (rows.length !== lengthOf(shape)) return null
   if (shape.kind === 'escrows') {
     const group = decodeWith(rows, readGroup)
     yield rows.length / HASH_BYTES
     return group.kind === 'value' ? hashOfPlaces(group.value) : null
   }
-  if (shape.kind !== 'messages') return yield* subtreeHashOf(shape.kind, shape.level, rows)
+  if (shape.kind !== 'messages')
+    return yield* subtreeHashOf(shape.kind, shape.level, rows, parameters.hashRows)
   const leaves = messageLeavesOf(rows)
   yield 4 * shape.count
   return foldNodes(leaves, shape, 0, shape.level)
 }
 
 /** True for exactly one string of bytes at most. */
-export function isPiece(piece: Piece, rows: Uint8Array): boolean {
-  const work = pieceHashOf(piece, rows)
+export function isPiece(piece: Piece, rows: Uint8Array, context: SnapshotContext): boolean {
+  const work = pieceHashOf(piece, rows, context)
   let step = work.next()
   while (step.done !== true) step = work.next()
   return step.value === piece.hash

@@ -65,7 +65,7 @@ export function checkFile(bytes: Uint8Array, context: SnapshotContext): FileInde
     const rows = bytes.subarray(offset, offset + lengthOf(piece))
     const what = `the ${piece.kind} at byte ${offset}`
     if (context.checksum(rows) !== checksum) throw damagedError(`${what} have another checksum`)
-    if (!isPiece(piece, rows)) throw unprovedError(`${what} have another hash`)
+    if (!isPiece(piece, rows, context)) throw unprovedError(`${what} have another hash`)
   }
   return step.value
 }

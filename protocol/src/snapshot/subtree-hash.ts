@@ -2,9 +2,10 @@ import { ACCOUNT_TAG } from '../ledger/account-leaf.ts'
 import { CELL_TAG, CELL_VALUE_HASH_BYTES } from '../ledger/cell-leaf.ts'
 import { ACCOUNT_ROW_BYTES, CELL_ROW_BYTES, KEY_BYTES } from '../ledger/frozen-state.ts'
 import { BRANCH_TAG, CHILD_BYTES } from '../ledger/key-trie.ts'
-import { copyDigest, RowHasher } from '../ledger/row-hasher.ts'
+import { copyDigest, RowHasher, type HashRows } from '../ledger/row-hasher.ts'
 import { SLOT_DEPTH } from '../ledger/state-tree.ts'
 import { HASH_BYTES, hashOfBytes, sha256, type Hash } from '../primitives/hash.ts'
+import { memoize } from '../primitives/memoize.ts'
 import { CELL_VALUE_BYTES_MAX } from '../wire/cell-form.ts'
 import { arenaOf, type Arena } from '../wire/transaction.ts'
 
@@ -17,15 +18,25 @@ export type Work<T> = Generator<number, T, undefined>
 export const PATH_BITS = SLOT_DEPTH + 8 * HASH_BYTES
 const CHILD_WORDS = CHILD_BYTES / 4
 const NO_LEVEL = -1
-/** Holds nothing over a pause, so all computations share it. */
-const hasher = new RowHasher()
+/** A hasher holds nothing over a pause, so all computations share one. */
+const hasherOf = memoize((hashRows: HashRows) => new RowHasher(hashRows))
+const portableHasher = new RowHasher()
 
 /**
  * The node above one or more packed rows: of the accounts' tree at `depth`, or with depth 16 of a
  * trie. Null unless the rows are well-formed, ascend by path and lie below one such node.
  */
-export function* subtreeHashOf(kind: TreeKind, depth: number, rows: Uint8Array): Work<Hash | null> {
-  const forest = new Forest(kind, rows)
+export function* subtreeHashOf(
+  kind: TreeKind,
+  depth: number,
+  rows: Uint8Array,
+  hashRows: HashRows | undefined,
+): Work<Hash | null> {
+  const forest = new Forest(
+    kind,
+    rows,
+    hashRows === undefined ? portableHasher : hasherOf(hashRows),
+  )
   if (!forest.findLevels()) return null
   yield forest.count
   if (!forest.hashLeaves()) return null
@@ -38,6 +49,7 @@ export function* subtreeHashOf(kind: TreeKind, depth: number, rows: Uint8Array):
 /** Neighbouring subtrees, each named by its first row, joined in rounds that hash many at once. */
 class Forest {
   count: number
+  readonly #hasher: RowHasher
   readonly #isCells: boolean
   readonly #rowBytes: number
   readonly #rows: Arena
@@ -47,7 +59,8 @@ class Forest {
   /** By row: the hash of the subtree that it is the first of. */
   readonly #nodes: Uint32Array
 
-  constructor(kind: TreeKind, rows: Uint8Array) {
+  constructor(kind: TreeKind, rows: Uint8Array, hasher: RowHasher) {
+    this.#hasher = hasher
     this.#isCells = kind === 'cells'
     this.#rowBytes = this.#isCells ? CELL_ROW_BYTES : ACCOUNT_ROW_BYTES
     this.#rows = arenaOf(rows)
@@ -55,15 +68,15 @@ class Forest {
     this.#firsts = new Int32Array(this.count).map((_, row) => row)
     this.#levels = new Int16Array(this.count).fill(NO_LEVEL)
     this.#nodes = new Uint32Array(this.count * 8)
-    hasher.reserve(this.count)
+    this.#hasher.reserve(this.count)
   }
 
   /** False when the rows do not ascend. */
   findLevels(): boolean {
-    hasher.rows.fill(0, 0, this.count * 16)
+    this.#hasher.rows.fill(0, 0, this.count * 16)
     this.#copyRows(KEY_BYTES)
-    hasher.run(this.count)
-    const places = hasher.digestBytes
+    this.#hasher.run(this.count)
+    const places = this.#hasher.digestBytes
     for (let row = 1; row < this.count; row++) {
       let before = this.#slotOf(row - 1)
       let own = this.#slotOf(row)
@@ -82,11 +95,11 @@ class Forest {
   hashLeaves(): boolean {
     this.#copyRows(this.#isCells ? KEY_BYTES : ACCOUNT_ROW_BYTES)
     for (let row = 0; row < this.count; row++) {
-      if (!this.#isCells) hasher.bytes.set(ACCOUNT_TAG, row * 64 + ACCOUNT_ROW_BYTES)
+      if (!this.#isCells) this.#hasher.bytes.set(ACCOUNT_TAG, row * 64 + ACCOUNT_ROW_BYTES)
       else if (!this.#writeCellValue(row)) return false
     }
-    hasher.run(this.count)
-    this.#nodes.set(hasher.digests.subarray(0, this.#nodes.length))
+    this.#hasher.run(this.count)
+    this.#nodes.set(this.#hasher.digests.subarray(0, this.#nodes.length))
     return true
   }
 
@@ -100,10 +113,15 @@ class Forest {
       if (level >= SLOT_DEPTH && level > this.#levelAt(i) && level > this.#levelAt(i + 2)) {
         const at = parents.length
         i += 1
-        copyDigest(hasher.rows, at * 16, this.#nodes, left * 8)
-        copyDigest(hasher.rows, at * 16 + CHILD_WORDS, this.#nodes, (this.#firsts[i] ?? 0) * 8)
-        hasher.bytes.set(BRANCH_TAG, at * 64 + 2 * CHILD_BYTES)
-        hasher.view.setUint16(at * 64 + 62, level - SLOT_DEPTH)
+        copyDigest(this.#hasher.rows, at * 16, this.#nodes, left * 8)
+        copyDigest(
+          this.#hasher.rows,
+          at * 16 + CHILD_WORDS,
+          this.#nodes,
+          (this.#firsts[i] ?? 0) * 8,
+        )
+        this.#hasher.bytes.set(BRANCH_TAG, at * 64 + 2 * CHILD_BYTES)
+        this.#hasher.view.setUint16(at * 64 + 62, level - SLOT_DEPTH)
         parents.push(left)
       }
       this.#firsts[kept++] = left
@@ -115,12 +133,12 @@ class Forest {
   /** Replaces nodes of the depth below `level` by their parents; counts these. */
   joinSlots(level: number): number {
     const parents: number[] = []
-    hasher.rows.fill(0, 0, this.count * 16)
+    this.#hasher.rows.fill(0, 0, this.count * 16)
     for (let i = 0; i < this.count; i++) {
       const row = this.#firsts[i] ?? 0
       if (this.#levels[row] !== level) parents.push(row)
       const side = (this.#slotOf(row) >> (SLOT_DEPTH - 1 - level)) & 1
-      copyDigest(hasher.rows, (parents.length - 1) * 16 + side * 8, this.#nodes, row * 8)
+      copyDigest(this.#hasher.rows, (parents.length - 1) * 16 + side * 8, this.#nodes, row * 8)
     }
     this.#firsts.set(parents)
     this.count = parents.length
@@ -132,9 +150,9 @@ class Forest {
   }
 
   #hashParents(parents: readonly number[]): number {
-    hasher.run(parents.length)
+    this.#hasher.run(parents.length)
     for (let i = 0; i < parents.length; i++)
-      copyDigest(this.#nodes, (parents[i] ?? 0) * 8, hasher.digests, i * 8)
+      copyDigest(this.#nodes, (parents[i] ?? 0) * 8, this.#hasher.digests, i * 8)
     return parents.length
   }
 
@@ -144,13 +162,13 @@ class Forest {
     const length = bytes[start - 1] ?? 0
     if (length > CELL_VALUE_BYTES_MAX) return false
     for (let i = length; i < CELL_VALUE_BYTES_MAX; i++) if (bytes[start + i] !== 0) return false
-    hasher.bytes.set(sha256(bytes.subarray(start, start + length)), row * 64 + KEY_BYTES)
-    hasher.bytes.set(CELL_TAG, row * 64 + KEY_BYTES + CELL_VALUE_HASH_BYTES)
+    this.#hasher.bytes.set(sha256(bytes.subarray(start, start + length)), row * 64 + KEY_BYTES)
+    this.#hasher.bytes.set(CELL_TAG, row * 64 + KEY_BYTES + CELL_VALUE_HASH_BYTES)
     return true
   }
 
   #copyRows(length: number): void {
-    const [from, to] = [this.#rows.view, hasher.view]
+    const [from, to] = [this.#rows.view, this.#hasher.view]
     for (let row = 0; row < this.count; row++)
       for (let i = 0; i < length; i += 4)
         to.setInt32(row * 64 + i, from.getInt32(row * this.#rowBytes + i))

@@ -122,7 +122,10 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     name: 'epochs: the rows of another piece are taken',
     focus: { faults: ['long absence'], byzantine: 'forgers' },
     edits: {
-      'misplaced-piece': ['isPiece(piece, rows)', 'peer.download.wanted.some(({ piece }) => $&)'],
+      'misplaced-piece': [
+        'isPiece(piece, rows, this.#options)',
+        'peer.download.wanted.some(({ piece }) => $&)',
+      ],
     },
   },
 ]
