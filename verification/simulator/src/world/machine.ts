@@ -89,6 +89,8 @@ export class Machine implements Actor, MachineHost {
     this.folder = new StateFolder(new Random(world.plan.seed, `folder ${this.name}`))
     this.drift = this.random.between(0.97, 1.03)
     this.#thread = new MainThread(world.queue)
+    // A view that is lost because its members start apart would outlast the drain that is timed.
+    if (world.plan.reshard?.ending === 'timed') this.#early = []
   }
 
   /**

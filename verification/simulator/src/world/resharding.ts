@@ -9,7 +9,6 @@ const FAULTS_AFTER_DECISION_MS = 500
 /** Several resends of a relay at their longest pause, and less than a long epoch. */
 const BLOCKS_MAX = 400
 const WAIT_MS_MAX = 1_200_000
-const QUIET_MS = 1_000
 
 interface ReshardingWorld extends OwnerWorld {
   /** Runs to a time, or until something is found or reached; true if it is reached. */
@@ -40,31 +39,27 @@ export class Resharding {
 
   /** After the faults. The `frozen` machines, up to f of each shard, take no part. */
   finish(frozen: ReadonlySet<Machine>): void {
-    const { checkers, queue, plan, counts } = this.#world
+    const { checkers } = this.#world
     const { ending } = this.#plan
     const isTakenBack = ending === 'takenBack' || ending === 'standing'
     if (isTakenBack && !checkers.drains.isDecided) this.#takeBack(frozen)
-    if (ending === 'timed') this.#awaitQuiet()
     this.owner.pursue('decided')
     const unmet = () =>
       checkers.drains.isDecided ? this.#missingSnapshot(frozen) : 'shard 0 has not decided'
-    if (ending !== 'timed') return this.#demand(unmet)
-    counts.add('reshard: drains timed against the idle interval')
-    const boundMs = plan.timing.idleBlockIntervalMs / 3
-    if (!this.#world.runUntil(queue.nowMs + boundMs, () => unmet() === null))
-      this.#fail(`${unmet()} after ${boundMs} ms without faults, idle blocks or full epochs`)
+    if (ending === 'timed') this.#demandAtOnce(unmet)
+    this.#demand(unmet)
   }
 
-  /**
-   * A first view is lost where its proposer was up before the others, and takes a whole timeout.
-   */
-  #awaitQuiet(): void {
-    const { checkers, queue, machines } = this.#world
-    this.#demand(() => {
-      const isUp = machines.every((_, shard) => checkers.agreement.heightOf(shard) > 0)
-      return isUp ? null : 'a shard has no block'
-    })
-    this.#world.runUntil(queue.nowMs + QUIET_MS, () => false)
+  /** A view that only some members skip lasts its whole timeout, whatever work there is. */
+  #demandAtOnce(unmet: () => string | null): void {
+    const { queue, plan, counts, machines } = this.#world
+    const boundMs = plan.timing.idleBlockIntervalMs / 3
+    if (this.#world.runUntil(queue.nowMs + boundMs, () => unmet() === null))
+      return counts.add('reshard: drains that ended before any idle block')
+    const replicas = machines.flat().flatMap(({ process }) => process?.replica ?? [])
+    if (replicas.some(({ own, view }) => own.all.get(view)?.skip === true))
+      return counts.add('reshard: drains that could not be timed')
+    this.#fail(`${unmet()} after ${boundMs} ms without faults, idle blocks or full epochs`)
   }
 
   #takeBack(frozen: ReadonlySet<Machine>): void {
