@@ -95,7 +95,7 @@ function paymentOf(testnet: ProcessTestnet, nonce: number): Uint8Array {
   return accountOf(testnet, 0, 1).signer.transfer(termsOf(nonce), [payee])
 }
 
-/** What the light client proves of the payer, the payee and the payee's cell, or why it does not. */
+/** What the light client proves of payer, payee and cell, or why it does not. */
 async function proved(testnet: ProcessTestnet, validator = 0, trust = trustOf(testnet.genesis)) {
   const [payer, payee] = [accountOf(testnet, 0, 1), accountOf(testnet, 1, 1)]
   const at = (key: Uint8Array) =>

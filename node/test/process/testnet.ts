@@ -237,7 +237,7 @@ export async function ask(
   return reply.result as Record<string, unknown>
 }
 
-/** Below the ports that systems give to outgoing connections, which could take a dead validator's. */
+/** Below the ports of outgoing connections, which could take that of a dead validator. */
 const PORTS = { first: 11_000, count: 9_000 }
 let portsTried = randomInt(PORTS.count)
 
