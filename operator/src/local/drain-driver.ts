@@ -55,13 +55,15 @@ export class DrainDriver {
     const nowMs = performance.now()
     if (this.#known.attempt !== attempt) this.#known = { attempt, sinceMs: nowMs, waitsFor: [] }
     const reports = shard0.reports()
+    let furthest = proved
     for (const { address, report } of reports) {
       const { drain } = report
       if (drain === null || drain.attempt < attempt) continue
-      const order = proved === undefined ? 1 : compareDrains(provedOf(drain), proved)
-      if (order >= 0 && drain.waitsFor.length > 0)
-        this.#known.waitsFor = drain.waitsFor.slice(0, WAITS_FOR_MAX)
-      if (order > 0) void this.#prove(address)
+      const reported = provedOf(drain)
+      if (proved === undefined || compareDrains(reported, proved) > 0) void this.#prove(address)
+      if (furthest !== undefined && compareDrains(reported, furthest) < 0) continue
+      furthest = reported
+      if (drain.waitsFor.length > 0) this.#known.waitsFor = drain.waitsFor.slice(0, WAITS_FOR_MAX)
     }
     const due = drainSubmission(signed.request, proved, nowMs - this.#known.sinceMs >= timeoutMs)
     if (due === null || reports.length === 0) return
@@ -109,7 +111,8 @@ async function submit(address: string, transaction: string): Promise<void> {
     const { RpcClient } = await import('@shardnet/node/client')
     await new RpcClient(address).sendTransaction(bytesOfHex(transaction), { timeoutMs: ANSWER_MS })
   } catch (error) {
-    // It is submitted again until shard 0 proves that it took effect.
+    // It is submitted again until shard 0 proves that it took effect, so copies are refused.
+    if (/NONCE_(?:TAKEN|USED)/.test(errorMessage(error))) return
     console.error(`The owner's request was not taken by ${address}: ${errorMessage(error)}`)
   }
 }

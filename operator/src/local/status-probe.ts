@@ -13,7 +13,7 @@ export type ValidatorReport = Pick<
 /** The least time between two questions to one validator. */
 export const PROBE_EVERY_MS = 200
 const ANSWER_MS = 5_000
-const OBSTACLE_AFTER_MS = 3_000
+const OBSTACLE_AFTER_MS = 8_000
 
 /**
  * The latest status of one validator's process. Nobody awaits a question, so a frozen validator
@@ -49,7 +49,7 @@ export class StatusProbe {
     this.report = report
     this.#notBeforeMs = nowMs + PROBE_EVERY_MS
     if (!isNews) return
-    this.#changedAtMs = nowMs
+    this.#changedAtMs = performance.now()
     this.#onChange()
   }
 
