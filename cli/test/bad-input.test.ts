@@ -84,6 +84,13 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['start a b', [/too many arguments/]],
   ['frobnicate', [/unknown command/]],
   ['status nowhere', [/There is no testnet named nowhere/]],
+  [
+    'scale 0 --name demo --validators 3 --reshard Maybe --drain-timeout 5',
+    [
+      ...[/ N: expected a whole number from 1 to 1024, got 0/, /--validators/, /--reshard: .*Live/],
+      ...[/--drain-timeout: expected a duration/, /kubectl scale testnet demo --replicas/],
+    ],
+  ],
   ['down nowhere', [/There is no testnet named nowhere/]],
   ['load', [/There is no testnet named local/]],
   ['load missing.yaml', [/FILE: expected a readable file/]],

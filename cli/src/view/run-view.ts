@@ -15,6 +15,7 @@ export interface RunView {
 
 const DRAW_EVERY_MS = 200
 const LINE_EVERY_MS = 5_000
+const PAUSED = 'paused for a resharding'
 
 /** The view that fits a stream. The drawing library is loaded on terminals only. */
 export async function openRunView(stream: NodeJS.WriteStream): Promise<RunView> {
@@ -52,13 +53,15 @@ function terminalView(stream: NodeJS.WriteStream, draw: Drawing): RunView {
 
 function lineView(stream: NodeJS.WriteStream): RunView {
   let saidAt = performance.now()
+  let wasPaused = false
   const say = (text: string) => void stream.write(`${text}\n`)
   return {
     say,
     phase: say,
     progress(progress, totalMs) {
       const now = performance.now()
-      if (now - saidAt < LINE_EVERY_MS) return
+      if (now - saidAt < LINE_EVERY_MS && progress.isPaused === wasPaused) return
+      wasPaused = progress.isPaused
       saidAt = now
       say(lineOf(progress, totalMs))
     },
@@ -78,6 +81,7 @@ function lineOf(progress: LoadProgress, totalMs: number): string {
     `${countText(inFlight)} in flight`,
     `p50 ${latencyText(p50Ms)}`,
     `p99 ${latencyText(p99Ms)}`,
+    ...(progress.isPaused ? [PAUSED] : []),
   ]
   return parts.join('  ')
 }
@@ -99,7 +103,7 @@ function pictureOf(stream: NodeJS.WriteStream, progress: LoadProgress, totalMs: 
     ['Height', heights.join(' '), 'Committed', countText(committed), 'p99', latencyText(p99Ms)],
     ['In flight', countText(inFlight), 'Failed', countText(failed), '', ''],
   ]
-  return `\n${tableText(rows)}\n${bar(stream, elapsedMs / totalMs)} ${left}\n`
+  return `\n${tableText(rows)}\n${bar(stream, elapsedMs / totalMs)} ${progress.isPaused ? `${left}, ${PAUSED}` : left}\n`
 }
 
 function bar(stream: NodeJS.WriteStream, share: number): string {

@@ -1,5 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import { scenarioText } from '@shardnet/load-generator/schema'
+import { layoutText, pauseText, scenarioText } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
 import { dollars } from './cost-text.ts'
 import { coloured } from './run-view.ts'
@@ -7,6 +7,16 @@ import { factsText } from './safety-text.ts'
 import { searchText } from './search-text.ts'
 
 const FINDINGS_SHOWN_MAX = 5
+
+/** Figures of one network. A run on several has them for each of its stages instead. */
+const ROWS_OF_ONE_STAGE = new Set([
+  'Offered',
+  'Committed',
+  'Latency',
+  'Heights',
+  'Steady',
+  'Bottleneck',
+])
 
 const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
   passed: 'PASSED',
@@ -22,7 +32,9 @@ const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
 export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): string {
   const { counts, latency, generator, verdict, safety } = result
   const share = counts.committed === 0 ? 0 : (100 * counts.committedCrossShard) / counts.committed
-  const rows = [
+  const isStaged = (result.resharding?.stages.length ?? 1) > 1
+  const all = [
+    ...stageRows(result),
     [
       'Offered',
       `${result.offeredPerSecond.toFixed(1)}/s for ${clockText(result.window.toMs - result.window.fromMs)}`,
@@ -58,9 +70,37 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
     ...factsText(safety.facts).generations.map((line) => ['', line]),
     ['Verdict', verdictText(verdict, stream)],
   ]
+  const rows = all.filter(([title = '']) => !isStaged || !ROWS_OF_ONE_STAGE.has(title))
   const findings = safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => `  ${finding}`)
   const search = result.search === null ? [] : ['', searchText(result.search)]
   return [tableText(rows), ...findings, ...search].join('\n')
+}
+
+/** The stages of a run that met a resharding, each with the pauses that interrupted or ended it. */
+function stageRows({ resharding }: LoadResult): readonly (readonly string[])[] {
+  if (resharding === null) return []
+  return resharding.stages.flatMap((stage, index) => {
+    const pauses = resharding.pauses
+      .filter((pause) => pause.stage === index)
+      .map((pause) => ['Pause', pauseText(pause, resharding)])
+    if (resharding.stages.length === 1) return pauses
+    const { window, offeredPerSecond, committedPerSecond, latency, steadyState, bottleneck } = stage
+    const title = `Stage ${index + 1}`
+    if (window.toMs <= window.fromMs)
+      return [[title, `${layoutText(stage)}: too short to measure`], ...pauses]
+    const figures = [
+      `${offeredPerSecond.toFixed(1)}/s offered for ${clockText(window.toMs - window.fromMs)}`,
+      `${committedPerSecond.toFixed(1)}/s committed`,
+      `p50 ${latencyText(latency?.p50Ms ?? null)}`,
+      `p99 ${latencyText(latency?.p99Ms ?? null)}`,
+    ]
+    return [
+      [title, `${layoutText(stage)}: ${figures.join(', ')}`],
+      ['', `steady: ${steadyText(steadyState)}`],
+      ...(bottleneck.kind === 'unknown' ? [] : [['', `bottleneck: ${bottleneck.text}`]]),
+      ...pauses,
+    ]
+  })
 }
 
 function scenarioRows(scenario: LoadResult['scenario']): readonly (readonly string[])[] {
