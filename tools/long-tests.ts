@@ -1,7 +1,7 @@
 /** Tests that `npm test` leaves out because they take minutes. Each group is a suite. */
 export interface LongTests {
   readonly name: string
-  /** Folders and files, from the root. */
+  /** Folders, files and patterns of files, from the root. */
   readonly paths: readonly string[]
   /**
    * Whether they start testnets, or stand-ins of them: several at once would measure the machine
@@ -13,9 +13,10 @@ export interface LongTests {
 export const longTests = [
   {
     name: 'cli',
-    paths: ['cli/test', 'verification/bench/test/command.test.ts'],
+    paths: ['cli/test/*.test.ts', 'verification/bench/test/command.test.ts'],
     startsTestnets: true,
   },
+  { name: 'reshard', paths: ['cli/test/reshard'], startsTestnets: true },
   {
     name: 'processes',
     paths: ['node/test/process', 'operator/test/local', 'operator/test/run/program.test.ts'],

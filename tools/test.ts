@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
-import { dirname, join, relative, resolve } from 'node:path'
+import { dirname, join, matchesGlob, relative, resolve } from 'node:path'
 import { readCommandLine } from './command-line.ts'
 import { longTests } from './long-tests.ts'
 import { projectRoot } from './run.ts'
@@ -103,7 +103,9 @@ const files = testFiles()
 // Read by the tests that have an exhaustive form.
 if (values.exhaustive) process.env['SHARDNET_EXHAUSTIVE'] = '1'
 const groups = Map.groupBy(files, (file) =>
-  longTests.find(({ paths }) => paths.some((path) => `${file}/`.startsWith(`${path}/`))),
+  longTests.find(({ paths }) =>
+    paths.some((path) => matchesGlob(file, path) || file.startsWith(`${path}/`)),
+  ),
 )
 const cores = availableParallelism()
 // Loading the modules under test takes longer than most tests do: those of a folder share a

@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { ScaledTestnet } from './scaled-testnet.ts'
+
+const REPLACED = /^1 .*Another command has replaced this change/s
+const UNCHANGED = /^0 .*has 2 shards x 4 validators: generation 1, network \w+\n$/s
+
+async function editInStandby(testnet: ScaledTestnet): Promise<void> {
+  await testnet.holdStandby()
+  const first = testnet.scale('1 --validators 5')
+  await first.says(/standby 5\/5 .*waits for a quorum of ready validators in shard 0/)
+  await testnet.expect('ls', /local +resharding +2 → 1 +6\/8/)
+  const second = testnet.scale('1 --validators 4')
+  await testnet.expect(first, REPLACED)
+  await second.says(/standby 4\/4 +Generation 3 stands by/)
+  second.child.kill('SIGINT')
+  await testnet.expect(second, /^130 .*The change goes on/s)
+  await testnet.expect('status', /Resharding: standby 4\/4.*local-g3-shard-0-3 +standby/s)
+  await testnet.expect('scale 2', UNCHANGED)
+  await testnet.expect('fault clear', /^0 /)
+}
+
+async function editInDrain(testnet: ScaledTestnet): Promise<void> {
+  const release = await testnet.holdDrain()
+  const first = testnet.scale('1 --validators 5')
+  await first.says(/Attempt 1 to drain generation 1 for generation 4 waits for shard 1/)
+  await testnet.expect('status', /Resharding: draining 0\/2.*local-g1-shard-0-\d +drain: stopped/s)
+  const second = testnet.start('up --shards 1 --validators 4')
+  await testnet.expect(first, REPLACED)
+  await second.says(
+    /cancelling.*Attempt 2 to drain generation 1 for generation 5 waits for shard 1/s,
+  )
+  await testnet.expect('scale 2', UNCHANGED)
+  await testnet.expect(second, REPLACED)
+  await release()
+  // The credit comes behind the markers of both attempts, so shard 1 has resumed too.
+  await testnet.expect('send', /^0 .*credited/)
+  await testnet.mustHaveLedger()
+}
+
+async function editInStart(testnet: ScaledTestnet): Promise<void> {
+  const release = await testnet.holdDrain()
+  const first = testnet.scale('1')
+  const { otherValidators } = await testnet.untilPhase('draining', /Attempt 3 .* shard 1/)
+  const thaw = testnet.freeze(otherValidators.slice(2))
+  await release()
+  await first.says(/starting 0\/4 +Generation 6 inherits/)
+  const second = testnet.scale('1 --validators 5')
+  await testnet.expect(first, REPLACED)
+  const back = testnet.scale('2 --validators 4')
+  await testnet.expect(second, REPLACED)
+  const { generations, resharding } = await testnet.status()
+  assert.deepEqual(
+    [resharding?.phase, ...generations.map(({ network }) => network.generation)],
+    ['starting', 1, 6],
+    'there is no way back, and the edits wait',
+  )
+  thaw()
+  await testnet.expect(back, /^0 .*generation 7, .*a supply of 2,000,000,000,/s)
+}
+
+test('the edit is changed and taken back in each phase', async (context) => {
+  const testnet = await ScaledTestnet.up(context)
+  await editInStandby(testnet)
+  await editInDrain(testnet)
+  await editInStart(testnet)
+  await testnet.mustHaveLedger()
+  await testnet.expect('logs local 1/0 --generation 1', /^0 local-g1-shard-1-0 /)
+  await testnet.expect('logs local 1/0 --generation 5', /^2 .*a generation of local \(1, 6, 7\)/)
+  await testnet.mustPassAudit(6, 7)
+  const { folder } = await testnet.status()
+  const kept = [1, 2, 3, 4, 5, 6, 7].filter((each) =>
+    existsSync(join(folder, `generation-${each}`)),
+  )
+  assert.deepEqual(kept, [1, 6, 7])
+})

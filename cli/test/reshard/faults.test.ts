@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict'
+import { cpSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import type { ValidatorStatus } from '@shardnet/operator/local'
+import { ScaledTestnet, signalAll } from './scaled-testnet.ts'
+
+async function loseRootSecret(testnet: ScaledTestnet): Promise<void> {
+  const secret = join((await testnet.status()).folder, 'root.secret')
+  renameSync(secret, `${secret}.lost`)
+  await testnet.expect('scale 1', /^1 .*root secret .* is lost.*shardnet scale 2 /s)
+  await testnet.expect('send', /^0 /)
+  assert.equal((await testnet.status()).generations.length, 1)
+  await testnet.expect('scale 2', /^0 .*generation 1,/)
+  renameSync(`${secret}.lost`, secret)
+}
+
+async function freezeShard(testnet: ScaledTestnet): Promise<void> {
+  const release = await testnet.holdDrain()
+  const first = testnet.scale('1')
+  await first.says(/Attempt 1 .* waits for shard 1/)
+  await testnet.expect('fault pause --shard 1 --for 1h', /^0 /)
+  await release()
+  const named = 'Generation 1 has resumed: attempt 1 timed out, waiting for shard 1'
+  await testnet.expect('scale 1 --drain-timeout 1ms', new RegExp(`^1 .*${named}`, 's'))
+  await testnet.expect(first, new RegExp(`^1 .*${named}`, 's'))
+  await testnet.expect('status', new RegExp(`Resharding: standby 4/4. ${named}`))
+  await testnet.expect('send --from 0/2 --to 0/3', /^0 /)
+  await testnet.expect('scale 2', /^0 .*generation 1,/s)
+  await testnet.expect('fault clear', /^0 /)
+}
+
+async function deleteDisk(testnet: ScaledTestnet, validator?: ValidatorStatus): Promise<void> {
+  assert.ok(validator)
+  testnet.freeze([validator])
+  rmSync(validator.dataDirectory, { recursive: true, maxRetries: 3 })
+  signalAll([validator], 'SIGKILL')
+  await testnet.until(`${validator.name} is back`, ({ validators, otherValidators }) =>
+    [...validators, ...otherValidators].some(
+      ({ name, state, pid }) =>
+        name === validator.name && pid !== validator.pid && ['ready', 'standby'].includes(state),
+    ),
+  )
+}
+
+async function deleteDisks(testnet: ScaledTestnet): Promise<void> {
+  const release = await testnet.holdDrain()
+  const scale = testnet.scale('1')
+  const { validators, otherValidators } = await testnet.untilPhase('draining', /for shard 1/)
+  await Promise.all([deleteDisk(testnet, validators[6]), deleteDisk(testnet, otherValidators[3])])
+  await release()
+  await testnet.expect(scale, /^0 .*generation 3, .*a supply of 2,000,000,000,/s)
+  // The predecessor is gone, so only its own committee has the state.
+  await deleteDisk(testnet, (await testnet.status()).validators[3])
+}
+
+/** As docs/how-to/runbooks/safety-check-failed.md copies them from a cluster. */
+async function copyDisks(testnet: ScaledTestnet): Promise<void> {
+  const evidence = join(testnet.place.home, 'evidence')
+  const { generations, networkId: newest } = await testnet.status()
+  for (const { network, networkId, genesisFile, validators } of generations) {
+    const name = networkId === newest ? 'genesis' : `genesis-${network.generation}`
+    cpSync(genesisFile, join(evidence, `${name}.json`))
+    for (const each of validators) {
+      const claim = `data-${networkId.slice(0, 8)}-${each.name}`
+      cpSync(each.dataDirectory, join(evidence, claim), { recursive: true })
+    }
+  }
+}
+
+test('a lost root secret, a frozen shard and deleted disks lose nothing', async (context) => {
+  const testnet = await ScaledTestnet.up(context)
+  const { networkId } = await testnet.status()
+  const put = await testnet.expect('send put --from 1/2 --cell key --value v --json -', /^0 /)
+  const [, key] = /"cell": "(\w+)"/.exec(put) ?? []
+  await testnet.expect(`send get --from 0/0 --cell ${key}`, /^2 .*of shard 1, .* such as 1\/0/)
+  await testnet.expect(`send get --cell ${key}`, /^0 .*of shard 1, read "v"/)
+  await loseRootSecret(testnet)
+  await freezeShard(testnet)
+  await deleteDisks(testnet)
+  await testnet.mustHaveLedger()
+  await testnet.expect(`send get --cell ${key}`, /^0 .*of shard 0, read "v"/)
+  await testnet.expect('send deal --payer 0/5=3 --payer 1/5=4 --payee 1/6=7', /^0 .*SETTLED/s)
+  await testnet.expect(`verify account ${key} --genesis ${networkId}`, /^2 .*that of generation 1/)
+  await testnet.mustPassAudit(3)
+  await copyDisks(testnet)
+  await testnet.expect('check evidence', /^0 .*inherited by generation 3: passed/s)
+})

@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { criteriaOf, LoadResult, runSaturation } from '@shardnet/load-generator'
+import { workloadOf } from '@shardnet/load-generator/schema'
+import { defaultLoadTest } from '@shardnet/operator/api'
+import { progressOf } from '../../src/run/heights.ts'
+import { loadNetworkOf, targetsOf } from '../../src/run/load-network.ts'
+import { Workplace } from '../shardnet.ts'
+import { ScaledTestnet } from './scaled-testnet.ts'
+
+const ACCOUNTS = 20_000
+
+async function mustShareAccounts(testnet: ScaledTestnet, shards: number): Promise<void> {
+  const { validators } = await testnet.until('ready', ({ state }) => state === 'ready')
+  assert.equal(validators.length, 4 * shards)
+  for (const validator of validators) {
+    const accounts = (await progressOf(validator))?.accounts ?? 0
+    assert.ok(Math.abs((accounts * shards) / ACCOUNTS - 1) < 0.01, `${validator.name}: ${accounts}`)
+  }
+}
+
+/** A line of the live view: so many shards commit, and the backlog of a pause is gone. */
+function committing(shards: number): RegExp {
+  return new RegExp(` ${shards} shards? .* [1-9]\\d* committed/s .* \\d\\d? in flight`)
+}
+
+test('2 → 3 → 1 shards under transfers and deals lose nothing, and share the accounts', async (context) => {
+  const testnet = new ScaledTestnet(await Workplace.create(context), context)
+  const run = testnet.start(
+    'start --rate 20 --duration 10m --cross-shard 50% --deals 20% --out out',
+  )
+  await run.says(committing(2))
+  for (const shards of [3, 1]) {
+    await testnet.expect(
+      `scale ${shards}`,
+      /^0 .*standby.*draining.*starting.* of 20,000,000,000,/s,
+    )
+    await run.says(committing(shards))
+    await mustShareAccounts(testnet, shards)
+  }
+  run.child.kill('SIGINT')
+  const summary = await testnet.expect(run, /^130 .*Stage 3 +1 shard .*generation 3: passed/s)
+  assert.match(summary, /Pause +Resharding 2 → 3 shards: paused for/)
+  const { resharding, counts, safety, marks } = LoadResult.parse(
+    JSON.parse(readFileSync(join(testnet.place.home, 'out', 'result.json'), 'utf8')),
+  )
+  assert.deepEqual(
+    resharding?.stages.map(({ shards }) => shards.filter(({ committed }) => committed > 0).length),
+    [2, 3, 1],
+  )
+  assert.deepEqual([safety.kind, counts.lost, counts.refused], ['passed', 0, 0])
+  assert.ok(counts.committedDeals > 0 && counts.committedCrossShard > 0)
+  assert.deepEqual(
+    marks.filter(({ kind }) => kind === 'restart'),
+    [],
+  )
+})
+
+test('a saturated network drains, for committees of seven', async (context) => {
+  const testnet = await ScaledTestnet.up(context)
+  await testnet.holdStandby()
+  const scale = testnet.scale('1 --validators 7')
+  const status = await testnet.untilPhase('standby', /stands by/)
+  const thaw = testnet.freeze(status.otherValidators.slice(6))
+  await testnet.untilPhase('standby', /those of shard 0 do not yet/)
+  await testnet.expect('fault clear', /^0 /)
+
+  const { workload, criteria } = defaultLoadTest('local').spec
+  const inFlightMax = 4_000
+  const saturated = Promise.withResolvers<void>()
+  const load = runSaturation({
+    network: await loadNetworkOf(status),
+    targets: targetsOf(status),
+    workload: workloadOf({ ...workload, crossShard: '50%' }),
+    criteria: criteriaOf(criteria),
+    accounts: 'used',
+    ...{ transactions: 3 * inFlightMax, signsMore: true, inFlightMax },
+    ...{ warmUpMs: 0, forMsMax: 600_000, signal: context.signal },
+    onProgress: ({ committed, inFlight }) => {
+      if (committed > 0 && inFlight > inFlightMax / 2) saturated.resolve()
+    },
+  })
+  await Promise.race([saturated.promise, load])
+  thaw()
+  await testnet.expect(scale, /^0 .*has 1 shard x 7 validators.* of 2,000,000,000,/s)
+  const { resharding, verdict } = await load
+  assert.deepEqual([resharding?.earlyEnd?.kind, verdict.kind], ['aborted', 'aborted'])
+  await testnet.mustHaveLedger()
+  await testnet.mustPassAudit(2)
+})

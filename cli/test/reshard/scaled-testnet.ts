@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import type { TestContext } from 'node:test'
+import { setTimeout as delay } from 'node:timers/promises'
+import { AdminClient } from '@shardnet/node/client'
+import { formatAddressBook, loadNodeConfig, writeFileDurably } from '@shardnet/node/config'
+import { API_VERSION } from '@shardnet/operator/api'
+import {
+  LocalError,
+  type ReshardingStatus,
+  statusOf,
+  type TestnetStatus,
+  type ValidatorStatus,
+} from '@shardnet/operator/local'
+import { localPlace } from '../../src/place.ts'
+import { type Running, Workplace } from '../shardnet.ts'
+
+/** Only ends a test that fails. */
+const WAIT_MS = 300_000
+const ACCOUNTS_PER_SHARD = 1_000
+/** Not of the genesis, and in the last slot: it is in the last shard of every layout. */
+const STRANGER = 'f'.repeat(64)
+
+/** A testnet `local` that is resharded by commands, with means to hold each phase. */
+export class ScaledTestnet {
+  readonly place: Workplace
+  readonly #context: TestContext
+
+  constructor(place: Workplace, context: TestContext) {
+    this.place = place
+    this.#context = context
+  }
+
+  /** Two shards of four, with a cell and a balance that no genesis has. */
+  static async up(context: TestContext): Promise<ScaledTestnet> {
+    const testnet = new ScaledTestnet(await Workplace.create(context), context)
+    const spec = { shards: 2, genesis: { accountsPerShard: ACCOUNTS_PER_SHARD } }
+    const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'local' }, spec }
+    writeFileSync(join(testnet.place.home, 'testnet.json'), JSON.stringify(document))
+    await testnet.expect('up testnet.json --detach', /^0 /)
+    await Promise.all([
+      testnet.expect('send put --from 1/1 --cell note --value kept', /^0 /),
+      testnet.expect(`send --from 0/1 --to ${STRANGER} --amount 7`, /^0 /),
+    ])
+    return testnet
+  }
+
+  start(line: string): Running {
+    const running = this.place.start(line.split(' '))
+    this.#context.after(() => running.child.kill('SIGKILL'))
+    return running
+  }
+
+  /** A `scale` whose drain waits for as long as a slow machine holds it. */
+  scale(words: string): Running {
+    return this.start(`scale ${words} --drain-timeout 1h`)
+  }
+
+  /** Matches the exit code, a space, and all that the command printed; returns that text. */
+  async expect(command: string | Running, expected: RegExp): Promise<string> {
+    const running = typeof command === 'string' ? this.start(command) : command
+    const { code, output, errors } = await running.ended
+    const text = `${code} ${output}${errors}`
+    assert.match(text, expected)
+    return text
+  }
+
+  status(): Promise<TestnetStatus> {
+    return statusOf({ ...localPlace(), home: join(this.place.home, 'testnets') }, 'local')
+  }
+
+  async until(what: string, isSo: (status: TestnetStatus) => boolean): Promise<TestnetStatus> {
+    let last: TestnetStatus | null = null
+    for (const signal = AbortSignal.timeout(WAIT_MS); !signal.aborted; await delay(200)) {
+      last = await this.status().catch((error: unknown) => {
+        if (error instanceof LocalError) return null // Its supervisor is starting or dying.
+        throw error
+      })
+      if (last !== null && isSo(last)) return last
+    }
+    return assert.fail(`never ${what}: ${JSON.stringify([last?.resharding, last?.problem])}`)
+  }
+
+  untilPhase(phase: ReshardingStatus['phase'], message = /./): Promise<TestnetStatus> {
+    return this.until(
+      `${phase} with ${message}`,
+      ({ supervisor, resharding }) =>
+        supervisor !== null && resharding?.phase === phase && message.test(resharding.message),
+    )
+  }
+
+  /** Holds the standby: shard 0 answers a successor, but has no quorum. `fault clear` ends it. */
+  async holdStandby(): Promise<void> {
+    await this.expect('fault pause --shard 0 --validator 2,3 --for 1h', /^0 /)
+  }
+
+  /** Holds a drain: both shards commit, but no marker passes. Returns what lets them pass. */
+  async holdDrain(): Promise<() => Promise<void>> {
+    const { validators } = await this.status()
+    const peers = inShard(validators, 1).map(({ shard, validator }) => ({ shard, validator }))
+    const admins = await Promise.all(inShard(validators, 0).map(adminOf))
+    const rule = { id: 'markers', peers, isPartitioned: true, forMs: 3_600_000 }
+    await Promise.all(admins.map((admin) => admin.putLinks([rule])))
+    return async () => void (await Promise.all(admins.map((admin) => admin.clearLinks(rule.id))))
+  }
+
+  /**
+   * Takes the predecessor's addresses from the successor. Unlike a signal, that outlasts the
+   * processes. Returns what gives them back.
+   */
+  async hidePredecessor(): Promise<() => Promise<void>> {
+    const successor = (await this.status()).generations.at(-1) ?? assert.fail('no generation')
+    const file = join(dirname(successor.genesisFile), 'predecessor.json')
+    const book = readFileSync(file)
+    await writeFileDurably(file, Buffer.from(formatAddressBook([])))
+    return () => writeFileDurably(file, book)
+  }
+
+  /** Stops processes behind the supervisor's back. Returns what continues them. */
+  freeze(validators: readonly ValidatorStatus[]): () => void {
+    signalAll(validators, 'SIGSTOP')
+    return () => signalAll(validators, 'SIGCONT')
+  }
+
+  /** The cell and the balance of `up` are there, and the genesis accounts still pay. */
+  async mustHaveLedger(): Promise<void> {
+    const { networkId } = await this.until('ready', ({ state }) => state === 'ready')
+    await Promise.all([
+      this.expect('send get --from 1/1 --cell note', /^0 .*: OK .*, read "kept"\n/),
+      this.expect(`verify account ${STRANGER} --genesis ${networkId}`, /^0 .*: balance 7\n/),
+    ])
+  }
+
+  /** Stops the testnet; the audit has compared what each of these generations inherited. */
+  async mustPassAudit(...successors: readonly number[]): Promise<string> {
+    const text = await this.expect('down --check', /^0 .*Safety check passed .*supply holds\)/s)
+    const compared = [...text.matchAll(/inherited by generation (\d+): passed/g)]
+    assert.deepEqual(
+      compared.map(([, generation]) => Number(generation)),
+      successors,
+      text,
+    )
+    return text
+  }
+}
+
+function inShard(validators: readonly ValidatorStatus[], shard: number): ValidatorStatus[] {
+  return validators.filter((each) => each.shard === shard)
+}
+
+export function signalAll(validators: readonly ValidatorStatus[], signal: NodeJS.Signals): void {
+  for (const { pid, name } of validators)
+    process.kill(pid ?? assert.fail(`${name} is down`), signal)
+}
+
+async function adminOf({ dataDirectory }: ValidatorStatus): Promise<AdminClient> {
+  const { admin } = await loadNodeConfig(join(dirname(dataDirectory), 'node.json'))
+  assert.ok(admin)
+  return new AdminClient(admin.listen, readFileSync(admin.tokenFile, 'utf8').trim())
+}
