@@ -28,6 +28,8 @@ export const defaultSize: TestnetSize = {
  * local testnet is.
  */
 export interface BenchTestnet {
+  readonly place: LocalPlace
+  readonly document: Testnet
   readonly network: LoadNetwork
   readonly targets: readonly Target[]
   readonly pids: readonly number[]
@@ -68,8 +70,8 @@ export async function withBenchTestnet<Result>(
     try {
       const status = await launched.waitUntilReady(signal)
       await waitForFirstBlock(status, signal)
-      const result = await work(await benchTestnetOf(status, fileSystem))
-      await mustBeUnbroken(launched, status)
+      const result = await work(await benchTestnetOf({ ...place, home }, status, fileSystem))
+      await mustBeUnbroken(launched)
       return result
     } finally {
       await launched.stop()
@@ -97,9 +99,15 @@ export async function benchHome(): Promise<{ place: LocalPlace; fileSystem: stri
   return { place, fileSystem: (await refuseMemoryFileSystem(place.home)).name }
 }
 
-async function benchTestnetOf(status: TestnetStatus, fileSystem: string): Promise<BenchTestnet> {
+async function benchTestnetOf(
+  place: LocalPlace,
+  status: TestnetStatus,
+  fileSystem: string,
+): Promise<BenchTestnet> {
   const pids = status.validators.flatMap(({ pid }) => pid ?? [])
   return {
+    place,
+    document: status.document,
     fileSystem,
     network: await loadNetworkOf(status),
     targets: targetsOf(status),
@@ -110,9 +118,9 @@ async function benchTestnetOf(status: TestnetStatus, fileSystem: string): Promis
 }
 
 /** A restart of a validator during the run would distort every figure. */
-async function mustBeUnbroken(launched: LaunchedTestnet, begun: TestnetStatus): Promise<void> {
+async function mustBeUnbroken(launched: LaunchedTestnet): Promise<void> {
   const now = await launched.status()
-  const died = now?.validators.find(({ pid }, index) => pid !== begun.validators[index]?.pid)
+  const died = now?.validators.find(({ restarts }) => restarts > 0)
   if (died === undefined) return
   throw new Error(`validator ${died.name} died while it was measured: ${died.lastEnd ?? 'killed'}`)
 }

@@ -7,6 +7,7 @@ import { measureLatency } from './latency-bench.ts'
 import { measureMicro, measureSignatures } from './micro-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
 import { measureProfile } from './profile/profile-bench.ts'
+import { measureReshard } from './reshard-bench.ts'
 import { measureSaturation } from './saturation-bench.ts'
 import { measureSoak } from './soak-bench.ts'
 
@@ -19,6 +20,7 @@ export const benchNames = [
   'latency',
   'peers',
   'curves',
+  'reshard',
   'soak',
   'large-start',
   'profile',
@@ -62,6 +64,7 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     options: ['warmUpMs', 'windowMs', 'points'],
     measure: measureCurves,
   },
+  reshard: { summary: 'the pause of a resharding under light load', measure: measureReshard },
   soak: {
     summary: 'memory under sustained load (10 minutes)',
     options: ['windowMs'],

@@ -71,6 +71,17 @@ export const sections: readonly Section[] = [
     },
   },
   {
+    name: 'reshard',
+    heading: 'Resharding',
+    text: `A testnet is [resharded](../explanation/resharding.md) under 50 transfers a second. The
+      pause runs from the last commit of one to the first in every new shard, and includes the drain.`,
+    shown: {
+      table: 'reshard',
+      keys: ['from', 'to', 'accounts'],
+      values: ['pauseSeconds', 'drainSeconds'],
+    },
+  },
+  {
     name: 'soak',
     heading: 'Memory',
     text: `Four validators with 100,000 accounts stay under a closed-loop load. Their memory is read

@@ -42,6 +42,16 @@ export const rowShapes = {
     ...saturated,
     problem: text('', 'Why this point has no figures; empty when it has.'),
   }),
+  reshard: z.strictObject({
+    from: number('shards before', 'Each of four validators.'),
+    to: number('after', 'Shards of the successor.'),
+    accounts: number('accounts', 'Of each shard before.'),
+    pauseSeconds: number(
+      'pause s',
+      "From the last commit of a client's transaction before to the first in every new shard.",
+    ),
+    drainSeconds: number('drain s', 'The part of it until the old shards had drained.'),
+  }),
   soak: z.strictObject({
     seconds: number('seconds', 'Since the load began.'),
     committedPerSecond: number('committed/s', 'Since the row before.'),
@@ -67,6 +77,7 @@ export const Tables = z.strictObject({
   latency: z.array(rowShapes.latency),
   peers: z.array(rowShapes.peers),
   curves: z.array(rowShapes.curves),
+  reshard: z.array(rowShapes.reshard),
   soak: z.array(rowShapes.soak),
   threads: z.array(rowShapes.threads),
   waits: z.array(rowShapes.waits),
@@ -74,7 +85,7 @@ export const Tables = z.strictObject({
 export type Tables = z.infer<typeof Tables>
 
 export function emptyTables(): Tables {
-  return { latency: [], peers: [], curves: [], soak: [], threads: [], waits: [] }
+  return { latency: [], peers: [], curves: [], reshard: [], soak: [], threads: [], waits: [] }
 }
 
 /** The heading of a column. */
