@@ -1,6 +1,7 @@
 import { fetchTrust, type RpcClient, verifyDrain } from '@shardnet/node/client'
 import { type Hash, must } from '@shardnet/protocol/primitives'
 import type { Trust } from '@shardnet/protocol/wire'
+import { setTimeout as delay } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { ProvedDrain } from '../api/resharding.ts'
 import type { Shard } from '../api/shard.ts'
@@ -13,6 +14,7 @@ type Client = Pick<RpcClient, 'call'>
 
 const SUBMIT_AGAIN_MS = 2_000
 const PROOF_MS = 10_000
+const SEARCH_MS = 8_000
 const TRUSTS_MAX = 4
 
 /** The committees of the networks that drain. Their Shards share one download of each genesis. */
@@ -50,6 +52,7 @@ export class DrainWatch {
   readonly #options: DrainWatchOptions
   #drain: ProvedDrain | undefined
   #seen: ShardStatus['drainSeen']
+  #stopped: { readonly attempt: number; readonly atMs: Promise<number | null> } | undefined
   #submitted = { bytes: '', atMs: 0 }
   /** Validators that have yet to answer, by their place in the set. */
   readonly #asked = new Set<number>()
@@ -131,8 +134,17 @@ export class DrainWatch {
     const verdict = await verifyDrain(spec.shard, trust, source)
     if (verdict.kind !== 'proved' || verdict.drain === null) return undefined
     const proved = provedDrainFrom(verdict.drain)
-    if (proved.round !== 'decided') return proved
-    const stoppedAtMs = await stoppedAtMsOf(client, proved.attempt, verdict.header.height)
+    const { attempt, round } = proved
+    if (spec.shard !== 0 || round === 'open') return proved
+    const search = () => stoppedAtMsOf(client, attempt, verdict.header.height)
+    // It begins with the drain, so that it seldom delays the news of the decision.
+    const earlier = this.#stopped?.attempt === attempt ? this.#stopped.atMs : Promise.resolve(null)
+    this.#stopped = { attempt, atMs: earlier.then((found) => found ?? search()) }
+    if (round !== 'decided') return proved
+    const stoppedAtMs = await Promise.race([
+      this.#stopped.atMs,
+      delay(SEARCH_MS, null, { ref: false }),
+    ])
     return stoppedAtMs === null ? proved : { ...proved, stoppedAtMs }
   }
 }
@@ -147,17 +159,18 @@ async function stoppedAtMsOf(
   attempt: number,
   height: number,
 ): Promise<number | null> {
-  const signal = AbortSignal.timeout(SUBMIT_AGAIN_MS)
+  const signal = AbortSignal.timeout(SEARCH_MS)
   const blockAt = (at: number) =>
     client.call('shardnet_getBlock', { height: at }, { signal }).catch(() => null)
   let [open, stopped] = [0, height]
-  while (stopped - open > 1) {
-    const middle = Math.floor((open + stopped) / 2)
-    const shown = (await blockAt(middle))?.executed.drain?.attempt ?? 0
-    ;[open, stopped] = shown >= attempt ? [open, middle] : [middle, stopped]
+  // Backwards in growing steps, since it is usually a few blocks away; then by halves.
+  for (let step = 1; stopped - open > 1; step *= 2) {
+    const at = Math.max(stopped - step, Math.floor((open + stopped) / 2))
+    const block = await blockAt(at)
+    if (block === null) return null
+    if ((block.executed.drain?.attempt ?? 0) >= attempt) stopped = at
+    else open = at
   }
-  const [last, first] = await Promise.all([blockAt(Math.max(1, open)), blockAt(stopped)])
-  // Without the block before it, the one that was found may be only the oldest that is left.
-  if (last === null || first === null) return null
-  return (await blockAt(first.executed.height))?.timeMs ?? null
+  const first = await blockAt(stopped)
+  return first && ((await blockAt(first.executed.height))?.timeMs ?? null)
 }

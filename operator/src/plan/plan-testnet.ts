@@ -68,7 +68,11 @@ export function planTestnet(
   const course =
     ending === null ? courseOf(desired, observed, backend) : lastCourse(desired, observed, backend)
   const { network, serving, resharding } = course
-  const sets = course.kept.flatMap((each) => setsOf(desired, observed, each))
+  const sets = course.kept.flatMap((each) =>
+    each === network && resharding === null
+      ? shardPlansOf(desired, each)
+      : setsOf(desired, observed, each),
+  )
   const plan = {
     ...{ network, serving, sets, resharding, ending },
     shards: sets.filter((set) => set.network.generation === network.generation),
@@ -145,6 +149,7 @@ function recreationTarget(
   return there.length === placementOf(desired).length ? holder : null
 }
 
+/** The sets of a generation that the Testnet may no longer describe. */
 function setsOf(
   desired: Testnet,
   observed: ObservedTestnet,

@@ -115,6 +115,13 @@ function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
     const message = `Neither generation takes transactions. ${resharding.message}`
     return { type: 'Available', status: 'False', reason: 'Resharding', message }
   }
+  const stopped = servingShards(snapshot).find(
+    ({ status }) => (status.drain?.round ?? 'open') !== 'open',
+  )
+  if (stopped !== undefined) {
+    const message = `Shard ${stopped.plan.shard} was stopped for a resharding, and has not resumed.`
+    return { type: 'Available', status: 'False', reason: 'Resharding', message }
+  }
   const { shards, validatorsPerShard } = serving
   const quorum = quorumOf(validatorsPerShard)
   const isAway = new Map(snapshot.clusters.map(({ name, isReachable }) => [name, !isReachable]))

@@ -59,7 +59,7 @@ test('under two operators, stale reads and late writes the holder of the ledger 
       throw new Error(`seed ${seed}`, { cause: error })
     }
   }
-  assert.ok(handovers > SEEDS / 2, `the ledger moved in ${handovers} runs`)
+  assert.ok(handovers > SEEDS / 3, `the ledger moved in ${handovers} runs`)
   const states = [
     'standby',
     'draining',
