@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
@@ -67,7 +67,7 @@ describe('the list of suites', () => {
     const text = commands.join(' ')
     for (const [script] of text.matchAll(/(?<=npm run )\S+/g)) assert.ok(script in scripts, script)
     for (const [path] of text.matchAll(/\S+\/\S+/g))
-      assert.ok(existsSync(join(projectRoot, path)), path)
+      assert.ok(globSync(path, { cwd: projectRoot }).length > 0, path)
   })
 
   test('has the slow suites that the table of CONTRIBUTING.md names, and no others', () => {

@@ -15,7 +15,7 @@ export function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {
 }
 
 /** The history of a testnet's ledger, for the audit. */
-export function auditInputOf(status: TestnetStatus): AuditInput {
+function auditInputOf(status: TestnetStatus): AuditInput {
   const { network: serving, accountsFile } = upNetworkOf(status)
   const firstOf = ({ generation, predecessor }: NonNullable<TestnetStatus['network']>): number => {
     const before = status.generations.find(

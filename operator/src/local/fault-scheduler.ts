@@ -15,8 +15,8 @@ import { problemText } from './problem-text.ts'
 /** How faults reach the validators of this machine. */
 export interface FaultPorts {
   /**
-   * Committees of the generation that serves, with their proposers of the moment where a fault asks for
-   * them.
+   * Committees of the generation that serves, with their proposers of the moment where a fault asks
+   * for them.
    */
   readonly observe: (withProposers: boolean) => Promise<readonly ObservedCommittee[]>
   /** Does one step for so long; throws when the validator cannot be reached now. */

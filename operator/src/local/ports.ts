@@ -38,7 +38,8 @@ export async function findFreePorts(
 }
 
 /**
- * Returns the lowest `count` ports from `first` that are not `taken`, after checking that they are free.
+ * Returns the lowest `count` ports from `first` that are not `taken`, after checking that they are
+ * free.
  * @throws {LocalError} naming the first port in use.
  */
 export async function takePortsFrom(
