@@ -23,7 +23,7 @@ export const NETWORK_ANNOTATION = 'shardnet.dev/network'
 export const NETWORK_ID_ANNOTATION = 'shardnet.dev/network-id'
 /** Annotation with the public key that may ask for a resharding. An older genesis has none. */
 export const OWNER_KEY_ANNOTATION = 'shardnet.dev/owner-key'
-/** Annotation on the hub's first part: the `spec.placement` that the generation was created with. */
+/** Annotation on the hub's first part: the `spec.placement` of the generation. */
 export const PLACEMENT_ANNOTATION = 'shardnet.dev/placement'
 /** Annotation on the hub's first part of a successor: its `AttemptRecord`. */
 export const ATTEMPT_ANNOTATION = 'shardnet.dev/attempt'

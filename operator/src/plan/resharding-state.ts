@@ -36,7 +36,7 @@ export interface Pair {
 }
 
 /** A timed-out attempt is repeated twice. */
-export const TIMEOUTS_MAX = 3
+const TIMEOUTS_MAX = 3
 /** How long a network serves between a timed-out attempt and the next. */
 export const REPEAT_AFTER_MS = 30_000
 /** For a cancel to be executed, proved and reported. */

@@ -69,7 +69,7 @@ test('validators that say the drain is decided, and do not prove it, change noth
 test('a drain never goes back, and after a cancel still names the shard that it waited for', () => {
   const stopped = { attempt: 2, round: 'stopped', successor: 'ab' } as const
   const said = { ...stopped, escrows: 0, overfullShard: null, waitsFor: [1, 9] }
-  const waiting = drainAfter(undefined, stopped, said as Parameters<typeof drainAfter>[2], 2)
+  const waiting = drainAfter(undefined, stopped, said, 2)
   const open = drainAfter(waiting, { ...stopped, round: 'open' }, null, 2)
   assert.deepEqual(open, { ...stopped, round: 'open', waitsFor: [1] })
   assert.deepEqual(drainAfter(open, stopped, null, 2), open)
