@@ -25,7 +25,9 @@ export async function accessOfStatus(status: TestnetStatus): Promise<TestnetAcce
 export function loadPlaceOf({ network, protocol }: TestnetAccess): LoadPlace {
   const { payloadBytesMax, blockIntervalMs } = protocol
   const { shards, accounts } = network
-  const accountsPerShard = Math.floor((accounts.shards * accounts.perShard) / shards)
+  // A load works on a successor whose shards have fewer than two accounts each.
+  const spread = Math.floor((accounts.shards * accounts.perShard) / shards)
+  const accountsPerShard = Math.max(spread, Math.min(2, accounts.perShard))
   return { shards, accountsPerShard, payloadBytesMax, blockIntervalMs }
 }
 
