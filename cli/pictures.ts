@@ -1,5 +1,5 @@
 import { programFile } from '@shardnet/node/config'
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -18,6 +18,8 @@ const SCHEMES = [
 ] as const
 /** Seconds with transactions that the page shows by then. */
 const BARS_MIN = 20
+/** The load is long enough for a steady state before and after, on a slow machine too. */
+const RESHARD = { load: ['--rate', '300', '--duration', '90s'], afterMs: 25_000, shards: '4' }
 const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome']
 const POLL_EVERY_MS = 500
 
@@ -27,8 +29,8 @@ interface Picture {
 }
 
 /**
- * Runs the default testnet and takes the pictures of its live page and its report. Needs
- * Chromium.
+ * Runs the default testnet and takes the pictures of its live page and its report, and of the
+ * report of a load across a resharding. Needs Chromium.
  * @throws Error in one sentence when a part is missing or the run did not pass.
  */
 export async function generate(): Promise<readonly Picture[]> {
@@ -36,13 +38,15 @@ export async function generate(): Promise<readonly Picture[]> {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-pictures-'))
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] })
   try {
-    const running = runTestnet(join(folder, 'run'))
+    const running = run('start', '--out', join(folder, 'run'))
     const live = await Promise.race([pictureOfLivePage(browser), running.then(endedEarly)])
     await running
-    return [live, ...(await picturesOfReport(browser, folder))]
+    const reports = await picturesOfReport(browser, folder)
+    removeTestnet()
+    return [live, ...reports, await pictureOfResharding(browser, join(folder, 'resharding'))]
   } finally {
     await browser.close()
-    execFileSync(process.execPath, [MAIN, 'down', NAME, '--remove-data'], { stdio: 'ignore' })
+    removeTestnet()
     await rm(folder, { recursive: true, force: true })
   }
 }
@@ -55,11 +59,16 @@ function chromiumProgram(): string {
   throw new Error(`pictures need one of ${BROWSERS.join(', ')} on the PATH`)
 }
 
-async function runTestnet(out: string): Promise<void> {
-  const words = [MAIN, 'start', '--out', out, '--name', NAME]
-  const child = spawn(process.execPath, words, { stdio: ['ignore', 'inherit', 'inherit'] })
+function removeTestnet(): void {
+  spawnSync(process.execPath, [MAIN, 'down', NAME, '--remove-data'], { stdio: 'ignore' })
+}
+
+async function run(...words: readonly string[]): Promise<void> {
+  const child = spawn(process.execPath, [MAIN, ...words, '--name', NAME], {
+    stdio: ['ignore', 'inherit', 'inherit'],
+  })
   const [code] = (await once(child, 'exit')) as [number | null]
-  if (code !== 0) throw new Error(`the run ended with ${code ?? 'a signal'}`)
+  if (code !== 0) throw new Error(`shardnet ${words[0]} ended with ${code ?? 'a signal'}`)
 }
 
 function endedEarly(): never {
@@ -107,6 +116,21 @@ async function picturesOfReport(browser: Browser, folder: string): Promise<reado
     await page.close()
   }
   return pictures
+}
+
+async function pictureOfResharding(browser: Browser, out: string): Promise<Picture> {
+  await run('up', '--detach')
+  await Promise.all([
+    run('load', ...RESHARD.load, '--out', out),
+    delay(RESHARD.afterMs).then(() => run('scale', RESHARD.shards)),
+  ])
+  const page = await browser.newPage({ viewport: { width: WIDTH, height: HEIGHT } })
+  await page.goto(pathToFileURL(join(out, 'report.html')).href)
+  // Down to the plot that shows the pause.
+  const plot = await page.locator('#throughput-section').boundingBox()
+  const height = Math.ceil(plot === null ? HEIGHT : plot.y + plot.height)
+  const clip = { x: 0, y: 0, width: WIDTH, height }
+  return pictureOf('reshard-report', await page.screenshot({ fullPage: true, clip }))
 }
 
 function pictureOf(name: string, content: Uint8Array): Picture {
