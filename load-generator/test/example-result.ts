@@ -38,7 +38,7 @@ function exampleTally(): Tally {
   return tally
 }
 
-const REQUEST: RunRequest = {
+export const REQUEST: RunRequest = {
   network: {
     name: 'demo',
     networkId: hashOfBytes(new Uint8Array(32).fill(0xab)),
@@ -66,7 +66,7 @@ const REQUEST: RunRequest = {
   command: 'npm start -- --rate 500 --seed 1',
 }
 
-const END: LoadRunEnd = {
+export const END: LoadRunEnd = {
   startedAt: new Date('2026-11-23T08:00:00Z'),
   elapsedMs: 30_400,
   stoppedMs: 30_000,

@@ -8,5 +8,6 @@ export {
   loadExitCode,
   TRACE_FOLDER,
 } from './load-pod.ts'
+export { PodServer } from './pod-server.ts'
 export { resultLines, resultOfLog } from './result-lines.ts'
 export { Successors, SUCCESSORS_PATH } from './successors.ts'

@@ -24,6 +24,7 @@ export const Successors = z
     }),
   )
   .max(SUCCESSORS_MAX)
+/** A value that passed the schema {@link Successors}. */
 export type Successors = z.infer<typeof Successors>
 
 /** Every seat of the newest successor of a network; none if it has no successor. */

@@ -81,10 +81,10 @@ function plotSection(plot: Plot): Markup {
 
 function throughputPlot(result: LoadResult): Plot {
   const { series } = result
-  const rates = byStage(
-    result,
-    ({ committedPerSecond, offeredPerSecond, window }) =>
-      `${rateText(committedPerSecond)} committed of ${rateText(offeredPerSecond)} offered per second in the measured window, ${timeText(window.fromMs)} to ${timeText(window.toMs)}`,
+  const rates = byStage(result, ({ committedPerSecond, offeredPerSecond, window }) =>
+    window.toMs <= window.fromMs
+      ? 'Too short to be measured'
+      : `${rateText(committedPerSecond)} committed of ${rateText(offeredPerSecond)} offered per second in the measured window, ${timeText(window.fromMs)} to ${timeText(window.toMs)}`,
   )
   const seconds = series.intervalMs / 1_000
   const per = (counts: readonly number[], i: number): string => rateText((counts[i] ?? 0) / seconds)

@@ -108,13 +108,13 @@ function stageFigures({ stages, pauses }: Resharding): readonly Markup[] {
       figure(
         `Stage ${index + 1}: ${shards.length} ${shards.length === 1 ? 'shard' : 'shards'}`,
         window.toMs > window.fromMs ? `${rateText(committedPerSecond)}/s` : '–',
-        `median ${timeText(latency?.p50Ms ?? null)}, p99 ${timeText(latency?.p99Ms ?? null)}`,
+        latency === null ? 'not measured' : `median ${timeText(latency.p50Ms)}`,
       ),
     ),
     figure(
       pauses.length === 1 ? 'Pause' : `Longest of ${pauses.length} pauses`,
       timeText(Math.max(...lengthsMs)),
-      'last commit to first commit',
+      'between commits',
     ),
   ]
 }

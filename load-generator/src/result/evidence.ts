@@ -81,7 +81,11 @@ function stageEvidenceOf(resharding: Resharding): Partial<Evidence> {
   const p99sMs = measured.flatMap(({ latency }) => latency?.p99Ms ?? [])
   const last = pauses.at(-1)
   const isDrained = last?.outcome === 'unfinished' && last.drainedMs !== null
-  const notes = pauses.map((pause) => pauseText(pause, resharding))
+  const unmeasured = measured.length === 0 ? [] : stages.filter((each) => !measured.includes(each))
+  const notes = [
+    ...pauses.map((pause) => pauseText(pause, resharding)),
+    ...unmeasured.map((stage) => `Nothing was measured in ${nameOf(stage, stages)}`),
+  ]
   const always = { shards: stages.at(-1)?.shards ?? [], pauses: { notes, earlyEnd, isDrained } }
   if (stages.length === 1 || measured.length === 0) return always
   return {
@@ -99,12 +103,15 @@ function worstSteadyState(
   const kinds = new Set(measured.map(({ steadyState }) => steadyState.kind))
   const kind = (['notSteady', 'unknown'] as const).find((each) => kinds.has(each)) ?? 'steady'
   const worst = measured.filter(({ steadyState }) => steadyState.kind === kind)
-  const nameOf = (stage: Stage) => `stage ${stages.indexOf(stage) + 1} (${layoutText(stage)})`
   return {
     kind,
     reasons: worst.flatMap((stage) =>
-      stage.steadyState.reasons.map((reason) => `${nameOf(stage)}: ${reason}`),
+      stage.steadyState.reasons.map((reason) => `${nameOf(stage, stages)}: ${reason}`),
     ),
     isDisturbed: worst.every(({ steadyState }) => steadyState.isDisturbed),
   }
+}
+
+function nameOf(stage: Stage, stages: readonly Stage[]): string {
+  return `stage ${stages.indexOf(stage) + 1} (${layoutText(stage)})`
 }

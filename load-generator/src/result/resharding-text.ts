@@ -3,7 +3,7 @@ import type { Pause, Resharding, Stage } from './resharding-shape.ts'
 
 /** The layout of a stage, such as `4 shards × 4 validators`. */
 export function layoutText({ shards, validatorsPerShard }: Stage): string {
-  return `${shards.length} ${shards.length === 1 ? 'shard' : 'shards'} × ${validatorsPerShard} validators`
+  return `${several(shards.length, 'shard')} × ${validatorsPerShard} validators`
 }
 
 /** What a pause was for, such as `Resharding 2 → 4 shards`. */
@@ -22,9 +22,13 @@ export function pauseText(pause: Pause, resharding: Pick<Resharding, 'stages'>):
   const drain = drainedMs === null ? '' : ` (drain ${timeText(drainedMs - fromMs)})`
   const parts = [
     `paused for ${timeText(untilMs - fromMs)}${drain}`,
-    `${countText(waited)} arrivals waited`,
-    ...(expired > 0 ? [`${countText(expired)} transactions expired`] : []),
-    ...(dealsTimedOut > 0 ? [`${countText(dealsTimedOut)} deals timed out`] : []),
+    `${several(waited, 'arrival')} waited`,
+    ...(expired > 0 ? [`${several(expired, 'transaction')} expired`] : []),
+    ...(dealsTimedOut > 0 ? [`${several(dealsTimedOut, 'deal')} timed out`] : []),
   ]
   return `${changeText(pause, resharding)}: ${parts.join(', ')}`
+}
+
+function several(count: number, noun: string): string {
+  return `${countText(count)} ${noun}${count === 1 ? '' : 's'}`
 }

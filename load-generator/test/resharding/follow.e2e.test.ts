@@ -70,8 +70,9 @@ test('deals and transfers that are under way are settled, timed out or expired, 
   const [pause] = net.mustAgreeWith(result).pauses
   assert.equal(result.counts.lost, 0)
   assert.equal(result.counts.sent, 600)
-  assert.ok((pause?.dealsTimedOut ?? 0) > 0)
-  assert.equal(pause?.dealsTimedOut, result.counts.failedByCode['TIMED_OUT'])
+  assert.ok(result.counts.expired > 0 && result.counts.expired === pause?.expired)
+  assert.ok(pause.dealsTimedOut > 0)
+  assert.equal(pause.dealsTimedOut, result.counts.failedByCode['TIMED_OUT'])
   const settled = (index: number) =>
     sumOf(
       must(net.all[index]?.shards, 'ledgers').events.map(

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { must } from '@shardnet/protocol/primitives'
+import { catalogue, parseMetrics } from '@shardnet/node/metrics'
+import { compare } from '../src/analysis/compare.ts'
+import { Tally } from '../src/counting/tally.ts'
+import { renderReport } from '../src/report/render-report.ts'
+import { readingOf, type Reading } from '../src/resources/reading.ts'
+import { assembleResult } from '../src/result/assemble.ts'
+import type { Criteria } from '../src/result/criteria.ts'
+import { LoadResult } from '../src/result/result.ts'
+import { END, REQUEST } from './example-result.ts'
+
+/** Metrics of one validator of a stage, which uses one core for each number of the stage. */
+function reading(stage: number, atMs: number): Reading {
+  const text = `${catalogue.cpuSeconds.name} ${((stage + 1) * atMs) / 1_000}`
+  const validators = [readingOf({ shard: 0, validator: 0 }, parseMetrics(text))]
+  return { atMs, stage, validators, generatorCpuSeconds: 0, machineCpuSeconds: null }
+}
+
+/** 100/s at 400 ms on 2 shards, a pause from 12 s to 16 s, then 200/s at 100 ms on 4 shards. */
+function reshardedResult(criteria: Partial<Criteria> = {}): LoadResult {
+  const tally = new Tally(2, { fromMs: 0, toMs: 30_000 })
+  const commit = (scheduledMs: number, sentMs: number, takesMs: number): void => {
+    const payerShard = tally.sent % tally.stage.sentByShard.length
+    tally.onScheduled(scheduledMs)
+    tally.onSent(payerShard, scheduledMs, sentMs)
+    const status = { kind: 'committed' } as const
+    tally.onFinalStatus({
+      status,
+      payerShard,
+      crossShard: false,
+      scheduledMs,
+      nowMs: sentMs + takesMs,
+    })
+  }
+  for (let ms = 0; ms <= 11_600; ms += 10) commit(ms, ms, 400)
+  tally.pauses.begin(0, 12_000)
+  Object.assign(must(tally.pauses.open, 'a pause'), { drainedMs: 13_000, resumedMs: 15_900 })
+  tally.stage.heightsLast = [50, 50]
+  tally.beginStage({ networkId: 'cd'.repeat(32), shards: 4, validatorsPerShard: 7 }, 15_900)
+  for (let ms = 12_000; ms < 30_000; ms += 5) commit(ms, Math.max(ms, 15_900), 100)
+  const readings = [reading(0, 0), reading(0, 12_000), reading(1, 17_000), reading(1, 30_000)]
+  const asked = { committedPerSecondMin: 90, p99MaxMs: 500, lostMax: 0, steady: true, ...criteria }
+  return assembleResult(
+    { ...REQUEST, warmUpMs: null, criteria: asked },
+    tally,
+    { ...END, heightsLast: [9, 9, 9, 9] },
+    { readings, cores: 8, substitutions: 0 },
+  )
+}
+
+test('each stage has figures of its own, without the pause, and the result has those of the last', () => {
+  const result = LoadResult.parse(reshardedResult())
+  const { stages, pauses, mainStage } = must(result.resharding, 'stages')
+  assert.deepEqual(
+    stages.map(({ committedPerSecond, latency, steadyState, resources }) => [
+      committedPerSecond,
+      Math.round(latency?.p99Ms ?? 0),
+      steadyState.kind,
+      resources?.cpuSeconds,
+    ]),
+    [
+      [100, 400, 'steady', 12],
+      [200, 100, 'steady', 26],
+    ],
+  )
+  const times = { fromMs: 12_000, drainedMs: 13_000, untilMs: 16_000, latencyMaxMs: 4_000 }
+  assert.partialDeepStrictEqual(pauses, [{ outcome: 'resharded', waited: 780, ...times }])
+  assert.deepEqual([mainStage, result.committedPerSecond, result.configuration.shards], [1, 200, 4])
+  assert.ok(result.window.fromMs >= 16_000 && result.steadyState.warmUpMs === result.window.fromMs)
+  assert.equal(result.counting.perValidatorPerSecond, 200 / 28)
+  assert.equal(result.generator.wasLimit, false, 'waiting for the testnet is no lateness')
+})
+
+test('every stage has to meet the criteria, and the verdict tells of the pause', () => {
+  const { verdict } = reshardedResult()
+  assert.equal(verdict.kind, 'passed')
+  assert.match(
+    verdict.reasons.join('\n'),
+    /^Resharding 2 → 4 shards: paused for 4.00 s \(drain 1.00 s\)/m,
+  )
+  assert.equal(reshardedResult({ committedPerSecondMin: 150 }).verdict.kind, 'failed')
+  assert.equal(reshardedResult({ p99MaxMs: 300 }).verdict.kind, 'failed')
+})
+
+test('report and comparison name the stage of each figure', () => {
+  const result = reshardedResult()
+  const page = renderReport(result)
+  const headline = page.slice(
+    page.indexOf('aria-label="Key figures"'),
+    page.indexOf('id="resharding"'),
+  )
+  assert.match(headline, /Stage 1: 2 shards[^]*100\/s[^]*Stage 2: 4 shards[^]*200\/s[^]*4.00 s/)
+  assert.doesNotMatch(headline, /Committed per second/)
+  assert.match(page, /Steady state<\/h2><p class="quiet">Of stage 2 \(4 shards × 7 validators\)/)
+  const plotted = JSON.parse(/id="result">([^]*?)<\/script>/.exec(page)?.[1] ?? '')
+  assert.equal(plotted.windows.length, 2)
+  assert.partialDeepStrictEqual(plotted.marks, [{ kind: 'pause', atMs: 12_000, untilMs: 16_000 }])
+  const side = [{ name: 'run', result }]
+  assert.match(compare(side, side).warnings.join('\n'), /run: .* stage 2 of 2 is compared/)
+})
