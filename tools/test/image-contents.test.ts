@@ -198,17 +198,18 @@ const key = SecretKey.fromKeygen(Buffer.alloc(32, 1)).toPublicKey();
 /** Tinypool starts a file of its own by path, which then loads ours. */
 const SIGNS = `
 const { Tinypool } = require('tinypool')
-const table = { accountTable: new SharedArrayBuffer(64), shards: 1, accountsPerShard: 1 }
+const table = { accountTable: new SharedArrayBuffer(64) }
+const network = { networkId: '00'.repeat(32), shards: 1 }
 const pool = new Tinypool({
   filename: require.resolve('./load-generator/src/drivers/shardnet/signing-worker.js'),
   name: 'sign',
   maxThreads: 1,
   execArgv: [],
-  workerData: { ...table, networkId: '00'.repeat(32), payloadBytesMax: 0, fee: 1, seed: 1 },
+  workerData: { ...table, payloadBytesMax: 0, fee: 1, seed: 1 },
 })
 const rows = new Float64Array(16)
 rows.set([1, 0, 0, 0, 0, 1])
-pool.run({ rows, seeds: new Uint8Array(32) }).then(({ length }) => console.log(length))`
+pool.run({ network, rows, seeds: new Uint8Array(32) }).then(({ length }) => console.log(length))`
 
 function bytesOf(file: ImageFile): Buffer {
   if (file.kind !== 'file') return Buffer.alloc(0)
