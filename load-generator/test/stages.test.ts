@@ -19,10 +19,11 @@ function reading(stage: number, atMs: number): Reading {
 }
 
 /** 100/s at 400 ms on 2 shards, a pause from 12 s to 16 s, then 200/s at 100 ms on 4 shards. */
-function reshardedResult(criteria: Partial<Criteria> = {}): LoadResult {
+function reshardedResult(criteria: Partial<Criteria> = {}, lastShardMs = 0): LoadResult {
   const tally = new Tally(2, { fromMs: 0, toMs: 30_000 })
   const commit = (scheduledMs: number, sentMs: number, takesMs: number): void => {
-    const payerShard = tally.sent % tally.stage.sentByShard.length
+    const payerShard =
+      tally.sent % Math.min(sentMs < lastShardMs ? 3 : 4, tally.stage.sentByShard.length)
     tally.onScheduled(scheduledMs)
     tally.onSent(payerShard, scheduledMs, sentMs)
     const status = { kind: 'committed' } as const
@@ -71,6 +72,12 @@ test('each stage has figures of its own, without the pause, and the result has t
   assert.ok(result.window.fromMs >= 16_000 && result.steadyState.warmUpMs === result.window.fromMs)
   assert.equal(result.counting.perValidatorPerSecond, 200 / 28)
   assert.equal(result.generator.wasLimit, false, 'waiting for the testnet is no lateness')
+})
+
+test('no window begins before the pause has ended in every shard', () => {
+  const { window, resharding } = reshardedResult({}, 20_000)
+  const untilMs = resharding?.pauses[0]?.untilMs ?? 0
+  assert.ok(untilMs > 20_000 && window.fromMs >= untilMs, `${window.fromMs} and ${untilMs}`)
 })
 
 test('every stage has to meet the criteria, and the verdict tells of the pause', () => {

@@ -31,6 +31,8 @@ export interface SteadyStateRequest {
   readonly columns: SliceColumns
   /** Somebody said how long the warm-up is; null for the test to find it. */
   readonly warmUpMs: number | null
+  /** The test ends the warm-up no earlier. */
+  readonly warmUpMsMin?: number
   /** Why the generator was the limit; empty when it was not. */
   readonly generatorReasons: readonly string[]
 }
@@ -50,7 +52,7 @@ interface Settled {
  * Pure.
  */
 export function steadyStateOf(request: SteadyStateRequest): SteadyState {
-  const { columns, warmUpMs } = request
+  const { columns, warmUpMs, warmUpMsMin = 0 } = request
   const rates = groupMeans(columns.committed, STEPS_PER_SLICE).map(
     (perStep) => (perStep * STEPS_PER_SLICE * 1_000) / columns.sliceMs,
   )
@@ -59,7 +61,8 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
   )
   const backlog = groupMeans(columns.backlog, STEPS_PER_SLICE)
   const found = [truncationOf(rates), truncationOf(backlog)]
-  const tested = Math.max(...found.map(({ batches }) => batches))
+  const earliest = Math.min(rates.length, Math.ceil(warmUpMsMin / columns.sliceMs))
+  const tested = Math.max(earliest, ...found.map(({ batches }) => batches))
   const firstSlice =
     warmUpMs === null ? tested : Math.min(rates.length, Math.ceil(warmUpMs / columns.sliceMs))
   const after = (first: number): Settled => ({
@@ -73,7 +76,7 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
   // look for a trend.
   const isAtLimit = warmUpMs === null && found.some((each) => each.isAtLimit)
   const examined = isAtLimit
-    ? after(Math.floor(rates.length * SURE_WARM_UP_SHARE))
+    ? after(Math.max(earliest, Math.floor(rates.length * SURE_WARM_UP_SHARE)))
     : after(firstSlice)
   return settledState(request, { settled: after(firstSlice), examined, isAtLimit })
 }

@@ -59,7 +59,11 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const untilMs = Math.min(tally.window.toMs, last?.stoppedMs ?? Number.POSITIVE_INFINITY)
   const columns = counted.slices.columns(Math.max(0, untilMs - fromMs))
   const warmUpMs = index === 0 ? run.warmUpMs : null
-  const steadyState = steadyStateOf({ columns, warmUpMs, generatorReasons: adherence.reasons })
+  // The pause before it lasts until the first commits, which come after the first sends.
+  const before = pausesOf(run).findLast((pause) => pause.stage === index - 1)
+  const warmUpMsMin = Math.max(0, (before?.untilMs ?? 0) - fromMs)
+  const generatorReasons = adherence.reasons
+  const steadyState = steadyStateOf({ columns, warmUpMs, warmUpMsMin, generatorReasons })
   const measured =
     warmUpMs === null || last !== undefined
       ? slicedWindow(columns, steadyState, fromMs)

@@ -54,7 +54,6 @@ test('a load on real validators goes on from 1 to 2 shards, and the next one aft
   await load.says(/2 shards .* [1-9]\d+ committed\/s/)
   load.child.kill('SIGINT')
   const { output } = await load.ended
-  t.diagnostic(output)
   const { counts, resharding, verdict } = await resultIn('across')
   assert.equal(counts.lost, 0)
   assert.equal(counts.committed + counts.failed + counts.expired, counts.sent)
