@@ -6,7 +6,7 @@ import { SuccessorNotices } from '../../src/hub/successor-notices.ts'
 
 const PREDECESSOR = hashOfBytes(new Uint8Array(32).fill(1))
 
-/** Of a shard of three, one validator is in this cluster, one has a gateway, and one has none yet. */
+/** Of three validators, one is in this cluster, one has a gateway, and one has none yet. */
 function successorIn(generation: number): Successors[number] {
   const gateways = [{ shard: 0, validator: 1, address: '10.0.0.7:30001' }]
   return {

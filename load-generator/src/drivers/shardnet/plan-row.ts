@@ -52,8 +52,7 @@ export const LOCK_BYTES =
 export function writePlanRow(
   rows: Float64Array,
   i: number,
-  draft: Draft,
-  payer: PlannedPayer,
+  { draft, payer }: { readonly draft: Draft; readonly payer: PlannedPayer },
   layout: AccountLayout,
 ): void {
   const row = i * PLAN_COLUMNS

@@ -88,7 +88,7 @@ export class Planner {
       const payer = this.#payersFor(draft, heights)
       this.#held = payer === null ? this.#afterUnpaid() : null
       if (payer === null) break
-      writePlanRow(rows, count, draft, payer, this.#layout)
+      writePlanRow(rows, count, { draft, payer }, this.#layout)
       bytes += draftBytes(draft)
       count += 1
     }
