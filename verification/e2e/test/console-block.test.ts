@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { formOf, typedIn, withTyped } from '../docs/console-block.ts'
 
@@ -46,4 +48,19 @@ test('figures and the width of columns differ from run to run, and words do not'
   assert.equal(formOf(seen), formOf(later))
   assert.notEqual(formOf(seen), formOf(later.replace('demo', 'other')))
   assert.notEqual(formOf(seen), formOf(`${later}\nmore`))
+})
+
+test('the README reshards with commands that the suite pods-reshard types, in their order', async () => {
+  const commandsOf = async (file: string, heading: string) => {
+    const page = await readFile(join(import.meta.dirname, '../../..', file), 'utf8')
+    return typedIn(page, heading).map(({ command }) => command)
+  }
+  const printed = await commandsOf('README.md', 'Change the number of shards')
+  const typed = await commandsOf('docs/how-to/kubernetes.md', 'Resharding')
+  assert.ok(printed.some((command) => command.startsWith('kubectl scale')))
+  let at = 0
+  for (const command of printed) {
+    at = typed.indexOf(command, at) + 1
+    assert.ok(at > 0, command)
+  }
 })
