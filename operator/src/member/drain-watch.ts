@@ -161,7 +161,9 @@ async function stoppedAtMsOf(
 ): Promise<number | null> {
   const signal = AbortSignal.timeout(SEARCH_MS)
   const blockAt = (at: number) =>
-    client.call('shardnet_getBlock', { height: at }, { signal }).catch(() => null)
+    client
+      .call('shardnet_getBlock', { height: at }, { signal, timeoutMs: SEARCH_MS })
+      .catch(() => null)
   let [open, stopped] = [0, height]
   // Backwards in growing steps, since it is usually a few blocks away; then by halves.
   for (let step = 1; stopped - open > 1; step *= 2) {

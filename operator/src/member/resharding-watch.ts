@@ -20,7 +20,7 @@ export interface ReshardingWatchOptions {
   readonly clientOf?: ((host: string) => Pick<RpcClient, 'call'>) | undefined
 }
 
-const ANSWER_MS = 2_000
+const ANSWER_MS = 5_000
 /** All Shards of a network together make at most 200 requests a second. */
 const PAUSE_MS_PER_VALIDATOR = 5
 const PAUSE_MS_MIN = 250
@@ -30,6 +30,9 @@ const STANDBY_BACK_OFF_MAX = 8
 const INHERITED_BACK_OFF_MAX = 2_048
 /** Block 1 of a successor only closes its first epoch. */
 const FIRST_OPEN_HEIGHT = 2
+/** By this height, validators that do not show that block are taken to have pruned it. */
+const GIVE_UP_HEIGHT = 200
+const WITNESSES_MAX = 4
 
 /**
  * Follows one Shard through a resharding: as a predecessor by its drain, as a successor by its
@@ -109,14 +112,15 @@ export class ReshardingWatch {
     )
     const standby = standbyOf(reports.map(([name, status]) => [name, status]))
     const taken = inheritedOf(reports.map(([, status]) => status))
-    const [, , witness] =
-      reports.find(([, status]) => (status?.committedHeight ?? 0) >= FIRST_OPEN_HEIGHT) ?? []
+    const witnesses = reports.flatMap(([, status, client]) => {
+      const height = status?.committedHeight ?? 0
+      return height >= FIRST_OPEN_HEIGHT ? [{ height, client }] : []
+    })
     const before = this.#successor
     this.#successor = { ...before, standby }
-    if (taken !== null && witness !== undefined && before.inherited === undefined) {
-      const block = await answerOf(witness.call('shardnet_getBlock', { height: FIRST_OPEN_HEIGHT }))
-      const inherited = block === null ? taken : { ...taken, resumedAtMs: block.timeMs }
-      this.#successor = { standby, inherited }
+    if (taken !== null && before.inherited === undefined) {
+      const resumed = await resumptionOf(witnesses)
+      if (resumed !== null) this.#successor = { standby, inherited: { ...taken, ...resumed } }
     }
     const isSame = isDeepStrictEqual(before, this.#successor)
     this.#backOff = isSame ? Math.min(backOffMax, 2 * this.#backOff) : 1
@@ -131,6 +135,18 @@ export class ReshardingWatch {
 }
 
 type Validator = readonly [name: string, client: Pick<RpcClient, 'call'>]
+
+/** When a successor's shard resumed: null if it is not known yet, empty if it never will be. */
+async function resumptionOf(
+  witnesses: readonly { readonly height: number; readonly client: Validator[1] }[],
+): Promise<{ readonly resumedAtMs?: number } | null> {
+  for (const { client } of witnesses.slice(0, WITNESSES_MAX)) {
+    const block = await answerOf(client.call('shardnet_getBlock', { height: FIRST_OPEN_HEIGHT }))
+    if (block !== null) return { resumedAtMs: block.timeMs }
+  }
+  const isLate = witnesses.length > 0 && witnesses.every(({ height }) => height > GIVE_UP_HEIGHT)
+  return isLate ? {} : null
+}
 
 function httpClientOf(host: string): RpcClient {
   return new RpcClient(`${host}:${PORTS.http}`, { timeoutMs: ANSWER_MS })

@@ -93,3 +93,22 @@ test('a successor’s Shard counts the validators that stand by, and says what a
     assert.deepEqual(watch.advance(shard, {}, 0).standby, { validators: 3, waitsFor })
   }
 })
+
+test('what a shard inherited waits for the time of its first block, unless that is long gone', async () => {
+  const predecessor = { generation: 1, networkId: 'cd', shards: 2, validatorsPerShard: 4 }
+  const shard = shardWith({ network: { ...shardSpec({}).network, generation: 2, predecessor } })
+  for (const [committedHeight, inherited] of [
+    [5, undefined],
+    [5_000, { accounts: 7, cells: 0, balance: '70' }],
+  ] as const) {
+    const { watch } = watchOf((index) => {
+      return {
+        committedHeight,
+        inherited: { accounts: index === 0 ? 9 : 7, cells: 0, balance: 70n },
+      }
+    })
+    watch.advance(shard, {}, 4)
+    await turn()
+    assert.deepEqual(watch.advance(shard, {}, 4).inherited, inherited)
+  }
+})

@@ -70,7 +70,6 @@ describe('a testnet of real pods that is resharded', () => {
     const { lastResharding } = await status()
     console.log(JSON.stringify(lastResharding))
     assert.equal(lastResharding?.supply, SUPPLY)
-    assert.match(lastResharding.pause ?? '', /^\d+\.\ds$/)
   }
 
   test('pays an account that its genesis does not have', async () => {
@@ -148,5 +147,9 @@ describe('a testnet of real pods that is resharded', () => {
     await hasTheLedger(generation + 2, '14/14')
     const disks = async () => (await fixture.kubectl('get', 'pvc', '-o', 'name')).trim().split('\n')
     await until('the end of all older disks', async () => (await disks()).length === 14)
+  })
+
+  test('has told the pause of each resharding', async () => {
+    assert.equal((await events()).match(/Resharded .* after a pause of \d+\.\ds/g)?.length, 3)
   })
 })
