@@ -24,6 +24,13 @@ export const loadTest: Board = {
           },
         ),
         stat(
+          { title: 'Paused', description: load.paused.help, unit: 'bool_yes_no' },
+          {
+            expression: `max by (namespace, testnet) (${raw(load.paused)})`,
+            legend: '{{testnet}}',
+          },
+        ),
+        stat(
           { title: 'Generator limited', description: load.limited.help, unit: 'bool_yes_no' },
           {
             expression: `max by (namespace, testnet) (${raw(load.limited)})`,
