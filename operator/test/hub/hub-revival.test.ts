@@ -46,7 +46,11 @@ test('an edit is told of before anything is done about it, because keys of a lar
   hub.put(TESTNET, { ...object, metadata: { ...metadata, generation: 2 }, spec })
   const statusNow = (): TestnetStatus => hub.get(TESTNET)?.['status'] ?? {}
   await waitUntil(() => statusNow().observedGeneration === 2, 'that it is known')
-  assert.partialDeepStrictEqual(statusNow(), { state: 'Replacing 0/12', generation: 1, shards: 2 })
+  assert.partialDeepStrictEqual(statusNow(), {
+    state: 'Resharding: standby 0/12',
+    generation: 1,
+    shards: 2,
+  })
 })
 
 test('a network that was recorded before epochs is not replaced for their parameters', async (context) => {

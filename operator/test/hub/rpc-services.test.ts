@@ -39,7 +39,11 @@ test('the Service of a testnet leads to the network that serves, and to the next
   await waitUntil(() => generationBehind(hub) === '1', 'the Service again')
 
   const testnet = hub.get(TESTNET) as KubernetesObject
-  const spec = { ...(testnet['spec'] as object), protocol: { viewTimeoutMs: 9_000 } }
+  const spec = {
+    ...(testnet['spec'] as object),
+    reshard: 'Recreate',
+    protocol: { viewTimeoutMs: 9_000 },
+  }
   hub.put(TESTNET, { ...testnet, spec })
   const next = `${OWN}/shards/demo-g2-shard-1`
   await waitUntil(() => hub.get(next) !== undefined, 'another network')

@@ -37,8 +37,8 @@ function longTest(name: string, body: () => Promise<void>): void {
 }
 
 /**
- * Two shards of four validators, loads, faults, a rollout and a recreation, in pods of the image, as
- * a user would have them.
+ * Two shards of four validators, loads, faults, a rollout and a recreation, in pods of the image,
+ * as a user would have them.
  */
 describe('a testnet of real pods', () => {
   let fixture: PodFixture
