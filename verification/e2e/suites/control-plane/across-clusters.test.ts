@@ -245,10 +245,13 @@ describe('a testnet over two member clusters', () => {
         pattern.test(await read(cluster, object, path)),
       )
     // Fake nodes run no validators, so the test says what a member would have heard from them.
-    const report = (cluster: Cluster, shard: string, status: object): Promise<string> => {
-      const words = ['patch', shard, '-n', NAMESPACE, '--subresource=status', '--type=merge']
+    const report = (cluster: Cluster, object: string, status: object): Promise<string> => {
+      const words = ['patch', object, '-n', NAMESPACE, '--subresource=status', '--type=merge']
       return cluster.mustRun('kubectl', [...words, '--patch', JSON.stringify({ status })])
     }
+    // Nor do they have addresses, which gateways need.
+    const addresses = [{ type: 'InternalIP', address: '192.0.2.7' }]
+    for (const index of [0, 1, 2]) await report(east, `node/fake-${index}`, { addresses })
     await demo.apply({ shards: 1, placement: { clusters: [{ name: 'east' }] } })
     await demo.becomes('Ready', 'True', MAX_MS)
     await demo.apply({ placement: { clusters: [{ name: 'west' }, { name: 'north' }] } })
