@@ -22,7 +22,9 @@ export function reshardingFields(
       status.inherited ? [[plan.shard, status.inherited]] : [],
     ),
   )
-  if (predecessor === undefined || byShard.size < shards) return { ...current }
+  // Until the decision is recorded, the start of the pause is not.
+  const isOver = resharding?.to.generation !== generation
+  if (predecessor === undefined || !isOver || byShard.size < shards) return { ...current }
   const inherited = [...byShard.values()]
   // NaN where a validator did not say.
   const resumedAtMs = Math.max(...inherited.map((each) => each.resumedAtMs ?? Number.NaN))

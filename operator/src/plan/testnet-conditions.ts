@@ -99,7 +99,10 @@ export function testnetState(snapshot: StatusSnapshot): string {
     `${shards.reduce((sum, { status }) => sum + (status[count] ?? 0), 0)}/${wanted}`
   if (serving.generation !== network.generation) return `Replacing ${countOf('readyValidators')}`
   const activated = shards.filter(({ status }) => status.activated === true)
-  if (activated.length < hub.plan.shards.length) return `Starting ${countOf('readyValidators')}`
+  // A successor takes over with a quorum, and the testnet goes on.
+  const isFirstStart =
+    network.predecessor === undefined && activated.length < hub.plan.shards.length
+  if (isFirstStart) return `Starting ${countOf('readyValidators')}`
   const available = availableCondition(snapshot)
   if (available.status === 'Unknown') return `Unknown: ${available.reason}`
   if (available.status === 'False') return 'Unavailable'

@@ -157,12 +157,18 @@ export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
     conditions = [],
     ...rest
   } = status
+  // It names the shard that holds up the drain.
+  const isMessageUrgent = rest.resharding?.phase === 'Draining'
   return {
     ...rest,
     // People watch a resharding, which is over before the next write would be due.
     state: rest.resharding === undefined ? state.replaceAll(/\d+/g, '') : state,
     clusters: clusters.map((each) => ({ ...each, readyValidators: 0 })),
-    conditions: conditions.map((each) => ({ ...each, message: '', lastTransitionTime: '' })),
+    conditions: conditions.map((each) => ({
+      ...each,
+      message: isMessageUrgent ? each.message : '',
+      lastTransitionTime: '',
+    })),
   }
 }
 

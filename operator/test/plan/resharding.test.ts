@@ -11,6 +11,7 @@ import {
   type ObservedTestnet,
   planTestnet,
 } from '../../src/plan/index.ts'
+import { reshardingFields } from '../../src/plan/resharding-status.ts'
 import { testnetConditions, testnetState } from '../../src/plan/testnet-conditions.ts'
 import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
 import { carriedOut } from './model.ts'
@@ -153,4 +154,22 @@ test('a drain that times out is repeated twice after a rest, and then only after
   assert.deepEqual(holds, ['Available', 'Progressing', 'Degraded', 'Stalled'])
   assert.match(message ?? '', /waiting for shard 1\. That happened 3 times/)
   assert.ok(!statusOf(after(1, 0)).holds.includes('Stalled'))
+})
+
+test('an operator that was away during the pause reports the result once it has recorded the decision', () => {
+  const old = {
+    drain: { attempt: 1, round: 'decided', successor: 'id-2', stoppedAtMs: 1_000 },
+  } as const
+  const inherited = { accounts: 1, cells: 0, balance: '1', resumedAtMs: 3_000 }
+  const lastAfter = (attempt: AttemptRecord) => {
+    const observed = observedWith({ old, next: { readyValidators: 4 }, attempt })
+    const hub = planHub(THREE, hubSnapshot(observed, clustersOf(THREE)))
+    assert.equal(hub.plan.serving.generation, 2)
+    const serving = hub.plan.shards.map((plan) => {
+      return { plan, status: { inherited }, isReported: true, ageMs: 0 }
+    })
+    return reshardingFields({ hub, stoppedAtMs: attempt.stoppedAtMs }, serving).lastResharding
+  }
+  assert.equal(lastAfter(RUNNING), undefined)
+  assert.equal(lastAfter({ ...DECIDED, stoppedAtMs: 1_000 })?.pause, '2.0s')
 })
