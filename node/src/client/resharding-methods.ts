@@ -6,6 +6,8 @@ import { amount, bytes32, bytesUpTo, hash, listOf, whole } from './rpc-shapes.ts
 /** Below the time after which a connection counts as idle. */
 const WAIT_MS_MAX = 10_000
 const STATE_REQUEST_BYTES_MAX = 13
+/** Far more than a shard holds, and few enough to be summed over all shards. */
+const rows = whole.max(2 ** 32)
 
 /** A shard's drain, as a header and the status show it. */
 export function drainFields() {
@@ -71,7 +73,7 @@ export function reshardingStatus() {
         "of a successor's validator that has no state yet, and so no block: its heights are 0; else null",
       ),
     inherited: z
-      .object({ accounts: whole, cells: whole, balance: amount.describe('of all these accounts') })
+      .object({ accounts: rows, cells: rows, balance: amount.describe('of all these accounts') })
       .nullable()
       .describe('what this validator took from the predecessor; else null'),
   }

@@ -29,7 +29,7 @@ export const bytesUpTo = (lengthMax: number) =>
   })
 
 /** Fields of results, which come from untrusted validators, so all are cheap to check. */
-export const whole = z.int()
+export const whole = z.int().min(0)
 export const hash = z
   .string()
   .regex(/^[0-9a-f]{64}$/)

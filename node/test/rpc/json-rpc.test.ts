@@ -233,7 +233,7 @@ test('an answer that is not what the method answers is a failed call', async () 
   const client = new RpcClient(running.address)
   const account = { height: 1, balance: '5', nonceBase: 0, nonceBitmap: '0x0', proof: null }
   const strange = [{ balance: 'much' }, { balance: '9'.repeat(99) }, { nonceBitmap: '0' }]
-  for (const field of [...strange, { height: 0.5 }, { proof: 'abc' }]) {
+  for (const field of [...strange, { height: 0.5 }, { height: -1 }, { proof: 'abc' }]) {
     running.api.lookups.shardnet_getAccount = () => ({ ...account, ...field })
     const failed = client.account('00'.repeat(32))
     await assert.rejects(failed, { failure: { kind: 'badAnswer' } }, JSON.stringify(field))
