@@ -6,6 +6,8 @@ import { shardReshardingFields, testnetReshardingFields } from './resharding.ts'
 
 const COUNT_MAX = 1_000_000
 const HEIGHT_MAX = Number.MAX_SAFE_INTEGER
+/** The most transactions per second that a status can show. */
+export const RATE_MAX = 1_000_000_000
 
 /** How many shards and clusters a status names: it stays small whatever the testnet's size. */
 export const STATUS_NAMES_MAX = 8
@@ -68,7 +70,7 @@ export const TestnetStatus = z.strictObject({
     .optional()
     .describe('Label selector of the validators’ pods, for the scale subresource.'),
   height: wholeNumber(0, HEIGHT_MAX).optional().describe('Lowest block height among the shards.'),
-  committedPerSecond: wholeNumber(0, 1_000_000_000)
+  committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Transactions executed per second, summed over the shards that report a rate.'),
   p99: z
@@ -156,7 +158,7 @@ export const ShardStatus = z.strictObject({
   lag: wholeNumber(0, HEIGHT_MAX)
     .optional()
     .describe('Blocks by which the slowest scraped validator is behind the fastest.'),
-  committedPerSecond: wholeNumber(0, 1_000_000_000)
+  committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Transactions executed per second.'),
   p99: z.string().max(16).optional().describe('99th percentile of batch commit latency.'),
@@ -190,13 +192,13 @@ export const LoadTestStatus = z.strictObject({
   generators: wholeNumber(0, 1_000).optional().describe('Number of load generator pods.'),
   startTime: moment().optional().describe('When the load began.'),
   completionTime: moment().optional().describe('When the load test ended.'),
-  rate: wholeNumber(0, 1_000_000_000)
+  rate: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Peak target rate in transactions per second.'),
-  committedPerSecond: wholeNumber(0, 1_000_000_000)
+  committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Committed transactions per second in the measurement window.'),
-  knee: wholeNumber(0, 1_000_000_000)
+  knee: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Highest sustainable rate that a search found, in transactions per second.'),
   p50: z.string().max(16).optional().describe('Median latency of committed transactions.'),

@@ -1,5 +1,5 @@
 import type { Shard } from '../api/shard.ts'
-import type { ShardStatus } from '../api/testnet-status.ts'
+import { ShardStatus } from '../api/testnet-status.ts'
 import { mergeConditions, momentText, type ConditionUpdate } from './conditions.ts'
 import type { PodProblem } from './pod-problem.ts'
 import { phaseOf, type ReshardingReport } from './shard-phase.ts'
@@ -79,12 +79,12 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     activated: before.activated === true || isActivated(snapshot),
     ...(snapshot.defaultImage === '' ? {} : { defaultImage: snapshot.defaultImage }),
     ...(snapshot.isDraining ? { draining: true } : {}),
-    ...(figures.height === null ? kept(before, 'height') : { height: figures.height }),
-    ...(figures.lag === null ? {} : { lag: figures.lag }),
+    ...(figures.height === null ? kept(before, 'height') : figure('height', figures.height)),
+    ...(figures.lag === null ? {} : figure('lag', figures.lag)),
     ...(figures.committedPerSecond === null
       ? {}
-      : { committedPerSecond: twoDigits(figures.committedPerSecond) }),
-    ...(figures.p99Ms === null ? {} : { p99: `${twoDigits(figures.p99Ms)}ms` }),
+      : figure('committedPerSecond', twoDigits(figures.committedPerSecond))),
+    ...(figures.p99Ms === null ? {} : figure('p99', `${twoDigits(figures.p99Ms)}ms`)),
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
     ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
     ...(accounts === undefined ? {} : { accounts }),
@@ -156,6 +156,18 @@ export function shardReport(
 function kept(before: ShardStatus, field: 'height'): { height?: number } {
   const value = before[field]
   return value === undefined ? {} : { [field]: value }
+}
+
+/**
+ * A figure may be one faulty validator's word. One that the API server refuses is left out, or it
+ * would take the whole status along, and with it the outcome of a drain.
+ */
+function figure<Field extends 'height' | 'lag' | 'committedPerSecond' | 'p99'>(
+  field: Field,
+  value: ShardStatus[Field],
+): Partial<Pick<ShardStatus, Field>> {
+  const entries = ShardStatus.shape[field].safeParse(value).success ? [[field, value]] : []
+  return Object.fromEntries(entries) as Partial<Pick<ShardStatus, Field>>
 }
 
 /** Rounds to two significant digits, so that noise causes no status writes. */

@@ -1,6 +1,6 @@
 import type { Condition } from '../api/condition.ts'
 import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
-import { STATUS_NAMES_MAX } from '../api/testnet-status.ts'
+import { RATE_MAX, STATUS_NAMES_MAX } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { reshardingFields } from './resharding-status.ts'
 import {
@@ -70,9 +70,11 @@ function workOf(
   }
   const heights = newest('height')
   const rates = newest('committedPerSecond')
+  // Faulty validators can report rates whose sum the API server would refuse.
+  const isRate = rates.length > 0 && sumOf(rates) <= RATE_MAX
   return {
     ...(heights.length === 0 ? {} : { height: Math.min(...heights) }),
-    ...(rates.length === 0 ? {} : { committedPerSecond: sumOf(rates) }),
+    ...(isRate ? { committedPerSecond: sumOf(rates) } : {}),
   }
 }
 

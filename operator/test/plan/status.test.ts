@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Shard } from '../../src/api/index.ts'
 import { shardSpec } from '../../src/api/rules.ts'
-import type { ShardStatus } from '../../src/api/testnet-status.ts'
+import { ShardStatus } from '../../src/api/testnet-status.ts'
 import {
   mergeConditions,
   changedConditions,
@@ -308,4 +308,12 @@ test('a part of a spread shard is what it was told once its budget counts so, an
   assert.ok(!isInForce(snapshot, { isCurrent: false, healthy: 2 }))
   assert.ok(!isInForce(snapshot, { isCurrent: true, healthy: 1 }), 'one is ready, and leaves')
   assert.ok(isInForce(snapshot, { isCurrent: true, healthy: 2 }))
+})
+
+test('no figure of a faulty validator makes a status that the API server refuses', () => {
+  for (const value of [-1, 0.5, 2 ** 40, 1e300]) {
+    const said = { height: value, lag: value, committedPerSecond: value, p99Ms: 1.1e8 * value }
+    const status = shardStatus(snapshotWith({ figures: { ...NO_FIGURES, ...said } }))
+    assert.equal(ShardStatus.safeParse(status).error, undefined, String(value))
+  }
 })

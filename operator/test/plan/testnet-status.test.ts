@@ -299,6 +299,9 @@ test('what nobody measured is left out, and a shard that lies in several cluster
   const silent = testnetStatus(lifecycleSnapshot(desired, [[desired, running]]))
   for (const field of ['committedPerSecond', 'height', 'p99', 'costPerHour'])
     assert.ok(!(field in silent), field)
+  const boasting = { ...running, committedPerSecond: 1_000_000_000 }
+  const beyond = testnetStatus(lifecycleSnapshot(desired, [[desired, boasting]]))
+  assert.ok(!('committedPerSecond' in beyond), 'the API server would refuse the sum')
   const clusters = ['a', 'b', 'c', 'd'].map((name) => ({ name }))
   const spread = withSpec({ placement: { spread: 'Validators', clusters } })
   const part: ShardStatus = { activated: true, readyValidators: 1, updatedValidators: 1 }
