@@ -21,19 +21,25 @@ const TRUSTS_MAX = 4
 export class Trusts {
   readonly #known = new Map<string, Promise<Trust | null>>()
 
-  /** Null if the validator that was asked has sent something else. @throws RpcCallError */
-  async of(networkId: string, client: Client): Promise<Trust | null> {
-    const known = this.#known.get(networkId)
-    if (known !== undefined) return known
-    const [oldest] = this.#known.keys()
-    if (this.#known.size >= TRUSTS_MAX && oldest !== undefined) this.#known.delete(oldest)
-    const fetching = fetchTrust(networkId as Hash, { client }).then((found) =>
-      found.kind === 'trusted' ? found.trust : null,
-    )
-    this.#known.set(networkId, fetching)
-    if ((await fetching.catch(() => null)) === null) this.#known.delete(networkId)
-    return fetching
+  /**
+   * Null if this validator has sent something else. It is asked once all that came before it have
+   * failed, so one that is always first and never answers keeps nobody out.
+   * @throws RpcCallError
+   */
+  of(networkId: string, client: Client): Promise<Trust | null> {
+    const earlier = this.#known.get(networkId)
+    const [oldest = ''] = this.#known.keys()
+    if (earlier === undefined && this.#known.size >= TRUSTS_MAX) this.#known.delete(oldest)
+    const trust = Promise.resolve(earlier).then((known) => known ?? download(networkId, client))
+    const settled = trust.catch(() => null)
+    this.#known.set(networkId, settled)
+    return trust
   }
+}
+
+async function download(networkId: string, client: Client): Promise<Trust | null> {
+  const found = await fetchTrust(networkId as Hash, { client, timeoutMs: PROOF_MS })
+  return found.kind === 'trusted' ? found.trust : null
 }
 
 export interface DrainWatchOptions {

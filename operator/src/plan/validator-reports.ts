@@ -23,10 +23,11 @@ export function standbyOf(
   if (name === undefined) return { validators }
   const said = late?.standby?.waitsFor
   const waitsFor = said === undefined ? `${name} does not answer yet.` : `${name}: ${said}.`
-  return { validators, waitsFor: waitsFor.replace(/\.+$/, '.').slice(0, SENTENCE_MAX) }
+  // Cut first: the pattern takes quadratic time, and the sentence may have megabytes.
+  return { validators, waitsFor: waitsFor.slice(0, SENTENCE_MAX).replace(/\.+$/, '.') }
 }
 
-/** What most of the validators that inherited say they took; null if none did. */
+/** What more than a third of a set's validators say they inherited; null until so many agree. */
 export function inheritedOf(
   reports: readonly (ValidatorReport | null)[],
 ): NonNullable<ShardStatus['inherited']> | null {
@@ -35,8 +36,9 @@ export function inheritedOf(
     said,
     ({ accounts, cells, balance }) => `${accounts} ${cells} ${balance}`,
   )
-  const most = [...groups.values()].toSorted((one, other) => other.length - one.length)[0]?.[0]
-  return most === undefined ? null : { ...most, balance: String(most.balance) }
+  const [most = []] = [...groups.values()].toSorted((one, other) => other.length - one.length)
+  const [agreed] = 3 * most.length > reports.length ? most : []
+  return agreed === undefined ? null : { ...agreed, balance: String(agreed.balance) }
 }
 
 /** A header's drain as a Shard's status has it. */

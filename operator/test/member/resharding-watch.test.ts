@@ -7,7 +7,7 @@ import { shardSpec } from '../../src/api/rules.ts'
 import { Trusts } from '../../src/member/drain-watch.ts'
 import { ReshardingWatch } from '../../src/member/resharding-watch.ts'
 import { drainTimeoutMs } from '../../src/plan/drain.ts'
-import { drainAfter } from '../../src/plan/validator-reports.ts'
+import { drainAfter, inheritedOf, standbyOf } from '../../src/plan/validator-reports.ts'
 
 const successor = { generation: 2, networkId: 'ab', shards: 3 }
 const ORDER = { attempt: 2, successor, isCancelled: false, request: '01', cancel: '00' }
@@ -111,4 +111,37 @@ test('what a shard inherited waits for the time of its first block, unless that 
     await turn()
     assert.deepEqual(watch.advance(shard, {}, 4).inherited, inherited)
   }
+})
+
+test('a validator that sends no genesis takes nobody’s turn to be asked for it', async () => {
+  const asked: string[] = []
+  const clientOf = (name: string) => {
+    const call = async () => {
+      asked.push(name)
+      await turn()
+      throw new RpcCallError('no answer', { kind: 'timeout' })
+    }
+    return { call } as Pick<RpcClient, 'call'>
+  }
+  const trusts = new Trusts()
+  const found = ['first', 'second', 'third'].map((name) => trusts.of('ab', clientOf(name)))
+  await turn()
+  assert.deepEqual(asked, ['first'])
+  assert.deepEqual(await Promise.all(found), [null, null, null])
+  assert.deepEqual(asked, ['first', 'second', 'third'])
+})
+
+test('what a shard inherited is not one validator’s word, even if it is the first to speak', () => {
+  const saying = (accounts: number) => ({
+    ...NOTHING,
+    inherited: { accounts, cells: 0, balance: 5n },
+  })
+  assert.equal(inheritedOf([saying(9), NOTHING, NOTHING, null]), null)
+  assert.equal(inheritedOf([saying(9), saying(1), NOTHING, null]), null)
+  assert.equal(inheritedOf([saying(9), saying(1), saying(1), null])?.accounts, 1)
+})
+
+test('a validator’s sentence is cut before anything searches it', () => {
+  const standby = { phase: 'connecting', waitsFor: `${'.'.repeat(300)}x` } as const
+  assert.equal(standbyOf([['name', { ...NOTHING, standby }]]).waitsFor, 'name: .')
 })
