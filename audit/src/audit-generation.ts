@@ -28,6 +28,8 @@ export interface Generation {
   readonly facts: NetworkFacts
   readonly validators: readonly ValidatorFolder[]
   readonly faulty: readonly FaultyValidator[]
+  /** See `GenerationFiles`. */
+  readonly hasServed?: boolean
 }
 
 /** Of a generation's records only this stays in memory while the next one is checked. */
@@ -50,7 +52,7 @@ export async function auditGeneration(
   generation: Generation,
   tools: GenerationTools,
 ): Promise<AuditedGeneration> {
-  const { facts, validators, faulty } = generation
+  const { facts, validators, faulty, hasServed = false } = generation
   const { findings, verifier, hooks } = tools
   // A successor whose validators were never started has no folders.
   const mayBeAbsent = !tools.isNewest || facts.predecessor !== null
@@ -59,7 +61,8 @@ export async function auditGeneration(
   const folders = await readFolders(shardRecords, validators, { findings, verifier, faulty })
   for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
   const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
-  if (isStandby) return withoutReplay(generation, 'standby')
+  if (hasServed && facts.predecessor !== null) checkStarted(folders, findings)
+  if (isStandby) return withoutReplay(generation, hasServed ? 'absent' : 'standby')
   const { starts, cut } =
     facts.predecessor === null
       ? { starts: shardRecords.map(({ rules }) => startOf(new Replay(rules, hooks))), cut: null }
@@ -77,6 +80,15 @@ export async function auditGeneration(
     return { report, outcome: drainOutcomeOf(shards, findings) }
   } finally {
     reader.close()
+  }
+}
+
+/** A successor serves only when each of its shards has a state. */
+function checkStarted(folders: readonly FolderFacts[][], findings: FindingLog): void {
+  for (const [shard, own] of folders.entries()) {
+    if (own.some((one) => one.hasStarted)) continue
+    const message = 'it has served, and no folder has a state: nothing is proved'
+    findings.add({ code: 'nothingCommitted', shard, message })
   }
 }
 

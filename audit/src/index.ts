@@ -53,6 +53,8 @@ export interface GenerationFiles {
   /** The data folders of all its validators that can be read; none if all are gone. */
   readonly validators: readonly ValidatorFolder[]
   readonly faulty?: readonly FaultyValidator[]
+  /** It is known to have served clients, so empty folders are lost data and not a standby. */
+  readonly hasServed?: boolean
 }
 
 /** A stopped testnet: its newest generation, and those before it whose files are there. */
@@ -78,10 +80,16 @@ export interface AuditInput extends GenerationFiles, AuditOptions {
 export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
   const generations: Generation[] = []
   for (const [place, files] of [...(input.predecessors ?? []), input].entries()) {
-    const { generation = place + 1, genesisFile, validators, faulty = [] } = files
+    const {
+      generation = place + 1,
+      genesisFile,
+      validators,
+      faulty = [],
+      hasServed = false,
+    } = files
     const isRead = validators.length > 0 || files === input
     const facts = await loadFacts(genesisFile, isRead ? input.accountsFile : null)
-    generations.push({ generation, facts, validators, faulty })
+    generations.push({ generation, facts, validators, faulty, hasServed })
   }
   return await auditHistory(generations, input)
 }

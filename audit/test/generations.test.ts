@@ -181,6 +181,15 @@ test('a successor in standby proves nothing by itself', async () => {
   assert.deepEqual(codesOf(await run(alone)), ['nothingCommitted'])
 })
 
+test('the empty folders of a successor that has served do not pass for a standby', async () => {
+  const first = new FixtureNetwork({ shards: 1 })
+  step(first, 0)
+  const emptied = successorOf(first, { shards: 1 })
+  assert.deepEqual(codesOf(await run(emptied, { predecessors: [first] })), [])
+  const report = await run(emptied, { predecessors: [first], hasServed: true })
+  assert.deepEqual(codesOf(report), ['nothingCommitted'])
+})
+
 test('a successor without folders is no violation, and is reported as not checked', async () => {
   const first = new FixtureNetwork({ shards: 1 })
   step(first, 0)

@@ -26,12 +26,11 @@ function auditInputOf(status: TestnetStatus): AuditInput {
   const history = status.generations
     .filter(({ network }) => firstOf(network) === firstOf(serving))
     .map(({ network, genesisFile, validators }) => {
+      const { generation } = network
+      const hasServed = generation <= serving.generation
       // A successor's validator that was never started has no folder.
-      const started = validators.filter(
-        ({ dataDirectory }) =>
-          network.generation <= serving.generation || existsSync(dataDirectory),
-      )
-      return { generation: network.generation, genesisFile, validators: started }
+      const started = validators.filter((each) => hasServed || existsSync(each.dataDirectory))
+      return { generation, genesisFile, validators: started, hasServed }
     })
   const newest = must(history.at(-1), 'the generation that serves is among them')
   return { ...newest, accountsFile, predecessors: history.slice(0, -1) }
