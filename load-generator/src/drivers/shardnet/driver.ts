@@ -287,10 +287,12 @@ class ShardnetDriver implements Driver {
     const { findSuccessor: find } = this.#setup
     const { network } = this.#current
     const successor = { ...network, networkId, shards }
+    const change =
+      shards === network.shards
+        ? 'got a new network'
+        : `went from ${network.shards} to ${shards} shards`
     const abort = (why: string): void =>
-      this.#context.changes.onAbort(
-        `The testnet went from ${network.shards} to ${shards} shards in a resharding, and ${why}`,
-      )
+      this.#context.changes.onAbort(`The testnet ${change} in a resharding, and ${why}`)
     if (this.#supplier.scenario !== null)
       return abort('the cells of a scenario belong to one layout')
     if (find === undefined) return abort('this run knows only the validators of the old network')
