@@ -45,7 +45,11 @@ async function deleteDisk(testnet: ScaledTestnet, validator?: ValidatorStatus): 
 
 async function deleteDisks(testnet: ScaledTestnet): Promise<void> {
   const release = await testnet.holdDrain()
+  await testnet.holdStandby()
   const scale = testnet.scale('1')
+  // No attempt begins until this one is activated again.
+  await deleteDisk(testnet, (await testnet.untilPhase('standby', /stands by/)).otherValidators[2])
+  await testnet.expect('fault clear', /^0 /)
   const { validators, otherValidators } = await testnet.untilPhase('draining', /for shard 1/)
   await Promise.all([deleteDisk(testnet, validators[6]), deleteDisk(testnet, otherValidators[3])])
   await release()

@@ -170,6 +170,9 @@ export class Supervisor {
     const watchMs = plan.resharding?.problem ? PROBLEM_EVERY_MS : PROBE_EVERY_MS
     const delays = isWatching ? [watchMs] : []
     if (!this.#state.document.spec.paused) {
+      // No attempt runs, and none begins while a validator cannot vote.
+      const waiting = plan.resharding?.phase === 'standby' ? plan.resharding.to : undefined
+      for (const set of this.#backend.find(waiting)?.sets ?? []) set.reactivate()
       const wakeAtMs = await this.#backend.driveValidators()
       // A successor counts its transactions from zero.
       if (resharding !== null) this.#idle = new IdleWatch()

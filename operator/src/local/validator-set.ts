@@ -135,6 +135,20 @@ export class ValidatorSet {
     this.#seatOf(validator).state.isActivated = true
   }
 
+  /**
+   * Ends those that stand by without an activation record, so that they are initialised again.
+   * Only for a successor that is known to have no decision: its validators have signed nothing.
+   */
+  reactivate(): void {
+    for (const { state, probe, process } of this.#seats) {
+      const report = probe?.report
+      if (!report?.standby || report.votesFromEpoch === 0 || process === null) continue
+      if (state.isActivated) console.log(`${this.plan.name}-${state.validator} has lost its disk`)
+      state.isActivated = false
+      signal(process.identity, 'SIGKILL')
+    }
+  }
+
   /** Starts one validator; it is remembered in the state, which the caller saves at once. */
   start(validator: number): void {
     const seat = this.#seatOf(validator)
