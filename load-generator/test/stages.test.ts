@@ -8,6 +8,7 @@ import { renderReport } from '../src/report/render-report.ts'
 import { readingOf, type Reading } from '../src/resources/reading.ts'
 import { assembleResult } from '../src/result/assemble.ts'
 import type { Criteria } from '../src/result/criteria.ts'
+import { comparisonNotes } from '../src/result/resharding-text.ts'
 import { LoadResult } from '../src/result/result.ts'
 import { END, REQUEST } from './example-result.ts'
 
@@ -19,7 +20,11 @@ function reading(stage: number, atMs: number): Reading {
 }
 
 /** 100/s at 400 ms on 2 shards, a pause from 12 s to 16 s, then 200/s at 100 ms on 4 shards. */
-function reshardedResult(criteria: Partial<Criteria> = {}, lastShardMs = 0): LoadResult {
+function reshardedResult(
+  criteria: Partial<Criteria> = {},
+  lastShardMs = 0,
+  standbyStartsMs: readonly number[] = [],
+): LoadResult {
   const tally = new Tally(2, { fromMs: 0, toMs: 30_000 })
   const commit = (scheduledMs: number, sentMs: number, takesMs: number): void => {
     const payerShard =
@@ -44,7 +49,7 @@ function reshardedResult(criteria: Partial<Criteria> = {}, lastShardMs = 0): Loa
   const readings = [reading(0, 0), reading(0, 12_000), reading(1, 17_000), reading(1, 30_000)]
   const asked = { committedPerSecondMin: 90, p99MaxMs: 500, lostMax: 0, steady: true, ...criteria }
   return assembleResult(
-    { ...REQUEST, warmUpMs: null, criteria: asked },
+    { ...REQUEST, warmUpMs: null, standbyStartsMs, criteria: asked },
     tally,
     { ...END, heightsLast: [9, 9, 9, 9] },
     { readings, cores: 8, substitutions: 0 },
@@ -106,4 +111,23 @@ test('report and comparison name the stage of each figure', () => {
   assert.partialDeepStrictEqual(plotted.marks, [{ kind: 'pause', atMs: 12_000, untilMs: 16_000 }])
   const side = [{ name: 'run', result }]
   assert.match(compare(side, side).warnings.join('\n'), /run: .* stage 2 of 2 is compared/)
+})
+
+test('a window ends where a successor starts on the same machines, unless too little is left', () => {
+  const endsOf = (...startsMs: number[]) =>
+    reshardedResult({}, 0, startsMs).resharding?.stages.map(({ window }) => window.toMs)
+  const [whole, second] = must(endsOf(), 'stages')
+  assert.deepEqual(endsOf(10_000, 11_000), [10_000, second])
+  assert.deepEqual(endsOf(3_000), [whole, second])
+  assert.equal(whole, 12_000)
+})
+
+test('a report says when its stages compare no capacity', () => {
+  const result = reshardedResult()
+  assert.match(renderReport(result), /compares latency, not capacity/)
+  const stages = must(result.resharding, 'stages').stages.map((stage, index) => ({
+    ...stage,
+    offeredPerSecond: index === 0 ? 200 : stage.offeredPerSecond,
+  }))
+  assert.deepEqual(comparisonNotes({ stages }), [])
 })

@@ -58,6 +58,7 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
       criteria: criteriaOf(loadTest.spec.criteria),
       accounts: isFresh ? 'fresh' : 'used',
       ...(status === null ? {} : { findSuccessor: successorFinder(localPlace(), status.name) }),
+      standbyStartsMs: () => [...(restarts?.successorsSeenMs.values() ?? [])],
       facts,
       command,
       ...(prices === undefined ? {} : { prices }),

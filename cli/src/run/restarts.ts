@@ -1,8 +1,10 @@
 import type { ResultMark } from '@shardnet/load-generator'
 import type { TestnetStatus } from '@shardnet/operator/local'
 
-/** Watches a testnet for validators that die and come back while it takes load. */
+/** Watches a testnet under load for validators that die and come back, and for new generations. */
 export class RestartWatch {
+  /** When each successor was first seen, on the run's clock. */
+  readonly successorsSeenMs = new Map<number, number>()
   readonly #readStatus: () => Promise<TestnetStatus | null>
   readonly #known = new Map<string, number>()
   readonly #marks: ResultMark[] = []
@@ -48,6 +50,11 @@ export class RestartWatch {
   }
 
   #note(status: TestnetStatus): void {
+    for (const { generation } of status.otherValidators) {
+      const isNew = generation > (status.network?.generation ?? 0)
+      if (isNew && !this.successorsSeenMs.has(generation))
+        this.successorsSeenMs.set(generation, this.#elapsedMs)
+    }
     for (const { name, restarts, lastEnd } of [...status.validators, ...status.otherValidators]) {
       const before = this.#known.get(name)
       this.#known.set(name, restarts)

@@ -1,5 +1,10 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import { layoutText, pauseText, scenarioText } from '@shardnet/load-generator/schema'
+import {
+  comparisonNotes,
+  layoutText,
+  pauseText,
+  scenarioText,
+} from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
 import { dollars } from './cost-text.ts'
 import { coloured } from './run-view.ts'
@@ -79,7 +84,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
 /** The stages of a run that met a resharding, each with the pauses that interrupted or ended it. */
 function stageRows({ resharding }: LoadResult): readonly (readonly string[])[] {
   if (resharding === null) return []
-  return resharding.stages.flatMap((stage, index) => {
+  const rows = resharding.stages.flatMap((stage, index) => {
     const pauses = resharding.pauses
       .filter((pause) => pause.stage === index)
       .map((pause) => ['Pause', pauseText(pause, resharding)])
@@ -101,6 +106,7 @@ function stageRows({ resharding }: LoadResult): readonly (readonly string[])[] {
       ...pauses,
     ]
   })
+  return [...rows, ...comparisonNotes(resharding).map((text) => ['Note', text])]
 }
 
 function scenarioRows(scenario: LoadResult['scenario']): readonly (readonly string[])[] {

@@ -22,6 +22,11 @@ export interface EngineOptions extends MeasureOptions {
   readonly facts?: readonly ResultFact[]
   /** The command that repeats the run, for the report. */
   readonly command?: string
+  /**
+   * Asked after the run: when, on its clock, a successor's validators were started on the machines
+   * of the loaded network. A stage's window ends there, because their start takes from its cores.
+   */
+  readonly standbyStartsMs?: () => readonly number[]
 }
 
 /** A run that follows a schedule. */
@@ -101,7 +106,8 @@ export function requestOf(options: EngineOptions, plan: RunPlan): RunRequest {
   const { network, workload, criteria, facts = [], command = null } = options
   const { demand, warmUpMs } = plan
   const arrivals = arrivalsIn(plan)
-  return { network, workload, arrivals, criteria, mode: demand.mode, warmUpMs, facts, command }
+  const times = { warmUpMs, standbyStartsMs: options.standbyStartsMs?.() ?? [] }
+  return { network, workload, arrivals, criteria, mode: demand.mode, ...times, facts, command }
 }
 
 function arrivalsIn({ demand }: RunPlan): Arrivals {

@@ -1,5 +1,5 @@
 import type { Resharding, Stage } from '../result/resharding-shape.ts'
-import { changeText, layoutText } from '../result/resharding-text.ts'
+import { changeText, comparisonNotes, layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import { countText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
@@ -67,7 +67,10 @@ function pauseTable(resharding: Resharding): Markup {
 function stageNotes({ stages }: Resharding): Markup {
   if (stages.length === 1) return markup``
   const notes = stages.map((stage, index) => markup`<li>Stage ${index + 1}: ${noteOf(stage)}</li>`)
-  return markup`<ul class="notes">${notes}</ul>`
+  const limits = comparisonNotes({ stages }).map(
+    (text) => markup`<li><strong>${text}</strong></li>`,
+  )
+  return markup`<ul class="notes">${limits}${notes}</ul>`
 }
 
 function noteOf({ steadyState: { kind, reasons }, bottleneck }: Stage): string {

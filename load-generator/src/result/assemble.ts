@@ -29,6 +29,8 @@ export interface RunRequest {
   readonly mode: 'open' | 'saturation'
   /** Somebody said how long the warm-up is; null for the test to find it. */
   readonly warmUpMs: number | null
+  /** When a successor's validators were started on the machines of the loaded network. */
+  readonly standbyStartsMs?: readonly number[]
   readonly facts: readonly ResultFact[]
   readonly command: string | null
 }

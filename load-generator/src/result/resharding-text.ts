@@ -29,6 +29,22 @@ export function pauseText(pause: Pause, resharding: Pick<Resharding, 'stages'>):
   return `${changeText(pause, resharding)}: ${parts.join(', ')}`
 }
 
+/** Of what was offered, a stage that keeps up commits at least this share in its window. */
+const KEPT_UP_SHARE = 0.95
+
+/** What the stages of a run cannot say about each other, as sentences; often none. */
+export function comparisonNotes({ stages }: Pick<Resharding, 'stages'>): string[] {
+  const measured = stages.filter(({ committedPerSecond }) => committedPerSecond > 0)
+  if (measured.length < 2) return []
+  const hasKeptUp = measured.every(
+    (stage) => stage.committedPerSecond >= KEPT_UP_SHARE * stage.offeredPerSecond,
+  )
+  const hasFullCores = measured.some(({ bottleneck }) => bottleneck.kind === 'cpu')
+  const keptUp = 'Every stage committed what was offered: this compares latency, not capacity.'
+  const fullCores = 'A stage had no core to spare: more shards need more cores to commit more.'
+  return [...(hasKeptUp ? [keptUp] : []), ...(hasFullCores ? [fullCores] : [])]
+}
+
 function several(count: number, noun: string): string {
   return `${countText(count)} ${noun}${count === 1 ? '' : 's'}`
 }

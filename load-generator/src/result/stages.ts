@@ -26,6 +26,7 @@ export interface CountedRun {
   readonly network: NetworkFacts
   /** Of the first stage; null for the test to find it, as it does for every later one. */
   readonly warmUpMs: number | null
+  readonly standbyStartsMs?: readonly number[]
   readonly tally: Tally
   readonly end: LoadRunEnd
   readonly readings: readonly Reading[]
@@ -56,7 +57,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const counted = must(tally.stages[index], 'a stage of the run')
   const { fromMs } = counted
   const last = tally.pauses.all.findLast((pause) => pause.stage === index && !isCancelled(pause))
-  const untilMs = Math.min(tally.window.toMs, last?.stoppedMs ?? Number.POSITIVE_INFINITY)
+  const untilMs = Math.min(tally.window.toMs, undisturbedUntilMs(run, fromMs, last))
   const columns = counted.slices.columns(Math.max(0, untilMs - fromMs))
   const warmUpMs = index === 0 ? run.warmUpMs : null
   // The pause before it lasts until the first commits, which come after the first sends.
@@ -94,6 +95,17 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     }),
   }
   return { stage, columns, firstSlice, latency }
+}
+
+/** A stage that is shorter than this without its successor's standby is measured with it. */
+const UNDISTURBED_MS_MIN = 10_000
+
+/** Until the start of its successor's validators, or else until the pause that ended it. */
+function undisturbedUntilMs(run: CountedRun, fromMs: number, last?: PauseRecord): number {
+  if (last === undefined) return Number.POSITIVE_INFINITY
+  const startsMs = (run.standbyStartsMs ?? []).filter((ms) => ms >= fromMs)
+  const untilMs = Math.min(last.stoppedMs, ...startsMs)
+  return untilMs - fromMs >= UNDISTURBED_MS_MIN ? untilMs : last.stoppedMs
 }
 
 /** The pauses of a run, as its result lists them. */
