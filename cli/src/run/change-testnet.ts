@@ -66,7 +66,7 @@ async function readRunning(name: string): Promise<TestnetStatus> {
 
 function headlineOf({ name, network, document }: TestnetStatus, testnet: Testnet): string {
   const [from, to] = [layoutText(network ?? document.spec), layoutText(testnet.spec)]
-  const change = from === to ? to : `from ${from} to ${to}`
+  const change = from === to ? `to ${to} as its manifest now says` : `from ${from} to ${to}`
   return discardsLedger(document, testnet)
     ? `Recreating testnet ${name}, ${change}: its ledger begins anew, and the old one is removed.`
     : `Resharding testnet ${name}, ${change}.`

@@ -44,8 +44,9 @@ const CANCEL_MS = 30_000
 
 /** Such as `shard 1` or `shards 0, 2, 3 and 5 more`. */
 function shardsText(shards: readonly number[]): string {
-  const more = shards.length > 3 ? ` and ${shards.length - 3} more` : ''
-  return `${shards.length === 1 ? 'shard' : 'shards'} ${shards.slice(0, 3).join(', ')}${more}`
+  const named = shards.length > 4 ? 3 : 4
+  const more = shards.length > named ? ` and ${shards.length - named} more` : ''
+  return `${shards.length === 1 ? 'shard' : 'shards'} ${shards.slice(0, named).join(', ')}${more}`
 }
 
 /** What the first attempt waits for, as a sentence; null if it can begin. */
