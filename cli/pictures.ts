@@ -19,7 +19,7 @@ const SCHEMES = [
 /** Seconds with transactions that the page shows by then. */
 const BARS_MIN = 20
 /** The load is long enough for a steady state before and after, on a slow machine too. */
-const RESHARD = { load: ['--rate', '300', '--duration', '90s'], afterMs: 25_000, shards: '4' }
+const RESHARD = { load: ['--rate', '50', '--duration', '150s'], afterMs: 40_000, shards: '4' }
 const BROWSERS = ['chromium', 'chromium-browser', 'google-chrome']
 const POLL_EVERY_MS = 500
 
