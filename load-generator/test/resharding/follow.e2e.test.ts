@@ -109,7 +109,7 @@ test('a cancelled attempt is a pause, after which the same bytes execute on the 
 test('validators that lie about a drain neither pause a load nor hold it back', async (t) => {
   const net = await Generations.start(t)
   const { newest } = net
-  const liars = [newest.validator(0, 0), newest.validator(1, 0)]
+  const byzantine = [newest.validator(0, 0), newest.validator(1, 0)]
   const claim = {
     attempt: 1,
     successor: newest.successorId,
@@ -117,8 +117,8 @@ test('validators that lie about a drain neither pause a load nor hold it back', 
     escrows: 0,
     overfullShard: null,
   }
-  for (const liar of liars) {
-    liar.lie = (event: CommitEvent) => {
+  for (const validator of byzantine) {
+    validator.lie = (event: CommitEvent) => {
       const { drain, ...rest } = event
       const round = event.shard === 0 ? drainRound.decided : drainRound.drained
       return drain === undefined ? { ...rest, drain: { ...claim, round } } : rest

@@ -114,7 +114,7 @@ export function writeAddressBook(
 }
 
 /** Tells a successor where the sets of its predecessor take clients. */
-export function writePredecessorBook(
+export function writePredecessorAddressBook(
   folder: TestnetFolder,
   successor: Pick<NetworkPlan, 'generation'>,
   sets: readonly SetState[],

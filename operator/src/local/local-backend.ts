@@ -13,7 +13,7 @@ import {
   createNetwork,
   writeAddressBook,
   writeConfigurations,
-  writePredecessorBook,
+  writePredecessorAddressBook,
 } from './create-network.ts'
 import { Generation } from './generation.ts'
 import { LocalError } from './local-error.ts'
@@ -166,7 +166,7 @@ export class LocalBackend {
     const created = await createNetwork(folder, cacheFolder, network)
     const predecessor = this.find(network.predecessor)
     if (predecessor !== undefined)
-      await writePredecessorBook(folder, network, predecessor.state.sets)
+      await writePredecessorAddressBook(folder, network, predecessor.state.sets)
     const { testnet: _, ...shared } = network
     this.#state.generations.push({ network: shared, ...created, sets: [], isEnding: false })
     this.#state.lastGeneration = network.generation
@@ -272,7 +272,7 @@ export class LocalBackend {
       (each) => each.network.predecessor?.generation === network.generation,
     )
     // Its ports are free for a later generation.
-    for (const each of successors) await writePredecessorBook(folder, each.network, [])
+    for (const each of successors) await writePredecessorAddressBook(folder, each.network, [])
     const needed = new Set(staying.map((each) => each.network.predecessor?.generation))
     const predecessors: TestnetState['predecessors'] = []
     const past = [...this.#state.predecessors, removed]

@@ -11,7 +11,7 @@ import type { NodeSetup } from '../../config/node-setup.ts'
 import { ConfigError, textOf, type Problem } from '../../config/problems.ts'
 import type { ValidatorStatus } from '../rpc/validator-api.ts'
 import { inheritanceContextOf, InheritanceFiles } from './inheritance-files.ts'
-import { PredecessorBook } from './predecessor-book.ts'
+import { PredecessorAddressBook } from './predecessor-address-book.ts'
 
 /** A validator of the predecessor holds a request so long, unless it gets a snapshot to offer. */
 const WAIT_MS = 4_000
@@ -33,7 +33,7 @@ export class Standby {
   readonly #setup: NodeSetup
   readonly #logger: Logger
   readonly #predecessor: Hash
-  readonly #book: PredecessorBook
+  readonly #book: PredecessorAddressBook
   readonly #patienceMs: number
   readonly #over = new AbortController()
   #inheritance: Inheritance | null = null
@@ -44,7 +44,7 @@ export class Standby {
     this.#setup = setup
     this.#logger = logger
     this.#predecessor = must(genesis.predecessor, 'a successor has a predecessor') as Hash
-    this.#book = new PredecessorBook(must(config.predecessorFile, 'and its address book'))
+    this.#book = new PredecessorAddressBook(must(config.predecessorFile, 'and its address book'))
     this.#patienceMs = Math.max(PATIENCE_MIN_MS, PATIENCE_DELAYS * genesis.protocol.networkDelayMs)
   }
 

@@ -11,7 +11,7 @@ const WATCH_MS = 250
  * The HTTP addresses of the predecessor's validators. A file that is missing or wrong stops
  * nothing, because the own committee may have the state: `problem` says what is wrong with it.
  */
-export class PredecessorBook {
+export class PredecessorAddressBook {
   readonly #file: string
   readonly #onChange = (): void => void this.#read()
   #addresses = new Map<string, string>()
