@@ -31,6 +31,7 @@ test('no text of a result becomes markup or script', () => {
     verdict: {
       kind: 'failed',
       reasons: [attack],
+      notes: [attack],
       criteria: [{ name: 'lost', expected: attack, measured: attack, outcome: 'missed' }],
     },
     counts: { ...honest.counts, failedByCode: { [attack]: 1 }, refusedByCode: { [attack]: 1 } },
@@ -101,7 +102,9 @@ test('each verdict says its word', () => {
     ['aborted', 'Aborted'],
     ['undecided', 'Undecided'],
   ] as const) {
-    const page = renderReport(exampleResult({ verdict: { kind, reasons: ['why'], criteria: [] } }))
+    const page = renderReport(
+      exampleResult({ verdict: { kind, reasons: ['why'], notes: [], criteria: [] } }),
+    )
     assert.ok(page.includes(`<p class="word">${word}</p>`))
   }
 })

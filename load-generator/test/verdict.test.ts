@@ -26,6 +26,7 @@ const GOOD: Evidence = {
   committedPerSecond: 500,
   p99Ms: 900,
   lost: 0,
+  deviations: [],
   shards: [{ shard: 0, heightFirst: 1, heightLast: 9, sent: 5, committed: 5 }],
   generatorReasons: [],
   clockJumps: [],
@@ -158,8 +159,10 @@ for (const [name, change, expected] of table) {
 }
 
 test('exit codes follow the verdict', () => {
-  const codes = verdictKinds.map((kind) => exitCodeOf({ kind, reasons: [], criteria: [] }))
-  assert.deepEqual(codes, [0, 1, 3, 3, 3, 3, 3])
+  const codes = verdictKinds.map((kind) =>
+    exitCodeOf({ kind, reasons: [], notes: [], criteria: [] }),
+  )
+  assert.deepEqual(codes, [0, 1, 3, 3, 3, 3, 3, 3])
 })
 
 test('the safety check turns a verdict that was good', () => {

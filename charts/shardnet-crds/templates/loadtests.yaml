@@ -1708,7 +1708,7 @@ spec:
                   maxLength: 16
                 verdict:
                   type: string
-                  description: Passed, Failed, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.
+                  description: Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.
                   maxLength: 32
                 message:
                   type: string

@@ -28,6 +28,7 @@ const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
   failed: 'FAILED',
   notSteady: 'NOT STEADY',
   generatorLimited: 'GENERATOR LIMITED',
+  invalid: 'INVALID',
   clockJumped: 'CLOCK JUMPED',
   aborted: 'ABORTED',
   undecided: 'UNDECIDED',

@@ -5,7 +5,9 @@
  * - `failed`: a block ordered it with another result, or its deal did not settle; `code` names it.
  * - `refused`: the validators did not admit it, for the permanent reason `code`.
  * - `expired`: its validity ended, and no block had ordered it.
- * - `lost`: none of these was known when the run ended.
+ * - `lost`: it had its full time, its shards could be seen, and none of these became known.
+ * - `unobserved`: the generator cannot tell: it did not see enough of the validators, or the run
+ *   ended before the transaction's time was up.
  */
 export type FinalStatus =
   | { readonly kind: 'committed' }
@@ -13,3 +15,4 @@ export type FinalStatus =
   | { readonly kind: 'refused'; readonly code: string }
   | { readonly kind: 'expired' }
   | { readonly kind: 'lost' }
+  | { readonly kind: 'unobserved' }

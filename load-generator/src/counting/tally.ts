@@ -34,6 +34,7 @@ export const counters = [
   'committedDeals',
   'expired',
   'lost',
+  'unobserved',
   'acknowledged',
   'resent',
   'busy',
@@ -78,6 +79,7 @@ export class Tally {
   committedDeals = 0
   expired = 0
   lost = 0
+  unobserved = 0
   acknowledged = 0
   resent = 0
   busy = 0
@@ -187,7 +189,7 @@ export class Tally {
 
   onFinalStatus(completion: Completion): void {
     const { status } = completion
-    if (status.kind !== 'committed' && status.kind !== 'lost') {
+    if (status.kind !== 'committed' && status.kind !== 'lost' && status.kind !== 'unobserved') {
       this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
       this.pauses.onUnsuccessful(status)
     }
@@ -206,6 +208,9 @@ export class Tally {
         return
       case 'lost':
         this.lost += 1
+        return
+      case 'unobserved':
+        this.unobserved += 1
     }
   }
 

@@ -4,6 +4,7 @@ import type { Verdict } from '../result/verdict-shape.ts'
 export const VERDICT_WORDS: Readonly<Record<Verdict['kind'], string>> = {
   passed: 'Passed',
   failed: 'Failed',
+  invalid: 'Invalid',
   notSteady: 'Not steady',
   generatorLimited: 'Generator limited',
   clockJumped: 'Clock jumped',

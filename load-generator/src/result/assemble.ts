@@ -82,7 +82,8 @@ export function assembleResult(
     startedAt: end.startedAt.toISOString(),
     elapsedMs: end.elapsedMs,
     interrupted: end.interrupted,
-    verdict: { kind: 'undecided', reasons: [], criteria: [] },
+    verdict: { kind: 'undecided', reasons: [], notes: [], criteria: [] },
+    deviations: [],
     safety: SAFETY_NOT_CHECKED,
     scenario,
     resharding,
@@ -145,6 +146,7 @@ function countsOf(tally: Tally): LoadResult['counts'] {
     refused: totalOf(tally.refusedByCode),
     expired: tally.expired,
     lost: tally.lost,
+    unobserved: tally.unobserved,
     failedByCode: Object.fromEntries(tally.failedByCode),
     refusedByCode: Object.fromEntries(tally.refusedByCode),
   }

@@ -16,6 +16,7 @@ export interface Evidence {
   readonly committedPerSecond: number
   readonly p99Ms: number | null
   readonly lost: number
+  readonly deviations: readonly string[]
   readonly shards: LoadResult['shards']
   readonly generatorReasons: readonly string[]
   readonly clockJumps: LoadResult['generator']['clockJumps']
@@ -48,6 +49,7 @@ export function evidenceOf(result: LoadResult): Evidence {
     committedPerSecond: result.committedPerSecond,
     p99Ms: result.latency.summary?.p99Ms ?? null,
     lost: result.counts.lost,
+    deviations: result.deviations,
     shards: result.shards,
     generatorReasons: result.generator.reasons,
     clockJumps: result.generator.clockJumps,

@@ -12,7 +12,7 @@ import { ScenarioResult } from './scenario-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
-export const RESULT_FORMAT = 4
+export const RESULT_FORMAT = 5
 
 const Safety = z.strictObject({
   kind: z.enum(['passed', 'failed', 'notChecked']),
@@ -34,7 +34,12 @@ const Counts = z.strictObject({
   expired: count.describe(
     'Without effect up to a certified block above validUntil, or up to the end of its network in a resharding.',
   ),
-  lost: count.describe('Without a final status when the run ended.'),
+  lost: count.describe(
+    'Without an outcome after its full time, although its shards could be seen.',
+  ),
+  unobserved: count.describe(
+    'Without a known outcome: too few validators of a shard answered, or the run ended before its time was up.',
+  ),
   failedByCode: z.record(z.string(), count),
   refusedByCode: z.record(z.string(), count),
 })
@@ -92,6 +97,9 @@ export const LoadResult = z.strictObject({
       'A large-scale simulation: real code of validators on modelled machines, in simulated time.',
     ),
   verdict: Verdict,
+  deviations: z
+    .array(z.string())
+    .describe('How the run differed from what was written, such as a fault that hit nobody.'),
   safety: Safety,
   scenario: ScenarioResult.nullable().describe('Null for a profile without a scenario.'),
   resharding: Resharding.nullable().describe('Null for a run that met no resharding.'),

@@ -29,6 +29,7 @@ export type CriterionOutcome = z.infer<typeof Criterion>
 export const verdictKinds = [
   'passed',
   'failed',
+  'invalid',
   'notSteady',
   'generatorLimited',
   'clockJumped',
@@ -44,6 +45,7 @@ export const Verdict = z.strictObject({
       [
         'passed: every criterion was met.',
         'failed: one was missed; a safety finding, a broken invariant, a lost transaction or a shard without progress fails every run.',
+        'invalid: the run did not take place as written; see deviations.',
         'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
         'generatorLimited: the load generator could not hold the schedule.',
         'clockJumped: the machine slept or its clock was set during the run.',
@@ -51,7 +53,12 @@ export const Verdict = z.strictObject({
         'undecided: what a criterion asks for was not measured, or too short.',
       ].join(' '),
     ),
-  reasons: z.array(z.string()).describe('Why it is not passed, and what else a reader must know.'),
+  reasons: z
+    .array(z.string())
+    .describe('Why the verdict is what it is, and what happened to the testnet meanwhile.'),
+  notes: z
+    .array(z.string())
+    .describe('What a reader of the figures must know. Notes did not decide the verdict.'),
   criteria: z.array(Criterion),
 })
 export type Verdict = z.infer<typeof Verdict>

@@ -32,12 +32,15 @@ export function verdictOf(evidence: Evidence): Verdict {
   const verdict = (kind: Verdict['kind'], reasons: readonly string[]): Verdict => ({
     kind,
     reasons: [...reasons],
+    notes: [],
     criteria,
   })
   const doubts = doubtsOf(evidence)
   const notes = [...doubts.flatMap((doubt) => doubt.reasons), ...(evidence.pauses?.notes ?? [])]
   const broken = always.filter((criterion) => criterion.outcome === 'missed')
-  if (broken.length > 0) return verdict('failed', [...broken.map(inWords), ...notes])
+  const { deviations } = evidence
+  if (broken.length > 0) return verdict('failed', [...broken.map(inWords), ...deviations, ...notes])
+  if (deviations.length > 0) return verdict('invalid', [...deviations, ...notes])
   const end = endOf(evidence)
   if (end !== null) return verdict('aborted', [end, ...notes])
   const gap = gapOf(evidence)
@@ -62,6 +65,20 @@ export function verdictOf(evidence: Evidence): Verdict {
 /** Adds the outcome of the audit to a result and recomputes its verdict. */
 export function withSafety(result: LoadResult, safety: SafetyCheck): LoadResult {
   return withVerdict({ ...result, safety })
+}
+
+/**
+ * Adds sentences that say how the run differed from what was written, and recomputes its verdict.
+ * A run with a deviation is `invalid`, unless it failed.
+ */
+export function withDeviations(result: LoadResult, sentences: readonly string[]): LoadResult {
+  return withVerdict({ ...result, deviations: [...new Set([...result.deviations, ...sentences])] })
+}
+
+/** A verdict's reasons and then its notes as one paragraph, for a status message or a log. */
+export function verdictMessage({ reasons, notes }: Verdict): string {
+  const sentences = [...reasons, ...notes.map((note) => `Note: ${note}`)]
+  return sentences.map((sentence) => sentence.replace(/\.?$/, '.')).join(' ')
 }
 
 /**
@@ -119,6 +136,7 @@ export function exitCodeOf(verdict: Verdict): 0 | 1 | 3 {
       return 0
     case 'failed':
       return 1
+    case 'invalid':
     case 'notSteady':
     case 'generatorLimited':
     case 'clockJumped':

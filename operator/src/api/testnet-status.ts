@@ -208,7 +208,7 @@ export const LoadTestStatus = z.strictObject({
     .max(32)
     .optional()
     .describe(
-      'Passed, Failed, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.',
+      'Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.',
     ),
   message: z.string().max(1_024).optional().describe('Reasons for the verdict.'),
   result: resourceName()
