@@ -118,6 +118,7 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
 
 /** Machines may be on the way. Load tests behind this one wait as long. */
 const KEPT_FROM_START_MS_MAX = 600_000
+export const RUNNING: Cause = { reason: 'Running', message: 'The load is running.' }
 export const STARTING: Cause = { reason: 'Starting', message: 'The load generators are starting.' }
 
 function awaited({ podProblem, ageMs }: ObservedJob): LoadTestStep {
@@ -175,7 +176,9 @@ const Readable = z.looseObject({
 })
 
 /** The figures and the verdict of a result as a status shows them; null when it is none. */
-export function figuresOfResult(result: unknown): Partial<LoadTestStatus> | null {
+export function figuresOfResult(
+  result: unknown,
+): (LoadTestStatus & { readonly verdict: string }) | null {
   const parsed = Readable.safeParse(result)
   if (!parsed.success) return null
   const { verdict, committedPerSecond, latency, interrupted, generator, search } = parsed.data

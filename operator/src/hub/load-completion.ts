@@ -1,0 +1,40 @@
+import { type LoadResult, withMarks } from '@shardnet/load-generator'
+import type { Cause } from '../plan/conditions.ts'
+import { marksOfFaults } from './load-marks.ts'
+import type { LoadTestHost, RunningTest } from './load-test-run.ts'
+
+/** A result with what a step adds to it, or what that step still waits for. */
+export type Completion = { readonly result: LoadResult } | { readonly waitsFor: Cause }
+
+/**
+ * Adds what the load generators cannot know. While a later step waits, it runs again every few
+ * seconds on the generators' result, also in an operator that has just started.
+ */
+type CompletionStep = (
+  host: LoadTestHost,
+  test: RunningTest,
+  result: LoadResult,
+) => Promise<Completion>
+
+const addFaults: CompletionStep = async ({ session }, { object, loadTest }, result) => ({
+  result: withMarks(result, await marksOfFaults(session.client, object, loadTest, result)),
+})
+
+const STEPS: readonly CompletionStep[] = [addFaults]
+
+/**
+ * The one place where the generators' result is completed, before its verdict is the LoadTest's.
+ */
+export async function completeResult(
+  host: LoadTestHost,
+  test: RunningTest,
+  collected: LoadResult,
+): Promise<Completion> {
+  let result = collected
+  for (const step of STEPS) {
+    const completion = await step(host, test, result)
+    if ('waitsFor' in completion) return completion
+    result = completion.result
+  }
+  return { result }
+}

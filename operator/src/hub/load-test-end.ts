@@ -1,0 +1,98 @@
+import { LoadResult } from '@shardnet/load-generator'
+import { resultOfLog } from '@shardnet/load-generator/pod'
+import { resultConfigMap, resultName } from '../objects/result-config-map.ts'
+import { momentText } from '../plan/conditions.ts'
+import { endOfLoad, failedGenerators } from '../plan/generator-end.ts'
+import { figuresOfResult } from '../plan/load-test-plan.ts'
+import { completeResult } from './load-completion.ts'
+import { isOwnedBy, logOfLoad, podsOfLoad } from './load-pods.ts'
+import { contextOf, type LoadTestHost, POLL_FAST_MS, type RunningTest } from './load-test-run.ts'
+import { reportProgress, reportVerdict } from './load-test-status.ts'
+
+/** Reads the generators' result, completes and stores it, and gives the LoadTest its verdict. */
+export async function collectResult(
+  host: LoadTestHost,
+  test: RunningTest,
+  step: 'pollResult' | 'collectResult',
+): Promise<number | null> {
+  const { object, status, job } = test
+  const { client } = host.session
+  const log = job === undefined ? null : await logOfLoad(client, object.metadata.name, job.metadata)
+  const text = log === null ? null : resultOfLog(log)
+  const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
+  if (text === null && step === 'pollResult') return POLL_FAST_MS
+  if (text === null || parsed?.success !== true) {
+    const why = 'The load generator ended without a complete result in its log.'
+    return endWithoutResult(host, test, { verdict: 'Error', why })
+  }
+  const completion = await completeResult(host, test, parsed.data)
+  if ('waitsFor' in completion) {
+    await reportProgress(host, test, completion.waitsFor)
+    return POLL_FAST_MS
+  }
+  const { result } = completion
+  const isKept = await storeResult(host, test, result)
+  await reportVerdict(host, test, {
+    verdict: 'Error',
+    ...figuresOfResult(result),
+    startTime: status.startTime ?? momentText(Date.parse(result.startedAt)),
+    ...(isKept ? { result: resultName(object.metadata.name) } : {}),
+  })
+  return null
+}
+
+/**
+ * Puts the result where it outlives the pods. One that is too large leaves its figures in the
+ * status.
+ */
+async function storeResult(
+  host: LoadTestHost,
+  { object, loadTest }: RunningTest,
+  result: LoadResult,
+): Promise<boolean> {
+  // The page's style and script are files of the clone: whoever fetches the result makes the
+  // page.
+  const stored = { result: JSON.stringify(result), report: null }
+  const { name } = object.metadata
+  try {
+    const map = resultConfigMap(name, loadTest.spec.testnet, stored, contextOf(object))
+    await host.writer.apply(map)
+    return true
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error
+    const note = `${error.message}: it is only in the log of the load generator`
+    await host.events.report(object, {
+      type: 'Warning',
+      reason: 'ResultTooLarge',
+      action: 'Load',
+      note,
+    })
+    return false
+  }
+}
+
+/** Ends a LoadTest whose Job failed, with the reason that its pods give. */
+export async function diagnoseFailure(
+  host: LoadTestHost,
+  test: RunningTest,
+  failure: string,
+): Promise<null> {
+  const { object, job, loadTest } = test
+  const { client } = host.session
+  const pods = job === undefined ? [] : await podsOfLoad(client, object.metadata.name, job.metadata)
+  const end = endOfLoad(failedGenerators(pods), loadTest.spec.generators, failure)
+  return endWithoutResult(host, test, end)
+}
+
+/** An abort also removes the Job, which would go on sending. */
+export async function endWithoutResult(
+  host: LoadTestHost,
+  test: RunningTest,
+  { verdict, why }: { readonly verdict: 'Aborted' | 'Error'; readonly why: string },
+): Promise<null> {
+  const { object, job } = test
+  const isOurs = job !== undefined && isOwnedBy(job, object.metadata)
+  if (isOurs && verdict === 'Aborted') await host.writer.remove(job)
+  await reportVerdict(host, test, { verdict, message: why })
+  return null
+}

@@ -1,0 +1,52 @@
+import type { LoadTest } from '../api/load-test.ts'
+import type { LoadTestStatus } from '../api/testnet-status.ts'
+import type { BuildContext } from '../objects/build-context.ts'
+import type { KubernetesObject, OwnerReference } from '../objects/kubernetes-object.ts'
+import type { ClusterSession } from '../client/cluster-session.ts'
+import type { EventRecorder } from '../client/event-recorder.ts'
+import type { KindInformers } from '../client/kind-informers.ts'
+import type { Writer } from '../client/writer.ts'
+import type { HubInformers } from './hub-snapshot.ts'
+import type { LoadedTestnet } from './loaded-testnet.ts'
+import type { MemberClusters } from './member-clusters.ts'
+
+/** What the steps of a LoadTest read and write the clusters with. */
+export interface LoadTestHost {
+  readonly session: ClusterSession
+  readonly writer: Writer
+  readonly loadTests: KindInformers
+  readonly informers: HubInformers
+  readonly members: MemberClusters
+  readonly jobs: KindInformers
+  readonly events: EventRecorder
+  readonly defaultImage: string
+}
+
+/** When a LoadTest is reconciled again if nothing changes. */
+export const POLL_MS = 10_000
+/** While its generators start or end, or are too busy to say that they go on. */
+export const POLL_FAST_MS = 2_000
+
+export interface ReportedTest {
+  readonly object: KubernetesObject
+  /** Null where the object is none. */
+  readonly loadTest: LoadTest | null
+  readonly status: LoadTestStatus
+}
+
+export interface RunningTest extends ReportedTest {
+  readonly loadTest: LoadTest
+  readonly testnet: KubernetesObject | undefined
+  readonly loaded: LoadedTestnet | null
+  /** The Job of its name, which may be an earlier load test's. */
+  readonly job: KubernetesObject | undefined
+}
+
+/** Namespace and owner of the objects that are deleted with a LoadTest. */
+export function contextOf(object: KubernetesObject): BuildContext {
+  return { namespace: object.metadata.namespace ?? '', owner: ownerOf(object) }
+}
+
+function ownerOf({ apiVersion, kind, metadata }: KubernetesObject): OwnerReference {
+  return { apiVersion, kind, name: metadata.name, uid: metadata.uid ?? '', controller: true }
+}

@@ -1,0 +1,53 @@
+import { arrivalsOf, peakRate } from '@shardnet/load-generator'
+import { documentOf } from '../api/cluster-object.ts'
+import { loadFaults } from '../objects/load-faults.ts'
+import { loadObjects } from '../objects/load-job.ts'
+import { momentText } from '../plan/conditions.ts'
+import { RUNNING, STARTING } from '../plan/load-test-plan.ts'
+import {
+  contextOf,
+  type LoadTestHost,
+  POLL_FAST_MS,
+  POLL_MS,
+  type RunningTest,
+} from './load-test-run.ts'
+import { reportProgress } from './load-test-status.ts'
+
+/** Creates the Job of the load generators and what it mounts. */
+export async function createJob(host: LoadTestHost, test: RunningTest): Promise<number> {
+  const { object, loadTest, testnet, loaded } = test
+  const desired = testnet === undefined ? null : documentOf(testnet)
+  const serving = loaded?.serving ?? null
+  if (serving === null || desired?.kind !== 'Testnet') return POLL_MS
+  const image = desired.spec.image ?? host.defaultImage
+  const { generators, search, arrivals } = loadTest.spec
+  // Whoever names a private image has named the Secrets for its registry.
+  const { imagePullSecrets } = desired.spec
+  const pulled = { ...loadTest, spec: { imagePullSecrets, ...loadTest.spec } }
+  for (const each of loadObjects(pulled, serving, image, contextOf(object))) {
+    const isJob = each.kind === 'Job'
+    const written = await host.writer.apply(each, isJob ? null : undefined)
+    if (isJob) host.jobs.note(written)
+  }
+  const rate = search?.rateMax ?? Math.round(peakRate(arrivalsOf(arrivals)))
+  const started = { ...test.status, generators, rate }
+  await reportProgress(host, test, STARTING, started)
+  return POLL_FAST_MS
+}
+
+/** The status goes first: a Job that is gone while the status counts generators is an abort. */
+export async function withdrawJob(host: LoadTestHost, test: RunningTest): Promise<number> {
+  const { generators: _, ...unstarted } = test.status
+  const message = 'The testnet was resharded before the load began: it begins on the new network.'
+  await reportProgress(host, test, { reason: 'Waiting', message }, unstarted)
+  if (test.job !== undefined) await host.writer.remove(test.job)
+  return POLL_FAST_MS
+}
+
+/** All generators have started the load together: the times of its faults count from here. */
+export async function recordStart(host: LoadTestHost, test: RunningTest): Promise<number> {
+  for (const fault of loadFaults(test.loadTest, contextOf(test.object)))
+    await host.writer.apply(fault)
+  await reportProgress(host, test, RUNNING, { ...test.status, startTime: momentText(Date.now()) })
+  return POLL_MS
+}
