@@ -115,7 +115,7 @@ spec:
                   messageExpression: "'no direction with action ' + self.action"
                   fieldPath: .direction
                   reason: FieldValueForbidden
-                - rule: self.action == 'kill' || has(self.for)
+                - rule: self.action == 'kill' || has(self.__for__)
                   messageExpression: "'a length of time: ' + self.action + ' is always undone'"
                   fieldPath: .for
                   reason: FieldValueRequired
@@ -225,14 +225,14 @@ spec:
                     - rule: self.matches('[1-9]')
                       message: a share above zero
                 bytesPerSecond:
+                  type: string
                   description: Limit of each link in bytes per second (action bandwidth).
                   maxLength: 20
-                  x-kubernetes-int-or-string: true
                   x-kubernetes-validations:
-                    - rule: string(self).matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
-                      message: a quantity such as "500m", "512Mi" or "10Gi"
-                    - rule: (quantity(string(self)).compareTo(quantity('1')) >= 0 && quantity(string(self)).compareTo(quantity('10G')) <= 0)
-                        || !isQuantity(string(self))
+                    - rule: self.matches("^[0-9]+(\\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$")
+                      message: a quantity as text, such as "125000", "500k" or "1Mi"
+                    - rule: (quantity(self).compareTo(quantity('1')) >= 0 && quantity(self).compareTo(quantity('10G')) <= 0) ||
+                        !isQuantity(self)
                       message: a quantity from "1" to "10G"
                 direction:
                   type: string

@@ -2,7 +2,11 @@ import { Environment } from '@marcbachmann/cel-js'
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import { celValueOf, kubernetesCel } from '../../../operator/src/api/kubernetes-cel.ts'
+import {
+  celValueOf,
+  kubernetesCel,
+  withPlainFields,
+} from '../../../operator/src/api/kubernetes-cel.ts'
 import { keyOf, problemsOf, type Problem } from './problem.ts'
 
 const KINDS = '../../../charts/shardnet-crds/templates'
@@ -92,7 +96,7 @@ type Values = Readonly<Record<'self' | 'oldSelf', unknown>>
 function holds({ rule, optionalOldSelf }: KindRule, { self, oldSelf }: Values): boolean {
   const isNew = oldSelf === undefined
   if (isNew && optionalOldSelf !== true && /\boldSelf\b/.test(rule)) return true
-  const plain = rule
+  const plain = withPlainFields(rule)
     .replaceAll('oldSelf.hasValue()', String(!isNew))
     .replaceAll('oldSelf.value()', 'oldSelf')
   return cel.evaluate(plain, { self, oldSelf: oldSelf ?? {} }) === true
@@ -111,7 +115,7 @@ function brokenRules(
     .filter((rule) => !holds(rule, values))
     .map(({ message, messageExpression = '', fieldPath = '' }) => ({
       key: `${keyOf(path)}${fieldPath}`,
-      text: message ?? String(cel.evaluate(messageExpression, { self })),
+      text: message ?? String(cel.evaluate(withPlainFields(messageExpression), { self })),
     }))
   return [
     ...own,

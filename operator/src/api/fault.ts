@@ -5,7 +5,7 @@ import {
   duration,
   oneOf,
   percent,
-  quantity,
+  quantityText,
   resourceName,
   wholeNumber,
 } from './field.ts'
@@ -43,7 +43,7 @@ const fields = {
     .optional()
     .describe('Maximum random extra delay per message; order is preserved (action delay).'),
   share: percent().optional().describe('Percentage of messages that are dropped (action loss).'),
-  bytesPerSecond: quantity()
+  bytesPerSecond: quantityText()
     .optional()
     .describe('Limit of each link in bytes per second (action bandwidth).'),
   direction: oneOf(['Both', 'Outbound', 'Inbound'])

@@ -49,6 +49,14 @@ export function quantity() {
 }
 
 /**
+ * A quantity that has to be text, for a field inside a list: before 1.34 an API server takes an
+ * int-or-string to be as long as a whole request, and refuses a CRD with rules on many of them.
+ */
+export function quantityText() {
+  return textLike(QUANTITY, 20, 'a quantity as text, such as "125000", "500k" or "1Mi"')
+}
+
+/**
  * A percentage such as `12.5%`. It is text because Kubernetes APIs avoid floating-point numbers.
  */
 export function percent() {

@@ -23,6 +23,23 @@ export function kubernetesCel(cel: typeof Environment): Environment {
     )
 }
 
+/** CEL's reserved words that could name a field. */
+const RESERVED =
+  'as|break|const|continue|else|for|function|if|import|in|let|loop|namespace|package|return|var|void|while'
+
+/** `self.for` as `self.__for__`: Kubernetes 1.31 knows such a field by no other name. */
+export function withEscapedFields(cel: string): string {
+  return cel.replaceAll(
+    new RegExp(`(?<=\\b(?:self|oldSelf)[.\\w]*\\.)(${RESERVED})\\b`, 'g'),
+    '__$1__',
+  )
+}
+
+/** The reverse of {@link withEscapedFields}, for cel-js, which knows no such escape. */
+export function withPlainFields(cel: string): string {
+  return cel.replaceAll(new RegExp(`\\.__(${RESERVED})__`, 'g'), '.$1')
+}
+
 /** A value as CEL has it, which tells `int` from `double`. */
 export function celValueOf(value: unknown): unknown {
   if (Number.isInteger(value)) return BigInt(Number(value))

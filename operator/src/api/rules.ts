@@ -114,7 +114,7 @@ function faultBounds(at: readonly string[], within: (fault: object) => object): 
   return [
     {
       at: [...at, 'bytesPerSecond'],
-      cel: "quantity(string(self)).compareTo(quantity('1')) >= 0 && quantity(string(self)).compareTo(quantity('10G')) <= 0",
+      cel: "quantity(self).compareTo(quantity('1')) >= 0 && quantity(self).compareTo(quantity('10G')) <= 0",
       message: 'a quantity from "1" to "10G"',
       broken: { spec: within({ action: 'bandwidth', for: '10s', bytesPerSecond: '11G' }) },
     },

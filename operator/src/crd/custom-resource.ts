@@ -7,6 +7,7 @@ import type {
 } from '@kubernetes/client-node'
 import { z } from 'zod'
 import { schemaOfKind, type Document } from '../api/document.ts'
+import { withEscapedFields } from '../api/kubernetes-cel.ts'
 import type { Rule } from '../api/rule.ts'
 import { rulesOfKind } from '../api/rules.ts'
 import {
@@ -152,14 +153,9 @@ function validationOf({ cel, exceptOnChange, message, field, reason }: Rule): Va
  * field says so, and a second answer would only say that this one could not be evaluated.
  */
 function unlessUnreadable(cel: string): string {
-  const reads = [...cel.matchAll(/\b(duration|quantity)\((?:string\()?(self[.\w]*)\)/g)]
-  // By Kubernetes' spelling of CEL's reserved words alone does an API server know how long a text
-  // may be.
-  const texts = reads.map(([, type, text = '']) => [type, text.replace(/\.for$/, '.__for__')])
-  const forms = texts.map(([type, text]) =>
-    type === 'quantity'
-      ? `!isQuantity(string(${text}))`
-      : `!${text}.matches('^([0-9]+(ms|s|m|h))*$')`,
+  const reads = [...cel.matchAll(/\b(duration|quantity)\((self[.\w]*|string\(self[.\w]*\))\)/g)]
+  const forms = reads.map(([, type, text]) =>
+    type === 'quantity' ? `!isQuantity(${text})` : `!${text}.matches('^([0-9]+(ms|s|m|h))*$')`,
   )
   return forms.length === 0 ? cel : [`(${cel})`, ...new Set(forms)].join(' || ')
 }
@@ -176,7 +172,7 @@ function inWords(schema: StructuralSchema): StructuralSchema {
   const form: Validation[] = isWorded
     ? [{ rule: `${text}.matches(${JSON.stringify(pattern)})`, message }]
     : []
-  const all = [...form, ...rules]
+  const all = [...form, ...rules.map(escaped)]
   return withoutUndefined<StructuralSchema>({
     ...rest,
     pattern: isWorded ? undefined : pattern,
@@ -184,6 +180,14 @@ function inWords(schema: StructuralSchema): StructuralSchema {
     properties: properties && eachInWords(properties),
     additionalProperties: additionalProperties && inWords(additionalProperties),
     'x-kubernetes-validations': all.length === 0 ? undefined : all,
+  })
+}
+
+function escaped({ rule, messageExpression, ...rest }: Validation): Validation {
+  return withoutUndefined<Validation>({
+    rule: withEscapedFields(rule),
+    messageExpression: messageExpression && withEscapedFields(messageExpression),
+    ...rest,
   })
 }
 
