@@ -115,7 +115,8 @@ export class HubActions {
     const recorded = networkIdOf(shard.network, metadata.namespace ?? '', configMaps)
     const networkId =
       recorded ?? (await this.#options.genesisCache.of(shard.network, snapshot)).networkId
-    const { spec } = hubShard(shard, { networkId, parts, maxUnavailable })
+    const isAbroad = !this.#isOwn(member)
+    const { spec } = hubShard(shard, { networkId, parts, isAbroad, maxUnavailable })
     const drain = found?.spec.drain
     const applied = await this.#writeShard({ shard, member }, { ...spec, drain }, snapshot)
     if (found === undefined) await this.#giveKeys(shard, member, applied, snapshot)

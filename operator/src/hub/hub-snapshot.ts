@@ -167,7 +167,8 @@ function clustersOf(
     .filter((cluster) => cluster.metadata.namespace === metadata.namespace)
     .map((cluster): KnownCluster => {
       const { name, namespace = '' } = cluster.metadata
-      const { capacity, pricePerHour } = (cluster['spec'] ?? {}) as {
+      const { capacity, pricePerHour, kubeconfigSecret } = (cluster['spec'] ?? {}) as {
+        readonly kubeconfigSecret?: object
         readonly capacity?: { readonly validators: number }
         readonly pricePerHour?: string
       }
@@ -175,6 +176,7 @@ function clustersOf(
       return {
         name,
         isReachable: member?.isReachable ?? false,
+        isAbroad: kubeconfigSecret !== undefined,
         capacity: capacity?.validators ?? null,
         pricePerHour: pricePerHour ?? null,
         member,

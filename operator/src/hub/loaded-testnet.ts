@@ -51,6 +51,13 @@ export function loadedTestnetOf(
       })
   const found = networks.get(generation)
   const book = bookOf(generation)
+  const downOf = (shard: number): number =>
+    shards
+      .filter(({ plan }) => plan.shard === shard && plan.network.generation === generation)
+      .reduce(
+        (sum, { plan, status }) => sum + plan.ordinals.count - (status.readyValidators ?? 0),
+        0,
+      )
   const ready = conditions?.find(({ type }) => type === 'Ready')
   return {
     observed: {
@@ -60,7 +67,7 @@ export function loadedTestnetOf(
       isInherited:
         found === undefined ? desired?.spec.reshard === 'Live' : found.predecessor !== undefined,
       isResharding: successorsAfter(generation).length > 0,
-      outOfReach: desired === null ? [] : shardsOutOfReach(desired, book),
+      outOfReach: desired === null ? [] : shardsOutOfReach(desired, book, downOf),
     },
     serving: desired && { network: found ?? networkPlanOf(desired, generation), book },
     successorsAfter,

@@ -119,7 +119,8 @@ export class NetworkReconciler {
     snapshot: TestnetSnapshot,
     sets: readonly ShardPlan[],
   ): Promise<void> {
-    const isAlone = sets.every(({ cluster }) => cluster === sets[0]?.cluster)
+    // Load generators call from the hub's cluster.
+    const isAlone = this.#isOwn(member) && sets.every(({ cluster }) => cluster === sets[0]?.cluster)
     await this.#reconcilePolicy(member, network, snapshot, isAlone)
     await this.#reconcileGenesis(member, network, snapshot)
     await this.#reconcileAddresses(member, network, snapshot)

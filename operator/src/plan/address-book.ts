@@ -41,15 +41,22 @@ export function addressBookOf(parts: readonly PartFound[], port: 'address' | 'ht
   }
 }
 
-/** Shards of which a client reaches at most f validators. A commit is confirmed by f + 1. */
+/**
+ * Shards of which a client finds too few validators. A commit is confirmed by f + 1, and f may
+ * fail, so it needs 2f + 1. Validators that are down already count among these f: they may have no
+ * address.
+ * @param downOf how many validators of a shard are not ready.
+ */
 export function shardsOutOfReach(
   { spec: { shards, validatorsPerShard } }: Testnet,
   { local, gateways }: AddressBook,
+  downOf: (shard: number) => number = () => 0,
 ): readonly number[] {
+  const f = faultyMax(validatorsPerShard)
   const found = [...local, ...gateways.map(({ shard }) => ({ shard, count: 1 }))]
   const countOf = (shard: number): number =>
     found.reduce((sum, part) => sum + (part.shard === shard ? part.count : 0), 0)
   return Array.from({ length: shards }, (_, shard) => shard).filter(
-    (shard) => countOf(shard) <= faultyMax(validatorsPerShard),
+    (shard) => countOf(shard) + Math.min(f, downOf(shard)) <= 2 * f,
   )
 }

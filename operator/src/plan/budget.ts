@@ -15,18 +15,19 @@ export function budgetOf(part: ShardPlan, parts: readonly ShardPlan[]): number {
 }
 
 /**
- * How many validators of a part other clusters reach. One honest gateway is enough for a shard that
- * lies in one cluster, so f + 1 of it are gateways; a shard that is spread needs all of its
- * validators to meet.
+ * How many validators of a part other clusters reach. A client believes f + 1 equal reports, so a
+ * shard that lies in one cluster has 2f + 1 gateways, of which f may fail; a shard that is spread
+ * needs all of its validators to meet.
  * @param sets of its network, and of a successor, whose validators fetch the ledger by them.
+ * @param isAbroad its cluster is not the hub's, where load generators run.
  */
-export function gatewaysOf(part: ShardPlan, sets: readonly ShardPlan[]): number {
+export function gatewaysOf(part: ShardPlan, sets: readonly ShardPlan[], isAbroad: boolean): number {
   const { generation, validatorsPerShard } = part.network
   const isAsked = sets.some(({ cluster, network }) => {
     const isCaller = [network.generation, network.predecessor?.generation].includes(generation)
     return isCaller && cluster !== part.cluster
   })
-  if (!isAsked) return 0
+  if (!isAsked && !isAbroad) return 0
   const { count } = part.ordinals
-  return count < validatorsPerShard ? count : faultyMax(validatorsPerShard) + 1
+  return count < validatorsPerShard ? count : 2 * faultyMax(validatorsPerShard) + 1
 }

@@ -18,6 +18,8 @@ import { usedClusters } from './used-clusters.ts'
 /** What the hub knows of a member cluster. */
 export interface ObservedCluster extends ClusterCapacity {
   readonly isReachable: boolean
+  /** Whether it is another cluster than the one that the hub runs in. */
+  readonly isAbroad?: boolean
 }
 
 /** All that the hub decides from. */
@@ -61,7 +63,7 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
   const isChanged = plan.ending === null && !desired.spec.paused
   const { observed, progress } = snapshot
   const wanted = isChanged
-    ? withLending(withGateways(plan, observed), observed, progress)
+    ? withLending(withGateways(plan, snapshot), observed, progress)
     : plan.actions
   const actions = wanted.filter((action) => {
     const turn = { creationBlocker, started, sets: plan.sets }
@@ -74,7 +76,7 @@ export function planHub(desired: Testnet, snapshot: HubSnapshot): HubPlan {
 }
 
 /** A set gets gateways for a successor in another cluster, and loses them when that is removed. */
-function withGateways(plan: Plan, { generations }: ObservedTestnet): Plan {
+function withGateways(plan: Plan, { observed: { generations }, clusters }: HubSnapshot): Plan {
   if (plan.resharding === null && generations.length <= 1) return plan
   const keyOf = (set: ShardPlan): string => `${set.name}/${placeOf(set)}`
   const sets = generations.flatMap(({ shards }) => shards)
@@ -82,8 +84,10 @@ function withGateways(plan: Plan, { generations }: ObservedTestnet): Plan {
   for (const action of plan.actions) {
     if (action.kind === 'applyShard') told.delete(keyOf(action.shard))
   }
+  const abroad = new Set(clusters.flatMap(({ name, isAbroad }) => (isAbroad ? [name] : [])))
+  const wanted = (set: ShardPlan): number => gatewaysOf(set, plan.sets, abroad.has(set.cluster))
   const changed = plan.sets
-    .filter((set) => ![undefined, gatewaysOf(set, plan.sets)].includes(told.get(keyOf(set))))
+    .filter((set) => ![undefined, wanted(set)].includes(told.get(keyOf(set))))
     .map((shard): Action => ({ kind: 'applyShard', shard }))
   return { ...plan, actions: [...plan.actions, ...changed] }
 }

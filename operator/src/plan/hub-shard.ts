@@ -8,6 +8,8 @@ export interface HubKnowledge {
   readonly networkId: string
   /** All sets of the plan: of its network, and of the other one in a resharding. */
   readonly parts: readonly ShardPlan[]
+  /** Whether the set is in another cluster than the hub. */
+  readonly isAbroad?: boolean
   /** Left out, its share of f. */
   readonly maxUnavailable?: number | undefined
 }
@@ -22,7 +24,7 @@ export function hubShard(shard: ShardPlan, knowledge: HubKnowledge): Shard {
       networkId: knowledge.networkId,
       maxUnavailable:
         knowledge.maxUnavailable ?? budgetOf(shard, setsOfNetwork(knowledge.parts, shard.network)),
-      gateways: gatewaysOf(shard, knowledge.parts),
+      gateways: gatewaysOf(shard, knowledge.parts, knowledge.isAbroad ?? false),
     },
   }
 }

@@ -156,7 +156,7 @@ function afterAnother(name: string): string {
 
 function beyond(shard: number): string {
   return (
-    `Load generators run in this cluster and find too few validators of shard ${shard}: those of other clusters by their gateways, ` +
+    `Load generators run in this cluster and find too few validators of shard ${shard}: they need 2f + 1, those of other clusters by their gateways, ` +
     'which the operators there report (chart value gateways=true). The load starts by itself then.'
   )
 }

@@ -40,7 +40,8 @@ async function serving(context: TestContext) {
 async function movingWest(context: TestContext) {
   const servers = await serving(context)
   edit(servers.hub, placedIn('west'))
-  await waitUntil(() => specOf(servers.east, OLD).gateways === 2, 'gateways for the successor')
+  await waitUntil(() => servers.west.get(NEW) !== undefined, 'the successor')
+  assert.equal(specOf(servers.east, OLD).gateways, 3)
   await shows(servers.hub, 'Resharding: standby 0/4')
   return servers
 }

@@ -75,7 +75,7 @@ test('a LoadTest whose testnet is in other clusters alone waits until its genera
   const arrivals = { schedule: [{ rate: 10, for: '1s' }] }
   hub.put(LOAD, madeAMinuteAgo('LoadTest', 'load', { testnet: 'demo', arrivals }))
   await waitUntil(() => saidOf(hub, LOAD)?.reason === 'OutOfReach', 'why it does not start')
-  const gateways = [0, 1].map((validator) => {
+  const gateways = [0, 1, 2].map((validator) => {
     return { validator, address: '192.0.2.7:31000', http: `192.0.2.7:${31_001 + validator}` }
   })
   setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { ...status, gateways })

@@ -219,11 +219,11 @@ test('the budget is f, and what is down already may always go', () => {
   })
 })
 
-test('f + 1 validators of a shard are gateways, each by a Service of its own', () => {
+test('2f + 1 validators of a shard are gateways, each by a Service of its own', () => {
   const gateways = objects.filter(({ metadata }) => metadata.name.endsWith('-gateway'))
   assert.deepEqual(
     gateways.map(({ metadata }) => metadata.name),
-    ['demo-g1-shard-0-0-gateway', 'demo-g1-shard-0-1-gateway'],
+    [0, 1, 2].map((validator) => `demo-g1-shard-0-${validator}-gateway`),
   )
 })
 

@@ -230,12 +230,12 @@ test('the budgets of all parts of a shard come to at most f, and gateways meet w
         const sum = parts.reduce((total, part) => total + budgetOf(part, shards), 0)
         assert.ok(sum <= f)
         if (parts.length === 1) assert.equal(sum, f)
-        const gateways = gatewaysOf(shard, shards)
+        const gateways = gatewaysOf(shard, shards, false)
         const isAlone = new Set(shards.map(({ cluster }) => cluster)).size === 1
         if (isAlone) assert.equal(gateways, 0)
         else if (testnet.spec.placement.spread === 'Validators') {
           assert.equal(gateways, shard.ordinals.count)
-        } else assert.equal(gateways, f + 1)
+        } else assert.equal(gateways, 2 * f + 1)
       }
     }),
   )

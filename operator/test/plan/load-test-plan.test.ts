@@ -83,18 +83,20 @@ test('a load test whose generators would not reach the validators says so, and s
   const testnet = goldenTestnet()
   const all = shardPlansOf(testnet, networkPlanOf(testnet, 1))
   const part = (count: number) => all.map((plan) => ({ ...plan, ordinals: { start: 0, count } }))
-  const beyond = (here: typeof all, gateways: PartFound['gateways'] = []) => {
+  const beyond = (here: typeof all, gateways: PartFound['gateways'] = [], down = 0) => {
     const parts = all.map((plan) => {
       const near = here.find(({ shard }) => shard === plan.shard)
       return { plan: near ?? plan, isHere: near !== undefined, gateways }
     })
-    return shardsOutOfReach(testnet, addressBookOf(parts, 'http'))
+    return shardsOutOfReach(testnet, addressBookOf(parts, 'http'), () => down)
   }
   assert.deepEqual(beyond(all), [])
   assert.deepEqual(beyond(all.slice(0, 1)), [1])
-  assert.deepEqual(beyond(part(1)), [0, 1], 'f of a shard may all be Byzantine')
-  assert.deepEqual(beyond(part(2)), [])
-  const gateways = [0, 1].map((validator) => ({ validator, address: 'a:1', http: 'a:2' }))
+  assert.deepEqual(beyond(part(2)), [0, 1], 'one failure would leave f reports')
+  assert.deepEqual(beyond(part(3)), [])
+  assert.deepEqual(beyond(part(2), [], 1), [], 'that failure has happened')
+  assert.deepEqual(beyond(part(1), [], 3), [0, 1], 'f of a shard may all be Byzantine')
+  const gateways = [0, 1, 2].map((validator) => ({ validator, address: 'a:1', http: 'a:2' }))
   assert.deepEqual(beyond(all.slice(0, 1), gateways), [])
   const forPeers = gateways.map(({ validator, address }) => ({ validator, address }))
   assert.deepEqual(

@@ -52,8 +52,8 @@ export interface ScaleResult extends PodTimes {
 const TESTNET = 'scale'
 const PODS_PER_NODE = 250
 const SPARE_NODES = 4
-/** Of 41,440 validators on three API servers, some 4,700 are gateways in each. */
-const PROPORTIONS = { nodePorts: '20000-32767', isFrugal: true, bindsVolumes: false }
+/** Of 41,440 validators on three API servers, some 9,300 are gateways in each. */
+const PROPORTIONS = { nodePorts: '10000-32767', isFrugal: true, bindsVolumes: false }
 /** Control planes that share two cores with everything else take seconds to answer. */
 const LEASE_SECONDS = '60'
 const PODS_MAX_MS = 60 * 60_000

@@ -265,6 +265,47 @@ spec:
       targetPort: http
       protocol: TCP
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: demo-g1-shard-0-2-gateway
+  namespace: default
+  labels:
+    app.kubernetes.io/name: shardnet
+    app.kubernetes.io/instance: demo
+    app.kubernetes.io/managed-by: shardnet-operator
+    shardnet.dev/testnet: demo
+    shardnet.dev/generation: "1"
+    shardnet.dev/shard: "0"
+    app.kubernetes.io/component: validator
+    shardnet.dev/part: gateway
+  ownerReferences:
+    - apiVersion: shardnet.dev/v1alpha1
+      kind: Shard
+      name: demo-g1-shard-0
+      uid: 00000000-0000-0000-0000-000000000000
+      controller: true
+      blockOwnerDeletion: true
+spec:
+  type: NodePort
+  externalTrafficPolicy: Local
+  publishNotReadyAddresses: true
+  selector:
+    shardnet.dev/testnet: demo
+    shardnet.dev/generation: "1"
+    shardnet.dev/shard: "0"
+    app.kubernetes.io/component: validator
+    statefulset.kubernetes.io/pod-name: demo-g1-shard-0-2
+  ports:
+    - name: p2p
+      port: 9000
+      targetPort: p2p
+      protocol: TCP
+    - name: http
+      port: 8080
+      targetPort: http
+      protocol: TCP
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -39,8 +39,8 @@ describe('a testnet over two member clusters', () => {
     for (const name of MEMBERS) {
       const cluster = await startCluster({
         name,
-        // A shard of four has two gateways, and each of them two ports.
-        proportions: { nodePorts: '30000-30003' },
+        // A shard of four has three gateways, and each of them two ports.
+        proportions: { nodePorts: '30000-30005' },
         fakeNodes: { count: 3 },
       })
       members.push(cluster)
@@ -123,7 +123,7 @@ describe('a testnet over two member clusters', () => {
     await east.mustRun('kubectl', words)
     await demo.apply({ placement })
     const { message } = await demo.becomes('Degraded', 'True', MAX_MS, 'NodePortsExhausted')
-    assert.match(message, /2 gateways .* range is full.*--service-node-port-range/)
+    assert.match(message, /3 gateways .* range is full.*--service-node-port-range/)
     await demo.becomes('Ready', 'True', MAX_MS)
     await east.mustRun('kubectl', ['delete', 'service', 'other', '-n', NAMESPACE])
     await demo.becomes('Degraded', 'False', MAX_MS)
