@@ -1,5 +1,7 @@
 import type { MetricCatalogue } from '@shardnet/node/metrics'
 
+export { stateCatalogue } from './state-catalogue.ts'
+
 const controllers = ['testnet', 'shard', 'cluster', 'loadtest', 'fault'] as const
 const kinds = [
   'Testnet',
@@ -61,7 +63,7 @@ export const operatorCatalogue = {
     name: 'shardnet_operator_watch_age_seconds',
     help: 'Time since the last list, event or bookmark, by kind and member cluster (empty for the own one).',
     labels: { kind: kinds },
-    openLabel: 'member',
+    openLabels: ['member'],
   },
   watchErrors: {
     kind: 'counter',

@@ -2,6 +2,7 @@ import { createMetrics, type MetricHandles } from '@shardnet/node/metric-registr
 import type { Verb } from './api-client.ts'
 import { COUNTED_CODES, operatorCatalogue, type OperatorCatalogue } from './catalogue.ts'
 import type { KindInformers } from './kind-informers.ts'
+import { renderState, type StateFacts } from './state-metrics.ts'
 
 type Code = (typeof COUNTED_CODES)[number] | 'other' | 'none'
 type Kind = OperatorCatalogue['watchAge']['labels']['kind'][number]
@@ -12,20 +13,33 @@ const MILLISECONDS = 1e3
 /** The operator's metrics, live. */
 export class OperatorMetrics {
   readonly handles: MetricHandles<OperatorCatalogue>
-  readonly render: () => Promise<string>
+  readonly #render: () => Promise<string>
+  #facts: (() => StateFacts) | null = null
   /** With the member that they are of. */
   readonly #watched = new Map<KindInformers, string>()
 
   constructor() {
     const { handles, onScrape, render } = createMetrics(operatorCatalogue)
     this.handles = handles
-    this.render = render
+    this.#render = render
     onScrape(() => {
       this.handles.residentBytes.set(process.memoryUsage.rss())
       const { user, system } = process.cpuUsage()
       this.handles.cpuSeconds.total((user + system) / MICROSECONDS)
       this.#reportAges()
     })
+  }
+
+  /** The text for a scrape. Only the leader reports on objects, so that none counts twice. */
+  async render(isLeader = false): Promise<string> {
+    this.handles.isLeader.set(isLeader ? 1 : 0)
+    const state = isLeader && this.#facts !== null ? await renderState(this.#facts()) : ''
+    return (await this.#render()) + state
+  }
+
+  /** Names where the state of testnets and clusters is read at each scrape. */
+  reportState(facts: () => StateFacts): void {
+    this.#facts = facts
   }
 
   /** Counts one request to an API server. */

@@ -4,6 +4,7 @@ import { ClusterController } from './cluster-controller.ts'
 import { OURS, type SessionOptions } from '../client/cluster-session.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
 import { LoadTestController } from './load-test-controller.ts'
+import { hubFacts } from './hub-facts.ts'
 import type { HubInformers } from './hub-snapshot.ts'
 import { keyOf } from '../client/informer.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
@@ -47,6 +48,7 @@ export class HubRole implements Role {
     this.#testnets = this.#controlTestnets(options, informers)
     this.#clusters = this.#controlClusters(options, informers)
     this.#loadTests = controlLoadTests(options, informers, this.#members)
+    options.metrics.reportState(() => hubFacts({ informers, members: this.#members }))
     const { configMaps, networkPolicies } = networks
     for (const informer of [shards, configMaps, networkPolicies, informers.rpcServices]) {
       informer.onChange((_key, object) => this.#testnets.add(TestnetController.keyOf(object)))

@@ -281,7 +281,8 @@ function observedShard({ object, spec, plan, status }: FoundShard): ObservedShar
 
 type Recorded = readonly [NetworkPlan, ObjectMetadata]
 
-function recordedNetworks(
+/** The generations of a testnet that have a genesis, each with the metadata of its record. */
+export function recordedNetworks(
   { name, namespace, uid }: KubernetesObject['metadata'],
   configMaps: KindInformers,
 ): readonly Recorded[] {

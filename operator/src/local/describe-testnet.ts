@@ -34,6 +34,7 @@ export function describeTestnet(testnet: PlannedTestnet) {
   return {
     name: state.document.metadata.name,
     folder: folder.root,
+    createdAtMs: state.createdAtMs,
     document: state.document,
     network: serving?.state.network ?? null,
     networkId: serving?.state.networkId ?? null,

@@ -66,6 +66,8 @@ export const TestnetStatus = z.strictObject({
   /** `ending`: being taken down; `stopped`: no supervisor. */
   state: z.enum(['starting', 'ready', 'resharding', 'ending', 'stopped']),
   folder: z.string(),
+  /** In milliseconds since 1970; `ttl` counts from then. */
+  createdAtMs: z.number(),
   supervisor: ProcessIdentity.nullable(),
   document: Testnet,
   /**

@@ -84,10 +84,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
     notLive: () =>
       session.oldestWatchMs > WATCH_AGE_MS_MAX ? 'the watches of the API server are silent' : null,
     notReady: () => (session.isSynced ? null : 'the first lists are not complete'),
-    metrics: () => {
-      metrics.handles.isLeader.set(mayWrite() ? 1 : 0)
-      return metrics.render()
-    },
+    metrics: () => metrics.render(mayWrite()),
   })
   logger.info({ identity, port: server.port, server: access.server }, 'started')
   const lost = new Promise<string>((resolve) => {

@@ -35,6 +35,7 @@ interface HubSettings {
   readonly only?: keyof HubServers
   /** Its shards there, where these are not both. */
   readonly onlyShards?: readonly number[]
+  readonly metrics?: OperatorMetrics
   /** What is done before the hub begins. */
   readonly prepare?: (servers: HubServers) => void
 }
@@ -51,7 +52,7 @@ export async function startHub(context: TestContext, settings: HubSettings = {})
   hub.put(TESTNET, testnet('one', settings.spec))
   settings.prepare?.({ hub, east, west })
   const cacheFolder = await mkdtemp(join(tmpdir(), 'shardnet-hub-'))
-  const metrics = new OperatorMetrics()
+  const { metrics = new OperatorMetrics() } = settings
   const mayWrite = () => true
   const sessions = { metrics, mayWrite, instead: undefined, onError: () => undefined }
   const session = new ClusterSession({ ...sessions, access: hub.access, namespaces: ['default'] })

@@ -27,7 +27,7 @@ export interface GaugeHandle<L extends readonly unknown[]> {
   set(value: number, ...labels: L): void
 }
 
-/** A gauge with an open label; a series exists once it is set. */
+/** A gauge with open labels; a series exists once it is set. */
 export interface OpenGaugeHandle<L extends readonly unknown[], Open extends string> {
   set(
     value: number,
@@ -43,7 +43,7 @@ export interface HistogramHandle<L extends readonly unknown[]> {
 }
 
 type HandleOf<D extends MetricDefinition> = D extends {
-  readonly openLabel: infer Open extends string
+  readonly openLabels: readonly (infer Open extends string)[]
 }
   ? OpenGaugeHandle<LabelsOf<D>, Open>
   : D['kind'] extends 'counter'
@@ -132,7 +132,7 @@ type AnyHandle =
 
 function handleOf(definition: MetricDefinition, registry: Registry): AnyHandle {
   const labels = definition.labels ?? {}
-  const open = 'openLabel' in definition ? [definition.openLabel] : []
+  const open = 'openLabels' in definition ? definition.openLabels : []
   const parts = {
     name: definition.name,
     help: definition.help,

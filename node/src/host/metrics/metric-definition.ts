@@ -18,10 +18,10 @@ export type MetricDefinition =
   | (Common & {
       readonly kind: 'gauge'
       /**
-       * A label whose few values come and go, such as names of clusters: its series are set anew at
+       * Labels whose values come and go, such as names of clusters: their series are set anew at
        * each scrape.
        */
-      readonly openLabel: string
+      readonly openLabels: readonly string[]
     })
   | (Common & {
       readonly kind: 'histogram'

@@ -1,0 +1,72 @@
+import { createMetrics, type MetricHandles } from '@shardnet/node/metric-registry'
+import type { Condition } from '../api/condition.ts'
+import { stateCatalogue, TESTNET_PHASES } from './state-catalogue.ts'
+
+type Conditions = readonly Pick<Condition, 'type' | 'status' | 'reason'>[]
+
+/** One shard of a serving generation, over all clusters. */
+export interface ShardFacts {
+  readonly generation: number
+  readonly shard: number
+  readonly desired: number
+  /** Null if it is not known. */
+  readonly ready: number | null
+  readonly conditions: Conditions
+}
+
+/** What is wanted and known of one testnet. */
+export interface TestnetFacts {
+  /** Empty for a local testnet. */
+  readonly namespace: string
+  readonly name: string
+  readonly phase: (typeof TESTNET_PHASES)[number]
+  readonly createdMs: number
+  /** In US dollars. */
+  readonly pricePerHour: number | null
+  readonly conditions: Conditions
+  readonly shards: readonly ShardFacts[]
+}
+
+/** A Cluster object. */
+export interface ClusterFacts {
+  readonly namespace: string
+  readonly name: string
+  readonly createdMs: number
+  /** In US dollars. */
+  readonly pricePerHour: number | null
+}
+
+/** Everything that a hub, or the supervisor of a local testnet, reports. */
+export interface StateFacts {
+  readonly testnets: readonly TestnetFacts[]
+  readonly clusters: readonly ClusterFacts[]
+}
+
+/** The facts in Prometheus' text format. Nothing is kept, so no series outlives its object. */
+export function renderState({ testnets, clusters }: StateFacts): Promise<string> {
+  const { handles, render } = createMetrics(stateCatalogue)
+  handles.testnets.set(testnets.length)
+  for (const testnet of testnets) setTestnet(handles, testnet)
+  for (const { namespace, name: member, createdMs, pricePerHour } of clusters) {
+    handles.clusterCreated.set(createdMs / 1_000, { namespace, member })
+    if (pricePerHour !== null) handles.clusterPrice.set(pricePerHour, { namespace, member })
+  }
+  return render()
+}
+
+function setTestnet(handles: MetricHandles<typeof stateCatalogue>, facts: TestnetFacts): void {
+  const testnet = { namespace: facts.namespace, testnet: facts.name }
+  handles.phase.set(TESTNET_PHASES.indexOf(facts.phase), testnet)
+  handles.created.set(facts.createdMs / 1_000, testnet)
+  if (facts.pricePerHour !== null) handles.testnetPrice.set(facts.pricePerHour, testnet)
+  for (const { type, status, reason } of facts.conditions)
+    handles.testnetCondition.set(1, { ...testnet, type, status, reason })
+  if (facts.phase === 'ended') return
+  for (const { generation, shard: index, desired, ready, conditions } of facts.shards) {
+    const shard = { ...testnet, generation: String(generation), shard: String(index) }
+    handles.desiredValidators.set(desired, shard)
+    if (ready !== null) handles.readyValidators.set(ready, shard)
+    for (const { type, status, reason } of conditions)
+      handles.shardCondition.set(1, { ...shard, type, status, reason })
+  }
+}

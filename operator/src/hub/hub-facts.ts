@@ -1,0 +1,81 @@
+import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { TestnetStatus } from '../api/testnet-status.ts'
+import type { ClusterFacts, ShardFacts, StateFacts, TestnetFacts } from '../client/state-metrics.ts'
+import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import {
+  type FoundShard,
+  type HubSources,
+  recordedNetworks,
+  shardsEverywhere,
+} from './hub-snapshot.ts'
+
+type Sources = Omit<HubSources, 'idle'>
+
+/** What the hub exports as metrics: the statuses in its caches, beside what is wanted. */
+export function hubFacts(sources: Sources): StateFacts {
+  const { testnets, clusters } = sources.informers
+  return {
+    testnets: testnets.all().flatMap((object) => testnetFacts(object, sources) ?? []),
+    clusters: clusters.all().flatMap((object) => clusterFacts(object) ?? []),
+  }
+}
+
+function identityOf({ metadata: { namespace = '', name, creationTimestamp } }: KubernetesObject) {
+  return { namespace, name, createdMs: Date.parse(creationTimestamp ?? '') }
+}
+
+const priceOf = (text: string | undefined): number | null =>
+  text === undefined ? null : Number(text)
+
+function clusterFacts(object: KubernetesObject): ClusterFacts | null {
+  const cluster = documentOf(object)
+  if (cluster?.kind !== 'Cluster') return null
+  return { ...identityOf(object), pricePerHour: priceOf(cluster.spec.pricePerHour) }
+}
+
+function testnetFacts(object: KubernetesObject, sources: Sources): TestnetFacts | null {
+  const desired = documentOf(object)
+  if (desired?.kind !== 'Testnet') return null
+  const status = statusOf(TestnetStatus, object)
+  const { generation = 1 } = status
+  const parts = shardsEverywhere(object, sources).filter(
+    ({ plan }) => plan.network.generation === generation,
+  )
+  // Not the Shards that are found: one that is gone is still wanted. And not the specification
+  // while there is a record: in a resharding it describes the successor.
+  const { shards, validatorsPerShard } =
+    recordedNetworks(object.metadata, sources.members.own.networks.configMaps)
+      .map(([network]) => network)
+      .find((network) => network.generation === generation) ?? desired.spec
+  const byShard = Map.groupBy(parts, ({ plan }) => plan.shard)
+  const isAnyAway = status.clusters?.some(({ reachable }) => !reachable) ?? false
+  const hasEnded = status.ended !== undefined || object.metadata.deletionTimestamp !== undefined
+  // Only a start is planned to have no quorum. Shards that nobody can look at do not prove one.
+  const isStarting =
+    generation === 1 &&
+    (parts.some((part) => part.member.isReachable && part.status.activated !== true) ||
+      (parts.length === 0 && !isAnyAway))
+  return {
+    ...identityOf(object),
+    phase: hasEnded ? 'ended' : isStarting ? 'starting' : 'started',
+    pricePerHour: priceOf(status.costPerHour),
+    conditions: status.conditions ?? [],
+    shards: Array.from({ length: shards }, (_, shard) =>
+      shardFacts({ generation, shard, desired: validatorsPerShard }, byShard.get(shard), isAnyAway),
+    ),
+  }
+}
+
+function shardFacts(
+  wanted: Pick<ShardFacts, 'generation' | 'shard' | 'desired'>,
+  parts: readonly FoundShard[] | undefined,
+  isAnyAway: boolean,
+): ShardFacts {
+  // The cache of a cluster that does not answer says what was.
+  const seen = (parts ?? []).filter(({ member }) => member.isReachable)
+  const placed = seen.reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
+  const isKnown = seen.length === (parts?.length ?? 0) && (placed >= wanted.desired || !isAnyAway)
+  const ready = seen.reduce((sum, { status }) => sum + (status.readyValidators ?? 0), 0)
+  const conditions = seen.flatMap(({ status }) => status.conditions ?? [])
+  return { ...wanted, ready: isKnown ? ready : null, conditions }
+}

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { renderState } from '../../src/client/state-metrics.ts'
+import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
+import { waitUntil } from '../wait-until.ts'
+import { OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
+
+const DEMO = 'namespace="default",testnet="demo"'
+const ofShard = (name: string, shard: number, value: number): string =>
+  `shardnet_shard_${name}_validators{${DEMO},generation="1",shard="${shard}"} ${value}\n`
+
+test('the leading hub exports what is wanted and what its members report, while the objects exist', async (context) => {
+  const metrics = new OperatorMetrics()
+  const { hub, east, west } = await startHub(context, { metrics })
+  const exports = (...lines: readonly string[]) =>
+    waitUntil(async () => {
+      const text = await metrics.render(true)
+      return lines.every((line) => text.includes(line))
+    }, lines.join(''))
+  await exports(
+    `shardnet_testnet_phase{${DEMO}} 0`,
+    ofShard('desired', 1, 4),
+    ofShard('ready', 1, 0),
+  )
+  assert.doesNotMatch(await metrics.render(false), /shardnet_(testnet|shard|cluster)/)
+
+  setStatus(east, `${OWN}/shards/demo-g1-shard-0`, { readyValidators: 4, activated: true })
+  setStatus(west, `${OWN}/shards/demo-g1-shard-1`, { readyValidators: 1, activated: true })
+  await exports(
+    `shardnet_testnet_phase{${DEMO}} 1`,
+    `shardnet_testnet_condition{${DEMO},type="Available",status="False"`,
+    ofShard('ready', 0, 4),
+    ofShard('ready', 1, 1),
+  )
+
+  const cluster = hub.get(`${OWN}/clusters/east`) ?? assert.fail()
+  const spec = { kubeconfigSecret: { name: 'east' }, pricePerHour: '1.25' }
+  hub.put(`${OWN}/clusters/east`, { ...cluster, spec })
+  const price = 'shardnet_cluster_price_per_hour_dollars{namespace="default",member="east"} 1.25'
+  await exports(price, `shardnet_testnet_price_per_hour_dollars{${DEMO}} 1.25`)
+
+  // The successor that this asks for does not serve yet.
+  const testnet = hub.get(TESTNET) ?? assert.fail()
+  const larger = { ...(testnet['spec'] as object), shards: 3, validatorsPerShard: 7 }
+  hub.put(TESTNET, { ...testnet, spec: larger, metadata: { ...testnet.metadata, generation: 2 } })
+  await waitUntil(() => east.get(`${OWN}/shards/demo-g2-shard-0`) !== undefined, 'the successor')
+  const desired = (await metrics.render(true)).match(/^shardnet_shard_desired.*\n/gm)
+  assert.deepEqual(desired, [ofShard('desired', 0, 4), ofShard('desired', 1, 4)])
+
+  hub.remove(TESTNET)
+  await exports('shardnet_testnets 0', price)
+  assert.doesNotMatch(await metrics.render(true), /testnet="demo"/)
+})
+
+test('a testnet of 41,440 validators has a few series for each shard, and none once it has ended', async () => {
+  const conditions = ['Ready', 'Progressing', 'Degraded'].map(
+    (type) => ({ type, status: 'False', reason: 'Any' }) as const,
+  )
+  const shards = Array.from({ length: 592 }, (_, shard) => {
+    return { generation: 1, shard, desired: 70, ready: 70, conditions }
+  })
+  const count = async (phase: 'started' | 'ended'): Promise<number | undefined> => {
+    const testnet = { namespace: 'a', name: 'b', createdMs: 0, pricePerHour: 1, conditions, shards }
+    const text = await renderState({ testnets: [{ ...testnet, phase }], clusters: [] })
+    return text.match(/^shardnet/gm)?.length
+  }
+  assert.equal(await count('started'), 7 + 5 * 592)
+  assert.equal(await count('ended'), 7)
+})
