@@ -8,7 +8,7 @@ scrape:
   # At most 30s: the rules use a window of two minutes and need four scrapes in it.
   interval: 15s
   timeout: 10s
-  # A validator exports about 300 samples, or 46 under the lean profile.
+  # A validator exports about 300 samples, or 46 under the lean profile. The operator has no limit: its series grow with the shards.
   sampleLimit: 2000
   labelLimit: 30
 
@@ -29,9 +29,8 @@ dashboards:
     grafana_dashboard: '1'
   folder: shardnet
 
-# What the deployment costs and may cost, in US dollars. Without it the cost panels show zero.
-# price: {perHour: 12.5, budget: 100, testnet: demo}
-price: {}
+# What the Clusters may cost in all, in US dollars, by their spec.pricePerHour. 0: no budget, and no alert.
+budget: 0
 
 # A small Prometheus of our own, for clusters that have none.
 prometheus:

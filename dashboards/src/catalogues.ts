@@ -1,7 +1,7 @@
 import { loadCatalogue } from '@shardnet/load-generator/metrics'
 import { catalogue, type MetricDefinition } from '@shardnet/node/metrics'
 import { METRICS_PODS } from '@shardnet/operator/labels'
-import { operatorCatalogue } from '@shardnet/operator/metrics'
+import { operatorCatalogue, stateCatalogue } from '@shardnet/operator/metrics'
 
 /** A program that exports metrics: its scrape job, its title and its catalogue. */
 export interface Exporter {
@@ -19,6 +19,8 @@ export const validator = catalogue
 export const load = loadCatalogue
 /** The operator's metric catalogue. */
 export const operator = operatorCatalogue
+/** What the hub exports of testnets and clusters. */
+export const state = stateCatalogue
 
 /** Every program of a testnet that exports metrics. */
 export const exporters: readonly Exporter[] = [
@@ -39,9 +41,9 @@ export const exporters: readonly Exporter[] = [
   {
     job: 'shardnet-operator',
     title: 'Operator',
-    text: '`GET /metrics` of the operator in each cluster; the chart `shardnet-operator` puts a Service in front of it.',
+    text: '`GET /metrics` of the operator in each cluster; the chart `shardnet-operator` puts a Service in front of it. The series from `shardnet_testnets` on come from the leader of a hub alone, for all its clusters; with `shardnet up --monitor`, that command serves those that a local testnet has.',
     pods: METRICS_PODS.operator,
-    metrics: Object.values(operator),
+    metrics: [...Object.values(operator), ...Object.values(state)],
   },
 ]
 

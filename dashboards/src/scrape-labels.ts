@@ -1,5 +1,5 @@
 import type { MetricDefinition } from '@shardnet/node/metrics'
-import { load, operator } from './catalogues.ts'
+import { load, operator, state } from './catalogues.ts'
 import { levelLabels } from './rules/recording-rule.ts'
 
 const namesOf = (catalogue: Readonly<Record<string, MetricDefinition>>): ReadonlySet<string> =>
@@ -12,6 +12,12 @@ const operatorNames = namesOf(operator)
 export function scrapeLabelsOf(metric: string): readonly string[] {
   // The load generator belongs to a testnet and not to a shard, the operator to a cluster alone.
   if (loadNames.has(metric)) return levelLabels.instance.filter((label) => label !== 'shard')
+  // What a hub says of a testnet holds for all its clusters and validators.
+  const ofState = Object.values<MetricDefinition>(state).find(({ name }) => name === metric)
+  if (ofState !== undefined) {
+    const own = 'openLabels' in ofState ? ofState.openLabels : []
+    return levelLabels.shard.filter((label) => label === 'job' || own.includes(label))
+  }
   if (operatorNames.has(metric)) return ['cluster', 'job', 'instance']
   return levelLabels.instance
 }

@@ -6,7 +6,7 @@ import { parse } from 'yaml'
 import { allBoards } from '../src/boards/all-boards.ts'
 import { exporters } from '../src/catalogues.ts'
 import { ChartValues } from '../src/chart/values-schema.ts'
-import { givenSeries } from '../src/rules/load-rules.ts'
+import { givenSeries } from '../src/rules/state-rules.ts'
 import { levelLabels } from '../src/rules/recording-rule.ts'
 
 const chart = join(import.meta.dirname, '../../charts/shardnet-monitoring')
@@ -23,7 +23,7 @@ test('values that the chart does not know are refused', () => {
   for (const wrong of [
     { ...values, clusters: [] },
     { ...values, scrape: { interval: 'often' } },
-    { ...values, price: { perHour: -1 } },
+    { ...values, budget: -1 },
     { ...values, podMonitor: { enabled: true, labels: {} } },
   ])
     assert.equal(ChartValues.safeParse(wrong).success, false)

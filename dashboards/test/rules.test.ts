@@ -14,7 +14,7 @@ import {
 } from '../src/lint/query-rules.ts'
 import { analysePromql } from '../src/promql/analyse.ts'
 import { alerts } from '../src/rules/alerts.ts'
-import { givenSeries } from '../src/rules/load-rules.ts'
+import { givenSeries } from '../src/rules/state-rules.ts'
 import { levelLabels, levelOf } from '../src/rules/recording-rule.ts'
 import { recordingGroups } from '../src/rules/recording-rules.ts'
 
@@ -94,7 +94,7 @@ describe('alerts', () => {
     for (const alert of alerts()) {
       assert.match(alert.name, /^Shardnet[A-Z][A-Za-z]+$/)
       assert.match(alert.for, /^\d+[smh]$/)
-      assert.match(alert.summary, /\{\{ \$labels\.\w+ \}\}/, alert.name)
+      assert.match(alert.summary, /\{\{ (?:with )?\$labels\.\w+ \}\}/, alert.name)
       assert.match(alert.description, /^[A-Z].*\.$/s, alert.name)
     }
   })
@@ -152,6 +152,10 @@ describe('metrics', () => {
     const unseen = new Map([
       ['shardnet_batches_made_total', 'its count stands in batches_size_transactions'],
       ['shardnet_batches_received_total', 'refusals show in refused messages; kept for questions'],
+      [
+        'shardnet_shard_condition',
+        'thousands in a large testnet, whose own conditions sum them up',
+      ],
       ['shardnet_log_fsyncs_total', 'the count of log_fsync_seconds'],
       ['shardnet_log_written_bytes_total', 'log_used_bytes shows the growth'],
       ['shardnet_signatures_batch_size', 'for tuning the kernel, by hand'],

@@ -76,7 +76,6 @@ async function launch(
   )
   const { hub, others } = platformsOf(
     config,
-    estimated,
     new Map(
       names.flatMap((name, index) =>
         clusters[index] === undefined ? [] : [[name, clusters[index]]],
@@ -114,7 +113,6 @@ async function launch(
 /** What runs on each cluster. The hub reads the metrics of all others, so these come first. */
 function platformsOf(
   config: StackConfig,
-  { usdPerHour }: Estimate,
   clusters: ReadonlyMap<string, Cluster>,
   hubName: string,
 ): { readonly hub: Platform; readonly others: ReadonlyMap<string, Platform> } {
@@ -141,8 +139,6 @@ function platformsOf(
   const hub = platformOf(hubName, {
     kind: 'hub',
     cluster: hubName,
-    testnet: config.testnet.name,
-    pricePerHour: usdPerHour,
     budget: config.budget.usd,
     members,
   })

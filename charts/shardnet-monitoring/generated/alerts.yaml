@@ -3,13 +3,13 @@ groups:
   - name: shardnet-alerts
     rules:
       - alert: ShardnetShardNotCommitting
-        expr: (delta(shard:shardnet_height:max[1m]) <= 0 or (shard:shardnet_validators_up:sum == 0 unless on (namespace, testnet, generation, job, shard) shard:shardnet_height:max)) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
+        expr: ((delta(shard:shardnet_height:max[1m]) <= 0 or (shard:shardnet_validators:count unless shard:shardnet_height:max unless (shard:shardnet_ready_validators:max > 0 unless on (namespace, testnet, generation, job, shard) up{job="shardnet-validator"} unless on (namespace, testnet, generation, job) generation:shardnet_started:timestamp))) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase == 2)
         for: 1m
         labels:
           severity: page
         annotations:
           summary: No new block in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
-          description: A healthy shard commits a block per second even when idle. Its transactions and all transfers to it are delayed.
+          description: A healthy shard commits a block per second even when idle. Either its height is constant, or none of its validators answers. Its transactions and all transfers to it are delayed.
           runbook_url: docs/how-to/runbooks/shard-not-committing.md
       - alert: ShardnetSafetyCheckFailed
         expr: shard:shardnet_disagreement:bool > 0 or changes(shard:shardnet_supply:amount[1m]) > 0
@@ -29,6 +29,42 @@ groups:
           summary: Testnet {{ $labels.testnet }} stays stopped in attempt {{ $labels.attempt }} of a resharding
           description: The drain neither ends nor is cancelled, or the successor does not start. Transactions are refused. Nothing is lost as long as the predecessor is kept.
           runbook_url: docs/how-to/runbooks/resharding-stuck.md
+      - alert: ShardnetValidatorsMissing
+        expr: ((shard:shardnet_validators:count - (count by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count) > 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase == 2)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus finds no pod for {{ $value }} of the validators in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
+          description: The pods are gone or cannot be scheduled, or this Prometheus does not scrape their cluster.
+          runbook_url: docs/how-to/runbooks/validators-missing.md
+      - alert: ShardnetValidatorLagging
+        expr: ((instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or up{job="shardnet-validator"} == 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase == 2)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Behind, down or not voting: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})"
+          description: The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.
+          runbook_url: docs/how-to/runbooks/validator-lagging.md
+      - alert: ShardnetTestnetNotStarting
+        expr: (testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp)
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: Testnet {{ $labels.testnet }} has not started
+          description: Some of its validators have never been ready, and a shard has no block yet. Its machines cost money meanwhile.
+          runbook_url: docs/how-to/runbooks/testnet-not-starting.md
+      - alert: ShardnetOperatorDown
+        expr: cluster:shardnet_operator_leaders:sum == 0 or group by (cluster, job) (last_over_time(shardnet_testnets[1d])) unless on (cluster) shardnet_testnets or absent(cluster:shardnet_operator_leaders:sum)
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: No leading operator is seen{{ with $labels.cluster }} in cluster {{ . }}{{ end }}
+          description: Validators keep running, but statuses are stale, and changes, faults, load tests and expiry wait. Alerts go by what was last wanted.
+          runbook_url: docs/how-to/runbooks/operator-down.md
       - alert: ShardnetSkipRateHigh
         expr: shard:shardnet_skips:ratio > 0.2
         for: 5m
@@ -38,15 +74,6 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the views are skipped in shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})"
           description: One unreachable validator of four causes a quarter of the views to be skipped. A higher share points to the network or to overload.
           runbook_url: docs/how-to/runbooks/skip-rate-high.md
-      - alert: ShardnetValidatorLagging
-        expr: (instance:shardnet_behind:seconds > 30 or shardnet_consensus_voting == 0 or up{job="shardnet-validator"} == 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "Behind, down or not voting: validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})"
-          description: The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.
-          runbook_url: docs/how-to/runbooks/validator-lagging.md
       - alert: ShardnetOutboxStuck
         expr: (shard:shardnet_outbox_lag:seconds > 60) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1
         for: 1m
@@ -102,7 +129,7 @@ groups:
           description: The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget shuts down cleanly.
           runbook_url: docs/how-to/runbooks/disk-filling.md
       - alert: ShardnetOperatorNotReconciling
-        expr: max by (cluster, job) (up{job="shardnet-operator"}) == 0 or max by (cluster, job) (shardnet_operator_is_leader) == 0 or max by (cluster, job) (shardnet_operator_watch_age_seconds) > 300 or sum by (cluster, job) (rate(shardnet_operator_reconcile_errors_total[5m])) > 0.5 * sum by (cluster, job) (rate(shardnet_operator_reconcile_seconds_count[5m]))
+        expr: max by (cluster, job) (shardnet_operator_watch_age_seconds) > 300 or sum by (cluster, job) (rate(shardnet_operator_reconcile_errors_total[5m])) > 0.5 * sum by (cluster, job) (rate(shardnet_operator_reconcile_seconds_count[5m]))
         for: 5m
         labels:
           severity: warning
@@ -120,11 +147,11 @@ groups:
           description: Transactions are sent late or not at all. Rate and latency would describe the generator, so the run gets no verdict.
           runbook_url: docs/how-to/runbooks/generator-limited.md
       - alert: ShardnetBudgetExceeded
-        expr: testnet:shardnet_cost:total > on (testnet) group_left () testnet:shardnet_budget:total * 0.8
+        expr: sum by (cluster) (namespace:shardnet_cost:total) > on () group_left () 0.8 * max(cluster:shardnet_budget:total)
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: Testnet {{ $labels.testnet }} has used 80 % of its budget
-          description: The cost is estimated as price per hour times age. The actual cloud bill may differ.
+          summary: The clusters of hub {{ $labels.cluster }} have used 80 % of their budget
+          description: The cost is estimated as price per hour times age of each Cluster, with or without a testnet. The actual cloud bill may differ.
           runbook_url: docs/how-to/runbooks/budget-exceeded.md

@@ -2,14 +2,30 @@
 groups:
   - name: shardnet
     rules:
+      - record: shard:shardnet_desired_validators:max
+        expr: label_replace(max by (namespace, testnet, generation, job, shard, cluster) (shardnet_shard_desired_validators), "job", "shardnet-validator", "", "") or shard:shardnet_desired_validators:max unless on (cluster) shardnet_testnets and on (cluster) last_over_time(shardnet_testnets[1d])
+      - record: shard:shardnet_ready_validators:max
+        expr: label_replace(max by (namespace, testnet, generation, job, shard) (shardnet_shard_ready_validators), "job", "shardnet-validator", "", "")
+      - record: testnet:shardnet_lifecycle:phase
+        expr: label_replace(max by (namespace, testnet, job, cluster) (shardnet_testnet_phase), "job", "shardnet-validator", "", "") or testnet:shardnet_lifecycle:phase unless on (cluster) shardnet_testnets and on (cluster) last_over_time(shardnet_testnets[1d])
+      - record: testnet:shardnet_age:seconds
+        expr: time() - label_replace(max by (namespace, testnet, job) (shardnet_testnet_created_timestamp_seconds), "job", "shardnet-validator", "", "")
+      - record: cluster:shardnet_operator_leaders:sum
+        expr: sum by (cluster, job) (shardnet_operator_is_leader) or group by (cluster, job) (shardnet_testnets) or 0 * group by (cluster, job) (last_over_time(up{job="shardnet-operator"}[1d]))
+      - record: namespace:shardnet_price:per_hour
+        expr: label_replace(max by (namespace, job, member, cluster) (shardnet_cluster_price_per_hour_dollars), "job", "shardnet-validator", "", "") or namespace:shardnet_price:per_hour unless on (cluster) shardnet_testnets and on (cluster) last_over_time(shardnet_testnets[1d])
+      - record: namespace:shardnet_cluster_created:timestamp
+        expr: label_replace(max by (namespace, job, member, cluster) (shardnet_cluster_created_timestamp_seconds), "job", "shardnet-validator", "", "") or namespace:shardnet_cluster_created:timestamp unless on (cluster) shardnet_testnets and on (cluster) last_over_time(shardnet_testnets[1d])
+      - record: namespace:shardnet_cost:total
+        expr: (time() - namespace:shardnet_cluster_created:timestamp) / 3600 * namespace:shardnet_price:per_hour
       - record: shard:shardnet_height:max
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_consensus_committed_height)
       - record: shard:shardnet_height:rate
         expr: clamp_min(quantile by (namespace, testnet, generation, job, shard) (0.5, deriv(shardnet_consensus_committed_height[2m])), 0)
-      - record: shard:shardnet_validators_up:sum
-        expr: sum by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"})
       - record: shard:shardnet_validators:count
-        expr: count by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"})
+        expr: max by (namespace, testnet, generation, job, shard) (shard:shardnet_desired_validators:max) or count by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"})
+      - record: shard:shardnet_validators_up:sum
+        expr: sum by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count
       - record: shard:shardnet_results:rate
         expr: quantile by (namespace, testnet, generation, job, shard, result) (0.5, rate(shardnet_ledger_results_total[2m]))
       - record: shard:shardnet_submitted:rate
@@ -53,7 +69,7 @@ groups:
       - record: generation:shardnet_started:timestamp
         expr: min by (namespace, testnet, generation, job) (shardnet_process_start_time_seconds > 0 and on (namespace, testnet, generation, job) (count by (namespace, testnet, generation, job) (shard:shardnet_height:max > 0) == generation:shardnet_shards:count) or generation:shardnet_started:timestamp and generation:shardnet_shards:count)
       - record: generation:shardnet_current:bool
-        expr: group by (namespace, testnet, generation, job) (topk by (namespace, testnet, job) (1, generation:shardnet_started:timestamp) or on (namespace, testnet, job) topk by (namespace, testnet, job) (1, max by (namespace, testnet, generation, job) (shard:shardnet_height:max) or 0 * generation:shardnet_shards:count)) or 0 * generation:shardnet_shards:count
+        expr: group by (namespace, testnet, generation, job) (topk by (namespace, testnet, job) (1, generation:shardnet_started:timestamp) or on (namespace, testnet, job) group by (namespace, testnet, generation, job) (shard:shardnet_desired_validators:max) or on (namespace, testnet, job) topk by (namespace, testnet, job) (1, max by (namespace, testnet, generation, job) (shard:shardnet_height:max) or 0 * generation:shardnet_shards:count)) or 0 * generation:shardnet_shards:count
       - record: generation:shardnet_standby:sum
         expr: sum by (namespace, testnet, generation, job) (shardnet_standby)
       - record: instance:shardnet_behind:seconds
@@ -90,12 +106,6 @@ groups:
         expr: sum by (namespace, testnet, job) (shardnet_log_used_bytes)
       - record: testnet:shardnet_sent_bytes:rate
         expr: sum by (namespace, testnet, job) (rate(shardnet_network_sent_bytes_total[2m]))
-      - record: testnet:shardnet_started:timestamp
-        expr: min by (namespace, testnet, job) (shardnet_process_start_time_seconds > 0 or testnet:shardnet_started:timestamp and testnet:shardnet_shards:count)
-      - record: testnet:shardnet_age:seconds
-        expr: time() - testnet:shardnet_started:timestamp
-      - record: testnet:shardnet_cost:total
-        expr: testnet:shardnet_age:seconds / 3600 * on (testnet) group_left () testnet:shardnet_price:per_hour
       - record: testnet:shardnet_load_offered:rate
         expr: sum by (namespace, testnet, job) (rate(shardnet_load_scheduled_transactions_total[2m]))
       - record: testnet:shardnet_load_committed:rate

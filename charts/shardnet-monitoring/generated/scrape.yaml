@@ -6,17 +6,20 @@ jobs:
       app.kubernetes.io/component: validator
     port: http
     path: /metrics
+    hasSampleLimit: true
   - name: shardnet-load
     match:
       app.kubernetes.io/name: shardnet
       app.kubernetes.io/component: load
     port: metrics
     path: /metrics
+    hasSampleLimit: true
   - name: shardnet-operator
     match:
       app.kubernetes.io/name: shardnet-operator
     port: http
     path: /metrics
+    hasSampleLimit: false
 labels:
   namespace: __meta_kubernetes_namespace
   testnet: __meta_kubernetes_pod_label_shardnet_dev_testnet

@@ -42,22 +42,14 @@ seccompProfile:
 {{- $alerts }}
 {{- end }}
 
-{{/* Series that nobody measures: price and budget, as the deployment sets them. */}}
+{{/* Series that nobody measures: the budget, as the deployment sets it. */}}
 {{- define "shardnet-monitoring.given" -}}
 groups:
   - name: shardnet-given
     rules:
-      {{- if .Values.price.testnet }}
-      {{- if hasKey .Values.price "perHour" }}
-      - record: testnet:shardnet_price:per_hour
-        expr: vector({{ .Values.price.perHour }})
-        labels: {testnet: {{ .Values.price.testnet | quote }}, job: shardnet-validator}
-      {{- end }}
-      {{- if hasKey .Values.price "budget" }}
-      - record: testnet:shardnet_budget:total
-        expr: vector({{ .Values.price.budget }})
-        labels: {testnet: {{ .Values.price.testnet | quote }}, job: shardnet-validator}
-      {{- end }}
+      {{- with .Values.budget }}
+      - record: cluster:shardnet_budget:total
+        expr: vector({{ toJson . }})
       {{- end }}
       - record: shardnet_monitoring_rules_loaded
         expr: vector(1)
@@ -72,7 +64,9 @@ groups:
 - job_name: {{ ternary .name (printf "%s in %s" .name ($member.cluster | default "")) (empty $member) | quote }}
   honor_labels: true
   metrics_path: {{ .path }}
+  {{- if .hasSampleLimit }}
   sample_limit: {{ int $values.scrape.sampleLimit }}
+  {{- end }}
   label_limit: {{ int $values.scrape.labelLimit }}
   {{- with $member }}
   scheme: https
@@ -121,7 +115,7 @@ tls_config: {ca_file: {{ printf "/etc/prometheus/secrets/%s/ca.crt" .secret | qu
 
 {{- /* Replaces the whole numbers in .value by text, except at the paths that take numbers. */}}
 {{- define "shardnet-monitoring.convert" -}}
-{{- if regexMatch `^\.(global|scrape|price\.(perHour|budget)|prometheus\.(remoteWrite|tolerations\.tolerationSeconds))$` .path }}
+{{- if regexMatch `^\.(global|scrape|budget|prometheus\.(remoteWrite|tolerations\.tolerationSeconds))$` .path }}
 {{- else if kindIs "map" .value }}
   {{- range $key, $value := .value }}
     {{- $field := dict "value" $value "path" (print $.path "." $key) }}

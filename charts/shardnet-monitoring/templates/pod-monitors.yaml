@@ -20,7 +20,9 @@ spec:
   selector:
     matchLabels:
       {{- toYaml .match | nindent 6 }}
+  {{- if .hasSampleLimit }}
   sampleLimit: {{ int $root.Values.scrape.sampleLimit }}
+  {{- end }}
   labelLimit: {{ int $root.Values.scrape.labelLimit }}
   podMetricsEndpoints:
     - port: {{ .port }}

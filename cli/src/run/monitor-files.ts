@@ -30,7 +30,11 @@ export function prometheusConfig(rulesFolder: string, { scrape, evaluation }: Mo
   return stringify({
     global: { scrape_interval: scrape, scrape_timeout: scrape, evaluation_interval: evaluation },
     rule_files: [join(rulesFolder, 'recording-rules.yaml'), join(rulesFolder, 'alerts.yaml')],
-    scrape_configs: [job('shardnet-validator', 'validators'), job('shardnet-load', 'load')],
+    scrape_configs: [
+      job('shardnet-validator', 'validators'),
+      job('shardnet-load', 'load'),
+      job('shardnet-operator', 'supervisor'),
+    ],
   })
 }
 

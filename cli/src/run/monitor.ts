@@ -14,6 +14,7 @@ import {
   prometheusConfig,
   validatorTargets,
 } from './monitor-files.ts'
+import { startStateExporter } from './monitor-state.ts'
 
 const RULES = join(PROJECT_ROOT, 'charts', 'shardnet-monitoring', 'generated')
 const POLL_EVERY_MS = 200
@@ -60,8 +61,13 @@ export async function startMonitor(
   await rm(folder, { recursive: true, force: true })
   await mkdir(join(folder, 'targets'), { recursive: true })
   await writeFile(join(folder, 'prometheus.yml'), prometheusConfig(RULES, pace))
+  const exporter = await startStateExporter(status)
+  const labels = { cluster: 'local', instance: 'supervisor' }
+  const supervisor = JSON.stringify([{ targets: [exporter.address], labels }])
+  await writeFile(join(folder, 'targets', 'supervisor.json'), supervisor)
   let written = ''
   const follow = async (now: TestnetStatus): Promise<void> => {
+    exporter.follow(now)
     const targets = validatorTargets(now)
     if (targets === written) return
     await writeFileDurably(join(folder, 'targets', 'validators.json'), Buffer.from(targets))
@@ -80,7 +86,11 @@ export async function startMonitor(
     { stdio: ['ignore', log.fd, log.fd] },
   )
   await log.close()
-  const monitor = { address: `http://${address}`, follow, stop: () => stop(child, folder) }
+  const monitor = {
+    address: `http://${address}`,
+    follow,
+    stop: () => stop(child, folder).finally(() => exporter.stop()),
+  }
   try {
     await waitUntilReady(child, monitor.address, signal)
     return monitor

@@ -1,9 +1,9 @@
+import { state } from '../catalogues.ts'
 import { PHASES } from '../rules/generation-rules.ts'
 import { recorded } from '../rules/recording-rules.ts'
-import { givenSeries } from '../rules/load-rules.ts'
 import type { Board } from './board.ts'
-import { plot, stat, states, type Steps } from './panel.ts'
-import { current, from } from './select.ts'
+import { plot, stat, states, type Steps, table } from './panel.ts'
+import { current, from, raw } from './select.ts'
 
 const { shard, generation, testnet, instance } = recorded
 const allUp: Steps = [
@@ -72,6 +72,34 @@ export const overview: Board = {
             [0, 'green'],
             [30, 'red'],
           ],
+        ),
+        plot(
+          {
+            title: 'Validators',
+            description:
+              'How many are wanted, are ready as the operator knows, and answer Prometheus.',
+            unit: 'short',
+          },
+          { expression: from(testnet.validators), legend: '{{testnet}} wanted' },
+          {
+            expression: `sum by (namespace, testnet) (${from(recorded.state.ready)})`,
+            legend: '{{testnet}} ready',
+          },
+          {
+            expression: `sum by (namespace, testnet) (${current(from(shard.validatorsUp))})`,
+            legend: '{{testnet}} up',
+          },
+        ),
+        table(
+          {
+            title: 'Conditions',
+            description: 'The conditions of each Testnet in a cluster, with their reasons.',
+            unit: 'none',
+          },
+          {
+            expression: `group by (namespace, testnet, type, status, reason) (${raw(state.testnetCondition)})`,
+            legend: '{{testnet}}',
+          },
         ),
       ],
     },
@@ -174,18 +202,36 @@ export const overview: Board = {
         stat(
           {
             title: 'Price per hour',
-            description: `${givenSeries.pricePerHour.help} Zero if no price is configured.`,
+            description:
+              'Sum of the Clusters’ `pricePerHour`. Machines cost money without a testnet, too.',
             unit: 'currencyUSD',
           },
-          { expression: `sum(${from(givenSeries.pricePerHour)}) or vector(0)`, legend: 'price' },
+          { expression: `sum(${from(recorded.state.price)})`, legend: 'price' },
         ),
         stat(
           {
             title: 'Cost so far',
-            description: `${testnet.cost.help} Zero if no price is configured.`,
+            description: recorded.state.cost.help,
             unit: 'currencyUSD',
           },
-          { expression: `sum(${from(testnet.cost)}) or vector(0)`, legend: 'cost' },
+          { expression: `sum(${from(recorded.state.cost)})`, legend: 'cost' },
+        ),
+        plot(
+          {
+            title: 'Price of clusters and testnets',
+            description:
+              'Hourly price of all Clusters, and of those that each testnet uses. The difference is idle.',
+            unit: 'currencyUSD',
+          },
+          { expression: `sum(${from(recorded.state.price)})`, legend: 'all clusters' },
+          {
+            expression: `max by (namespace, testnet) (${raw(state.testnetPrice)})`,
+            legend: '{{testnet}}',
+          },
+        ),
+        plot(
+          { title: 'Cost by cluster', description: recorded.state.cost.help, unit: 'currencyUSD' },
+          { expression: from(recorded.state.cost), legend: '{{member}}' },
         ),
         plot(
           { title: 'CPU by shard', description: instance.cpu.help, unit: 'short' },

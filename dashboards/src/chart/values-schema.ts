@@ -90,16 +90,10 @@ export const ChartValues = z.strictObject({
     labels: labels.describe("Labels by which Grafana's sidecar finds the dashboards."),
     folder: z.string(),
   }),
-  price: z
-    .strictObject({
-      perHour: z.number().min(0),
-      budget: z.number().min(0),
-      testnet: z.string().min(1),
-    })
-    .partial()
-    .describe(
-      'What the deployment costs and may cost, in US dollars; from the estimate of infra/.',
-    ),
+  budget: z
+    .number()
+    .min(0)
+    .describe('What the Clusters may cost in all, in US dollars. 0: no budget, and no alert.'),
   prometheus: Prometheus,
   grafana: Grafana,
 })

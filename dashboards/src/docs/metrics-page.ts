@@ -1,7 +1,7 @@
 import type { MetricDefinition } from '@shardnet/node/metrics'
 import { exporters, validator, type Exporter } from '../catalogues.ts'
 import type { Alert } from '../rules/alert.ts'
-import { givenSeries } from '../rules/load-rules.ts'
+import { givenSeries } from '../rules/state-rules.ts'
 import type { RecordingGroup } from '../rules/recording-rules.ts'
 import { markdownTable } from './markdown-table.ts'
 import { sizingSection } from './sizing.ts'
@@ -22,7 +22,7 @@ ${exporters.map(exporterSection).join('\n')}
 ## Recorded series
 
 Recording rules compute these per testnet, for panels and alerts. Rates cover two minutes, percentiles and shares ten. The prefix says what one
-series stands for: \`instance\` (a validator), \`shard\` (over all clusters), \`generation\` (one network of a testnet) or \`testnet\`. The file is
+series stands for: \`instance\` (a validator), \`shard\` (over all clusters), \`generation\` (one network of a testnet), \`testnet\`, \`namespace\` or \`cluster\`. The file is
 \`charts/shardnet-monitoring/generated/recording-rules.yaml\`.
 
 ${markdownTable(['Name', 'Meaning'], recordedRows(groups))}
@@ -34,7 +34,8 @@ and supply are those of the _current_ generation: the predecessor, until every s
 
 \`page\` needs action at once, \`warning\` within working hours, and \`info\` none. The file is
 \`charts/shardnet-monitoring/generated/alerts.yaml\`; its tests are in \`verification/e2e/monitoring\`. Alerts about progress look at
-the current generation alone, so a resharding that succeeds raises none.
+the current generation alone, so a resharding that succeeds raises none; nor does a testnet that starts or has ended. They compare
+what answers with what the hub wants, so the Prometheus that evaluates them has to scrape the hub's operator.
 
 ${markdownTable(['Alert', 'Severity', 'For', 'Runbook'], alerts.map(alertRow))}
 
@@ -61,7 +62,7 @@ function labelsOf(definition: MetricDefinition): string {
   const closed = Object.entries(definition.labels ?? {}).map(
     ([name, values]) => `\`${name}\`: ${values.join(', ')}`,
   )
-  const open = 'openLabel' in definition ? [`\`${definition.openLabel}\``] : []
+  const open = 'openLabels' in definition ? definition.openLabels.map((name) => `\`${name}\``) : []
   return [...closed, ...open].join('; ')
 }
 

@@ -1,7 +1,7 @@
 import { exportedSeries } from '../catalogues.ts'
 import { analysePromql, type Selector } from '../promql/analyse.ts'
 import { scrapeLabelsOf } from '../scrape-labels.ts'
-import { givenSeries } from '../rules/load-rules.ts'
+import { givenSeries } from '../rules/state-rules.ts'
 import { levelLabels, levelOf } from '../rules/recording-rule.ts'
 import { recordingGroups } from '../rules/recording-rules.ts'
 import type { LintedQuery } from './linted.ts'

@@ -26,3 +26,9 @@ export interface AlertPace {
 
 /** The durations in the chart. */
 export const defaultPace: AlertPace = { silence: '1m', short: '1m', long: '5m', trend: '30m' }
+
+/** For summaries: the shard that an alert is about. */
+export const ofShard =
+  'shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})'
+/** For summaries: the validator that an alert is about. */
+export const ofValidator = 'validator {{ $labels.instance }} of ' + ofShard

@@ -1,16 +1,14 @@
 import { load, operator, validator } from '../catalogues.ts'
-import { type Alert, type AlertPace, defaultPace } from './alert.ts'
+import { type Alert, type AlertPace, defaultPace, ofShard, ofValidator } from './alert.ts'
 import { ofCurrent } from './generation-rules.ts'
-import { givenSeries } from './load-rules.ts'
+import { absenceAlerts, notCommittingAlert } from './outage-alerts.ts'
 import { byLevel } from './recording-rule.ts'
 import { recorded } from './recording-rules.ts'
+import { givenSeries } from './state-rules.ts'
 import { isYoung } from './validator-rules.ts'
 
-const { shard, instance, testnet } = recorded
+const { shard, instance, state } = recorded
 const onShard = byLevel('on', 'shard')
-const ofShard =
-  'shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})'
-const ofValidator = 'validator {{ $labels.instance }} of ' + ofShard
 
 /**
  * All alerting rules, those of severity `page` first. Those about progress look at the current
@@ -20,8 +18,10 @@ const ofValidator = 'validator {{ $labels.instance }} of ' + ofShard
  */
 export function alerts(pace: AlertPace = defaultPace): readonly Alert[] {
   return [
+    notCommittingAlert(pace),
     ...safetyAlerts(pace),
     reshardingAlert(pace),
+    ...absenceAlerts(pace),
     ...chainAlerts(pace),
     ...dealAlerts(pace),
     ...resourceAlerts(pace),
@@ -29,22 +29,8 @@ export function alerts(pace: AlertPace = defaultPace): readonly Alert[] {
   ]
 }
 
-function safetyAlerts({ silence, short }: AlertPace): readonly Alert[] {
-  const height = shard.height.record
+function safetyAlerts({ short }: AlertPace): readonly Alert[] {
   return [
-    {
-      name: 'ShardnetShardNotCommitting',
-      severity: 'page',
-      for: short,
-      // Either the height is constant, or no validator of the shard can be scraped.
-      expression: ofCurrent(
-        `delta(${height}[${silence}]) <= 0 or (${shard.validatorsUp.record} == 0 unless ${onShard} ${height})`,
-      ),
-      summary: `No new block in ${ofShard}`,
-      description:
-        'A healthy shard commits a block per second even when idle. Its transactions and all transfers to it are delayed.',
-      page: 'shard-not-committing',
-    },
     {
       name: 'ShardnetSafetyCheckFailed',
       severity: 'page',
@@ -86,18 +72,6 @@ function chainAlerts({ short, long }: AlertPace): readonly Alert[] {
       description:
         'One unreachable validator of four causes a quarter of the views to be skipped. A higher share points to the network or to overload.',
       page: 'skip-rate-high',
-    },
-    {
-      name: 'ShardnetValidatorLagging',
-      severity: 'warning',
-      for: short,
-      expression: ofCurrent(
-        `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or up{job="shardnet-validator"} == 0`,
-      ),
-      summary: `Behind, down or not voting: ${ofValidator}`,
-      description:
-        'The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.',
-      page: 'validator-lagging',
     },
     {
       name: 'ShardnetOutboxStuck',
@@ -207,25 +181,20 @@ function measurementAlerts({ short, long }: AlertPace): readonly Alert[] {
       name: 'ShardnetBudgetExceeded',
       severity: 'warning',
       for: short,
-      expression: `${testnet.cost.record} > on (testnet) group_left () ${givenSeries.budget.record} * 0.8`,
-      summary: 'Testnet {{ $labels.testnet }} has used 80 % of its budget',
+      expression: `sum by (cluster) (${state.cost.record}) > on () group_left () 0.8 * max(${givenSeries.budget.record})`,
+      summary: 'The clusters of hub {{ $labels.cluster }} have used 80 % of their budget',
       description:
-        'The cost is estimated as price per hour times age. The actual cloud bill may differ.',
+        'The cost is estimated as price per hour times age of each Cluster, with or without a testnet. The actual cloud bill may differ.',
       page: 'budget-exceeded',
     },
   ]
 }
 
-/** No operator is up, none is the leader, a watch is stale, or most reconciles fail. */
+/** A watch is stale, or most reconciles fail. */
 function notReconciling(window: string): string {
-  const { isLeader, watchAge, reconcileErrors, reconcileSeconds } = operator
+  const { watchAge, reconcileErrors, reconcileSeconds } = operator
   const perCluster = 'by (cluster, job)'
   const failed = `sum ${perCluster} (rate(${reconcileErrors.name}[${window}]))`
   const runs = `sum ${perCluster} (rate(${reconcileSeconds.name}_count[${window}]))`
-  return [
-    `max ${perCluster} (up{job="shardnet-operator"}) == 0`,
-    `max ${perCluster} (${isLeader.name}) == 0`,
-    `max ${perCluster} (${watchAge.name}) > 300`,
-    `${failed} > 0.5 * ${runs}`,
-  ].join(' or ')
+  return [`max ${perCluster} (${watchAge.name}) > 300`, `${failed} > 0.5 * ${runs}`].join(' or ')
 }

@@ -37,13 +37,14 @@ export function generationRules() {
   const starts = `${startTimeSeconds.name} > 0 and ${onGeneration} (${hasBlocks})`
   const anyGeneration = `0 * ${SHARDS}`
   const newest = `topk ${byTestnet} (1, ${STARTED})`
+  const serving = `group ${byGeneration} (shard:shardnet_desired_validators:max)`
   const highest = `topk ${byTestnet} (1, max ${byGeneration} (${HEIGHT}) or ${anyGeneration})`
   const shards = `count ${byGeneration} (${VALIDATORS})`
   return {
     shards: {
       record: SHARDS,
       unit: 'short',
-      help: 'Shards of a generation in which a validator has been seen.',
+      help: 'Shards of a generation that are wanted, or in which a validator has been seen.',
       // A generation loses no shard, also while its validators are removed one after the other.
       expression: `${SHARDS} > ${shards} or ${shards}`,
     },
@@ -57,8 +58,8 @@ export function generationRules() {
     current: {
       record: CURRENT,
       unit: 'short',
-      help: '1 for the newest generation of a testnet in which every shard has had a block (without one, for that with the highest block), else 0.',
-      expression: `group ${byGeneration} (${newest} or ${onTestnet} ${highest}) or ${anyGeneration}`,
+      help: '1 for the newest generation of a testnet in which every shard has had a block (without one, for that which the hub names, or else has the highest block), else 0.',
+      expression: `group ${byGeneration} (${newest} or ${onTestnet} ${serving} or ${onTestnet} ${highest}) or ${anyGeneration}`,
     },
     standby: {
       record: 'generation:shardnet_standby:sum',

@@ -26,17 +26,3 @@ export function loadRules({ now }: RuleWindows) {
     },
   } as const satisfies Record<string, RecordingRule>
 }
-
-/** Series that are configured, not measured: the chart's `price` values. */
-export const givenSeries = {
-  pricePerHour: {
-    record: 'testnet:shardnet_price:per_hour',
-    unit: 'currencyUSD',
-    help: 'Price of the machines per hour, from the estimate of the deployment.',
-  },
-  budget: {
-    record: 'testnet:shardnet_budget:total',
-    unit: 'currencyUSD',
-    help: 'Total budget of the testnet.',
-  },
-} as const

@@ -2,7 +2,8 @@
  * What one series of a rule stands for. It is the first word of the rule's name, as Prometheus'
  * convention asks.
  */
-export type Level = 'instance' | 'shard' | 'generation' | 'testnet'
+export type Level = (typeof LEVELS)[number]
+const LEVELS = ['instance', 'shard', 'generation', 'testnet', 'namespace', 'cluster'] as const
 
 /** A series that Prometheus computes, so that panels and alerts read one definition. */
 export interface RecordingRule {
@@ -22,6 +23,8 @@ export const levelLabels: Readonly<Record<Level, readonly string[]>> = {
   shard: ['namespace', 'testnet', 'generation', 'job', 'shard'],
   generation: ['namespace', 'testnet', 'generation', 'job'],
   testnet: ['namespace', 'testnet', 'job'],
+  namespace: ['namespace', 'job'],
+  cluster: ['cluster', 'job'],
 }
 
 /** A PromQL `by` or `on` clause with the labels of a level. */
@@ -32,7 +35,7 @@ export function byLevel(word: 'by' | 'on', level: Level, ...more: readonly strin
 /** The level of a recorded name; undefined for the name of an exported metric. */
 export function levelOf(name: string): Level | undefined {
   const level = name.includes(':') ? name.slice(0, name.indexOf(':')) : ''
-  return (['instance', 'shard', 'generation', 'testnet'] as const).find((each) => each === level)
+  return LEVELS.find((each) => each === level)
 }
 
 /** The ranges of the recording rules, as Prometheus durations. Each must span four scrapes. */

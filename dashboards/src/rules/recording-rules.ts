@@ -1,6 +1,7 @@
 import { generationRules } from './generation-rules.ts'
 import { loadRules } from './load-rules.ts'
 import { defaultWindows, type RecordingRule, type RuleWindows } from './recording-rule.ts'
+import { stateRules } from './state-rules.ts'
 import { testnetRules } from './testnet-rules.ts'
 import { instanceRules, shardRules } from './validator-rules.ts'
 
@@ -16,15 +17,21 @@ export function recordingGroups(windows: RuleWindows = defaultWindows): readonly
   return [
     {
       name: 'shardnet',
-      rules: [shardRules, generationRules, instanceRules, testnetRules, loadRules].flatMap(
-        (rules) => Object.values<RecordingRule>(rules(windows)),
-      ),
+      rules: [
+        stateRules,
+        shardRules,
+        generationRules,
+        instanceRules,
+        testnetRules,
+        loadRules,
+      ].flatMap((rules) => Object.values<RecordingRule>(rules(windows))),
     },
   ]
 }
 
 /** Recorded series by the names that panels and alerts use for them. */
 export const recorded = {
+  state: stateRules(),
   shard: shardRules(defaultWindows),
   generation: generationRules(),
   instance: instanceRules(defaultWindows),

@@ -19,7 +19,10 @@ const sources = {
 
 /** What the chart scrapes, by PodMonitors or by a configuration of its own. */
 export function scrapeFile(): string {
-  const jobs = exporters.map(({ job, pods }) => ({ name: job, ...pods }))
+  // A hub has series for each shard of each testnet, and a scrape over its limit would lose all.
+  const jobs = exporters.map(({ job, pods }) => {
+    return { name: job, ...pods, hasSampleLimit: job !== 'shardnet-operator' }
+  })
   const head = '# Made by `npm run generate` from the labels and ports of the pods; do not edit.\n'
   return head + stringify({ jobs, labels: sources }, { lineWidth: 0, aliasDuplicateObjects: false })
 }

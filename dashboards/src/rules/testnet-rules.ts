@@ -5,11 +5,11 @@ import { byLevel, type RecordingRule, type RuleWindows } from './recording-rule.
 const byTestnet = byLevel('by', 'testnet')
 
 /**
- * Series of a whole testnet. What happens or costs money is summed over its generations; what the
+ * Series of a whole testnet. What happens or uses resources is summed over its generations; what the
  * testnet consists of is taken from the current one.
  */
 export function testnetRules(windows: RuleWindows) {
-  return { ...ledgerRules(windows), ...phaseRules(), ...costRules(windows) }
+  return { ...ledgerRules(windows), ...phaseRules(), ...resourceRules(windows) }
 }
 
 function ledgerRules({ steady }: RuleWindows) {
@@ -30,7 +30,7 @@ function ledgerRules({ steady }: RuleWindows) {
     validators: {
       record: 'testnet:shardnet_validators:count',
       unit: 'short',
-      help: 'Known validators of the current generation.',
+      help: 'Validators that the current generation should have.',
       expression: `sum ${byTestnet} (${ofCurrent('shard:shardnet_validators:count')})`,
     },
     shardsCommitting: {
@@ -55,8 +55,8 @@ function ledgerRules({ steady }: RuleWindows) {
   } as const satisfies Record<string, RecordingRule>
 }
 
-function costRules({ now }: RuleWindows) {
-  const { residentBytes, logUsed, bytesSent, startTimeSeconds } = validator
+function resourceRules({ now }: RuleWindows) {
+  const { residentBytes, logUsed, bytesSent } = validator
   return {
     cpu: {
       record: 'testnet:shardnet_cpu:rate',
@@ -81,26 +81,6 @@ function costRules({ now }: RuleWindows) {
       unit: 'Bps',
       help: 'Bytes per second between validators.',
       expression: `sum ${byTestnet} (rate(${bytesSent.name}[${now}]))`,
-    },
-    started: {
-      record: 'testnet:shardnet_started:timestamp',
-      unit: 's',
-      help: 'When the first validator of the testnet started, in whichever generation.',
-      // It reads its own last value, because a resharding replaces every process.
-      expression: `min ${byTestnet} (${startTimeSeconds.name} > 0 or testnet:shardnet_started:timestamp and testnet:shardnet_shards:count)`,
-    },
-    age: {
-      record: 'testnet:shardnet_age:seconds',
-      unit: 's',
-      help: 'Time since the first validator of the testnet started.',
-      expression: 'time() - testnet:shardnet_started:timestamp',
-    },
-    cost: {
-      record: 'testnet:shardnet_cost:total',
-      unit: 'currencyUSD',
-      help: 'Price per hour times age; without a price there is no series.',
-      expression:
-        'testnet:shardnet_age:seconds / 3600 * on (testnet) group_left () testnet:shardnet_price:per_hour',
     },
   } as const satisfies Record<string, RecordingRule>
 }

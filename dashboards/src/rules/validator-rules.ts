@@ -83,17 +83,17 @@ function chainRules({ now, steady }: RuleWindows) {
       help: 'Blocks per second that a shard commits.',
       expression: `clamp_min(${middle(byShard, `deriv(${height.name}[${now}])`)}, 0)`,
     },
+    validators: {
+      record: 'shard:shardnet_validators:count',
+      unit: 'short',
+      help: 'Validators that a shard should have. Where no hub says so, as for a successor in standby, those that Prometheus finds.',
+      expression: `max ${byShard} (shard:shardnet_desired_validators:max) or count ${byShard} (up{job="shardnet-validator"})`,
+    },
     validatorsUp: {
       record: 'shard:shardnet_validators_up:sum',
       unit: 'short',
       help: 'Validators of a shard that Prometheus can scrape.',
-      expression: `sum ${byShard} (up{job="shardnet-validator"})`,
-    },
-    validators: {
-      record: 'shard:shardnet_validators:count',
-      unit: 'short',
-      help: 'Expected number of validators of a shard.',
-      expression: `count ${byShard} (up{job="shardnet-validator"})`,
+      expression: `sum ${byShard} (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count`,
     },
     results: {
       record: 'shard:shardnet_results:rate',

@@ -39,8 +39,6 @@ export type Monitoring =
       readonly kind: 'hub'
       /** Name of the Cluster, which each series carries. */
       readonly cluster: string
-      readonly testnet: string
-      readonly pricePerHour: number
       readonly budget: number
       readonly members: readonly { readonly cluster: string; readonly access: Access }[]
     }
@@ -157,7 +155,7 @@ export class Platform extends pulumi.ComponentResource {
   #monitoring(
     name: string,
     { hubExit }: Cluster,
-    { cluster, testnet, pricePerHour, budget, members }: Extract<Monitoring, { kind: 'hub' }>,
+    { cluster, budget, members }: Extract<Monitoring, { kind: 'hub' }>,
   ): void {
     const namespace = this.#namespace(name, MONITORING_NAMESPACE)
     const scraped = members.map(({ cluster: member, access: { server, authority, token } }) => {
@@ -175,7 +173,7 @@ export class Platform extends pulumi.ComponentResource {
       namespace,
       values: {
         cluster,
-        price: { testnet, perHour: pricePerHour, budget },
+        budget,
         prometheus: {
           enabled: true,
           members: scraped,

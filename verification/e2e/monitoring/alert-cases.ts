@@ -1,12 +1,5 @@
-/** A scenario that a rule sees: series over time, and whether its alert fires at a moment. */
-export interface AlertCase {
-  readonly alert: string
-  readonly title: string
-  /** Values in promtool's notation, one each 15 s: `0+20x40` is 0, 20, 40, … */
-  readonly series: Readonly<Record<string, string>>
-  /** [moment, number of alerts that fire then] */
-  readonly expected: readonly (readonly [at: string, firing: number])[]
-}
+import { hubAlertCases } from './hub-alert-cases.ts'
+import type { AlertCase } from './promtool-tests.ts'
 
 const place = (shard: number, seat: number): string =>
   `testnet="demo", cluster="local", job="shardnet-validator", shard="${shard}", instance="s${shard}-v${seat}"`
@@ -323,19 +316,6 @@ export const alertCases: readonly AlertCase[] = [
   },
   {
     alert: 'ShardnetOperatorNotReconciling',
-    title: 'no operator leads; later one does',
-    series: {
-      [`up{${operatorPlace}}`]: '1x120',
-      [`shardnet_operator_is_leader{${operatorPlace}}`]: '0x60 1x60',
-      [`shardnet_operator_watch_age_seconds{${operatorPlace}, kind="Testnet"}`]: '40x120',
-    },
-    expected: [
-      ['10m', 1],
-      ['20m', 0],
-    ],
-  },
-  {
-    alert: 'ShardnetOperatorNotReconciling',
     title: 'most reconciles fail',
     series: {
       [`up{${operatorPlace}}`]: '1x120',
@@ -374,18 +354,5 @@ export const alertCases: readonly AlertCase[] = [
       ['8m', 0],
     ],
   },
-  {
-    alert: 'ShardnetBudgetExceeded',
-    title: 'five minutes at a thousand dollars an hour are most of a hundred',
-    series: {
-      // The clock of these tests starts at 0, and a start at 0 stands for none.
-      [of('shardnet_process_start_time_seconds', 0, 0)]: '1x40',
-      'testnet:shardnet_price:per_hour{testnet="demo", job="shardnet-validator"}': '1000x40',
-      'testnet:shardnet_budget:total{testnet="demo", job="shardnet-validator"}': '100x40',
-    },
-    expected: [
-      ['3m', 0],
-      ['7m', 1],
-    ],
-  },
+  ...hubAlertCases,
 ]

@@ -48,15 +48,3 @@ export async function renderChart(rendering: Rendering): Promise<readonly ChartO
     return object === null ? [] : [object]
   })
 }
-
-/** The rule file by which the chart tells a Prometheus what a testnet costs and may cost. */
-export async function givenRules(price: {
-  readonly testnet: string
-  readonly perHour: number
-  readonly budget: number
-}): Promise<string> {
-  const objects = await renderChart({ values: { price, prometheus: { enabled: true } } })
-  const given = objects.flatMap(({ data }) => data?.['given.rules.yaml'] ?? [])
-  if (given[0] === undefined) throw new E2eError('the chart gives no rules of its own')
-  return given[0]
-}

@@ -101,12 +101,7 @@ export class MonitoredTestnet {
     this.prometheus = parts.watching.client
   }
 
-  /** @param givenRules series that nobody measures, as the chart gives them. */
-  static async start(
-    name: string,
-    flags: readonly string[],
-    givenRules: string,
-  ): Promise<MonitoredTestnet> {
+  static async start(name: string, flags: readonly string[]): Promise<MonitoredTestnet> {
     const home = await mkdtemp(join(tmpdir(), 'shardnet-monitored-'))
     const program = await prometheusProgram('prometheus')
     const child = spawn(process.execPath, [CLI, 'up', '--name', name, '--monitor', ...flags], {
@@ -123,8 +118,8 @@ export class MonitoredTestnet {
         targets: {
           'shardnet-validator': join(folder, 'monitor', 'targets', 'validators.json'),
           'shardnet-load': join(folder, 'monitor', 'targets', 'load.json'),
+          'shardnet-operator': join(folder, 'monitor', 'targets', 'supervisor.json'),
         },
-        givenRules,
       })
       return new MonitoredTestnet({ name, home, up, address, watching })
     } catch (error) {

@@ -32,13 +32,41 @@ export interface Network {
 
 const isIn = ([from, until]: Period, second: number): boolean => from <= second && second < until
 
-/** The series of all validators of the networks, in promtool's notation. */
+/** The series of all validators of the networks and of their hub, in promtool's notation. */
 export function seriesOf(...networks: readonly Network[]): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    networks.flatMap((network) =>
+  return Object.fromEntries([
+    ...networks.flatMap((network) =>
       Array.from({ length: network.shards }, (_, shard) => shardSeries(network, shard)).flat(),
     ),
-  )
+    ...hubSeries(networks),
+  ])
+}
+
+/** The hub names a generation as serving some time after each of its shards has a block. */
+function hubSeries(networks: readonly Network[]): readonly (readonly [string, string])[] {
+  const hub = 'job="shardnet-operator", instance="hub"'
+  const shardsOf = ({ shards }: Network) => Array.from({ length: shards }, (_, shard) => shard)
+  const serving = (second: number): Network | undefined =>
+    networks.findLast(
+      (each, index) =>
+        index === 0 || second >= 20 + Math.max(...shardsOf(each).map(each.firstBlock)),
+    )
+  const always = (value: number): string => `${value}x${LENGTH_SECONDS / STEP_SECONDS}`
+  return [
+    [`shardnet_testnets{${hub}}`, always(1)],
+    [`shardnet_testnet_phase{${hub}, testnet="demo"}`, always(1)],
+    ...networks.flatMap((network) =>
+      shardsOf(network).map((shard) => {
+        const labels = `${hub}, testnet="demo", generation="${network.generation}", shard="${shard}"`
+        const values = scraped(
+          0,
+          (second) => serving(second) === network,
+          () => SCRAPE_AGES_SECONDS.length,
+        )
+        return [`shardnet_shard_desired_validators{${labels}}`, values] as const
+      }),
+    ),
+  ]
 }
 
 function shardSeries(network: Network, shard: number): readonly (readonly [string, string])[] {

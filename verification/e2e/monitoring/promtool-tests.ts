@@ -1,4 +1,12 @@
-import type { AlertCase } from './alert-cases.ts'
+/** A scenario that a rule sees: series over time, and whether its alert fires at a moment. */
+export interface AlertCase {
+  readonly alert: string
+  readonly title: string
+  /** Values in promtool's notation, one each 15 s: `0+20x40` is 0, 20, 40, … */
+  readonly series: Readonly<Record<string, string>>
+  /** [moment, number of alerts that fire then] */
+  readonly expected: readonly (readonly [at: string, firing: number])[]
+}
 
 /** Between two values of a series, and between two evaluations of the rules. */
 export const STEP_SECONDS = 15

@@ -70,7 +70,6 @@ const wholeTotals: Expected = [
   [END, over('max', 'testnet:shardnet_supply:amount'), SUPPLY],
   [END, over('min', 'testnet:shardnet_shards:count'), 2],
   [END, `round(${over('max', 'testnet:shardnet_committed:rate')}, 20)`, TRANSACTIONS_PER_SECOND],
-  [END, 'sum(testnet:shardnet_age:seconds)', LENGTH_SECONDS - 1],
 ]
 
 const resharded: Expected = [
@@ -229,6 +228,5 @@ export const ruleMutants: readonly (readonly [
   ['testnet:shardnet_shards_committing:count', 'counts every generation', OF_CURRENT, '', slow],
   ['testnet:shardnet_reported_supply:amount', 'sums some shards', '== testnet', '<= testnet', slow],
   ['testnet:shardnet_supply:amount', 'does not wait for the successor', '[10m]', '[1s]', quick],
-  ['testnet:shardnet_started:timestamp', 'forgets', 'timestamp and', 'timestamp < 0 and', slow],
   ['testnet:shardnet_resharding:phase', 'reads a replaced network', OF_CURRENT, '', notStarting],
 ]

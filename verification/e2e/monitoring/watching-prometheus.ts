@@ -17,8 +17,6 @@ export interface Watch {
   readonly folder: string
   /** For each job the file in which its targets stand, now or later. */
   readonly targets: Readonly<Record<string, string>>
-  /** A rule file beside the generated ones. */
-  readonly givenRules?: string
 }
 
 /**
@@ -68,11 +66,10 @@ export class WatchingPrometheus {
   }
 }
 
-async function writeRules({ folder, givenRules }: Watch): Promise<void> {
+async function writeRules({ folder }: Watch): Promise<void> {
   const files = {
     'recording.rules.yaml': recordingRuleFile(recordingGroups(shortWindows)),
     'alerts.rules.yaml': alertRuleFile(alerts(shortPace)),
-    ...(givenRules === undefined ? {} : { 'given.rules.yaml': givenRules }),
   }
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text)
 }

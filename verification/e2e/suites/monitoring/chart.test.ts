@@ -9,7 +9,7 @@ import { capture } from '../../cluster/process/capture.ts'
 import { looseEndsOf } from '../../operator/restricted-pod.ts'
 import { prometheusProgram } from '../../monitoring/prometheus-programs.ts'
 
-const price = { testnet: 'demo', perHour: 12.5, budget: 100 }
+const budget = 100
 const stack = ['PodMonitor', 'PrometheusRule'].map((kind) => `monitoring.coreos.com/v1/${kind}`)
 
 const MEMBER = {
@@ -22,11 +22,11 @@ const MEMBER = {
 /** Ways in which people use the chart. */
 const renderings = {
   'as it comes': {},
-  'beside kube-prometheus-stack': { kinds: stack, values: { cluster: 'a', price } },
+  'beside kube-prometheus-stack': { kinds: stack, values: { cluster: 'a', budget } },
   'with a Prometheus and a Grafana of its own': {
     values: {
       cluster: 'a',
-      price,
+      budget,
       runbookBase: 'https://example.org/shardnet/',
       prometheus: { enabled: true, storage: { size: '10Gi' }, extraSecrets: ['store'] },
       grafana: { enabled: true, adminSecret: 'admin' },

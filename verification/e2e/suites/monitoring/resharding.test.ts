@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { boardQueries } from '../../monitoring/board-queries.ts'
-import { givenRules } from '../../monitoring/chart.ts'
 import { MonitoredTestnet } from '../../monitoring/monitored-testnet.ts'
 import { filledIn } from '../../monitoring/prometheus-client.ts'
 
@@ -12,8 +11,7 @@ const COMMITTED = 'testnet:shardnet_committed:rate'
 const SHARDS = 'testnet:shardnet_shards:count'
 
 test('the Prometheus of `up --monitor` follows a resharding under load', async (context) => {
-  const given = await givenRules({ testnet: NAME, perHour: 12.5, budget: 1_000 })
-  const testnet = await MonitoredTestnet.start(NAME, ['--shards=1', '--validators=4'], given)
+  const testnet = await MonitoredTestnet.start(NAME, ['--shards=1', '--validators=4'])
   context.after(async () => {
     await testnet.stop()
     await testnet.remove()

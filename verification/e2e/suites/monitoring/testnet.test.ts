@@ -13,7 +13,6 @@ import {
   OPERATOR_BOARD,
   ruleQueries,
 } from '../../monitoring/board-queries.ts'
-import { givenRules } from '../../monitoring/chart.ts'
 import { MonitoredTestnet } from '../../monitoring/monitored-testnet.ts'
 import { takePictures } from '../../monitoring/pictures/take-pictures.ts'
 import { type AlertSought, filledIn } from '../../monitoring/prometheus-client.ts'
@@ -48,8 +47,7 @@ describe('a real Prometheus on a real testnet', () => {
   const startedSeconds = Date.now() / 1_000
   let testnet: MonitoredTestnet
   before(async () => {
-    const given = await givenRules({ testnet: NAME, perHour: 12.5, budget: 1_000 })
-    testnet = await MonitoredTestnet.start(NAME, ['--shards=2', '--validators=4'], given)
+    testnet = await MonitoredTestnet.start(NAME, ['--shards=2', '--validators=4'])
   })
   after(async () => {
     if (testnet !== undefined) await takePictures(testnet.prometheus, isOfTestnet, startedSeconds)

@@ -1,0 +1,60 @@
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import type { TestnetStatus } from '@shardnet/operator/local'
+import { renderState, type StateFacts } from '@shardnet/operator/state-metrics'
+
+/** A status is read every second; after so long without one the supervisor is taken for gone. */
+const STATUS_AGE_MS_MAX = 30_000
+
+type Reported = Pick<TestnetStatus, 'name' | 'state' | 'createdAtMs' | 'network' | 'validators'>
+
+/** What a hub would export of this testnet. The monitor begins once the testnet has started. */
+export function localFacts({
+  name,
+  state,
+  createdAtMs,
+  network,
+  validators,
+}: Reported): StateFacts {
+  const ready = validators.filter((each) => each.state === 'ready')
+  const shards =
+    network === null
+      ? []
+      : Array.from({ length: network.shards }, (_, shard) => ({
+          generation: network.generation,
+          shard,
+          desired: network.validatorsPerShard,
+          ready: ready.filter((each) => each.shard === shard).length,
+          conditions: [],
+        }))
+  const phase = state === 'ending' ? 'ended' : 'started'
+  const testnet = { namespace: '', name, createdMs: createdAtMs, pricePerHour: null }
+  return { testnets: [{ ...testnet, phase, conditions: [], shards }], clusters: [] }
+}
+
+/** Stands for the operator before Prometheus, so that rules and boards are those of a cluster. */
+export interface StateExporter {
+  /** `host:port` */
+  readonly address: string
+  follow(status: Reported): void
+  stop(): void
+}
+
+/** Serves the series of the latest status on a free port of this machine. */
+export async function startStateExporter(first: Reported): Promise<StateExporter> {
+  let latest = { status: first, atMs: performance.now() }
+  const server = createServer((_request, response) => {
+    const isStale = performance.now() - latest.atMs > STATUS_AGE_MS_MAX
+    if (isStale || latest.status.state === 'stopped') return void response.writeHead(503).end()
+    response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' })
+    void renderState(localFacts(latest.status)).then((text) => response.end(text))
+  })
+  await once(server.listen({ host: '127.0.0.1', port: 0 }).unref(), 'listening')
+  return {
+    // A server that listens on TCP has an address of this kind.
+    address: `127.0.0.1:${(server.address() as AddressInfo).port}`,
+    follow: (status) => void (latest = { status, atMs: performance.now() }),
+    stop: () => server.close().closeAllConnections(),
+  }
+}

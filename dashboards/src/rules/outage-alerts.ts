@@ -1,0 +1,95 @@
+import { state, validator } from '../catalogues.ts'
+import { type Alert, type AlertPace, ofShard, ofValidator } from './alert.ts'
+import { ofCurrent } from './generation-rules.ts'
+import { byLevel } from './recording-rule.ts'
+import { recorded } from './recording-rules.ts'
+import { MEMORY } from './state-rules.ts'
+
+const { shard, generation, instance } = recorded
+const { phase, ready, leaders } = recorded.state
+const onShard = byLevel('on', 'shard')
+const onTestnet = byLevel('on', 'testnet')
+const TARGETS = 'up{job="shardnet-validator"}'
+
+/** A testnet of which Prometheus has seen a block in every shard has started, whatever is said. */
+const STARTING = `(${phase.record} == 0 unless ${onTestnet} ${generation.started.record})`
+
+/** An expression without the series of testnets that are starting or have ended. */
+function whileWanted(expression: string): string {
+  return `(${ofCurrent(expression)}) unless ${onTestnet} (${STARTING} or ${phase.record} == 2)`
+}
+
+/** The page for a shard that is wanted and makes no block. */
+export function notCommittingAlert({ silence, short }: AlertPace): Alert {
+  const height = shard.height.record
+  // Ready validators in a cluster that this Prometheus has never scraped are no outage.
+  const unscraped = `(${ready.record} > 0 unless ${onShard} ${TARGETS} unless ${byLevel('on', 'generation')} ${generation.started.record})`
+  const silent = `${shard.validators.record} unless ${height} unless ${unscraped}`
+  return {
+    name: 'ShardnetShardNotCommitting',
+    severity: 'page',
+    for: short,
+    expression: whileWanted(`delta(${height}[${silence}]) <= 0 or (${silent})`),
+    summary: `No new block in ${ofShard}`,
+    description:
+      'A healthy shard commits a block per second even when idle. Either its height is constant, or none of its validators answers. Its transactions and all transfers to it are delayed.',
+    page: 'shard-not-committing',
+  }
+}
+
+/** The warnings for validators, testnets and operators that are wanted and not there. */
+export function absenceAlerts({ short, trend }: AlertPace): readonly Alert[] {
+  const wanted = shard.validators.record
+  const hub = state.testnets.name
+  return [
+    {
+      name: 'ShardnetValidatorsMissing',
+      severity: 'warning',
+      for: short,
+      expression: whileWanted(
+        `${wanted} - (count ${byLevel('by', 'shard')} (${TARGETS}) or 0 * ${wanted}) > 0`,
+      ),
+      summary: `Prometheus finds no pod for {{ $value }} of the validators in ${ofShard}`,
+      description:
+        'The pods are gone or cannot be scheduled, or this Prometheus does not scrape their cluster.',
+      page: 'validators-missing',
+    },
+    {
+      name: 'ShardnetValidatorLagging',
+      severity: 'warning',
+      for: short,
+      expression: whileWanted(
+        `${instance.behind.record} > 30 or ${validator.voting.name} == 0 or ${TARGETS} == 0`,
+      ),
+      summary: `Behind, down or not voting: ${ofValidator}`,
+      description:
+        'The validator does not count towards the quorum. A shard of n validators stops when more than (n - 1) / 3 are in this state.',
+      page: 'validator-lagging',
+    },
+    {
+      name: 'ShardnetTestnetNotStarting',
+      severity: 'warning',
+      for: trend,
+      expression: STARTING,
+      summary: 'Testnet {{ $labels.testnet }} has not started',
+      description:
+        'Some of its validators have never been ready, and a shard has no block yet. Its machines cost money meanwhile.',
+      page: 'testnet-not-starting',
+    },
+    {
+      name: 'ShardnetOperatorDown',
+      severity: 'warning',
+      for: short,
+      expression: [
+        `${leaders.record} == 0`,
+        // A member's operator may lead in the cluster of a hub that is gone.
+        `group ${byLevel('by', 'cluster')} (last_over_time(${hub}[${MEMORY}])) unless on (cluster) ${hub}`,
+        `absent(${leaders.record})`,
+      ].join(' or '),
+      summary: 'No leading operator is seen{{ with $labels.cluster }} in cluster {{ . }}{{ end }}',
+      description:
+        'Validators keep running, but statuses are stale, and changes, faults, load tests and expiry wait. Alerts go by what was last wanted.',
+      page: 'operator-down',
+    },
+  ]
+}

@@ -1,0 +1,101 @@
+import { operator, state } from '../catalogues.ts'
+import { byLevel, type Level, type RecordingRule } from './recording-rule.ts'
+
+/** How long an operator that has vanished is missed, and what it last wanted still counts. */
+export const MEMORY = '1d'
+
+const HUB = state.testnets.name
+
+/** A series of the hub, under the job of the validators that it is compared with. */
+function reported(metric: string, level: Level, ...more: readonly string[]): string {
+  const series = `max ${byLevel('by', level, ...more)} (${metric})`
+  return `label_replace(${series}, "job", "shardnet-validator", "", "")`
+}
+
+/**
+ * The same, kept at its last value while the hub does not report: an outage that takes the operator
+ * along changes nothing of what is wanted, or of what machines cost.
+ */
+function remembered<Name extends string>(
+  record: Name,
+  metric: string,
+  level: Level,
+  ...more: readonly string[]
+) {
+  const kept = `${record} unless on (cluster) ${HUB} and on (cluster) last_over_time(${HUB}[${MEMORY}])`
+  return { record, expression: `${reported(metric, level, ...more, 'cluster')} or ${kept}` }
+}
+
+const KEPT = 'It keeps its value for a day if the hub stops reporting.'
+
+/** What is wanted, and what the operator knows. All other rules come after these. */
+export function stateRules() {
+  return {
+    desired: {
+      ...remembered('shard:shardnet_desired_validators:max', state.desiredValidators.name, 'shard'),
+      unit: 'short',
+      help: `Validators that a shard of the serving generation should have. ${KEPT}`,
+    },
+    ready: {
+      record: 'shard:shardnet_ready_validators:max',
+      unit: 'short',
+      help: 'Validators of a shard that the operator knows to be ready.',
+      expression: reported(state.readyValidators.name, 'shard'),
+    },
+    phase: {
+      ...remembered('testnet:shardnet_lifecycle:phase', state.phase.name, 'testnet'),
+      unit: 'short',
+      help: `${state.phase.help} ${KEPT}`,
+    },
+    age: {
+      record: 'testnet:shardnet_age:seconds',
+      unit: 's',
+      help: 'Time since the testnet was created.',
+      expression: `time() - ${reported(state.created.name, 'testnet')}`,
+    },
+    leaders: {
+      record: 'cluster:shardnet_operator_leaders:sum',
+      unit: 'short',
+      help: 'Operators that lead in a cluster; 0 for a day after the last one has vanished.',
+      // The supervisor of a local testnet reports its state, and needs no election.
+      expression: [
+        `sum ${byLevel('by', 'cluster')} (${operator.isLeader.name})`,
+        `group ${byLevel('by', 'cluster')} (${HUB})`,
+        `0 * group ${byLevel('by', 'cluster')} (last_over_time(up{job="shardnet-operator"}[${MEMORY}]))`,
+      ].join(' or '),
+    },
+    ...costRules(),
+  } as const satisfies Record<string, RecordingRule>
+}
+
+function costRules() {
+  const PRICE = 'namespace:shardnet_price:per_hour'
+  const CREATED = 'namespace:shardnet_cluster_created:timestamp'
+  return {
+    price: {
+      ...remembered(PRICE, state.clusterPrice.name, 'namespace', 'member'),
+      unit: 'currencyUSD',
+      help: `Hourly price of each Cluster (\`member\`), with or without a testnet. ${KEPT}`,
+    },
+    clusterCreated: {
+      ...remembered(CREATED, state.clusterCreated.name, 'namespace', 'member'),
+      unit: 's',
+      help: `When each Cluster was created. ${KEPT}`,
+    },
+    cost: {
+      record: 'namespace:shardnet_cost:total',
+      unit: 'currencyUSD',
+      help: 'Present price per hour times age, for each Cluster that has a price.',
+      expression: `(time() - ${CREATED}) / 3600 * ${PRICE}`,
+    },
+  } as const satisfies Record<string, RecordingRule>
+}
+
+/** Series that are configured, not measured: the chart's `budget`. */
+export const givenSeries = {
+  budget: {
+    record: 'cluster:shardnet_budget:total',
+    unit: 'currencyUSD',
+    help: 'What the Clusters of a hub may cost in all.',
+  },
+} as const

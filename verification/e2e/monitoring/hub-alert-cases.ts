@@ -1,0 +1,69 @@
+import type { AlertCase } from './promtool-tests.ts'
+
+const HUB = 'cluster="hub", job="shardnet-operator", instance="hub-0"'
+const MEMBER = 'cluster="hub", job="shardnet-operator", instance="member-0"'
+const SHARD = `${HUB}, testnet="demo", generation="1", shard="0"`
+
+/** Scenarios of the alerts that stand on what the hub reports. */
+export const hubAlertCases: readonly AlertCase[] = [
+  {
+    alert: 'ShardnetOperatorDown',
+    title: 'no operator leads; later one does',
+    series: { [`up{${HUB}}`]: '1x40', [`shardnet_operator_is_leader{${HUB}}`]: '0x20 1x20' },
+    expected: [
+      ['4m', 1],
+      ['6m', 0],
+    ],
+  },
+  {
+    alert: 'ShardnetOperatorDown',
+    title: 'the hub is gone from a cluster in which a member leads',
+    series: {
+      [`shardnet_testnets{${HUB}}`]: '1x8 stale',
+      [`shardnet_operator_is_leader{${MEMBER}}`]: '1x40',
+    },
+    expected: [
+      ['2m', 0],
+      ['9m', 1],
+    ],
+  },
+  {
+    alert: 'ShardnetValidatorsMissing',
+    title: 'what was wanted counts while the hub is away, and ends if it returns without it',
+    series: {
+      [`shardnet_testnets{${HUB}}`]: '1x8 stale _x50 0x20',
+      [`shardnet_shard_desired_validators{${SHARD}}`]: '4x8 stale',
+    },
+    expected: [
+      ['14m', 1],
+      ['16m', 0],
+    ],
+  },
+  {
+    alert: 'ShardnetTestnetNotStarting',
+    title: 'a start that takes forty minutes',
+    series: { [`shardnet_testnet_phase{${HUB}, testnet="demo"}`]: '0x160 1x20' },
+    expected: [
+      ['29m', 0],
+      ['31m', 1],
+      ['42m', 0],
+    ],
+  },
+  {
+    alert: 'ShardnetBudgetExceeded',
+    title: 'five minutes of two idle clusters at 500 dollars an hour are most of a hundred',
+    series: {
+      ...Object.fromEntries(
+        ['east', 'west'].flatMap((member) => [
+          [`shardnet_cluster_price_per_hour_dollars{${HUB}, member="${member}"}`, '500x40'],
+          [`shardnet_cluster_created_timestamp_seconds{${HUB}, member="${member}"}`, '0x40'],
+        ]),
+      ),
+      'cluster:shardnet_budget:total': '100x40',
+    },
+    expected: [
+      ['5m', 0],
+      ['7m', 1],
+    ],
+  },
+]
