@@ -33,12 +33,18 @@ spec:
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Status
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
         - name: Validators
           type: integer
           jsonPath: .status.validators
         - name: Capacity
           type: integer
           jsonPath: .spec.capacity.validators
+        - name: Seen
+          type: date
+          jsonPath: .status.lastSeenTime
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp

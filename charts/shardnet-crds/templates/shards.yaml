@@ -46,6 +46,9 @@ spec:
         - name: Lag
           type: integer
           jsonPath: .status.lag
+        - name: Observed
+          type: date
+          jsonPath: .status.observedTime
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -59,7 +62,7 @@ spec:
           priority: 1
         - name: Message
           type: string
-          jsonPath: .status.conditions[?(@.type=="Ready")].message
+          jsonPath: .status.conditions[?(@.type=="Degraded")].message
           priority: 1
       selectableFields:
         - jsonPath: .spec.testnet
@@ -1360,9 +1363,20 @@ spec:
                     - Standby
                     - Inheriting
                     - Serving
+                    - Degraded
                     - Unavailable
+                    - Unknown
                     - Draining
                     - Drained
+                observedTime:
+                  type: string
+                  description: When the operator last asked the validators; renewed twice a minute. Absent until one has answered.
+                  format: date-time
+                  maxLength: 40
+                revision:
+                  type: string
+                  description: Revision of the StatefulSet that all pods have reached; absent during a rollout.
+                  maxLength: 128
                 validators:
                   type: integer
                   description: Desired validators in this cluster.
@@ -1533,7 +1547,7 @@ spec:
                   format: int32
                 p99:
                   type: string
-                  description: 99th percentile of batch commit latency.
+                  description: Bound on the 99th percentile of batch commit latency, such as <250ms.
                   maxLength: 16
                 lastCommitTime:
                   type: string

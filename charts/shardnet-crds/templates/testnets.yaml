@@ -48,6 +48,9 @@ spec:
         - name: Cost/h
           type: string
           jsonPath: .status.costPerHour
+        - name: Observed
+          type: date
+          jsonPath: .status.observedTime
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
@@ -65,7 +68,7 @@ spec:
           priority: 1
         - name: Message
           type: string
-          jsonPath: .status.conditions[?(@.type=="Ready")].message
+          jsonPath: .status.message
           priority: 1
       subresources:
         status: {}
@@ -1399,9 +1402,19 @@ spec:
                   format: int64
                 state:
                   type: string
-                  description: "Summary for kubectl get: Starting, Available, Updating, Resharding, Replacing, Unavailable, Degraded,
-                    Paused, Ends in …, Ending or Ended."
+                  description: "Summary for kubectl get: Available or Degraded while every shard commits, else Unavailable or Unknown,
+                    with the reasons; or what is under way."
                   maxLength: 160
+                message:
+                  type: string
+                  description: The state in sentences.
+                  maxLength: 1024
+                observedTime:
+                  type: string
+                  description: Oldest observedTime of the serving Shards. If it is minutes old, an operator is away and this status is
+                    stale.
+                  format: date-time
+                  maxLength: 40
                 generation:
                   type: integer
                   description: Generation of the serving network; each resharding or recreation increments it.
@@ -1470,7 +1483,7 @@ spec:
                   format: int32
                 p99:
                   type: string
-                  description: 99th percentile of batch commit latency in the slowest shard.
+                  description: The p99 of the slowest Shard.
                   maxLength: 16
                 costPerHour:
                   type: string

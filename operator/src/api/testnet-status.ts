@@ -48,8 +48,14 @@ function state(words: string) {
 export const TestnetStatus = z.strictObject({
   observedGeneration: observedGeneration().optional(),
   state: state(
-    'Starting, Available, Updating, Resharding, Replacing, Unavailable, Degraded, Paused, Ends in …, Ending or Ended',
+    'Available or Degraded while every shard commits, else Unavailable or Unknown, with the reasons; or what is under way',
   ),
+  message: z.string().max(1_024).optional().describe('The state in sentences.'),
+  observedTime: moment()
+    .optional()
+    .describe(
+      'Oldest observedTime of the serving Shards. If it is minutes old, an operator is away and this status is stale.',
+    ),
   generation: wholeNumber(0, 2_147_483_647)
     .optional()
     .describe('Generation of the serving network; each resharding or recreation increments it.'),
@@ -73,11 +79,7 @@ export const TestnetStatus = z.strictObject({
   committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Transactions executed per second, summed over the shards that report a rate.'),
-  p99: z
-    .string()
-    .max(16)
-    .optional()
-    .describe('99th percentile of batch commit latency in the slowest shard.'),
+  p99: z.string().max(16).optional().describe('The p99 of the slowest Shard.'),
   costPerHour: z
     .string()
     .max(24)
@@ -121,12 +123,24 @@ export const ShardStatus = z.strictObject({
     'Standby',
     'Inheriting',
     'Serving',
+    'Degraded',
     'Unavailable',
+    'Unknown',
     'Draining',
     'Drained',
   ])
     .optional()
     .describe('Summary for kubectl get.'),
+  observedTime: moment()
+    .optional()
+    .describe(
+      'When the operator last asked the validators; renewed twice a minute. Absent until one has answered.',
+    ),
+  revision: z
+    .string()
+    .max(128)
+    .optional()
+    .describe('Revision of the StatefulSet that all pods have reached; absent during a rollout.'),
   validators: wholeNumber(0, COUNT_MAX).optional().describe('Desired validators in this cluster.'),
   readyValidators: wholeNumber(0, COUNT_MAX).optional().describe('Number of ready validators.'),
   updatedValidators: wholeNumber(0, COUNT_MAX)
@@ -161,7 +175,11 @@ export const ShardStatus = z.strictObject({
   committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Transactions executed per second.'),
-  p99: z.string().max(16).optional().describe('99th percentile of batch commit latency.'),
+  p99: z
+    .string()
+    .max(16)
+    .optional()
+    .describe('Bound on the 99th percentile of batch commit latency, such as <250ms.'),
   lastCommitTime: moment()
     .optional()
     .describe('When the operator last observed an executed transaction.'),

@@ -228,8 +228,11 @@ export class Informer {
     return version
   }
 
-  /** Follows one watch to its end. Returns the version from which the next one goes on. */
-  async #watchFrom(version: string): Promise<string> {
+  /**
+   * Follows one watch to its end. Returns the version from which the next one goes on, or null
+   * after a silence.
+   */
+  async #watchFrom(version: string): Promise<string | null> {
     const { client, resource, namespace, labelSelector } = this.#options
     const query = {
       resourceVersion: version,
@@ -242,7 +245,7 @@ export class Informer {
     }
     const silence = new AbortController()
     const watchdog = setInterval(() => {
-      if (this.ageMs > this.#timing.silentMs) silence.abort(new Error('the watch fell silent'))
+      if (this.ageMs > this.#timing.silentMs) silence.abort()
     }, this.#timing.silentMs / 4)
     const signal = AbortSignal.any([silence.signal, this.#stop.signal])
     let newest = version
@@ -252,6 +255,10 @@ export class Informer {
         this.#heard()
         newest = this.#takeEvent(line) ?? newest
       }
+    } catch (error) {
+      // Not every server sends bookmarks. Whether it still answers, the list that follows shows.
+      if (silence.signal.aborted) return null
+      throw error
     } finally {
       clearInterval(watchdog)
     }

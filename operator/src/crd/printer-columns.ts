@@ -7,6 +7,9 @@ export type PrinterColumn = Wire<V1CustomResourceColumnDefinition>
 
 const age: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' }
 
+/** Shown as an age, which goes on growing when no operator writes any more. */
+const observed: PrinterColumn = { name: 'Observed', type: 'date', jsonPath: '.status.observedTime' }
+
 function text(name: string, jsonPath: string): PrinterColumn {
   return { name, type: 'string', jsonPath }
 }
@@ -35,11 +38,12 @@ export const columnsOfKind: Readonly<Record<Document['kind'], readonly PrinterCo
     text('P99', '.status.p99'),
     number('Height', '.status.height'),
     text('Cost/h', '.status.costPerHour'),
+    observed,
     age,
     wide(number('Generation', '.status.generation')),
     wide(text('Image', '.status.image')),
     wide(text('Network', '.status.networkId')),
-    because('Ready'),
+    wide(text('Message', '.status.message')),
   ],
   Shard: [
     text('Testnet', '.spec.testnet'),
@@ -50,10 +54,11 @@ export const columnsOfKind: Readonly<Record<Document['kind'], readonly PrinterCo
     number('Height', '.status.height'),
     number('TPS', '.status.committedPerSecond'),
     number('Lag', '.status.lag'),
+    observed,
     age,
     wide(number('Generation', '.spec.network.generation')),
     wide(text('P99', '.status.p99')),
-    because('Ready'),
+    because('Degraded'),
   ],
   LoadTest: [
     text('Testnet', '.spec.testnet'),
@@ -81,8 +86,10 @@ export const columnsOfKind: Readonly<Record<Document['kind'], readonly PrinterCo
     text('Cloud', '.spec.cloud'),
     text('Region', '.spec.region'),
     text('Ready', '.status.conditions[?(@.type=="Ready")].status'),
+    text('Status', '.status.conditions[?(@.type=="Ready")].reason'),
     number('Validators', '.status.validators'),
     number('Capacity', '.spec.capacity.validators'),
+    { name: 'Seen', type: 'date', jsonPath: '.status.lastSeenTime' },
     age,
     wide(text('Version', '.status.version')),
     because('Ready'),

@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import { statusOf } from '../api/cluster-object.ts'
-import { ClusterStatus } from '../api/testnet-status.ts'
+import { ClusterStatus, ShardStatus } from '../api/testnet-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import {
   mergeConditions,
@@ -8,6 +8,7 @@ import {
   changedConditions,
   type ConditionUpdate,
 } from '../plan/conditions.ts'
+import { isStale } from '../plan/testnet-health.ts'
 import { errorMessage } from '../error-message.ts'
 import { ABANDON_CLUSTER, CLUSTER_FINALIZER, hasLeft, testnetsUsing } from './cluster-finalizer.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
@@ -126,14 +127,7 @@ export class ClusterController {
       // What is there has to be known before anything is decided about it.
       const unknown = informers.filter(({ isSynced }) => !isSynced).map(({ kind }) => kind)
       member.isReachable = unknown.length === 0
-      if (member.isReachable) {
-        return {
-          type: 'Ready',
-          status: 'True',
-          reason: 'Reachable',
-          message: 'The API server is reachable.',
-        }
-      }
+      if (member.isReachable) return reached(member)
       return unreachable(
         `It answers, but does not list every ${unknown.join(', ')}: ` +
           'is shardnet-crds installed there, and may the user of the kubeconfig list them?',
@@ -197,6 +191,19 @@ function inUse(
       'placement.clusters. To leave behind what is there: ' +
       `kubectl annotate tnc ${metadata.name} ${ABANDON_CLUSTER}=true.${away}`,
   }
+}
+
+/** A member's operator shows only in the Shards that it reports on. */
+function reached({ shards }: MemberCluster): ConditionUpdate {
+  const statuses = shards.all().map((shard) => statusOf(ShardStatus, shard))
+  const observed = statuses.filter(({ observedTime }) => observedTime !== undefined)
+  if (observed.length > 0 && observed.every((status) => isStale(status, Date.now()))) {
+    const message =
+      'Its API server answers, but its operator no longer reports on the Shards there.'
+    return { type: 'Ready', status: 'False', reason: 'StatusStale', message }
+  }
+  const message = 'The API server is reachable.'
+  return { type: 'Ready', status: 'True', reason: 'Reachable', message }
 }
 
 function unreachable(message: string): ConditionUpdate {

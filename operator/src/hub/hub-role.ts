@@ -36,6 +36,7 @@ export class HubRole implements Role {
     const informers: HubInformers = {
       testnets: session.follow(RESOURCES.testnets),
       clusters: session.follow(RESOURCES.clusters),
+      faults: session.follow(RESOURCES.faults),
       rpcServices: followRpcServices(session),
     }
     const networks = followNetworks(session)
@@ -54,6 +55,10 @@ export class HubRole implements Role {
       informer.onChange((_key, object) => this.#testnets.add(TestnetController.keyOf(object)))
     }
     informers.testnets.onChange((key) => this.#testnets.add(key))
+    informers.faults.onChange((_key, { metadata, spec }) => {
+      const { testnet = '' } = (spec ?? {}) as { readonly testnet?: string }
+      this.#testnets.add(`${metadata.namespace ?? ''}/${testnet}`)
+    })
     informers.clusters.onChange((key) => {
       this.#clusters.add(key)
       this.#testnets.addAll()

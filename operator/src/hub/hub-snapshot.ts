@@ -32,6 +32,7 @@ const ABANDON = 'shardnet.dev/abandon-clusters'
 export interface HubInformers {
   readonly testnets: KindInformers
   readonly clusters: KindInformers
+  readonly faults: KindInformers
   /** By which clients find testnets. */
   readonly rpcServices: KindInformers
 }

@@ -3,7 +3,7 @@ import { documentOf } from '../api/cluster-object.ts'
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { LABEL } from '../objects/labels.ts'
-import { mergeConditions, changedConditions, type ConditionUpdate } from '../plan/conditions.ts'
+import { conditionEvents, mergeConditions } from '../plan/conditions.ts'
 import { type HubPlan, planHub } from '../plan/hub-plan.ts'
 import type { ObservedTestnet } from '../plan/observed.ts'
 import type { ShardPlan } from '../plan/shard-plan.ts'
@@ -16,6 +16,7 @@ import {
   testnetStatus,
 } from '../plan/testnet-status.ts'
 import { usedClusters } from '../plan/used-clusters.ts'
+import { activeFaults } from './active-faults.ts'
 import { hasLeft } from './cluster-finalizer.ts'
 import { Attempts } from './attempts.ts'
 import { withOwnerProblems } from './drain-orders.ts'
@@ -263,6 +264,7 @@ export class TestnetController {
       ...seen,
       older: reports.filter((each) => !isWanted(each)),
       clusters: snapshot.clusters,
+      faults: activeFaults(object, this.#options.informers.faults.all()),
       networkId: networkIdOf(
         hub.plan.serving,
         namespace,
@@ -284,10 +286,9 @@ export class TestnetController {
       conditions: [...conditions],
     }
     const waitMs = await this.#write(object, snapshot.before, status)
-    for (const condition of changedConditions(old, updates))
-      await this.#recordEvent(object, condition)
     const change = { before: snapshot.before, after: status }
-    for (const event of testnetEvents(snapshot.desired, snapshot.hub.observed, change))
+    const events = testnetEvents(snapshot.desired, snapshot.hub.observed, change)
+    for (const event of [...conditionEvents(old, updates), ...events])
       await this.#options.events.report(object, event)
     return Math.min(nextPollMs(snapshot.desired, conditions), waitMs)
   }
@@ -309,17 +310,6 @@ export class TestnetController {
     informers.testnets.note(await writer.applyStatus(object, after))
     this.#throttle.wrote(key)
     return Number.POSITIVE_INFINITY
-  }
-
-  async #recordEvent(object: KubernetesObject, { type, status, reason, message }: ConditionUpdate) {
-    const isBad = type === 'Degraded' && status === 'True'
-    if (type !== 'Ready' && !isBad) return
-    await this.#options.events.report(object, {
-      type: isBad ? 'Warning' : 'Normal',
-      reason,
-      action: 'Reconcile',
-      note: message,
-    })
   }
 
   /** The testnets that an object in any cluster belongs to. */

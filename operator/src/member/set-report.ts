@@ -6,7 +6,8 @@ import type {
 } from '@kubernetes/client-node'
 import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
-import type { BudgetReport, SetReport } from '../plan/shard-status.ts'
+import type { SetReport } from '../plan/shard-snapshot.ts'
+import type { BudgetReport } from '../plan/shard-status.ts'
 
 export function setStatus(set: KubernetesObject): Partial<Wire<V1StatefulSetStatus>> {
   return set['status'] ?? {}
@@ -18,7 +19,8 @@ export function reportOf(set: KubernetesObject): SetReport {
   const isCurrent = observedGeneration >= (set.metadata.generation ?? 0)
   const { template } = (set['spec'] ?? {}) as Partial<Wire<V1StatefulSetSpec>>
   const image = template?.spec?.containers?.[0]?.image
-  return { ready: readyReplicas, updated: updatedReplicas, isCurrent, image }
+  const { updateRevision: revision } = setStatus(set)
+  return { ready: readyReplicas, updated: updatedReplicas, isCurrent, image, revision }
 }
 
 /** Whether some of the pods are not what the set wants now. */

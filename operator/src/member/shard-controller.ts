@@ -10,18 +10,17 @@ import { StatusThrottle } from '../client/status-throttle.ts'
 import type { Writer } from '../client/writer.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { budgetIn } from '../objects/shard-children.ts'
-import { changedConditions, type ConditionUpdate } from '../plan/conditions.ts'
+import { conditionEvents } from '../plan/conditions.ts'
 import { type PodProblem, podProblemOf } from '../plan/pod-problem.ts'
 import { planRollout } from '../plan/rollout.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
 import type { ReshardingReport } from '../plan/shard-phase.ts'
+import { NO_FIGURES, type ShardSnapshot } from '../plan/shard-snapshot.ts'
 import {
   isActivated,
-  NO_FIGURES,
   significantShardFields,
   shardReport,
   shardConditions,
-  type ShardSnapshot,
 } from '../plan/shard-status.ts'
 import {
   nextReconcileMs,
@@ -55,6 +54,7 @@ export interface ShardControllerOptions {
 }
 
 const MANAGER = 'shardnet-member'
+const SCRAPE_PAUSE_MS_MIN = 500
 
 /** Reconciles the Shards of this cluster. It does not depend on the hub. */
 export class ShardController {
@@ -260,10 +260,14 @@ export class ShardController {
     const { client } = session
     const sources = { client, services: informers.services, polling, survey }
     const gateways = await gatewaysOfShard(shard, this.#children.set(object), sources)
-    const { namespace = '' } = object.metadata
+    const recovery = this.#recoveries.get(keyOf(object))
+    const asked = { ready: set?.ready ?? 0, wasReached: before.observedTime !== undefined }
+    const { figures, commits } = isUp
+      ? await this.#scraper.observe(keyOf(object), shardPlanOf(shard), asked)
+      : { figures: NO_FIGURES, commits: null }
     // A part without a budget borrows one for a lost disk as it does for a drain.
     const mayBorrow = budgetIn(shard) === 0 || before.draining === true
-    const isBorrowing = mayBorrow && this.#recoveries.get(keyOf(object))?.needsBudget === true
+    const isBorrowing = mayBorrow && recovery?.needsBudget === true
     return {
       shard,
       set,
@@ -272,9 +276,9 @@ export class ShardController {
       resharding,
       podProblem:
         problem ?? polling.podProblem ?? refused ?? (gateways === null ? GATEWAYS_UNKNOWN : null),
-      figures: isUp
-        ? await this.#scraper.figures(keyOf(object), shardPlanOf(shard), namespace)
-        : NO_FIGURES,
+      figures,
+      commits,
+      recovery: recovery?.phase ?? null,
       gateways: gateways ?? before.gateways ?? [],
       isDraining: isBorrowing || (await isDraining(shard, before, { client, survey })),
     }
@@ -288,7 +292,11 @@ export class ShardController {
     const budgetReport = budget === undefined ? null : budgetReportOf(budget, budgetIn(shard))
     const status = shardReport(snapshot, budgetReport, { generation, nowMs: Date.now() })
     const due = { podsInMs: polling.dueInMs, gatewaysInMs: polling.gatewaysAgainMs }
-    const againMs = nextReconcileMs(snapshot, due)
+    const scrapeInMs = Math.max(
+      SCRAPE_PAUSE_MS_MIN,
+      this.#scraper.dueInMs(key, snapshot.set?.ready ?? 0),
+    )
+    const againMs = Math.min(nextReconcileMs(snapshot, due), scrapeInMs)
     const dueMs = this.#throttle.dueInMs(key, {
       before,
       after: status,
@@ -298,23 +306,12 @@ export class ShardController {
     if (dueMs > 0) return Math.min(againMs, dueMs)
     this.#options.informers.shards.note(await this.#writer.applyStatus(object, status))
     this.#throttle.wrote(key)
-    for (const condition of changedConditions(before.conditions ?? [], shardConditions(snapshot))) {
+    for (const event of conditionEvents(before.conditions ?? [], shardConditions(snapshot))) {
       // That it comes up for the first time, its Testnet reports.
-      if (condition.type !== 'Ready' || before.activated === true)
-        await this.#recordEvent(object, condition)
+      if (event.type === 'Warning' || before.activated === true)
+        await this.#options.events.report(object, event)
     }
     return againMs
-  }
-
-  async #recordEvent(object: KubernetesObject, condition: ConditionUpdate): Promise<void> {
-    const isBad = condition.type === 'Degraded' && condition.status === 'True'
-    if (!isBad && condition.type !== 'Ready') return
-    await this.#options.events.report(object, {
-      type: isBad ? 'Warning' : 'Normal',
-      reason: condition.reason,
-      action: 'Reconcile',
-      note: condition.message,
-    })
   }
 }
 

@@ -44,7 +44,7 @@ const ASKED_MAX = 8
 
 /**
  * Evicts validators whose volume claim was deleted, so that they get a new one, and records Events
- * until they vote again. Its memory affects only those Events.
+ * until they vote again. Its memory affects only those Events and the Shard's conditions.
  */
 export class ShardRecovery {
   readonly #options: RecoveryOptions
@@ -58,6 +58,11 @@ export class ShardRecovery {
   /** Some validator has yet to give up its disk. */
   get needsBudget(): boolean {
     return this.#phases.values().some(({ reason }) => reason === 'VolumeLost')
+  }
+
+  /** The phase of the first validator that does not vote again yet. */
+  get phase(): RecoveryPhase | null {
+    return this.#phases.values().next().value ?? null
   }
 
   /**

@@ -1,48 +1,69 @@
 import { PORTS } from '../objects/names.ts'
+import {
+  commitStateOf,
+  type CommitWatch,
+  commitWatchAfter,
+  stalledAfterMs,
+} from '../plan/commit-watch.ts'
 import { figuresOf, type Reading, type ShardReading } from '../plan/shard-figures.ts'
 import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
-import { type Figures, NO_FIGURES } from '../plan/shard-status.ts'
+import { type Figures, NO_FIGURES } from '../plan/shard-snapshot.ts'
 import { scrapeValidator } from './validator-scrape.ts'
 
 interface Memory {
   readonly reading: ShardReading
   readonly figures: Figures
-  /** Scrapes in a row that no validator answered. */
-  readonly silences: number
+  readonly commits: CommitWatch
+  readonly rounds: number
+  readonly pauseMs: number
 }
 
-const EVERY_MS = 25_000
-/** Validators out of reach, as fake ones are, are asked less and less. */
-const EVERY_MS_MAX = 600_000
-/** How many validators of a shard are asked for its figures. */
-const ASKED_MAX = 4
+const PAUSE_MS = { committing: 10_000, troubled: 4_000, unknown: 1_000 } as const
+/** Validators that were never in reach, as fake ones, are asked less and less. */
+const PAUSE_MS_MAX = 600_000
+/** How many validators of a shard are asked, and how many while something is wrong. */
+const ASKED = { usually: 4, troubled: 12 } as const
 
 /** Asks validators for their figures, by the names that their headless Service gives them. */
 export class ShardScraper {
   readonly #memories = new Map<string, Memory>()
 
-  /** The figures of a shard, fresh or from the last time. `key` names the Shard. */
-  async figures(key: string, shard: ShardPlan, namespace: string): Promise<Figures> {
+  /**
+   * The figures of a shard and whether it commits, fresh or from the last time.
+   * @param key `namespace/name` of the Shard
+   */
+  async observe(
+    key: string,
+    shard: ShardPlan,
+    set: { readonly ready: number; readonly wasReached: boolean },
+  ): Promise<Pick<Memory, 'figures' | 'commits'>> {
     const known = this.#memories.get(key)
-    const nowMs = Date.now()
-    if (known !== undefined && nowMs - known.reading.atMs < this.#pauseMs(known)) {
-      return known.figures
-    }
-    const all = validatorsOf(shard)
-    // Others each time, so that one that lags is found although not all are asked.
-    const from = Math.floor(nowMs / EVERY_MS) % Math.max(1, all.length)
-    const asked = [...all.slice(from), ...all.slice(0, from)].slice(0, ASKED_MAX)
-    const names = all.length <= ASKED_MAX ? all : asked
-    const readings = await readingsOf(
-      names.map(({ name }) => name),
-      shard,
-      namespace,
-    )
-    const reading = { atMs: nowMs, of: readings }
+    if (known !== undefined && this.dueInMs(key, set.ready) > 0) return known
+    const names = namesToAsk(shard, known)
+    const atMs = Date.now()
+    const reading = { atMs, of: await readingsOf(names, shard, key.split('/')[0] ?? '') }
+    const of = new Map(names.map((name) => [name, reading.of.get(name)?.height ?? null]))
+    const stalledMs = stalledAfterMs(shard.network.protocol, shard.network.validatorsPerShard)
+    const heights = { atMs, of, ready: set.ready }
+    const commits = commitWatchAfter(known?.commits ?? null, heights, stalledMs)
+    const rounds = (known?.rounds ?? 0) + 1
+    const pauseMs =
+      commits.answered === null && !set.wasReached
+        ? Math.min(PAUSE_MS_MAX, PAUSE_MS.troubled * 2 ** (rounds - 1))
+        : pauseMsOf(commits, stalledMs)
     const figures = figuresOf(known?.reading ?? null, reading, known?.figures ?? NO_FIGURES)
-    const silences = readings.size === 0 ? (known?.silences ?? 0) + 1 : 0
-    this.#memories.set(key, { reading, figures, silences })
-    return figures
+    const memory = { reading, figures, commits, rounds, pauseMs }
+    this.#memories.set(key, memory)
+    return memory
+  }
+
+  /** After how long the validators are asked again; soon when pods came or went since. */
+  dueInMs(key: string, ready: number): number {
+    const known = this.#memories.get(key)
+    if (known === undefined) return Number.POSITIVE_INFINITY
+    const { answered, last } = known.commits
+    const pauseMs = answered !== null && ready !== last.ready ? PAUSE_MS.unknown : known.pauseMs
+    return last.atMs + pauseMs - Date.now()
   }
 
   /**
@@ -57,10 +78,31 @@ export class ShardScraper {
   forget(key: string): void {
     this.#memories.delete(key)
   }
+}
 
-  #pauseMs({ silences }: Memory): number {
-    return Math.min(EVERY_MS_MAX, EVERY_MS * 2 ** Math.min(silences, 10))
-  }
+function pauseMsOf(commits: CommitWatch, stalledMs: number): number {
+  if (commitStateOf(commits, stalledMs) === 'unknown') return PAUSE_MS.unknown
+  return isWell(commits) ? PAUSE_MS.committing : PAUSE_MS.troubled
+}
+
+function isWell({ roseWithReady, suspects }: CommitWatch): boolean {
+  return roseWithReady !== null && suspects.size === 0
+}
+
+/**
+ * A few validators from all over the set, shifted by one each time, with those that were asked
+ * first or were suspect the last time: rates and suspicions need two answers of one validator.
+ */
+function namesToAsk(shard: ShardPlan, known: Memory | undefined): readonly string[] {
+  const all = validatorsOf(shard).map(({ name }) => name)
+  const count = known === undefined || isWell(known.commits) ? ASKED.usually : ASKED.troubled
+  const spread = Array.from({ length: count }, (_, index) => {
+    const place = (known?.rounds ?? 0) + Math.floor((index * all.length) / count)
+    return all[place % all.length] ?? []
+  })
+  const answered = [...(known?.reading.of.keys() ?? [])].slice(0, 1)
+  const suspects = [...(known?.commits.suspects.keys() ?? [])].slice(0, ASKED.usually)
+  return [...new Set([...spread.flat(), ...answered, ...suspects])]
 }
 
 async function readingsOf(

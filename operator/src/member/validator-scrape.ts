@@ -8,6 +8,7 @@ export interface Scrape {
   readonly results: number
   /** In its state; absent if it does not say. */
   readonly accounts?: number
+  readonly epochStartHeight?: number
   /** Batches committed within each bound, in seconds: cumulative, ascending. */
   readonly orderSeconds: readonly { readonly bound: number; readonly count: number }[]
 }
@@ -34,9 +35,11 @@ export function validatorFiguresOf(text: string): Scrape | null {
   const orderSeconds = [...metrics.buckets(catalogue.batchOrderSeconds.name)]
     .map(([bound, count]) => ({ bound, count }))
     .sort((one, other) => one.bound - other.bound)
-  const accounts = metrics.samples(catalogue.accounts.name)[0]?.value ?? -1
-  const isCount = Number.isSafeInteger(accounts) && accounts >= 0
-  return { height, results, orderSeconds, ...(isCount ? { accounts } : {}) }
+  const count = (field: 'accounts' | 'epochStartHeight') => {
+    const value = metrics.samples(catalogue[field].name)[0]?.value ?? -1
+    return Number.isSafeInteger(value) && value >= 0 ? { [field]: value } : {}
+  }
+  return { height, results, orderSeconds, ...count('accounts'), ...count('epochStartHeight') }
 }
 
 function bodyOf(host: string, port: number): Promise<string> {

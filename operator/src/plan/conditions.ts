@@ -13,6 +13,12 @@ export type Cause = Pick<ConditionUpdate, 'reason' | 'message'>
 
 const MESSAGE_CHARACTERS_MAX = 1_024
 
+/** The condition `Degraded`, for what is wrong or for null. */
+export function degradedBy(problem: Cause | null): ConditionUpdate {
+  const { reason, message } = problem ?? { reason: 'AsExpected', message: 'No problem was found.' }
+  return { type: 'Degraded', status: problem === null ? 'False' : 'True', reason, message }
+}
+
 /**
  * The two conditions by which kstatus, and with it Flux, reads a kind that it does not know:
  * `Reconciling` while waiting helps, `Stalled` when somebody has to do something. Never both.
@@ -72,12 +78,32 @@ export function changedConditions(
   })
 }
 
+/**
+ * The Events for a Testnet's or Shard's changed conditions: readiness, each new problem, and when
+ * commits stop or resume for another reason than a start or a resharding.
+ */
+export function conditionEvents(before: readonly Condition[], updates: readonly ConditionUpdate[]) {
+  const isOutage = ({ reason }: Cause): boolean =>
+    reason === 'QuorumMissing' || reason === 'NotCommitting'
+  const problem = updates.find(({ type, status }) => type === 'Degraded' && status === 'True')
+  const wasOut = before.some((each) => each.type === 'Available' && isOutage(each))
+  return changedConditions(before, updates).flatMap((update) => {
+    const { type, status, reason, message: note } = update
+    const isNew = reason !== problem?.reason
+    const isBad = update === problem || (type === 'Available' && isOutage(update) && isNew)
+    const isResumed = type === 'Available' && status === 'True' && wasOut
+    if (!isBad && !isResumed && !(type === 'Ready' && isNew)) return []
+    return [{ type: isBad ? 'Warning' : 'Normal', reason, action: 'Reconcile', note } as const]
+  })
+}
+
 /** A moment as the API server writes it: whole seconds. */
 export function momentText(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 19)}Z`
 }
 
-function shortened(text: string): string {
+/** A text that fits the message of a condition. */
+export function shortened(text: string): string {
   return text.length <= MESSAGE_CHARACTERS_MAX
     ? text
     : `${text.slice(0, MESSAGE_CHARACTERS_MAX - 1)}…`

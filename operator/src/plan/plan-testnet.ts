@@ -261,7 +261,7 @@ function conditionsOf(
           type: 'Degraded',
           status: 'False',
           reason: 'AsExpected',
-          message: 'The placement is as it was asked for.',
+          message: 'No problem was found.',
         }
       : {
           type: 'Degraded',

@@ -62,16 +62,13 @@ export function joiningPhase(name: string): RecoveryPhase {
 export function reportedPhase(
   name: string,
   { epoch, votesFromEpoch, notReady }: VotingReport,
-  { epochBlocks, idleBlockIntervalMs }: ProtocolParameters,
+  { epochBlocks }: ProtocolParameters,
 ): RecoveryPhase | null {
   if (notReady === null)
     return { reason: 'ValidatorVoting', note: `${name} votes again, in epoch ${epoch}.` }
   if (epochBlocks === 0) return null
   if (votesFromEpoch === null || notReady.startsWith('joining')) return joiningPhase(name)
   if (votesFromEpoch === epoch) return null
-  const minutes = Math.ceil((epochBlocks * idleBlockIntervalMs) / 60_000)
-  const note =
-    `${name} follows epoch ${epoch} and will vote from epoch ${votesFromEpoch}. An epoch closes ` +
-    `after at most ${epochBlocks} blocks, which take an idle shard about ${minutes} min.`
+  const note = `${name} started on an empty disk, so it votes only from epoch ${votesFromEpoch}.`
   return { reason: 'ValidatorObserving', note }
 }

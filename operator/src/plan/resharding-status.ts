@@ -1,6 +1,6 @@
 import type { TestnetStatus } from '../api/testnet-status.ts'
 import type { Resharding } from './resharding-state.ts'
-import type { ReportedShard, StatusSnapshot } from './testnet-conditions.ts'
+import type { ReportedShard, StatusSnapshot } from './status-snapshot.ts'
 
 const PHASES = {
   standby: 'Standby',

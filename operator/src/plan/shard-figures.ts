@@ -1,10 +1,11 @@
-import { type Figures, NO_FIGURES } from './shard-status.ts'
+import { type Figures, NO_FIGURES } from './shard-snapshot.ts'
 
 /** What one validator told. */
 export interface Reading {
   readonly height: number
   readonly results: number
   readonly accounts?: number
+  readonly epochStartHeight?: number
   readonly orderSeconds: readonly { readonly bound: number; readonly count: number }[]
 }
 
@@ -30,17 +31,22 @@ export function figuresOf(before: ShardReading | null, now: ShardReading, last: 
   const results = Math.max(...readings.map((reading) => reading.results))
   const isFirst = before === null || before.of.size === 0
   const hasCommitted = isFirst ? results > 0 : (rate ?? 0) > 0
-  // The lower median, which one faulty validator of four cannot raise.
-  const counts = readings.flatMap((each) => each.accounts ?? []).sort((one, other) => one - other)
-  const accounts = counts[Math.floor((counts.length - 1) / 2)]
+  const accounts = lowerMedian(readings.flatMap((each) => each.accounts ?? []))
+  const epochStartHeight = lowerMedian(readings.flatMap((each) => each.epochStartHeight ?? []))
   return {
     ...(accounts === undefined ? {} : { accounts }),
+    ...(epochStartHeight === undefined ? {} : { epochStartHeight }),
     height,
     lag: height - Math.min(...heights),
     committedPerSecond: rate,
-    p99Ms: p99Of(before, now),
+    ...p99Of(before, now),
     lastCommitMs: hasCommitted ? now.atMs : last.lastCommitMs,
   }
+}
+
+/** One faulty validator of four cannot raise it. */
+function lowerMedian(numbers: readonly number[]): number | undefined {
+  return numbers.toSorted((one, other) => one - other)[Math.floor((numbers.length - 1) / 2)]
 }
 
 function rateOf(before: ShardReading | null, now: ShardReading): number | null {
@@ -55,10 +61,16 @@ function rateOf(before: ShardReading | null, now: ShardReading): number | null {
  * The bound below which 99 % of the batches since the last reading were committed; of the slowest
  * validator.
  */
-function p99Of(before: ShardReading | null, now: ShardReading): number | null {
-  if (before === null) return null
-  const bounds = pairsOf(before, now).flatMap(([old, fresh]) => boundOf(old, fresh) ?? [])
-  return bounds.length === 0 ? null : Math.max(...bounds) * 1_000
+function p99Of(
+  before: ShardReading | null,
+  now: ShardReading,
+): Pick<Figures, 'p99Ms' | 'isP99Above'> {
+  const pairs = before === null ? [] : pairsOf(before, now)
+  const bounds = pairs.flatMap(([old, fresh]) => boundOf(old, fresh) ?? [])
+  if (bounds.length === 0) return { p99Ms: null }
+  if (bounds.every(Number.isFinite)) return { p99Ms: Math.max(...bounds) * 1_000 }
+  const largest = pairs[0]?.[1].orderSeconds.findLast(({ bound }) => Number.isFinite(bound))
+  return { p99Ms: largest === undefined ? null : largest.bound * 1_000, isP99Above: true }
 }
 
 function boundOf(old: Reading, fresh: Reading): number | null {
@@ -67,9 +79,7 @@ function boundOf(old: Reading, fresh: Reading): number | null {
   })
   const total = gains.at(-1)?.count ?? 0
   if (total <= 0) return null
-  const found = gains.find(({ count }) => count >= total * SHARE)
-  const largest = gains.findLast(({ bound }) => Number.isFinite(bound))
-  return Number.isFinite(found?.bound) ? (found?.bound ?? null) : (largest?.bound ?? null)
+  return gains.find(({ count }) => count >= total * SHARE)?.bound ?? null
 }
 
 function pairsOf(

@@ -1,53 +1,8 @@
-import type { Shard } from '../api/shard.ts'
 import { ShardStatus } from '../api/testnet-status.ts'
-import { mergeConditions, momentText, type ConditionUpdate } from './conditions.ts'
-import type { PodProblem } from './pod-problem.ts'
-import { phaseOf, type ReshardingReport } from './shard-phase.ts'
-
-/** What the StatefulSet of a Shard says of its pods. */
-export interface SetReport {
-  readonly ready: number
-  readonly updated: number
-  /**
-   * The pods that it wants to have, by its own last look, are those of the newest specification.
-   */
-  readonly isCurrent: boolean
-  /** Image that it wants its pods to run. */
-  readonly image?: string | undefined
-}
-
-/** What validators told when they were asked. */
-export interface Figures {
-  readonly height: number | null
-  readonly lag: number | null
-  readonly accounts?: number | undefined
-  readonly committedPerSecond: number | null
-  readonly p99Ms: number | null
-  readonly lastCommitMs: number | null
-}
-
-export const NO_FIGURES: Figures = {
-  height: null,
-  lag: null,
-  committedPerSecond: null,
-  p99Ms: null,
-  lastCommitMs: null,
-}
-
-/** What a Shard's status is made from. */
-export interface ShardSnapshot {
-  readonly shard: Shard
-  /** Null while there is no StatefulSet. */
-  readonly set: SetReport | null
-  readonly podProblem: PodProblem | null
-  readonly figures: Figures
-  readonly gateways: NonNullable<ShardStatus['gateways']>
-  readonly isDraining: boolean
-  readonly resharding?: ReshardingReport
-  readonly before: ShardStatus
-  /** By `defaultImageOf`. */
-  readonly defaultImage: string
-}
+import { degradedBy, mergeConditions, momentText, type ConditionUpdate } from './conditions.ts'
+import { isSymptom, shardAvailable, shardProblem, wasReached } from './shard-health.ts'
+import { phaseOf } from './shard-phase.ts'
+import type { ShardSnapshot } from './shard-snapshot.ts'
 
 /**
  * The image of a Shard that names none. Once its validators are activated it stays fixed, so that
@@ -65,13 +20,20 @@ export function defaultImageOf(
 
 /** The status of a Shard without its conditions, rounded as it is shown. */
 export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditions'> {
-  const { shard, set, figures, before } = snapshot
+  const { shard, set, figures, commits, before } = snapshot
   const validators = shard.spec.ordinals.count
   const ready = set?.ready ?? 0
   const commit =
     figures.lastCommitMs === null ? before.lastCommitTime : momentText(figures.lastCommitMs)
   const accounts = figures.accounts ?? before.accounts
+  const revision = revisionOf(snapshot)
+  // Where no validator was ever reached nothing is claimed that could go stale, so nothing is
+  // written.
+  const isObserved = commits !== null && wasReached(snapshot)
+  const p99 = `${figures.isP99Above === true ? '>' : '<'}${twoDigits(figures.p99Ms ?? 0)}ms`
   const status = {
+    ...(isObserved ? { observedTime: momentText(commits.last.atMs) } : {}),
+    ...(revision === undefined ? {} : { revision }),
     validators,
     readyValidators: ready,
     updatedValidators: set?.isCurrent === true ? set.updated : 0,
@@ -84,13 +46,36 @@ export function shardStatus(snapshot: ShardSnapshot): Omit<ShardStatus, 'conditi
     ...(figures.committedPerSecond === null
       ? {}
       : figure('committedPerSecond', twoDigits(figures.committedPerSecond))),
-    ...(figures.p99Ms === null ? {} : figure('p99', `${twoDigits(figures.p99Ms)}ms`)),
+    ...(figures.p99Ms === null ? {} : figure('p99', p99)),
     ...(commit === undefined ? {} : { lastCommitTime: commit }),
     ...(snapshot.gateways.length === 0 ? {} : { gateways: snapshot.gateways }),
     ...(accounts === undefined ? {} : { accounts }),
     ...snapshot.resharding,
   }
-  return { phase: phaseOf(shard, status), ...status }
+  return { phase: phaseOf(shard, status, healthOf(snapshot)), ...status }
+}
+
+/**
+ * The revision of the set once all of its pods ran it. The set alone cannot tell a rollout from a
+ * lost pod: it counts neither as updated.
+ */
+function revisionOf({ shard, set, before }: ShardSnapshot): string | undefined {
+  const isReached = set !== null && set.updated >= shard.spec.ordinals.count
+  return isReached || set?.revision === before.revision ? set?.revision : undefined
+}
+
+function healthOf(snapshot: ShardSnapshot) {
+  const { shard, set, before } = snapshot
+  const isUpdated =
+    set !== null &&
+    set.isCurrent &&
+    (set.updated >= shard.spec.ordinals.count || revisionOf(snapshot) !== undefined)
+  // Before all of them were up once there is nothing to roll over.
+  const isRollOut = !isUpdated && before.activated === true
+  const isStarted = before.activated === true || isActivated(snapshot)
+  const available = shardAvailable(snapshot, isStarted)
+  const phase = isRollOut ? 'rollingOut' : isStarted ? 'running' : 'starting'
+  return { isUpdated, isRollOut, available, problem: shardProblem(snapshot, available, phase) }
 }
 
 /**
@@ -177,46 +162,33 @@ function twoDigits(value: number): number {
 
 /** What a Shard's conditions say. */
 export function shardConditions(snapshot: ShardSnapshot): readonly ConditionUpdate[] {
-  const { shard, set, podProblem, before } = snapshot
+  const { shard, set } = snapshot
+  const { isUpdated, isRollOut, available, problem } = healthOf(snapshot)
   const wanted = shard.spec.ordinals.count
-  const ready = set?.ready ?? 0
-  const isReady = set !== null && set.isCurrent && ready >= wanted
-  const isUpdated = set !== null && set.isCurrent && set.updated >= wanted
-  // Before all of them were up once there is nothing to roll over.
-  const isRollOut = !isUpdated && before.activated === true
+  const isReady = isActivated(snapshot)
   const isStandby = shardStatus(snapshot).phase === 'Standby'
-  const starting = isStandby ? 'Standby' : 'StartingValidators'
+  const waiting = isStandby ? 'Standby' : (problem?.reason ?? 'StartingValidators')
   const count = isStandby
-    ? `All ${wanted} validators stand by until the predecessor has drained`
-    : `${ready} of ${wanted} validators are ready`
+    ? `All ${wanted} validators stand by until the predecessor has drained.`
+    : `${set?.ready ?? 0} of ${wanted} validators are ready.`
+  const isExplained = problem !== null && !isSymptom(problem.reason)
   return [
     {
       type: 'Ready',
       status: isReady ? 'True' : 'False',
-      reason: isReady ? 'AllValidatorsReady' : (podProblem?.reason ?? starting),
-      message: podProblem === null ? `${count}.` : `${count}. ${podProblem.message}`,
+      reason: isReady
+        ? 'AllValidatorsReady'
+        : (problem?.reason ?? (isRollOut ? 'RollingOut' : waiting)),
+      message: isExplained ? `${count} ${problem.message}` : count,
     },
+    available,
     {
       type: 'Progressing',
       status: isReady && isUpdated ? 'False' : 'True',
-      reason: isUpdated && isReady ? 'UpToDate' : isRollOut ? 'RollingOut' : starting,
-      message: isUpdated
-        ? `${count}.`
-        : `${set?.updated ?? 0} of ${wanted} validators are up to date.`,
+      reason: isUpdated && isReady ? 'UpToDate' : isRollOut ? 'RollingOut' : waiting,
+      message: isRollOut ? `${set?.updated ?? 0} of ${wanted} validators are up to date.` : count,
     },
-    podProblem === null
-      ? {
-          type: 'Degraded',
-          status: 'False',
-          reason: 'AsExpected',
-          message: 'No problem was found.',
-        }
-      : {
-          type: 'Degraded',
-          status: 'True',
-          reason: podProblem.reason,
-          message: podProblem.message,
-        },
+    degradedBy(problem),
   ]
 }
 
@@ -227,6 +199,8 @@ export function shardConditions(snapshot: ShardSnapshot): readonly ConditionUpda
 export function significantShardFields(status: ShardStatus): unknown {
   const { activated, defaultImage, draining, gateways = [], conditions = [] } = status
   const claims = conditions
+    // The first start of a set needs no write for its quorum, only for its first block.
+    .filter(({ reason }) => reason !== 'Starting' && reason !== 'NotObserved')
     .map(({ type, status: value, reason }) => `${type} ${value} ${reason}`)
     .sort()
   // The hub waits for these while clients do.
@@ -239,6 +213,7 @@ export function significantShardFields(status: ShardStatus): unknown {
     drainSeen,
     inherited,
   ]
-  const { observedGeneration } = status
-  return [activated, defaultImage, draining, gateways, claims, observedGeneration, resharding]
+  const { observedGeneration, revision } = status
+  const set = [activated, defaultImage, activated === true ? revision : null]
+  return [set, draining, gateways, claims, observedGeneration, resharding]
 }

@@ -1,7 +1,8 @@
 import type { Shard } from '../api/shard.ts'
 import type { ShardStatus } from '../api/testnet-status.ts'
 import type { PodProblem } from './pod-problem.ts'
-import { isActivated, type SetReport } from './shard-status.ts'
+import type { SetReport } from './shard-snapshot.ts'
+import { isActivated } from './shard-status.ts'
 
 /** What a member knows of a Shard between two steps of one reconciliation. */
 export interface ShardObservation {

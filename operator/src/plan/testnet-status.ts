@@ -3,13 +3,9 @@ import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import { RATE_MAX, STATUS_NAMES_MAX } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
 import { reshardingFields } from './resharding-status.ts'
-import {
-  isGone,
-  type ReportedShard,
-  servingShards,
-  type StatusSnapshot,
-  testnetState,
-} from './testnet-conditions.ts'
+import { type ReportedShard, servingShards, type StatusSnapshot } from './status-snapshot.ts'
+import { isGone, testnetSummary } from './testnet-conditions.ts'
+import { whyUnseen } from './testnet-health.ts'
 
 /** The validators' image: `spec.image`, else the default that their Shards have pinned. */
 export function imageOf(
@@ -36,8 +32,11 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
   const selector = `shardnet.dev/testnet=${testnet},app.kubernetes.io/component=validator`
   const commits = statuses.flatMap(({ lastCommitTime }) => lastCommitTime ?? [])
   const lastCommitTime = [...commits, before.lastCommitTime ?? ''].sort().at(-1) ?? ''
+  const [observedTime] = statuses.flatMap((status) => status.observedTime ?? []).sort()
+  const seen = shards.filter((shard) => whyUnseen(snapshot, shard) === null)
   return {
-    state: testnetState(snapshot),
+    ...testnetSummary(snapshot),
+    ...(observedTime === undefined ? {} : { observedTime }),
     ...(isGone(snapshot) ? {} : { generation, ready: `${ready}/${validators}` }),
     ...(networkId === null ? {} : { networkId }),
     image: snapshot.image,
@@ -45,8 +44,8 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
     validators: isGone(snapshot) ? 0 : validators,
     readyValidators: ready,
     selector,
-    ...workOf(shards),
-    ...p99Of(statuses),
+    ...workOf(shards, seen),
+    ...p99Of(seen.map(({ status }) => status)),
     ...costPerHour(snapshot),
     ...(lastCommitTime === '' ? {} : { lastCommitTime }),
     ...(hub.plan.ending === null ? {} : { ended: hub.plan.ending }),
@@ -56,13 +55,17 @@ export function testnetStatus(snapshot: StatusSnapshot): Omit<TestnetStatus, 'co
   }
 }
 
-/** Each part of a shard tells of the whole shard. */
+/**
+ * Each part of a shard tells of the whole shard. A height stays true when it is old; a rate does
+ * not.
+ */
 function workOf(
   shards: readonly ReportedShard[],
+  seen: readonly ReportedShard[],
 ): Pick<TestnetStatus, 'height' | 'committedPerSecond'> {
   const newest = (field: 'height' | 'committedPerSecond'): readonly number[] => {
     const known = new Map<number, number>()
-    for (const { plan, status } of shards) {
+    for (const { plan, status } of field === 'height' ? shards : seen) {
       const value = status[field]
       if (value !== undefined) known.set(plan.shard, Math.max(known.get(plan.shard) ?? 0, value))
     }
@@ -79,9 +82,10 @@ function workOf(
 }
 
 function p99Of(statuses: readonly ShardStatus[]): { p99?: string } {
+  const rank = (p99: string) => Number.parseInt(p99.slice(1), 10) + (p99.startsWith('>') ? 1 : 0)
   const slowest = statuses
     .flatMap(({ p99 }) => p99 ?? [])
-    .sort((one, other) => Number.parseInt(one, 10) - Number.parseInt(other, 10))
+    .sort((one, other) => rank(one) - rank(other))
     .at(-1)
   return slowest === undefined ? {} : { p99: slowest }
 }
@@ -151,6 +155,8 @@ export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
     committedPerSecond: _rate,
     p99: _p99,
     lastCommitTime: _commit,
+    observedTime: _observed,
+    message: _message,
     worstShards: _worst,
     readyValidators: _count,
     ready: _ready,
@@ -182,7 +188,9 @@ export function nextPollMs(desired: Testnet, conditions: readonly Condition[]): 
   const isSteady = conditions.some(({ type, status }) => type === 'Steady' && status === 'True')
   const hasClock = desired.spec.ttl !== undefined || desired.spec.idleAfter !== undefined
   if (!isSteady) return 20_000
-  return hasClock ? 30_000 : 300_000
+  // A member that stops reporting causes no event.
+  const canGoStale = conditions.some(({ reason }) => reason === 'Committing')
+  return hasClock || canGoStale ? 30_000 : 300_000
 }
 
 function sumOf(numbers: readonly number[]): number {

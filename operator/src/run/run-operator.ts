@@ -191,7 +191,7 @@ export async function checkKinds(session: ClusterSession): Promise<void> {
   } catch (error) {
     if (isApiError(error, 404)) {
       throw new OperatorError(
-        'The cluster does not know the kinds of shardnet.dev/v1alpha1: install the chart shardnet-crds first.',
+        'The cluster lacks the CRDs of shardnet.dev/v1alpha1: install the chart shardnet-crds first.',
         { cause: error },
       )
     }

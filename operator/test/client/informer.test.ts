@@ -100,8 +100,8 @@ test('a version that is too old is followed by a list at once', async (context) 
   )
 })
 
-test('a watch that says nothing, not even a bookmark, is cut', async (context) => {
-  const { server, informer } = await follow(context, { silentMs: 200 })
+test('a watch that says nothing, not even a bookmark, is cut and is no error', async (context) => {
+  const { server, informer, errors } = await follow(context, { silentMs: 200 })
   server.isSilent = true
   server.put(`${COLLECTION}/one`, shard('one'))
   informer.start()
@@ -111,6 +111,7 @@ test('a watch that says nothing, not even a bookmark, is cut', async (context) =
     () => informer.get('default/two') !== undefined,
     'what the silent watch kept to itself',
   )
+  assert.deepEqual(errors, [])
 })
 
 test('everything is told again from time to time, in case somebody overlooked it', async (context) => {

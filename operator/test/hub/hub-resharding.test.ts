@@ -3,6 +3,7 @@ import { test, type TestContext } from 'node:test'
 import { Shard } from '../../src/api/index.ts'
 import { TestnetStatus } from '../../src/api/testnet-status.ts'
 import type { FakeApiServer } from '../client/fake-api-server.ts'
+import { COMMITTING } from '../plan/hub-snapshot.ts'
 import { waitUntil } from '../wait-until.ts'
 import { MAPS, OWN, setStatus, startHub, TESTNET } from './hub-fixture.ts'
 
@@ -11,7 +12,13 @@ const NEW = `${OWN}/shards/demo-g2-shard-0`
 const RECORD = `${MAPS}/demo-g2-genesis-0`
 const ROOT = '/api/v1/namespaces/default/secrets/demo-root'
 const ATTEMPT = 'shardnet.dev/attempt'
-const SERVING = { activated: true, readyValidators: 4, updatedValidators: 4, observedGeneration: 1 }
+const SERVING = {
+  activated: true,
+  readyValidators: 4,
+  updatedValidators: 4,
+  observedGeneration: 1,
+  conditions: COMMITTING,
+}
 const STANDING_BY = { standby: { validators: 4 } }
 
 const placedIn = (name: string) => ({ placement: { clusters: [{ name }] } })
@@ -65,7 +72,7 @@ test('a ledger moves to another cluster, and its old Shard goes only when the ne
   assert.deepEqual([available(), statusIn(hub).generation], ['False', 1])
   assert.ok(east.get(OLD) !== undefined)
   const inherited = { accounts: 11, cells: 2, balance: '10000000', resumedAtMs: 7_250 }
-  setStatus(west, NEW, { readyValidators: 3, inherited })
+  setStatus(west, NEW, { readyValidators: 3, inherited, conditions: COMMITTING })
   await waitUntil(() => hub.get(`${MAPS}/demo-g1-genesis-0`) === undefined, 'the end of the old')
   assert.equal(east.get(OLD), undefined)
   assert.equal(available(), 'True')
@@ -97,7 +104,7 @@ test('without its root Secret a testnet cannot reshard, and stays as it is until
   const degraded = () => statusIn(hub).conditions?.find(({ type }) => type === 'Degraded')?.message
   hub.put(ROOT, { ...root, data: { root: Buffer.from('ab'.repeat(32)).toString('base64') } })
   edit(hub, { shards: 2 })
-  await shows(hub, 'Degraded: CannotReshard')
+  await shows(hub, 'Degraded: CannotReshard (Resharding: standby 0/8)')
   assert.match(degraded() ?? '', /Secret demo-root .* was replaced/)
   hub.remove(ROOT)
   edit(hub, { shards: 3 })

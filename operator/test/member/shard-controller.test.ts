@@ -150,12 +150,11 @@ test('keys that are lost after the activation are missed once a validator waits 
   const secret = server.get(SECRET) as KubernetesObject
   server.remove(SECRET)
   becomeReady(server, VALIDATORS - 1)
-  await waitUntil(() => isTrue(server, 'Degraded'), 'what lacks')
-  const degraded = statusOf(server).conditions?.find(({ type }) => type === 'Degraded')
-  assert.equal(degraded?.reason, 'KeysMissing')
+  const reason = () => statusOf(server).conditions?.find(({ type }) => type === 'Degraded')?.reason
+  await waitUntil(() => reason() === 'KeysMissing', 'what lacks')
   // The hub applies what it knows, which says nothing of activations.
   server.put(SECRET, { ...secret, data: { secret: base64('secret') } })
-  await waitUntil(() => !isTrue(server, 'Degraded'), 'that nothing lacks any more')
+  await waitUntil(() => reason() !== 'KeysMissing', 'that the keys are back')
   assert.equal(activationsIn(server), 'closed', 'a disk that was lost is not activated again')
   becomeReady(server, VALIDATORS)
   await waitUntil(() => isTrue(server, 'Ready'), 'Ready')

@@ -115,7 +115,7 @@ test('of two deleted claims the second keeps its data until the first validator 
     ofFirst.map(({ reason }) => reason),
     ['VolumeLost', 'ValidatorJoining', 'ValidatorObserving', 'ValidatorVoting'],
   )
-  assert.match(ofFirst[2]?.note ?? '', /will vote from epoch 8.*3600 blocks.*60 min/)
+  assert.match(ofFirst[2]?.note ?? '', /votes only from epoch 8/)
 })
 
 test('a validator that is down gives up its disk only if the shard bears it', async (context) => {

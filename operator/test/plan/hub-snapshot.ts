@@ -1,7 +1,18 @@
 import type { Testnet } from '../../src/api/index.ts'
+import { mergeConditions } from '../../src/plan/conditions.ts'
 import type { HubSnapshot, ObservedCluster } from '../../src/plan/hub-plan.ts'
 import type { ObservedTestnet } from '../../src/plan/observed.ts'
 import { placeOf } from '../../src/plan/shard-plan.ts'
+
+/** The conditions of a Shard that commits. */
+export const COMMITTING = [
+  ...mergeConditions(
+    [],
+    [{ type: 'Available', status: 'True', reason: 'Committing', message: '' }],
+    1,
+    0,
+  ),
+]
 
 /**
  * The clusters that a testnet names, and the hub's own; all of them can be reached unless a name is

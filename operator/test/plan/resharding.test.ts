@@ -12,8 +12,8 @@ import {
   planTestnet,
 } from '../../src/plan/index.ts'
 import { reshardingFields } from '../../src/plan/resharding-status.ts'
-import { testnetConditions, testnetState } from '../../src/plan/testnet-conditions.ts'
-import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
+import { testnetConditions, testnetSummary } from '../../src/plan/testnet-conditions.ts'
+import { clustersOf, COMMITTING, hubSnapshot } from './hub-snapshot.ts'
 import { carriedOut } from './model.ts'
 
 function testnetWith(spec: object): Testnet {
@@ -117,7 +117,7 @@ function statusOf(observed: ObservedTestnet, reason?: string) {
   const conditions = mergeConditions([], reason === undefined ? [] : [problem], 1, 0)
   const [older = [], shards = []] = observed.generations.map((each, index) =>
     each.shards.map(({ plan, readyValidators }) => {
-      const status = { readyValidators, conditions: index === 1 ? [...conditions] : [] }
+      const status = { readyValidators, conditions: [...(index === 1 ? conditions : COMMITTING)] }
       return { plan, status, isReported: true, ageMs: 0 }
     }),
   )
@@ -125,7 +125,7 @@ function statusOf(observed: ObservedTestnet, reason?: string) {
   const snapshot = { desired: THREE, hub, shards, older, ...known }
   const all = testnetConditions(snapshot)
   return {
-    state: testnetState(snapshot),
+    state: testnetSummary(snapshot).state,
     holds: all.filter(({ status }) => status === 'True').map(({ type }) => type),
     message: all.find(({ type }) => type === 'Degraded')?.message,
   }
@@ -133,10 +133,9 @@ function statusOf(observed: ObservedTestnet, reason?: string) {
 
 test('a successor without room leaves the old network serving, and says why', () => {
   assert.deepEqual(statusOf(observedWith({ next: { standbyValidators: 3 } }), 'Unschedulable'), {
-    state: 'Degraded: Unschedulable',
+    state: 'Degraded: Unschedulable (Resharding: standby 9/12)',
     holds: ['Available', 'Progressing', 'Degraded', 'Reconciling'],
-    message:
-      'Shard 0 of generation 2: Full. (and 2 more shards) Generation 1 keeps the ledger meanwhile.',
+    message: 'Shard 0 of generation 2 (and 2 more): Full. Generation 1 keeps the ledger meanwhile.',
   })
 })
 
@@ -150,7 +149,7 @@ test('a drain that times out is repeated twice after a rest, and then only after
   assert.deepEqual(stepsOf({ shards: 3 }, after(3, 600_000)), [])
   assert.deepEqual(stepsOf({ shards: 3 }, after(3, 1, 1)), ['recordAttempt 2'])
   const { state, holds, message } = statusOf(after(3, 600_000))
-  assert.equal(state, 'Degraded: DrainTimedOut')
+  assert.equal(state, 'Degraded: DrainTimedOut (Resharding: standby 12/12)')
   assert.deepEqual(holds, ['Available', 'Progressing', 'Degraded', 'Stalled'])
   assert.match(message ?? '', /waiting for shard 1\. That happened 3 times/)
   assert.ok(!statusOf(after(1, 0)).holds.includes('Stalled'))

@@ -15,12 +15,11 @@ import {
   isActivated,
   isInForce,
   needsBudget,
-  NO_FIGURES,
   significantShardFields,
   shardConditions,
   shardStatus,
-  type ShardSnapshot,
 } from '../../src/plan/shard-status.ts'
+import { NO_FIGURES, type ShardSnapshot } from '../../src/plan/shard-snapshot.ts'
 import { writeAtMs } from '../../src/plan/status-writing.ts'
 import { significantTestnetFields } from '../../src/plan/testnet-status.ts'
 
@@ -35,6 +34,8 @@ function snapshotWith(changes: Partial<ShardSnapshot>): ShardSnapshot {
   const set = { ready: 4, updated: 4, isCurrent: true }
   const known = {
     podProblem: null,
+    commits: null,
+    recovery: null,
     figures: NO_FIGURES,
     gateways: [],
     isDraining: false,
@@ -187,7 +188,7 @@ test('a rate is rounded to what counts, so that flicker is not written', () => {
   const figures = { ...NO_FIGURES, committedPerSecond: 1_234.5, p99Ms: 250 }
   const status = shardStatus(snapshotWith({ figures }))
   assert.equal(status.committedPerSecond, 1_200)
-  assert.equal(status.p99, '250ms')
+  assert.equal(status.p99, '<250ms')
 })
 
 test('what keeps validators from starting is told with the next step', () => {
@@ -257,7 +258,12 @@ test('what keeps validators from starting is told with the next step', () => {
   )
   assert.deepEqual(
     updates.map(({ type, status, reason }) => `${type} ${status} ${reason}`),
-    ['Ready False KeysMissing', 'Progressing True StartingValidators', 'Degraded True KeysMissing'],
+    [
+      'Ready False KeysMissing',
+      'Available False Starting',
+      'Progressing True KeysMissing',
+      'Degraded True KeysMissing',
+    ],
   )
 })
 

@@ -7,9 +7,10 @@ import { NOTHING_OBSERVED, planTestnet } from '../../src/plan/index.ts'
 import { planHub } from '../../src/plan/hub-plan.ts'
 import { networkPlanOf } from '../../src/plan/network-plan.ts'
 import { shardPlansOf } from '../../src/plan/shard-plan.ts'
-import { type StatusSnapshot, testnetConditions } from '../../src/plan/testnet-conditions.ts'
+import type { StatusSnapshot } from '../../src/plan/status-snapshot.ts'
+import { testnetConditions } from '../../src/plan/testnet-conditions.ts'
 import { testnetStatus } from '../../src/plan/testnet-status.ts'
-import { clustersOf, hubSnapshot } from './hub-snapshot.ts'
+import { clustersOf, COMMITTING, hubSnapshot } from './hub-snapshot.ts'
 
 const VALIDATORS = 4
 const MINUTE_MS = 60_000
@@ -25,6 +26,7 @@ const running: ShardStatus = {
   activated: true,
   readyValidators: VALIDATORS,
   updatedValidators: VALIDATORS,
+  conditions: COMMITTING,
 }
 
 /** A testnet of which all validators are ready, as its members report it. */
@@ -130,7 +132,7 @@ test('a Shard of which nobody says anything wants a member, and the testnet says
   assert.equal(degraded(MINUTE_MS)?.reason, 'NoMember')
   assert.match(
     degraded(MINUTE_MS)?.message ?? '',
-    /Shard 0: no operator .* hub's own cluster.*role=both/,
+    /Shard 0: The hub's own cluster has no operator .*role=both/,
   )
 })
 
@@ -192,7 +194,7 @@ test('a testnet says in words how it is, and tools that know no Testnet come to 
   } as const
   const broken = (reason: string): ShardStatus => {
     const condition = { ...degraded, reason, lastTransitionTime: '1970-01-01T00:00:00Z' }
-    return { ...running, readyValidators: 3, conditions: [condition] }
+    return { ...running, readyValidators: 3, conditions: [...COMMITTING, condition] }
   }
   const hour = withSpec({ ttl: '1h' })
   const table: readonly (readonly [StatusSnapshot, string, available: string, kstatus: string])[] =
@@ -205,18 +207,6 @@ test('a testnet says in words how it is, and tools that know no Testnet come to 
         'InProgress',
       ],
       [lifecycleSnapshot(desired, [[desired, working]]), 'Available', 'True', 'Current'],
-      [
-        lifecycleSnapshot(desired, [[desired, { ...running, readyValidators: 3 }]]),
-        'Available',
-        'True',
-        'InProgress',
-      ],
-      [
-        lifecycleSnapshot(desired, [[desired, { ...running, readyValidators: 2 }]]),
-        'Unavailable',
-        'False',
-        'InProgress',
-      ],
       [
         lifecycleSnapshot(desired, [[desired, { ...running, updatedValidators: 1 }]]),
         'Updating 2/8',
@@ -308,13 +298,4 @@ test('what nobody measured is left out, and a shard that lies in several cluster
   const work = { height: 7, committedPerSecond: 900 }
   const snapshot = lifecycleSnapshot(spread, [[spread, { ...part, ...work }]])
   assert.partialDeepStrictEqual(testnetStatus(snapshot), { ...work, committedPerSecond: 1_800 })
-  assert.equal(
-    testnetStatus(lifecycleSnapshot(spread, [[spread, part]], { away: 'a' })).state,
-    'Available',
-  )
-  const half = lifecycleSnapshot(spread, [[spread, { ...part, readyValidators: 0 }]], { away: 'a' })
-  assert.equal(testnetStatus(half).state, 'Unavailable', 'whatever runs there')
-  const alone = withSpec({ placement: { clusters: [{ name: 'a' }] } })
-  const unseen = testnetStatus(lifecycleSnapshot(alone, [[alone, running]], { away: 'a' }))
-  assert.equal(unseen.state, 'Unknown: ClusterUnreachable')
 })

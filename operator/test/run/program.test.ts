@@ -94,13 +94,13 @@ describe('the program of an operator that cannot begin says why in one sentence 
 
     test(`a cluster without the kinds, ${how}`, async () => {
       answers({ status: 200, body: VERSION })
-      const words = /does not know the kinds of .*: install the chart shardnet-crds first\.$/m
+      const words = /lacks the CRDs of .*: install the chart shardnet-crds first\.$/m
       assert.match(await refusal(await kubeconfig(), ...flags), words)
     })
 
     test(`a cluster without the kinds that tells its version to nobody, ${how}`, async () => {
       answers({ status: 403, body: { reason: 'Forbidden', message: 'not you' } })
-      assert.match(await refusal(await kubeconfig(), ...flags), /does not know the kinds/)
+      assert.match(await refusal(await kubeconfig(), ...flags), /lacks the CRDs/)
     })
   }
 

@@ -236,7 +236,7 @@ function withoutCapacity(scene: Scene): Step {
       await scene.api.must({ method: 'DELETE', path: `${CORE}/pods/${POD}` })
     },
     settled: async () => {
-      const { message } = await scene.demo.becomes('Degraded', 'True', MAX_MS)
+      const { message } = await scene.demo.becomes('Degraded', 'True', MAX_MS, 'PodsRefused')
       if (!message.includes('quota')) throw new Error(`does not say why: ${message}`)
       await kill(scene, 0)
       await isKilled(scene, '0 validators were killed; 1 had no pod to kill.')

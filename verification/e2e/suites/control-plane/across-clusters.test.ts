@@ -100,7 +100,7 @@ describe('a testnet over two member clusters', () => {
     assert.equal(code, 2, text)
     assert.match(
       text,
-      /^The cluster does not know the kinds of .*: install the chart shardnet-crds first\.\n$/,
+      /^The cluster lacks the CRDs of .*: install the chart shardnet-crds first\.\n$/,
     )
   })
 

@@ -1,0 +1,20 @@
+import { documentOf, statusOf } from '../api/cluster-object.ts'
+import { FaultStatus } from '../api/testnet-status.ts'
+import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { windowOf } from '../plan/fault-plan.ts'
+import type { ActiveFault } from '../plan/status-snapshot.ts'
+
+/** Those of some Faults that are injected into a Testnet now. */
+export function activeFaults(
+  { metadata }: KubernetesObject,
+  faults: readonly KubernetesObject[],
+): readonly ActiveFault[] {
+  return faults.flatMap((object) => {
+    const fault = object.metadata.namespace === metadata.namespace ? documentOf(object) : null
+    if (fault?.kind !== 'Fault' || fault.spec.testnet !== metadata.name) return []
+    const { state, startTime, testnetUid = metadata.uid } = statusOf(FaultStatus, object)
+    const endMs = Date.parse(startTime ?? '') + windowOf(fault.spec).forMs
+    if (state !== 'Active' || testnetUid !== metadata.uid || Number.isNaN(endMs)) return []
+    return [{ name: fault.metadata.name, action: fault.spec.action, endMs }]
+  })
+}

@@ -1,0 +1,99 @@
+import type { ProtocolParameters } from '@shardnet/node/config'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+
+/** The committed heights that some validators of a set gave at one time. */
+export interface Heights {
+  readonly atMs: number
+  /** By name; null for one that was asked and did not answer. */
+  readonly of: ReadonlyMap<string, number | null>
+  /** Ready pods of the set at that time. */
+  readonly ready: number
+}
+
+/**
+ * What is known of whether a shard commits. Ready pods do not tell: a validator is ready while it
+ * is connected, and a pod on a dead node stays ready until Kubernetes notices.
+ */
+export interface CommitWatch {
+  readonly last: Heights
+  /** The shard's height at the last answer, and when that was; null before the first. */
+  readonly answered: { readonly height: number; readonly atMs: number } | null
+  /** When the height was last seen to rise, or else when watching began. */
+  readonly sinceMs: number
+  readonly hasRisen: boolean
+  /** The most pods that were ready while it rose between the last two answers; else null. */
+  readonly roseWithReady: number | null
+  /** Validators that did not answer, or were behind, the last time. */
+  readonly suspects: ReadonlyMap<string, Suspicion>
+}
+
+interface Suspicion {
+  readonly reason: 'NoAnswer' | 'ValidatorsBehind'
+  /** Once can be a busy machine. */
+  readonly isRepeated: boolean
+}
+
+/** `unknown` lasts from the first answer until the height rises or has stood for too long. */
+export type CommitState = 'committing' | 'stalled' | 'silent' | 'unknown'
+
+const STALLED_AFTER_MS_MIN = 15_000
+
+/** How long a shard may go without a block: f proposers in a row can be faulty. */
+export function stalledAfterMs(
+  { viewTimeoutMs, blockIntervalMs }: ProtocolParameters,
+  validatorsPerShard: number,
+): number {
+  const views = faultyMaxOf(validatorsPerShard) + 2
+  return Math.max(STALLED_AFTER_MS_MIN, views * viewTimeoutMs + blockIntervalMs)
+}
+
+/** What is known after one more round of answers. */
+export function commitWatchAfter(
+  before: CommitWatch | null,
+  now: Heights,
+  stalledMs: number,
+): CommitWatch {
+  const { atMs } = now
+  const height = heightOf(now)
+  const known = before?.answered ?? null
+  const seen = { last: now, roseWithReady: null, suspects: suspectsAfter(before, now) }
+  const anew = { ...seen, sinceMs: atMs, hasRisen: false }
+  if (height === null) return before === null ? { ...anew, answered: null } : { ...before, ...seen }
+  const answered = { height, atMs }
+  if (before === null || known === null || atMs - known.atMs > 2 * stalledMs)
+    return { ...anew, answered }
+  // A rise at some time during a silence says nothing about now.
+  if (height <= known.height || known.atMs !== before.last.atMs)
+    return { ...before, ...seen, answered }
+  const roseWithReady = Math.max(before.last.ready, now.ready)
+  return { ...anew, answered, hasRisen: true, roseWithReady }
+}
+
+/** What more than a third of those that answered have reached: no single validator's word. */
+function heightOf({ of }: Heights): number | null {
+  const heights = [...of.values()].flatMap((height) => height ?? [])
+  return heights.sort((one, other) => other - one)[Math.floor(heights.length / 3)] ?? null
+}
+
+function suspectsAfter(before: CommitWatch | null, now: Heights): CommitWatch['suspects'] {
+  const earlier = before?.answered?.height ?? 0
+  return new Map(
+    [...now.of].flatMap(([name, height]) => {
+      if (height !== null && height >= earlier) return []
+      const reason = height === null ? 'NoAnswer' : 'ValidatorsBehind'
+      return [[name, { reason, isRepeated: before?.suspects.has(name) === true }] as const]
+    }),
+  )
+}
+
+export function commitStateOf(watch: CommitWatch | null, stalledMs: number): CommitState {
+  if (watch === null) return 'unknown'
+  const { last, answered, suspects, sinceMs, hasRisen } = watch
+  if (answered?.atMs !== last.atMs) {
+    const isRepeated = [...suspects.values()].some((each) => each.isRepeated)
+    if (isRepeated) return 'silent'
+  }
+  if (answered === null) return 'unknown'
+  if (answered.atMs - sinceMs >= stalledMs) return 'stalled'
+  return hasRisen ? 'committing' : 'unknown'
+}

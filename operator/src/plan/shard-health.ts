@@ -1,0 +1,137 @@
+import { quorumOf } from '@shardnet/protocol/wire'
+import { commitStateOf, stalledAfterMs } from './commit-watch.ts'
+import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
+import type { ShardSnapshot } from './shard-snapshot.ts'
+
+/**
+ * Reasons of `Degraded` that say what is wrong but not why, the gravest first. Any other reason is
+ * a cause, and wins over them.
+ */
+export const SYMPTOMS = [
+  'QuorumMissing',
+  'NotCommitting',
+  'NoAnswer',
+  'ValidatorsNotReady',
+  'ValidatorsBehind',
+] as const
+
+export function isSymptom(reason: string): boolean {
+  return SYMPTOMS.some((each) => each === reason)
+}
+
+const NAMES_MAX = 3
+
+/** Whether the validators of a Shard commit blocks, as far as the member saw. */
+export function shardAvailable(snapshot: ShardSnapshot, isActivated: boolean): ConditionUpdate {
+  const { shard, set, commits, resharding } = snapshot
+  const { validatorsPerShard, protocol } = shard.spec.network
+  if ((resharding?.drain?.round ?? 'open') !== 'open')
+    return available('False', 'Resharding', 'It takes no transactions: it drains for a successor.')
+  const ready = set?.ready ?? 0
+  // A part of a shard cannot count the others.
+  const needed = shard.spec.ordinals.count < validatorsPerShard ? 1 : quorumOf(validatorsPerShard)
+  // Pods of a node that lost its API server count as not ready, and may go on voting.
+  const isCommittingUnready = isActivated && (commits?.roseWithReady ?? needed) < needed
+  if (ready < needed && !isCommittingUnready) {
+    const message = `${ready} of ${shard.spec.ordinals.count} validators are ready; it needs ${needed}.`
+    return available('False', isActivated ? 'QuorumMissing' : 'Starting', message)
+  }
+  switch (commitStateOf(commits, stalledAfterMs(protocol, validatorsPerShard))) {
+    case 'committing':
+      return available('True', 'Committing', 'It commits blocks.')
+    case 'stalled': {
+      const message = `No block was seen since ${momentText(commits?.sinceMs ?? 0)}, at height ${commits?.answered?.height}, although ${ready} pods are ready.`
+      return available('False', 'NotCommitting', message)
+    }
+    case 'silent':
+      return wasReached(snapshot) ? NO_ANSWER : NEVER_REACHED
+    case 'unknown':
+      return undecided(snapshot)
+  }
+}
+
+function available(
+  status: ConditionUpdate['status'],
+  reason: string,
+  message: string,
+): ConditionUpdate {
+  return { type: 'Available', status, reason, message }
+}
+
+const NO_ANSWER = available(
+  'Unknown',
+  'NoAnswer',
+  'No validator answers the operator, although pods are ready. Check their nodes.',
+)
+const NEVER_REACHED = available(
+  'Unknown',
+  'NotObserved',
+  'No block was seen yet. The operator asks the validators, which it can only from their cluster.',
+)
+
+/** Whether a validator of the Shard ever answered an operator. */
+export function wasReached({ commits, before }: ShardSnapshot): boolean {
+  return (commits?.answered ?? null) !== null || before.observedTime !== undefined
+}
+
+const HANDED_OVER_MS = 90_000
+
+/** A new leader keeps what the one before it saw a moment ago, until it has seen for itself. */
+function undecided({ before, commits }: ShardSnapshot): ConditionUpdate {
+  const was = before.conditions?.find(({ type }) => type === 'Available')
+  const ageMs = (commits?.last.atMs ?? Number.NaN) - Date.parse(before.observedTime ?? '')
+  const isKept = was?.reason === 'Committing' || was?.reason === 'NotCommitting'
+  return isKept && ageMs < HANDED_OVER_MS
+    ? available(was.status, was.reason, was.message)
+    : NEVER_REACHED
+}
+
+/** The most specific thing that is wrong with a Shard; null if nothing is. */
+export function shardProblem(
+  snapshot: ShardSnapshot,
+  availability: ConditionUpdate,
+  phase: 'starting' | 'rollingOut' | 'running',
+): Cause | null {
+  const { shard, set, podProblem } = snapshot
+  const cause = podProblem ?? recoveryProblem(snapshot, availability)
+  if (cause !== null) return cause
+  if (isSymptom(availability.reason)) return availability
+  // Validators are expected to be away, or to stop, at these times.
+  if (phase !== 'running' || availability.reason === 'Resharding') return null
+  const missing = shard.spec.ordinals.count - (set?.ready ?? 0)
+  if (missing > 0) {
+    const message = `${missing} of ${shard.spec.ordinals.count} validators ${missing === 1 ? 'is' : 'are'} not ready.`
+    return { reason: 'ValidatorsNotReady', message }
+  }
+  return wasReached(snapshot) ? suspectsProblem(snapshot) : null
+}
+
+function suspectsProblem({ commits }: ShardSnapshot): Cause | null {
+  const suspects = [...(commits?.suspects ?? [])].filter(([, { isRepeated }]) => isRepeated)
+  const texts = { NoAnswer: 'Ready, but not answering', ValidatorsBehind: 'Ready, but behind' }
+  for (const [reason, text] of Object.entries(texts)) {
+    const names = suspects.filter(([, each]) => each.reason === reason).map(([name]) => name)
+    const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''
+    if (names.length > 0)
+      return { reason, message: `${text}: ${names.sort().slice(0, NAMES_MAX).join(', ')}${more}.` }
+  }
+  return null
+}
+
+function recoveryProblem(snapshot: ShardSnapshot, { status }: ConditionUpdate): Cause | null {
+  const { shard, recovery, figures } = snapshot
+  if (recovery === null) return null
+  const { reason, note } = recovery
+  const { height, epochStartHeight } = figures
+  if (reason !== 'ValidatorObserving') return { reason, message: note }
+  if (status === 'False')
+    return { reason, message: `${note} The epoch cannot end until the shard commits again.` }
+  if (height === null || epochStartHeight === undefined) return { reason, message: note }
+  const { protocol, validatorsPerShard } = shard.spec.network
+  const blocks = Math.max(0, epochStartHeight + protocol.epochBlocks - height)
+  // Each of the observer's turns to propose costs a view timeout.
+  const blockMs = protocol.idleBlockIntervalMs + protocol.viewTimeoutMs / (validatorsPerShard - 1)
+  const minutes = Math.max(1, Math.round((blocks * blockMs) / 60_000))
+  const end = `The epoch ends in ${blocks} blocks: about ${minutes} min, or less under load.`
+  return { reason, message: `${note} ${end}` }
+}

@@ -1,0 +1,50 @@
+import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
+import type { Testnet } from '../api/testnet.ts'
+import type { HubPlan, ObservedCluster } from './hub-plan.ts'
+import type { ShardPlan } from './shard-plan.ts'
+
+/** One Shard object of a testnet, with what its member says. */
+export interface ReportedShard {
+  readonly plan: ShardPlan
+  readonly status: ShardStatus
+  /** The status is about what the Shard was last told to be. */
+  readonly isReported: boolean
+  /** Since the Shard was made. */
+  readonly ageMs: number
+}
+
+/** A Fault that is injected now. */
+export interface ActiveFault {
+  readonly name: string
+  readonly action: string
+  readonly endMs: number
+}
+
+/** What a status is made from. */
+export interface StatusSnapshot {
+  readonly desired: Testnet
+  readonly hub: HubPlan
+  /** Shards of the wanted generation. */
+  readonly shards: readonly ReportedShard[]
+  /** Those of the generations before it. */
+  readonly older?: readonly ReportedShard[]
+  readonly faults?: readonly ActiveFault[]
+  readonly clusters: readonly (ObservedCluster & { readonly pricePerHour: string | null })[]
+  /** Identity of the network that serves; null while it is not made. */
+  readonly networkId: string | null
+  /** When the predecessor of that network stopped, where its record says so. */
+  readonly stoppedAtMs?: number | undefined
+  readonly image: string
+  readonly before: TestnetStatus
+  readonly nowMs: number
+}
+
+/** All Shards of the generation that serves. */
+export function servingShards({
+  hub,
+  shards,
+  older = [],
+}: StatusSnapshot): readonly ReportedShard[] {
+  const { generation } = hub.plan.serving
+  return [...shards, ...older].filter(({ plan }) => plan.network.generation === generation)
+}

@@ -1,0 +1,201 @@
+import { quorumOf } from '@shardnet/protocol/wire'
+import type { Condition } from '../api/condition.ts'
+import type { ShardStatus } from '../api/testnet-status.ts'
+import { type Cause, type ConditionUpdate, momentText } from './conditions.ts'
+import { isSymptom, SYMPTOMS } from './shard-health.ts'
+import type { ShardPlan } from './shard-plan.ts'
+import {
+  type ActiveFault,
+  type ReportedShard,
+  servingShards,
+  type StatusSnapshot,
+} from './status-snapshot.ts'
+
+/** A member says something of a Shard long before. */
+const UNCLAIMED_MS = 60_000
+/** A member renews `observedTime` every 30 to 40 seconds, and a change of leader takes 15 more. */
+const STALE_AFTER_MS = 90_000
+
+/** Whether the member that wrote this status has stopped observing. */
+export function isStale({ observedTime = '' }: ShardStatus, nowMs: number): boolean {
+  return nowMs - Date.parse(observedTime) >= STALE_AFTER_MS
+}
+
+/** Why the status of a Shard may no longer be true; null where it is current. */
+export function whyUnseen(
+  { clusters, nowMs }: StatusSnapshot,
+  { plan, status }: ReportedShard,
+): Cause | null {
+  if (clusters.find(({ name }) => name === plan.cluster)?.isReachable === false)
+    return { reason: 'ClusterUnreachable', message: `${clusterText(plan)} cannot be reached.` }
+  if (!isStale(status, nowMs)) return null
+  const message = `${clusterText(plan)} has not reported since ${status.observedTime}. Check its operator.`
+  return { reason: 'StatusStale', message }
+}
+
+function clusterText({ cluster }: ShardPlan): string {
+  return cluster === null ? "The hub's own cluster" : `Cluster "${cluster}"`
+}
+
+function conditionOf({ status }: ReportedShard, wanted: string): Condition | undefined {
+  return status.conditions?.find(({ type }) => type === wanted)
+}
+
+/** The reasons of a shard's `Available`, in the order in which they decide the Testnet's. */
+const AVAILABILITY = {
+  QuorumMissing: 'False',
+  NotCommitting: 'False',
+  Starting: 'False',
+  ClusterUnreachable: 'Unknown',
+  StatusStale: 'Unknown',
+  NoAnswer: 'Unknown',
+  NotObserved: 'Unknown',
+  Committing: 'True',
+} as const
+const ORDER: readonly string[] = Object.keys(AVAILABILITY)
+
+/** Whether every shard of the network that serves commits: what users of a testnet ask. */
+export function availableCondition(snapshot: StatusSnapshot): ConditionUpdate {
+  const { serving, resharding } = snapshot.hub.plan
+  if (resharding?.phase !== 'standby' && resharding?.from.generation === serving.generation) {
+    const message = `Neither generation takes transactions. ${resharding.message}`
+    return { type: 'Available', status: 'False', reason: 'Resharding', message }
+  }
+  const sets = servingShards(snapshot)
+  const stopped = sets.find(({ status }) => (status.drain?.round ?? 'open') !== 'open')
+  if (stopped !== undefined) {
+    const message = `Shard ${stopped.plan.shard} was stopped for a resharding, and has not resumed.`
+    return { type: 'Available', status: 'False', reason: 'Resharding', message }
+  }
+  const parts = Map.groupBy(sets, ({ plan }) => plan.shard)
+  const shards = Array.from({ length: serving.shards }, (_, shard) => {
+    return { shard, ...shardAvailability(snapshot, parts.get(shard) ?? []) }
+  })
+  const [first, ...others] = shards
+    .filter(({ reason }) => reason !== 'Committing')
+    .sort((one, other) => ORDER.indexOf(one.reason) - ORDER.indexOf(other.reason))
+  if (first === undefined) {
+    const message = 'Every shard commits blocks.'
+    return { type: 'Available', status: 'True', reason: 'Committing', message }
+  }
+  const { shard, reason } = first
+  const status = AVAILABILITY[reason as keyof typeof AVAILABILITY]
+  const message = `${shardsText(shard, others.length)}: ${first.message}`
+  return { type: 'Available', status, reason, message }
+}
+
+function shardsText(shard: number, more: number, of = ''): string {
+  return `Shard ${shard}${of}${more === 0 ? '' : ` (and ${more} more)`}`
+}
+
+/** Of one shard, from its parts in all clusters. */
+function shardAvailability(snapshot: StatusSnapshot, parts: readonly ReportedShard[]): Cause {
+  const { validatorsPerShard, predecessor } = snapshot.hub.plan.serving
+  const seen = parts.filter((part) => whyUnseen(snapshot, part) === null)
+  const [unseen] = parts.flatMap((part) => whyUnseen(snapshot, part) ?? [])
+  const said = (wanted: string): Cause | undefined =>
+    seen.map((part) => conditionOf(part, 'Available')).find((each) => each?.reason === wanted)
+  const committing = said('Committing')
+  // A whole shard's member has weighed its ready pods already.
+  if (committing !== undefined && parts.length === 1) return committing
+  const ready = seen.reduce((sum, { status }) => sum + (status.readyValidators ?? 0), 0)
+  const uncounted = parts
+    .filter((part) => !seen.includes(part))
+    .reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
+  const quorum = quorumOf(validatorsPerShard)
+  if (ready + uncounted < quorum) {
+    const hasStarted = parts.length > 0 && parts.every(({ status }) => status.activated === true)
+    return {
+      reason: hasStarted || predecessor !== undefined ? 'QuorumMissing' : 'Starting',
+      message: `${ready} of ${validatorsPerShard} validators are ready; it needs ${quorum}.`,
+    }
+  }
+  const unknown = { reason: 'NotObserved', message: 'No block was seen yet.' }
+  return (
+    committing ??
+    unseen ??
+    said('NotCommitting') ??
+    said('NoAnswer') ??
+    said('NotObserved') ??
+    unknown
+  )
+}
+
+export interface Obstacle extends Cause {
+  /** Left out, its reason says so. */
+  readonly isStalled?: boolean
+}
+
+/**
+ * The most specific thing that is wrong with a testnet: what blocks the hub, a cause that a member
+ * found, an active Fault, a symptom, in this order. Null if nothing is.
+ */
+export function obstacleOf(snapshot: StatusSnapshot, available: Cause): Obstacle | null {
+  const { blockers, plan } = snapshot.hub
+  const blocker = blockers.find(({ reason }) => reason !== 'RollingOut') ?? plan.resharding?.problem
+  const found = blocker ?? shardObstacle(snapshot)
+  const fault = faultCause(snapshot.faults ?? [])
+  if (found !== null && !isSymptom(found.reason))
+    return fault === null ? found : { ...found, message: `${found.message} ${fault.message}` }
+  const symptom = isSymptom(available.reason) ? available : found
+  if (fault !== null && symptom !== null)
+    return { ...fault, message: `${symptom.message} ${fault.message}` }
+  const placement = plan.conditions.find(({ type }) => type === 'Degraded')
+  return fault ?? symptom ?? (placement?.status === 'True' ? placement : null)
+}
+
+function faultCause(faults: readonly ActiveFault[]): Cause | null {
+  const [last] = faults.toSorted((one, other) => other.endMs - one.endMs)
+  if (last === undefined) return null
+  const more = faults.length > 1 ? `, and ${faults.length - 1} more` : ''
+  const message = `Fault ${last.name} (${last.action}) is active until ${momentText(last.endMs)}${more}.`
+  return { reason: 'FaultActive', message }
+}
+
+function shardObstacle(snapshot: StatusSnapshot): Cause | null {
+  const { hub, shards, older = [] } = snapshot
+  const { resharding, sets, serving } = hub.plan
+  const kept = new Set([serving, ...sets.map(({ network }) => network)].map((n) => n.generation))
+  const others = older.filter(({ plan }) => kept.has(plan.network.generation))
+  const rank = ({ reason }: Cause): number => SYMPTOMS.findIndex((each) => each === reason)
+  const [first, ...more] = [...shards, ...others]
+    .flatMap((shard) => {
+      const bad = problemOf(snapshot, shard)
+      return bad === null ? [] : [{ plan: shard.plan, bad }]
+    })
+    .sort((one, other) => rank(one.bad) - rank(other.bad))
+  if (first === undefined) return null
+  const { shard, network } = first.plan
+  const of = kept.size === 1 ? '' : ` of generation ${network.generation}`
+  const isSpared =
+    resharding?.phase === 'standby' && network.generation !== resharding.from.generation
+  const meanwhile = isSpared
+    ? ` Generation ${resharding.from.generation} keeps the ledger meanwhile.`
+    : ''
+  const message = `${shardsText(shard, more.length, of)}: ${first.bad.message}${meanwhile}`
+  return { reason: first.bad.reason, message }
+}
+
+function problemOf(snapshot: StatusSnapshot, shard: ReportedShard): Cause | null {
+  const { plan, status, ageMs } = shard
+  const unseen = whyUnseen(snapshot, shard)
+  if (unseen !== null) return unseen
+  if (status.conditions === undefined && ageMs >= UNCLAIMED_MS) return noMember(plan)
+  const degraded = conditionOf(shard, 'Degraded')
+  if (degraded?.status !== 'True') return null
+  // Whether the whole shard has a quorum and commits, its other parts decide as well.
+  const isPart = plan.ordinals.count < plan.network.validatorsPerShard
+  const ofPart: Readonly<Record<string, string>> = {
+    QuorumMissing: 'ValidatorsNotReady',
+    NotCommitting: 'ValidatorsBehind',
+  }
+  const { reason, message } = degraded
+  if (!isPart) return { reason, message }
+  return { reason: ofPart[reason] ?? reason, message: `In ${plan.cluster}: ${message}` }
+}
+
+function noMember(plan: ShardPlan): Cause {
+  const role = plan.cluster === null ? 'both' : 'member'
+  const message = `${clusterText(plan)} has no operator with the member role: install or upgrade the chart there with --set role=${role}.`
+  return { reason: 'NoMember', message }
+}

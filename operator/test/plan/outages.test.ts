@@ -1,0 +1,251 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { test } from 'node:test'
+import * as fc from 'fast-check'
+import { ShardStatus, type TestnetStatus } from '../../src/api/testnet-status.ts'
+import { commitStateOf, commitWatchAfter } from '../../src/plan/commit-watch.ts'
+import type { Blocker } from '../../src/plan/hub-plan.ts'
+import type { PodProblem } from '../../src/plan/pod-problem.ts'
+import type { RecoveryPhase } from '../../src/plan/recovery.ts'
+import type { Resharding } from '../../src/plan/resharding-state.ts'
+import { SYMPTOMS } from '../../src/plan/shard-health.ts'
+import {
+  CLUSTERS,
+  commits,
+  OutageWorld,
+  type Situation,
+  VALIDATOR_STATES,
+  type ValidatorState,
+} from './outage-world.ts'
+
+const four = (state: ValidatorState) => [state, state, state, state]
+
+function conditionOf({ conditions = [] }: TestnetStatus | ShardStatus, wanted: string) {
+  return conditions.find(({ type }) => type === wanted) ?? assert.fail(`no ${wanted}`)
+}
+
+/** Ready, Available, Progressing, Degraded and Steady, as T, F or U. */
+function lettersOf(status: TestnetStatus): string {
+  const types = ['Ready', 'Available', 'Progressing', 'Degraded', 'Steady']
+  return types.map((type) => conditionOf(status, type).status[0]).join('')
+}
+
+type Row = readonly [Situation, state: string, letters: string, phase: string, message?: RegExp]
+
+const TABLE: readonly Row[] = [
+  [{}, 'Available', 'TTFFT', 'Serving', /^Every shard commits blocks\.$/],
+  [
+    { validators: ['down'] },
+    'Degraded: ValidatorsNotReady',
+    'FTTTF',
+    'Degraded',
+    /Shard 1: 1 of 4/,
+  ],
+  [{ validators: ['dead'] }, 'Degraded: NoAnswer', 'TTFTF', 'Degraded', /demo-g1-shard-1-0\.$/],
+  [{ validators: ['cutOff'] }, 'Degraded: ValidatorsBehind', 'TTFTF', 'Degraded'],
+  [{ validators: ['down', 'down'] }, 'Unavailable: QuorumMissing', 'FFTTF', 'Unavailable'],
+  [{ validators: ['dead', 'dead'] }, 'Unavailable: NotCommitting', 'TFFTF', 'Unavailable'],
+  [
+    { validators: four('cutOff') },
+    'Unavailable: NotCommitting',
+    'TFFTF',
+    'Unavailable',
+    /since 1970-01-01T00:01:40Z/,
+  ],
+  [{ validators: four('dead') }, 'Unknown: NoAnswer', 'TUFTF', 'Unknown'],
+  [{ validators: four('unlisted') }, 'Degraded: ValidatorsNotReady', 'FTTTF', 'Degraded'],
+  [
+    { validators: four('down'), podProblem: 'Unschedulable' },
+    'Unavailable: QuorumMissing, Unschedulable',
+    'FFTTF',
+    'Unavailable',
+  ],
+  [
+    { validators: four('cutOff'), hasFault: true },
+    'Unavailable: NotCommitting, FaultActive',
+    'TFFTF',
+    'Unavailable',
+    /Fault cut \(partition\) is active until 1970-01-01T01:00:00Z/,
+  ],
+  [
+    { validators: ['down'], recovery: 'ValidatorObserving' },
+    'Degraded: ValidatorObserving',
+    'FTTTF',
+    'Degraded',
+    /Who\. The epoch ends in 3000 blocks: about 83 min/,
+  ],
+  [
+    { validators: ['down', 'down'], recovery: 'ValidatorObserving' },
+    'Unavailable: QuorumMissing, ValidatorObserving',
+    'FFTTF',
+    'Unavailable',
+    /cannot end until/,
+  ],
+  [{ validators: ['down'], isRollingOut: true }, 'Updating 4/8', 'FTTFF', 'Serving'],
+  [
+    { validators: ['down', 'down'], isRollingOut: true },
+    'Unavailable: QuorumMissing (Updating 4/8)',
+    'FFTTF',
+    'Unavailable',
+  ],
+  // The phase of such a Shard is what its member wrote last.
+  [
+    { withoutOperator: ['b'] },
+    'Unknown: StatusStale',
+    'UUFTF',
+    'Serving',
+    /"b" has not reported since/,
+  ],
+  [{ unreachable: ['b'] }, 'Unknown: ClusterUnreachable', 'UUFTF', 'Serving'],
+]
+
+test('each outage has its STATUS, conditions and PHASE, and all of them recover', () => {
+  for (const [situation, state, letters, phase, message = /./] of TABLE) {
+    const world = new OutageWorld('Shards').live({}).live(situation)
+    const { status } = world
+    const seen = [status.state, lettersOf(status), [...world.shards.values()][1]?.phase]
+    assert.deepEqual(seen, [state, letters, phase], JSON.stringify(situation))
+    assert.match(status.message ?? '', message)
+    assert.equal(status.committedPerSecond, letters.startsWith('U') ? 5 : 10, 'no stale rate')
+    assert.deepEqual([world.live({}).status.state, lettersOf(world.status)], ['Available', 'TTFFT'])
+  }
+})
+
+test('a shard that is spread over clusters is judged by all of its parts', () => {
+  const stateIn = (situation: Situation) =>
+    new OutageWorld('Validators').live({}).live(situation).status.state
+  assert.equal(stateIn({ validators: ['down'] }), 'Degraded: ValidatorsNotReady')
+  assert.equal(stateIn({ validators: ['cutOff'] }), 'Degraded: ValidatorsBehind')
+  assert.equal(stateIn({ validators: ['cutOff', 'dead'] }), 'Unavailable: NotCommitting')
+  assert.equal(stateIn({ unreachable: ['a', 'b'] }), 'Degraded: ClusterUnreachable')
+  assert.equal(stateIn({ withoutOperator: CLUSTERS }), 'Unknown: StatusStale')
+})
+
+test('validators that the operator never reached are not called available, and cause no writes', () => {
+  const world = new OutageWorld('Shards').live({ validators: four('dead') })
+  assert.deepEqual([world.status.state, lettersOf(world.status)], ['Unknown: NotObserved', 'TUFFT'])
+  const [, before] = world.shards.values()
+  assert.deepEqual([...world.live({ validators: four('dead') }).shards.values()][1], before)
+})
+
+test('neither one validator’s word nor a rise during a silence shows that a shard commits', () => {
+  const stateAfter = (...rounds: readonly (readonly (number | null)[])[]) => {
+    let watch = null
+    for (const [round, heights] of rounds.entries()) {
+      const of = new Map(heights.map((height, index) => [`${index}`, height]))
+      watch = commitWatchAfter(watch, { atMs: round * 10_000, of, ready: 4 }, 15_000)
+    }
+    return commitStateOf(watch, 15_000)
+  }
+  assert.equal(stateAfter([5, 5, 5, 5], [6, 6, 5, 5], [7, 7, 5, 5]), 'committing')
+  assert.equal(stateAfter([5, 5, 5, 5], [6, 5, 5, 5], [7, 5, 5, 5]), 'stalled')
+  assert.notEqual(stateAfter([5, 5, 5, 5], [null, null], [7, 7, 7, 7]), 'committing')
+})
+
+const PAGE = readFileSync(new URL('../../../docs/how-to/kubernetes.md', import.meta.url), 'utf8')
+
+/** The code spans in the first column of the how-to's table that has this heading. */
+function documented(heading: string): readonly string[] {
+  const [, rest = ''] = PAGE.split(new RegExp(`^\\| ${heading} +\\|.*\\n`, 'm'))
+  const rows = rest.split('\n\n')[0]?.split('\n') ?? []
+  return rows.flatMap((row) => row.split('|')[1]?.match(/(?<=`)\w[^`]*(?=`)/g) ?? [])
+}
+
+/** The compiler asks for a new reason here, and the test then for its row. */
+const CAUSES: Record<
+  | PodProblem['reason']
+  | Exclude<Blocker['reason'], 'RollingOut'>
+  | Exclude<RecoveryPhase['reason'], 'ValidatorVoting'>
+  | NonNullable<Resharding['problem']>['reason'],
+  true
+> = {
+  ...{ ImageCannotStart: true, VolumeUnbound: true, Unschedulable: true, ValidatorFails: true },
+  ...{ PodsRefused: true, KeysMissing: true, ImageMissing: true, GatewaysUnknown: true },
+  ...{ NodePortsExhausted: true, DisksCannotGrow: true, ClusterUnknown: true, StepFailed: true },
+  ...{ ClusterUnreachable: true, DisksTooSmall: true, InsufficientCapacity: true },
+  ...{ VolumeLost: true, ValidatorJoining: true, ValidatorObserving: true },
+  ...{ DrainTimedOut: true, TooManyAccounts: true, CannotReshard: true },
+}
+
+test('the how-to lists every condition, phase and reason, and no other', () => {
+  const { conditions = [] } = new OutageWorld('Shards').live({}).status
+  const types = [...documented('Testnet condition'), 'Reconciling', 'Stalled']
+  assert.deepEqual(
+    types,
+    conditions.map(({ type }) => type),
+  )
+  assert.deepEqual(
+    new Set(documented('`PHASE`')),
+    new Set(ShardStatus.shape.phase.unwrap().options),
+  )
+  const others = ['FaultActive', 'StatusStale', 'NotObserved', 'NoMember', 'TooFewClusters']
+  const reasons = [...Object.keys(CAUSES), ...SYMPTOMS, ...others]
+  assert.deepEqual(new Set(documented('Reason')), new Set(reasons))
+})
+
+const FORMS = documented('`STATUS`').map((form) =>
+  form.replaceAll(/\d+/g, '\\d+').replace('REASONS', '\\w+(, \\w+)?( \\(.+\\))?'),
+)
+const REASONS = documented('Reason')
+
+/** What has to hold between STATUS and the conditions at any moment. */
+function assertConsistent(status: TestnetStatus): void {
+  const { state = '', message = '' } = status
+  const is = (type: string): boolean => conditionOf(status, type).status === 'True'
+  const [available, degraded] = [conditionOf(status, 'Available'), conditionOf(status, 'Degraded')]
+  assert.match(state, new RegExp(`^(${FORMS.join('|')})$`))
+  assert.equal(state.startsWith('Unavailable'), available.status === 'False')
+  assert.equal(state.startsWith('Unknown'), available.status === 'Unknown')
+  assert.equal(state.startsWith('Degraded'), is('Available') && is('Degraded'))
+  assert.equal(
+    state === 'Available',
+    is('Ready') && is('Available') && !is('Degraded') && !is('Progressing'),
+  )
+  for (const shown of [
+    ...(is('Available') ? [] : [available]),
+    ...(is('Degraded') ? [degraded] : []),
+  ]) {
+    assert.ok(state.includes(shown.reason) && message.includes(shown.message), shown.reason)
+    assert.ok(REASONS.includes(shown.reason), shown.reason)
+  }
+  if (available.status === 'False')
+    assert.ok(is('Degraded') && (is('Reconciling') || is('Stalled')))
+  if (is('Steady')) assert.ok(is('Ready') && !is('Degraded') && !is('Progressing'))
+  assert.notEqual(conditionOf(status, 'Ready').reason, 'StartingValidators', 'they had started')
+}
+
+const states = Object.keys(VALIDATOR_STATES) as ValidatorState[]
+const rarely = <Value>(value: fc.Arbitrary<Value>, usual: Value) =>
+  fc.oneof({ arbitrary: fc.constant(usual), weight: 3 }, value)
+const situations = fc.record({
+  validators: fc.array(fc.constantFrom('up', 'up', ...states), { minLength: 4, maxLength: 4 }),
+  podProblem: rarely(
+    fc.constantFrom<Situation['podProblem']>('Unschedulable', 'ValidatorFails'),
+    undefined,
+  ),
+  recovery: rarely(
+    fc.constantFrom<Situation['recovery']>('VolumeLost', 'ValidatorObserving'),
+    undefined,
+  ),
+  isRollingOut: rarely(fc.boolean(), false),
+  hasFault: rarely(fc.boolean(), false),
+  withoutOperator: rarely(fc.subarray([...CLUSTERS]), []),
+  unreachable: rarely(fc.subarray([...CLUSTERS]), []),
+})
+
+test('whatever happens, STATUS and conditions agree, and in the end with what is the case', () => {
+  const spreads = fc.constantFrom('Shards', 'Validators')
+  const histories = fc.array(situations, { minLength: 1, maxLength: 3 })
+  const property = fc.property(spreads, histories, (spread, history) => {
+    const world = new OutageWorld(spread).live({}, 20)
+    for (const situation of history) {
+      for (let round = 0; round < 10; round++) assertConsistent(world.live(situation, 10).status)
+      const { status, reason } = conditionOf(world.status, 'Available')
+      if (status === 'True') assert.ok(commits(situation), 'available, and it stands')
+      if (reason === 'NotCommitting' && spread === 'Shards')
+        assert.ok(!commits(situation), 'said to stand, and it commits')
+      if (world.status.state === 'Available') assert.deepEqual(situation.validators, four('up'))
+    }
+  })
+  fc.assert(property, { numRuns: process.env['SHARDNET_EXHAUSTIVE'] === undefined ? 60 : 3_000 })
+})
