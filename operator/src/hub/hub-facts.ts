@@ -2,6 +2,7 @@ import { documentOf, statusOf } from '../api/cluster-object.ts'
 import { TestnetStatus } from '../api/testnet-status.ts'
 import type { ClusterFacts, ShardFacts, StateFacts, TestnetFacts } from '../client/state-metrics.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { isStale } from '../plan/testnet-health.ts'
 import {
   type FoundShard,
   type HubSources,
@@ -71,8 +72,10 @@ function shardFacts(
   parts: readonly FoundShard[] | undefined,
   isAnyAway: boolean,
 ): ShardFacts {
-  // The cache of a cluster that does not answer says what was.
-  const seen = (parts ?? []).filter(({ member }) => member.isReachable)
+  // The cache of a cluster that does not answer says what was, and so does a stale status.
+  const seen = (parts ?? []).filter(
+    ({ member, status }) => member.isReachable && !isStale(status, Date.now()),
+  )
   const placed = seen.reduce((sum, { plan }) => sum + plan.ordinals.count, 0)
   const isKnown = seen.length === (parts?.length ?? 0) && (placed >= wanted.desired || !isAnyAway)
   const ready = seen.reduce((sum, { status }) => sum + (status.readyValidators ?? 0), 0)
