@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { inflateSync } from 'node:zlib'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { encodedPercentileMs, LatencyHistogram } from '../src/counting/latency-histogram.ts'
@@ -102,4 +103,18 @@ test('a window cannot end after the sending', () => {
   assert.deepEqual(tally.window, { fromMs: 1_000, toMs: 5_000 })
   tally.endWindow(400)
   assert.deepEqual(tally.window, { fromMs: 400, toMs: 400 })
+})
+
+test('the encoded histogram has the header that HdrHistogram’s Rust and C libraries expect', () => {
+  const histogram = new LatencyHistogram()
+  for (const ms of [1, 2, 3]) histogram.recordMs(ms)
+  const bytes = Buffer.from(histogram.encoded(), 'base64')
+  const plain = inflateSync(bytes.subarray(8))
+  // With other values, the crate hdrhistogram 7.6.0 refuses it and hdrhistogram-c 0.11.9 shifts
+  // it: findings/hdr-histogram-js-header.sh.
+  assert.deepEqual(
+    { length: bytes.readInt32BE(4), offset: plain.readInt32BE(8), ratio: plain.readDoubleBE(32) },
+    { length: bytes.length - 8, offset: 0, ratio: 1 },
+  )
+  assert.equal(encodedPercentileMs(histogram.encoded(), 50), 2)
 })

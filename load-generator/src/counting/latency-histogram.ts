@@ -1,3 +1,4 @@
+import { deflateSync, inflateSync } from 'node:zlib'
 import { must } from '@shardnet/protocol/primitives'
 import {
   build,
@@ -136,10 +137,25 @@ export class LatencyHistogram {
     }
   }
 
-  /** The format HdrHistogram V2, compressed, as base64: every HDR tool reads and merges it. */
+  /** The format HdrHistogram V2, compressed, as base64, which HdrHistogram's libraries read. */
   encoded(): string {
-    return encodeIntoCompressedBase64(this.#histogram)
+    return withStandardHeader(encodeIntoCompressedBase64(this.#histogram))
   }
+}
+
+/**
+ * hdr-histogram-js 3.0.1 writes a normalizing index offset of 1, and the conversion ratio as an
+ * integer. The Rust library refuses that, and the C library shifts every value by one bucket.
+ */
+function withStandardHeader(encoded: string): string {
+  // A cookie and a length of four bytes each precede the compressed part.
+  const bytes = Buffer.from(encoded, 'base64')
+  const plain = inflateSync(bytes.subarray(8))
+  plain.writeInt32BE(0, 8)
+  plain.writeDoubleBE(1, 32)
+  const compressed = deflateSync(plain)
+  bytes.writeInt32BE(compressed.length, 4)
+  return Buffer.concat([bytes.subarray(0, 8), compressed]).toString('base64')
 }
 
 /** Percentile of an encoded histogram, in milliseconds. */
