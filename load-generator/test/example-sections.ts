@@ -13,6 +13,7 @@ export const steadySection: Section<'steadyState'> = {
   warmUpMs: 5_000,
   warmUpChosenBy: 'test',
   stepMs: 100,
+  blockIntervalMs: 100,
   observations: 250,
   rateTrend: { perSecond: 0.2, low: -0.6, high: 1.1, pValue: 0.61, isSignificant: false },
   backlogTrend: { perSecond: -0.1, low: -0.9, high: 0.8, pValue: 0.83, isSignificant: false },

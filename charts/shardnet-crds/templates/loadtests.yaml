@@ -499,7 +499,7 @@ spec:
                       format: int32
                     trial:
                       type: string
-                      description: How long each trial lasts; 8s at least.
+                      description: How long each trial lasts; 8s at least. With slow blocks it lasts twenty of them.
                       default: 15s
                       maxLength: 32
                       x-kubernetes-validations:

@@ -25,6 +25,7 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
   const { criteriaOf, runSearch, searchCriteria, searchPlanOf } =
     await import('@shardnet/load-generator')
   const { access, loadTest, search, facts, command, signal, onProgress, onTrial, onPhase } = request
+  let { trialMs } = search
   return runSearch({
     network: access.network,
     targets: access.targets,
@@ -34,7 +35,10 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     facts,
     command,
     signal,
-    onProgress: (progress) => onProgress(progress, search.trialMs),
+    onProgress: (progress) => onProgress(progress, trialMs),
+    onTrialStart: (forMs) => {
+      trialMs = forMs
+    },
     ...searchPlanOf(search),
     onTrial,
     onPhase,

@@ -1,6 +1,9 @@
 import type { SteadyState, Trend } from '../result/steady-state-shape.ts'
+import { durationText } from '../duration.ts'
 import { LatencyHistogram } from '../counting/latency-histogram.ts'
 import { batchingOf, estimateOf, type Batching } from './batch-means.ts'
+import { areBlocksSlow } from './block-average.ts'
+import { normalQuantile } from './distributions.ts'
 import { groupMeans, meanOf } from './moments.ts'
 import { SLICES_MIN, STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
 import { trendOf } from './trend-test.ts'
@@ -17,8 +20,20 @@ const TAU_MIN = 0.5
 const BACKLOG_SHARE_MAX = 0.02
 /** … or the rate changes by more than this part of itself over the window. */
 const RATE_CHANGE_MAX = 0.05
+/** Standard deviations that a change exceeds by chance with the probability `P_VALUE_MAX`. */
+const CHANCE_SIGMAS = normalQuantile(1 - P_VALUE_MAX / 2)
 /** When an interval is wider than this part of its figure to each side, the run was too short. */
 const HALF_WIDTH_MAX = 0.1
+
+/** Fewest blocks in a run whose steadiness can be tested. */
+export const BLOCKS_MIN = 12
+/** Blocks that a run should span, with room for its warm-up. */
+const BLOCKS_ADVISED = 20
+
+/** How long a run has to last with blocks so far apart, in whole seconds as milliseconds. */
+export function advisedRunMs(blockIntervalMs: number): number {
+  return Math.ceil((BLOCKS_ADVISED * blockIntervalMs) / 1_000) * 1_000
+}
 
 /** Part of a run that may always be warm-up. */
 const SURE_WARM_UP_SHARE = 0.2
@@ -33,6 +48,8 @@ export interface SteadyStateRequest {
   readonly warmUpMs: number | null
   /** The test ends the warm-up no earlier. */
   readonly warmUpMsMin?: number
+  /** Mean time between blocks; where they are slow, `columns` are averaged over it. */
+  readonly blockIntervalMs?: number | null
   /** Why the generator was the limit; empty when it was not. */
   readonly generatorReasons: readonly string[]
 }
@@ -61,7 +78,10 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
   )
   const backlog = groupMeans(columns.backlog, STEPS_PER_SLICE)
   const found = [truncationOf(rates), truncationOf(backlog)]
-  const earliest = Math.min(rates.length, Math.ceil(warmUpMsMin / columns.sliceMs))
+  // The first block is not full, and an average has it for one more interval.
+  const filledMs = Math.min(2 * slowBlockMsOf(request), (rates.length * columns.sliceMs) / 2)
+  const earliestMs = Math.max(warmUpMsMin, filledMs)
+  const earliest = Math.min(rates.length, Math.ceil(earliestMs / columns.sliceMs))
   const tested = Math.max(earliest, ...found.map(({ batches }) => batches))
   const firstSlice =
     warmUpMs === null ? tested : Math.min(rates.length, Math.ceil(warmUpMs / columns.sliceMs))
@@ -81,6 +101,11 @@ export function steadyStateOf(request: SteadyStateRequest): SteadyState {
   return settledState(request, { settled: after(firstSlice), examined, isAtLimit })
 }
 
+/** Zero where blocks are quick. */
+function slowBlockMsOf({ blockIntervalMs = null }: SteadyStateRequest): number {
+  return blockIntervalMs !== null && areBlocksSlow(blockIntervalMs) ? blockIntervalMs : 0
+}
+
 interface Stretches {
   /** Where figures come from. */
   readonly settled: Settled
@@ -90,12 +115,15 @@ interface Stretches {
 }
 
 function settledState(
-  { columns, warmUpMs, generatorReasons }: SteadyStateRequest,
+  request: SteadyStateRequest,
   { settled, examined, isAtLimit }: Stretches,
 ): SteadyState {
+  const { columns, warmUpMs, generatorReasons, blockIntervalMs = null } = request
+  const blockMs = slowBlockMsOf(request)
+  const hasFewBlocks = columns.latency.length * columns.sliceMs < BLOCKS_MIN * blockMs
   const isShort = settled.rates.length < SLICES_MIN
-  const rateTrend = isShort ? null : rateTrendOf(examined)
-  const backlogTrend = isShort ? null : backlogTrendOf(examined)
+  const rateTrend = isShort || hasFewBlocks ? null : rateTrendOf(examined, blockMs)
+  const backlogTrend = isShort ? null : backlogTrendOf(examined, hasFewBlocks ? blockMs : 0)
   const batching = batchingOf(settled.rates)
   const batches = batching === null ? null : batchesOf(columns, settled, batching)
   const committedPerSecond = batches === null ? null : estimateOf(batches.committedPerSecond)
@@ -106,8 +134,8 @@ function settledState(
     isAtLimit,
     generatorReasons,
   })
-  const doubts = findings.length > 0 ? [] : doubtsOf(settled, committedPerSecond)
-  const all = [...findings, ...doubts]
+  const doubts = hasFewBlocks ? [fewBlocks(blockMs)] : doubtsOf(settled, committedPerSecond)
+  const all = findings.length > 0 ? findings : doubts
   const latency = mergedLatency(columns, settled.firstSlice).summary()
   return {
     kind: findings.length > 0 ? 'notSteady' : doubts.length > 0 ? 'unknown' : 'steady',
@@ -118,6 +146,7 @@ function settledState(
     warmUpMs: warmUpMs ?? settled.firstSlice * columns.sliceMs,
     warmUpChosenBy: warmUpMs === null ? 'test' : 'request',
     stepMs: columns.sliceMs / STEPS_PER_SLICE,
+    blockIntervalMs,
     observations: settled.rates.length * STEPS_PER_SLICE,
     rateTrend,
     backlogTrend,
@@ -184,16 +213,24 @@ function doubtsOf(settled: Settled, rate: SteadyState['committedPerSecond']): re
   return [{ cause: 'tooShort', reason }]
 }
 
-function backlogTrendOf({ backlog, offered, seconds }: Settled): Trend | null {
-  return trendIn(backlog, seconds, (perSecond) => {
-    return Math.abs(perSecond) > BACKLOG_SHARE_MAX * meanOf(offered)
-  })
+function fewBlocks(blockMs: number): Finding {
+  const reason = `too short: blocks are ${durationText(blockMs)} apart, so a run needs ${durationText(advisedRunMs(blockMs))}`
+  return { cause: 'tooShort', reason }
 }
 
-function rateTrendOf({ rates, seconds }: Settled): Trend | null {
-  return trendIn(rates, seconds, (perSecond) => {
-    return Math.abs(perSecond) * seconds > RATE_CHANGE_MAX * meanOf(rates)
-  })
+/** A change by less than what arrives within `slackMs` is no trend. */
+function backlogTrendOf({ backlog, offered, seconds }: Settled, slackMs: number): Trend | null {
+  const shareMax = Math.max(BACKLOG_SHARE_MAX, slackMs / 1_000 / seconds)
+  return trendIn(backlog, seconds, (perSecond) => Math.abs(perSecond) > shareMax * meanOf(offered))
+}
+
+function rateTrendOf({ rates, seconds }: Settled, blockMs: number): Trend | null {
+  const rate = meanOf(rates)
+  // Few blocks are few observations, however many slices show each. So the change has to exceed
+  // what random arrivals make of a slope through that many blocks: √(12 / arrivals) of the rate.
+  const byChance = blockMs > 0 ? CHANCE_SIGMAS * Math.sqrt(12 / (rate * seconds)) : 0
+  const changeMax = Math.max(RATE_CHANGE_MAX, byChance)
+  return trendIn(rates, seconds, (perSecond) => Math.abs(perSecond) * seconds > changeMax * rate)
 }
 
 function trendIn(

@@ -1,3 +1,4 @@
+import { BlockIntervals } from './block-intervals.ts'
 import { Slices, type SlicesRecord } from './slices.ts'
 
 export const shardCounters = ['sentByShard', 'committedByShard'] as const
@@ -14,6 +15,7 @@ export interface StageRecord {
   readonly successor: Successor | null
   readonly fromMs: number
   readonly heightsLast: readonly number[] | null
+  readonly blockIntervalMs: number | null
   readonly byShard: Readonly<Record<(typeof shardCounters)[number], readonly number[]>>
   readonly slices: SlicesRecord
 }
@@ -30,26 +32,42 @@ export class StageTally {
   readonly slices: Slices
   readonly sentByShard: number[]
   readonly committedByShard: number[]
+  readonly blockIntervals: BlockIntervals
+  #addedBlockIntervalMs: number | null = null
 
   constructor(network: number | Successor, fromMs: number, endMs: number) {
     const shards = typeof network === 'number' ? network : network.shards
     this.successor = typeof network === 'number' ? null : network
     this.fromMs = fromMs
     this.slices = new Slices(shards, endMs - fromMs)
+    this.blockIntervals = new BlockIntervals(endMs)
     this.sentByShard = Array.from({ length: shards }, () => 0)
     this.committedByShard = Array.from({ length: shards }, () => 0)
   }
 
+  /** Mean time between blocks; null if none was seen. All generators watch the same chains. */
+  get blockIntervalMs(): number | null {
+    return this.blockIntervals.meanMs() ?? this.#addedBlockIntervalMs
+  }
+
   record(): StageRecord {
-    const { successor, fromMs, heightsLast, sentByShard, committedByShard } = this
+    const { successor, fromMs, heightsLast, blockIntervalMs, sentByShard, committedByShard } = this
     const byShard = { sentByShard: [...sentByShard], committedByShard: [...committedByShard] }
-    return { successor, fromMs, heightsLast, byShard, slices: this.slices.record() }
+    return {
+      successor,
+      fromMs,
+      heightsLast,
+      blockIntervalMs,
+      byShard,
+      slices: this.slices.record(),
+    }
   }
 
   /** Generators go on at nearly the same moment; from the latest, all slices are complete. */
   add(record: StageRecord): void {
     this.fromMs = Math.max(this.fromMs, record.fromMs)
     this.heightsLast ??= record.heightsLast
+    this.#addedBlockIntervalMs ??= record.blockIntervalMs
     for (const name of shardCounters)
       for (const [shard, count] of record.byShard[name].entries())
         this[name][shard] = (this[name][shard] ?? 0) + count

@@ -150,6 +150,7 @@ export class SendLoop {
     const heights = driver.heights()
     const inFlight = driver.inFlight()
     tally.series.gauge(now, inFlight.count, heights)
+    if (!pace.isPaused) tally.stage.blockIntervals.observe(now, heights)
     if (now - this.#progressMs < PROGRESS_MS) return
     this.#progressMs = now
     onProgress(this.#progress(now, inFlight, heights))

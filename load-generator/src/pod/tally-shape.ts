@@ -30,6 +30,7 @@ const Stage = z.strictObject({
     .nullable(),
   fromMs: count,
   heightsLast: z.array(count).max(SHARDS_MAX).nullable(),
+  blockIntervalMs: z.number().min(0).nullable(),
   byShard: z.record(z.enum(shardCounters), z.array(count).max(SHARDS_MAX)),
   slices: z.strictObject({
     sliceMs: z.number().min(1),

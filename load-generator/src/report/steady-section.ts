@@ -1,3 +1,4 @@
+import { areBlocksSlow } from '../analysis/block-average.ts'
 import type { LoadResult } from '../result/result.ts'
 import { countText, intervalText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
@@ -40,12 +41,18 @@ function testRows(steady: SteadyState): readonly Row[] {
       'Observations after it',
       `${countText(steady.observations)} of ${timeText(steady.stepMs)} each`,
     ],
+    ['Time between blocks', blockIntervalText(steady.blockIntervalMs)],
     ['Trend of the committed rate', trendText(steady.rateTrend)],
     ['Trend of the backlog', trendText(steady.backlogTrend)],
     ...(steady.isDisturbed
       ? [['Disturbed', 'a fault, a restart or a pause lies in the window'] satisfies Row]
       : []),
   ]
+}
+
+function blockIntervalText(ms: number | null): string {
+  if (ms === null) return 'no block was seen'
+  return `${timeText(ms)}${areBlocksSlow(ms) ? ', over which rate and backlog are averaged' : ''}`
 }
 
 function trendText(trend: SteadyState['rateTrend']): string {

@@ -36,7 +36,7 @@ export const Overload = z.strictObject({
   goodputDuringShare: perSecond.describe('… over the knee.'),
   afterOfferedPerSecond: perSecond.describe('Offered after the overload.'),
   goodputAfterPerSecond: perSecond.describe(
-    'Committed per second in the last stretch of the 30 s after the overload.',
+    'Committed per second in the last third of the time after the overload.',
   ),
   goodputAfterShare: perSecond.describe('… over what was offered then.'),
   recoveredAfterMs: ms

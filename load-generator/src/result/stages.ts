@@ -1,4 +1,5 @@
 import { must } from '@shardnet/protocol/primitives'
+import { areBlocksSlow, averagedOverBlock } from '../analysis/block-average.ts'
 import { bottleneckOf } from '../analysis/bottleneck.ts'
 import { epochMarksOf } from '../analysis/epoch-marks.ts'
 import {
@@ -58,15 +59,24 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
   const { fromMs } = counted
   const last = tally.pauses.all.findLast((pause) => pause.stage === index && !isCancelled(pause))
   const untilMs = Math.min(tally.window.toMs, undisturbedUntilMs(run, fromMs, last))
-  const columns = counted.slices.columns(Math.max(0, untilMs - fromMs))
+  const { blockIntervalMs } = counted
+  const isSlow = blockIntervalMs !== null && areBlocksSlow(blockIntervalMs)
+  const observed = counted.slices.columns(Math.max(0, untilMs - fromMs))
+  const columns = isSlow ? averagedOverBlock(observed, blockIntervalMs) : observed
   const warmUpMs = index === 0 ? run.warmUpMs : null
   // The pause before it lasts until the first commits, which come after the first sends.
   const before = pausesOf(run).findLast((pause) => pause.stage === index - 1)
   const warmUpMsMin = Math.max(0, (before?.untilMs ?? 0) - fromMs)
   const generatorReasons = adherence.reasons
-  const steadyState = steadyStateOf({ columns, warmUpMs, warmUpMsMin, generatorReasons })
+  const steadyState = steadyStateOf({
+    columns,
+    warmUpMs,
+    warmUpMsMin,
+    blockIntervalMs,
+    generatorReasons,
+  })
   const measured =
-    warmUpMs === null || last !== undefined
+    warmUpMs === null || last !== undefined || isSlow
       ? slicedWindow(columns, steadyState, fromMs)
       : askedWindow(tally, columns)
   const { window, latency, firstSlice } = measured

@@ -44,6 +44,11 @@ export const SteadyState = z
       .enum(['test', 'request'])
       .describe('The test, or somebody who said how long.'),
     stepMs: ms.describe('Width of one observation of the series that was tested.'),
+    blockIntervalMs: ms
+      .nullable()
+      .describe(
+        'Mean time between blocks of the quickest shard; null if none was seen. From 200 ms on, committed rate and backlog are moving averages over it.',
+      ),
     observations: count.describe('Observations after the warm-up.'),
     rateTrend: Trend.nullable().describe('Trend of the committed rate over the window.'),
     backlogTrend: Trend.nullable().describe('Trend of the backlog over the window.'),

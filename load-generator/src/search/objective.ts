@@ -16,6 +16,8 @@ export interface TrialFigures {
   readonly p99Ms: number | null
   /** Growth of the backlog after the warm-up, in transactions per second. */
   readonly backlogPerSecond: number
+  /** Mean time between blocks; absent if none was seen. */
+  readonly blockIntervalMs?: number | null
   readonly generatorReasons: readonly string[]
   readonly lost: number
 }

@@ -1,3 +1,4 @@
+import { movingAverage } from '../analysis/block-average.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { Overload } from '../result/search-shape.ts'
 
@@ -24,11 +25,21 @@ export const DEFAULT_OVERLOAD: OverloadPlan = {
   afterMs: 30_000,
 }
 
+/** An overload lasts at least this many blocks. */
+const OVERLOAD_BLOCKS_MIN = 8
+
+/** The plan with all its times multiplied by the whole number that slow blocks need. */
+export function stretchedFor(plan: OverloadPlan, blockIntervalMs: number): OverloadPlan {
+  const by = Math.max(1, Math.ceil((OVERLOAD_BLOCKS_MIN * blockIntervalMs) / plan.forMs))
+  const { beforeMs, forMs, afterMs } = plan
+  return { ...plan, beforeMs: by * beforeMs, forMs: by * forMs, afterMs: by * afterMs }
+}
+
 /** The testnet has recovered when this part of what is offered commits … */
 const RECOVERED_SHARE = 0.95
 /** … for so long. */
 const RECOVERED_MS = 3_000
-/** The last stretch of the time after the overload, whose goodput is reported. */
+/** The last stretch of the time after the overload, whose goodput is reported, at least. */
 const LAST_MS = 10_000
 
 /**
@@ -41,7 +52,10 @@ export function overloadOf(
   plan: OverloadPlan,
   fromMs: number,
 ): Overload {
-  const { series, counts } = result
+  const { counts, steadyState } = result
+  const rowsPerBlock = (steadyState.blockIntervalMs ?? 0) / result.series.intervalMs
+  const committed = [...movingAverage(result.series.committed, rowsPerBlock)]
+  const series = { ...result.series, committed }
   const seconds = series.intervalMs / 1_000
   const overMs = plan.beforeMs + plan.forMs
   const endMs = overMs + plan.afterMs
@@ -55,7 +69,7 @@ export function overloadOf(
     return intervals === 0 ? 0 : sum / (intervals * seconds)
   }
   const during = between(series.committed, plan.beforeMs, overMs)
-  const lastMs = Math.min(LAST_MS, plan.afterMs)
+  const lastMs = Math.min(Math.max(LAST_MS, plan.afterMs / 3), plan.afterMs)
   const afterOffered = between(series.offered, endMs - lastMs, endMs)
   const after = between(series.committed, endMs - lastMs, endMs)
   return {
@@ -68,14 +82,18 @@ export function overloadOf(
     afterOfferedPerSecond: afterOffered,
     goodputAfterPerSecond: after,
     goodputAfterShare: afterOffered > 0 ? after / afterOffered : 0,
-    recoveredAfterMs: recoveredAfter(result, plan, knee),
+    recoveredAfterMs: recoveredAfter(series, plan, knee),
     busy: result.admission.busy,
     resent: result.admission.resent,
     lost: counts.lost,
   }
 }
 
-function recoveredAfter({ series }: LoadResult, plan: OverloadPlan, knee: number): number | null {
+function recoveredAfter(
+  series: LoadResult['series'],
+  plan: OverloadPlan,
+  knee: number,
+): number | null {
   const wanted = RECOVERED_SHARE * plan.ordinaryShare * knee * (series.intervalMs / 1_000)
   const overMs = plan.beforeMs + plan.forMs
   const length = Math.max(1, Math.round(RECOVERED_MS / series.intervalMs))

@@ -6,12 +6,14 @@ import type { EarlyEnd, Resharding } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
 import { withVerdict } from '../result/verdict.ts'
-import { DEFAULT_OVERLOAD, overloadOf, type OverloadPlan } from './overload.ts'
+import { DEFAULT_OVERLOAD, overloadOf, stretchedFor, type OverloadPlan } from './overload.ts'
 import {
   afterTrial,
+  BLOCK_INTERVAL_MS_MAX,
   nextStep,
   searchResult,
   startSearch,
+  trialMsOf,
   type SearchOptions,
   type SearchState,
 } from './search.ts'
@@ -22,6 +24,8 @@ export interface KneeSearchOptions extends EngineOptions {
   readonly search: SearchOptions
   /** Null leaves the overload out. */
   readonly overload?: OverloadPlan | null
+  /** Called before each trial, with how long it lasts. */
+  readonly onTrialStart?: (forMs: number) => void
   readonly onTrial?: (trial: Trial) => void
   readonly onPhase?: (text: string) => void
 }
@@ -34,13 +38,24 @@ const SIGNING_MS_MAX = 60_000
 
 /** An upper bound on the duration of a search with its overload, in milliseconds. */
 export function searchMsMax({
-  search: { trialMs, trialsMax },
+  search,
   overload,
 }: Required<Pick<KneeSearchOptions, 'search' | 'overload'>>): number {
-  const trialsMs = trialsMax * (SIGNING_MS_MAX + trialMs + DRAIN_MS_MAX)
+  const trialMs = trialMsOf({ ...startSearch(search), blockIntervalMs: BLOCK_INTERVAL_MS_MAX })
+  const trialsMs = search.trialsMax * (SIGNING_MS_MAX + trialMs + drainMsOf(trialMs))
   if (overload === null) return trialsMs
-  const { beforeMs, forMs, afterMs } = overload
-  return trialsMs + SIGNING_MS_MAX + beforeMs + forMs + afterMs + OVERLOAD_DRAIN_MS_MAX
+  const { beforeMs, forMs, afterMs } = stretchedFor(overload, BLOCK_INTERVAL_MS_MAX)
+  return trialsMs + SIGNING_MS_MAX + beforeMs + forMs + afterMs + overloadDrainMsOf(forMs)
+}
+
+/** A trial offers at most twice what was carried, so its backlog takes as long again to commit. */
+function drainMsOf(trialMs: number): number {
+  return Math.max(DRAIN_MS_MAX, 2 * trialMs)
+}
+
+/** Two minutes for an overload of ten seconds. */
+function overloadDrainMsOf(forMs: number): number {
+  return Math.max(OVERLOAD_DRAIN_MS_MAX, 12 * forMs)
 }
 
 /** Runs the trials of a search through a driver, and then the overload. See `runSearch`. */
@@ -62,7 +77,11 @@ export async function findKnee(
       const result = best ?? last
       if (result === null) throw new LoadError('unreachable', 'no trial was run')
       const fromMs = performance.now() - startMs
-      const { run, overload } = await overloadAfter(openDriver, options, ending, fromMs)
+      const { run, overload } = await overloadAfter(openDriver, options, {
+        ...ending,
+        fromMs,
+        blockIntervalMs: state.blockIntervalMs,
+      })
       if (run !== null && run.resharding !== null) return abortedBy(run, run.resharding, state)
       return withVerdict({
         ...result,
@@ -73,10 +92,13 @@ export async function findKnee(
     }
     const { rate, purpose } = step
     const fromMs = performance.now() - startMs
+    const forMs = trialMsOf(state)
+    options.onTrialStart?.(forMs)
     last = await runOpenLoop(openDriver, {
+      drainMsMax: drainMsOf(forMs),
       ...options,
       workload: { ...options.workload, seed: options.workload.seed + state.trials.length },
-      arrivals: { process: 'poisson', schedule: [{ rate, forMs: options.search.trialMs }] },
+      arrivals: { process: 'poisson', schedule: [{ rate, forMs }] },
     })
     if (last.resharding !== null) return abortedBy(last, last.resharding, state)
     if (last.interrupted) continue
@@ -102,12 +124,13 @@ function abortedBy(run: LoadResult, resharding: Resharding, state: SearchState):
 async function overloadAfter(
   openDriver: OpenDriver,
   options: KneeSearchOptions,
-  { limit, knee }: Ending,
-  fromMs: number,
+  searched: Ending & Pick<SearchState, 'blockIntervalMs'> & { readonly fromMs: number },
 ): Promise<{ readonly run: LoadResult | null; readonly overload: Search['overload'] }> {
-  const plan = options.overload === undefined ? DEFAULT_OVERLOAD : options.overload
-  if (plan === null || knee === null || limit === 'interrupted')
+  const { limit, knee, fromMs, blockIntervalMs } = searched
+  const asked = options.overload === undefined ? DEFAULT_OVERLOAD : options.overload
+  if (asked === null || knee === null || limit === 'interrupted')
     return { run: null, overload: null }
+  const plan = stretchedFor(asked, Math.min(blockIntervalMs ?? 0, BLOCK_INTERVAL_MS_MAX))
   options.onPhase?.(`Offering ${plan.factor} times the knee for ${plan.forMs / 1_000} s`)
   const run = await runOverloaded(openDriver, options, knee.value, plan)
   return { run, overload: overloadOf(run, knee.value, plan, fromMs) }
@@ -134,6 +157,6 @@ export async function runOverloaded(
     },
     signs: 'before',
     inFlightMax: IN_FLIGHT_MAX,
-    drainMsMax: OVERLOAD_DRAIN_MS_MAX,
+    drainMsMax: overloadDrainMsOf(plan.forMs),
   })
 }

@@ -17,7 +17,9 @@ const COMMITTED_SHARE_MIN = 0.98
 export const SearchSpec = z.strictObject({
   rateMin: z.int().min(1).max(RATE_MAX).default(100).describe('Rate of the first trial.'),
   rateMax: z.int().min(1).max(RATE_MAX).default(200_000).describe('Highest rate of a trial.'),
-  trial: Duration.default('15s').describe('How long each trial lasts; 8s at least.'),
+  trial: Duration.default('15s').describe(
+    'How long each trial lasts; 8s at least. With slow blocks it lasts twenty of them.',
+  ),
   p50Max: Duration.optional().describe('Most latency of half of the transactions of a trial.'),
   p99Max: Duration.optional().describe(
     'Most latency of 99 % of the transactions of a trial; 2s where neither limit is given.',

@@ -1,6 +1,8 @@
+import { advisedRunMs, BLOCKS_MIN } from '../analysis/steady-state.ts'
+import { durationText } from '../duration.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
 import { uniformPrior, learned, quantileRate, type KneePosterior } from './knee-posterior.ts'
-import { checkTrial, type Objective, type TrialFigures } from './objective.ts'
+import { checkTrial, type Objective, type TrialFigures, type TrialOutcome } from './objective.ts'
 
 /** The options of a search. */
 export interface SearchOptions {
@@ -8,6 +10,7 @@ export interface SearchOptions {
   /** Lowest and highest rate that is tried, per second. */
   readonly rateMin: number
   readonly rateMax: number
+  /** Trials last longer where blocks are slow: see {@link trialMsOf}. */
   readonly trialMs: number
   readonly trialsMax: number
   /** The search ends when the interval reaches so far to each side, as a part of the knee. */
@@ -19,6 +22,8 @@ export interface SearchState {
   readonly options: SearchOptions
   readonly posterior: KneePosterior
   readonly trials: readonly Trial[]
+  /** The least of all trials, since an overload slows blocks down; null before the first block. */
+  readonly blockIntervalMs: number | null
 }
 
 /** What comes next: a trial, or the end. */
@@ -42,7 +47,16 @@ const CONFIRM_PROBABILITY = 0.1
 /** A search that knows nothing yet. */
 export function startSearch(options: SearchOptions): SearchState {
   const posterior = uniformPrior(options.rateMin / BEYOND, options.rateMax * BEYOND)
-  return { options, posterior, trials: [] }
+  return { options, posterior, trials: [], blockIntervalMs: null }
+}
+
+/** Trials are not lengthened for blocks that are further apart. */
+export const BLOCK_INTERVAL_MS_MAX = 15_000
+
+/** How long the next trial lasts: as it was asked for, and at least twenty blocks. */
+export function trialMsOf({ options, blockIntervalMs }: SearchState): number {
+  const blockMs = Math.min(blockIntervalMs ?? 0, BLOCK_INTERVAL_MS_MAX)
+  return Math.max(options.trialMs, advisedRunMs(blockMs))
 }
 
 /** What to do next. Pure; the same state gives the same step. */
@@ -55,7 +69,11 @@ export function nextStep(state: SearchState): SearchStep {
   const met = trials.filter(({ outcome }) => outcome === 'met')
   const missed = trials.filter(({ outcome }) => outcome === 'missed')
   if (missed.filter(({ rate }) => rate <= rateMin).length >= 2 && met.length === 0)
-    return end(state, 'floor', `Even ${rateMin}/s was missed twice: ${last.reason}.`)
+    return end(
+      state,
+      'floor',
+      `Even ${rateMin}/s was missed twice: ${last.reason}.${whyFloor(state)}`,
+    )
   if (met.filter(({ rate }) => rate >= rateMax).length >= 2)
     return end(state, 'ceiling', `The highest rate asked for, ${rateMax}/s, was met twice.`)
   const known = knownInterval(state)
@@ -84,8 +102,11 @@ export function afterTrial(
   trial: { readonly rate: number; readonly purpose: Trial['purpose']; readonly fromMs: number },
   figures: TrialFigures,
 ): SearchState {
-  const { objective, trialMs } = state.options
-  const { outcome, reason, trust } = checkTrial(objective, figures)
+  const trialMs = trialMsOf(state)
+  const seen = [state.blockIntervalMs, figures.blockIntervalMs ?? null].filter((ms) => ms !== null)
+  const blockIntervalMs = seen.length === 0 ? null : Math.min(...seen)
+  const { outcome, reason, trust } =
+    tooShort(trialMs, blockIntervalMs ?? 0) ?? checkTrial(state.options.objective, figures)
   const entry: Trial = {
     number: state.trials.length + 1,
     ...trial,
@@ -98,10 +119,27 @@ export function afterTrial(
     outcome,
     reason,
   }
-  const trials = [...state.trials, entry]
-  if (outcome === 'generatorLimited' || outcome === 'unclear') return { ...state, trials }
+  const next = { ...state, trials: [...state.trials, entry], blockIntervalMs }
+  if (outcome === 'generatorLimited' || outcome === 'unclear') return next
   const posterior = learned(state.posterior, trial.rate, outcome === 'met', trust)
-  return { ...state, trials, posterior }
+  return { ...next, posterior }
+}
+
+function tooShort(trialMs: number, blockIntervalMs: number): TrialOutcome | null {
+  if (trialMs >= BLOCKS_MIN * Math.min(blockIntervalMs, BLOCK_INTERVAL_MS_MAX)) return null
+  const reason = `too short for blocks that are ${durationText(blockIntervalMs)} apart`
+  return { outcome: 'unclear', reason, trust: 0.5 }
+}
+
+/** A transaction waits half a block interval on average, and the unlucky ones a whole one. */
+function whyFloor({ options: { objective }, blockIntervalMs }: SearchState): string {
+  if (blockIntervalMs === null) return ''
+  const { p50MaxMs, p99MaxMs } = objective
+  const canBeMet =
+    (p50MaxMs === null || p50MaxMs > blockIntervalMs / 2) &&
+    (p99MaxMs === null || p99MaxMs > blockIntervalMs)
+  const apart = durationText(blockIntervalMs)
+  return canBeMet ? '' : ` Blocks are ${apart} apart: the search needs a longer latency objective.`
 }
 
 /** The search as the result reports it. */

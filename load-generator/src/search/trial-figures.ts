@@ -10,6 +10,7 @@ export function trialFiguresOf(result: LoadResult): TrialFigures {
     p50Ms: summary?.p50Ms ?? null,
     p99Ms: summary?.p99Ms ?? null,
     backlogPerSecond: result.steadyState.backlogTrend?.perSecond ?? 0,
+    blockIntervalMs: result.steadyState.blockIntervalMs,
     generatorReasons: result.generator.reasons,
     lost: result.counts.lost,
   }

@@ -1,0 +1,33 @@
+import { STEPS_PER_SLICE, type SliceColumns } from '../counting/slices.ts'
+
+/** Blocks that come quicker are noise that the slices average by themselves. */
+const SLOW_BLOCKS_MS_MIN = 200
+
+/** Whether commits come in bursts so far apart that figures need {@link averagedOverBlock}. */
+export function areBlocksSlow(blockIntervalMs: number): boolean {
+  return blockIntervalMs >= SLOW_BLOCKS_MS_MIN
+}
+
+/**
+ * Rate and backlog as their moving averages over the preceding block interval. Slow blocks make a
+ * comb of the one and a sawtooth of the other, which the tests would take for noise or a trend,
+ * and a window would gain or lose a whole block at each end. A longer stall stays visible.
+ * Latencies are not changed.
+ */
+export function averagedOverBlock(columns: SliceColumns, blockIntervalMs: number): SliceColumns {
+  const width = (blockIntervalMs * STEPS_PER_SLICE) / columns.sliceMs
+  const committed = movingAverage(columns.committed, width)
+  return { ...columns, committed, backlog: movingAverage(columns.backlog, width) }
+}
+
+/** Each value as the mean of the last `width` ones, a fraction included; zeros precede the first. */
+export function movingAverage(values: readonly number[], width: number): readonly number[] {
+  if (width <= 1) return values
+  const sums = [0]
+  for (const value of values) sums.push((sums.at(-1) ?? 0) + value)
+  const sumUpTo = (end: number): number => {
+    const whole = Math.floor(end)
+    return end <= 0 ? 0 : (sums[whole] ?? 0) + (end - whole) * (values[whole] ?? 0)
+  }
+  return values.map((_, i) => Math.max(0, sumUpTo(i + 1) - sumUpTo(i + 1 - width)) / width)
+}

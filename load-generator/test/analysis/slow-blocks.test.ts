@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { runOpenLoop } from '../../src/engine/run.ts'
+import type { LoadResult } from '../../src/result/result.ts'
+import { findKnee } from '../../src/search/run-search.ts'
+import { searchPlanOf, searchRequestOf, SearchSpec } from '../../src/search/search-spec.ts'
+import {
+  CAPACITY,
+  idealChain,
+  type IdealChain,
+  idealOptions,
+  useSimulatedTime,
+} from './ideal-chain.ts'
+
+const EXHAUSTIVE = process.env['SHARDNET_EXHAUSTIVE'] === '1'
+
+/** Time between blocks, and length of a run. */
+const PACES = [
+  [50, 30_000],
+  [190, 30_000],
+  [400, 30_000],
+  [1_000, 30_000],
+  [2_000, 30_000],
+  [5_000, 120_000],
+  [12_000, 300_000],
+] as const
+
+function run(chain: IdealChain, rate: number, forMs: number, warmUp = {}): Promise<LoadResult> {
+  const arrivals = { process: 'poisson', schedule: [{ rate, forMs }] } as const
+  return runOpenLoop(idealChain(chain), { ...idealOptions(chain.seed), arrivals, ...warmUp })
+}
+
+function search(chain: IdealChain, spec: object): Promise<LoadResult> {
+  const plan = searchPlanOf(searchRequestOf(SearchSpec.parse({ rateMin: 20, ...spec })))
+  return findKnee(idealChain(chain), { ...idealOptions(chain.seed), ...plan })
+}
+
+async function ofSeeds<T>(count: number, one: (seed: number) => Promise<T>): Promise<T[]> {
+  const all: T[] = []
+  for (let seed = 1; seed <= count; seed++) all.push(await one(seed))
+  return all
+}
+
+for (const [blockMs, forMs] of PACES) {
+  test(`blocks ${blockMs} ms apart: half the capacity is steady, a tenth above it is not`, async (t) => {
+    useSimulatedTime(t)
+    const half = await ofSeeds(40, (seed) => run({ blockMs, seed }, CAPACITY / 2, forMs))
+    const others = half.filter(({ verdict }) => verdict.kind !== 'passed')
+    t.diagnostic(`${40 - others.length} of 40 steady`)
+    assert.ok(others.length <= 2, others.map((each) => each.verdict.reasons.join('; ')).join('\n'))
+    for (const { committedPerSecond, offeredPerSecond, steadyState, latency } of half) {
+      assert.ok(Math.abs(committedPerSecond / offeredPerSecond - 1) < 0.04, `${committedPerSecond}`)
+      assert.ok(Math.abs((steadyState.blockIntervalMs ?? 0) / blockMs - 1) < 0.03)
+      assert.ok((latency.summary?.p99Ms ?? 0) > 0.95 * blockMs, 'latency keeps the true time')
+    }
+    const over = await ofSeeds(EXHAUSTIVE ? 40 : 5, (seed) =>
+      run({ blockMs, seed }, 1.1 * CAPACITY, forMs),
+    )
+    for (const { steadyState, committedPerSecond } of over) {
+      assert.ok(steadyState.causes.includes('backlogGrows'), steadyState.reasons.join('; '))
+      assert.ok(Math.abs(committedPerSecond / CAPACITY - 1) < 0.02, `${committedPerSecond}`)
+    }
+  })
+
+  test(`blocks ${blockMs} ms apart: every search ends within 10 % of the capacity`, async (t) => {
+    useSimulatedTime(t)
+    const p99Max = `${Math.max(2_000, 3 * blockMs)}ms`
+    const results = await ofSeeds(EXHAUSTIVE ? 10 : 2, (seed) =>
+      search({ blockMs, seed }, { p99Max }),
+    )
+    const knees = results.map((result) => Math.round(result.search?.knee?.value ?? 0))
+    t.diagnostic(`knees ${knees.join(' ')}`)
+    assert.ok(
+      knees.every((knee) => Math.abs(knee / CAPACITY - 1) <= 0.1),
+      knees.join(' '),
+    )
+    for (const { verdict } of results)
+      assert.equal(verdict.kind, 'passed', verdict.reasons.join('; '))
+  })
+}
+
+test('a run of a few blocks is too short, and is told how long it has to be', async (t) => {
+  useSimulatedTime(t)
+  for (const { steadyState, verdict } of await ofSeeds(20, (seed) =>
+    run({ blockMs: 5_000, seed }, 100, 30_000),
+  )) {
+    assert.equal(verdict.kind, 'undecided')
+    assert.match(steadyState.reasons.join(), /blocks are [45].* apart, so a run needs/)
+  }
+  const over = await run({ blockMs: 5_000, seed: 1 }, 2 * CAPACITY, 30_000)
+  assert.equal(over.steadyState.kind, 'notSteady', 'a clear overload shows all the same')
+})
+
+test('a window that was asked for does not gain or lose a block at its ends', async (t) => {
+  useSimulatedTime(t)
+  const rates = await ofSeeds(10, async (seed) => {
+    const result = await run({ blockMs: 2_000, seed }, 2 * CAPACITY, 30_000, { warmUpMs: 21_000 })
+    return result.committedPerSecond
+  })
+  assert.ok(
+    rates.every((rate) => Math.abs(rate / CAPACITY - 1) < 0.03),
+    rates.join(' '),
+  )
+})
+
+test('a stall is not taken for slow blocks, and is not averaged away', async (t) => {
+  useSimulatedTime(t)
+  for (const blockMs of [100, 1_000]) {
+    const { steadyState } = await run({ blockMs, seed: 1, stallMs: [17_000, 27_000] }, 100, 30_000)
+    assert.ok(Math.abs((steadyState.blockIntervalMs ?? 0) / blockMs - 1) < 0.03)
+    assert.notEqual(steadyState.kind, 'steady')
+  }
+})
+
+test('a search whose latency objective is shorter than a block says so', async (t) => {
+  useSimulatedTime(t)
+  const { search: found } = await search({ blockMs: 5_000, seed: 1 }, {})
+  assert.equal(found?.limit, 'floor')
+  assert.match(found.endedBecause, /apart: the search needs a longer latency objective/)
+})
