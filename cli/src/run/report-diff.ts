@@ -109,9 +109,15 @@ function comparisonText(comparison: Comparison): string {
     text,
     OUTCOME_WORDS[outcome],
   ])
+  const differences = comparison.differences.flatMap(({ name, before, after }) => [
+    `  ${name}`,
+    `    A: ${before.join(' | ')}`,
+    `    B: ${after.join(' | ')}`,
+  ])
   const runs = `${comparison.before.length} and ${comparison.after.length} runs`
   return [
     tableText([['', 'A', 'B', 'CHANGE (95 %)', ''], ...rows]),
+    ...(differences.length === 0 ? [] : ['', 'The runs differ in:', ...differences, '']),
     ...comparison.warnings.map((warning) => `Note: ${warning}.`),
     `B is ${OUTCOME_WORDS[comparison.outcome]} (${runs}; changes below ${100 * comparison.tolerance} % do not matter)`,
   ].join('\n')

@@ -40,6 +40,13 @@ export const Comparison = z.strictObject({
   before: z.array(z.string()),
   after: z.array(z.string()),
   metrics: z.array(Metric),
+  differences: z
+    .array(
+      z.strictObject({ name: z.string(), before: z.array(z.string()), after: z.array(z.string()) }),
+    )
+    .describe(
+      'Facts, such as image or machines, that are not the same in all runs: the values of each side.',
+    ),
   warnings: z.array(z.string()).describe('Why the sides may not be comparable.'),
   outcome: z.enum(['better', 'worse', 'same', 'cannotTell']),
 })
@@ -80,6 +87,7 @@ export function compare(
     before: before.map(({ name }) => name),
     after: after.map(({ name }) => name),
     metrics,
+    differences: differencesOf(before, after),
     warnings: warningsOf(before, after),
     outcome: silenceOutcome(before, after) ?? overall(metrics),
   }
@@ -251,12 +259,23 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
   differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
   differing('kind: some are simulated', ({ simulated = false }) => simulated)
   differing('arrivals', ({ configuration }) => configuration.arrivals)
-  differing('machine', ({ configuration }) => factOf(configuration.facts, 'processor'))
   return warnings
 }
 
-function factOf(facts: LoadResult['configuration']['facts'], name: string): string | null {
-  return facts.find((fact) => fact.name === name)?.value ?? null
+function differencesOf(
+  before: readonly NamedResult[],
+  after: readonly NamedResult[],
+): Comparison['differences'] {
+  const factsOf = ({ result }: NamedResult) => result.configuration.facts
+  const names = new Set([...before, ...after].flatMap(factsOf).map(({ name }) => name))
+  return [...names].flatMap((name) => {
+    const valueOf = (run: NamedResult) => factsOf(run).find((fact) => fact.name === name)?.value
+    const valuesOf = (runs: readonly NamedResult[]) => [
+      ...new Set(runs.map((run) => valueOf(run) ?? 'not recorded')),
+    ]
+    if (valuesOf([...before, ...after]).length === 1) return []
+    return [{ name, before: valuesOf(before), after: valuesOf(after) }]
+  })
 }
 
 const EFFECT_MAX = 1e6

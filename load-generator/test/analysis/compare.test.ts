@@ -141,3 +141,25 @@ test('what makes sides incomparable is said', () => {
   assert.match(warnings.join('\n'), /other: its verdict is notSteady/)
   assert.match(warnings.join('\n'), /The runs differ in size/)
 })
+
+test('facts that are not the same in all runs are listed with the values of each side', () => {
+  const run = (facts: Readonly<Record<string, string>>) => {
+    const result = exampleResult()
+    const listed = Object.entries(facts).map(([name, value]) => ({ name, value }))
+    return {
+      name: '',
+      result: { ...result, configuration: { ...result.configuration, facts: listed } },
+    }
+  }
+  const { differences } = compare(
+    [run({ image: 'a', Kubernetes: '1.34' })],
+    [
+      run({ image: 'b', Kubernetes: '1.34', limits: '1Gi' }),
+      run({ image: 'c', Kubernetes: '1.34' }),
+    ],
+  )
+  assert.deepEqual(differences, [
+    { name: 'image', before: ['a'], after: ['b', 'c'] },
+    { name: 'limits', before: ['not recorded'], after: ['1Gi', 'not recorded'] },
+  ])
+})
