@@ -21,7 +21,8 @@ imagePullSecrets: []
 # ['*'] is all of them, with the same permissions in the whole cluster: it may then read every Secret that it knows the name of.
 namespaces: []
 
-# For testnets over several clusters: lets the operator read nodes, which needs a ClusterRole.
+# Lets the operator read nodes, which needs a ClusterRole: for testnets over several clusters, and
+# for machine types in results.
 gateways: false
 
 # In a member: creates the service account "shardnet-hub" and a token for the hub of another cluster. `npx shardnet join` copies it to the hub.

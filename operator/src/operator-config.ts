@@ -16,8 +16,8 @@ export const OperatorConfig = z.strictObject({
   namespace: z
     .string()
     .min(1)
-    .default('default')
-    .describe('Namespace of the leader election Lease.'),
+    .optional()
+    .describe('Namespace of the leader election Lease; by default that of the context.'),
   lease: z
     .string()
     .min(1)

@@ -27,10 +27,10 @@ spec:
         - name: Testnet
           type: string
           jsonPath: .spec.testnet
-        - name: Rate
+        - name: Target/s
           type: integer
           jsonPath: .status.rate
-        - name: Committed
+        - name: Committed/s
           type: integer
           jsonPath: .status.committedPerSecond
         - name: P50
@@ -48,6 +48,10 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Knee/s
+          type: integer
+          jsonPath: .status.knee
+          priority: 1
         - name: Generators
           type: integer
           jsonPath: .status.generators
@@ -1682,13 +1686,13 @@ spec:
                   maxLength: 40
                 rate:
                   type: integer
-                  description: Peak target rate in transactions per second.
+                  description: Peak rate of the schedule in transactions per second; a search or a trace has none.
                   minimum: 0
                   maximum: 1000000000
                   format: int32
                 committedPerSecond:
                   type: integer
-                  description: Committed transactions per second in the measurement window.
+                  description: Committed transactions per second in the measurement window; of the last stage after a resharding.
                   minimum: 0
                   maximum: 1000000000
                   format: int32
@@ -1716,11 +1720,177 @@ spec:
                   maxLength: 1024
                 result:
                   type: string
-                  description: ConfigMap with result.json.gz, from which `shardnet report --from-cluster` makes a report.
-                  maxLength: 32
-                  x-kubernetes-validations:
-                    - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
-                      message: a name of at most 32 small letters, digits and dashes that starts with a letter
+                  description: ConfigMap with the result, for `shardnet report --from-cluster`. It outlives the LoadTest.
+                  maxLength: 64
+                observations:
+                  type: object
+                  description: What the operator has seen of the testnet during the run. It moves into the result.
+                  required:
+                    - observer
+                    - since
+                    - seenUntil
+                    - revision
+                    - generation
+                    - generationSince
+                    - spec
+                    - facts
+                    - clusters
+                    - events
+                  properties:
+                    observer:
+                      type: string
+                      description: Identifies the operator process that looked last.
+                      maxLength: 64
+                    since:
+                      type: string
+                      description: The first look.
+                      format: date-time
+                      maxLength: 40
+                    seenUntil:
+                      type: string
+                      description: The last look.
+                      format: date-time
+                      maxLength: 40
+                    podsSeenAt:
+                      type: string
+                      description: The last look at the validators’ pods.
+                      format: date-time
+                      maxLength: 40
+                    revision:
+                      type: integer
+                      description: The metadata.generation of the Testnet.
+                      minimum: 0
+                      format: int64
+                    generation:
+                      type: integer
+                      description: Generation of the serving network.
+                      minimum: 0
+                      maximum: 2147483647
+                      format: int32
+                    generationSince:
+                      type: string
+                      description: The first look at that network.
+                      format: date-time
+                      maxLength: 40
+                    spec:
+                      type: array
+                      description: The fields of the Testnet’s spec.
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - value
+                        properties:
+                          name:
+                            type: string
+                            description: Field.
+                            maxLength: 64
+                          value:
+                            type: string
+                            description: Value.
+                            maxLength: 1024
+                    facts:
+                      type: array
+                      description: What ran where.
+                      maxItems: 128
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - value
+                          - since
+                        properties:
+                          name:
+                            type: string
+                            description: What it is about.
+                            maxLength: 64
+                          value:
+                            type: string
+                            description: What was seen.
+                            maxLength: 1024
+                          since:
+                            type: string
+                            description: When it was seen first.
+                            format: date-time
+                            maxLength: 40
+                    clusters:
+                      type: array
+                      description: The clusters that were used.
+                      maxItems: 128
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - cloud
+                          - region
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the Cluster.
+                            maxLength: 64
+                          cloud:
+                            type: string
+                            description: Its provider.
+                            maxLength: 64
+                          region:
+                            type: string
+                            description: Its region; empty if unknown.
+                            maxLength: 64
+                          pricePerHour:
+                            type: string
+                            description: Its hourly price in US dollars, if it has one.
+                            maxLength: 64
+                    events:
+                      type: array
+                      description: What happened.
+                      maxItems: 100
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - kind
+                          - subject
+                          - from
+                          - text
+                        properties:
+                          kind:
+                            type: string
+                            description: Ordered is a Restart or NotReady that a Fault caused; Unseen is a time that the operator missed.
+                            enum:
+                              - Deviation
+                              - Change
+                              - Restart
+                              - NotReady
+                              - Ordered
+                              - Fault
+                              - Unseen
+                          subject:
+                            type: string
+                            description: The validator, field, Fault or cluster that it is about.
+                            maxLength: 128
+                          from:
+                            type: string
+                            description: When it began.
+                            format: date-time
+                            maxLength: 40
+                          until:
+                            type: string
+                            description: When it ended; absent while it lasts.
+                            format: date-time
+                            maxLength: 40
+                          text:
+                            type: string
+                            description: What happened.
+                            maxLength: 512
+                    fullSince:
+                      type: string
+                      description: From when on events were left out, for lack of room.
+                      format: date-time
+                      maxLength: 40
                 conditions:
                   type: array
                   description: Latest observations of the state of the object.

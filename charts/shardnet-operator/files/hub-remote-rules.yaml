@@ -26,6 +26,12 @@
     - create
     - patch
 - apiGroups:
+    - ""
+  resources:
+    - pods
+  verbs:
+    - list
+- apiGroups:
     - networking.k8s.io
   resources:
     - networkpolicies

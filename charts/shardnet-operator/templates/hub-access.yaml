@@ -24,4 +24,8 @@ type: kubernetes.io/service-account-token
 ---
 {{- include "shardnet.grant" (dict "root" $ "namespace" . "name" "shardnet-hub" "rules" "hub-remote" "account" "shardnet-hub") }}
 {{- end }}
+{{- if .Values.gateways }}
+---
+{{- include "shardnet.grant" (dict "root" . "namespace" "*" "name" "shardnet-hub-nodes" "rules" "gateway" "account" "shardnet-hub") }}
+{{- end }}
 {{- end }}

@@ -5,7 +5,7 @@
 ---
 {{- end }}
 {{- include "shardnet.grant" (dict "root" . "namespace" .Release.Namespace "name" (print $name "-lease") "rules" "own" "account" $name) }}
-{{- if and .Values.gateways (ne .Values.role "hub") }}
+{{- if .Values.gateways }}
 ---
 {{- include "shardnet.grant" (dict "root" . "namespace" "*" "name" (print $name "-gateways") "rules" "gateway" "account" $name) }}
 {{- end }}

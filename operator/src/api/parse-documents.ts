@@ -151,7 +151,10 @@ function withoutServersPart(object: Readonly<Record<string, unknown>>): unknown 
   const { metadata } = object
   if (!isObject(metadata)) return Object.fromEntries(own)
   const ours = Object.entries(metadata).filter(([name]) => !SERVERS_METADATA.has(name))
-  return { ...Object.fromEntries(own), metadata: Object.fromEntries(ours) }
+  // Until an API server has generated a name, its prefix is the name.
+  const { generateName } = metadata
+  const prefix = typeof generateName === 'string' ? { name: generateName.replace(/-+$/, '') } : {}
+  return { ...Object.fromEntries(own), metadata: { ...prefix, ...Object.fromEntries(ours) } }
 }
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {

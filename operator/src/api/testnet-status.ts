@@ -1,7 +1,8 @@
 import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import { conditions, moment, observedGeneration } from './condition.ts'
-import { oneOf, resourceName, wholeNumber } from './field.ts'
+import { oneOf, wholeNumber } from './field.ts'
+import { Observations } from './observations.ts'
 import { shardReshardingFields, testnetReshardingFields } from './resharding.ts'
 
 const COUNT_MAX = 1_000_000
@@ -212,10 +213,14 @@ export const LoadTestStatus = z.strictObject({
   completionTime: moment().optional().describe('When the load test ended.'),
   rate: wholeNumber(0, RATE_MAX)
     .optional()
-    .describe('Peak target rate in transactions per second.'),
+    .describe(
+      'Peak rate of the schedule in transactions per second; a search or a trace has none.',
+    ),
   committedPerSecond: wholeNumber(0, RATE_MAX)
     .optional()
-    .describe('Committed transactions per second in the measurement window.'),
+    .describe(
+      'Committed transactions per second in the measurement window; of the last stage after a resharding.',
+    ),
   knee: wholeNumber(0, RATE_MAX)
     .optional()
     .describe('Highest sustainable rate that a search found, in transactions per second.'),
@@ -229,11 +234,16 @@ export const LoadTestStatus = z.strictObject({
       'Passed, Failed, Invalid, Undecided, NotSteady, ClockJumped, GeneratorLimited, Aborted or Error.',
     ),
   message: z.string().max(1_024).optional().describe('Reasons for the verdict.'),
-  result: resourceName()
+  result: z
+    .string()
+    .max(64)
     .optional()
     .describe(
-      'ConfigMap with result.json.gz, from which `shardnet report --from-cluster` makes a report.',
+      'ConfigMap with the result, for `shardnet report --from-cluster`. It outlives the LoadTest.',
     ),
+  observations: Observations.optional().describe(
+    'What the operator has seen of the testnet during the run. It moves into the result.',
+  ),
   conditions: conditions(),
 })
 export type LoadTestStatus = z.infer<typeof LoadTestStatus>

@@ -53,6 +53,8 @@ const hubEverywhere: readonly Right[] = [
   right(EVERYWHERE, 'shardnet.dev/shards', [...FOLLOW, ...APPLY, 'delete'], 'asks for shards'),
   right(EVERYWHERE, '/configmaps', [...FOLLOW, ...APPLY, 'delete'], 'genesis and address books'),
   right(EVERYWHERE, '/secrets', APPLY, 'shards’ keys'),
+  right(EVERYWHERE, '/pods', ['list'], 'what ran, and what was restarted, during a load test'),
+  { ...right(EVERYWHERE, '/nodes', ['get'], 'machine types for results'), scope: 'cluster' },
   right(
     EVERYWHERE,
     'networking.k8s.io/networkpolicies',

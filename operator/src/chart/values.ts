@@ -29,7 +29,9 @@ const OperatorValues = z.strictObject({
     ),
   gateways: z
     .boolean()
-    .describe('Lets the operator read nodes, for testnets over several clusters.'),
+    .describe(
+      'Lets the operator read nodes, for testnets over several clusters and machine types in results.',
+    ),
   hubAccess: z
     .boolean()
     .describe(

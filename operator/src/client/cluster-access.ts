@@ -1,7 +1,9 @@
 import { KubeConfig } from '@kubernetes/client-node'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { Agent as HttpAgent, type OutgoingHttpHeaders } from 'node:http'
 import { Agent, type AgentOptions, type RequestOptions } from 'node:https'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
 import { parse } from 'yaml'
 import { refusalOfKubeconfig } from '../plan/kubeconfig-refusal.ts'
 import { errorMessage } from '../error-message.ts'
@@ -53,23 +55,26 @@ export function accessOfKubeconfig(text: string): ClusterAccess {
   return accessOf(config)
 }
 
-/**
- * The access of this process: `KUBECONFIG`, else the service account of its pod, else
- * `~/.kube/config`.
- * @throws {AccessError}
- */
-export function defaultAccess(): ClusterAccess {
-  const prefersPod = process.env['KUBECONFIG'] === undefined && isInCluster()
-  return accessOf(loadOwnConfig({ prefersPod }))
+/** A cluster and a namespace, chosen as kubectl's flags of these names choose them. */
+export interface ClusterChoice {
+  readonly kubeconfig?: string | undefined
+  readonly context?: string | undefined
+  readonly namespace?: string | undefined
 }
 
-function loadOwnConfig({ prefersPod }: { readonly prefersPod: boolean }): KubeConfig {
-  const files = process.env['KUBECONFIG'] ?? ''
+function loadOwnConfig({ kubeconfig, context }: ClusterChoice): KubeConfig {
+  if (kubeconfig !== undefined && !existsSync(kubeconfig))
+    throw new AccessError(`--kubeconfig: expected a file, got ${kubeconfig}`)
+  const home = join(homedir(), '.kube', 'config')
+  const files = kubeconfig ?? (process.env['KUBECONFIG'] || (existsSync(home) ? home : null))
+  if (files === null && (context !== undefined || !isInCluster()))
+    throw new AccessError(
+      `No cluster is known: ${home} does not exist. Name a file by --kubeconfig or KUBECONFIG.`,
+    )
   try {
-    if (files !== '') return loadKubeconfigs(files)
+    if (files !== null) return loadKubeconfigs(files)
     const config = new KubeConfig()
-    if (prefersPod) config.loadFromCluster()
-    else config.loadFromDefault()
+    config.loadFromCluster()
     return config
   } catch (error) {
     throw new AccessError(`No kubeconfig can be read: ${errorMessage(error)}`, { cause: error })
@@ -82,6 +87,8 @@ function loadOwnConfig({ prefersPod }: { readonly prefersPod: boolean }): KubeCo
  */
 export interface ContextAccess {
   readonly context: string
+  /** The chosen one, else that of the context, else `default`. */
+  readonly namespace: string
   readonly access: ClusterAccess
   /** PEM in base64; null where the kubeconfig names none. */
   readonly certificateAuthority: string | null
@@ -89,23 +96,24 @@ export interface ContextAccess {
 }
 
 /**
- * The access that a context of `KUBECONFIG` or `~/.kube/config` gives; null is the current one.
+ * The access of this process: by the chosen file, else `KUBECONFIG`, else `~/.kube/config`, else
+ * the service account of its pod.
  * @throws {AccessError}
  */
-export function contextAccess(context: string | null): ContextAccess {
-  const config = loadOwnConfig({ prefersPod: false })
+export function contextAccess(choice: ClusterChoice = {}): ContextAccess {
+  const config = loadOwnConfig(choice)
   const names = config.getContexts().map(({ name }) => name)
-  if (context !== null) {
-    if (!names.includes(context)) {
-      const there = names.length === 0 ? 'it has none' : `it has ${names.join(', ')}`
-      throw new AccessError(`The kubeconfig has no context "${context}": ${there}.`)
-    }
-    config.setCurrentContext(context)
+  const { context = config.getCurrentContext() } = choice
+  if (choice.context !== undefined && !names.includes(context)) {
+    const there = names.length === 0 ? 'it has none' : `it has ${names.join(', ')}`
+    throw new AccessError(`The kubeconfig has no context "${context}": ${there}.`)
   }
+  config.setCurrentContext(context)
   const access = accessOf(config)
   const cluster = config.getCurrentCluster()
   return {
-    context: config.getCurrentContext(),
+    context,
+    namespace: choice.namespace || config.getContextObject(context)?.namespace || 'default',
     access,
     certificateAuthority: authorityOf(cluster),
     tlsServerName: cluster?.tlsServerName ?? null,

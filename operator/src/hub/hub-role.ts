@@ -1,3 +1,4 @@
+import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import type { NodePorts } from '../objects/network-policy.ts'
 import { LABEL } from '../objects/labels.ts'
 import { ClusterController } from './cluster-controller.ts'
@@ -5,6 +6,7 @@ import { OURS, type SessionOptions } from '../client/cluster-session.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
 import { LoadTestController } from './load-test-controller.ts'
 import { hubFacts } from './hub-facts.ts'
+import { LoadWitness } from './load-witness.ts'
 import type { HubInformers } from './hub-snapshot.ts'
 import { keyOf } from '../client/informer.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
@@ -119,7 +121,15 @@ function controlLoadTests(
   const { session } = options
   const loadTests = session.follow(RESOURCES.loadTests)
   const jobs = session.follow(RESOURCES.jobs, { labelSelector: OURS })
-  const controller = new LoadTestController({ ...options, loadTests, jobs, informers, members })
+  const witness = new LoadWitness({ informers, members, logger: options.logger })
+  const controller = new LoadTestController({
+    ...options,
+    loadTests,
+    jobs,
+    informers,
+    members,
+    witness,
+  })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'loadtest', reconcile })
   const role = new Controlled(queue, reconcile, () => loadTests.all().map(keyOf))
@@ -128,17 +138,24 @@ function controlLoadTests(
     // The end of one is the beginning of the next.
     for (const each of loadTests.all()) role.add(keyOf(each))
   })
+  const addOfTestnet = (namespace: string | undefined, name: string | undefined): void => {
+    for (const each of loadTests.all())
+      if (testnetOf(each) === name && each.metadata.namespace === namespace) role.add(keyOf(each))
+  }
   // Generators have to know a successor before the pause, and it shows in the testnet's status.
-  informers.testnets.onChange((_key, { metadata }) => {
-    for (const each of loadTests.all()) {
-      const { testnet } = (each['spec'] ?? {}) as { readonly testnet?: string }
-      const isOfIt = testnet === metadata.name && each.metadata.namespace === metadata.namespace
-      if (isOfIt) role.add(keyOf(each))
-    }
-  })
+  informers.testnets.onChange((_key, { metadata }) =>
+    addOfTestnet(metadata.namespace, metadata.name),
+  )
+  informers.faults.onChange((_key, fault) =>
+    addOfTestnet(fault.metadata.namespace, testnetOf(fault)),
+  )
   jobs.onChange((_key, { metadata }) => {
     const name = metadata.labels?.[LABEL.loadTest]
     if (name !== undefined) role.add(`${metadata.namespace ?? ''}/${name}`)
   })
   return role
+}
+
+function testnetOf({ spec }: KubernetesObject): string | undefined {
+  return (spec as { readonly testnet?: string } | undefined)?.testnet
 }

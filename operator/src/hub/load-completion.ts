@@ -20,7 +20,12 @@ const addFaults: CompletionStep = async ({ session }, { object, loadTest }, resu
   result: withMarks(result, await marksOfFaults(session.client, object, loadTest, result)),
 })
 
-const STEPS: readonly CompletionStep[] = [addFaults]
+/** It takes a last look at all pods, so it comes after every step that may wait. */
+const addObservations: CompletionStep = async ({ witness }, test, result) => ({
+  result: await witness.complete(test, result),
+})
+
+const STEPS: readonly CompletionStep[] = [addFaults, addObservations]
 
 /**
  * The one place where the generators' result is completed, before its verdict is the LoadTest's.

@@ -38,7 +38,7 @@ export class LoadTestController {
     const object = loadTests.get(key)
     const loadTest = object === undefined ? null : documentOf(object)
     if (object === undefined || object.metadata.deletionTimestamp !== undefined) {
-      this.#notices.forget(key)
+      this.#forget(key)
       return null
     }
     const status: LoadTestStatus = statusOf(LoadTestStatus, object)
@@ -54,10 +54,20 @@ export class LoadTestController {
       job: job === undefined ? null : await this.#observe(job, object, status),
       ahead: this.#aheadOf(object, loadTest),
     })
-    const test = { object, loadTest, status, testnet, loaded, job }
+    const test = await this.#witnessed(step, { object, loadTest, status, testnet, loaded, job })
     const againMs = await this.#take(step, test)
-    if (againMs === null) this.#notices.forget(key)
+    if (againMs === null) this.#forget(key)
     return againMs === null || (await this.#tellSuccessors(key, test)) ? againMs : POLL_FAST_MS
+  }
+
+  #forget(key: string): void {
+    this.#notices.forget(key)
+    this.#host.witness.forget(key)
+  }
+
+  /** The run is watched from its Job on. The faults that begin with its load wait for no look. */
+  async #witnessed({ kind }: LoadTestStep, test: RunningTest): Promise<RunningTest> {
+    return ['done', 'wait', 'recordStart'].includes(kind) ? test : this.#host.witness.look(test)
   }
 
   /** False while a generator does not know where its load may go on. */

@@ -1,12 +1,13 @@
 import { LoadResult } from '@shardnet/load-generator'
 import { resultOfLog } from '@shardnet/load-generator/pod'
-import { resultConfigMap, resultName } from '../objects/result-config-map.ts'
-import { momentText } from '../plan/conditions.ts'
+import { resultConfigMap } from '../objects/result-config-map.ts'
+import { type Cause, momentText } from '../plan/conditions.ts'
 import { endOfLoad, failedGenerators } from '../plan/generator-end.ts'
-import { figuresOfResult } from '../plan/load-test-plan.ts'
+import { figuresOfResult, RUNNING } from '../plan/load-test-plan.ts'
+import { isApiError } from '../client/api-error.ts'
 import { completeResult } from './load-completion.ts'
 import { isOwnedBy, logOfLoad, podsOfLoad } from './load-pods.ts'
-import { contextOf, type LoadTestHost, POLL_FAST_MS, type RunningTest } from './load-test-run.ts'
+import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
 import { reportProgress, reportVerdict } from './load-test-status.ts'
 
 /** Reads the generators' result, completes and stores it, and gives the LoadTest its verdict. */
@@ -20,7 +21,10 @@ export async function collectResult(
   const log = job === undefined ? null : await logOfLoad(client, object.metadata.name, job.metadata)
   const text = log === null ? null : resultOfLog(log)
   const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
-  if (text === null && step === 'pollResult') return POLL_FAST_MS
+  if (text === null && step === 'pollResult') {
+    await reportProgress(host, test, RUNNING)
+    return POLL_FAST_MS
+  }
   if (text === null || parsed?.success !== true) {
     const why = 'The load generator ended without a complete result in its log.'
     return endWithoutResult(host, test, { verdict: 'Error', why })
@@ -31,34 +35,37 @@ export async function collectResult(
     return POLL_FAST_MS
   }
   const { result } = completion
-  const isKept = await storeResult(host, test, result)
+  const stored = await storeResult(host, test, result)
+  if ('reason' in stored) {
+    await reportProgress(host, test, stored)
+    return POLL_MS
+  }
   await reportVerdict(host, test, {
     verdict: 'Error',
     ...figuresOfResult(result),
     startTime: status.startTime ?? momentText(Date.parse(result.startedAt)),
-    ...(isKept ? { result: resultName(object.metadata.name) } : {}),
+    ...stored,
   })
   return null
 }
 
 /**
- * Puts the result where it outlives the pods. One that is too large leaves its figures in the
- * status.
+ * Puts the result where it outlives the LoadTest. One that is too large leaves its figures in the
+ * status; one that the API server refuses, as over a quota, is tried again.
  */
 async function storeResult(
   host: LoadTestHost,
-  { object, loadTest }: RunningTest,
+  { object }: RunningTest,
   result: LoadResult,
-): Promise<boolean> {
-  // The page's style and script are files of the clone: whoever fetches the result makes the
-  // page.
-  const stored = { result: JSON.stringify(result), report: null }
-  const { name } = object.metadata
+): Promise<{ readonly result?: string } | Cause> {
   try {
-    const map = resultConfigMap(name, loadTest.spec.testnet, stored, contextOf(object))
-    await host.writer.apply(map)
-    return true
+    const { metadata } = await host.writer.apply(resultConfigMap(object.metadata, result))
+    return { result: metadata.name }
   } catch (error) {
+    if (isApiError(error, 403)) {
+      const message = `Its result cannot be stored, and is lost in an hour: ${error.message}`
+      return { reason: 'ResultRefused', message }
+    }
     if (!(error instanceof RangeError)) throw error
     const note = `${error.message}: it is only in the log of the load generator`
     await host.events.report(object, {
@@ -67,7 +74,7 @@ async function storeResult(
       action: 'Load',
       note,
     })
-    return false
+    return {}
   }
 }
 

@@ -29,15 +29,16 @@ export async function createJob(host: LoadTestHost, test: RunningTest): Promise<
     const written = await host.writer.apply(each, isJob ? null : undefined)
     if (isJob) host.jobs.note(written)
   }
-  const rate = search?.rateMax ?? Math.round(peakRate(arrivalsOf(arrivals)))
-  const started = { ...test.status, generators, rate }
+  const isScheduled = search === undefined && arrivals.process !== 'trace'
+  const rate = isScheduled ? { rate: Math.round(peakRate(arrivalsOf(arrivals))) } : {}
+  const started = { ...test.status, generators, ...rate }
   await reportProgress(host, test, STARTING, started)
   return POLL_FAST_MS
 }
 
 /** The status goes first: a Job that is gone while the status counts generators is an abort. */
 export async function withdrawJob(host: LoadTestHost, test: RunningTest): Promise<number> {
-  const { generators: _, ...unstarted } = test.status
+  const { generators: _, observations: _seen, ...unstarted } = test.status
   const message = 'The testnet was resharded before the load began: it begins on the new network.'
   await reportProgress(host, test, { reason: 'Waiting', message }, unstarted)
   if (test.job !== undefined) await host.writer.remove(test.job)

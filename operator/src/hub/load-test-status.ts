@@ -1,4 +1,6 @@
-import type { LoadTestStatus } from '../api/testnet-status.ts'
+import { isDeepStrictEqual } from 'node:util'
+import { statusOf } from '../api/cluster-object.ts'
+import { LoadTestStatus } from '../api/testnet-status.ts'
 import {
   type Cause,
   changedConditions,
@@ -28,10 +30,13 @@ export function reportVerdict(
   reason = ended.verdict,
 ): Promise<void> {
   const { verdict, message = '' } = ended
+  const { observations: _, ...known } = test.status
+  // What was seen of a run without a result is nowhere else.
+  const before = ended.result === undefined ? test.status : known
   return report(
     host,
     test,
-    { ...test.status, ...ended, completionTime: momentText(Date.now()) },
+    { ...before, ...ended, completionTime: momentText(Date.now()) },
     {
       type: 'Succeeded',
       status: verdict === 'Passed' ? 'True' : 'False',
@@ -54,8 +59,6 @@ async function report(
   const nowMs = Date.now()
   const runsForMs = nowMs - Date.parse(status.startTime ?? momentText(nowMs))
   const state = loadTest === null ? 'Ended' : loadTestState(succeeded, loadTest, runsForMs)
-  const isSaid = old.some(({ message }) => message === succeeded.message)
-  if (changed.length === 0 && isSaid && status === test.status && state === status.state) return
   const isOpen = succeeded.status === 'Unknown'
   const updates: readonly ConditionUpdate[] = [
     succeeded,
@@ -67,9 +70,15 @@ async function report(
   ]
   const conditions = [...mergeConditions(old, updates, generation, nowMs)]
   const after: LoadTestStatus = { ...status, observedGeneration: generation, state, conditions }
+  if (isDeepStrictEqual(sorted(after), sorted(statusOf(LoadTestStatus, object)))) return
   loadTests.note(await writer.applyStatus(object, after))
   for (const { status: is, reason, message } of changed) {
     const type = is === 'False' || reason === 'OutOfReach' ? 'Warning' : 'Normal'
     await events.report(object, { type, reason, action: 'Load', note: message })
   }
+}
+
+/** An API server may keep conditions in another order than they were written in. */
+function sorted({ conditions = [], ...status }: LoadTestStatus): LoadTestStatus {
+  return { ...status, conditions: conditions.toSorted((a, b) => a.type.localeCompare(b.type)) }
 }

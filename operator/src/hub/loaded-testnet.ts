@@ -4,6 +4,7 @@ import { TestnetStatus } from '../api/testnet-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { httpHostOf, type LoadedNetwork } from '../objects/load-job.ts'
 import { addressBookOf, shardsOutOfReach } from '../plan/address-book.ts'
+import { obstacleToLoad } from '../plan/load-start.ts'
 import type { LoadTestSnapshot } from '../plan/load-test-plan.ts'
 import { networkPlanOf } from '../plan/network-plan.ts'
 import type { ClusterSession } from '../client/cluster-session.ts'
@@ -30,7 +31,8 @@ export function loadedTestnetOf(
 ): LoadedTestnet {
   const document = documentOf(object)
   const desired = document?.kind === 'Testnet' ? document : null
-  const { conditions, observedGeneration, generation = 0 } = statusOf(TestnetStatus, object)
+  const status = statusOf(TestnetStatus, object)
+  const { generation = 0 } = status
   const shards = shardsEverywhere(object, sources)
   const networks = new Map(shards.map(({ plan: { network } }) => [network.generation, network]))
   const bookOf = (of: number) => addressBookOf(partsFrom(sources, of, shards), 'http')
@@ -58,10 +60,12 @@ export function loadedTestnetOf(
         (sum, { plan, status }) => sum + plan.ordinals.count - (status.readyValidators ?? 0),
         0,
       )
-  const ready = conditions?.find(({ type }) => type === 'Ready')
+  const { name, generation: revision = 0 } = object.metadata
+  // While an empty network is made in its place, the one that serves is about to go.
+  const hasStarted = shards.length > 0 && shards.every((each) => each.status.activated === true)
   return {
     observed: {
-      isReady: ready?.status === 'True' && observedGeneration === object.metadata.generation,
+      obstacle: obstacleToLoad({ name, status, revision, hasStarted }, Date.now()),
       generation,
       // Its Shards may reach the cache later than the status that names them.
       isInherited:

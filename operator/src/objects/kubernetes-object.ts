@@ -23,6 +23,7 @@ export interface OwnerReference {
 /** The part of Kubernetes' metadata that we write or read. */
 export interface ObjectMetadata {
   readonly name: string
+  readonly generateName?: string
   readonly namespace?: string
   readonly labels?: Readonly<Record<string, string>>
   readonly annotations?: Readonly<Record<string, string>>

@@ -1,63 +1,95 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { V1ConfigMap } from '@kubernetes/client-node'
-import { type BuildContext, metadataOf } from './build-context.ts'
-import type { Manifest } from './kubernetes-object.ts'
-import { LABEL, testnetLabels } from './labels.ts'
+import type { LoadResult } from '@shardnet/load-generator'
+import type { Manifest, ObjectMetadata } from './kubernetes-object.ts'
+import { LABEL } from './labels.ts'
 
 const RESULT_KEY = 'result.json.gz'
-const REPORT_KEY = 'report.html.gz'
 /** A ConfigMap holds a mebibyte. */
 const BYTES_MAX = 1_000_000
+const TEXT_BYTES_MAX = 64 * 2 ** 20
+const ANNOTATION = {
+  testnet: 'shardnet.dev/testnet',
+  startedAt: 'shardnet.dev/started-at',
+  verdict: 'shardnet.dev/verdict',
+  bytes: 'shardnet.dev/bytes',
+  series: 'shardnet.dev/generate-name',
+} as const
 
-/** What remains of a load test when its pods are gone. */
+/** Chooses the ConfigMaps of results. */
+export const RESULTS = `app.kubernetes.io/name=shardnet,${LABEL.part}=result`
+
+/** A result that a cluster keeps, as the metadata of its ConfigMap describes it. */
 export interface StoredResult {
-  readonly result: string
-  /** Null where the report is made from the result by whoever fetches it. */
-  readonly report: string | null
+  /** Of the ConfigMap. */
+  readonly name: string
+  readonly loadTest: string
+  /** The `generateName` of the LoadTest without its last dash; empty if it had none. */
+  readonly series: string
+  readonly testnet: string
+  readonly startedAt: string
+  readonly verdict: string
+  readonly bytes: number
 }
 
 /**
- * The ConfigMap with result and report of a load test, which lives as long as the LoadTest does. A
- * report that does not fit is left out: it can be made from the result again.
- * @throws {RangeError} when the result itself does not fit.
+ * The ConfigMap with the result of a LoadTest. It has no owner and none of the labels by which a
+ * testnet's objects are cached or removed, so it stays until somebody deletes it.
+ * @throws {RangeError} when the result does not fit.
  */
 export function resultConfigMap(
-  loadTest: string,
-  testnet: string,
-  stored: StoredResult,
-  context: BuildContext,
+  loadTest: ObjectMetadata,
+  result: LoadResult,
 ): Manifest<V1ConfigMap> {
-  const result = gzipSync(stored.result)
-  const report = stored.report === null ? null : gzipSync(stored.report)
-  if (result.length > BYTES_MAX) {
-    throw new RangeError(`a result of ${result.length} bytes does not fit a ConfigMap`)
+  const bytes = gzipSync(JSON.stringify(result))
+  if (bytes.length > BYTES_MAX) {
+    throw new RangeError(`a result of ${bytes.length} bytes does not fit a ConfigMap`)
   }
-  const labels = { ...testnetLabels(testnet), [LABEL.loadTest]: loadTest, [LABEL.part]: 'result' }
+  const { name, namespace = '', uid = '', generateName = '' } = loadTest
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
-    metadata: metadataOf(resultName(loadTest), labels, context),
-    binaryData: {
-      [RESULT_KEY]: result.toString('base64'),
-      ...(report !== null && result.length + report.length <= BYTES_MAX
-        ? { [REPORT_KEY]: report.toString('base64') }
-        : {}),
+    metadata: {
+      // A later LoadTest of the same name has another uid.
+      name: `${name}-result-${uid.slice(0, 8)}`,
+      namespace,
+      labels: {
+        'app.kubernetes.io/name': 'shardnet',
+        [LABEL.loadTest]: name,
+        [LABEL.part]: 'result',
+      },
+      annotations: {
+        [ANNOTATION.testnet]: result.name,
+        [ANNOTATION.startedAt]: result.startedAt,
+        [ANNOTATION.verdict]: result.verdict.kind,
+        [ANNOTATION.bytes]: String(bytes.length),
+        [ANNOTATION.series]: generateName.replace(/-$/, ''),
+      },
     },
+    binaryData: { [RESULT_KEY]: bytes.toString('base64') },
   }
 }
 
-/** Name of that ConfigMap. */
-export function resultName(loadTest: string): string {
-  return `${loadTest}-result`
+/** What the metadata of such a ConfigMap says. */
+export function storedResultOf({ name, labels, annotations = {} }: ObjectMetadata): StoredResult {
+  return {
+    name,
+    loadTest: labels?.[LABEL.loadTest] ?? '',
+    series: annotations[ANNOTATION.series] ?? '',
+    testnet: annotations[ANNOTATION.testnet] ?? '',
+    startedAt: annotations[ANNOTATION.startedAt] ?? '',
+    verdict: annotations[ANNOTATION.verdict] ?? '',
+    bytes: Number(annotations[ANNOTATION.bytes] ?? 0),
+  }
 }
 
-/** Result and report of such a ConfigMap; null for what is not in it. */
-export function storedResultOf(object: {
-  readonly binaryData?: Readonly<Record<string, string>>
-}): { readonly result: string | null; readonly report: string | null } {
-  const text = (key: string): string | null => {
-    const data = object.binaryData?.[key]
-    return data === undefined ? null : gunzipSync(Buffer.from(data, 'base64')).toString()
+/** The `result.json` in such a ConfigMap; null where it has none that can be read. */
+export function resultIn(object: Readonly<Record<string, unknown>>): unknown {
+  const { binaryData = {} } = object as Pick<V1ConfigMap, 'binaryData'>
+  const bytes = Buffer.from(binaryData[RESULT_KEY] ?? '', 'base64')
+  try {
+    return JSON.parse(gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX }).toString())
+  } catch {
+    return null
   }
-  return { result: text(RESULT_KEY), report: text(REPORT_KEY) }
 }

@@ -8,7 +8,8 @@ import type { Cause, ConditionUpdate } from './conditions.ts'
 export interface LoadTestSnapshot {
   readonly status: LoadTestStatus
   readonly testnet: {
-    readonly isReady: boolean
+    /** What keeps a load from beginning on it. */
+    readonly obstacle: Cause | null
     /** The one that takes transactions. */
     readonly generation: number
     /** That generation has the ledger of the one before. */
@@ -61,7 +62,7 @@ export interface ObservedJob {
 
 /** The next step of a load test. */
 export type LoadTestStep =
-  | { readonly kind: 'wait'; readonly reason: 'Waiting' | 'OutOfReach'; readonly why: string }
+  | { readonly kind: 'wait'; readonly reason: string; readonly why: string }
   | { readonly kind: 'createJob' }
   /** Its network was resharded before its load began: it waits for a Job of the successor. */
   | { readonly kind: 'withdrawJob' }
@@ -92,9 +93,10 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
     if (wasStarted) {
       return { kind: 'end', verdict: 'Aborted', why: 'Its load generator was removed.' }
     }
-    if (testnet === null) return waiting('There is no such testnet yet.')
-    if (testnet.isResharding) return waiting('It begins when the resharding has ended.')
-    if (!testnet.isReady) return waiting('The testnet is not ready yet: its conditions say why.')
+    if (testnet === null) return waiting(NO_TESTNET, 'NoTestnet')
+    if (testnet.isResharding)
+      return waiting('It begins when the resharding has ended.', 'Resharding')
+    if (testnet.obstacle !== null) return waiting(testnet.obstacle.message, testnet.obstacle.reason)
     const [first] = testnet.outOfReach
     if (first !== undefined) return { kind: 'wait', reason: 'OutOfReach', why: beyond(first) }
     if (job !== null) return waiting(LEFT_BEHIND)
@@ -146,8 +148,8 @@ export function loadTestState(
   return `Running ${Math.min(10, tenths) * 10}%`
 }
 
-function waiting(why: string): LoadTestStep {
-  return { kind: 'wait', reason: 'Waiting', why }
+function waiting(why: string, reason = 'Waiting'): LoadTestStep {
+  return { kind: 'wait', reason, why }
 }
 
 function afterAnother(name: string): string {
@@ -161,6 +163,7 @@ function beyond(shard: number): string {
   )
 }
 
+const NO_TESTNET = 'The Testnet that spec.testnet names does not exist in this namespace.'
 const LEFT_BEHIND = 'The Job of an earlier load test of this name is not gone yet.'
 
 /** What the operator reads of a result, whatever else is in it. */

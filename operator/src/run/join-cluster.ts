@@ -6,18 +6,16 @@ import { clusterObjects, HUB_ACCOUNT, type HubAccess } from '../objects/cluster-
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
-import { contextAccess, type ContextAccess } from '../client/cluster-access.ts'
+import { type ClusterChoice, contextAccess, type ContextAccess } from '../client/cluster-access.ts'
 import { objectPath, RESOURCES, resourceOf } from '../client/resource.ts'
 
 export interface JoinRequest {
   /** What is to be said of the member; its Secret is made here. */
   readonly cluster: Cluster
-  /** Of the hub's Testnets, and of the member's operator. */
-  readonly namespace: string
-  /** Of the kubeconfig: the member. */
+  /** Its namespace is that of the hub's Testnets, and of the member's operator. */
+  readonly hub: ClusterChoice
+  /** Of the same kubeconfig: the member. */
   readonly context: string
-  /** Of the kubeconfig: the hub; null is the current one. */
-  readonly hubContext: string | null
   /** Where the hub finds the member's API server; null where the context finds it. */
   readonly server: string | null
   readonly timeoutMs: number
@@ -45,15 +43,16 @@ const MANAGER = 'shardnet-join'
 export async function joinCluster(
   request: JoinRequest,
 ): Promise<{ readonly isReached: boolean; readonly words: string }> {
-  const { cluster, namespace, context, hubContext, say } = request
+  const { cluster, context, say } = request
   const { name } = cluster.metadata
-  const member = contextAccess(context)
-  const hub = contextAccess(hubContext)
+  const member = contextAccess({ ...request.hub, context })
+  const hub = contextAccess(request.hub)
+  const { namespace } = hub
   if (hub.context === context)
     throw new JoinError(
       `Context ${context} is the current one, and so the hub: name the hub by --hub-context, or another context.`,
     )
-  const access = await hubAccessIn(member, request)
+  const access = await hubAccessIn(member, namespace, request)
   const client = new ApiClient(hub.access)
   for (const object of clusterObjects(cluster, access, namespace)) await apply(client, object, hub)
   say(`The hub (context ${hub.context}) now has the credentials for ${access.server}.`)
@@ -80,7 +79,8 @@ export async function joinCluster(
 /** The account of the hub in a member. */
 async function hubAccessIn(
   member: ContextAccess,
-  { namespace, context, server }: JoinRequest,
+  namespace: string,
+  { context, server }: JoinRequest,
 ): Promise<HubAccess> {
   const client = new ApiClient(member.access)
   const endMs = performance.now() + TOKEN_WITHIN_MS

@@ -61,7 +61,7 @@ export async function runOperator(options: OperatorOptions): Promise<void> {
   if (!(await hasKinds(session, stopped, logger))) return
   const lease = new Lease({
     client: session.client,
-    namespace: config.namespace,
+    namespace: config.namespace ?? 'default',
     name: config.lease,
     identity,
     onError: (error) =>

@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 import type { OperatorConfig } from '../operator-config.ts'
-import { defaultAccess } from '../client/cluster-access.ts'
+import { type ClusterChoice, contextAccess } from '../client/cluster-access.ts'
 import { printPlan } from './dry-run.ts'
 import { runOperator } from './run-operator.ts'
 
@@ -12,10 +12,12 @@ import { runOperator } from './run-operator.ts'
  * @example await startOperator(operatorConfig(process.env, { role: 'both' }), stopped)
  */
 export async function startOperator(
-  config: OperatorConfig,
+  given: OperatorConfig,
   stopped: Promise<string>,
+  choice: ClusterChoice = {},
 ): Promise<void> {
-  const access = defaultAccess()
+  const { access, namespace } = contextAccess({ ...choice, namespace: given.namespace })
+  const config = { ...given, namespace }
   const level = config.dryRun ? 'warn' : (process.env['SHARDNET_LOG_LEVEL'] ?? 'info')
   const logger = pino({ level, base: null })
   if (config.dryRun) process.stdout.write(await printPlan({ config, access, logger }))

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { stringify } from 'yaml'
-import { contextAccess, defaultAccess } from '../../src/client/cluster-access.ts'
+import { contextAccess } from '../../src/client/cluster-access.ts'
 import { loadKubeconfigs } from '../../src/client/kubeconfig-files.ts'
 
 /** Defines a cluster, a user and a context twice: under its own name, and as "shared". */
@@ -43,27 +43,30 @@ describe('among several files in KUBECONFIG', () => {
 
   test('the first that has a current context sets it', () => {
     const none = saved('none', kubeconfigOf('none', ''))
-    assert.equal(under([east, west], defaultAccess).server, 'https://east')
-    assert.equal(under([none, west, east], () => contextAccess(null)).context, 'west')
+    assert.equal(under([east, west], contextAccess).access.server, 'https://east')
+    assert.equal(under([none, west, east], () => contextAccess()).context, 'west')
   })
 
   test('the first that defines a name wins', async () => {
-    const { access } = under([east, west, east], () => contextAccess('shared'))
+    const { access } = under([east, west, east], () => contextAccess({ context: 'shared' }))
     assert.equal(access.server, 'https://east')
     assert.equal((await access.requestOptions()).headers?.['Authorization'], 'Bearer east')
-    assert.throws(() => under([east, west], () => contextAccess('x')), /has east, shared, west\./)
+    assert.throws(
+      () => under([east, west], () => contextAccess({ context: 'x' })),
+      /has east, shared, west\./,
+    )
   })
 
   test('missing and empty ones are skipped, and broken ones are not', () => {
     const missing = join(root, 'missing')
     const files = ['', missing, saved('empty', '# nothing\n'), west, '']
-    assert.equal(under(files, defaultAccess).server, 'https://west')
-    assert.throws(() => under([missing], defaultAccess), /no file of KUBECONFIG exists/)
-    assert.throws(() => under([east, saved('broken', '{')], defaultAccess), { name: 'AccessError' })
+    assert.equal(under(files, contextAccess).access.server, 'https://west')
+    assert.throws(() => under([missing], contextAccess), /no file of KUBECONFIG exists/)
+    assert.throws(() => under([east, saved('broken', '{')], contextAccess), { name: 'AccessError' })
   })
 
   test('a path is relative to the one that contains it', () => {
-    const { certificateAuthority } = under([east, west], () => contextAccess('west'))
+    const { certificateAuthority } = under([east, west], () => contextAccess({ context: 'west' }))
     assert.equal(certificateAuthority, btoa('west'))
     const users = ['./login', 'aws'].map((name) => ({ name, user: { exec: { command: name } } }))
     const config = loadKubeconfigs([east, saved('plugins', stringify({ users }))].join(delimiter))

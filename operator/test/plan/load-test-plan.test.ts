@@ -14,7 +14,7 @@ import {
 } from '../../src/plan/load-test-plan.ts'
 
 const ready = {
-  isReady: true,
+  obstacle: null,
   generation: 2,
   isInherited: false,
   isResharding: false,
@@ -34,7 +34,14 @@ const planLoadTest = (snapshot: Omit<LoadTestSnapshot, 'ahead'>) =>
 test('a load test waits for its testnet, starts once, and collects what came out', () => {
   const kind = (snapshot: Parameters<typeof planLoadTest>[0]) => planLoadTest(snapshot).kind
   assert.equal(kind({ status: {}, testnet: null, job: null }), 'wait')
-  assert.equal(kind({ status: {}, testnet: { ...ready, isReady: false }, job: null }), 'wait')
+  assert.equal(
+    kind({
+      status: {},
+      testnet: { ...ready, obstacle: { reason: 'Unschedulable', message: 'No node fits.' } },
+      job: null,
+    }),
+    'wait',
+  )
   assert.equal(kind({ status: {}, testnet: ready, job: null }), 'createJob')
   const waiting = { ...running, isUnderWay: false }
   assert.equal(kind({ status: starting, testnet: ready, job: waiting }), 'awaitPods')
@@ -44,7 +51,11 @@ test('a load test waits for its testnet, starts once, and collects what came out
   const failed = { ...waiting, failure: 'BackoffLimitExceeded' }
   assert.equal(kind({ status: starting, testnet: ready, job: failed }), 'diagnoseFailure')
   assert.equal(
-    kind({ status: started, testnet: { ...ready, isReady: false }, job: running }),
+    kind({
+      status: started,
+      testnet: { ...ready, obstacle: { reason: 'Unschedulable', message: 'No node fits.' } },
+      job: running,
+    }),
     'running',
   )
   assert.equal(
@@ -63,7 +74,7 @@ test('a load test goes on with a generation that inherits, and does not begin in
   const successor = { ...ready, generation: 4, isInherited: true }
   assert.deepEqual(planLoadTest({ status: {}, testnet: resharding, job: null }), {
     kind: 'wait',
-    reason: 'Waiting',
+    reason: 'Resharding',
     why: 'It begins when the resharding has ended.',
   })
   assert.equal(kind({ status: started, testnet: resharding, job: running }), 'running')

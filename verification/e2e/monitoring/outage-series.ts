@@ -10,7 +10,9 @@ export const LOOK_SECONDS = OUTAGE_SECONDS + 165
 /** Of the one Cluster. */
 export const PRICE_PER_HOUR = 36
 
-/** `gone`: no target any more. `silent`: a target that does not answer. `frozen`: it stands still. */
+/**
+ * `gone`: no target any more. `silent`: a target that does not answer. `frozen`: it stands still.
+ */
 export type Loss = 'gone' | 'silent' | 'frozen' | null
 
 /** What happens to each source of series. */

@@ -51,7 +51,7 @@ export class RightsFixture {
     const granted: GrantedRole[] = []
     for (const role of ROLES) {
       const release = releaseOf(role)
-      const values = { role, gateways: role === 'member' }
+      const values = { role, gateways: true }
       await installOperator(cluster, { namespace: NAMESPACE, release, values })
       const token = await operatorToken(cluster, NAMESPACE, release)
       const part = new Part(new ApiProxy(cluster.access), token)

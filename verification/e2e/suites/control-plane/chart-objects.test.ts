@@ -138,7 +138,13 @@ describe('what values turn on and off', () => {
         ClusterRoleBinding: [`shardnet-${NAME}-gateways`],
       },
     ],
-    'a hub reads no machines': [{ role: 'hub', gateways: true }, {}],
+    'a hub with gateways reads machines for its results': [
+      { role: 'hub', gateways: true },
+      {
+        ClusterRole: [`shardnet-${NAME}-gateways`],
+        ClusterRoleBinding: [`shardnet-${NAME}-gateways`],
+      },
+    ],
     'each namespace has a Role, and the lease stays in the own one': [
       { namespaces: ['one', 'two'] },
       { Role: [NAME, NAME, `${NAME}-lease`], RoleBinding: [NAME, NAME, `${NAME}-lease`] },

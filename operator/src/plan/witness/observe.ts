@@ -1,0 +1,183 @@
+import { faultText } from '../../api/fault-text.ts'
+import {
+  type Observations,
+  OBSERVED_MAX,
+  type ObservedEvent,
+  type ObservedFact,
+} from '../../api/observations.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import { DIGEST, factsAfter } from './facts.ts'
+import { outagesAfter } from './outages.ts'
+import { bounded, clusterText, type Sight, timeText, valueText } from './sight.ts'
+
+/**
+ * What an edit of each field is to a run. A deviation replaces the validators' pods under the
+ * load. A resharding is none: each network is measured as a stage of its own.
+ */
+export const EDITS: Readonly<Record<keyof Testnet['spec'], 'Deviation' | 'Change'>> = {
+  image: 'Deviation',
+  resources: 'Deviation',
+  storage: 'Deviation',
+  priorityClassName: 'Deviation',
+  imagePullSecrets: 'Deviation',
+  nodeSelector: 'Deviation',
+  tolerations: 'Deviation',
+  affinity: 'Deviation',
+  podMetadata: 'Deviation',
+  shards: 'Change',
+  validatorsPerShard: 'Change',
+  protocol: 'Change',
+  placement: 'Change',
+  genesis: 'Change',
+  network: 'Change',
+  reshard: 'Change',
+  paused: 'Change',
+  ttl: 'Change',
+  idleAfter: 'Change',
+}
+
+/** Looks are ten seconds apart: after so long without one, the operator was not watching. */
+export const AWAY_MS = 45_000
+/** Each field of the spec and each image can deviate, however many other events there are. */
+const DEVIATIONS_MAX = 24
+const VALUE_CHARACTERS_MAX = 200
+
+/** What is known of a run after one more look. Pure. */
+export function observe(before: Observations | undefined, sight: Sight): Observations {
+  const now = timeText(sight.nowMs)
+  const spec = specOf(sight.spec)
+  const { generation = 0 } = sight.status
+  const generationSince = before?.generation === generation ? before.generationSince : now
+  const facts = factsAfter(before?.facts ?? [], sight)
+  const news = before === undefined ? [] : newsSince(before, sight, { spec, facts })
+  const lasting = withLasting([...(before?.events ?? []), ...news], sight, before?.since ?? now)
+  const events = outagesAfter(lasting, sight, Date.parse(generationSince))
+  const kept = withinBounds(events)
+  const podsSeenAt = sight.censuses === null ? before?.podsSeenAt : now
+  const fullSince = before?.fullSince ?? (kept.length < events.length ? now : undefined)
+  const clusters = [...sight.clusters, ...(before?.clusters ?? [])]
+  return {
+    ...{ observer: sight.observer, since: before?.since ?? now, seenUntil: now },
+    ...{ revision: sight.revision, generation, generationSince, spec, facts, events: kept },
+    clusters: clusters.filter((each) => clusters.find(({ name }) => name === each.name) === each),
+    ...(podsSeenAt === undefined ? {} : { podsSeenAt }),
+    ...(fullSince === undefined ? {} : { fullSince }),
+  }
+}
+
+function specOf(spec: Testnet['spec']): Observations['spec'] {
+  return Object.keys(EDITS).map((name) => {
+    return { name, value: bounded(valueText(Reflect.get(spec, name)), OBSERVED_MAX.value) }
+  })
+}
+
+/** What changed between two looks. If the operator was away, that may have been at any time. */
+function newsSince(
+  before: Observations,
+  { observer, nowMs, revision }: Sight,
+  after: Pick<Observations, 'spec' | 'facts'>,
+): readonly ObservedEvent[] {
+  const until = timeText(nowMs)
+  const isAnother = observer !== before.observer
+  const wasAway = isAnother || nowMs - Date.parse(before.seenUntil) > AWAY_MS
+  const times = { from: wasAway ? before.seenUntil : until, until }
+  const edits = after.spec.flatMap(({ name, value }): readonly ObservedEvent[] => {
+    const old = before.spec.find((each) => each.name === name)?.value ?? value
+    if (old === value) return []
+    const text = `The Testnet’s spec.${name} was changed ${changeText(old, value)}`
+    return [{ kind: EDITS[name as keyof typeof EDITS], subject: `spec.${name}`, ...times, text }]
+  })
+  const count = revision - before.revision
+  const hidden = `The Testnet was edited ${count} times, and the operator saw only the outcome`
+  const why = isAnother ? 'it was restarted or replaced' : 'it was cut off or held up'
+  const away = `The operator did not see this time: ${why}`
+  return [
+    ...(wasAway ? [{ kind: 'Unseen', subject: 'operator', ...times, text: away } as const] : []),
+    ...(count > 1 ? [{ kind: 'Change', subject: 'spec', ...times, text: hidden } as const] : []),
+    ...edits,
+    ...otherImage(before, after.facts.slice(before.facts.length), until),
+  ]
+}
+
+/** Of a group of fields, those that differ. */
+function changeText(old: string, value: string): string {
+  const [before, after] = [old, value].map((text) => text.replace(/^\{|\}$/g, '').split(', '))
+  const only = (parts: string[] = [], others: string[] = []): string =>
+    bounded(
+      parts.filter((part) => !others.includes(part)).join(', ') || 'none',
+      VALUE_CHARACTERS_MAX,
+    )
+  const isFlat = [old, value].every((text) => !/.[[{]/.test(text))
+  return isFlat
+    ? `from ${only(before, after)} to ${only(after, before)}`
+    : `from ${only([old])} to ${only([value])}`
+}
+
+/** A tag can come to mean another image without any edit. */
+function otherImage(
+  { facts, podsSeenAt, since }: Observations,
+  news: readonly ObservedFact[],
+  until: string,
+): readonly ObservedEvent[] {
+  const digestsIn = (some: readonly ObservedFact[]): readonly string[] =>
+    some.flatMap(({ name, value }) => (name === DIGEST && value.match(/sha256:\w+/g)) || [])
+  const known = digestsIn(facts)
+  const other = digestsIn(news).find((digest) => !known.includes(digest))
+  if (known.length === 0 || other === undefined) return []
+  const text = `Validators came to run another image, ${other}`
+  return [{ kind: 'Deviation', subject: DIGEST, from: podsSeenAt ?? since, until, text }]
+}
+
+/** Begins, updates and ends what lasts: Faults of others, rollouts, and clusters out of sight. */
+function withLasting(
+  known: readonly ObservedEvent[],
+  sight: Sight,
+  since: string,
+): readonly ObservedEvent[] {
+  const now = timeText(sight.nowMs)
+  const current = [...faultsOfOthers(sight, since), ...rollout(sight), ...unseenClusters(sight)]
+  const isSame = (one: ObservedEvent, other: ObservedEvent): boolean =>
+    one.subject === other.subject && (one.until === undefined || one.kind === 'Fault')
+  const kept = known.map((event) => {
+    const isLasting =
+      ['Fault', 'Change'].includes(event.kind) ||
+      (event.kind === 'Unseen' && sight.censuses !== null)
+    if (!isLasting || event.until !== undefined) return event
+    const found = current.find((each) => isSame(event, each))
+    return found === undefined ? { ...event, until: now } : { ...found, from: event.from }
+  })
+  return [...kept, ...current.filter((each) => !known.some((event) => isSame(event, each)))]
+}
+
+function faultsOfOthers({ faults }: Sight, since: string): readonly ObservedEvent[] {
+  return faults.flatMap(({ name, uid, spec, status, isPlanned }): readonly ObservedEvent[] => {
+    const { startTime: from, endTime: until, targets = [], count = targets.length } = status
+    if (isPlanned || from === undefined || status.state === 'Failed') return []
+    if (Date.parse(until ?? '') < Date.parse(since)) return []
+    const whom = count > 8 ? `${count} validators` : targets.join(', ') || 'nobody'
+    const text = `Fault ${name}, which is not this load test’s: ${faultText(spec)} on ${whom}`
+    return [{ kind: 'Fault', subject: uid, from, ...(until === undefined ? {} : { until }), text }]
+  })
+}
+
+function rollout({ status, nowMs }: Sight): readonly ObservedEvent[] {
+  const progressing = status.conditions?.find(({ type }) => type === 'Progressing')
+  if (progressing?.reason !== 'RollingOut') return []
+  const text = 'A rolling update replaced validators'
+  return [{ kind: 'Change', subject: 'rollout', from: timeText(nowMs), text }]
+}
+
+function unseenClusters({ censuses, nowMs }: Sight): readonly ObservedEvent[] {
+  return [...(censuses ?? [])].flatMap(([name, census]): readonly ObservedEvent[] => {
+    if (!('problem' in census)) return []
+    const text = `The operator did not see the pods of ${clusterText(name)}: ${census.problem}`
+    return [{ kind: 'Unseen', subject: `cluster ${name}`, from: timeText(nowMs), text }]
+  })
+}
+
+function withinBounds(events: readonly ObservedEvent[]): ObservedEvent[] {
+  const room = { deviations: DEVIATIONS_MAX, others: OBSERVED_MAX.events - DEVIATIONS_MAX }
+  return events
+    .filter(({ kind }) => room[kind === 'Deviation' ? 'deviations' : 'others']-- > 0)
+    .map((event) => ({ ...event, text: bounded(event.text, OBSERVED_MAX.text) }))
+}

@@ -1,0 +1,85 @@
+import { createHash } from 'node:crypto'
+import type { Fault } from '../../api/fault.ts'
+import type { ClusterPrice } from '../../api/observations.ts'
+import type { FaultStatus, ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
+import type { Testnet } from '../../api/testnet.ts'
+import type { ShardPlan } from '../shard-plan.ts'
+
+/** One look of the operator at a testnet under load. */
+export interface Sight {
+  /** Identifies the process that looks. */
+  readonly observer: string
+  readonly nowMs: number
+  readonly spec: Testnet['spec']
+  /** `metadata.generation` of the Testnet. */
+  readonly revision: number
+  readonly status: TestnetStatus
+  /** The Shards of the network that serves. */
+  readonly sets: readonly { readonly plan: ShardPlan; readonly status: ShardStatus }[]
+  /** The clusters of these Shards; the hub's own has an empty name unless a Cluster names it. */
+  readonly clusters: readonly ClusterPrice[]
+  /** By the name of the cluster; null where this look leaves the pods out. */
+  readonly censuses: ReadonlyMap<string, Census> | null
+  readonly faults: readonly SeenFault[]
+}
+
+/** The validators' pods in one cluster and their machines, or why they could not be seen. */
+export type Census =
+  | { readonly problem: string }
+  | {
+      readonly version: string | null
+      readonly pods: ReadonlyMap<string, SeenPod>
+      /** One for each node that has a pod; null where nodes cannot be read. */
+      readonly machines: readonly (Machine | null)[]
+    }
+
+export interface SeenPod {
+  readonly createdMs: number
+  readonly isReady: boolean
+  /** When `isReady` last changed; null where the pod does not say. */
+  readonly changedMs: number | null
+  /** The last end of its container. */
+  readonly lastEnd: { readonly atMs: number; readonly reason: string } | null
+  readonly digest: string | null
+}
+
+export interface Machine {
+  /** Its instance type, processors and memory. */
+  readonly text: string
+  readonly region: string | null
+}
+
+export interface SeenFault {
+  readonly name: string
+  readonly uid: string
+  readonly spec: Fault['spec']
+  readonly status: FaultStatus
+  /** It is one of the LoadTest's `faults`. */
+  readonly isPlanned: boolean
+}
+
+/** A moment with its milliseconds. */
+export function timeText(ms: number): string {
+  return new Date(ms).toISOString()
+}
+
+/** At most so many characters; texts that differ only in what is cut off still differ. */
+export function bounded(text: string, charactersMax: number): string {
+  if (text.length <= charactersMax) return text
+  const hash = createHash('sha256').update(text).digest('hex').slice(0, 8)
+  return `${text.slice(0, charactersMax - 10)}… ${hash}`
+}
+
+/** A value of a manifest on one line, the same in whatever order its fields came. */
+export function valueText(value: unknown): string {
+  if (value === undefined) return 'none'
+  if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`
+  if (typeof value !== 'object' || value === null) return `${value as string}`
+  const fields = Object.entries(value).map(([name, inner]) => `${name}: ${valueText(inner)}`)
+  return fields.length === 0 ? 'none' : `{${fields.sort().join(', ')}}`
+}
+
+/** The name of a cluster for people. */
+export function clusterText(name: string): string {
+  return name === '' ? 'the hub’s cluster' : name
+}

@@ -1,0 +1,107 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { statusOf } from '../api/cluster-object.ts'
+import type { LoadTest } from '../api/load-test.ts'
+import { LoadTestStatus } from '../api/testnet-status.ts'
+import { AWAY_MS } from '../plan/witness/observe.ts'
+import { isApiError } from '../client/api-error.ts'
+import { RESOURCES } from '../client/resource.ts'
+import { ClusterError, type UserCluster } from './user-cluster.ts'
+
+/** A name has 32 characters, of which a dash and the API server's suffix take six. */
+const PREFIX_CHARACTERS_MAX = 26
+/** A change of the operator's leader takes 15 seconds. */
+const TIMING = { pollMs: 1_000, claimedWithinMs: 45_000 }
+
+/**
+ * Creates a LoadTest under a new name that begins with its own, and returns that name.
+ * @throws {ClusterError} when the CRDs or the testnet are missing, or the LoadTest is refused.
+ */
+export async function createLoadTest(cluster: UserCluster, loadTest: LoadTest): Promise<string> {
+  const { testnet } = loadTest.spec
+  const { name, namespace: _, ...metadata } = loadTest.metadata
+  const generateName = `${name.slice(0, PREFIX_CHARACTERS_MAX).replace(/-+$/, '')}-`
+  try {
+    const names = (await cluster.list(RESOURCES.testnets)).map((each) => each.metadata.name)
+    if (!names.includes(testnet)) {
+      const there = names.length === 0 ? 'none' : names.join(', ')
+      throw new ClusterError(
+        `There is no Testnet ${testnet} in ${cluster.place}, which has ${there}.`,
+      )
+    }
+    const body = { ...loadTest, metadata: { ...metadata, generateName } }
+    return (await cluster.create(RESOURCES.loadTests, body)).metadata.name
+  } catch (error) {
+    if (isApiError(error, 404))
+      throw new ClusterError(
+        `There are no CRDs of shardnet in ${cluster.place}: install the charts shardnet-crds and shardnet-operator.`,
+      )
+    if (!isApiError(error, 400) && !isApiError(error, 422)) throw error
+    throw new ClusterError(`The LoadTest was refused in ${cluster.place}: ${error.message}`)
+  }
+}
+
+/** Ends a LoadTest: its pods go with it, and its Faults are undone. */
+export function deleteLoadTest(cluster: UserCluster, name: string): Promise<void> {
+  return cluster.remove(RESOURCES.loadTests, name)
+}
+
+/** Who is told of a LoadTest that is followed. */
+export interface Follower {
+  readonly signal: AbortSignal
+  /** What it does or waits for, each time that changes. */
+  readonly onState: (text: string) => void
+  /** What happened to its testnet, each thing once. */
+  readonly onEvent: (text: string) => void
+}
+
+/**
+ * Waits for the verdict of a LoadTest, also while the API server or the operator is away. One that
+ * no operator takes is deleted, so that it does not surprise anybody later.
+ * @returns its last status, or why there is none.
+ * @throws the signal's `AbortError`.
+ */
+export async function followLoadTest(
+  cluster: UserCluster,
+  name: string,
+  { signal, onState, onEvent }: Follower,
+  { pollMs, claimedWithinMs } = TIMING,
+): Promise<LoadTestStatus | { readonly problem: string }> {
+  const startMs = performance.now()
+  const told = new Set<string>()
+  const last = { text: '', seenUntil: '', seenMs: startMs }
+  const say = (text: string): void => {
+    if (text !== last.text) onState(text)
+    last.text = text
+  }
+  for (; ; await delay(pollMs, undefined, { signal })) {
+    const object = await cluster.find(RESOURCES.loadTests, name, signal).catch((error: unknown) => {
+      if (!isApiError(error) || !error.isTransient) throw error
+      if (!signal.aborted) say(`The run cannot be seen, and may go on: ${error.message}`)
+    })
+    if (object === undefined) continue
+    if (object === null) return { problem: `LoadTest ${name} was deleted before its verdict.` }
+    const status = statusOf(LoadTestStatus, object)
+    if (status.verdict !== undefined) return status
+    if (object['status'] === undefined && performance.now() - startMs > claimedWithinMs) {
+      await deleteLoadTest(cluster, name)
+      const advice = 'Is one running with the role hub or both, and does it watch that namespace?'
+      return {
+        problem: `No operator took LoadTest ${name} in ${cluster.place}, so it was deleted. ${advice}`,
+      }
+    }
+    const { events = [], seenUntil = '' } = status.observations ?? {}
+    for (const { from, text } of events) {
+      if (!told.has(from + text)) onEvent(text)
+      told.add(from + text)
+    }
+    if (seenUntil !== last.seenUntil) Object.assign(last, { seenUntil, seenMs: performance.now() })
+    const isSilent = seenUntil !== '' && performance.now() - last.seenMs > AWAY_MS
+    say(isSilent ? `The operator has not reported since ${seenUntil}.` : stateText(status))
+  }
+}
+
+function stateText({ state, conditions }: LoadTestStatus): string {
+  const finished = conditions?.find(({ type }) => type === 'Finished')
+  if (state === undefined || finished === undefined) return 'Waiting for the operator.'
+  return finished.reason === 'Running' ? state : `${state}. ${finished.message}`
+}

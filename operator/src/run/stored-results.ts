@@ -1,0 +1,61 @@
+import { LoadResult } from '@shardnet/load-generator'
+import { statusOf } from '../api/cluster-object.ts'
+import { LoadTestStatus } from '../api/testnet-status.ts'
+import {
+  resultIn,
+  RESULTS,
+  type StoredResult,
+  storedResultOf,
+} from '../objects/result-config-map.ts'
+import { RESOURCES } from '../client/resource.ts'
+import { ClusterError, type UserCluster } from './user-cluster.ts'
+
+/** The results that a namespace keeps, oldest first. */
+export async function listResults(cluster: UserCluster): Promise<readonly StoredResult[]> {
+  const maps = await cluster.list(RESOURCES.configMaps, RESULTS)
+  return maps
+    .map(({ metadata }) => storedResultOf(metadata))
+    .sort((one, other) => one.startedAt.localeCompare(other.startedAt))
+}
+
+/**
+ * The name of the result that a user means: a result itself, that of a LoadTest, or else the newest
+ * of the LoadTests that had this name or were generated from it.
+ * @returns why there is none instead, when the LoadTest has not ended or ended without one.
+ */
+export async function findResult(
+  cluster: UserCluster,
+  name: string,
+): Promise<{ readonly name: string } | { readonly problem: string; readonly isKnown: boolean }> {
+  const stored = await listResults(cluster)
+  if (stored.some((each) => each.name === name)) return { name }
+  const loadTest = await cluster.find(RESOURCES.loadTests, name)
+  // An earlier run of its name must not pass for this one.
+  if (loadTest !== null) {
+    const { result, verdict, message, state = 'not begun' } = statusOf(LoadTestStatus, loadTest)
+    if (result !== undefined) return { name: result }
+    const why =
+      verdict === undefined
+        ? `has no result yet (${state})`
+        : `left no result. ${verdict}: ${message}`
+    return { problem: `LoadTest ${name} ${why}`, isKnown: true }
+  }
+  const newest = stored.findLast(({ loadTest: of, series }) => of === name || series === name)
+  return newest ?? { problem: `no LoadTest or result ${name} in ${cluster.place}`, isKnown: false }
+}
+
+/** @throws {ClusterError} when the result is gone, or is not of this version. */
+export async function readResult(cluster: UserCluster, name: string): Promise<LoadResult> {
+  const map = await cluster.find(RESOURCES.configMaps, name)
+  if (map === null) throw new ClusterError(`The result ${name} is no longer in ${cluster.place}.`)
+  const parsed = LoadResult.safeParse(resultIn(map))
+  if (parsed.success) return parsed.data
+  throw new ClusterError(
+    `The ConfigMap ${name} holds no result that this version reads: use the version of the operator that stored it.`,
+  )
+}
+
+/** Deletes one of {@link listResults}. */
+export function removeResult(cluster: UserCluster, { name }: StoredResult): Promise<void> {
+  return cluster.remove(RESOURCES.configMaps, name)
+}

@@ -1,0 +1,86 @@
+import type { KubernetesObject } from '../objects/kubernetes-object.ts'
+import { ApiClient, type ApiRequest } from '../client/api-client.ts'
+import { isApiError } from '../client/api-error.ts'
+import { type ClusterChoice, contextAccess } from '../client/cluster-access.ts'
+import { collectionPath, objectPath, type Resource } from '../client/resource.ts'
+
+/** A cluster cannot do what a user asks, and the message says what to change. */
+export class ClusterError extends Error {
+  override readonly name = 'ClusterError'
+}
+
+/** One namespace of a cluster, with the credentials of whoever runs a command. */
+export class UserCluster {
+  readonly namespace: string
+  /** The namespace and the context, for messages. */
+  readonly place: string
+  readonly #client: ApiClient
+
+  /** @throws {AccessError} without a usable kubeconfig, or for an unknown context. */
+  constructor(choice: ClusterChoice) {
+    const { access, context, namespace } = contextAccess(choice)
+    this.namespace = namespace
+    this.place = `namespace ${namespace} of context ${context}`
+    this.#client = new ApiClient(access, { userAgent: 'shardnet' })
+  }
+
+  /** Null where there is no such object, or no such kind. */
+  async find(
+    resource: Resource,
+    name: string,
+    signal?: AbortSignal,
+  ): Promise<KubernetesObject | null> {
+    const path = objectPath(resource, { namespace: this.namespace, name })
+    try {
+      return (await this.#request({
+        verb: 'get',
+        path,
+        ...(signal && { signal }),
+      })) as KubernetesObject
+    } catch (error) {
+      if (isApiError(error, 404)) return null
+      throw error
+    }
+  }
+
+  /** The objects without anything but their metadata. */
+  async list(resource: Resource, labelSelector = ''): Promise<readonly KubernetesObject[]> {
+    const { items } = (await this.#request({
+      verb: 'list',
+      path: collectionPath(resource, this.namespace),
+      query: { labelSelector },
+      accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1, application/json',
+    })) as { readonly items?: readonly KubernetesObject[] | null }
+    return items ?? []
+  }
+
+  async create(resource: Resource, body: object): Promise<KubernetesObject> {
+    const path = collectionPath(resource, this.namespace)
+    const query = { fieldManager: 'shardnet', fieldValidation: 'Strict' }
+    return (await this.#request({ verb: 'create', path, query, body })) as KubernetesObject
+  }
+
+  /** Gone is fine. */
+  async remove(resource: Resource, name: string): Promise<void> {
+    const path = objectPath(resource, { namespace: this.namespace, name })
+    try {
+      await this.#request({ verb: 'delete', path })
+    } catch (error) {
+      if (!isApiError(error, 404)) throw error
+    }
+  }
+
+  /** @throws {ClusterError} for a refusal of the credentials; else as the client. */
+  async #request(request: ApiRequest): Promise<unknown> {
+    try {
+      return await this.#client.request(request)
+    } catch (error) {
+      if (isApiError(error, 401))
+        throw new ClusterError(`The credentials for ${this.place} were refused: log in again.`)
+      if (!isApiError(error, 403)) throw error
+      throw new ClusterError(
+        `Not allowed in ${this.place}: ${error.message}. The role view reads results; edit also runs load tests and removes results.`,
+      )
+    }
+  }
+}

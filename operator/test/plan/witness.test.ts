@@ -1,0 +1,226 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { LoadResult } from '@shardnet/load-generator'
+import { exampleResult } from '@shardnet/load-generator/testing'
+import { Fault } from '../../src/api/fault.ts'
+import { Observations } from '../../src/api/observations.ts'
+import { type Testnet, ValidatorPod } from '../../src/api/testnet.ts'
+import { goldenTestnet } from '../../src/objects/golden.ts'
+import { networkPlanOf } from '../../src/plan/network-plan.ts'
+import { shardPlansOf, validatorsOf } from '../../src/plan/shard-plan.ts'
+import { EDITS, observe } from '../../src/plan/witness/observe.ts'
+import { type Census, type SeenPod, type Sight, timeText } from '../../src/plan/witness/sight.ts'
+import { witnessed } from '../../src/plan/witness/witnessed-result.ts'
+
+const example = exampleResult({ marks: [], cost: null })
+/** It lasts 30.4 s, and passes. */
+const RESULT: LoadResult = {
+  ...example,
+  counts: { ...example.counts, failed: 0, failedByCode: {} },
+  configuration: { ...example.configuration, facts: [] },
+}
+const at = (seconds: number): number => Date.parse(RESULT.startedAt) + seconds * 1_000
+const TESTNET = goldenTestnet()
+const VICTIM = 'demo-g1-shard-1-2'
+const digest = (letter: string): string => `sha256:${letter.repeat(64)}`
+const HEALTHY: SeenPod = {
+  ...{ createdMs: at(-600), isReady: true, changedMs: at(-590) },
+  ...{ lastEnd: null, digest: digest('a') },
+}
+
+interface Look extends Partial<Omit<Sight, 'spec'>> {
+  readonly spec?: object
+  readonly generation?: number
+  /** What differs of one pod; null if it is gone. */
+  readonly victim?: Partial<SeenPod> | null
+  readonly pods?: Partial<SeenPod>
+  readonly second?: Census
+}
+
+/** Two shards, each in a cluster of its own, of which the first has a price. */
+function sightAt(
+  seconds: number,
+  { victim = {}, pods = {}, generation = 1, ...look }: Look = {},
+): Sight {
+  const testnet: Testnet = { ...TESTNET, spec: { ...TESTNET.spec, ...look.spec } }
+  const plans = shardPlansOf(TESTNET, networkPlanOf(TESTNET, generation))
+  const censuses = plans.map((plan): [string, Census] => {
+    const seen = validatorsOf(plan).flatMap(({ name }): [string, SeenPod][] => {
+      if (name !== VICTIM) return [[name, { ...HEALTHY, ...pods }]]
+      return victim === null ? [] : [[name, { ...HEALTHY, ...pods, ...victim }]]
+    })
+    const machine = plan.shard === 0 ? { text: 'n2-standard-8', region: null } : null
+    const census = { version: 'v1.34.3', pods: new Map(seen), machines: [machine, machine] }
+    return [plan.cluster ?? '', (plan.shard === 1 && look.second) || census]
+  })
+  return {
+    ...{ observer: 'first', nowMs: at(seconds), revision: 1, status: { generation }, faults: [] },
+    sets: plans.map((plan) => ({ plan, status: {} })),
+    clusters: [
+      { name: 'one', cloud: 'gcp', region: 'europe-west4', pricePerHour: '3.6' },
+      { name: 'two', cloud: 'other', region: '' },
+    ],
+    censuses: new Map(censuses),
+    ...look,
+    spec: testnet.spec,
+  }
+}
+
+type Looks = readonly (readonly [seconds: number, look?: Look])[]
+
+/** Between two looks all is kept as a status keeps it, so any of them may be a new operator's. */
+function resultAfter(...looks: Looks): LoadResult {
+  let seen: Observations | undefined
+  for (const [seconds, look] of looks)
+    seen = Observations.parse(JSON.parse(JSON.stringify(observe(seen, sightAt(seconds, look)))))
+  const parts = sightAt(0).sets.map(({ plan }) => plan)
+  return LoadResult.parse(witnessed(RESULT, seen, { facts: [], parts }))
+}
+
+const lines = ({ marks }: LoadResult): readonly string[] =>
+  marks.map(
+    ({ kind, atMs, untilMs = atMs, text }) => `${kind} ${atMs / 1_000}-${untilMs / 1_000} ${text}`,
+  )
+
+const factsOf = ({ configuration }: LoadResult) =>
+  Object.fromEntries(configuration.facts.map(({ name, value }) => [name, value]))
+
+test('a quiet run passes, and its result says what ran where, what it cost and what is unknown', () => {
+  const result = resultAfter([-5], [10], [31])
+  assert.equal(result.verdict.kind, 'passed')
+  assert.deepEqual([result.marks, result.deviations], [[], []])
+  assert.partialDeepStrictEqual(factsOf(result), {
+    image: 'registry.example/shardnet:1.0',
+    'image digest': digest('a'),
+    Kubernetes: 'one: v1.34.3; two: v1.34.3',
+    clusters: 'one (gcp, europe-west4); two (other, no region named)',
+    placement: 'spread Shards: 4 validators of shard 0 in one; 4 validators of shard 1 in two',
+    requests: '{cpu: 500m, memory: 512Mi}',
+    limits: '{memory: 1Gi}',
+    blockIntervalMs: String(TESTNET.spec.protocol.blockIntervalMs),
+  })
+  assert.match(factsOf(result)['machines'] ?? '', /^one: 2 x n2-standard-8; two: 2 x unknown type/)
+  assert.equal(result.cost?.actual?.machinesPerHour, 3.6)
+  assert.match(result.cost.notes.join(), /The price of two is unknown/)
+  const free = [{ name: '', cloud: 'other', region: '' }]
+  assert.equal(resultAfter([-5, { clusters: free }]).cost, null)
+})
+
+test('an edit of any field is a mark, and one that replaces pods makes the run invalid', () => {
+  for (const field of Object.keys(EDITS)) {
+    const edited = { revision: 2, spec: { [field]: { ...TESTNET.spec.placement, other: 1 } } }
+    const result = resultAfter([-5], [10, edited], [31, edited])
+    assert.match(
+      lines(result).join('\n'),
+      new RegExp(`^note 10-10 .* spec.${field} was changed from .*$`),
+    )
+    assert.equal(result.verdict.kind, field in ValidatorPod.shape ? 'invalid' : 'passed', field)
+    assert.equal(resultAfter([-5], [20], [32, edited]).verdict.kind, 'passed', 'after the run')
+  }
+})
+
+function faultAt(seconds: number, action: string, isPlanned: boolean): Look {
+  const selector = { shards: [1], validators: [2] }
+  const { apiVersion } = TESTNET
+  const given = { testnet: 'demo', action, selector, for: '2s' }
+  const { spec } = Fault.parse({ apiVersion, kind: 'Fault', metadata: { name: 'f' }, spec: given })
+  const times = { startTime: timeText(at(seconds)), endTime: timeText(at(seconds + 2)) }
+  return {
+    faults: [{ name: 'f', uid: 'u', spec, isPlanned, status: { ...times, targets: ['1/2'] } }],
+  }
+}
+
+const replaced = { victim: { createdMs: at(12), changedMs: at(15) } }
+const rolling = { type: 'Progressing', status: 'True', reason: 'RollingOut', message: '' } as const
+const conditions = [{ ...rolling, observedGeneration: 1, lastTransitionTime: '' }]
+const successor = { generation: 2, pods: { createdMs: at(5), changedMs: at(9) } }
+const STORIES: Readonly<Record<string, readonly [Looks, ...string[]]>> = {
+  'a pod replaced between two looks': [
+    [[-5], [20, replaced], [31, replaced]],
+    `restart 12-15 ${VICTIM} lost its pod and got a new one`,
+  ],
+  'a pod that is gone at one look': [
+    [[-5], [10, { victim: null }], [20, replaced], [31, replaced]],
+    `restart 10-15 ${VICTIM} lost its pod and got a new one`,
+  ],
+  'a container that was killed': [
+    [[-5], [31, { victim: { changedMs: at(9), lastEnd: { atMs: at(4), reason: 'OOMKilled' } } }]],
+    `restart 4-9 ${VICTIM} ended (OOMKilled) and was started again`,
+  ],
+  'a validator that is missing from the start': [
+    [
+      [-5, { victim: { isReady: false } }],
+      [31, { victim: { isReady: false } }],
+    ],
+    `note 0-30.4 ${VICTIM} was not ready`,
+  ],
+  'a kill of the load test itself': [
+    [[-5], [13, replaced], [31, { ...replaced, ...faultAt(11, 'kill', true) }]],
+    `note 12-15 ${VICTIM} lost its pod and got a new one, under Fault f`,
+  ],
+  'a pod lost under a Fault that kills nobody': [
+    [[-5], [31, { ...replaced, ...faultAt(11, 'partition', true) }]],
+    `restart 12-15 ${VICTIM} lost its pod and got a new one`,
+  ],
+  'a Fault of somebody else, deleted before the end': [
+    [[-5], [10, faultAt(6, 'pause', false)], [12, faultAt(6, 'pause', false)], [31]],
+    'fault 6-8 Fault f, which is not this load test’s: pause for 2s on 1/2',
+  ],
+  'a Fault before the run': [[[-5, faultAt(-60, 'pause', false)], [31]]],
+  'a rollout': [
+    [[-5], [10, { status: { generation: 1, conditions } }], [20], [31]],
+    'note 10-20 A rolling update replaced validators',
+  ],
+  'a resharding, whose new pods replace none': [[[-5], [10, successor], [31, successor]]],
+  'a cluster out of sight': [
+    [[-5], [10, { second: { problem: 'no answer' } }], [15, { censuses: null }], [20], [31]],
+    'note 10-20 The operator did not see the pods of two: no answer',
+  ],
+  'another operator': [
+    [[-5], [10], [20, { observer: 'second' }], [31, { observer: 'second' }]],
+    'note 10-20 The operator did not see this time: it was restarted or replaced',
+  ],
+  'an operator that was held up': [
+    [[-5], [10], [70]],
+    'note 10-30.4 The operator did not see this time: it was cut off or held up',
+  ],
+  'an operator that came late': [[[20], [31]], 'note 0-20 The operator did not see this time'],
+  'no operator at all': [[], 'note 0-30.4 The operator did not see this time'],
+  'an edit that was taken back unseen': [
+    [[-5], [10, { revision: 3 }]],
+    'note 10-10 The Testnet was edited 2 times, and the operator saw only the outcome',
+  ],
+}
+
+for (const [story, [looks, ...marks]] of Object.entries(STORIES)) {
+  test(`what the result says of ${story}`, () => {
+    const result = resultAfter(...looks)
+    assert.deepEqual(lines(result), marks)
+    assert.equal(result.verdict.kind, 'passed', 'what merely happened fails no run')
+  })
+}
+
+test('an image that changed while the operator was away, or behind its tag, makes the run invalid', () => {
+  const edited = { observer: 'second', revision: 2, spec: { image: 'next' } }
+  assert.deepEqual(resultAfter([-5], [10], [90, edited]).deviations, [
+    'The Testnet’s spec.image was changed from registry.example/shardnet:1.0 to next',
+  ])
+  const pulled = resultAfter([-5], [20, { victim: { digest: digest('b') } }])
+  assert.equal(pulled.verdict.kind, 'invalid')
+  assert.equal(
+    factsOf(pulled)['image digest'],
+    `${digest('a')}, then ${digest('a')} and ${digest('b')}`,
+  )
+})
+
+test('a testnet that never stops failing fills neither the status nor the room for deviations', () => {
+  const looks = Array.from({ length: 20 }, (_, second) => {
+    return [
+      second + 1,
+      { pods: { createdMs: at(second + 0.5), changedMs: at(second + 1) } },
+    ] as const
+  })
+  const result = resultAfter([-5], ...looks, [25, { spec: { image: 'x'.repeat(5_000) } }])
+  assert.equal(result.verdict.kind, 'invalid')
+  assert.match(lines(result).at(-1) ?? '', /than the operator could record/)
+})
