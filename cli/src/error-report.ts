@@ -38,6 +38,7 @@ export function describeError(error: unknown): ErrorReport {
 /** Errors of other packages that mean bad input; matched by name like those below. */
 const INPUT_NAMES = new Set([
   'AccessError',
+  'ClusterError',
   'JoinError',
   'OperatorError',
   'OperatorConfigError',

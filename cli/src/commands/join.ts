@@ -1,12 +1,11 @@
 import { checkDocument, hasProblems } from '@shardnet/operator/api'
 import type { Command } from 'commander'
+import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { InputError } from '../input-error.ts'
 
-interface JoinFlags {
-  readonly context?: string
+interface JoinFlags extends ClusterFlags {
   readonly hubContext?: string
-  readonly namespace?: string
   readonly server?: string
   readonly cloud?: string
   readonly region?: string
@@ -25,12 +24,12 @@ const flagOfPath: Readonly<Record<string, string>> = {
 
 /** `shardnet join`: one more cluster for the testnets of a hub. */
 export function addJoin(program: Command, end: (code: ExitCode) => void): void {
-  program
-    .command('join')
+  withClusterFlags(program.command('join'), {
+    context: 'context of the kubeconfig: the cluster that joins',
+    namespace: 'of the testnets, in both clusters (default: that of the hub’s context)',
+  })
     .argument('<NAME>', 'name of the Cluster, for spec.placement.clusters of testnets')
-    .option('--context <NAME>', 'context of the kubeconfig: the cluster that joins')
     .option('--hub-context <NAME>', 'context of the hub (default: the current one)')
-    .option('--namespace <NAME>', 'of the testnets, in both clusters (default: default)')
     .option('--server <URL>', 'where the hub finds its API server (default: as the context does)')
     .option('--cloud <NAME>', 'its provider: aws, gcp, azure or other')
     .option('--region <NAME>', 'its region')
@@ -42,7 +41,7 @@ export function addJoin(program: Command, end: (code: ExitCode) => void): void {
 }
 
 async function join(name: string, flags: JoinFlags): Promise<ExitCode> {
-  const { context, hubContext, namespace = 'default', server } = flags
+  const { context, hubContext, server } = flags
   const problems: string[] = []
   if (context === undefined)
     problems.push('--context: expected the context of the cluster that joins, got nothing')
@@ -60,9 +59,8 @@ async function join(name: string, flags: JoinFlags): Promise<ExitCode> {
   const { joinCluster } = await import('@shardnet/operator/run')
   const { isReached, words } = await joinCluster({
     cluster,
-    namespace,
+    hub: clusterChoiceOf({ ...flags, context: hubContext }),
     context,
-    hubContext: hubContext ?? null,
     server: server?.replace(/\/+$/, '') ?? null,
     timeoutMs: Number(flags.timeout) * 1_000,
     say: (line) => void process.stdout.write(`${line}\n`),

@@ -1,15 +1,11 @@
 import type { Command } from 'commander'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { InputError } from '../input-error.ts'
 
-interface PlaceFlags {
-  readonly namespace?: string
-  readonly context?: string
-}
-
-interface LogFlags extends PlaceFlags {
+interface LogFlags extends ClusterFlags {
   readonly shard?: string
   readonly follow?: boolean
 }
@@ -23,14 +19,11 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
     .command('kubectl')
     .description('inspect a testnet in a cluster; as a plugin: kubectl shardnet')
   const add = (name: string, description: string): Command =>
-    group
-      .command(name)
+    withClusterFlags(group.command(name))
       .argument('<NAME>', 'name of the Testnet')
-      .option('-n, --namespace <NAME>', 'its namespace (default: that of the context)')
-      .option('--context <NAME>', 'context of the kubeconfig (default: the current one)')
       .description(description)
   add('status', 'print its state, its shards and where clients find it').action(
-    async (name: string, flags: PlaceFlags) => end(await status(name, flags)),
+    async (name: string, flags: ClusterFlags) => end(await status(name, flags)),
   )
   add('logs', 'print the latest logs of its validators')
     .option('--shard <N>', 'only this shard')
@@ -38,7 +31,7 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
     .action(async (name: string, flags: LogFlags) => end(await logs(name, flags)))
   add('open', 'forward a local port to its RPC and live page')
     .option('--port <PORT>', 'local port', '8080')
-    .action(async (name: string, flags: PlaceFlags & { readonly port: string }) =>
+    .action(async (name: string, flags: ClusterFlags & { readonly port: string }) =>
       end(await open(name, flags)),
     )
 }
@@ -47,7 +40,7 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
 const DETAILS = `{{with .status}}{{range .conditions}}{{printf "%-12s %-8s %s\\n" .type .status .message}}{{end}}
 {{with .endpoints}}{{printf "RPC in the cluster: %s\\n" .rpc}}{{end}}{{end}}`
 
-async function status(name: string, flags: PlaceFlags): Promise<ExitCode> {
+async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
   const testnet = `testnets.shardnet.dev/${name}`
   for (const words of [
     ['get', testnet],
@@ -72,7 +65,7 @@ function logs(name: string, { shard, follow = false, ...flags }: LogFlags): Prom
   return kubectl([...words, `--max-log-requests=${PODS_MAX}`, `--follow=${follow}`], flags)
 }
 
-function open(name: string, flags: PlaceFlags & { readonly port: string }): Promise<ExitCode> {
+function open(name: string, flags: ClusterFlags & { readonly port: string }): Promise<ExitCode> {
   process.stdout.write(
     `http://127.0.0.1:${flags.port}/ is the live page and the RPC until Ctrl-C.\n`,
   )
@@ -80,12 +73,9 @@ function open(name: string, flags: PlaceFlags & { readonly port: string }): Prom
 }
 
 /** Runs kubectl in our place: it reads, writes and complains for itself. */
-async function kubectl(
-  words: readonly string[],
-  { namespace, context }: PlaceFlags,
-): Promise<ExitCode> {
+async function kubectl(words: readonly string[], flags: ClusterFlags): Promise<ExitCode> {
   const { watchInterrupts } = await import('../run/interrupt.ts')
-  const place = Object.entries({ namespace, context }).flatMap(([flag, value]) =>
+  const place = Object.entries(clusterChoiceOf(flags)).flatMap(([flag, value]) =>
     value === undefined ? [] : [`--${flag}=${value}`],
   )
   const child = spawn('kubectl', [...words, ...place], { stdio: 'inherit' })

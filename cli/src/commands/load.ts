@@ -3,6 +3,7 @@ import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
 import type { TestnetStatus } from '@shardnet/operator/local'
+import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { withLoadFlags, withOutputFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readLoad } from '../flags.ts'
@@ -15,7 +16,8 @@ import type { RunView } from '../view/run-view.ts'
 import { commandText } from '../command-text.ts'
 import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 
-interface LoadFlags extends DocumentFlags, SearchFlags, PriceFlags {
+interface LoadFlags extends DocumentFlags, SearchFlags, PriceFlags, ClusterFlags {
+  readonly cluster?: boolean
   readonly out?: string
   readonly json?: string
   readonly target?: readonly string[]
@@ -29,24 +31,57 @@ export function addLoad(program: Command, end: (code: ExitCode) => void): void {
     .description('put load on a testnet that runs, here or elsewhere, and report on it')
     .option(
       '--name <NAME>',
-      'testnet of this machine (default: the one of FILE, or the one that runs)',
+      'name of the testnet (default: the one of FILE, or the one that runs here)',
     )
     .option(
       '--target <URL...>',
       'any running testnet, by the HTTP addresses of its validators: at least f + 1 of each shard',
     )
+    .option(
+      '--cluster',
+      'run it as a LoadTest in a Kubernetes cluster, and follow it to its verdict',
+    )
     .option('--search', 'find the highest sustainable rate, then check recovery from an overload')
     .option('--trial <TIME>', 'length of each trial of a search (default: 15s)')
     .option('--rate-max <N>', 'highest rate of a search (default: 200000)')
     .option('--no-overload', 'skip the overload (ten times the highest rate) after a search')
-  withOutputFlags(withLoadFlags(command)).action(
+  withClusterFlags(withOutputFlags(withLoadFlags(command))).action(
     async (file: string | undefined, flags: LoadFlags) => {
-      end(await load(file, flags))
+      end(await (flags.cluster === true ? loadCluster : load)(file, flags))
     },
   )
 }
 
+/** What each flag that a LoadTest has no field for is replaced by in a cluster. */
+const NOT_IN_CLUSTER = [
+  ['target', '--target', 'the LoadTest names its Testnet'],
+  ['pricePerHour', '--price-per-hour', 'Clusters have spec.pricePerHour'],
+  ['budget', '--budget', 'a LoadTest has no budget'],
+  ['trace', '--trace', 'set spec.traceConfigMap in FILE'],
+  ['search', '--search', 'set spec.search in FILE'],
+] as const
+
+async function loadCluster(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
+  const problems = NOT_IN_CLUSTER.flatMap(([name, flag, instead]) =>
+    flags[name] === undefined ? [] : flagProblem(flag, `none with --cluster: ${instead}`, 'it'),
+  )
+  if (flags.overload === false)
+    problems.push(
+      flagProblem('--no-overload', 'none with --cluster: set spec.search in FILE', 'it'),
+    )
+  if (file === undefined && flags.name === undefined)
+    problems.push(flagProblem('FILE', 'a LoadTest, or --name with a Testnet', 'neither'))
+  if (problems.length > 0) throw new InputError(problems)
+  searchOf(flags)
+  const loadTest = readLoad(await baseOf(file, flags), flags, placeProblemsOf(flags))
+  searchOfDocument(loadTest.spec.search, flags)
+  const { loadInCluster } = await import('../run/cluster-load.ts')
+  return loadInCluster(loadTest, flags)
+}
+
 async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCode> {
+  const stray = strayClusterFlags(flags, '--cluster')
+  if (stray.length > 0) throw new InputError(stray)
   const typed = searchOf(flags)
   const prices = pricesOf(flags)
   const { rate: _, ...others } = flags

@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import { clusterChoiceOf, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 
 /**
@@ -10,7 +11,6 @@ const FLAGS: readonly (readonly [flag: string, description: string])[] = [
     '--namespaces <NAMES>',
     'namespaces that the operator watches, separated by commas (default: all)',
   ],
-  ['--namespace <NAME>', 'namespace of its Lease (default: default)'],
   ['--lease <NAME>', 'name of its Lease'],
   ['--lease-seconds <N>', 'duration of the Lease; raise it for slow API servers (default: 15)'],
   ['--identity <NAME>', 'identifies this replica (default: the name of this machine)'],
@@ -27,7 +27,7 @@ export function addOperator(program: Command, end: (code: ExitCode) => void): vo
     .command('operator')
     .description('run the operator against a cluster, or print what it would write')
   for (const [flag, description] of FLAGS) command.option(flag, description)
-  command
+  withClusterFlags(command, { namespace: 'namespace of its Lease (default: that of the context)' })
     .option('--dry-run', 'print its next writes as a diff, and exit')
     .action(async (flags: Readonly<Record<string, string | boolean>>) =>
       end(await runOperator(flags)),
@@ -41,6 +41,6 @@ async function runOperator(flags: Readonly<Record<string, string | boolean>>): P
     const second = (): never => process.exit(exitCode.interrupted)
     watchInterrupts(() => resolve('a signal'), second)
   })
-  await startOperator(operatorConfig(process.env, flags), stopped)
+  await startOperator(operatorConfig(process.env, flags), stopped, clusterChoiceOf(flags))
   return exitCode.passed
 }

@@ -1,23 +1,40 @@
 import type { Command } from 'commander'
+import { type ClusterFlags, strayClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
+import { InputError } from '../input-error.ts'
 
-/** `shardnet report`: the reports of this clone. */
+/** The parser gives a flag that `report` has to it, also behind a subcommand. */
+interface ReportFlags extends ClusterFlags {
+  readonly fromCluster?: string
+  readonly cluster?: boolean
+  readonly all?: boolean
+  readonly out?: string
+  readonly json?: string
+}
+
+const inCluster = () => import('../run/cluster-report.ts')
+
+/** `shardnet report`: the reports of this clone, and the results that a cluster keeps. */
 export function addReport(program: Command, end: (code: ExitCode) => void): void {
-  const report = program
-    .command('report')
+  const report = withClusterFlags(program.command('report'))
     .description('list, show, fetch, compare and remove reports')
-    .option('--from-cluster <NAME>', 'fetch the report of a LoadTest')
-    .option('--namespace <NAME>', 'namespace of that LoadTest (default: default)')
+    .option(
+      '--from-cluster <NAME>',
+      'fetch the report of a LoadTest or a result, and exit with its verdict',
+    )
     .option('--out <DIR>', 'folder for it (default: reports/TIME)')
-  report
-    .command('ls', { isDefault: true })
+  withClusterFlags(report.command('ls', { isDefault: true }))
     .description('list the reports, where they lie and how large they are')
+    .option('--cluster', 'list the results that a cluster keeps')
     .option('--json <FILE>', 'write the list to FILE; - is standard output')
-    .action(async (flags: { json?: string }) => {
-      const fetch: FetchFlags = report.opts()
-      const name = fetch.fromCluster
-      end(name === undefined ? await list(flags.json) : await fetchFrom(name, fetch))
-    })
+    .action(async (_: unknown, command: Command) => end(await ls(command.optsWithGlobals())))
+  withClusterFlags(report.command('fetch'))
+    .argument('[NAME...]', 'results in a cluster (default: all of the namespace)')
+    .option('--out <DIR>', 'folder for their folders (default: reports)')
+    .description('copy results out of a cluster, each with its report')
+    .action(async (names: string[], _: unknown, command: Command) =>
+      end(await (await inCluster()).fetchFromCluster(names, command.optsWithGlobals())),
+    )
   report
     .command('show')
     .argument('[DIR]', 'folder of a report, or its name (default: the newest)')
@@ -37,26 +54,39 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
       const { diff } = await import('../run/report-diff.ts')
       end(await diff(a, b, flags))
     })
-  report
-    .command('rm')
+  withClusterFlags(report.command('rm'))
     .argument('[DIR...]', 'folders of reports, or their names')
-    .option('--all', 'all reports below reports/')
+    .option('--cluster', 'remove results that a cluster keeps, by their names')
+    .option('--all', 'all reports below reports/, or all results of the namespace')
     .description('remove reports')
-    .action(async (folders: string[], flags: { all?: boolean }) =>
-      end(await remove(folders, flags.all === true)),
+    .action(async (names: string[], _: unknown, command: Command) =>
+      end(await rm(names, command.optsWithGlobals())),
     )
 }
 
-interface FetchFlags {
-  readonly fromCluster?: string
-  readonly namespace?: string
-  readonly out?: string
+/** A flag for clusters must not be ignored by what lists or removes reports here. */
+function mustBeLocal(flags: ClusterFlags): void {
+  const problems = strayClusterFlags(flags, '--cluster')
+  if (problems.length > 0) throw new InputError(problems)
 }
 
-async function fetchFrom(name: string, flags: FetchFlags): Promise<ExitCode> {
-  const { fetchReport } = await import('../run/cluster-report.ts')
-  const { folder } = await fetchReport(name, flags.namespace ?? 'default', flags.out)
-  return show(folder)
+async function ls(flags: ReportFlags): Promise<ExitCode> {
+  const { fromCluster, cluster } = flags
+  if (fromCluster !== undefined) return (await inCluster()).showFromCluster(fromCluster, flags)
+  if (cluster === true) return (await inCluster()).listInCluster(flags)
+  mustBeLocal(flags)
+  return list(flags.json)
+}
+
+async function rm(names: readonly string[], flags: ReportFlags): Promise<ExitCode> {
+  const { all = false, cluster = false } = flags
+  if (names.length > 0 === all) {
+    const got = all ? 'both' : 'nothing'
+    throw new InputError([`DIR: expected names of reports, or --all, got ${got}`])
+  }
+  if (cluster) return (await inCluster()).removeInCluster(names, flags)
+  mustBeLocal(flags)
+  return remove(names, all)
 }
 
 async function list(json: string | undefined): Promise<ExitCode> {
@@ -111,12 +141,9 @@ async function show(typed: string | undefined): Promise<ExitCode> {
 
 async function remove(typed: readonly string[], isAll: boolean): Promise<ExitCode> {
   const { listReports, reportFolder } = await import('../run/stored-reports.ts')
-  const { InputError } = await import('../input-error.ts')
   const { folderBytes } = await import('../folder-size.ts')
   const { bytesText } = await import('../view/format.ts')
   const { rm } = await import('node:fs/promises')
-  if (typed.length === 0 && !isAll)
-    throw new InputError(['DIR: expected names of reports, or --all, got nothing'])
   const folders = isAll
     ? (await listReports()).map(({ folder }) => folder)
     : typed.map(reportFolder)

@@ -1,30 +1,122 @@
-import { fetchResult } from '@shardnet/operator/run'
-import { writeFile } from 'node:fs/promises'
-import { InputError } from '../input-error.ts'
-import { reportFilesFor, type ReportFiles, writeReport } from './results.ts'
+import { exitCodeOf, type LoadResult } from '@shardnet/load-generator'
+import {
+  findResult,
+  listResults,
+  readResult,
+  removeResult,
+  UserCluster,
+} from '@shardnet/operator/run'
+import { join } from 'node:path'
+import { clusterChoiceOf, type ClusterFlags } from '../cluster-flags.ts'
+import { type ExitCode, exitCode } from '../exit-code.ts'
+import { flagProblem, InputError } from '../input-error.ts'
+import { textStream, writeJson } from '../output.ts'
+import { reportsHome } from '../place.ts'
+import { bytesText, tableText } from '../view/format.ts'
+import { summaryText } from '../view/summary.ts'
+import { reportFilesFor, writeReport } from './results.ts'
+
+/** Where the report of a run in a cluster goes. */
+export interface ReportFlags extends ClusterFlags {
+  readonly out?: string
+  readonly json?: string
+}
+
+/** Prints a result, writes its report, and returns the exit code of its verdict. */
+export async function present(result: LoadResult, { out, json }: ReportFlags): Promise<ExitCode> {
+  const stream = textStream(json)
+  stream.write(`${summaryText(result, stream)}\n\n`)
+  const files = await reportFilesFor(out)
+  await writeReport(files, result)
+  stream.write(`Report ${files.reportFile}\n`)
+  if (json !== undefined) writeJson(json, result)
+  return exitCodeOf(result.verdict)
+}
+
+/** `report --from-cluster`. @throws {InputError} for a name that the namespace does not know. */
+export async function showFromCluster(name: string, flags: ReportFlags): Promise<ExitCode> {
+  const cluster = new UserCluster(clusterChoiceOf(flags))
+  const found = await findResult(cluster, name)
+  if ('problem' in found) {
+    const expected = 'a LoadTest, or a result of shardnet report ls --cluster'
+    if (!found.isKnown)
+      throw new InputError([flagProblem('--from-cluster', expected, found.problem)])
+    process.stderr.write(`shardnet: ${found.problem}\n`)
+    return exitCode.platformFailed
+  }
+  const result = await readResult(cluster, found.name)
+  process.stdout.write(`${found.name}: testnet ${result.name}, ${result.startedAt}\n`)
+  return present(result, flags)
+}
+
+/** `report ls --cluster`. */
+export async function listInCluster(flags: ReportFlags): Promise<ExitCode> {
+  const cluster = new UserCluster(clusterChoiceOf(flags))
+  const stored = await listResults(cluster)
+  if (flags.json !== undefined) {
+    writeJson(flags.json, stored)
+    return exitCode.passed
+  }
+  const rows = stored.map(({ name, loadTest, testnet, startedAt, verdict, bytes }) => {
+    return [name, loadTest, testnet, startedAt, verdict, bytesText(bytes)]
+  })
+  const table = tableText([
+    ['RESULT', 'LOADTEST', 'TESTNET', 'STARTED', 'VERDICT', 'SIZE'],
+    ...rows,
+  ])
+  const total = bytesText(stored.reduce((sum, { bytes }) => sum + bytes, 0))
+  process.stdout.write(
+    stored.length === 0
+      ? `No results in ${cluster.place}.\n`
+      : `${table}\n\n${total} in ${cluster.place}.\n`,
+  )
+  return exitCode.passed
+}
 
 /**
- * Fetches the result of a LoadTest from the cluster of the kubeconfig, and writes it with its
- * report.
- * @throws {InputError} when the LoadTest has no result.
+ * `report fetch`: each result into a folder of its name. One that cannot be read stops no other.
  */
-export async function fetchReport(
-  typed: string,
-  namespace: string,
-  out: string | undefined,
-): Promise<ReportFiles> {
-  const stored = await fetchResult(namespace, typed)
-  if (stored.result === null) {
-    const got = stored.problem ?? 'one without a result'
-    throw new InputError([`--from-cluster: expected a LoadTest that has ended, got ${got}`])
+export async function fetchFromCluster(
+  names: readonly string[],
+  flags: ReportFlags,
+): Promise<ExitCode> {
+  const cluster = new UserCluster(clusterChoiceOf(flags))
+  const stored = await resultsNamed(cluster, names)
+  let code: ExitCode = exitCode.passed
+  for (const { name } of stored) {
+    const result = await readResult(cluster, name).catch((error: unknown) => {
+      if (!(error instanceof Error) || error.name !== 'ClusterError') throw error
+      process.stderr.write(`shardnet: ${error.message}\n`)
+      code = exitCode.platformFailed
+    })
+    if (result === undefined) continue
+    const files = await reportFilesFor(join(flags.out ?? reportsHome(), name))
+    await writeReport(files, result)
+    process.stdout.write(`${files.reportFile}\n`)
   }
-  const { LoadResult } = await import('@shardnet/load-generator')
-  const parsed = LoadResult.safeParse(JSON.parse(stored.result))
-  if (!parsed.success) {
-    throw new InputError(['--from-cluster: expected a result of this version, got another one'])
+  if (stored.length === 0) process.stdout.write(`No results in ${cluster.place}.\n`)
+  return code
+}
+
+/** `report rm --cluster`; without names, all results of the namespace. */
+export async function removeInCluster(
+  names: readonly string[],
+  flags: ClusterFlags,
+): Promise<ExitCode> {
+  const cluster = new UserCluster(clusterChoiceOf(flags))
+  for (const each of await resultsNamed(cluster, names)) {
+    await removeResult(cluster, each)
+    process.stdout.write(`Removed ${each.name} from ${cluster.place}.\n`)
   }
-  const files = await reportFilesFor(out)
-  await writeReport(files, parsed.data)
-  if (stored.report !== null) await writeFile(files.reportFile, stored.report)
-  return files
+  return exitCode.passed
+}
+
+/** Only results can be named, so no other ConfigMap is ever removed. */
+async function resultsNamed(cluster: UserCluster, names: readonly string[]) {
+  const stored = await listResults(cluster)
+  const unknown = names.filter((name) => !stored.some((each) => each.name === name))
+  const expected = `a result in ${cluster.place}, as shardnet report ls --cluster names it`
+  if (unknown.length > 0)
+    throw new InputError(unknown.map((name) => flagProblem('NAME', expected, name)))
+  return stored.filter(({ name }) => names.length === 0 || names.includes(name))
 }

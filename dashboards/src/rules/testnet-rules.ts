@@ -5,8 +5,8 @@ import { byLevel, type RecordingRule, type RuleWindows } from './recording-rule.
 const byTestnet = byLevel('by', 'testnet')
 
 /**
- * Series of a whole testnet. What happens or uses resources is summed over its generations; what the
- * testnet consists of is taken from the current one.
+ * Series of a whole testnet. What happens or uses resources is summed over its generations; what
+ * the testnet consists of is taken from the current one.
  */
 export function testnetRules(windows: RuleWindows) {
   return { ...ledgerRules(windows), ...phaseRules(), ...resourceRules(windows) }

@@ -1,0 +1,73 @@
+import type { LoadTest } from '@shardnet/operator/api'
+import {
+  createLoadTest,
+  deleteLoadTest,
+  followLoadTest,
+  readResult,
+  UserCluster,
+} from '@shardnet/operator/run'
+import { clusterChoiceOf } from '../cluster-flags.ts'
+import { type ExitCode, exitCode } from '../exit-code.ts'
+import { flagProblem, InputError } from '../input-error.ts'
+import { textStream } from '../output.ts'
+import { openRunView } from '../view/run-view.ts'
+import { present, type ReportFlags } from './cluster-report.ts'
+import { isInterruption, watchInterrupts } from './interrupt.ts'
+
+/**
+ * `load --cluster`: runs a LoadTest under a new name, and ends as a load on this machine does.
+ * Ctrl-C deletes the LoadTest, which ends its load and undoes its faults.
+ */
+export async function loadInCluster(loadTest: LoadTest, flags: ReportFlags): Promise<ExitCode> {
+  const cluster = clusterOf(loadTest, flags)
+  const view = await openRunView(textStream(flags.json))
+  const interrupt = watchInterrupts(
+    () => view.say('Stopping the run; press Ctrl-C again to exit at once and leave it as it is.'),
+    () => process.exit(exitCode.interrupted),
+  )
+  const { signal } = interrupt
+  try {
+    const name = await createLoadTest(cluster, loadTest)
+    view.say(`LoadTest ${name} was created in ${cluster.place}.`)
+    const follower = {
+      signal,
+      onState: (text: string) => view.phase(text),
+      onEvent: (text: string) => view.say(text),
+    }
+    const ended = await followLoadTest(cluster, name, follower).catch((error: unknown) => {
+      if (!isInterruption(error, signal)) throw error
+    })
+    if (ended === undefined) {
+      await deleteLoadTest(cluster, name)
+      view.say(
+        `LoadTest ${name} was deleted: its load ends, its faults are undone, and it has no result.`,
+      )
+      return exitCode.interrupted
+    }
+    view.close()
+    if ('problem' in ended) return failure(ended.problem)
+    if (ended.result !== undefined)
+      return await present(await readResult(cluster, ended.result), flags)
+    const code = failure(`LoadTest ${name} left no result. ${ended.verdict}: ${ended.message}`)
+    // A result may be too large to be stored.
+    return ended.verdict === 'Failed' ? exitCode.failed : code
+  } finally {
+    view.close()
+    interrupt.release()
+  }
+}
+
+/** As for kubectl, a manifest's namespace wins over the context's and must agree with the flag. */
+function clusterOf({ metadata }: LoadTest, flags: ReportFlags): UserCluster {
+  const { namespace = metadata.namespace } = flags
+  if (metadata.namespace !== undefined && namespace !== metadata.namespace) {
+    const expected = `${metadata.namespace}, the namespace in the file`
+    throw new InputError([flagProblem('--namespace', expected, namespace ?? '')])
+  }
+  return new UserCluster({ ...clusterChoiceOf(flags), namespace })
+}
+
+function failure(text: string): ExitCode {
+  process.stderr.write(`shardnet: ${text}\n`)
+  return exitCode.platformFailed
+}

@@ -1,0 +1,186 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { delimiter, join } from 'node:path'
+import { json } from 'node:stream/consumers'
+import { test, type TestContext } from 'node:test'
+import { gzipSync } from 'node:zlib'
+import { exampleResult } from '@shardnet/load-generator/testing'
+import { Workplace } from './shardnet.ts'
+
+const LOAD = `apiVersion: shardnet.dev/v1alpha1
+kind: LoadTest
+metadata: { generateName: light- }
+spec: { testnet: demo }`
+
+type Answer = (method: string, path: string) => readonly [status: number, body?: object]
+
+/** One server for the contexts east and west, which tells them apart by their tokens. */
+async function startClusters(context: TestContext) {
+  const place = await Workplace.create(context)
+  const state = {
+    requests: [] as string[],
+    created: [] as unknown[],
+    answer: (() => [403]) as Answer,
+  }
+  const server = createServer((request, response) => {
+    const { method = '', url = '', headers } = request
+    const [path = ''] = url.split('?')
+    state.requests.push(`${headers.authorization?.slice('Bearer '.length)} ${method} ${path}`)
+    void (method === 'POST' ? json(request) : Promise.resolve(null)).then((sent) => {
+      if (sent !== null) state.created.push(sent)
+      const [status, body = { message: 'forbidden' }] = state.answer(method, path)
+      return response.writeHead(status).end(JSON.stringify(body))
+    })
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  context.after(() => server.close())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const names = ['east', 'west']
+  const config = {
+    clusters: [{ name: 'one', cluster: { server: url, 'insecure-skip-tls-verify': true } }],
+    users: names.map((name) => ({ name, user: { token: name } })),
+    contexts: names.map((name) => ({
+      name,
+      context: { cluster: 'one', user: name, namespace: `of-${name}` },
+    })),
+    'current-context': 'east',
+  }
+  await writeFile(join(place.home, 'config'), JSON.stringify(config))
+  await writeFile(join(place.home, 'load.yaml'), LOAD)
+  const start = (line: string) => place.start(`${line} --kubeconfig config`.split(' '))
+  return { place, state, start, run: (line: string) => start(line).ended }
+}
+
+/** Every command that talks to a cluster, but for those that have kubectl do it. */
+const COMMANDS = [
+  'load --cluster load.yaml',
+  'report --from-cluster light',
+  'report ls --cluster',
+  'report fetch',
+  'report rm --cluster --all',
+  'operator --dry-run',
+  'join other',
+]
+
+for (const command of COMMANDS) {
+  test(`${command} finds its cluster and namespace as kubectl does, and says when it has no rights`, async (context) => {
+    const { state, run } = await startClusters(context)
+    const isJoin = command.startsWith('join')
+    // The namespace of join is the hub's, and that of operator is for its Lease, which needs a run.
+    const cases = [
+      [isJoin ? '--context west' : '', isJoin ? 'west' : 'east', 'of-east'],
+      ['--context west -n nets', 'west', 'nets'],
+    ]
+    for (const [flags, user, namespace] of cases) {
+      state.requests = []
+      const { code, errors } = await run(`${command} ${flags}`.trim())
+      assert.notEqual(code, 0)
+      assert.match(errors, /^shardnet: .*forbidden/)
+      const path = command.startsWith('operator') ? '' : `.*/namespaces/${namespace}/`
+      assert.match(state.requests.at(-1) ?? '', new RegExp(`^${user} GET ${path}`))
+    }
+  })
+}
+
+test('kubectl is given the same flags, and no command has only some of them', async (context) => {
+  const { place, run } = await startClusters(context)
+  const folder = join(place.home, 'bin')
+  await mkdir(folder)
+  await writeFile(join(folder, 'kubectl'), '#!/bin/sh\necho "$@"\n')
+  await chmod(join(folder, 'kubectl'), 0o755)
+  const { PATH = '' } = process.env
+  process.env['PATH'] = `${folder}${delimiter}${PATH}`
+  context.after(() => (process.env['PATH'] = PATH))
+  const { output } = await run('kubectl logs demo -n nets --context west')
+  assert.ok(output.endsWith(`--namespace=nets --context=west --kubeconfig=${place.home}/config\n`))
+  const script = (await place.run(['completion', 'bash'])).output.split('\n')
+  const lines = script.filter((line) => /--(context|namespace|kubeconfig)\b/.test(line))
+  assert.ok(lines.length >= 5, script.join('\n'))
+  for (const line of lines)
+    for (const flag of ['--context', '--namespace', '--kubeconfig'])
+      assert.ok(line.includes(flag), line)
+})
+
+test('what keeps a command from a cluster is said, with exit code 2', async (context) => {
+  const { place, state, run } = await startClusters(context)
+  const load = 'load --cluster load.yaml'
+  const cases: readonly (readonly [string, Answer, RegExp])[] = [
+    [load, () => [404], /no CRDs of shardnet in namespace of-east of context east/],
+    [
+      load,
+      () => [200, { items: [{ metadata: { name: 'other' } }] }],
+      /no Testnet demo .* has other/,
+    ],
+    [load, () => [401], /credentials .* were refused/],
+    [`${load} --context north`, () => [500], /no context "north": it has east, west/],
+    [`${load} --budget 1`, () => [500], /--budget: expected none with --cluster/],
+    ['report rm --all', () => [500], /--kubeconfig: expected --cluster beside it/],
+    ['report rm --cluster genesis', () => [200, { items: [] }], /NAME: expected a result/],
+  ]
+  for (const [line, answer, said] of cases) {
+    state.answer = answer
+    const { code, errors } = await run(line)
+    assert.match(errors, said)
+    assert.equal(code, 2, line)
+  }
+  assert.deepEqual(
+    state.requests.filter((each) => !each.includes(' GET ')),
+    [],
+  )
+  const none = await place.run([...load.split(' '), '--kubeconfig', 'none'])
+  assert.match(none.errors, /--kubeconfig: expected a file/)
+})
+
+function clusterWith(status: () => object, kind: 'passed' | 'failed' | 'invalid'): Answer {
+  const result = exampleResult()
+  const text = JSON.stringify({ ...result, verdict: { ...result.verdict, kind } })
+  return (_method, path) => {
+    if (path.endsWith('/testnets')) return [200, { items: [{ metadata: { name: 'demo' } }] }]
+    if (path.includes('/loadtests'))
+      return [200, { metadata: { name: 'light-x7k2p' }, status: status() }]
+    return [200, { items: [], binaryData: { 'result.json.gz': gzipSync(text).toString('base64') } }]
+  }
+}
+
+test('a run in a cluster, and its report afterwards, end with the exit code of its verdict', async (context) => {
+  const { place, state, run } = await startClusters(context)
+  for (const [kind, code] of [
+    ['passed', 0],
+    ['failed', 1],
+    ['invalid', 3],
+  ] as const) {
+    state.answer = clusterWith(() => ({ verdict: 'Any', result: 'stored' }), kind)
+    for (const line of ['load --cluster load.yaml --rate 7', 'report --from-cluster light-x7k2p']) {
+      const outcome = await run(`${line} --out ${kind}`)
+      assert.equal(outcome.code, code, outcome.errors)
+      assert.match(outcome.output, new RegExp(kind.toUpperCase()))
+    }
+    assert.match(await readFile(join(place.home, kind, 'report.html'), 'utf8'), /<html/)
+  }
+  const spec = { arrivals: { schedule: [{ rate: 7 }] } }
+  assert.partialDeepStrictEqual(state.created, [{ metadata: { generateName: 'light-' }, spec }])
+  state.answer = clusterWith(
+    () => ({ verdict: 'Aborted', message: 'The testnet is gone.' }),
+    'passed',
+  )
+  assert.partialDeepStrictEqual(await run('load --cluster load.yaml'), {
+    code: 3,
+    errors: 'shardnet: LoadTest light-x7k2p left no result. Aborted: The testnet is gone.\n',
+  })
+})
+
+test('a run that waits says why, and Ctrl-C deletes it', async (context) => {
+  const { state, start } = await startClusters(context)
+  const cause = { reason: 'Unschedulable', message: 'No node fits.' }
+  const times = { observedGeneration: 1, lastTransitionTime: '' }
+  const conditions = [{ type: 'Finished', status: 'False', ...cause, ...times }]
+  state.answer = clusterWith(() => ({ state: 'Waiting: Unschedulable', conditions }), 'passed')
+  const running = start('load --cluster load.yaml')
+  await running.says(/Waiting: Unschedulable\. No node fits\./)
+  running.child.kill('SIGINT')
+  assert.equal((await running.ended).code, 130)
+  assert.match(state.requests.at(-1) ?? '', /DELETE .*loadtests\/light-x7k2p$/)
+})
