@@ -1,6 +1,8 @@
 import { programFile } from '@shardnet/node/config'
-import { LoadResult } from '@shardnet/load-generator'
-import { copyFile, mkdtemp, readFile, rm } from 'node:fs/promises'
+import { exitCodeOf, LoadResult } from '@shardnet/load-generator'
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { copyFile, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Cluster } from '../../cluster/cluster.ts'
@@ -44,7 +46,7 @@ export class PodFixture {
     const folder = await mkdtemp(join(tmpdir(), 'shardnet-pods-'))
     const cluster = await suiteCluster(name, startRealNodes)
     const fixture = new PodFixture(cluster, folder)
-    await install(cluster, { namespace: NAMESPACE })
+    await install(cluster, { namespace: NAMESPACE, values: { gateways: true } })
     await fixture.kubectl('rollout', 'status', 'deployment/shardnet-operator', WAIT)
     return fixture
   }
@@ -70,23 +72,44 @@ export class PodFixture {
     return (await capture('sh', ['-c', command], { cwd: ROOT, env })).text
   }
 
-  /** `shardnet` as the user of this cluster has it. @throws with what it said when it fails. */
-  async shardnet(...words: readonly string[]): Promise<string> {
+  /** `shardnet` as the user of this cluster has it. */
+  shardnet(...words: readonly string[]): ReturnType<typeof capture> {
     const env = {
       ...this.cluster.environment(),
       SHARDNET_HOME: join(this.folder, 'home'),
       INIT_CWD: this.folder,
     }
-    const { code, text } = await capture(process.execPath, [CLI, ...words], { env })
-    if (code !== 0) throw new Error(`shardnet ${words.join(' ')} failed (${code}):\n${text}`)
-    return text
+    return capture(process.execPath, [CLI, ...words], { env })
   }
 
-  /** Fetches the report of a LoadTest, whose pods need not be there. */
+  /** Runs a LoadTest to its verdict as a pipeline does. Its report is in the folder `name`. */
+  async load(name: string, spec: object) {
+    const object = {
+      apiVersion: 'shardnet.dev/v1alpha1',
+      kind: 'LoadTest',
+      metadata: { name },
+      spec,
+    }
+    await writeFile(join(this.folder, `${name}.yaml`), JSON.stringify(object))
+    const words = ['--cluster', `${name}.yaml`, '-n', NAMESPACE, '--out', name]
+    const { code, text } = await this.shardnet('load', ...words)
+    const created = /^LoadTest (\S+) was created/.exec(text)?.[1] ?? ''
+    return { code, text, name: created, result: await this.#resultIn(name, text) }
+  }
+
+  /** Fetches the report of a LoadTest, which need not be there any more. */
   async report(loadTest: string): Promise<LoadResult> {
+    await rm(join(this.folder, loadTest), { recursive: true, force: true })
     const words = ['--from-cluster', loadTest, '--namespace', NAMESPACE, '--out', loadTest]
-    await this.shardnet('report', ...words)
-    const file = join(this.folder, loadTest, 'result.json')
+    const { code, text } = await this.shardnet('report', ...words)
+    const result = await this.#resultIn(loadTest, text)
+    assert.equal(code, exitCodeOf(result.verdict), text)
+    return result
+  }
+
+  async #resultIn(folder: string, said: string): Promise<LoadResult> {
+    const file = join(this.folder, folder, 'result.json')
+    if (!existsSync(file)) assert.fail(`${said}\n${await this.account()}`)
     return LoadResult.parse(JSON.parse(await readFile(file, 'utf8')))
   }
 

@@ -7,7 +7,14 @@ import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { formOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { differences, type Snapshot } from '../../operator/snapshot.ts'
 import { NEXT_IMAGE } from '../../operator/suite-cluster.ts'
-import { generationOf, isReady, MAX_MS, PodFixture, readyByShard } from './pod-fixture.ts'
+import {
+  generationOf,
+  isReady,
+  MAX_MS,
+  NAMESPACE,
+  PodFixture,
+  readyByShard,
+} from './pod-fixture.ts'
 
 const WAIT = '--timeout=120s'
 const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
@@ -74,22 +81,32 @@ describe('a testnet of real pods', () => {
     assert.equal(await fixture.kubectl(...words), '200\n')
   })
 
-  test('takes the load of a LoadTest from two pods, whose result outlives them', async () => {
-    await fixture.apply('LoadTest', 'light', {
+  test('takes the load of a LoadTest from two pods, whose result says what ran and outlives it', async () => {
+    const { code, text, name, result } = await fixture.load('light', {
       testnet: 'demo',
       generators: 2,
       workload: { crossShard: '30%' },
       arrivals: { process: 'constant', schedule: [{ rate: 20, for: '10s' }] },
       criteria: { lostMax: 0 },
     })
-    await fixture.kubectl('get', 'tn,shards')
-    await fixture.until('condition=Succeeded', 'loadtest/light')
-    assert.match(await fixture.kubectl('get', 'loadtest', 'light'), /light +demo +20 +\d+/)
-    const pods = ['get', 'pods', '-l', 'shardnet.dev/loadtest=light', '-o', 'name']
-    assert.equal((await fixture.kubectl(...pods)).trim().split('\n').length, 2)
-    await fixture.kubectl('delete', 'job', 'light-load', '--cascade=foreground', WAIT)
-    assert.equal(await fixture.kubectl(...pods), '', 'the pods are gone')
-    const { counts, configuration, verdict } = await fixture.report('light')
+    assert.equal(code, 0, text)
+    await fixture.until('condition=Finished', `loadtest/${name}`)
+    assert.match(await fixture.kubectl('get', 'loadtest', name), /light-\w+ +demo +20 +\d+/)
+    const pods = `shardnet.dev/loadtest=${name},app.kubernetes.io/component=load`
+    assert.equal((await fixture.podsOf(pods)).length, 2)
+    await fixture.kubectl('delete', 'loadtest', name, '--cascade=foreground', WAIT)
+    assert.deepEqual(await fixture.report('light'), result)
+    const { counts, configuration, verdict, resources } = result
+    const facts = configuration.facts.map(({ name: of, value }) => `${of}: ${value}`).join('\n')
+    for (const fact of [
+      /^image: \S+shardnet/m,
+      /^image digest: sha256:/m,
+      /^Kubernetes: v1/m,
+      /^machines: \d x .* CPUs/m,
+      /^viewTimeoutMs: 8000/m,
+    ])
+      assert.match(facts, fact)
+    assert.ok(resources !== null && resources.cpuSeconds > 0, 'the validators’ metrics were read')
     assert.equal(verdict.kind, 'passed')
     assert.equal(counts.scheduled, 200, 'the two together sent the one schedule')
     assert.equal(counts.committed, counts.scheduled)
@@ -160,6 +177,11 @@ describe('a testnet of real pods', () => {
     assert.equal(report.counts.committed, report.counts.sent)
     const marks = report.marks.filter(({ kind }) => kind === 'fault')
     assert.equal(marks.length, 2)
+    assert.deepEqual(
+      report.marks.filter(({ kind }) => kind === 'restart'),
+      [],
+      'all were ordered',
+    )
     const [killed, cut] = marks
     // From the start of the load, give or take what it takes to be seen, not from that of its pod.
     assert.ok(killed !== undefined && killed.atMs >= 4_000 && killed.atMs < 20_000, killed?.text)
@@ -178,6 +200,20 @@ describe('a testnet of real pods', () => {
     for (const shard of [0, 1]) assert.equal(await linkRules(`demo-g1-shard-${shard}-3`), '0\n')
   })
 
+  longTest('is loaded without a validator that stays away, and says so', async () => {
+    const selector = { shards: [0], validators: [3] }
+    await fixture.apply('Fault', 'away', { testnet: 'demo', action: 'pause', selector, for: '10m' })
+    await fixture.until('condition=Ready=False', 'testnet/demo')
+    const arrivals = { schedule: [{ rate: 10, for: '20s' }] }
+    const { code, text } = await fixture.load('short', { testnet: 'demo', arrivals })
+    assert.match(text, /Waiting: \w+\. Testnet demo: .* stay away for a minute/)
+    assert.match(text, /PASSED[^]*Fault away, which is not this load test’s/)
+    assert.match(text, /PASSED[^]*demo-g1-shard-0-3 /)
+    assert.equal(code, 0, text)
+    await fixture.kubectl('delete', 'fault', 'away', WAIT)
+    await fixture.until('condition=Ready', 'testnet/demo')
+  })
+
   /** How many rules shape the links of a validator; its admin API reports it. */
   function linkRules(pod: string): Promise<string> {
     const script = `
@@ -187,13 +223,15 @@ describe('a testnet of real pods', () => {
     return fixture.kubectl('exec', pod, '--', '/usr/local/bin/node', '-e', script)
   }
 
-  longTest('comes to run another image under load without losing a transaction', async () => {
+  longTest('gets another image and operator under load, loses nothing, and says so', async () => {
     await fixture.apply('LoadTest', 'rolled', {
       testnet: 'demo',
       arrivals: { schedule: [{ rate: 50, for: '20m' }] },
       criteria: { lostMax: 0 },
     })
     await fixture.until('jsonpath={.status.startTime}', 'loadtest/rolled')
+    const operators = '--selector=app.kubernetes.io/name=shardnet-operator'
+    await fixture.kubectl('delete', 'pods', operators, '--wait=false')
     const patch = JSON.stringify({ spec: { image: NEXT_IMAGE } })
     await fixture.kubectl('patch', 'testnet', 'demo', '--type=merge', '--patch', patch)
     await waitUntil(
@@ -215,8 +253,16 @@ describe('a testnet of real pods', () => {
     // Asked to end, it waits for what it sent and gives its figures.
     const end = ['--', '/usr/local/bin/node', '-e', 'process.kill(1)']
     await fixture.kubectl('exec', 'job/rolled-load', ...end)
-    await fixture.until('jsonpath={.status.verdict}=Aborted', 'loadtest/rolled')
-    const { counts } = await fixture.report('rolled')
+    await fixture.until('condition=Finished', 'loadtest/rolled')
+    assert.equal((await fixture.read('loadtest', 'rolled'))['verdict'], 'Invalid')
+    const { counts, deviations, marks } = await fixture.report('rolled')
+    assert.match(deviations.join(), new RegExp(`spec.image was changed from none to ${NEXT_IMAGE}`))
+    const said = marks.map(({ text }) => text).join('\n')
+    assert.match(said, /The operator did not see this time: it was restarted/)
+    assert.match(said, /A rolling update/)
+    assert.equal(said.match(/lost its pod/g)?.length, 8, said)
+    const { text } = await fixture.shardnet('report', 'diff', 'light', 'rolled')
+    assert.match(text, new RegExp(`image\\n +A: .*\\n +B: .*, then ${NEXT_IMAGE}`))
     assert.ok(counts.committed > 0)
     assert.equal(counts.committed, counts.sent)
   })
@@ -259,9 +305,12 @@ describe('a testnet of real pods', () => {
     }
   }
 
-  test('is deleted, and nothing is left', async () => {
+  test('is deleted, and nothing is left but results, which can be fetched and removed', async () => {
     await fixture.kubectl('delete', 'loadtests,faults', '--all', '--timeout=60s')
     await fixture.kubectl('delete', 'testnet', 'demo', '--timeout=120s')
+    const fetched = await fixture.shardnet('report', 'fetch', '-n', NAMESPACE, '--out', 'all')
+    assert.match(fetched.text, /all\/light-\w+-result-\w+\/report\.html/)
+    await fixture.shardnet('report', 'rm', '--cluster', '--all', '-n', NAMESPACE)
     let left: readonly string[] = []
     await waitUntil(
       'the namespace as it was',
