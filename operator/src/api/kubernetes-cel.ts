@@ -1,11 +1,11 @@
 import type { Environment } from '@marcbachmann/cel-js'
-import { isQuantity, quantityOf } from './quantity.ts'
+import { compareQuantities, isQuantity } from './quantity.ts'
 
 class Quantity {
-  readonly amount: number
+  readonly text: string
 
   constructor(text: string) {
-    this.amount = quantityOf(text)
+    this.text = text
   }
 }
 
@@ -19,7 +19,7 @@ export function kubernetesCel(cel: typeof Environment): Environment {
     .registerFunction('isQuantity(string): bool', isQuantity)
     .registerFunction('quantity(string): Quantity', (text: string) => new Quantity(text))
     .registerFunction('Quantity.compareTo(Quantity): int', (one: Quantity, other: Quantity) =>
-      BigInt(Math.sign(one.amount - other.amount)),
+      BigInt(compareQuantities(one.text, other.text, 'parsed')),
     )
 }
 

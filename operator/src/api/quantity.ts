@@ -1,31 +1,51 @@
 /** An amount in Kubernetes' notation; a whole one may be a number. */
 export type Quantity = string | number
 
-/** The form of a quantity as text. */
+/** The form of a quantity in a manifest. */
 export const QUANTITY = /^[0-9]+(\.[0-9]+)?(m|k|M|G|T|Ki|Mi|Gi|Ti)?$/
 
-const BYTES_OF: Readonly<Record<string, number>> = {
-  '': 1,
-  m: 1e-3,
-  k: 1e3,
-  M: 1e6,
-  G: 1e9,
-  T: 1e12,
-  Ki: 2 ** 10,
-  Mi: 2 ** 20,
-  Gi: 2 ** 30,
-  Ti: 2 ** 40,
+/** Also what an API server may make of one: it stores `1024Ti` as `1Pi`. */
+const STORED = /^(\d+)(?:\.(\d*))?(?:([numkMGTPE])|([KMGTPE])i|[eE]([-+]?\d{1,2}))?$/
+const DECIMAL_PREFIXES = 'num kMGTPE'
+const BINARY_PREFIXES = ' KMGTPE'
+/** Kubernetes caps amounts with a binary suffix. */
+const BINARY_MAX = 2n ** 63n - 1n
+
+/** Decimal places that Kubernetes keeps: of any quantity, and of the resources of an object. */
+const PLACES = { parsed: 9, stored: 3 } as const
+type Precision = keyof typeof PLACES
+
+/** The amount in units of the last place, rounded up as Kubernetes does; 0 for what is none. */
+function unitsOf(quantity: Quantity, precision: Precision): bigint {
+  const [, whole = '0', fraction = '', decimal = ' ', binary = ' ', exponent = '0'] =
+    STORED.exec(String(quantity)) ?? []
+  const places = PLACES[precision]
+  const power =
+    3 * (DECIMAL_PREFIXES.indexOf(decimal) - 3) + Number(exponent) + places - fraction.length
+  const digits = BigInt(whole + fraction) << BigInt(10 * BINARY_PREFIXES.indexOf(binary))
+  const scale = 10n ** BigInt(Math.abs(power))
+  const units = power >= 0 ? digits * scale : (digits + scale - 1n) / scale
+  const most = BINARY_MAX * 10n ** BigInt(places)
+  return binary !== ' ' && units > most ? most : units
 }
 
-/** Bytes of a validated Kubernetes quantity such as `512Mi`, rounded down. */
+/**
+ * -1, 0 or 1 as the first amount is less than, equal to or more than the second, exactly: `0.7` is
+ * `700m`.
+ * @param precision `stored` as the resources of a pod or claim, which are rounded up to
+ * thousandths; `parsed` as CEL's `quantity()`.
+ */
+export function compareQuantities(
+  one: Quantity,
+  other: Quantity,
+  precision: Precision = 'stored',
+): number {
+  return Math.sign(Number(unitsOf(one, precision) - unitsOf(other, precision)))
+}
+
+/** Whole bytes of a validated Kubernetes quantity such as `512Mi`, the same for every spelling. */
 export function quantityBytes(quantity: Quantity): number {
-  return Math.floor(quantityOf(quantity))
-}
-
-/** The numeric value of a validated quantity: `500m` is 0.5. */
-export function quantityOf(quantity: Quantity): number {
-  const [, count = '0', unit = ''] = /^([0-9.]+)([A-Za-z]*)$/.exec(String(quantity)) ?? []
-  return Number(count) * (BYTES_OF[unit] ?? 1)
+  return Number(unitsOf(quantity, 'stored') / 1_000n)
 }
 
 export function isQuantity(text: string): boolean {

@@ -1,4 +1,4 @@
-import { quantityOf } from '../api/quantity.ts'
+import { compareQuantities } from '../api/quantity.ts'
 import type { Shard } from '../api/shard.ts'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
@@ -33,7 +33,7 @@ export async function growDisks(
 ): Promise<Allowed> {
   const { size } = shard.spec.storage
   const before = set === undefined ? null : diskSizeOf(set)
-  if (set === undefined || before === null || quantityOf(size) <= quantityOf(before))
+  if (set === undefined || before === null || compareQuantities(size, before) <= 0)
     return { shard, podProblem: null }
   const asBefore = {
     ...shard,
@@ -45,7 +45,7 @@ export async function growDisks(
   if (claims === null) return { shard: asBefore, podProblem: null }
   try {
     for (const claim of claims) {
-      if (quantityOf(claim.spec.resources.requests.storage) >= quantityOf(size)) continue
+      if (compareQuantities(claim.spec.resources.requests.storage, size) >= 0) continue
       await writer.apply(claimOfSize(claim, size), claim.metadata)
     }
     return { shard, podProblem: null }
@@ -69,7 +69,7 @@ export async function growNewDisks(
     for (const name of claimNames(shard, set)) {
       const claim = claims.get(`${set.metadata.namespace ?? ''}/${name}`)
       const bound = claim?.['boundSize']
-      if (claim !== undefined && typeof bound === 'number' && bound < quantityOf(size))
+      if (claim !== undefined && typeof bound === 'string' && compareQuantities(bound, size) < 0)
         claims.note(await writer.apply(claimOfSize(claim, size), claim.metadata))
     }
     return null
@@ -84,7 +84,7 @@ export function claimSummary(claim: KubernetesObject): KubernetesObject {
   const { apiVersion, kind, metadata, spec, status } = claim as Claim
   if (metadata.deletionTimestamp !== undefined) return { apiVersion, kind, metadata }
   const { name, namespace = '', uid = '', resourceVersion = '' } = metadata
-  const boundSize = status?.phase === 'Bound' ? quantityOf(spec.resources.requests.storage) : null
+  const boundSize = status?.phase === 'Bound' ? spec.resources.requests.storage : null
   return { apiVersion, kind, metadata: { name, namespace, uid, resourceVersion }, boundSize }
 }
 

@@ -3,7 +3,7 @@ import type {
   V1PersistentVolumeClaimSpec,
   V1StatefulSet,
 } from '@kubernetes/client-node'
-import { type Quantity, quantityOf } from '../api/quantity.ts'
+import { compareQuantities, type Quantity } from '../api/quantity.ts'
 import type { Shard } from '../api/shard.ts'
 import { type Wire, withoutUndefined } from '../api/wire.ts'
 import { shardPlanOf } from '../plan/shard-object.ts'
@@ -90,7 +90,7 @@ export function withDiskSize(
   size: Quantity,
 ): Manifest<V1StatefulSet> {
   const current = diskSizeOf(set)
-  if (current === null || quantityOf(current) === quantityOf(size)) return set
+  if (current === null || compareQuantities(current, size) === 0) return set
   return { ...set, metadata: { ...set.metadata, annotations: { [SIZE_ANNOTATION]: String(size) } } }
 }
 

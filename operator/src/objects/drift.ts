@@ -1,4 +1,7 @@
-import { isQuantity, quantityOf } from '../api/quantity.ts'
+import { compareQuantities, type Quantity } from '../api/quantity.ts'
+
+/** Fields that hold a quantity. Any other text is what it is: a label `1000m` is not `1`. */
+const AMOUNT = /(?:^|\.)(?:resources\.(?:requests|limits)\.\w+|emptyDir\.sizeLimit)$/
 
 /**
  * The first field in which an object is not as it is wanted, such as `spec.replicas`; null when all
@@ -17,7 +20,7 @@ export function driftOf(wanted: unknown, found: unknown, path = ''): string | nu
     }
     return null
   }
-  return isSame(wanted, found) ? null : path
+  return wanted === found || (AMOUNT.test(path) && isSameAmount(wanted, found)) ? null : path
 }
 
 function driftOfList(wanted: readonly unknown[], found: unknown, path: string): string | null {
@@ -33,10 +36,7 @@ function isEmpty(value: unknown): boolean {
   return typeof value === 'object' && value !== null && Object.keys(value).length === 0
 }
 
-/** Amounts are compared as such: the API server writes `1000m` back as `1`. */
-function isSame(wanted: unknown, found: unknown): boolean {
-  if (wanted === found) return true
-  const texts = [String(wanted), String(found)]
-  const [one, other] = texts.every(isQuantity) ? texts.map(quantityOf) : []
-  return one !== undefined && one === other
+/** The API server stores an amount in its own spelling: `0.7` as `700m`. */
+function isSameAmount(wanted: unknown, found: unknown): boolean {
+  return typeof found === 'string' && compareQuantities(wanted as Quantity, found) === 0
 }

@@ -25,7 +25,7 @@ const CONTEXT = {
 } as const
 
 /** A small testnet over two clusters, so that everything there is to build is there. */
-export function goldenTestnet(): Testnet {
+export function goldenTestnet(spec: object = {}): Testnet {
   return Testnet.parse({
     apiVersion: 'shardnet.dev/v1alpha1',
     kind: 'Testnet',
@@ -34,13 +34,17 @@ export function goldenTestnet(): Testnet {
       image: 'registry.example/shardnet:1.0',
       placement: { clusters: [{ name: 'one' }, { name: 'two' }] },
       resources: { requests: { cpu: '500m', memory: '512Mi' }, limits: { memory: '1Gi' } },
+      ...spec,
     },
   })
 }
 
-/** All objects of its first shard, in the order in which they are made. */
-export function goldenObjects(): readonly KubernetesObject[] {
-  const testnet = goldenTestnet()
+/**
+ * All objects of the first shard of an example testnet, in the order in which they are made.
+ * @param spec fields that replace those of the example.
+ */
+export function goldenObjects(spec: object = {}): readonly KubernetesObject[] {
+  const testnet = goldenTestnet(spec)
   const { shards: parts } = planTestnet(testnet, NOTHING_OBSERVED)
   const shard = must(parts[0], 'a testnet has a shard')
   const object = hubShard(shard, { networkId: '00'.repeat(32), parts })

@@ -21,9 +21,15 @@ export function podScheduling(pod: PodFields): PodScheduling {
   const { priorityClassName, imagePullSecrets, nodeSelector, tolerations, affinity } = pod
   return withoutUndefined<PodScheduling>({
     priorityClassName,
-    imagePullSecrets,
+    // Server-side apply refuses a name twice.
+    imagePullSecrets: imagePullSecrets?.filter(
+      ({ name }, index, all) => all.findIndex((other) => other.name === name) === index,
+    ),
     nodeSelector,
-    tolerations,
+    // An API server does not store an empty value, which would then look like drift.
+    tolerations: tolerations?.map(({ value = '', ...rest }) => {
+      return value === '' ? rest : { ...rest, value }
+    }),
     affinity,
   })
 }

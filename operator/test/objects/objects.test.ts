@@ -304,11 +304,12 @@ test('a PriorityClass that somebody else gave a set is no drift', () => {
 })
 
 test('drift names the field: a changed value, a list of another length, a quantity that differs', () => {
-  const wanted = { spec: { replicas: 3, args: ['a'], size: '1Gi', empty: {} } }
-  assert.equal(driftOf(wanted, { spec: { replicas: 3, args: ['a'], size: '1024Mi' } }), null)
+  const sized = (storage: string) => ({ resources: { requests: { storage } } })
+  const wanted = { spec: { replicas: 3, args: ['a'], ...sized('1Gi'), empty: {} } }
+  assert.equal(driftOf(wanted, { spec: { replicas: 3, args: ['a'], ...sized('1024Mi') } }), null)
   assert.equal(driftOf(wanted, { spec: { ...wanted.spec, replicas: 4 } }), 'spec.replicas')
   assert.equal(driftOf(wanted, { spec: { ...wanted.spec, args: [] } }), 'spec.args')
-  assert.equal(driftOf(wanted, { spec: { ...wanted.spec, size: '2Gi' } }), 'spec.size')
-  assert.equal(driftOf({ cpu: '1000m' }, { cpu: '1' }), null)
+  assert.equal(driftOf(sized('1Gi'), sized('2Gi')), 'resources.requests.storage')
+  assert.equal(driftOf({ labels: { a: '1000m' } }, { labels: { a: '1' } }), 'labels.a')
   assert.equal(driftOf(wanted, {}), 'spec')
 })
