@@ -1,5 +1,5 @@
 import { API_VERSION, checkDocument, type FaultPlan, hasProblems } from '@shardnet/operator/api'
-import { InputError } from './input-error.ts'
+import { flagProblem, InputError } from './input-error.ts'
 
 /** What people type to describe a fault; text as it came. */
 export interface FaultFlags {
@@ -76,7 +76,7 @@ export function faultOf(action: string, testnet: string, flags: FaultFlags): Fau
       found.map(({ path, expected, got }) => {
         const field = path.replace(/^spec\.(selector\.)?/, '').replace(/\[\d+\]$/, '')
         const wanted = expectationOfFlag[field] ?? expected
-        return `${flagOfField[field] ?? path}: expected ${wanted}, got ${got}`
+        return flagProblem(flagOfField[field] ?? path, wanted, got)
       }),
     )
   }

@@ -12,7 +12,7 @@ import {
   type Testnet,
 } from '@shardnet/operator/api'
 import { changesNetwork } from '@shardnet/operator/plan'
-import { InputError } from './input-error.ts'
+import { flagProblem, InputError } from './input-error.ts'
 import { impossibleIn, loadInputOf, type LoadPlace, placeOf } from './load-input.ts'
 import { latencyLimitsOf } from './slo.ts'
 import { readTyped } from './typed-file.ts'
@@ -63,7 +63,7 @@ export function readRun(
   const loadTest = withLoadFlags(base.loadTest, flags, problems)
   if (loadTest !== null) problems.push(...impossible(loadTest, testnet && placeOf(testnet)))
   if (loadTest?.spec.search !== undefined)
-    problems.push('spec.search: expected none here: `shardnet load FILE` searches, got one')
+    problems.push('spec.search: expected none here, got one: `shardnet load FILE` searches')
   if (problems.length > 0 || testnet === null || loadTest === null) throw new InputError(problems)
   return {
     testnet,
@@ -208,7 +208,7 @@ function checkedWith(value: unknown, problems: string[]) {
   const found = checkDocument(value)
   if (!hasProblems(found)) return found
   for (const { path, expected, got } of found) {
-    problems.push(`${flagOfPath[path] ?? path}: expected ${expected}, got ${got}`)
+    problems.push(flagProblem(flagOfPath[path] ?? path, expected, got))
   }
   return null
 }

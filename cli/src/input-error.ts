@@ -1,3 +1,5 @@
+import { refusalText } from '@shardnet/node/config'
+
 /** Invalid flags or files. Has one line for each problem, and leads to exit code 2. */
 export class InputError extends Error {
   override readonly name = 'InputError'
@@ -9,7 +11,7 @@ export class InputError extends Error {
   }
 }
 
-/** One line about one flag. */
+/** One line about one flag or field. */
 export function flagProblem(flag: string, expected: string, got: string): string {
-  return `${flag}: expected ${expected}, got ${got}`
+  return `${flag}: ${refusalText({ expected, got })}`
 }

@@ -10,7 +10,7 @@ import {
 } from '@shardnet/load-generator/schema'
 import type { LoadTest, Testnet } from '@shardnet/operator/api'
 import { availableParallelism } from 'node:os'
-import { InputError } from './input-error.ts'
+import { flagProblem, InputError } from './input-error.ts'
 import { readTyped } from './typed-file.ts'
 
 /** What a load meets, as far as documents say. */
@@ -43,7 +43,7 @@ export function loadInputOf({ spec }: LoadTest): PlannedLoad {
 export function impossibleIn(input: PlannedLoad, place: LoadPlace): readonly string[] {
   const surroundings = { ...place, cores: availableParallelism() }
   return problemsOfLoad(input.workload, input.arrivals, surroundings).map(
-    ({ path, expected, got }) => `${path}: expected ${expected}, got ${got}`,
+    ({ path, expected, got }) => flagProblem(path, expected, got),
   )
 }
 

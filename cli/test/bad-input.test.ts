@@ -43,7 +43,10 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
     [/bad.csv:3: expected kind one of payments/, /bad.csv:4: expected timeMs/, /--shards/],
   ],
   ['start --trace good.csv --rate 5', [/spec.arrivals.schedule: expected no schedule/]],
-  ['start searching.yaml', [/spec.search: expected none here: `shardnet load FILE` searches/]],
+  [
+    'start searching.yaml',
+    [/spec.search: expected none here, got one: `shardnet load FILE` searches/],
+  ],
   [
     'load search.yaml --rate 5 --slo p99=1s',
     [/--rate: expected --search beside it/, /--slo: expected --search beside it/],
@@ -98,7 +101,7 @@ const refused: readonly (readonly [string, readonly RegExp[]])[] = [
   ['report rm', [/DIR: expected names of reports, or --all/]],
   ['report rm /', [/DIR: expected a folder with a result.json/]],
   ['fault kill', [/--role or --all: expected one of them, to select the validators/]],
-  ['fault pause', [/--for: expected a length of time: pause is always undone/]],
+  ['fault pause', [/--for: expected a length of time, got nothing: pause is always undone/]],
   [
     'fault delay --for 1x --shard 0,a --role boss',
     [/--for: expected a length/, /--shard: expected a/, /--role: expected one of proposer/],

@@ -2,7 +2,7 @@ import { checkDocument, hasProblems } from '@shardnet/operator/api'
 import type { Command } from 'commander'
 import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
-import { InputError } from '../input-error.ts'
+import { flagProblem, InputError } from '../input-error.ts'
 
 interface JoinFlags extends ClusterFlags {
   readonly hubContext?: string
@@ -94,6 +94,6 @@ function clusterOf(name: string, flags: JoinFlags, problems: string[]) {
   })
   if (!hasProblems(checked)) return checked.kind === 'Cluster' ? checked : null
   for (const { path, expected, got } of checked)
-    problems.push(`${flagOfPath[path] ?? path}: expected ${expected}, got ${got}`)
+    problems.push(flagProblem(flagOfPath[path] ?? path, expected, got))
   return null
 }

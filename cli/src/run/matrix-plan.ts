@@ -1,6 +1,6 @@
 import { durationMs } from '@shardnet/load-generator/schema'
 import { checkDocument, hasProblems, type LoadTest } from '@shardnet/operator/api'
-import { InputError } from '../input-error.ts'
+import { flagProblem, InputError } from '../input-error.ts'
 
 /** Shares of the internal testnet of 2018, from no transfer between shards to nearly all. */
 export const HISTORICAL_SHARES: readonly string[] = ['0%', '30%', '60%', '90%']
@@ -44,8 +44,7 @@ function withShare(base: LoadTest, crossShard: string, problems: string[]): Load
   const checked = checkDocument({ ...base, spec: { ...base.spec, workload } })
   if (!hasProblems(checked) && checked.kind === 'LoadTest') return checked
   if (hasProblems(checked))
-    for (const { expected, got } of checked)
-      problems.push(`--shares: expected ${expected}, got ${got}`)
+    for (const { expected, got } of checked) problems.push(flagProblem('--shares', expected, got))
   return base
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { refusalText } from '../config/problems.ts'
 import { LinkRules, type LinkRule, type LinkRuleOrder } from './link-rule.ts'
 
 const ANSWER_MS = 5_000
@@ -87,9 +88,7 @@ export class AdminClient {
     if (response.ok) return answer
     const refusal = Refusal.safeParse(answer)
     const problems = refusal.success
-      ? refusal.data.problems.map(
-          ({ path: at, expected, got }) => `${at}: expected ${expected}, got ${got}`,
-        )
+      ? refusal.data.problems.map((problem) => `${problem.path}: ${refusalText(problem)}`)
       : []
     const message = refusal.success ? refusal.data.message : `status ${response.status}`
     throw new AdminCallError(response.status, [message, ...problems].join('\n'))

@@ -12,7 +12,7 @@ import {
   LOCKS_MAX,
   shardOfKey,
 } from '@shardnet/protocol/wire'
-import type { Problem } from '../config/problems.ts'
+import { type Problem, refusalText } from '../config/problems.ts'
 import { type AccountSigner, freeNonceOf } from './account-signer.ts'
 import { agreedReply, awaitAgreement, type OutcomeQuestion } from './agreement.ts'
 import { RpcCallError, type RpcClient } from './rpc-client.ts'
@@ -57,11 +57,7 @@ export class DealError extends Error {
   readonly problems: readonly Problem[]
 
   constructor(problems: readonly Problem[]) {
-    super(
-      problems
-        .map(({ path, expected, got }) => `${path}: expected ${expected}, got ${got}`)
-        .join('\n'),
-    )
+    super(problems.map((problem) => `${problem.path}: ${refusalText(problem)}`).join('\n'))
     this.problems = problems
   }
 }

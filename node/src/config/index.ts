@@ -1,4 +1,12 @@
-export { ConfigError, parseJson, parseWith, problemsOf, type Problem } from './problems.ts'
+export {
+  ConfigError,
+  NO_SUCH_FIELD,
+  parseJson,
+  parseWith,
+  problemsOf,
+  type Problem,
+  refusalText,
+} from './problems.ts'
 export {
   Address,
   SHARDS_MAX,

@@ -33,8 +33,22 @@ function messageOf(source: string, problems: readonly Problem[]): string {
 }
 
 function lineOf(problem: Problem): string {
-  const path = problem.path === '' ? '' : `${problem.path}: `
-  return `${path}expected ${problem.expected}, got ${problem.got}`
+  return `${problem.path === '' ? '' : `${problem.path}: `}${refusalText(problem)}`
+}
+
+/** The `expected` of a field that the schema does not have. */
+export const NO_SUCH_FIELD = 'no such field'
+
+/**
+ * A problem without its place: `expected …, got …`. A reason or advice that follows a colon in
+ * `expected` ends the sentence, as in `expected 2, got 3: it cannot change`.
+ */
+export function refusalText({ expected, got }: Pick<Problem, 'expected' | 'got'>): string {
+  if (expected === NO_SUCH_FIELD) return 'there is no such field'
+  // A colon between quotes or backticks is part of a value.
+  const end = [...expected.matchAll(/"[^"]*"|`[^`]*`|: /g)].find(([text]) => text === ': ')?.index
+  const reason = end === undefined ? '' : expected.slice(end)
+  return `expected ${expected.slice(0, end)}, got ${got}${reason}`
 }
 
 /** Whether problems may repeat what was written; not where it may be a key. */
@@ -86,7 +100,7 @@ function problemsOfIssue(issue: z.core.$ZodIssue, value: unknown, values: Values
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map((key) => ({
       path: pathText([...at, key]),
-      expected: 'no such field',
+      expected: NO_SUCH_FIELD,
       got: textOf(valueAt(value, [...at, key]), values),
     }))
   }

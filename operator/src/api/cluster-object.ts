@@ -1,3 +1,4 @@
+import { refusalText } from '@shardnet/node/config'
 import type { z } from 'zod'
 import { checkDocument, type Document, hasProblems } from './document.ts'
 
@@ -35,7 +36,7 @@ export function documentOf(object: ServedObject): Document | null {
 export function problemsOfObject(object: ServedObject): readonly string[] {
   const found = checked(object)
   if (!hasProblems(found)) return []
-  return found.map(({ path, expected, got }) => `${path}: expected ${expected}, got ${got}`)
+  return found.map((problem) => `${problem.path}: ${refusalText(problem)}`)
 }
 
 function checked(object: ServedObject): ReturnType<typeof checkDocument> {

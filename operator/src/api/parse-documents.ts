@@ -1,4 +1,4 @@
-import type { Problem } from '@shardnet/node/config'
+import { type Problem, refusalText } from '@shardnet/node/config'
 import {
   isMap,
   isNode,
@@ -35,7 +35,7 @@ export class DocumentError extends Error {
 /** Formats a problem as `file:line: Kind name: path: expected …, got …`. */
 export function problemText(problem: DocumentProblem): string {
   const place = [`${problem.source}:${problem.line}`, problem.document, problem.path]
-  return `${place.filter((part) => part !== '').join(': ')}: expected ${problem.expected}, got ${problem.got}`
+  return `${place.filter((part) => part !== '').join(': ')}: ${refusalText(problem)}`
 }
 
 /** A document with the file and line it came from, so that later checks can point at it. */

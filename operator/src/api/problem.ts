@@ -1,4 +1,4 @@
-import type { Problem } from '@shardnet/node/config'
+import { NO_SUCH_FIELD, type Problem } from '@shardnet/node/config'
 import type { z } from 'zod'
 
 /** A problem with the keys of its path, from which a file's line is found. */
@@ -32,7 +32,7 @@ export function problemsOf(error: z.ZodError, value: unknown): readonly FieldPro
 function problemsOfIssue(issue: z.core.$ZodIssue, value: unknown): readonly FieldProblem[] {
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map((key) => {
-      return problemIn(value, [...issue.path, key], 'no such field')
+      return problemIn(value, [...issue.path, key], NO_SUCH_FIELD)
     })
   }
   return [problemIn(value, issue.path, expectationOf(issue))]

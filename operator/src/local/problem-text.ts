@@ -1,6 +1,6 @@
-import type { Problem } from '@shardnet/node/config'
+import { type Problem, refusalText } from '@shardnet/node/config'
 
 /** One line for one problem. */
-export function problemText({ path, expected, got }: Problem): string {
-  return `${path}: expected ${expected}, got ${got}`
+export function problemText(problem: Problem): string {
+  return `${problem.path}: ${refusalText(problem)}`
 }

@@ -153,7 +153,7 @@ export function namespacesOf({ namespaces }: OperatorConfig): readonly string[] 
 /**
  * An API server that is busy, starting or out of reach for a moment is waited for; what somebody
  * has to mend is told at once. False when the operator was asked to stop meanwhile.
- * @throws {OperatorError} when the server is too old, the kinds are not installed, or nothing
+ * @throws {OperatorError} when the server is too old, the CRDs are not installed, or nothing
  * useful is answered for a minute.
  */
 async function hasKinds(
@@ -178,7 +178,7 @@ async function hasKinds(
 }
 
 /**
- * @throws {OperatorError} when the server is too old or none, the kinds are not installed, or
+ * @throws {OperatorError} when the server is too old or none, the CRDs are not installed, or
  * nothing answers.
  */
 export async function checkKinds(session: ClusterSession): Promise<void> {

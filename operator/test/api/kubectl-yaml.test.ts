@@ -154,6 +154,6 @@ test('what `kubectl get -o yaml` prints is read, one object or a list; slips in 
   const names = testnetsOf(list(exported('a'), exported('b'))).map(({ metadata }) => metadata.name)
   assert.deepEqual(names, ['a', 'b'])
   const slip = refusal(list(exported('a'), exported('b', '\n  shrads: 2')))
-  assert.match(slip, /^file.yaml:41: Testnet b: spec.shrads: expected no such field, got 2$/)
+  assert.match(slip, /^file.yaml:41: Testnet b: spec.shrads: there is no such field$/)
   assert.match(refusal(`${HEAD}metadata: {name: a, lables: {}}`), /metadata.lables/)
 })
