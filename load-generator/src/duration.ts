@@ -45,6 +45,7 @@ export function durationText(ms: number): string {
  */
 export const Duration = z
   .string()
+  .min(1, { error: 'expected a duration such as 30s, 5m or 1h30m', abort: true })
   .max(32)
   .regex(/^(\d+h)?(\d+m)?(\d+s)?(\d+ms)?$/, {
     error: 'expected a duration such as 30s, 5m or 1h30m',

@@ -183,9 +183,7 @@ spec:
                         type: string
                         description: Type of the condition, in CamelCase.
                         maxLength: 64
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a type of condition
+                        pattern: ^[A-Z][A-Za-z]*$
                       status:
                         type: string
                         description: "Status of the condition: True, False or Unknown."
@@ -207,9 +205,7 @@ spec:
                         type: string
                         description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a reason in one word
+                        pattern: ^[A-Z][A-Za-z]*$
                       message:
                         type: string
                         description: Human-readable cause, with the next step if there is one.

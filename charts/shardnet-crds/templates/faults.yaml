@@ -80,7 +80,7 @@ spec:
                   reason: FieldValueForbidden
                 - rule: "!(self.action in ['kill', 'pause', 'partition']) || (has(self.selector.all) && self.selector.all) ||
                     has(self.selector.shards) || has(self.selector.validators) || has(self.selector.role)"
-                  message: "a target: shards, validators or a role, or `all: true`"
+                  message: "a target (shards, validators or a role) or `all: true`"
                   fieldPath: .selector
                   reason: FieldValueRequired
                 - rule: self.action != 'delay' || has(self.latency)
@@ -143,7 +143,7 @@ spec:
                   default: {}
                   x-kubernetes-validations:
                     - rule: "!has(self.all) || !self.all || !(has(self.shards) || has(self.validators) || has(self.role))"
-                      message: not true together with shards, validators or role
+                      message: "no `all` beside shards, validators or role: it selects every validator"
                       fieldPath: .all
                   properties:
                     all:
@@ -180,7 +180,7 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                       message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time above zero
                 for:
                   type: string
@@ -189,9 +189,9 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                       message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time up to "24h"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time above zero
                 latency:
                   type: string
@@ -200,9 +200,9 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                       message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time up to "60s"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time above zero
                 jitter:
                   type: string
@@ -211,9 +211,9 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                       message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time up to "60s"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time above zero
                 share:
                   type: string
@@ -303,9 +303,7 @@ spec:
                         type: string
                         description: Type of the condition, in CamelCase.
                         maxLength: 64
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a type of condition
+                        pattern: ^[A-Z][A-Za-z]*$
                       status:
                         type: string
                         description: "Status of the condition: True, False or Unknown."
@@ -327,9 +325,7 @@ spec:
                         type: string
                         description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a reason in one word
+                        pattern: ^[A-Z][A-Za-z]*$
                       message:
                         type: string
                         description: Human-readable cause, with the next step if there is one.

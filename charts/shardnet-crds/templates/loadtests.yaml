@@ -252,10 +252,13 @@ spec:
                           for:
                             type: string
                             description: How long these weights hold.
+                            minLength: 1
                             maxLength: 32
                             x-kubernetes-validations:
                               - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                                 message: a duration such as 30s, 5m or 1h30m
+                              - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                                message: a duration above zero and up to 30 days, such as 30s
                           weights:
                             type: object
                             description: How much of each profile, in proportion.
@@ -339,13 +342,10 @@ spec:
                   type: object
                   description: Arrival process and rate schedule.
                   default:
-                    schedule:
-                      - rate: 500
-                        for: 30s
                     mode: open
                     process: poisson
                   x-kubernetes-validations:
-                    - rule: (self.process == 'trace') == (size(self.schedule) == 0)
+                    - rule: "!has(self.schedule) || (self.process == 'trace') == (size(self.schedule) == 0)"
                       messageExpression: "self.process == 'trace' ? 'no schedule: the times come from the trace' : 'at least one phase'"
                       fieldPath: .schedule
                   properties:
@@ -366,8 +366,7 @@ spec:
                         - trace
                     schedule:
                       type: array
-                      description: Phases, one after the other; none with the process `trace`, at least one else.
-                      default: []
+                      description: Phases, one after the other; by default 500 a second for 30s. A trace has none.
                       maxItems: 1000
                       items:
                         type: object
@@ -391,12 +390,13 @@ spec:
                           for:
                             type: string
                             description: How long this phase lasts.
+                            minLength: 1
                             maxLength: 32
                             x-kubernetes-validations:
                               - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                                 message: a duration such as 30s, 5m or 1h30m
-                              - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
-                                message: a length of time above zero
+                              - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                                message: a duration above zero and up to 30 days, such as 30s
                           to:
                             type: integer
                             description: "A ramp: the rate goes evenly from `rate` to this one."
@@ -417,8 +417,8 @@ spec:
                               - every
                               - for
                             x-kubernetes-validations:
-                              - rule: (duration(self.__for__) < duration(self.every)) || !self.__for__.matches('^([0-9]+(ms|s|m|h))*$') ||
-                                  !self.every.matches('^([0-9]+(ms|s|m|h))*$')
+                              - rule: (duration(self.__for__) < duration(self.every)) || !self.__for__.matches('^([0-9]+(ms|s|m|h))+$') ||
+                                  !self.every.matches('^([0-9]+(ms|s|m|h))+$')
                                 message: less than `every`, after which the next burst begins
                                 fieldPath: .for
                             properties:
@@ -431,21 +431,23 @@ spec:
                               every:
                                 type: string
                                 description: From the start of one burst to the start of the next.
+                                minLength: 1
                                 maxLength: 32
                                 x-kubernetes-validations:
                                   - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                                     message: a duration such as 30s, 5m or 1h30m
-                                  - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
-                                    message: a length of time above zero
+                                  - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                                    message: a duration above zero and up to 30 days, such as 30s
                               for:
                                 type: string
                                 description: How long each burst lasts.
+                                minLength: 1
                                 maxLength: 32
                                 x-kubernetes-validations:
                                   - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                                     message: a duration such as 30s, 5m or 1h30m
-                                  - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
-                                    message: a length of time above zero
+                                  - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                                    message: a duration above zero and up to 30 days, such as 30s
                 criteria:
                   type: object
                   description: Pass criteria; safety and progress are always checked.
@@ -460,12 +462,13 @@ spec:
                     p99Max:
                       type: string
                       description: Most latency of 99 % of the committed transactions.
+                      minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                           message: a duration such as 30s, 5m or 1h30m
-                        - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
-                          message: a length of time above zero
+                        - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                          message: a duration above zero and up to 30 days, such as 30s
                     lostMax:
                       type: integer
                       description: Most transactions without a final status.
@@ -483,7 +486,7 @@ spec:
                       message: more than rateMin, the first rate
                       fieldPath: .rateMax
                     - rule: (!has(self.p50Max) || !has(self.p99Max) || duration(self.p50Max) <= duration(self.p99Max)) ||
-                        !self.p50Max.matches('^([0-9]+(ms|s|m|h))*$') || !self.p99Max.matches('^([0-9]+(ms|s|m|h))*$')
+                        !self.p50Max.matches('^([0-9]+(ms|s|m|h))+$') || !self.p99Max.matches('^([0-9]+(ms|s|m|h))+$')
                       message: "at most p99Max: the median cannot exceed the 99th percentile"
                       fieldPath: .p50Max
                   properties:
@@ -505,30 +508,35 @@ spec:
                       type: string
                       description: How long each trial lasts; 8s at least. With slow blocks it lasts twenty of them.
                       default: 15s
+                      minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                           message: a duration such as 30s, 5m or 1h30m
-                        - rule: (duration(self) >= duration('8000ms')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                        - rule: (duration(self) >= duration('8000ms')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                           message: "at least 8s: a shorter trial cannot show a steady state"
+                        - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                          message: a duration above zero and up to 30 days, such as 30s
                     p50Max:
                       type: string
                       description: Most latency of half of the transactions of a trial.
+                      minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                           message: a duration such as 30s, 5m or 1h30m
-                        - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
-                          message: a length of time above zero
+                        - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                          message: a duration above zero and up to 30 days, such as 30s
                     p99Max:
                       type: string
                       description: Most latency of 99 % of the transactions of a trial; 2s where neither limit is given.
+                      minLength: 1
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: self.matches("^(\\d+h)?(\\d+m)?(\\d+s)?(\\d+ms)?$")
                           message: a duration such as 30s, 5m or 1h30m
-                        - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
-                          message: a length of time above zero
+                        - rule: (duration(self) > duration('0s') && duration(self) <= duration('720h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
+                          message: a duration above zero and up to 30 days, such as 30s
                     overload:
                       type: boolean
                       description: Whether ten times the rate that was found is offered in the end.
@@ -559,7 +567,7 @@ spec:
                     x-kubernetes-validations:
                       - rule: "!(self.action in ['kill', 'pause', 'partition']) || (has(self.selector.all) && self.selector.all) ||
                           has(self.selector.shards) || has(self.selector.validators) || has(self.selector.role)"
-                        message: "a target: shards, validators or a role, or `all: true`"
+                        message: "a target (shards, validators or a role) or `all: true`"
                         fieldPath: .selector
                         reason: FieldValueRequired
                       - rule: self.action != 'delay' || has(self.latency)
@@ -615,7 +623,7 @@ spec:
                         default: {}
                         x-kubernetes-validations:
                           - rule: "!has(self.all) || !self.all || !(has(self.shards) || has(self.validators) || has(self.role))"
-                            message: not true together with shards, validators or role
+                            message: "no `all` beside shards, validators or role: it selects every validator"
                             fieldPath: .all
                         properties:
                           all:
@@ -652,7 +660,7 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                             message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                             message: a length of time above zero
                       for:
                         type: string
@@ -661,9 +669,9 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                             message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                          - rule: (duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                          - rule: (duration(self) <= duration('24h')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                             message: a length of time up to "24h"
-                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                             message: a length of time above zero
                       latency:
                         type: string
@@ -672,9 +680,9 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                             message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                          - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                          - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                             message: a length of time up to "60s"
-                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                             message: a length of time above zero
                       jitter:
                         type: string
@@ -683,9 +691,9 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                             message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                          - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                          - rule: (duration(self) <= duration('60s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                             message: a length of time up to "60s"
-                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                          - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                             message: a length of time above zero
                       share:
                         type: string
@@ -1641,9 +1649,9 @@ spec:
                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                         - rule: '!["app.kubernetes.io/name","app.kubernetes.io/instance","app.kubernetes.io/managed-by","app.kubernetes.io/component","shardnet.dev/testnet","shardnet.dev/generation","shardnet.dev/shard","shardnet.dev/loadtest"].exists(name,
                             name in self)'
-                          message: "none of the operator's own labels: app.kubernetes.io/name, app.kubernetes.io/instance,
+                          message: none of the operator's own labels (app.kubernetes.io/name, app.kubernetes.io/instance,
                             app.kubernetes.io/managed-by, app.kubernetes.io/component, shardnet.dev/testnet,
-                            shardnet.dev/generation, shardnet.dev/shard, shardnet.dev/loadtest"
+                            shardnet.dev/generation, shardnet.dev/shard, shardnet.dev/loadtest)
                           reason: FieldValueForbidden
                     annotations:
                       type: object
@@ -1912,9 +1920,7 @@ spec:
                         type: string
                         description: Type of the condition, in CamelCase.
                         maxLength: 64
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a type of condition
+                        pattern: ^[A-Z][A-Za-z]*$
                       status:
                         type: string
                         description: "Status of the condition: True, False or Unknown."
@@ -1936,9 +1942,7 @@ spec:
                         type: string
                         description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a reason in one word
+                        pattern: ^[A-Z][A-Za-z]*$
                       message:
                         type: string
                         description: Human-readable cause, with the next step if there is one.

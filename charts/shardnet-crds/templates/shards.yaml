@@ -1526,9 +1526,7 @@ spec:
                       type: string
                       description: Sum of their balances.
                       maxLength: 20
-                      x-kubernetes-validations:
-                        - rule: self.matches("^[0-9]+$")
-                          message: decimal digits
+                      pattern: ^[0-9]+$
                     resumedAtMs:
                       type: integer
                       description: Time of the first block that could hold transactions, in ms since 1970.
@@ -1602,9 +1600,7 @@ spec:
                         type: string
                         description: Type of the condition, in CamelCase.
                         maxLength: 64
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a type of condition
+                        pattern: ^[A-Z][A-Za-z]*$
                       status:
                         type: string
                         description: "Status of the condition: True, False or Unknown."
@@ -1626,9 +1622,7 @@ spec:
                         type: string
                         description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a reason in one word
+                        pattern: ^[A-Z][A-Za-z]*$
                       message:
                         type: string
                         description: Human-readable cause, with the next step if there is one.

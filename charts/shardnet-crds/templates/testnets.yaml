@@ -139,7 +139,8 @@ spec:
                     to discard it"
                   fieldPath: .protocol
                   reason: FieldValueForbidden
-                - rule: self.placement == oldSelf.placement || self.reshard != 'Never'
+                - rule: (self.placement == oldSelf.placement && self.placement.clusters.map(each, each.name) ==
+                    oldSelf.placement.clusters.map(each, each.name)) || self.reshard != 'Never'
                   message: "this change needs a new network, and spec.reshard is Never: set it to Live to keep the ledger, or to Recreate
                     to discard it"
                   fieldPath: .placement
@@ -159,13 +160,15 @@ spec:
                   message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
                   fieldPath: .protocol
                   reason: FieldValueForbidden
-                - rule: self.placement == oldSelf.placement || self.reshard != 'Live' || (self.protocol.epochBlocks > 0 &&
-                    oldSelf.protocol.epochBlocks > 0)
+                - rule: (self.placement == oldSelf.placement && self.placement.clusters.map(each, each.name) ==
+                    oldSelf.placement.clusters.map(each, each.name)) || self.reshard != 'Live' ||
+                    (self.protocol.epochBlocks > 0 && oldSelf.protocol.epochBlocks > 0)
                   message: "the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it"
                   fieldPath: .placement
                   reason: FieldValueForbidden
                 - rule: (oldSelf.hasValue() && (self.reshard != 'Recreate' || self.shards == oldSelf.value().shards)) ||
-                    int(self.genesis.balance) <= 9007199254740991 / (self.shards * self.genesis.accountsPerShard)
+                    (int(self.genesis.balance) <= 9007199254740991 / (self.shards * self.genesis.accountsPerShard)) ||
+                    !self.genesis.balance.matches('^[0-9]+$')
                   optionalOldSelf: true
                   message: shards x accountsPerShard x balance may be 9007199254740991 at most
                   fieldPath: .genesis.balance
@@ -1317,9 +1320,9 @@ spec:
                           message: a key such as "disk" or "topology.kubernetes.io/zone"
                         - rule: '!["app.kubernetes.io/name","app.kubernetes.io/instance","app.kubernetes.io/managed-by","app.kubernetes.io/component","shardnet.dev/testnet","shardnet.dev/generation","shardnet.dev/shard","shardnet.dev/loadtest"].exists(name,
                             name in self)'
-                          message: "none of the operator's own labels: app.kubernetes.io/name, app.kubernetes.io/instance,
+                          message: none of the operator's own labels (app.kubernetes.io/name, app.kubernetes.io/instance,
                             app.kubernetes.io/managed-by, app.kubernetes.io/component, shardnet.dev/testnet,
-                            shardnet.dev/generation, shardnet.dev/shard, shardnet.dev/loadtest"
+                            shardnet.dev/generation, shardnet.dev/shard, shardnet.dev/loadtest)
                           reason: FieldValueForbidden
                     annotations:
                       type: object
@@ -1379,7 +1382,7 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                       message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time above zero
                 idleAfter:
                   type: string
@@ -1389,7 +1392,7 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches("^([0-9]{1,6}(ms|s|m|h))+$")
                       message: a length of time such as "500ms", "30s", "5m" or "1h30m"; two days are "48h"
-                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))*$')
+                    - rule: (duration(self) > duration('0s')) || !self.matches('^([0-9]+(ms|s|m|h))+$')
                       message: a length of time above zero
             status:
               type: object
@@ -1701,9 +1704,7 @@ spec:
                         type: string
                         description: Type of the condition, in CamelCase.
                         maxLength: 64
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a type of condition
+                        pattern: ^[A-Z][A-Za-z]*$
                       status:
                         type: string
                         description: "Status of the condition: True, False or Unknown."
@@ -1725,9 +1726,7 @@ spec:
                         type: string
                         description: Machine-readable cause of the status, in CamelCase.
                         maxLength: 128
-                        x-kubernetes-validations:
-                          - rule: self.matches("^[A-Z][A-Za-z]*$")
-                            message: a reason in one word
+                        pattern: ^[A-Z][A-Za-z]*$
                       message:
                         type: string
                         description: Human-readable cause, with the next step if there is one.

@@ -7,38 +7,27 @@ import {
   kubernetesCel,
   withPlainFields,
 } from '../../../operator/src/api/kubernetes-cel.ts'
+import {
+  type StructuralSchema,
+  type Validation,
+  withDefaults,
+  withoutNulls,
+} from '../../../operator/src/crd/structural-schema.ts'
 import { keyOf, problemsOf, type Problem } from './problem.ts'
 
 const KINDS = '../../../charts/shardnet-crds/templates'
 
 type Path = readonly PropertyKey[]
 
-/** A schema as a kind has it: OpenAPI with Kubernetes' rules. */
-interface KindSchema {
-  readonly default?: unknown
-  readonly properties?: Readonly<Record<string, KindSchema>>
-  readonly additionalProperties?: KindSchema | false
-  readonly items?: KindSchema
-  readonly 'x-kubernetes-validations'?: readonly KindRule[]
-}
-
-interface KindRule {
-  readonly rule: string
-  readonly message?: string
-  readonly messageExpression?: string
-  readonly fieldPath?: string
-  readonly optionalOldSelf?: boolean
-}
-
 type Kind = 'testnets' | 'loadtests'
 
-const schemas = new Map<Kind, KindSchema>()
+const schemas = new Map<Kind, StructuralSchema>()
 
-function schemaOf(kind: Kind): KindSchema {
+function schemaOf(kind: Kind): StructuralSchema {
   const known = schemas.get(kind)
   if (known !== undefined) return known
   const text = readFileSync(new URL(`${KINDS}/${kind}.yaml`, import.meta.url), 'utf8')
-  const schema = parse(text, closed).spec.versions[0].schema.openAPIV3Schema.properties.spec
+  const schema = parse(text).spec.versions[0].schema.openAPIV3Schema.properties.spec
   schemas.set(kind, schema)
   return schema
 }
@@ -46,6 +35,11 @@ function schemaOf(kind: Kind): KindSchema {
 /** A specification as an API server stores it. */
 export function withKindDefaults(kind: Kind, spec: object): unknown {
   return withDefaults(schemaOf(kind), spec)
+}
+
+/** A specification without the fields that have nothing below them, which count as left out. */
+export function withoutEmptyFields(kind: Kind, spec: unknown): unknown {
+  return withoutNulls(schemaOf(kind), spec)
 }
 
 /**
@@ -60,32 +54,29 @@ export function kindProblems(
   before?: object,
 ): readonly Problem[] {
   const schema = schemaOf(kind)
-  const form = z.object({ [key]: z.fromJSONSchema(schema as z.core.JSONSchema.JSONSchema) })
-  const checked = form.safeParse({ [key]: spec }, { reportInput: true })
+  const checked = z
+    .object({ [key]: formOf(kind) })
+    .safeParse({ [key]: spec }, { reportInput: true })
   const ofForm = checked.success ? [] : problemsOf(checked.error)
-  const known = ofForm.map((problem) => problem.key)
-  // What has the wrong form already would only be an error in a rule.
-  const isReadable = (path: Path) => !known.some((other) => other.startsWith(keyOf(path)))
   const self = celValueOf(withDefaults(schema, spec))
   const oldSelf = before === undefined ? undefined : celValueOf(withDefaults(schema, before))
-  return [...ofForm, ...brokenRules(schema, { self, oldSelf }, [key], isReadable)]
+  return [...ofForm, ...brokenRules(schema, { self, oldSelf }, [key], ofForm)]
 }
 
-/** A structural schema takes no field that it does not name. */
+const forms = new Map<Kind, z.ZodType>()
+
+function formOf(kind: Kind): z.ZodType {
+  const form =
+    forms.get(kind) ?? z.fromJSONSchema(JSON.parse(JSON.stringify(schemaOf(kind)), closed))
+  forms.set(kind, form)
+  return form
+}
+
+/** A structural schema takes no field that it does not name, and has its own word for a union. */
 function closed(_key: unknown, value: unknown): unknown {
-  const isSchema = typeof value === 'object' && value !== null && 'properties' in value
-  return isSchema ? { ...value, additionalProperties: false } : value
-}
-
-/** As the API server fills it in before it evaluates a rule. */
-function withDefaults(schema: KindSchema, value: unknown): unknown {
-  const given = value ?? schema.default
-  if (Array.isArray(given)) return given.map((each) => withDefaults(schema.items ?? {}, each))
-  if (typeof given !== 'object' || given === null || schema.properties === undefined) return given
-  const fields = Object.entries(schema.properties).map(([name, child]) => {
-    return [name, withDefaults(child, Reflect.get(given, name))]
-  })
-  return { ...given, ...Object.fromEntries(fields) }
+  if (typeof value !== 'object' || value === null) return value
+  if ('x-kubernetes-int-or-string' in value) return { ...value, type: ['integer', 'string'] }
+  return 'properties' in value ? { ...value, additionalProperties: false } : value
 }
 
 const cel = kubernetesCel(Environment)
@@ -93,7 +84,7 @@ const cel = kubernetesCel(Environment)
 /** A value, and what it was; undefined where it is new. */
 type Values = Readonly<Record<'self' | 'oldSelf', unknown>>
 
-function holds({ rule, optionalOldSelf }: KindRule, { self, oldSelf }: Values): boolean {
+function holds({ rule, optionalOldSelf }: Validation, { self, oldSelf }: Values): boolean {
   const isNew = oldSelf === undefined
   if (isNew && optionalOldSelf !== true && /\boldSelf\b/.test(rule)) return true
   const plain = withPlainFields(rule)
@@ -102,15 +93,17 @@ function holds({ rule, optionalOldSelf }: KindRule, { self, oldSelf }: Values): 
   return cel.evaluate(plain, { self, oldSelf: oldSelf ?? {} }) === true
 }
 
+/** @param ofForm what has the wrong form would only be an error in the rules around it. */
 function brokenRules(
-  schema: KindSchema,
+  schema: StructuralSchema,
   values: Values,
   path: Path,
-  isReadable: (path: Path) => boolean,
+  ofForm: readonly Problem[],
 ): readonly Problem[] {
   const { self, oldSelf } = values
   if (self === undefined) return []
-  const rules = isReadable(path) ? (schema['x-kubernetes-validations'] ?? []) : []
+  const isReadable = !ofForm.some(({ key }) => key.startsWith(keyOf(path)))
+  const rules = isReadable ? (schema['x-kubernetes-validations'] ?? []) : []
   const own = rules
     .filter((rule) => !holds(rule, values))
     .map(({ message, messageExpression = '', fieldPath = '' }) => ({
@@ -121,18 +114,18 @@ function brokenRules(
     ...own,
     ...partsOf(schema, self).flatMap(([name, child, part]) => {
       const old: unknown = Reflect.get(Object(oldSelf), name)
-      return brokenRules(child, { self: part, oldSelf: old }, [...path, name], isReadable)
+      return brokenRules(child, { self: part, oldSelf: old }, [...path, name], ofForm)
     }),
   ]
 }
 
-type Part = readonly [name: PropertyKey, schema: KindSchema, value: unknown]
+type Part = readonly [name: PropertyKey, schema: StructuralSchema, value: unknown]
 
-function partsOf(schema: KindSchema, value: unknown): readonly Part[] {
+function partsOf(schema: StructuralSchema, value: unknown): readonly Part[] {
   const { items = {}, properties = {}, additionalProperties } = schema
   if (Array.isArray(value)) return value.map((each, index) => [index, items, each])
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).map(([name, part]) => {
-    return [name, properties[name] ?? (additionalProperties || {}), part]
+    return [name, properties[name] ?? additionalProperties ?? {}, part]
   })
 }

@@ -1,6 +1,6 @@
 import { isArm, tooManyMachines } from '../clusters/pools.ts'
 import { estimate, type Estimate } from '../cost/estimate.ts'
-import { kindProblems } from './kind-schema.ts'
+import { kindProblems, withoutEmptyFields } from './kind-schema.ts'
 import { capacityOf, testnetSpecOf, VALIDATORS_PER_VCPU } from './layout.ts'
 import { keyOf, problemsOf, type Problem } from './problem.ts'
 import {
@@ -29,7 +29,7 @@ export function parseConfig(
   today: string,
   deployed: { readonly name: string; readonly spec: object } | null = null,
 ): Parsed {
-  const parsed = StackConfig.safeParse(raw, { reportInput: true })
+  const parsed = StackConfig.safeParse(withoutEmptySections(raw), { reportInput: true })
   if (!parsed.success) return { kind: 'problems', problems: problemsOf(parsed.error) }
   const config = parsed.data
   const estimated = estimate(config)
@@ -59,6 +59,16 @@ export function parseConfig(
         })),
   ]
   return problems.length > 0 ? { kind: 'problems', problems } : { kind: 'config', config }
+}
+
+/** In the two specifications, as in a manifest, a field with nothing below it is left out. */
+function withoutEmptySections(raw: unknown): unknown {
+  if (typeof raw !== 'object' || raw === null) return raw
+  return {
+    ...raw,
+    ...('testnet' in raw && { testnet: withoutEmptyFields('testnets', raw.testnet) }),
+    ...('load' in raw && { load: withoutEmptyFields('loadtests', raw.load ?? undefined) }),
+  }
 }
 
 function nameProblems(config: StackConfig): readonly Problem[] {

@@ -11,8 +11,9 @@ const DATE_AS_TIME = /\b(\d{4}-\d{2}-\d{2})(?:T00:00:00Z| 00:00:00 \+0000 UTC)/g
 export function readStackConfig(): Record<string, unknown> {
   const stack = new pulumi.Config('shardnet')
   const entries = Object.keys(StackConfig.shape).flatMap((key): [string, unknown][] => {
-    const text = stack.get(key)
-    return text === undefined ? [] : [[key, valueOf(text.replaceAll(DATE_AS_TIME, '$1'))]]
+    // Pulumi gives a key with nothing below it as empty text.
+    const text = stack.get(key) ?? ''
+    return text === '' ? [] : [[key, valueOf(text.replaceAll(DATE_AS_TIME, '$1'))]]
   })
   return Object.fromEntries(entries)
 }

@@ -1,11 +1,16 @@
 import { arrivalsOf, contradictionsOfCriteria } from '@shardnet/load-generator/schema'
 import { z } from 'zod'
-import { structuralSchema, type StructuralSchema, withDefaults } from '../crd/structural-schema.ts'
+import {
+  structuralSchema,
+  type StructuralSchema,
+  withDefaults,
+  withoutNulls,
+} from '../crd/structural-schema.ts'
 import { brokenRules, isWithin } from './broken-rules.ts'
 import { Cluster } from './cluster.ts'
 import { Fault } from './fault.ts'
 import { API_VERSION } from './field.ts'
-import { LoadTest } from './load-test.ts'
+import { Arrivals, LoadTest } from './load-test.ts'
 import { type FieldProblem, problemAt, problemsOf } from './problem.ts'
 import { rulesOfKind } from './rules.ts'
 import { Shard } from './shard.ts'
@@ -60,9 +65,14 @@ export function checkDocument(
     const expected = `one of ${Object.keys(schemaOfKind).join(', ')}`
     return [problemAt(['kind'], expected, kind === undefined ? 'nothing' : JSON.stringify(kind))]
   }
-  const { success, data, error } = schemaOfKind[kind].safeParse(value)
-  const wrong = success ? [] : problemsOf(error, value)
-  const whole = success ? data : withDefaults(servedSchema(kind), value)
+  const asWritten = schemaOfKind[kind].safeParse(value)
+  // Most documents have no null, and need not wait for the structural schema.
+  const given = asWritten.success ? value : withoutNulls(servedSchema(kind), value)
+  const { success, data, error } = asWritten.success
+    ? asWritten
+    : schemaOfKind[kind].safeParse(given)
+  const wrong = success ? [] : problemsOf(error, given)
+  const whole = success ? data : withDefaults(servedSchema(kind), given)
   const problems = [
     ...wrong,
     ...(isServed ? [] : brokenRules(rulesOfKind[kind], whole, wrong)),
@@ -94,7 +104,7 @@ function hopelessCriteria(
   )
   // A search has rates of its own.
   if (!isSound || spec.search !== undefined) return []
-  return contradictionsOfCriteria(spec.criteria, arrivalsOf(spec.arrivals)).map(
+  return contradictionsOfCriteria(spec.criteria, arrivalsOf(Arrivals.parse(spec.arrivals))).map(
     ({ path, expected, got }) => problemAt(path.split('.'), expected, got),
   )
 }

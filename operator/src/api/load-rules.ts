@@ -1,7 +1,7 @@
 import { scenarioNames, TRIAL_MS_MIN } from '@shardnet/load-generator/schema'
 import type { z } from 'zod'
 import type { LoadTest } from './load-test.ts'
-import { positive, type Rule } from './rule.ts'
+import type { Rule } from './rule.ts'
 
 const IS_SCENARIO = `self.workload.profile in ['${scenarioNames.join("', '")}']`
 
@@ -12,6 +12,16 @@ const searching = (search: Spec['search'], more: Partial<Spec> = {}): Spec => ({
   search,
   ...more,
 })
+
+/** What the load generator's `Duration` asks, in its words: a pattern cannot say it. */
+function duration(at: readonly string[], broken: Spec): Rule {
+  return {
+    at,
+    cel: "duration(self) > duration('0s') && duration(self) <= duration('720h')",
+    message: 'a duration above zero and up to 30 days, such as 30s',
+    broken: { spec: broken },
+  }
+}
 
 const searchRules: readonly Rule[] = [
   {
@@ -34,8 +44,9 @@ const searchRules: readonly Rule[] = [
     field: '.p50Max',
     broken: { spec: searching({ p50Max: '2s', p99Max: '1s' }) },
   },
-  positive(['spec', 'search', 'p50Max'], searching({ p50Max: '0s' })),
-  positive(['spec', 'search', 'p99Max'], searching({ p99Max: '0s' })),
+  duration(['spec', 'search', 'trial'], searching({ trial: '721h' })),
+  duration(['spec', 'search', 'p50Max'], searching({ p50Max: '0s' })),
+  duration(['spec', 'search', 'p99Max'], searching({ p99Max: '0s' })),
   {
     at: ['spec'],
     cel: '!has(self.search) || self.generators == 1',
@@ -106,17 +117,17 @@ const arrivalRules: readonly Rule[] = [
     field: '.for',
     broken: { spec: withPhase({ burst: { rate: 2, every: '2s', for: '2s' } }) },
   },
-  positive(
+  duration(
     ['spec', 'arrivals', 'schedule', '[]', 'burst', 'every'],
     withPhase({ burst: { rate: 2, every: '0s', for: '1s' } }),
   ),
-  positive(
+  duration(
     ['spec', 'arrivals', 'schedule', '[]', 'burst', 'for'],
     withPhase({ burst: { rate: 2, every: '2s', for: '0s' } }),
   ),
   {
     at: ['spec', 'arrivals'],
-    cel: "(self.process == 'trace') == (size(self.schedule) == 0)",
+    cel: "!has(self.schedule) || (self.process == 'trace') == (size(self.schedule) == 0)",
     message: {
       cel: "self.process == 'trace' ? 'no schedule: the times come from the trace' : 'at least one phase'",
     },
@@ -163,4 +174,14 @@ const traceRules: readonly Rule[] = [
 ]
 
 /** What a LoadTest may say of its load. */
-export const loadRules: readonly Rule[] = [...searchRules, ...arrivalRules, ...traceRules]
+export const loadRules: readonly Rule[] = [
+  ...searchRules,
+  ...arrivalRules,
+  ...traceRules,
+  duration(['spec', 'arrivals', 'schedule', '[]', 'for'], withPhase({ for: '0s' })),
+  duration(['spec', 'workload', 'phases', '[]', 'for'], {
+    testnet: 'demo',
+    workload: { profile: 'mix', phases: [{ for: '0s', weights: { payments: 1 } }] },
+  }),
+  duration(['spec', 'criteria', 'p99Max'], { testnet: 'demo', criteria: { p99Max: '0s' } }),
+]

@@ -11,12 +11,21 @@ import { FaultPlan } from './fault.ts'
 import { Metadata } from './metadata.ts'
 import { PodFields } from './pod.ts'
 
+/** The default schedule depends on the process, which a CRD cannot say: it is filled in here. */
+export const Arrivals = ArrivalsSpec.extend({
+  schedule: ArrivalsSpec.shape.schedule
+    .unwrap()
+    .optional()
+    .describe('Phases, one after the other; by default 500 a second for 30s. A trace has none.'),
+}).transform(({ schedule, ...rest }): ArrivalsSpec => {
+  const byDefault = rest.process === 'trace' ? [] : [{ rate: 500, for: '30s' }]
+  return { ...rest, schedule: schedule ?? byDefault }
+})
+
 const Spec = z.strictObject({
   testnet: resourceName().describe('Name of the target Testnet.'),
   workload: WorkloadSpec.prefault({}).describe('The mix of transactions to send.'),
-  arrivals: ArrivalsSpec.prefault({ schedule: [{ rate: 500, for: '30s' }] }).describe(
-    'Arrival process and rate schedule.',
-  ),
+  arrivals: Arrivals.prefault({}).describe('Arrival process and rate schedule.'),
   criteria: CriteriaSpec.prefault({}).describe(
     'Pass criteria; safety and progress are always checked.',
   ),

@@ -7,7 +7,7 @@ export const Metadata = z.strictObject({
   namespace: textLike(
     /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/,
     63,
-    'a namespace: at most 63 small letters, digits and dashes, as text',
+    'a namespace of at most 63 small letters, digits and dashes, as text',
   )
     .optional()
     .describe('Kubernetes namespace; ignored for a local testnet.'),

@@ -20,7 +20,7 @@ export function podRules(within: (spec: object) => object): readonly Rule[] {
     {
       at: ['spec', 'podMetadata', 'labels'],
       cel: `!${JSON.stringify(OWN_LABELS)}.exists(name, name in self)`,
-      message: `none of the operator's own labels: ${OWN_LABELS.join(', ')}`,
+      message: `none of the operator's own labels (${OWN_LABELS.join(', ')})`,
       reason: 'FieldValueForbidden',
       broken: { spec: within({ podMetadata: { labels: { 'shardnet.dev/shard': '1' } } }) },
     },

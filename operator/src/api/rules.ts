@@ -47,7 +47,7 @@ function victimRules({ at, within }: FaultPlace): readonly Rule[] {
       cel:
         "!(self.action in ['kill', 'pause', 'partition']) || " +
         `(has(self.selector.all) && self.selector.all) || ${areSome('self.selector')}`,
-      message: 'a target: shards, validators or a role, or `all: true`',
+      message: 'a target (shards, validators or a role) or `all: true`',
       field: '.selector',
       reason: 'FieldValueRequired',
       broken: { spec: within({ action: 'kill', selector: {} }) },
@@ -55,7 +55,7 @@ function victimRules({ at, within }: FaultPlace): readonly Rule[] {
     {
       at: [...at, 'selector'],
       cel: `!has(self.all) || !self.all || !(${areSome('self')})`,
-      message: 'not true together with shards, validators or role',
+      message: 'no `all` beside shards, validators or role: it selects every validator',
       field: '.all',
       broken: { spec: within({ action: 'kill', selector: { all: true, shards: [0] } }) },
     },
@@ -164,11 +164,6 @@ const loadTestRules: readonly Rule[] = [
   ...loadRules,
   ...podRules((spec) => ({ testnet: 'demo', ...spec })),
   unchanged('LoadTest', { testnet: 'demo' }, { testnet: 'other' }),
-  positive(['spec', 'arrivals', 'schedule', '[]', 'for'], {
-    testnet: 'demo',
-    arrivals: { schedule: [{ rate: 1, for: '0s' }] },
-  }),
-  positive(['spec', 'criteria', 'p99Max'], { testnet: 'demo', criteria: { p99Max: '0s' } }),
   ...faultRules({
     at: ['spec', 'faults', '[]'],
     within: (fault) => ({ testnet: 'demo', faults: [{ ...HITS_ALL, ...fault }] }),

@@ -35,10 +35,17 @@ const ANOTHER_NETWORK = {
   placement: { spread: 'Validators' },
 } as const
 
+/** To an API server the clusters are a map, but their order decides where a shard runs. */
+function isUnchanged(field: string): string {
+  const same = `self.${field} == oldSelf.${field}`
+  const names = (spec: string): string => `${spec}.placement.clusters.map(each, each.name)`
+  return field === 'placement' ? `(${same} && ${names('self')} == ${names('oldSelf')})` : same
+}
+
 /** An API server holds an edit of `testnets/scale` against these and the next too. */
 const neverRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRule => ({
   at: ['spec'],
-  cel: `self.${field} == oldSelf.${field} || self.reshard != 'Never'`,
+  cel: `${isUnchanged(field)} || self.reshard != 'Never'`,
   message:
     'this change needs a new network, and spec.reshard is Never: set it to Live to keep the ledger, or to Recreate to discard it',
   field: `.${field}`,
@@ -52,7 +59,7 @@ const NO_EPOCHS = { protocol: { epochBlocks: 0 } }
 const epochRules = Object.entries(ANOTHER_NETWORK).map(([field, value]): FixedRule => ({
   at: ['spec'],
   cel:
-    `self.${field} == oldSelf.${field} || self.reshard != 'Live' || ` +
+    `${isUnchanged(field)} || self.reshard != 'Live' || ` +
     '(self.protocol.epochBlocks > 0 && oldSelf.protocol.epochBlocks > 0)',
   message:
     'the ledger cannot be kept from or to protocol.epochBlocks 0: set spec.reshard to Recreate to discard it',

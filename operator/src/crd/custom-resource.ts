@@ -153,21 +153,22 @@ function validationOf({ cel, exceptOnChange, message, field, reason }: Rule): Va
  * field says so, and a second answer would only say that this one could not be evaluated.
  */
 function unlessUnreadable(cel: string): string {
-  const reads = [...cel.matchAll(/\b(duration|quantity)\((self[.\w]*|string\(self[.\w]*\))\)/g)]
-  const forms = reads.map(([, type, text]) =>
-    type === 'quantity' ? `!isQuantity(${text})` : `!${text}.matches('^([0-9]+(ms|s|m|h))*$')`,
-  )
+  const reads = [...cel.matchAll(/\b(duration|int|quantity)\((self[.\w]*|string\(self[.\w]*\))\)/g)]
+  const forms = reads.map(([, type, text]) => {
+    if (type === 'quantity') return `!isQuantity(${text})`
+    return `!${text}.matches('${type === 'int' ? '^[0-9]+$' : '^([0-9]+(ms|s|m|h))+$'}')`
+  })
   return forms.length === 0 ? cel : [`(${cel})`, ...new Set(forms)].join(' || ')
 }
 
 /**
  * Replaces each pattern by a CEL rule with a readable message: an API server's own error only
- * quotes the pattern.
+ * quotes the pattern. That will do for a status, which no person writes.
  */
-function inWords(schema: StructuralSchema): StructuralSchema {
+function inWords(schema: StructuralSchema, isStatus = false): StructuralSchema {
   const { pattern, patternErrorMessage: message, items, properties, ...rest } = schema
   const { additionalProperties, 'x-kubernetes-validations': rules = [] } = rest
-  const isWorded = pattern !== undefined && message !== undefined
+  const isWorded = !isStatus && pattern !== undefined && message !== undefined
   const text = rest['x-kubernetes-int-or-string'] === true ? 'string(self)' : 'self'
   const form: Validation[] = isWorded
     ? [{ rule: `${text}.matches(${JSON.stringify(pattern)})`, message }]
@@ -176,9 +177,9 @@ function inWords(schema: StructuralSchema): StructuralSchema {
   return withoutUndefined<StructuralSchema>({
     ...rest,
     pattern: isWorded ? undefined : pattern,
-    items: items && inWords(items),
-    properties: properties && eachInWords(properties),
-    additionalProperties: additionalProperties && inWords(additionalProperties),
+    items: items && inWords(items, isStatus),
+    properties: properties && eachInWords(properties, isStatus),
+    additionalProperties: additionalProperties && inWords(additionalProperties, isStatus),
     'x-kubernetes-validations': all.length === 0 ? undefined : all,
   })
 }
@@ -193,8 +194,12 @@ function escaped({ rule, messageExpression, ...rest }: Validation): Validation {
 
 function eachInWords(
   fields: Readonly<Record<string, StructuralSchema>>,
+  isStatus: boolean,
 ): Readonly<Record<string, StructuralSchema>> {
-  return Object.fromEntries(Object.entries(fields).map(([name, each]) => [name, inWords(each)]))
+  const worded = Object.entries(fields).map(([name, each]) => {
+    return [name, inWords(each, isStatus || name === 'status')] as const
+  })
+  return Object.fromEntries(worded)
 }
 
 /** Fields that `kubectl get --field-selector` may select by. */

@@ -3,4 +3,10 @@
  * real API servers.
  */
 export { API_GROUP, API_VERSION_NAME, customResourceOf, namesOfKind } from './custom-resource.ts'
-export { type InvalidDocument, invalidDocuments, validDocument } from './invalid-documents.ts'
+export { type EmptySection, emptySections } from './empty-sections.ts'
+export {
+  type InvalidDocument,
+  invalidDocuments,
+  MAP_KEY,
+  validDocument,
+} from './invalid-documents.ts'

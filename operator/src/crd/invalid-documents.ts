@@ -21,9 +21,14 @@ export interface InvalidDocument {
   readonly field: string
   /** Part of what it says. */
   readonly says: string
+  /** The CEL rule that it breaks, by its `message` or `messageExpression`; `says` is whole then. */
+  readonly rule?: string
 }
 
-type Path = readonly (string | number)[]
+/** The key of an entry of a map, in `field` as `labels.some-key`. */
+export const MAP_KEY = 'some-key'
+
+export type Path = readonly (string | number)[]
 
 /**
  * Generates from a kind's schema every document with exactly one error: a missing, unknown,
@@ -61,6 +66,7 @@ function brokenRules(kind: Document['kind']): readonly InvalidDocument[] {
       object,
       field: path,
       says: typeof message === 'string' ? message : expectationAt(path, object),
+      rule: typeof message === 'string' ? message : message.cel,
     }
   })
 }
@@ -82,7 +88,7 @@ function wrongsOf(
     return [...here, ...wrongsOf(schema.items, [...path, 0], kind)]
   }
   const children = Object.entries(schema.properties ?? {})
-  if (children.length === 0) return here
+  if (children.length === 0) return [...here, ...wrongEntries(schema, path, kind)]
   const missing = (schema.required ?? []).map((name): InvalidDocument => {
     const { [name]: _, ...rest } = validAt(kind, schema, path)
     return wrong(kind, [...path, name], {
@@ -100,6 +106,35 @@ function wrongsOf(
   })
   const below = children.flatMap(([name, child]) => wrongsOf(child, [...path, name], kind))
   return [...here, ...missing, unknown, ...below]
+}
+
+/** Of a map: a key and a value of the wrong form. */
+function wrongEntries(
+  { additionalProperties: entry, 'x-kubernetes-validations': rules = [] }: StructuralSchema,
+  path: Path,
+  kind: Document['kind'],
+): readonly InvalidDocument[] {
+  if (entry === undefined) return []
+  const ofKeys = rules.find(({ rule }) => rule.startsWith('self.all(key, '))?.message
+  const cases = [
+    {
+      title: 'has a key of the wrong form',
+      at: path,
+      value: { '!': exampleOf(entry) },
+      rule: ofKeys,
+    },
+    {
+      title: 'has the wrong form',
+      at: [...path, MAP_KEY],
+      value: { [MAP_KEY]: '!' },
+      rule: entry.patternErrorMessage,
+    },
+  ]
+  return cases.flatMap(({ title, at, value, rule }) =>
+    rule === undefined
+      ? []
+      : [{ ...wrong(kind, at, { title, root: path, value, says: rule }), rule }],
+  )
 }
 
 /** A valid object to spoil. */
@@ -124,10 +159,9 @@ interface Wrong {
 
 function wrong(kind: Document['kind'], path: Path, wrongness: Wrong): InvalidDocument {
   const { title, root, value, says } = wrongness
-  const spec = schemaOf(kind).properties?.['spec'] ?? {}
   return {
     title: `${kind}: ${pathText(path)} ${title}`,
-    object: documentWith(kind, placed(spec, validSpec(kind), root.slice(1), value)),
+    object: documentWithField(kind, root, value),
     field: pathText(path),
     says,
   }
@@ -153,7 +187,7 @@ function bounds(
   const add = (title: string, value: unknown, says: string) =>
     found.push(wrong(kind, path, { title, root: path, value, says }))
   const { minimum, maximum, minLength, maxLength, minItems, maxItems, pattern } = schema
-  const { patternErrorMessage = 'should match' } = schema
+  const { patternErrorMessage: rule = 'should match' } = schema
   if (minimum !== undefined) add('is below', minimum - 1, 'greater than or equal to')
   if (maximum !== undefined) add('is above', maximum + 1, 'less than or equal to')
   if (minLength !== undefined) add('is too short', '', 'should be at least')
@@ -163,7 +197,9 @@ function bounds(
     add('has too many entries', manyOf(schema.items, maxItems + 1), 'Too many')
   }
   if (pattern !== undefined) {
-    add('has the wrong form', new RegExp(pattern).test('') ? '!' : '', patternErrorMessage)
+    const value = new RegExp(pattern).test('') ? '!' : ''
+    const form = { title: 'has the wrong form', root: path, value, says: rule }
+    found.push({ ...wrong(kind, path, form), rule })
   }
   if (schema.enum !== undefined) add('is no choice', 'Other', 'Unsupported value')
   return found
@@ -176,6 +212,16 @@ function manyOf(items: StructuralSchema, count: number): readonly unknown[] {
     const isNamed = typeof one === 'object' && one !== null && 'name' in one
     return isNamed ? { ...one, name: `name-${index}` } : one
   })
+}
+
+/** A valid document of a kind with a value at a path below its root, such as `['spec', 'ttl']`. */
+export function documentWithField(
+  kind: Document['kind'],
+  path: Path,
+  value: unknown,
+): UncheckedDocument {
+  const spec = schemaOf(kind).properties?.['spec'] ?? {}
+  return documentWith(kind, placed(spec, validSpec(kind), path.slice(1), value))
 }
 
 /** A copy of `whole` with `value` at a path; what is missing on the way is filled with examples. */
@@ -191,7 +237,7 @@ function placed(schema: StructuralSchema, whole: unknown, path: Path, value: unk
   return { ...fields, [part]: placed(child, here, rest, value) }
 }
 
-function pathText(path: Path): string {
+export function pathText(path: Path): string {
   return path
     .map((part, index) => {
       if (typeof part === 'number') return `[${part}]`

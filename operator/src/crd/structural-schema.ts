@@ -85,6 +85,25 @@ export function withDefaults(schema: StructuralSchema, value: unknown): unknown 
   return { ...value, ...Object.fromEntries(filled) }
 }
 
+/**
+ * A value without the fields that are null, such as `storage:` with nothing below it: to an API
+ * server they are left out. One that the schema does not know stays, to be refused.
+ */
+export function withoutNulls(schema: StructuralSchema, value: unknown): unknown {
+  if (Array.isArray(value)) {
+    return value.map((each: unknown) => withoutNulls(schema.items ?? {}, each))
+  }
+  if (typeof value !== 'object' || value === null) return value
+  const { properties = {}, additionalProperties } = schema
+  const fields = Object.entries(value).flatMap(([name, field]: [string, unknown]) => {
+    const child = Object.hasOwn(properties, name) ? properties[name] : additionalProperties
+    if (child === undefined) return [[name, field] as const]
+    const isLeftOut = field === null && child.nullable !== true
+    return isLeftOut ? [] : [[name, withoutNulls(child, field)] as const]
+  })
+  return Object.fromEntries(fields)
+}
+
 function copied(schema: JsonSchema, keys: readonly string[]): StructuralSchema {
   return Object.fromEntries(
     keys.filter((key) => schema[key] !== undefined).map((key) => [key, schema[key]]),

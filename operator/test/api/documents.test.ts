@@ -50,7 +50,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
   [testnet('{shards: 1025}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
   [testnet('{shards: 2.5}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
   [testnet('{shards: "2"}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
-  [testnet('{shards: null}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
+  [testnet('{shards: []}'), 'spec.shards', /a whole number from 1 to 1024/, 5],
   [testnet('{validatorsPerShard: 3}'), 'spec.validatorsPerShard', /from 4 to 512/, 5],
   [
     testnet('{shards: 1000, validatorsPerShard: 66}'),
@@ -217,7 +217,7 @@ const bad: readonly (readonly [string, string, RegExp, number])[] = [
     /no jitter with action loss/,
     5,
   ],
-  [fault('{testnet: demo, action: kill}'), 'spec.selector', /a target: shards/, 5],
+  [fault('{testnet: demo, action: kill}'), 'spec.selector', /a target \(shards/, 5],
   [
     fault('{testnet: demo, action: kill, selector: {all: true}, share: 5%}'),
     'spec.share',

@@ -1,5 +1,5 @@
 import { Environment } from '@marcbachmann/cel-js'
-import { contradictionsOf } from '@shardnet/node/config'
+import { contradictionsOf, refusalText } from '@shardnet/node/config'
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
@@ -9,13 +9,23 @@ import { problemsOfChange } from '../../src/plan/change.ts'
 import { type StructuralSchema } from '../../src/crd/structural-schema.ts'
 import {
   customResourceOf,
+  emptySections,
   invalidDocuments,
+  MAP_KEY,
   namesOfKind,
   validDocument,
 } from '../../src/crd/index.ts'
 import { Testnet } from '../../src/api/index.ts'
 
 const kinds = ['Testnet', 'Shard', 'LoadTest', 'Fault', 'Cluster'] as const
+
+const invalidOfKind = {
+  Testnet: invalidDocuments('Testnet'),
+  Shard: invalidDocuments('Shard'),
+  LoadTest: invalidDocuments('LoadTest'),
+  Fault: invalidDocuments('Fault'),
+  Cluster: invalidDocuments('Cluster'),
+}
 
 interface Version {
   readonly schema: { readonly openAPIV3Schema: StructuralSchema }
@@ -37,6 +47,8 @@ function walk(
 ) {
   visit(schema, path)
   if (schema.items !== undefined) walk(schema.items, `${path}[]`, visit)
+  if (schema.additionalProperties !== undefined)
+    walk(schema.additionalProperties, `${path}.${MAP_KEY}`, visit)
   for (const [name, child] of Object.entries(schema.properties ?? {})) {
     walk(child, `${path}.${name}`, visit)
   }
@@ -53,7 +65,8 @@ test('every field has a type, a bound where it could grow, and words for kubectl
         (isQuantity || schema.type === 'string') && !isListed && !/\.(apiVersion|kind)$/.test(path)
       if (isText) assert.ok(schema.maxLength !== undefined, `${path} is bounded`)
       if (schema.type === 'array') assert.ok(schema.maxItems !== undefined, `${path} is bounded`)
-      if (!path.endsWith('[]')) assert.ok(schema.description, `${path} is described`)
+      if (!path.endsWith('[]') && !path.endsWith(MAP_KEY))
+        assert.ok(schema.description, `${path} is described`)
     })
   }
 })
@@ -92,20 +105,20 @@ test('the least document of each kind is valid here too', () => {
   }
 })
 
-test('what the API server has to refuse is refused by the file reader as well, at the same field', () => {
+test('what the API server has to refuse is refused by the file reader as well, at the same field and in the words of its rule', () => {
   let count = 0
   for (const kind of kinds) {
-    for (const { title, object, before, field } of invalidDocuments(kind)) {
+    for (const { title, object, before, field, rule, says } of invalidOfKind[kind]) {
       if (before !== undefined) continue
       const found = checkDocument(object)
       assert.ok(hasProblems(found), `accepted here: ${title}`)
-      const paths = found.map(({ path }) => path)
-      assert.ok(
-        paths.some(
-          (path) => path === field || path.startsWith(`${field}[`) || path.startsWith(`${field}.`),
-        ),
-        `${title}: ${paths.join(', ')}`,
+      const there = found.filter(
+        ({ path }) =>
+          path === field || path.startsWith(`${field}[`) || path.startsWith(`${field}.`),
       )
+      // A file's message may have a figure in front.
+      const isSaid = there.some(({ expected }) => rule === undefined || expected.endsWith(says))
+      assert.ok(isSaid, `${title}: ${JSON.stringify(found)}`)
       count += 1
     }
   }
@@ -131,21 +144,50 @@ test('a Testnet may ask of the protocol what validators take from their genesis,
   )
 })
 
-test('no rule is without a document that breaks it, and every change that is forbidden is told locally', () => {
+test('every CEL rule of a CRD has one document that breaks it', () => {
   for (const kind of kinds) {
-    const broken = invalidDocuments(kind).filter(({ title }) => title.includes(': rule '))
-    assert.equal(broken.length, rulesOfKind[kind].length)
+    const rules: string[] = []
+    walk(versionOf(kind).schema.openAPIV3Schema, '', (schema, path) => {
+      for (const each of schema['x-kubernetes-validations'] ?? []) {
+        const field = `${path.slice(1).replaceAll('[]', '[0]')}${each.fieldPath ?? ''}`
+        rules.push(`${field}: ${each.message ?? each.messageExpression}`)
+      }
+    })
+    const broken = invalidOfKind[kind].flatMap(({ field, rule }) =>
+      rule === undefined ? [] : [`${field}: ${rule}`],
+    )
+    assert.deepEqual(broken.sort(), rules.sort())
   }
-  const changes = invalidDocuments('Testnet').filter(({ before }) => before !== undefined)
-  for (const { before, object, field } of changes) {
+})
+
+test('every forbidden change is told locally, with the values first and the rule last', () => {
+  const changes = invalidOfKind.Testnet.filter(({ before }) => before !== undefined)
+  for (const { before, object, field, says } of changes) {
     // Disks of a laptop have no size or class of their own.
     if (field.startsWith('spec.storage.')) continue
     const problems = problemsOfChange(Testnet.parse(before), Testnet.parse(object))
+    const lines = problems.map((problem) => `${problem.path}: ${refusalText(problem)}`)
     assert.deepEqual(
-      problems.map(({ path }) => path),
-      [field],
+      lines.map((line) => line.replace(/ expected \S+, got \S+:/, '')),
+      [`${field}: ${says}`],
     )
   }
+})
+
+test('a section with nothing in it is one that was left out', () => {
+  const all = kinds.flatMap(emptySections)
+  for (const { title, empty, leftOut } of all)
+    assert.deepEqual(checkDocument(empty), checkDocument(leftOut), title)
+  for (const name of [
+    'Testnet: spec: null',
+    'Testnet: spec.storage: null',
+    'LoadTest: spec.arrivals: {}',
+  ]) {
+    const { empty } = all.find(({ title }) => title === name) ?? assert.fail(name)
+    assert.ok(!hasProblems(checkDocument(empty)), name)
+  }
+  const misspelt = checkDocument({ ...validDocument('Testnet'), spec: { storge: null } })
+  assert.partialDeepStrictEqual(misspelt, [{ path: 'spec.storge' }])
 })
 
 test('an API server refuses another network under Never, and under Live without epochs', () => {
