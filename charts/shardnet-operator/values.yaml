@@ -40,7 +40,7 @@ workers: 8
 # debug, info, warn or error
 logLevel: info
 
-# Additional environment variables: [{name: NODE_OPTIONS, value: --dns-result-order=ipv6first}]
+# Environment variables, in addition to the chart's or in their place: [{name: NODE_OPTIONS, value: --dns-result-order=ipv6first}]
 extraEnv: []
 
 resources:

@@ -20,6 +20,7 @@ data:
       external_labels:
         cluster: {{ .Values.cluster | default "unnamed" | quote }}
         {{- with .Values.prometheus.externalLabels }}
+        {{- if hasKey . "cluster" }}{{ fail "prometheus.externalLabels.cluster: set the value cluster instead" }}{{ end }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     {{- if $isServer }}

@@ -27,6 +27,24 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version }}
 {{- if has "*" .Values.namespaces }}*{{ else }}{{ .Values.namespaces | default (list .Release.Namespace) | uniq | join "," }}{{ end }}
 {{- end }}
 
+{{- /* The operator's variables. Server-side apply takes a fieldRef as a whole, so it has its default written out. */}}
+{{- define "shardnet.env" -}}
+- { name: SHARDNET_ROLE, value: {{ .Values.role | quote }} }
+- { name: SHARDNET_NAMESPACES, value: {{ include "shardnet.namespaces" . | trimPrefix "*" | quote }} }
+- { name: SHARDNET_NAMESPACE, value: {{ .Release.Namespace | quote }} }
+- { name: SHARDNET_LEASE, value: {{ include "shardnet.name" . | quote }} }
+- name: SHARDNET_IDENTITY
+  valueFrom: { fieldRef: { apiVersion: v1, fieldPath: metadata.name } }
+- name: SHARDNET_IMAGE
+  value: {{ .Values.validatorImage | default (include "shardnet.image" .) | quote }}
+- { name: SHARDNET_LEASE_SECONDS, value: {{ .Values.leaseSeconds | quote }} }
+- { name: SHARDNET_WORKERS, value: {{ .Values.workers | quote }} }
+- { name: SHARDNET_HTTP_PORT, value: "8081" }
+- { name: SHARDNET_NODE_PORTS, value: {{ .Values.nodePorts | quote }} }
+- { name: SHARDNET_CACHE_FOLDER, value: /tmp/shardnet-operator }
+- { name: SHARDNET_LOG_LEVEL, value: {{ .Values.logLevel | quote }} }
+{{- end }}
+
 {{- /* The rules of a file for an account of the release: in one namespace, or with "*" in the whole cluster. */}}
 {{- define "shardnet.grant" -}}
 {{- $isAll := eq .namespace "*" }}

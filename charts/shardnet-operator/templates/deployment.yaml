@@ -1,4 +1,7 @@
 {{- include "shardnet.digitsAsText" . -}}
+{{- range $name, $_ := include "shardnet.labels" . | fromYaml }}
+{{- if hasKey $.Values.podLabels $name }}{{ fail (printf "podLabels: the chart sets %s itself" $name) }}{{ end }}
+{{- end -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -48,20 +51,13 @@ spec:
           # Young objects may take 24 MiB of the limit, not the 96 that V8 lets them grow to when pods come by the hundred.
           args: [--max-semi-space-size=8, operator/src/main.js]
           env:
-            - { name: SHARDNET_ROLE, value: {{ .Values.role | quote }} }
-            - { name: SHARDNET_NAMESPACES, value: {{ include "shardnet.namespaces" . | trimPrefix "*" | quote }} }
-            - { name: SHARDNET_NAMESPACE, value: {{ .Release.Namespace | quote }} }
-            - { name: SHARDNET_LEASE, value: {{ include "shardnet.name" . | quote }} }
-            - name: SHARDNET_IDENTITY
-              valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: SHARDNET_IMAGE
-              value: {{ .Values.validatorImage | default (include "shardnet.image" .) | quote }}
-            - { name: SHARDNET_LEASE_SECONDS, value: {{ .Values.leaseSeconds | quote }} }
-            - { name: SHARDNET_WORKERS, value: {{ .Values.workers | quote }} }
-            - { name: SHARDNET_HTTP_PORT, value: "8081" }
-            - { name: SHARDNET_NODE_PORTS, value: {{ .Values.nodePorts | quote }} }
-            - { name: SHARDNET_CACHE_FOLDER, value: /tmp/shardnet-operator }
-            - { name: SHARDNET_LOG_LEVEL, value: {{ .Values.logLevel | quote }} }
+            {{- $replaced := list }}
+            {{- range .Values.extraEnv }}{{ $replaced = append $replaced .name }}{{ end }}
+            {{- range include "shardnet.env" . | fromYamlArray }}
+            {{- if not (has .name $replaced) }}
+            - {{ toJson . }}
+            {{- end }}
+            {{- end }}
             {{- with .Values.extraEnv }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - { name: http, containerPort: 8081, protocol: TCP }

@@ -73,7 +73,10 @@ describe('what the chart of the operator makes', () => {
     const env = [
       { name: 'SHARDNET_NAMESPACE', value: 'shardnet' },
       { name: 'SHARDNET_LEASE', value: NAME },
-      { name: 'SHARDNET_IDENTITY', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
+      {
+        name: 'SHARDNET_IDENTITY',
+        valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } },
+      },
       { name: 'SHARDNET_LEASE_SECONDS', value: '15' },
     ]
     const named = environmentOf(await podOf())
