@@ -25,7 +25,8 @@ export const fixedSuites: readonly Suite[] = [
   { name: 'reshard-seeds-short', command: 'npm run sim -- --reshard --seeds 40 --first 21' },
   { name: 'infra-mocks', command: 'npm run test:infra' },
   { name: 'cli-short', command: `npm test -- ${CLI_SHORT.join(' ')}` },
-  { name: 'pods-short', command: 'npm run e2e -- pods --short --install' },
+  { name: 'api-server', command: 'npm run e2e -- api-server --kubernetes oldest' },
+  { name: 'pods-short', command: 'npm run e2e -- pods --short --install --kubernetes oldest' },
 ]
 
 /** The seed chooses the same kills, lost events and rights each time. */
@@ -86,6 +87,7 @@ export const slowSuites: readonly Suite[] = [
     command: `${CONTROL_PLANE} --cases 20`,
     exhaustive: `${CONTROL_PLANE} --exhaustive`,
   },
+  { name: 'api-server-newest', command: 'npm run e2e -- api-server --kubernetes newest' },
   { name: 'control-plane-newest', command: `${CONTROL_PLANE} --cases 20 --kubernetes newest` },
   { name: 'scale', command: 'npm run bench -- --operator --check' },
   { name: 'monitoring', command: 'npm run e2e -- monitoring' },

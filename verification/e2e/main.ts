@@ -7,6 +7,7 @@ import { isSuiteName, suiteNames } from './runner/suite.ts'
 const USAGE = `usage: npm run e2e [-- SUITE] [OPTIONS]
 
   live-page       a validator's page in a headless Chromium, under load and faults; needs Chromium
+  api-server      CRDs, stored values and the charts' commands on a control plane without nodes; needs micromamba
   monitoring      rules and alerts under promtool, boards and alerts on a real testnet, the chart; needs micromamba and Go
   infra-engine    the Pulumi program under the real engine against real API servers; needs micromamba and Go
   control-plane   the operator against a real API server and fake nodes; needs micromamba and Go
@@ -20,7 +21,7 @@ const USAGE = `usage: npm run e2e [-- SUITE] [OPTIONS]
   --short           of pods: one testnet is created, loaded, broken and deleted
   --cases N         of control-plane: kills of an operator and lost events, of which there are hundreds (default 8)
   --exhaustive      every case instead of a choice by SHARDNET_SEED
-  --kubernetes V    a version that conda-forge has (default ${KUBERNETES_DEFAULT}), or newest, which is compiled with Go
+  --kubernetes V    a version that conda-forge has (default ${KUBERNETES_DEFAULT}), oldest, or newest, which is compiled with Go
 
 With CI=true, or when it is asked for by name, a suite that cannot run here is a failure, and so is one of which no test
 ran. Names of --only need to be in one suite of several.

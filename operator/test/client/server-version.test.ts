@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { parse } from 'yaml'
 import { MINOR_MIN, problemOfVersion } from '../../src/client/server-version.ts'
 
-const CHART = join(import.meta.dirname, '../../../charts/shardnet-operator/Chart.yaml')
+const ROOT = join(import.meta.dirname, '../../..')
 const SERVER = 'https://a:6443'
 const problemOf = (major: string, minor: string): string | null =>
   problemOfVersion(SERVER, JSON.stringify({ major, minor, gitVersion: `v${major}.${minor}.0` }))
@@ -34,8 +33,20 @@ describe('the version of an API server', () => {
       )
   })
 
-  test('is the one that the chart asks for', async () => {
-    const chart: unknown = parse(await readFile(CHART, 'utf8'))
-    assert.partialDeepStrictEqual(chart, { kubeVersion: `>=1.${MINOR_MIN}.0-0` })
-  })
+  for (const [name, files, mention] of [
+    ['the charts ask for', ['charts/*/Chart.yaml'], /kubeVersion: '>=1\.(\d+)\.0-0'/g],
+    ['CI runs on', ['verification/e2e/cluster/build/tool-set.ts'], /OLDEST = '1\.(\d+)/g],
+    [
+      'the documents name',
+      ['{.,infra,charts/*}/README.md', 'docs/{.,how-to}/*.md'],
+      /Kubernetes\s1\.(\d+)/g,
+    ],
+  ] as const)
+    test(`is at least the one that ${name}`, () => {
+      const minors = globSync(files, { cwd: ROOT }).flatMap((file) => {
+        const mentions = readFileSync(join(ROOT, file), 'utf8').matchAll(mention)
+        return [...mentions].map(([, minor]) => Number(minor))
+      })
+      assert.deepEqual(new Set(minors), new Set([MINOR_MIN]))
+    })
 })

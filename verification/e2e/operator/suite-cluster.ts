@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Cluster, joinCluster, startCluster } from '../cluster/cluster.ts'
+import { type Cluster, type ClusterOptions, joinCluster, startCluster } from '../cluster/cluster.ts'
 import { SHARDNET_IMAGE, shardnetImage } from '../image/image-archive.ts'
 import { installKinds } from './install.ts'
 
@@ -17,13 +17,17 @@ export const NEXT_IMAGE = `${SHARDNET_IMAGE}-next`
  * processor time than a testnet's lifecycle. Its claims stay unbound, because testnets of one name
  * come and go in it.
  */
-export async function startFakeNodes(): Promise<Cluster> {
-  const proportions = { bindsVolumes: false }
-  const cluster = await startCluster({
-    name: SUITE_CLUSTER,
-    fakeNodes: { count: 18 },
-    proportions,
-  })
+export function startFakeNodes(): Promise<Cluster> {
+  return startWithKinds({ fakeNodes: { count: 18 }, proportions: { bindsVolumes: false } })
+}
+
+/** A control plane with the kinds and no node. Nothing of it has to be compiled. */
+export function startWithoutNodes(): Promise<Cluster> {
+  return startWithKinds({})
+}
+
+async function startWithKinds(options: Omit<ClusterOptions, 'name'>): Promise<Cluster> {
+  const cluster = await startCluster({ name: SUITE_CLUSTER, ...options })
   try {
     await installKinds(cluster)
     return cluster

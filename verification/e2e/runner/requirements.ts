@@ -38,6 +38,7 @@ export function toolsOf(suite: SuiteName): readonly ToolSet[] {
   const isOwnCluster = process.env['KUBECONFIG'] !== undefined
   const sets: Record<SuiteName, readonly ToolSet[]> = {
     'live-page': [],
+    'api-server': [cluster],
     monitoring: [cluster, kwokTools, prometheusTools],
     'infra-engine': [cluster, kwokTools, pulumiTools],
     'control-plane': isOwnCluster ? [cluster] : [cluster, kwokTools],

@@ -2,7 +2,12 @@ import { join } from 'node:path'
 import type { Cluster } from '../cluster/cluster.ts'
 import { capture } from '../cluster/process/capture.ts'
 import { buildApplicationTree } from '../image/application-tree.ts'
-import { sharingOf, startFakeNodes, startRealNodes } from '../operator/suite-cluster.ts'
+import {
+  sharingOf,
+  startFakeNodes,
+  startRealNodes,
+  startWithoutNodes,
+} from '../operator/suite-cluster.ts'
 import type { SuiteName } from './suite.ts'
 
 /**
@@ -21,8 +26,8 @@ export class SharedSetup {
 
   /** @param folder for its files; whoever gives it takes it away. */
   static async of(suite: SuiteName, folder: string): Promise<SharedSetup> {
-    if (suite === 'pods') {
-      const cluster = await startRealNodes()
+    if (suite === 'pods' || suite === 'api-server') {
+      const cluster = await (suite === 'pods' ? startRealNodes() : startWithoutNodes())
       return new SharedSetup(sharingOf(cluster), cluster)
     }
     if (suite !== 'control-plane') return new SharedSetup({}, null)

@@ -1,6 +1,7 @@
 /** Suites on real parts, from what needs least to what needs most. */
 export const suiteNames = [
   'live-page',
+  'api-server',
   'monitoring',
   'infra-engine',
   'control-plane',

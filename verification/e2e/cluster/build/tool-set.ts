@@ -36,10 +36,13 @@ export interface CompiledTools {
 /** The version of Kubernetes that the suites run on unless `SHARDNET_KUBERNETES` has another. */
 export const KUBERNETES_DEFAULT = '1.34.3'
 
+/** A release of the oldest Kubernetes that is supported. */
+export const KUBERNETES_OLDEST = '1.31.4'
+
 /** Why a text names no Kubernetes for `kubernetesTools`; null when it does. */
 export function kubernetesProblem(version: string): string | null {
-  if (/^(?:1\.\d+\.\d+|newest)$/.test(version)) return null
-  return `expected a version such as ${KUBERNETES_DEFAULT}, or newest, got "${version}"`
+  if (/^(?:1\.\d+\.\d+|oldest|newest)$/.test(version)) return null
+  return `expected a version such as ${KUBERNETES_DEFAULT}, oldest or newest, got "${version}"`
 }
 
 const CLUSTER_MODULE = join(import.meta.dirname, '..', 'tools')
@@ -51,9 +54,9 @@ const CLUSTER_PROGRAMS = [
 /**
  * A control plane, a node's programs, kubectl, Helm and CoreDNS. What nodes need of the system
  * (containerd, runc) is not in it.
- * @param version one that conda-forge has, or `newest`: that of the Go module in `cluster/tools`,
- * which has no package.
- * @throws {E2eError} when it is neither.
+ * @param version one that conda-forge has, `oldest`, or `newest`: that of the Go module in
+ * `cluster/tools`, which has no package.
+ * @throws {E2eError} when it is none of these.
  */
 export function kubernetesTools(
   version = process.env['SHARDNET_KUBERNETES'] ?? KUBERNETES_DEFAULT,
@@ -61,6 +64,7 @@ export function kubernetesTools(
   const problem = kubernetesProblem(version)
   if (problem !== null) throw new E2eError(`SHARDNET_KUBERNETES: ${problem}`)
   if (version === 'newest') return newestKubernetes
+  if (version === 'oldest') return kubernetesTools(KUBERNETES_OLDEST)
   return {
     kind: 'packaged',
     name: 'kubernetes',
@@ -136,6 +140,7 @@ const cometbftTools: ToolSet = {
 
 export const toolSets: readonly ToolSet[] = [
   kubernetesTools(KUBERNETES_DEFAULT),
+  kubernetesTools(KUBERNETES_OLDEST),
   newestKubernetes,
   kwokTools,
   prometheusTools,

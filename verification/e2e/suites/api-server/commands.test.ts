@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict'
+import { copyFile, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import type { Cluster } from '../../cluster/cluster.ts'
+import { capture } from '../../cluster/process/capture.ts'
+import { commandsInNotes, commandsInPage } from '../../docs/commands.ts'
+import { typedIn } from '../../docs/console-block.ts'
+import { NAMESPACE } from '../../operator/install.ts'
+import { startWithoutNodes, suiteCluster } from '../../operator/suite-cluster.ts'
+
+const ROOT = join(import.meta.dirname, '../../../..')
+const pageOf = (path: string): Promise<string> => readFile(join(ROOT, path), 'utf8')
+const HOW_TO = await pageOf('docs/how-to/kubernetes.md')
+
+/** Commands that need more than a control plane, each with the suite that covers it. */
+const ELSEWHERE: readonly (readonly [RegExp, string])[] = [
+  [/^npm test$/, 'test'],
+  [/^npm start$/, 'start'],
+  [/^npx shardnet scale 4$/, 'reshard'],
+  [/^npx shardnet join NAME --context THIS --hub-context HUB /, 'control-plane'],
+  [/^npx shardnet operator$/, 'control-plane'],
+  [/^pulumi up$/, 'infra-engine'],
+  [/^npm run generate$/, 'generated'],
+  [/^npm run image$/, 'pods'],
+  [/^kubectl port-forward -n shardnet service\/demo 8080$/, 'pods-reshard, to a pod'],
+  [/^(?:docker buildx build|kind load) /, 'none: pods runs the image of `npm run image`'],
+]
+
+/** Waits need an operator and pods: the suites pods and pods-reshard type these blocks. */
+const TYPED_ON_PODS = new Set(
+  ['A testnet, from creation to deletion', 'Resharding']
+    .flatMap((heading) => typedIn(HOW_TO, heading))
+    .map(({ command }) => command),
+)
+
+/** Parts of commands that a sentence completes: upgrades.test.ts runs them. */
+const FRAGMENTS = new Set(['helm template', 'kubectl apply --server-side --field-manager=helm'])
+
+describe('the commands that users are shown work', () => {
+  let cluster: Cluster
+  let env: NodeJS.ProcessEnv
+
+  before(async () => {
+    cluster = await suiteCluster('commands', startWithoutNodes)
+    const KUBECONFIG = join(cluster.folder, 'typed.kubeconfig')
+    await copyFile(cluster.kubeconfig, KUBECONFIG)
+    const PATH = `${cluster.tools}:${process.env['PATH'] ?? ''}`
+    env = { ...cluster.environment(), PATH, KUBECONFIG }
+    await sh(
+      'kubectl config set-context HUB $(kubectl config view --minify -o "jsonpath=--cluster={.contexts[0].context.cluster} --user={.contexts[0].context.user}")',
+    )
+  })
+  after(() => cluster?.stop())
+
+  async function sh(command: string): Promise<string> {
+    const { code, text } = await capture('sh', ['-c', command], { cwd: ROOT, env })
+    assert.equal(code, 0, `${command}\n${text}`)
+    return text
+  }
+
+  /** Runs each command, or fails unless it is known where it runs. */
+  async function type(commands: readonly string[]): Promise<void> {
+    assert.ok(commands.length > 0)
+    for (const command of commands) {
+      if (FRAGMENTS.has(command) || ELSEWHERE.some(([form]) => form.test(command))) continue
+      const forward = /^kubectl (-n \S+) port-forward (svc\/\S+) (\d+)$/.exec(command)
+      if (forward !== null) {
+        const [, place, service, port] = forward
+        const ports = await sh(
+          `kubectl ${place} get ${service} -o 'jsonpath={.spec.ports[*].port}'`,
+        )
+        assert.ok(ports.split(' ').includes(port ?? ''), command)
+      } else if (command.startsWith('kubectl wait ')) {
+        const plain = command.replace(` -n ${NAMESPACE}`, '')
+        assert.ok(TYPED_ON_PODS.has(plain), `no suite runs: ${command}`)
+      } else {
+        assert.match(command, /^(?:kubectl|helm) /, `no suite runs: ${command}`)
+        await sh(runnable(command))
+      }
+    }
+  }
+
+  const notesOf = async (release: string, namespace = NAMESPACE): Promise<readonly string[]> =>
+    commandsInNotes(await sh(`helm get notes ${release} -n ${namespace}`))
+
+  test('those that install and upgrade the operator', async () => {
+    const section = /\n## Install\n.*?\n## /s.exec(HOW_TO)?.[0] ?? ''
+    await type(commandsInPage(section))
+  })
+
+  test('those of the README', async () => {
+    await type(commandsInPage(await pageOf('README.md')))
+    await sh('kubectl delete testnets,loadtests --all')
+  })
+
+  test('those in the notes of the CRDs and of the operator in each role', async () => {
+    await type(await notesOf('shardnet-operator'))
+    await sh('helm uninstall shardnet-operator')
+    await type(await notesOf('shardnet-crds', 'default'))
+    await sh(
+      'helm upgrade shardnet-operator charts/shardnet-operator --set role=member,resources.limits=null',
+    )
+    await type(await notesOf('shardnet-operator'))
+    // The notes have had it turn on hubAccess, and are others now.
+    assert.match(await sh('helm get values shardnet-operator'), /hubAccess: true/)
+    await type(await notesOf('shardnet-operator'))
+  })
+
+  test('those of the monitoring chart', async () => {
+    await type(commandsInPage(await pageOf('charts/shardnet-monitoring/README.md')))
+    await sh('kubectl label namespace monitoring shardnet.dev/access-')
+    await sh(
+      'helm upgrade monitoring charts/shardnet-monitoring -n monitoring --set prometheus.enabled=true,grafana.enabled=true',
+    )
+    await type(await notesOf('monitoring', 'monitoring'))
+  })
+})
+
+/** The suite's cluster has the release of the CRDs already, and a user's file is the README's. */
+function runnable(command: string): string {
+  if (command === 'kubectl apply -f testnet.yaml')
+    return "sed -n '/^```yaml/,/^```/{/^```/!p}' README.md | kubectl apply -f -"
+  return command.replace(/^helm (?:install|upgrade) (shardnet-crds )/, 'helm upgrade -n default $1')
+}
