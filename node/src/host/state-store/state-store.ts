@@ -1,4 +1,4 @@
-import { mkdir, rm } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { ClassicLevel } from 'classic-level'
 import { StateStoreError, type StateChanges, type StateEntry } from '@shardnet/protocol/ledger'
 import {
@@ -80,9 +80,9 @@ export class StateStore {
     }
   }
 
-  /** Removes the folder's content; the log rebuilds it. No process may have it open. */
+  /** Removes the files of the database; the log rebuilds it. No process may have it open. */
   static async discard(directory: string): Promise<void> {
-    await rm(directory, { recursive: true, force: true })
+    await ClassicLevel.destroy(directory)
   }
 
   /** Height of the state in the folder; null when there is none yet. */
