@@ -8,7 +8,10 @@ export type AddCommand = (program: Command, end: (code: ExitCode) => void) => vo
 /** Declares the flags that change the documents of a testnet. */
 export function withTestnetFlags(command: Command): Command {
   return command
-    .option('--name <NAME>', 'name of the testnet (default: the one in FILE, or local)')
+    .option(
+      '--name <NAME>',
+      'name of the testnet (default: the one in FILE, or local; for up the only one)',
+    )
     .option('--shards <N>', 'number of shards')
     .option('--validators <N>', 'validators of each shard')
 }

@@ -5,7 +5,7 @@ import { flagProblem } from './input-error.ts'
 export function parseHash(name: string, typed: string | undefined, problems: string[]): Hash {
   const digits = /^(?:0x)?([0-9a-f]{64})$/i.exec(typed ?? '')?.[1]
   if (digits !== undefined) return hashOfBytes(bytesOfHex(digits.toLowerCase()))
-  const hint = name === '--genesis' ? ' (the network that shardnet status shows)' : ''
+  const hint = name === '--genesis' ? ' (the network id that up and status print)' : ''
   const got = typed === undefined ? 'nothing' : JSON.stringify(typed)
   problems.push(flagProblem(name, `64 hexadecimal characters${hint}`, got))
   return ZERO_HASH

@@ -143,7 +143,7 @@ describe('in steps', () => {
     assert.match(await (await fetch(page)).text(), /<!doctype html>/, up.output)
     const processes = await processesOf(place, 'steps')
     assert.equal(processes.filter(isAlive).length, 9, 'it outlives the command')
-    assert.match((await place.run(['ls'])).output, /steps\s+ready\s+2\s+8\/8/)
+    assert.match((await place.run(['ls'])).output, /steps\s+Available\s+2\s+8\/8/)
 
     const near = await place.run(['send', '--from', '0/1', '--to', '0/2', '--amount', '5'])
     assert.match(near.output, /: OK in block \d+ of shard 0\n/)

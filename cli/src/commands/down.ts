@@ -1,5 +1,6 @@
 import type { Command } from 'commander'
 import { type ExitCode, exitCode } from '../exit-code.ts'
+import { flagProblem, InputError } from '../input-error.ts'
 
 interface DownFlags {
   readonly removeData?: boolean
@@ -15,42 +16,59 @@ export function addDown(program: Command, end: (code: ExitCode) => void): void {
     .description('stop a testnet, even after its launcher crashed')
     .option('--all', 'stop all testnets of this clone')
     .option('--check', 'then check the files of all validators, as `start` does')
-    .option('--remove-data', 'then remove its data')
+    .option('--remove-data', 'then remove the files that shardnet wrote for it')
     .action(async (name: string | undefined, flags: DownFlags) => end(await down(name, flags)))
 }
 
 async function down(typed: string | undefined, flags: DownFlags): Promise<ExitCode> {
-  const { listTestnets } = await import('@shardnet/operator/local')
+  const { listTestnets, LocalError } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
   const place = localPlace()
-  const names = flags.all === true ? listTestnets(place) : [testnetName(place, typed)]
+  const all = listTestnets(place)
+  if (flags.all === true && typed !== undefined)
+    throw new InputError([flagProblem('NAME', 'none together with --all', typed)])
+  if (flags.all !== true) {
+    // Which one runs changes with every `down`, so nothing is removed on a guess.
+    if (flags.removeData === true && typed === undefined && all.length > 1) {
+      const expected = `the testnet whose data is removed (${all.join(', ')})`
+      throw new InputError([flagProblem('NAME', expected, 'nothing')])
+    }
+    return downOne(testnetName(place, typed), flags)
+  }
   let code: ExitCode = exitCode.passed
-  for (const name of names) {
-    if ((await downOne(name, flags)) !== exitCode.passed) code = exitCode.failed
+  for (const name of all) {
+    const own = await downOne(name, flags).catch((error: unknown) => {
+      if (!(error instanceof LocalError)) throw error
+      process.stderr.write(`shardnet: ${error.message}\n`)
+      return exitCode.platformFailed
+    })
+    if (own > code) code = own
   }
   return code
 }
 
 async function downOne(name: string, flags: DownFlags): Promise<ExitCode> {
-  const { statusOf, takeDown } = await import('@shardnet/operator/local')
+  const { commandsFor, takeDown, testnetFolder } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { folderBytes } = await import('../folder-size.ts')
-  const { bytesText } = await import('../view/format.ts')
+  const { bytesText, removedText } = await import('../view/format.ts')
   const place = localPlace()
   const { processes } = await takeDown(place, name, false)
-  const status = await statusOf(place, name)
-  const size = bytesText(folderBytes(status.folder))
+  const { root } = testnetFolder(place.home, name)
+  const bytes = folderBytes(root)
   process.stdout.write(`Testnet ${name} is down: ${processes} processes ended.\n`)
   const code = flags.check === true ? await check(name) : exitCode.passed
-  if (flags.removeData === true) {
-    await takeDown(place, name, true)
-    process.stdout.write(`Removed ${status.folder} (${size}).\n`)
-  } else {
-    process.stdout.write(
-      `Its data stays in ${status.folder} (${size}); --remove-data removes it.\n`,
-    )
+  // After a failed check the files are the evidence.
+  if (flags.removeData === true && code === exitCode.passed) {
+    const { kept } = await takeDown(place, name, true)
+    process.stdout.write(removedText(root, bytes - folderBytes(root), kept))
+    return code
   }
+  const { up, removeData } = commandsFor(name)
+  process.stdout.write(`Its data stays in ${root} (${bytesText(bytes)}).\n`)
+  if (code === exitCode.passed)
+    process.stdout.write(`  To resume it: ${up}\n  To remove it: ${removeData}\n`)
   return code
 }
 

@@ -2,6 +2,8 @@ import type { Command } from 'commander'
 import type { FaultStatus } from '@shardnet/operator/local'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import type { FaultFlags } from '../fault-flags.ts'
+import { InputError } from '../input-error.ts'
+import { placeProblemsOf, writeJson } from '../output.ts'
 
 interface NamedFlags {
   readonly name?: string
@@ -83,6 +85,7 @@ async function put(action: string, flags: FaultFlags & NamedFlags): Promise<Exit
   const { putFaults } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
+  mustHaveOutput(flags)
   const name = testnetName(localPlace(), flags.name)
   return show(await putFaults(localPlace(), name, [faultOf(action, name, flags)]), flags)
 }
@@ -92,6 +95,7 @@ async function apply(file: string, flags: NamedFlags): Promise<ExitCode> {
   const { putFaults } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { readTyped } = await import('../typed-file.ts')
+  mustHaveOutput(flags)
   const byTestnet = Map.groupBy(
     parseFaults(readTyped(file), file),
     ({ testnet }) => flags.name ?? testnet,
@@ -119,9 +123,14 @@ async function clear(id: string | undefined, flags: NamedFlags): Promise<ExitCod
   return show(await clearFaults(localPlace(), name, id ?? null), flags)
 }
 
+/** Before a fault is put in: whoever gets an error takes it that nothing happened. */
+function mustHaveOutput(flags: NamedFlags): void {
+  const problems = placeProblemsOf(flags)
+  if (problems.length > 0) throw new InputError(problems)
+}
+
 async function show(faults: readonly FaultStatus[], { json }: NamedFlags): Promise<ExitCode> {
   const { faultText } = await import('@shardnet/operator/api')
-  const { writeJson } = await import('../output.ts')
   const { clockText, tableText } = await import('../view/format.ts')
   if (json !== undefined) {
     writeJson(json, faults)

@@ -153,6 +153,8 @@ async function placeOf(
   const { accessOfStatus, accessOfUrls } = await import('../run/testnet-access.ts')
   if (target === undefined) {
     const status = await servingStatusOf(spec.testnet, signal, view)
+    const { mustServe } = await import('../run/must-serve.ts')
+    await mustServe(status, true)
     return { access: await accessOfStatus(status), status }
   }
   const problems: string[] = []
@@ -186,12 +188,11 @@ async function servingStatusOf(
 }
 
 async function runningStatusOf(name: string): Promise<TestnetStatus> {
-  const { LocalError, statusOf } = await import('@shardnet/operator/local')
+  const { mustRun, statusOf } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const status = await statusOf(localPlace(), name)
-  if (status.supervisor !== null && status.state !== 'ending') return status
-  const text = `Testnet ${status.name} is ${status.state}: shardnet up brings it up.`
-  throw new LocalError('notRunning', text)
+  mustRun(status)
+  return status
 }
 
 async function searched(

@@ -1,6 +1,8 @@
 import type { Command } from 'commander'
-import type { TestnetStatus } from '@shardnet/operator/local'
+import type { ObservedStatus, TestnetStatus } from '@shardnet/operator/local'
 import { type ExitCode, exitCode } from '../exit-code.ts'
+
+type Status = TestnetStatus | ObservedStatus
 
 interface LogFlags {
   readonly follow?: boolean
@@ -31,7 +33,8 @@ async function logs(
   validator: string | undefined,
   flags: LogFlags,
 ): Promise<ExitCode> {
-  const { LocalError, statusOf, testnetFolder } = await import('@shardnet/operator/local')
+  const { LocalError, observeTestnet, statusOf, testnetFolder } =
+    await import('@shardnet/operator/local')
   const { InputError } = await import('../input-error.ts')
   const { localPlace } = await import('../place.ts')
   const { LogTail } = await import('../log-tail.ts')
@@ -46,7 +49,8 @@ async function logs(
   if (problems.length > 0) throw new InputError(problems)
   const place = localPlace()
   const name = testnetName(place, typed)
-  const status = await statusOf(place, name)
+  // The logs are needed most when the supervisor does not answer.
+  const status = await observeTestnet(place, name)
   const numbers = status.generations.map(({ network }) => String(network.generation))
   if (flags.generation !== undefined && !numbers.includes(flags.generation)) {
     const expected = `a generation of ${name} (${numbers.join(', ')})`
@@ -57,7 +61,7 @@ async function logs(
   const { supervisorLog } = testnetFolder(place.home, name)
   const tails = new Map<string, InstanceType<typeof LogTail>>()
   if (validator === undefined) tails.set('', new LogTail('supervisor', supervisorLog, lines))
-  const print = (now: TestnetStatus): void => {
+  const print = (now: Status): void => {
     for (const { name: title, logFile } of chosenOf(now, validator, flags))
       if (!tails.has(title)) tails.set(title, new LogTail(title, logFile, lines))
     for (const tail of tails.values()) tail.print()
@@ -81,7 +85,7 @@ async function logs(
 
 const FOLLOW_EVERY_MS = 250
 
-function chosenOf(status: TestnetStatus, seat: string | undefined, { generation }: LogFlags) {
+function chosenOf(status: Status, seat: string | undefined, { generation }: LogFlags) {
   const all =
     generation === undefined
       ? [...status.validators, ...status.otherValidators]

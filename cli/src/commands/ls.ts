@@ -1,4 +1,5 @@
 import type { Command } from 'commander'
+import type { LocalPlace } from '@shardnet/operator/local'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 
 /** `shardnet ls`: all testnets of this clone. */
@@ -11,40 +12,49 @@ export function addLs(program: Command, end: (code: ExitCode) => void): void {
 }
 
 async function ls(json: string | undefined): Promise<ExitCode> {
-  const { listTestnets, statusOf } = await import('@shardnet/operator/local')
+  const { commandsFor, listTestnets } = await import('@shardnet/operator/local')
+  const { DEFAULT_NAME } = await import('@shardnet/operator/api')
   const { localPlace } = await import('../place.ts')
-  const { folderBytes } = await import('../folder-size.ts')
   const { bytesText, tableText } = await import('../view/format.ts')
   const { writeJson } = await import('../output.ts')
   const place = localPlace()
-  const found = await Promise.all(listTestnets(place).map((name) => statusOf(place, name)))
-  const rows = found.map(({ name, state, document, network, validators, folder }) => ({
-    name,
-    state,
-    shards: (network ?? document.spec).shards,
-    validatorsPerShard: (network ?? document.spec).validatorsPerShard,
-    desiredShards: document.spec.shards,
-    ready: validators.filter((validator) => validator.state === 'ready').length,
-    folder,
-    bytes: folderBytes(folder),
-  }))
+  const rows = await Promise.all(listTestnets(place).map((name) => rowOf(place, name)))
   if (json !== undefined) writeJson(json, rows)
   else if (rows.length === 0)
-    process.stdout.write(`No testnets in ${place.home}. Try: shardnet up --detach\n`)
+    process.stdout.write(`No testnets in ${place.home}. Try: ${commandsFor(DEFAULT_NAME).up}\n`)
   else {
-    const cells = rows.map((row) => [
+    const cells = rows.map(({ shards, desiredShards, validatorsPerShard, ...row }) => [
       row.name,
-      row.state,
-      row.shards === row.desiredShards
-        ? String(row.shards)
-        : `${row.shards} → ${row.desiredShards}`,
-      `${row.ready}/${row.shards * row.validatorsPerShard}`,
+      row.summary,
+      shards === desiredShards ? String(shards ?? '–') : `${shards} → ${desiredShards}`,
+      shards === null ? '–' : `${row.ready ?? '–'}/${shards * validatorsPerShard}`,
       bytesText(row.bytes),
       row.folder,
     ])
     process.stdout.write(
-      `${tableText([['NAME', 'STATE', 'SHARDS', 'READY', 'SIZE', 'DATA'], ...cells])}\n`,
+      `${tableText([['NAME', 'STATUS', 'SHARDS', 'READY', 'SIZE', 'DATA'], ...cells])}\n`,
     )
   }
   return exitCode.passed
+}
+
+/** A testnet that cannot be read does not hide the others. */
+async function rowOf(place: LocalPlace, name: string) {
+  const { LocalError, observeTestnet, testnetFolder } = await import('@shardnet/operator/local')
+  const { folderBytes } = await import('../folder-size.ts')
+  const { root: folder } = testnetFolder(place.home, name)
+  const files = { folder, bytes: folderBytes(folder) }
+  try {
+    const seen = await observeTestnet(place, name)
+    const { state, reason, summary, message, commits, network, document } = seen
+    const { shards, validatorsPerShard } = network ?? document.spec
+    const ready = reason === 'SupervisorSilent' ? null : seen.ready
+    const layout = { shards, validatorsPerShard, desiredShards: document.spec.shards }
+    return { name, state, reason, summary, message, commits, ...layout, ready, ...files }
+  } catch (error) {
+    if (!(error instanceof LocalError)) throw error
+    const words = { state: 'Unknown', reason: 'Unreadable', summary: 'Unknown: Unreadable' }
+    const layout = { shards: null, validatorsPerShard: null, desiredShards: null, ready: null }
+    return { name, ...words, message: error.message, commits: null, ...layout, ...files }
+  }
 }

@@ -58,7 +58,7 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     .argument('[DIR...]', 'folders of reports, or their names')
     .option('--cluster', 'remove results that a cluster keeps, by their names')
     .option('--all', 'all reports below reports/, or all results of the namespace')
-    .description('remove reports')
+    .description('remove reports; other files in their folders stay')
     .action(async (names: string[], _: unknown, command: Command) =>
       end(await rm(names, command.optsWithGlobals())),
     )
@@ -124,7 +124,7 @@ async function list(json: string | undefined): Promise<ExitCode> {
   )
   const total = reports.reduce((sum, { bytes }) => sum + bytes, 0)
   process.stdout.write(
-    `\n${bytesText(total)} in ${reportsHome()}; shardnet report rm removes them.\n`,
+    `\n${bytesText(total)} in ${reportsHome()}. To remove them: npx shardnet report rm --all\n`,
   )
   return exitCode.passed
 }
@@ -142,15 +142,15 @@ async function show(typed: string | undefined): Promise<ExitCode> {
 async function remove(typed: readonly string[], isAll: boolean): Promise<ExitCode> {
   const { listReports, reportFolder } = await import('../run/stored-reports.ts')
   const { folderBytes } = await import('../folder-size.ts')
-  const { bytesText } = await import('../view/format.ts')
-  const { rm } = await import('node:fs/promises')
+  const { removedText } = await import('../view/format.ts')
+  const { removeReport } = await import('../run/report-files.ts')
   const folders = isAll
     ? (await listReports()).map(({ folder }) => folder)
     : typed.map(reportFolder)
   for (const folder of folders) {
-    const size = bytesText(folderBytes(folder))
-    await rm(folder, { recursive: true })
-    process.stdout.write(`Removed ${folder} (${size}).\n`)
+    const bytes = folderBytes(folder)
+    const kept = removeReport(folder)
+    process.stdout.write(removedText(folder, bytes - folderBytes(folder), kept))
   }
   return exitCode.passed
 }

@@ -17,7 +17,7 @@ interface ScaleFlags {
 const EPILOGUE = `
 Ctrl-C ends only this command, and another scale replaces the change or takes it back.
 The exit code is 1 if the testnet is not resharded; the last lines say why.
-To change the protocol, use: shardnet up FILE
+To change the protocol, give the command up a changed FILE.
 For a testnet in a cluster, use: kubectl scale testnet NAME --replicas=N`
 
 /** `shardnet scale`: hands the ledger of a running testnet to another number of shards. */
@@ -40,7 +40,7 @@ export function addScale(program: Command, end: (code: ExitCode) => void): void 
 
 async function scale(shards: string, flags: ScaleFlags): Promise<ExitCode> {
   const { defaultTestnet } = await import('@shardnet/operator/api')
-  const { documentOf, isSupervised, LocalError } = await import('@shardnet/operator/local')
+  const { documentOf, isSupervised, notRunning } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
   const { testnetName } = await import('../testnet-name.ts')
   const { changeTestnet } = await import('../run/change-testnet.ts')
@@ -57,8 +57,7 @@ async function scale(shards: string, flags: ScaleFlags): Promise<ExitCode> {
   if (testnet === null || problems.length > 0)
     throw new InputError(problems.map((line) => line.replace(/^--shards:/, 'N:')))
   if (isSupervised(place, name)) return changeTestnet(testnet, { json: flags.json, drainTimeoutMs })
-  const message = `Testnet ${name} is stopped: shardnet up --name ${name} brings it up.`
-  throw new LocalError('notRunning', message)
+  throw notRunning(name)
 }
 
 function timeoutOf(typed: string | undefined, problems: string[]): number | null {

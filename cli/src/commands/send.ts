@@ -120,10 +120,9 @@ async function sendDeal(status: TestnetStatus, flags: SendFlags): Promise<ExitCo
   return result === 'SETTLED' ? exitCode.passed : exitCode.failed
 }
 
-async function mustRun({ name, state, supervisor }: TestnetStatus): Promise<void> {
-  const { LocalError } = await import('@shardnet/operator/local')
-  if (supervisor === null || state === 'ending')
-    throw new LocalError('notRunning', `Testnet ${name} is ${state}: shardnet up brings it up.`)
+async function mustRun(status: TestnetStatus): Promise<void> {
+  const { mustServe } = await import('../run/must-serve.ts')
+  await mustServe(status)
 }
 
 function placeOf(height: number | null, shard: number): string {
@@ -151,7 +150,7 @@ async function stopNotesOf(outcomes: readonly { readonly result: string }[]): Pr
   const { isStoppedResult } = await import('../run/sending.ts')
   if (!outcomes.some(({ result }) => isStoppedResult(result))) return []
   return [
-    'The testnet has stopped for a resharding, and nothing was transferred or written. Send it again after the pause; shardnet status shows the phase.',
+    'The testnet has stopped for a resharding, and nothing was transferred or written. Send it again after the pause.',
   ]
 }
 

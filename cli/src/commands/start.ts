@@ -1,4 +1,3 @@
-import { readdirSync, rmdirSync } from 'node:fs'
 import type { Command } from 'commander'
 import { withLoadFlags, withOutputFlags, withTestnetFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
@@ -42,6 +41,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   const { startRun } = await import('../run/start-run.ts')
   const { openRunView } = await import('../view/run-view.ts')
   const { reportFilesFor, writeReport } = await import('../run/results.ts')
+  const { commandsFor, removeOwn } = await import('@shardnet/operator/local')
   const files = await reportFilesFor(flags.out)
   const view = await openRunView(stream)
   const finished = await startRun({
@@ -55,7 +55,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     view,
   })
   if (finished === null) {
-    removeIfEmpty(files.folder)
+    if (flags.out === undefined) removeOwn(files.folder, {})
     stream.write('Interrupted before the load began: nothing was measured.\n')
     return exitCode.interrupted
   }
@@ -66,16 +66,12 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
   await writeReport(files, result)
   stream.write(`Report ${files.reportFile} (${bytesText(folderBytes(files.folder))})\n`)
   const size = bytesText(folderBytes(status.folder))
-  stream.write(
-    `Data   ${status.folder} (${size}; start replaces it, up continues it, shardnet down ${status.name} --remove-data removes it)\n`,
-  )
+  const { up, removeData } = commandsFor(status.name)
+  stream.write(`Data   ${status.folder} (${size}; the next start replaces it)\n`)
+  stream.write(`       To continue and keep it: ${up}\n       To remove it: ${removeData}\n`)
   if (flags.json !== undefined) writeJson(flags.json, result)
   const { exitCodeOf } = await import('@shardnet/load-generator')
   return result.interrupted && result.verdict.kind === 'aborted'
     ? exitCode.interrupted
     : exitCodeOf(result.verdict)
-}
-
-function removeIfEmpty(folder: string): void {
-  if (readdirSync(folder).length === 0) rmdirSync(folder)
 }

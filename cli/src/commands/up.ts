@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
 import { DEFAULT_NAME, type Testnet } from '@shardnet/operator/api'
-import type { LaunchedTestnet, TestnetStatus } from '@shardnet/operator/local'
+import type { LaunchedTestnet, ObservedStatus, TestnetStatus } from '@shardnet/operator/local'
 import { withReshardFlag, withTestnetFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readChange, readRun } from '../flags.ts'
@@ -24,7 +24,7 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
     .argument('[FILE]', 'YAML file with a Testnet (default: the testnet as it is, or a new one)')
     .description('launch a testnet and keep it running, or change the one that runs')
   withReshardFlag(withTestnetFlags(command))
-    .option('--detach', 'return when it is ready; shardnet down stops it')
+    .option('--detach', 'return when every shard commits, and leave it running')
     .option('--monitor', 'start Prometheus beside it, with dashboards’ rules and alerts')
     .option('--ports-from <N>', 'first port to use (default: free ones)')
     .option('--json <FILE>', 'write its status to FILE; - is standard output')
@@ -60,13 +60,23 @@ async function documentFor(
   flags: UpFlags,
   problems: string[],
 ): Promise<Testnet> {
-  const { documentOf } = await import('@shardnet/operator/local')
+  const { documentOf, listTestnets } = await import('@shardnet/operator/local')
   const { localPlace } = await import('../place.ts')
-  const known = file === undefined ? documentOf(localPlace(), flags.name ?? DEFAULT_NAME) : null
+  const place = localPlace()
+  const known =
+    file === undefined ? documentOf(place, flags.name ?? meantAmong(listTestnets(place))) : null
   if (known === null) return readRun(file, flags, problems).testnet
   const testnet = readChange(known, flags, problems)
   if (testnet === null || problems.length > 0) throw new InputError(problems)
   return testnet
+}
+
+/** The only testnet, else the one of the default name. */
+function meantAmong(names: readonly string[]): string {
+  if (names.length <= 1) return names[0] ?? DEFAULT_NAME
+  if (names.includes(DEFAULT_NAME)) return DEFAULT_NAME
+  const expected = `one of ${names.join(', ')}, or the name of a new testnet`
+  throw new InputError([flagProblem('--name', expected, 'nothing')])
 }
 
 /** Waits for the validators, and for a resharding that the document asks for or that was begun. */
@@ -90,7 +100,7 @@ async function keep(
 ): Promise<ExitCode> {
   const { textStream } = await import('../output.ts')
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
-  const { waitForFirstBlock } = await import('../run/first-block.ts')
+  const { commandsFor, observeStatus } = await import('@shardnet/operator/local')
   const { addressLines } = await import('../view/addresses.ts')
   const stream = textStream(flags.json)
   const say = (text: string) => void stream.write(`${text}\n`)
@@ -103,18 +113,21 @@ async function keep(
   try {
     say(`Starting testnet ${launched.name}`)
     const { isDone, status } = await bringUp(launched, interrupt.signal, say)
-    await waitForFirstBlock(status, interrupt.signal)
+    const seen = await (isDone
+      ? launched.waitUntilCommitting(interrupt.signal)
+      : observeStatus(status))
     for (const line of await addressLines(status)) say(line)
     if (prometheus !== null) {
       const { startMonitor } = await import('../run/monitor.ts')
       monitor = await startMonitor(prometheus, status, interrupt.signal)
       say(`  Prometheus ${monitor.address}/query, alerts at ${monitor.address}/alerts`)
     }
-    if (flags.json !== undefined) writeJson(flags.json, status)
+    say(`${seen.summary}. ${seen.message}`)
+    if (flags.json !== undefined) writeJson(flags.json, seen)
     if (flags.detach === true) {
       await launched.detach()
       isDetached = true
-      say(`It keeps running; shardnet down ${status.name} ends it.`)
+      say(`It keeps running. To stop it: ${commandsFor(status.name).down}`)
       return isDone ? exitCode.passed : exitCode.failed
     }
     say('Ctrl-C ends it; its data stays.')
@@ -146,9 +159,8 @@ async function watch(
   { signal, say, monitor }: Watcher,
 ): Promise<void> {
   const { setTimeout: delay } = await import('node:timers/promises')
-  const { heightsOf } = await import('../run/heights.ts')
+  const { observeStatus } = await import('@shardnet/operator/local')
   const { addressLines } = await import('../view/addresses.ts')
-  const { phaseText } = await import('../view/resharding-text.ts')
   for (let polls = 1, last = first; last.state !== 'ending'; polls++) {
     await delay(POLL_EVERY_MS, undefined, { signal })
     const status = await launched.status()
@@ -158,15 +170,15 @@ async function watch(
       for (const line of await addressLines(status)) say(line)
     last = status
     if (polls % POLLS_PER_LINE !== 0) continue
-    const { validators, resharding, problem } = status
-    const heights = await heightsOf(status)
-    const ready = validators.filter(({ state }) => state === 'ready').length
-    const parts = [
-      `height ${heights.map((height) => height ?? '–').join('/')}`,
-      `${ready}/${validators.length} validators ready`,
-      resharding && `resharding: ${phaseText(resharding)}`,
-      problem ?? resharding?.problem,
-    ]
-    say(parts.filter(Boolean).join('  '))
+    say(progressLine(await observeStatus(status)))
   }
+}
+
+function progressLine({ validators, ready, state, summary, message }: ObservedStatus): string {
+  const heights = [...Map.groupBy(validators, ({ shard }) => shard).values()].map((members) => {
+    const known = members.flatMap(({ height }) => height ?? [])
+    return known.length === 0 ? '–' : Math.max(...known)
+  })
+  const line = `height ${heights.join('/')}  ${ready}/${validators.length} validators ready  ${summary}`
+  return state === 'Available' ? line : `${line}. ${message}`
 }

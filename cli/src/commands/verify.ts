@@ -18,7 +18,7 @@ export function addVerify(program: Command, end: (code: ExitCode) => void): void
     })
   withSourceFlags(verify.command('transaction'))
     .description('prove the result of a recent transaction')
-    .argument('<ID>', '64 hexadecimal characters, as shardnet send prints them')
+    .argument('<ID>', '64 hexadecimal characters, as the command send prints them')
     .action(async (id: string, flags: VerifyFlags) => {
       const { runTransaction } = await import('../run/verify.ts')
       end(await runTransaction(id, flags))

@@ -1,5 +1,12 @@
 import type { Testnet } from '@shardnet/operator/api'
-import { applyTo, LocalError, statusOf, type TestnetStatus } from '@shardnet/operator/local'
+import {
+  applyTo,
+  commandsFor,
+  LocalError,
+  observeStatus,
+  statusOf,
+  type TestnetStatus,
+} from '@shardnet/operator/local'
 import { changesNetwork, discardsLedger } from '@shardnet/operator/plan'
 import { totalmem } from 'node:os'
 import { type ExitCode, exitCode } from '../exit-code.ts'
@@ -31,14 +38,16 @@ export async function changeTestnet(testnet: Testnet, options: ChangeOptions): P
   const before = await statusOf(localPlace(), name)
   if (changesNetwork(before.document, testnet)) mustFitInMemory(before, testnet)
   const interrupt = watchInterrupts(
-    () => say(`The change goes on; see: shardnet status ${name}`),
+    () => say(`The change goes on; see: ${commandsFor(name).status}`),
     () => process.exit(exitCode.interrupted),
   )
   try {
     const first = await applyTo(localPlace(), testnet, drainTimeoutMs)
     if (first.network === null) {
-      say(`Testnet ${name} is still starting, and takes the change; see: shardnet status ${name}`)
-      if (json !== undefined) writeJson(json, first)
+      say(
+        `Testnet ${name} is still starting, and takes the change; see: ${commandsFor(name).status}`,
+      )
+      if (json !== undefined) writeJson(json, await observeStatus(first))
       return exitCode.passed
     }
     if (first.resharding !== null) say(headlineOf(before, testnet))
@@ -46,7 +55,7 @@ export async function changeTestnet(testnet: Testnet, options: ChangeOptions): P
     const read = () => readRunning(name)
     const { signal } = interrupt
     const { isDone, status } = await followChange({ first, knownSteps, read, say, signal })
-    if (json !== undefined) writeJson(json, status)
+    if (json !== undefined) writeJson(json, await observeStatus(status))
     return isDone ? exitCode.passed : exitCode.failed
   } catch (error) {
     if (isInterruption(error, interrupt.signal)) return exitCode.interrupted

@@ -1,5 +1,8 @@
 import {
+  commandsFor,
+  isStalled,
   LocalError,
+  observeStatus,
   type ReshardingStatus,
   type TestnetStatus,
   throwIfFailed,
@@ -27,6 +30,7 @@ export interface ChangeOutcome {
 }
 
 const POLL_EVERY_MS = 200
+const OBSERVE_EVERY_MS = 5_000
 
 /**
  * Prints each phase until the change is made, cannot go on, or is replaced by another.
@@ -38,6 +42,7 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
   let { knownSteps } = change
   let said = ''
   let isHandedOver = false
+  const outages = new OutageWatch(say)
   const tell = (step: ReshardingStatus, atMs: number): void => {
     isHandedOver ||= step.phase === 'starting'
     if (step.message === said || step.message === step.problem) return
@@ -52,7 +57,8 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
     for (const step of failure === null ? status.steps : [])
       if (step.number > knownSteps) tell(step, step.atMs)
     knownSteps = status.steps.at(-1)?.number ?? 0
-    const reason = failure ?? problemText(status)
+    const reason =
+      failure ?? problemText(status) ?? (await outages.stalledText(status, isHandedOver))
     if (reason !== null || status.resharding === null) {
       say(reason ?? doneText(status, isHandedOver))
       return { isDone: reason === null, status }
@@ -62,9 +68,36 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
   }
 }
 
+/** Tells of shards that do not commit: a standby waits for them, and no change is well with them. */
+class OutageWatch {
+  readonly #say: (text: string) => void
+  #notBeforeMs = 0
+  #said = ''
+
+  constructor(say: (text: string) => void) {
+    this.#say = say
+  }
+
+  /** The text to end with, if waiting cannot help. */
+  async stalledText(status: TestnetStatus, isHandedOver: boolean): Promise<string | null> {
+    const { resharding, name } = status
+    const isDue = resharding?.phase === 'standby' && performance.now() >= this.#notBeforeMs
+    if (resharding !== null && !isDue) return null
+    const seen = await observeStatus(status)
+    this.#notBeforeMs = performance.now() + OBSERVE_EVERY_MS
+    const text = `Testnet ${name}: ${seen.summary}. ${seen.message}`
+    if (isStalled(seen)) return `${text}${takeBackText(status)}`
+    // A successor takes over before its first block, and before its last validators are ready.
+    const isNews = !isHandedOver && seen.summary !== this.#said
+    if (isNews && seen.state !== 'Available' && seen.state !== 'Resharding') this.#say(text)
+    this.#said = seen.summary
+    return null
+  }
+}
+
 /** For a supervisor that ended in the middle of a change. */
 export function stoppedError(name: string): LocalError {
-  const message = `Testnet ${name} has stopped in the middle of the change. It goes on with: shardnet up --name ${name}`
+  const message = `Testnet ${name} has stopped in the middle of the change. It goes on with: ${commandsFor(name).up}`
   return new LocalError('notRunning', message)
 }
 
@@ -74,16 +107,18 @@ function replacedText({ document }: TestnetStatus): string {
 
 function problemText(status: TestnetStatus): string | null {
   const problem = status.resharding?.problem ?? null
-  if (problem === null) return null
+  return problem === null ? null : `Not resharded. ${problem}${takeBackText(status)}`
+}
+
+function takeBackText(status: TestnetStatus): string {
   const { network, name } = upNetworkOf(status)
   const { shards, validatorsPerShard } = network
-  const back = `shardnet scale ${shards} --validators ${validatorsPerShard} --name ${name}`
+  const back = commandsFor(name).scale(shards, validatorsPerShard)
   const asked = {
     ...status.document,
     spec: { ...status.document.spec, shards, validatorsPerShard },
   }
-  const how = changesNetwork(status.document, asked) ? `\nTo take the change back: ${back}` : ''
-  return `Not resharded. ${problem}${how}`
+  return changesNetwork(status.document, asked) ? `\nTo take the change back: ${back}` : ''
 }
 
 function doneText(status: TestnetStatus, isHandedOver: boolean): string {

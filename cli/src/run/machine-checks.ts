@@ -86,7 +86,8 @@ function disk(): Check {
   mkdirSync(home, { recursive: true })
   const { bavail, bsize } = statfsSync(home)
   const free = bavail * bsize
-  const advice = 'free disk space: shardnet ls and shardnet report show what can be removed'
+  const advice =
+    'free disk space: testnets (npx shardnet ls) and reports (npx shardnet report ls) take some'
   return {
     name: 'disk',
     verdict: free >= DISK_BYTES_MIN ? 'good' : 'bad',

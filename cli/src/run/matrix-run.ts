@@ -1,11 +1,11 @@
 import type { LoadMatrix, MatrixCell } from '@shardnet/load-generator'
 import type { Testnet } from '@shardnet/operator/api'
-import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { latencyText, tableText } from '../view/format.ts'
 import { openRunView } from '../view/run-view.ts'
 import type { PlannedCell } from './matrix-plan.ts'
-import { reportFilesFor, writeReport } from './results.ts'
+import { mustBeReplaceable, writeReportFile } from './report-files.ts'
+import { reportFilesFor, reportFilesIn, writeReport } from './results.ts'
 import { startRun } from './start-run.ts'
 
 /** What a matrix is told. */
@@ -32,6 +32,9 @@ export interface DoneMatrix {
 export async function runMatrix(request: MatrixRequest): Promise<DoneMatrix> {
   const { folder, command, stream } = request
   const { matrixCellOf } = await import('@shardnet/load-generator')
+  // Now, and not after hours of runs.
+  mustBeReplaceable([join(folder, 'matrix.json'), join(folder, 'matrix.html')])
+  for (const cell of request.cells) reportFilesIn(join(folder, cell.folder))
   const startedAt = new Date().toISOString()
   const cells: MatrixCell[] = []
   let done = await written(request, startedAt, cells)
@@ -67,8 +70,8 @@ async function written(
   const { name } = testnet.metadata
   const matrix = matrixOf({ name, startedAt, cells: [...cells], command })
   const page = join(folder, 'matrix.html')
-  await writeFile(join(folder, 'matrix.json'), `${JSON.stringify(matrix, null, 2)}\n`)
-  await writeFile(page, renderMatrix(matrix))
+  await writeReportFile(join(folder, 'matrix.json'), `${JSON.stringify(matrix, null, 2)}\n`)
+  await writeReportFile(page, renderMatrix(matrix))
   return { matrix, page }
 }
 

@@ -67,7 +67,7 @@ export async function announceLoad(
   address: string,
 ): Promise<() => Promise<void>> {
   const targets = join(monitorFolderOf(status), 'targets')
-  if (!existsSync(targets)) return () => Promise.resolve()
+  if (!isMonitored(status)) return () => Promise.resolve()
   const file = join(targets, 'load.json')
   const labels = { cluster: 'local', testnet: status.name, instance: 'load' }
   await writeFile(file, JSON.stringify([{ targets: [address], labels }]))
@@ -76,5 +76,5 @@ export async function announceLoad(
 
 /** Whether a Prometheus watches the testnet. */
 export function isMonitored(status: Pick<TestnetStatus, 'folder'>): boolean {
-  return existsSync(join(monitorFolderOf(status), 'targets'))
+  return existsSync(join(monitorFolderOf(status), 'targets', 'validators.json'))
 }

@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import { mkdir, open, rm, writeFile } from 'node:fs/promises'
+import { mkdir, open, writeFile } from 'node:fs/promises'
 import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { writeFileDurably } from '@shardnet/node/config'
-import type { TestnetStatus } from '@shardnet/operator/local'
+import { removeOwn, TARGET_FILES, type TestnetStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError } from '../input-error.ts'
 import { PROJECT_ROOT } from '../place.ts'
 import {
@@ -58,7 +58,7 @@ export async function startMonitor(
   pace = defaultMonitorPace,
 ): Promise<Monitor> {
   const folder = monitorFolderOf(status)
-  await rm(folder, { recursive: true, force: true })
+  removeOwn(join(folder, 'targets'), TARGET_FILES)
   await mkdir(join(folder, 'targets'), { recursive: true })
   await writeFile(join(folder, 'prometheus.yml'), prometheusConfig(RULES, pace))
   const exporter = await startStateExporter(status)
@@ -141,8 +141,8 @@ async function stop(child: ChildProcess, folder: string): Promise<void> {
     await promise
     clearTimeout(timer)
   }
-  // Where this folder is, a load generator tells Prometheus of itself.
-  await rm(join(folder, 'targets'), { recursive: true, force: true })
+  // Where these files are, a load generator tells Prometheus of itself.
+  removeOwn(join(folder, 'targets'), TARGET_FILES)
 }
 
 /** A port that was free a moment ago: Prometheus takes no port 0. */

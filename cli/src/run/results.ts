@@ -1,7 +1,8 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { reportsHome, resolveTyped } from '../place.ts'
+import { mustBeReplaceable, writeReportFile } from './report-files.ts'
 
 /** Files of a report. */
 export interface ReportFiles {
@@ -13,15 +14,20 @@ export interface ReportFiles {
 /**
  * Where a run's report goes: `--out`, or a folder named by the time, made at once so that two runs
  * never share one.
+ * @throws {InputError} when the report would replace a file of the user's.
  */
 export async function reportFilesFor(out: string | undefined): Promise<ReportFiles> {
   const folder = out === undefined ? await newFolder() : resolveTyped(out)
+  const files = reportFilesIn(folder)
   await mkdir(folder, { recursive: true })
-  return {
-    folder,
-    resultFile: join(folder, 'result.json'),
-    reportFile: join(folder, 'report.html'),
-  }
+  return files
+}
+
+/** The files of a report in a folder. @throws {InputError} when one of them is the user's. */
+export function reportFilesIn(folder: string): ReportFiles {
+  const [resultFile, reportFile] = [join(folder, 'result.json'), join(folder, 'report.html')]
+  mustBeReplaceable([resultFile, reportFile])
+  return { folder, resultFile, reportFile }
 }
 
 async function newFolder(): Promise<string> {
@@ -41,6 +47,6 @@ async function newFolder(): Promise<string> {
 /** Writes result.json and report.html. */
 export async function writeReport(files: ReportFiles, result: LoadResult): Promise<void> {
   const { renderReport } = await import('@shardnet/load-generator')
-  await writeFile(files.resultFile, `${JSON.stringify(result, null, 2)}\n`)
-  await writeFile(files.reportFile, renderReport(result))
+  await writeReportFile(files.resultFile, `${JSON.stringify(result, null, 2)}\n`)
+  await writeReportFile(files.reportFile, renderReport(result))
 }

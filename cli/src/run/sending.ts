@@ -8,7 +8,7 @@ import {
 } from '@shardnet/node/client'
 import { accountSlot } from '@shardnet/node/config'
 import { bytesOfHex, hashOfBytes } from '@shardnet/protocol/primitives'
-import { LocalError, type TestnetStatus } from '@shardnet/operator/local'
+import { commandsFor, LocalError, type TestnetStatus } from '@shardnet/operator/local'
 import { LOCK_FEE, overlapOf, ownerOfSlot } from '@shardnet/protocol/wire'
 import { flagProblem, InputError } from '../input-error.ts'
 import { type FundedAccount, fundedAccount } from './funded-account.ts'
@@ -101,11 +101,14 @@ export function wholeOf(text: string, min: number, max: number): number | null {
 /** What every fee is at most: four bytes. */
 export const FEE_MAX = 4_294_967_295
 
-/** A validator of the shard that takes transactions now. */
+/** A validator of the shard whose process takes clients. */
 export function clientOf(status: TestnetStatus, shard: number): RpcClient {
-  const ready = status.validators.find((each) => each.shard === shard && each.state === 'ready')
+  const ready = status.validators.find((each) => each.shard === shard && each.state === 'running')
   if (ready === undefined)
-    throw new LocalError('notRunning', `No validator of shard ${shard} is ready.`)
+    throw new LocalError(
+      'notRunning',
+      `No validator of shard ${shard} runs; see: ${commandsFor(status.name).status}`,
+    )
   return new RpcClient(ready.httpAddress)
 }
 

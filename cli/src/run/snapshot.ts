@@ -8,8 +8,9 @@ import {
   parseGenesis,
   SHARDS_MAX,
 } from '@shardnet/node/config'
-import { exportSnapshot, importSnapshot, verifySnapshot } from '@shardnet/node/snapshots'
+import { exportSnapshot, hasLog, importSnapshot, verifySnapshot } from '@shardnet/node/snapshots'
 import { SnapshotError } from '@shardnet/protocol/snapshot'
+import { quorumOf } from '@shardnet/protocol/wire'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { flagProblem, InputError } from '../input-error.ts'
 import { isWritableFile, textStream, placeProblemsOf, writeJson } from '../output.ts'
@@ -81,9 +82,32 @@ export async function runImport(
   if (own !== null && (own.networkId !== networkId || own.shard !== shard))
     problems.push(flagProblem('--genesis and --shard', 'those of node.json, or none', 'others'))
   if (problems.length > 0 || shard === null) throw new InputError(problems)
+  if (config !== null) await mustLeaveQuorum(config)
   const facts = await importSnapshot(readTypedBytes(file), { dataDirectory, networkId, shard })
-  const next = 'Start the validator, without init: it catches up, and votes from a later epoch on.'
+  const next =
+    'Start the validator, without init. It votes only after the other validators of its shard have ended an epoch, for which a quorum of them must still have their logs.'
   return report(facts, `Imported into ${dataDirectory}\n${next}`, flags)
+}
+
+/**
+ * Where the other validators of the shard lie beside this one, as in a local testnet, their folders
+ * show who cannot vote.
+ * @throws {InputError} when too few are left to end an epoch.
+ */
+async function mustLeaveQuorum({ dataDirectory, genesisFile, shard, validator }: NodeConfig) {
+  const size = loadGenesis(genesisFile).validatorsPerShard
+  let voters = size - 1
+  for (let other = 0; other < size; other++) {
+    const file = join(dataDirectory, '..', '..', `validator-${other}`, 'node.json')
+    if (other === validator || !existsSync(file)) continue
+    const config = await loadNodeConfig(file)
+    const isPeer = config.genesisFile === genesisFile && config.shard === shard
+    if (isPeer && !(await hasLog(config.dataDirectory))) voters -= 1
+  }
+  if (voters >= quorumOf(size)) return
+  const expected = `a validator of a shard in which ${quorumOf(size)} others have their logs`
+  const got = `one of shard ${shard}, where ${voters} do. A snapshot does not replace a log, so that shard could never commit, and nothing was imported. If you moved data folders away, move them back; an older copy must never vote`
+  throw new InputError([flagProblem('FOLDER', expected, got)])
 }
 
 /** The data folder that FOLDER means, which need not exist. No disk of a pod has a node.json. */

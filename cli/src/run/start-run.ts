@@ -6,7 +6,6 @@ import { localPlace } from '../place.ts'
 import { addressLines } from '../view/addresses.ts'
 import type { RunView } from '../view/run-view.ts'
 import { factsOf } from './facts.ts'
-import { waitForFirstBlock } from './first-block.ts'
 import { launchForRun } from './launch-for-run.ts'
 import { loadAlone } from './load-alone.ts'
 import { loadTestnet } from './load.ts'
@@ -68,7 +67,7 @@ async function loadAndCheck(
   view.phase('Starting the validators')
   const status = await launched.waitUntilReady(signal)
   for (const line of await addressLines(status, request.reportFolder)) view.say(line)
-  await waitForFirstBlock(status, signal)
+  await launched.waitUntilCommitting(signal)
   const seconds = ((performance.now() - request.startMs) / 1_000).toFixed(1)
   view.say(`First block of every shard ${seconds} s after the start.`)
   const measured = await loadFresh(request, status, signal)

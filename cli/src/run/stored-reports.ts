@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { folderBytes } from '../folder-size.ts'
 import { InputError } from '../input-error.ts'
 import { reportsHome, resolveTyped } from '../place.ts'
+import { isReportFile } from './report-files.ts'
 
 /** A report on the disk; its result is null where it cannot be read. */
 export interface StoredReport {
@@ -48,8 +49,7 @@ export async function findReport(
 }
 
 /**
- * Folder of a report by its path or name. Nothing that is no report can be named: this is also what
- * is removed.
+ * Folder of a report by its path or name.
  * @throws {InputError} when there is none.
  */
 export function reportFolder(typed: string): string {
@@ -57,13 +57,14 @@ export function reportFolder(typed: string): string {
   const found = candidates.find(isReport)
   if (found === undefined)
     throw new InputError([
-      `DIR: expected a folder with a result.json, got ${JSON.stringify(typed)}`,
+      `DIR: expected a folder with a result.json that shardnet wrote, got ${JSON.stringify(typed)}`,
     ])
   return found
 }
 
 function isReport(folder: string): boolean {
-  return existsSync(join(folder, 'result.json'))
+  const file = join(folder, 'result.json')
+  return existsSync(file) && isReportFile(file)
 }
 
 async function readResult(folder: string): Promise<LoadResult | null> {

@@ -7,7 +7,7 @@ import {
   verifyAccount,
   verifyTransaction,
 } from '@shardnet/node/client'
-import { statusOf, type TestnetStatus } from '@shardnet/operator/local'
+import { commandsFor, statusOf, type TestnetStatus } from '@shardnet/operator/local'
 import { bytesOfHash, type Hash, hexOf } from '@shardnet/protocol/primitives'
 import { blockHashOf, type BlockHeader, ownerOfSlot } from '@shardnet/protocol/wire'
 import { type ExitCode, exitCode } from '../exit-code.ts'
@@ -18,6 +18,7 @@ import { testnetName } from '../testnet-name.ts'
 import { parseHash } from '../typed-hash.ts'
 import { upNetworkOf } from './load-network.ts'
 import { addressOf } from './testnet-access.ts'
+import { mustServe } from './must-serve.ts'
 import { clientOf } from './sending.ts'
 
 /** As they were typed. */
@@ -89,9 +90,10 @@ function parseRequest(name: string, typed: string, flags: VerifyFlags) {
 async function localStatus({ name }: VerifyFlags, networkId: Hash): Promise<TestnetStatus> {
   const place = localPlace()
   const status = await statusOf(place, testnetName(place, name))
+  await mustServe(status)
   const named = status.generations.find((each) => each.networkId === networkId)?.network
   if (named === undefined || named.generation >= (status.network?.generation ?? 0)) return status
-  const expected = 'the network id since the resharding (shardnet status prints it)'
+  const expected = `the network id since the resharding (see ${commandsFor(status.name).status})`
   throw new InputError([
     flagProblem('--genesis', expected, `that of generation ${named.generation}`),
   ])
@@ -103,7 +105,7 @@ function ownerOf(status: TestnetStatus, address: Uint8Array): RpcClient {
 
 /** A validator that claims to know the transaction, else any: an id does not show its shard. */
 async function executorOf(status: TestnetStatus, id: Hash): Promise<RpcClient> {
-  const ready = status.validators.filter(({ state }) => state === 'ready')
+  const ready = status.validators.filter(({ state }) => state === 'running')
   for (const { httpAddress } of ready.toSorted((a, b) => a.validator - b.validator)) {
     const client = new RpcClient(httpAddress)
     const reply = client.call('shardnet_getTransaction', { id, receipt: false })

@@ -56,3 +56,14 @@ export function barText(share: number): string {
 export function shardsText(count: number): string {
   return `${count} ${count === 1 ? 'shard' : 'shards'}`
 }
+
+const KEPT_SHOWN_MAX = 5
+
+/** What a removal did; `kept` are the paths that shardnet did not write. */
+export function removedText(folder: string, bytes: number, kept: readonly string[]): string {
+  if (kept.length === 0) return `Removed ${folder} (${bytesText(bytes)}).\n`
+  const more = kept.length - KEPT_SHOWN_MAX
+  const lines = [...kept.slice(0, KEPT_SHOWN_MAX), ...(more > 0 ? [`and ${more} more`] : [])]
+  const head = `Removed what shardnet wrote in ${folder} (${bytesText(bytes)}). These stay:`
+  return `${[head, ...lines].join('\n  ')}\n`
+}

@@ -1,4 +1,4 @@
-import type { ReshardingStatus, TestnetStatus } from '@shardnet/operator/local'
+import type { ObservedStatus, ReshardingStatus, TestnetStatus } from '@shardnet/operator/local'
 import { countText, shardsText } from './format.ts'
 
 /** Such as `2 shards x 4 validators`. */
@@ -25,12 +25,12 @@ export function handoverText(handover: NonNullable<TestnetStatus['handover']>): 
   return `It inherited ${ledger}, after a pause of ${pause}.`
 }
 
-/** What `status` says of a resharding that is under way, or of the last one. */
-export function generationLines({ network, handover, resharding }: TestnetStatus): string[] {
+/** What `status` says of a resharding that its state does not tell, or of the last one. */
+export function generationLines(status: ObservedStatus): string[] {
+  const { network, handover, resharding, state } = status
   if (resharding !== null) {
-    const { message, problem } = resharding
-    const more = problem === null || problem === message ? [] : [problem]
-    return [`Resharding: ${phaseText(resharding)}. ${message}`, ...more]
+    const more = state === 'Stopped' ? `. ${resharding.message}` : ''
+    return state === 'Resharding' ? [] : [`Resharding: ${phaseText(resharding)}${more}`]
   }
   if (network?.predecessor === undefined || handover === null) return []
   const lineage = `Generation ${network.generation} succeeded generation ${network.predecessor.generation}.`

@@ -1,4 +1,5 @@
 import type { LoadResult } from '@shardnet/load-generator'
+import { commandsFor } from '@shardnet/operator/local'
 import {
   comparisonNotes,
   layoutText,
@@ -72,7 +73,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
         ]),
     ...(generator.wasLimit ? [['Generator', generator.reasons.join('; ')]] : []),
     ...scenarioRows(result.scenario),
-    ['Safety', safetyText(safety)],
+    ['Safety', safetyText(safety, result.name)],
     ...factsText(safety.facts).generations.map((line) => ['', line]),
     ['Verdict', verdictText(verdict, stream)],
   ]
@@ -166,14 +167,14 @@ function steadyText({ kind, reasons, warmUpMs, isDisturbed }: LoadResult['steady
   }
 }
 
-function safetyText(safety: LoadResult['safety']): string {
+function safetyText(safety: LoadResult['safety'], testnet: string): string {
   switch (safety.kind) {
     case 'passed':
       return `passed (${factsText(safety.facts).totals})`
     case 'failed':
       return `FAILED with ${safety.findings.length} findings`
     case 'notChecked':
-      return 'not checked: the validators run on; `shardnet down --check` checks their files'
+      return `not checked; to stop a testnet of this machine and check it: ${commandsFor(testnet).check}`
   }
 }
 

@@ -24,7 +24,7 @@ async function freezeShard(testnet: ScaledTestnet): Promise<void> {
   const named = 'Generation 1 has resumed: attempt 1 timed out, waiting for shard 1'
   await testnet.expect('scale 1 --drain-timeout 1ms', new RegExp(`^1 .*${named}`, 's'))
   await testnet.expect(first, new RegExp(`^1 .*${named}`, 's'))
-  await testnet.expect('status', new RegExp(`Resharding: standby 4/4. ${named}`))
+  await testnet.expect('status', new RegExp(`${named}.*Resharding: standby 4/4`, 's'))
   await testnet.expect('send --from 0/2 --to 0/3', /^0 /)
   await testnet.expect('scale 2', /^0 .*generation 1,/s)
   await testnet.expect('fault clear', /^0 /)
@@ -38,7 +38,7 @@ async function deleteDisk(testnet: ScaledTestnet, validator?: ValidatorStatus): 
   await testnet.until(`${validator.name} is back`, ({ validators, otherValidators }) =>
     [...validators, ...otherValidators].some(
       ({ name, state, pid }) =>
-        name === validator.name && pid !== validator.pid && ['ready', 'standby'].includes(state),
+        name === validator.name && pid !== validator.pid && ['running', 'standby'].includes(state),
     ),
   )
 }

@@ -12,7 +12,7 @@ function allOf({ validators, otherValidators }: TestnetStatus) {
 function untilRunning(testnet: ScaledTestnet, killed: readonly (number | null)[] = []) {
   return testnet.until('all validators run', (status) => {
     const running = allOf(status).filter(
-      ({ state, pid }) => ['ready', 'standby', 'paused'].includes(state) && !killed.includes(pid),
+      ({ state, pid }) => ['running', 'standby', 'paused'].includes(state) && !killed.includes(pid),
     )
     return running.length === 12
   })
@@ -63,7 +63,7 @@ test('all validators and the supervisor are killed in each phase, and the ledger
   await follower.says(/starting 0\/4/)
   follower.child.kill('SIGINT')
   await follower.ended
-  await testnet.expect('status', /^0 Testnet local: stopped.*\nResharding: starting 0\/4/)
+  await testnet.expect('status', /^0 Testnet local: Stopped.*\n.*\nResharding: starting 0\/4/)
   const between = await testnet.mustPassAudit()
   assert.match(
     between,

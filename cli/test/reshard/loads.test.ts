@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { RpcClient } from '@shardnet/node/client'
 import { criteriaOf, LoadResult, runSaturation } from '@shardnet/load-generator'
 import { workloadOf } from '@shardnet/load-generator/schema'
 import { defaultLoadTest } from '@shardnet/operator/api'
-import { progressOf } from '../../src/run/heights.ts'
 import { loadNetworkOf, targetsOf } from '../../src/run/load-network.ts'
 import { Workplace } from '../shardnet.ts'
 import { ScaledTestnet } from './scaled-testnet.ts'
@@ -13,10 +13,10 @@ import { ScaledTestnet } from './scaled-testnet.ts'
 const ACCOUNTS = 20_000
 
 async function mustShareAccounts(testnet: ScaledTestnet, shards: number): Promise<void> {
-  const { validators } = await testnet.until('ready', ({ state }) => state === 'ready')
+  const { validators } = await testnet.until('running', ({ state }) => state === 'running')
   assert.equal(validators.length, 4 * shards)
   for (const validator of validators) {
-    const accounts = (await progressOf(validator))?.accounts ?? 0
+    const accounts = (await new RpcClient(validator.httpAddress).status()).accounts ?? 0
     assert.ok(Math.abs((accounts * shards) / ACCOUNTS - 1) < 0.01, `${validator.name}: ${accounts}`)
   }
 }

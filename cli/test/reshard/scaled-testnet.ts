@@ -125,7 +125,7 @@ export class ScaledTestnet {
 
   /** The cell and the balance of `up` are there, and the genesis accounts still pay. */
   async mustHaveLedger(): Promise<void> {
-    const { networkId } = await this.until('ready', ({ state }) => state === 'ready')
+    const { networkId } = await this.until('running', ({ state }) => state === 'running')
     await Promise.all([
       this.expect('send get --from 1/1 --cell note', /^0 .*: OK .*, read "kept"\n/),
       this.expect(`verify account ${STRANGER} --genesis ${networkId}`, /^0 .*: balance 7\n/),

@@ -1,5 +1,6 @@
 import { linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { hasCode } from './own-files.ts'
 import { isRunning, ownIdentity, ProcessIdentity } from './process-identity.ts'
 
 /**
@@ -38,6 +39,17 @@ export function releaseClaim(folder: string): void {
 export function holderOf(folder: string): ProcessIdentity | null {
   const holder = readClaim(claimFile(folder))
   return holder !== null && isRunning(holder) ? holder : null
+}
+
+/** Whether the last holder of the lock on a folder ended without releasing it. */
+export function isAbandoned(folder: string): boolean {
+  const holder = readClaim(claimFile(folder))
+  return holder !== null && !isRunning(holder)
+}
+
+/** Whether a folder has a lock, held or not, and not just a file of that name. */
+export function hasClaim(folder: string): boolean {
+  return readClaim(claimFile(folder)) !== null
 }
 
 function claimFile(folder: string): string {
@@ -83,8 +95,4 @@ function readClaim(file: string): ProcessIdentity | null {
     if (hasCode(error, 'ENOENT') || error instanceof SyntaxError) return null
     throw error
   }
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && 'code' in error && error.code === code
 }

@@ -81,8 +81,9 @@ async function answerTo(
 export async function askSupervisor(
   path: string,
   request: Exclude<ControlRequest, FaultRequest>,
+  timeoutMs = ANSWER_TIMEOUT_MS,
 ): Promise<TestnetStatus> {
-  const answer = await ask(path, request)
+  const answer = await ask(path, request, timeoutMs)
   if (answer.kind === 'status') return answer.status
   throw new LocalError('notRunning', 'The supervisor answered something else than was asked.')
 }
@@ -96,7 +97,7 @@ export async function askAboutFaults(
   path: string,
   request: FaultRequest,
 ): Promise<readonly FaultStatus[]> {
-  const answer = await ask(path, request)
+  const answer = await ask(path, request, ANSWER_TIMEOUT_MS)
   if (answer.kind === 'faults') return answer.faults
   throw new LocalError('notRunning', 'The supervisor answered something else than was asked.')
 }
@@ -104,10 +105,11 @@ export async function askAboutFaults(
 async function ask(
   path: string,
   request: ControlRequest,
+  timeoutMs: number,
 ): Promise<Exclude<ControlAnswer, { kind: 'refused' }>> {
   const { promise, resolve, reject } = Promise.withResolvers<string>()
   const socket = connect(path)
-  socket.setTimeout(ANSWER_TIMEOUT_MS, () => socket.destroy(new Error('it did not answer in time')))
+  socket.setTimeout(timeoutMs, () => socket.destroy(new Error('it did not answer in time')))
   socket.once('error', reject)
   socket.once('close', () => reject(new Error('it closed the connection')))
   readLine(socket, resolve)

@@ -23,7 +23,8 @@ export function stoppedStatus(folder: TestnetFolder, state: TestnetState): Testn
   const described = describeTestnet({ folder, state, backend, plan })
   const message = 'The change goes on when the testnet is started again.'
   const resharding = described.resharding && { ...described.resharding, message }
-  return { ...described, resharding, state: 'stopped', supervisor: null, problem: null, steps: [] }
+  const idle = { supervisor: null, problem: null, steps: [], faults: [] }
+  return { ...described, ...idle, resharding, state: 'stopped' }
 }
 
 /** The fields of a status that do not depend on whether a supervisor runs. */

@@ -106,7 +106,7 @@ export class FaultExecutor implements FaultPorts {
 async function proposerAmong(validators: readonly ValidatorStatus[]): Promise<number | null> {
   const { RpcClient } = await import('@shardnet/node/client')
   const { proposerOf } = await import('@shardnet/protocol/wire')
-  const ready = validators.filter(({ state }) => state === 'ready')
+  const ready = validators.filter(({ state }) => state === 'running')
   const views = await Promise.all(
     ready.map(async ({ httpAddress }) => {
       const asked = new RpcClient(httpAddress).status({ timeoutMs: PROPOSER_MS_MAX })

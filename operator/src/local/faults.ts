@@ -2,9 +2,8 @@ import type { FaultPlan } from '../api/fault.ts'
 import { holderOf } from './claim.ts'
 import { askAboutFaults, type FaultRequest } from './control.ts'
 import type { FaultStatus } from './fault-status.ts'
-import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
-import { knownFolder } from './take-down.ts'
+import { knownFolder, notRunning } from './take-down.ts'
 
 /**
  * Schedules faults in a running local testnet; `at` counts from this call. The supervisor undoes
@@ -45,7 +44,6 @@ async function ask(
   request: FaultRequest,
 ): Promise<readonly FaultStatus[]> {
   const folder = knownFolder(place, name)
-  if (holderOf(folder.root) === null)
-    throw new LocalError('notRunning', `Testnet ${name} does not run: shardnet up brings it up.`)
+  if (holderOf(folder.root) === null) throw notRunning(name)
   return askAboutFaults(folder.controlSocket, request)
 }

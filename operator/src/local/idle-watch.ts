@@ -23,7 +23,7 @@ export class IdleWatch {
   /** Looks at one validator of each shard. Returns when to look again. */
   async poll({ spec }: Testnet, validators: readonly ValidatorStatus[]): Promise<number> {
     if (spec.idleAfter === undefined) return Number.POSITIVE_INFINITY
-    const ready = validators.filter(({ state }) => state === 'ready')
+    const ready = validators.filter(({ state }) => state === 'running')
     const endpoints = new Map(ready.map(({ shard, httpAddress }) => [shard, httpAddress]))
     const counts = await Promise.all([...endpoints.values()].map(resultsOf))
     const results = counts.reduce((sum, count) => sum + count, 0)

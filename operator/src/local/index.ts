@@ -1,17 +1,29 @@
+export { commandsFor } from './advice.ts'
 export type { FaultStatus } from './fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'
+export { isStalled } from './health.ts'
 export { type LaunchedTestnet, type LaunchOptions, launchTestnet, throwIfFailed } from './launch.ts'
 export { LocalError } from './local-error.ts'
 export type { LocalPlace } from './local-place.ts'
+export {
+  type ObservedStatus,
+  type ObservedValidator,
+  observeStatus,
+  observeTestnet,
+} from './observe.ts'
+export { type OwnFiles, removeOwn } from './own-files.ts'
 export { findFreePorts, LOCAL_HOST } from './ports.ts'
 export {
   applyTo,
   documentOf,
   isSupervised,
   listTestnets,
+  mustRun,
+  notRunning,
   statusOf,
   takeDown,
   type TakenDown,
 } from './take-down.ts'
+export { TARGET_FILES } from './testnet-files.ts'
 export { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
 export type { ReshardingStatus, TestnetStatus, ValidatorStatus } from './testnet-status.ts'

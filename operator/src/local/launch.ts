@@ -1,17 +1,26 @@
 import { programFile } from '@shardnet/node/config'
 import { type ChildProcess, spawn } from 'node:child_process'
-import { closeSync, mkdirSync, openSync, rmSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Testnet } from '../api/testnet.ts'
-import { changesNetwork } from '../plan/change.ts'
+import { commandsFor } from './advice.ts'
 import { claimFolder, passClaim, releaseClaim } from './claim.ts'
 import { askSupervisor } from './control.ts'
+import { CRASH_LOOP_DEATHS, isStalled, stallMsOf } from './health.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
+import { type ObservedStatus, observeStatus } from './observe.ts'
+import { removeOwn } from './own-files.ts'
 import { identityOf, isRunning, type ProcessIdentity, waitForEnd } from './process-identity.ts'
-import { refuseChange, refuseOldData, refuseSmallDisks } from './refuse-change.ts'
+import {
+  refuseChange,
+  refuseForeignFiles,
+  refuseOldData,
+  refuseSmallDisks,
+} from './refuse-change.ts'
 import { killTestnet } from './take-down.ts'
+import { LEDGER_FILES } from './testnet-files.ts'
 import { type TestnetFolder, testnetFolder } from './testnet-folder.ts'
 import {
   loadState,
@@ -27,7 +36,7 @@ export interface LaunchOptions {
   readonly document: Testnet
   /**
    * Whether the data is disposable: it replaces an earlier ephemeral testnet of that name, and
-   * later launches may replace it.
+   * later ephemeral launches may replace it.
    */
   readonly isEphemeral: boolean
   /** First port to use, or null for free ones. */
@@ -36,8 +45,11 @@ export interface LaunchOptions {
 
 const END_TIMEOUT_MS = 30_000
 const POLL_EVERY_MS = 40
-/** So many deaths of a validator that never came up are no accident. */
-const DEATHS_AT_LAUNCH_MAX = 3
+const OBSERVE_EVERY_MS = 100
+/** In units of `stallMsOf`: a busy machine is slow to connect its validators. */
+const STALLS_AT_LAUNCH_MAX = 10
+/** How long a testnet that commits is given for its last validators to become ready. */
+const STRAGGLERS_MS = 5_000
 
 const Failure = z.strictObject({ kind: z.literal('failed'), message: z.string() })
 
@@ -54,6 +66,9 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
   const folder = testnetFolder(place.home, options.document.metadata.name)
   // What does not fit a new network fits none that exists; and no folder is made for it.
   refuseSmallDisks(options.document, [])
+  refuseForeignFiles(folder)
+  if (options.document.spec.paused)
+    throw new LocalError('unsupported', 'spec.paused: expected false, or nothing starts, got true')
   const holder = claimFolder(folder.root)
   if (holder !== null) {
     throw new LocalError(
@@ -75,16 +90,17 @@ function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetSt
   const known = loadState(folder.stateFile)
   if (known === null) return newState(document, isEphemeral, portsFrom)
   if (isEphemeral && !known.isEphemeral) {
-    const message = `Testnet ${folder.name} keeps its data for \`shardnet up\`: put load on it with \`shardnet up\` and \`shardnet load\`, or take another name.`
+    const { up, load } = commandsFor(folder.name)
+    const message = `Testnet ${folder.name} has a ledger that a new run would discard. Take another name, or resume it (${up}) and put load on it (${load}).`
     throw new LocalError('alreadyRunning', message)
   }
-  // What one run left behind is no ledger that anybody wants to keep from a change.
-  const isLeftover = known.isEphemeral && changesNetwork(known.document, document)
-  if (isEphemeral || isLeftover) {
-    for (const generation of [...known.predecessors, ...known.generations])
-      removeGeneration(folder, generation.network.generation)
-    rmSync(folder.logs, { recursive: true, force: true })
+  if (isEphemeral) {
+    removeOwn(folder.root, LEDGER_FILES)
     return newState(document, isEphemeral, portsFrom)
+  }
+  if (portsFrom !== null && portsFrom !== known.portsFrom && known.generations.length > 0) {
+    const message = `--ports-from: expected none, because testnet ${folder.name} keeps its ports, got ${portsFrom}`
+    throw new LocalError('unsupported', message)
   }
   refuseOldData(folder, known.generations)
   refuseChange(known.document, document)
@@ -92,11 +108,8 @@ function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetSt
   // The testnet's age counts from this launch: for its ttl, and for an attempt that is running.
   for (const { attempt } of known.generations) if (attempt !== undefined) attempt.atAgeMs = 0
   const revision = revisionAfter(known, document)
-  return { ...known, document, revision, isEphemeral: false, createdAtMs: Date.now() }
-}
-
-function removeGeneration(folder: TestnetFolder, generation: number): void {
-  rmSync(`${folder.root}/generation-${generation}`, { recursive: true, force: true })
+  const launch = { portsFrom: portsFrom ?? known.portsFrom, createdAtMs: Date.now() }
+  return { ...known, ...launch, document, revision, isEphemeral: false }
 }
 
 function startSupervisor(place: LocalPlace, folder: TestnetFolder): LaunchedTestnet {
@@ -175,12 +188,34 @@ export class LaunchedTestnet {
       const status = await this.status()
       if (status !== null) {
         onStatus?.(status)
-        const isUp = status.validators.every(({ state }) => state === 'ready')
-        if (status.state === 'ready' || (status.state === 'resharding' && isUp)) return status
+        const isUp = status.validators.every(({ state }) => state === 'running')
+        if (status.state === 'running' || (status.state === 'resharding' && isUp)) return status
         first ??= status
         throwIfFailed(status, first)
       }
       await delay(POLL_EVERY_MS, undefined, { signal })
+    }
+  }
+
+  /**
+   * Waits until every shard has committed a block since the launch.
+   * @throws {LocalError} when a shard cannot, or does not within minutes, with the reason.
+   */
+  async waitUntilCommitting(signal: AbortSignal): Promise<ObservedStatus> {
+    const first = await this.waitUntilReady(signal)
+    let limitMs = performance.now() + STALLS_AT_LAUNCH_MAX * stallMsOf(first)
+    for (; ; await delay(OBSERVE_EVERY_MS, undefined, { signal })) {
+      const status = await this.status()
+      if (status === null) continue
+      const seen = await observeStatus(status)
+      const nowMs = performance.now()
+      if (seen.commits === true) {
+        limitMs = Math.min(limitMs, nowMs + STRAGGLERS_MS)
+        if (seen.reason !== 'ValidatorsNotReady' || nowMs >= limitMs) return seen
+      } else if (isStalled(seen) || (nowMs >= limitMs && seen.state !== 'Resharding')) {
+        const message = `Testnet ${this.name} did not come up (${seen.summary}). ${seen.message}`
+        throw new LocalError('launchFailed', message)
+      }
     }
   }
 
@@ -214,9 +249,9 @@ export function throwIfFailed(status: TestnetStatus, first: TestnetStatus): void
   const before = new Map(allOf(first).map(({ name, restarts }) => [name, restarts]))
   const dying = allOf(status).find(
     ({ name, state, restarts }) =>
-      state !== 'ready' &&
+      state !== 'running' &&
       state !== 'standby' &&
-      restarts - (before.get(name) ?? 0) >= DEATHS_AT_LAUNCH_MAX,
+      restarts - (before.get(name) ?? 0) >= CRASH_LOOP_DEATHS,
   )
   if (dying === undefined) return
   const message = `Validator ${dying.name} does not start: ${dying.lastEnd ?? 'no reason given'}. Its log: ${dying.logFile}`

@@ -1,6 +1,5 @@
 import { initialise } from '@shardnet/node/activation'
-import { existsSync } from 'node:fs'
-import { rename, rm } from 'node:fs/promises'
+import { rename } from 'node:fs/promises'
 import { must } from '@shardnet/protocol/primitives'
 import type { AttemptRecord, DrainRequest } from '../api/resharding.ts'
 import type { Action } from '../plan/action.ts'
@@ -17,8 +16,10 @@ import {
 } from './create-network.ts'
 import { Generation } from './generation.ts'
 import { LocalError } from './local-error.ts'
+import { ownFilesIn, removeOwn } from './own-files.ts'
 import { findFreePorts, takePortsFrom } from './ports.ts'
 import { signRequest } from './root-secret.ts'
+import { DATA_FILES, GENERATION_FILES } from './testnet-files.ts'
 import { generationFolder } from './testnet-folder.ts'
 import {
   type GenerationState,
@@ -162,7 +163,8 @@ export class LocalBackend {
     const root = generationFolder(folder, network)
     // A generation that was kept or half-made, and that nobody remembers: never mixed with a new
     // one.
-    if (existsSync(root)) await rename(root, `${root}.kept-${Date.now()}`)
+    if (ownFilesIn(root, GENERATION_FILES).length > 0)
+      await rename(root, `${root}.kept-${Date.now()}`)
     const created = await createNetwork(folder, cacheFolder, network)
     const predecessor = this.find(network.predecessor)
     if (predecessor !== undefined)
@@ -239,9 +241,7 @@ export class LocalBackend {
     const files = activations.map(({ set, seat }) => set.filesOf(seat.validator))
     // Left by an attempt that failed half-way. No validator ever ran on it: that is saved before a
     // first start.
-    await Promise.all(
-      files.map(({ dataDirectory }) => rm(dataDirectory, { recursive: true, force: true })),
-    )
+    for (const { dataDirectory } of files) removeOwn(dataDirectory, DATA_FILES)
     try {
       await initialise(files.map(({ configFile }) => configFile))
     } catch (error) {
@@ -281,7 +281,7 @@ export class LocalBackend {
         needed.add(each.network.predecessor?.generation)
         predecessors.unshift({ network: each.network, networkId: each.networkId })
       } else if (data === 'Delete') {
-        await rm(generationFolder(folder, each.network), { recursive: true, force: true })
+        removeOwn(generationFolder(folder, each.network), GENERATION_FILES)
       }
     }
     Object.assign(this.#state, { generations: staying, predecessors })

@@ -61,7 +61,7 @@ export async function takePortsFrom(
 export async function mustBeFree(ports: readonly number[]): Promise<void> {
   for (const port of ports) {
     if (await isFree(port)) continue
-    const message = `Port ${port} of ${LOCAL_HOST} is in use by another program: end that one, or take the testnet down with its data and start it anew on free ports.`
+    const message = `Port ${port} of ${LOCAL_HOST} is in use by another program: end that one. A testnet keeps its ports; one of another name finds free ones.`
     throw new LocalError('portInUse', message)
   }
 }

@@ -1,11 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import type { Testnet } from '../api/testnet.ts'
 import { problemsOfChange } from '../plan/change.ts'
 import { diskProblem } from '../plan/disk-budget.ts'
 import { NOTHING_OBSERVED } from '../plan/observed.ts'
 import { planTestnet } from '../plan/plan-testnet.ts'
+import { commandsFor } from './advice.ts'
+import { hasClaim } from './claim.ts'
 import { LocalError } from './local-error.ts'
+import { ownFilesIn } from './own-files.ts'
 import { problemText } from './problem-text.ts'
+import { TESTNET_FILES } from './testnet-files.ts'
 import { generationFiles, type TestnetFolder } from './testnet-folder.ts'
 import type { GenerationState } from './testnet-state.ts'
 
@@ -17,7 +22,14 @@ export function refuseChange(before: Testnet, after: Testnet): void {
     (reshard) =>
       problemsOfChange(before, { ...after, spec: { ...after.spec, reshard } }).length === 0,
   )
-  const hint = policy === undefined ? [] : [`On this machine, add --reshard ${policy}.`]
+  const hints = {
+    Live: 'On this machine, add --reshard Live, which keeps the ledger.',
+    Recreate: 'On this machine, another --name keeps this ledger; --reshard Recreate discards it.',
+  }
+  const hint = [
+    ...(policy === undefined ? [] : [hints[policy]]),
+    `To run it as it is: ${commandsFor(before.metadata.name).up}`,
+  ]
   throw new LocalError('unsupported', [...problems.map(problemText), ...hint].join('\n'))
 }
 
@@ -38,6 +50,18 @@ export function refuseOldData(folder: TestnetFolder, known: readonly GenerationS
     .map(({ network }) => generationFiles(folder, network).genesisFile)
     .some((file) => existsSync(file) && /"format":\s*[1-3]\b/.test(readFileSync(file, 'utf8')))
   if (!isOld) return
-  const message = `Testnet ${folder.name} has an older genesis format, and its data is left as it is: start it with the version that made it, take another name, or remove ${folder.root}.`
+  const message = `Testnet ${folder.name} has an older genesis format, and its data is left as it is: start it with the version that made it, or take another name.`
+  throw new LocalError('unsupported', message)
+}
+
+/** @throws {LocalError} when a new testnet would take files for its own that are there already. */
+export function refuseForeignFiles(folder: TestnetFolder): void {
+  if (existsSync(folder.stateFile)) return
+  // Another launcher may be writing its claim and its first state just now.
+  const isOfLaunch = (name: string): boolean =>
+    /^(?:claim|testnet)\.json\./.test(name) || (name === 'claim.json' && hasClaim(folder.root))
+  const file = ownFilesIn(folder.root, TESTNET_FILES).find((each) => !isOfLaunch(basename(each)))
+  if (file === undefined || existsSync(folder.stateFile)) return
+  const message = `${folder.root} is no testnet, and a new one would replace ${file}: take another name, or move that folder away.`
   throw new LocalError('unsupported', message)
 }

@@ -16,7 +16,7 @@ export async function ensureRootSecret(file: string): Promise<Secret> {
   const known = readRootSecret(file)
   if (known !== null) return known
   if (existsSync(file)) {
-    const message = `${file} is damaged: take the testnet down with its data and start it anew.`
+    const message = `${file} is damaged: put it back from a copy, or start a testnet of another name.`
     throw new LocalError('damagedState', message)
   }
   const secret = createRootSecret()

@@ -121,13 +121,14 @@ export class Supervisor {
   status(): TestnetStatus {
     const described = describeTestnet(this.#planned())
     const { validators, resharding } = described
-    const isReady = validators.length > 0 && validators.every(({ state }) => state === 'ready')
-    const state = resharding === null ? (isReady ? 'ready' : 'starting') : 'resharding'
+    const isUp = validators.length > 0 && validators.every(({ state }) => state === 'running')
+    const state = resharding === null ? (isUp ? 'running' : 'starting') : 'resharding'
     return {
       ...described,
       state: this.#isEnding ? 'ending' : state,
       supervisor: ownIdentity(),
       steps: this.#steps,
+      faults: this.#faults.list().filter((fault) => fault.state === 'active'),
       problem: this.#problem,
     }
   }

@@ -1,10 +1,13 @@
 import { rmSync } from 'node:fs'
+import { commandsFor } from './advice.ts'
 import { claimFolder, holderOf, releaseClaim } from './claim.ts'
 import { askSupervisor } from './control.ts'
 import { stoppedStatus } from './describe-testnet.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
+import { removeOwn } from './own-files.ts'
 import { endProcesses, isRunning, signal, waitForEnd } from './process-identity.ts'
+import { TESTNET_FILES } from './testnet-files.ts'
 import { type TestnetFolder, testnetFolder, testnetNames } from './testnet-folder.ts'
 import { loadState, processesIn } from './testnet-state.ts'
 import type { TestnetStatus } from './testnet-status.ts'
@@ -17,11 +20,12 @@ const KILL_TIMEOUT_MS = 5_000
 export interface TakenDown {
   /** Processes of it that this ended, the supervisor included. */
   readonly processes: number
-  readonly isDataRemoved: boolean
+  /** After a removal of its data: what stays in its folder, because shardnet did not write it. */
+  readonly kept: readonly string[]
 }
 
 /**
- * Stops all processes of a local testnet, even if its supervisor crashed, and deletes its folder if
+ * Stops all processes of a local testnet, even if its supervisor crashed, and removes its files if
  * `removeData` is set.
  * @throws {LocalError} when there is no such testnet.
  */
@@ -33,8 +37,7 @@ export async function takeDown(
   const folder = knownFolder(place, name)
   const processes = await endAll(folder)
   rmSync(folder.controlSocket, { force: true })
-  if (removeData) rmSync(folder.root, { recursive: true, force: true })
-  return { processes, isDataRemoved: removeData }
+  return { processes, kept: removeData ? removeOwn(folder.root, TESTNET_FILES) : [] }
 }
 
 async function endAll(folder: TestnetFolder): Promise<number> {
@@ -73,9 +76,14 @@ function runningProcesses(folder: TestnetFolder) {
  * Status of a testnet, running or not.
  * @throws {LocalError} when there is none of that name.
  */
-export async function statusOf(place: LocalPlace, name: string): Promise<TestnetStatus> {
+export async function statusOf(
+  place: LocalPlace,
+  name: string,
+  timeoutMs?: number,
+): Promise<TestnetStatus> {
   const folder = knownFolder(place, name)
-  if (holderOf(folder.root) !== null) return askSupervisor(folder.controlSocket, { kind: 'status' })
+  if (holderOf(folder.root) !== null)
+    return askSupervisor(folder.controlSocket, { kind: 'status' }, timeoutMs)
   const state = loadState(folder.stateFile)
   if (state === null) throw unknownTestnet(place, name)
   return stoppedStatus(folder, state)
@@ -126,6 +134,17 @@ export function knownFolder(place: LocalPlace, name: string): TestnetFolder {
 function unknownTestnet(place: LocalPlace, name: string): LocalError {
   const names = testnetNames(place.home)
   const known =
-    names.length === 0 ? 'there is none; `shardnet up` makes one' : `there are: ${names.join(', ')}`
-  return new LocalError('unknownTestnet', `There is no testnet named ${name} (${known}).`)
+    names.length === 0 ? `To make it: ${commandsFor(name).up}` : `There are: ${names.join(', ')}`
+  return new LocalError('unknownTestnet', `There is no testnet named ${name}. ${known}`)
+}
+
+/** The error for a testnet that a command needs running. */
+export function notRunning(name: string): LocalError {
+  const message = `Testnet ${name} does not run. To resume it: ${commandsFor(name).up}`
+  return new LocalError('notRunning', message)
+}
+
+/** @throws {LocalError} when the testnet is stopped, or being stopped. */
+export function mustRun({ name, state }: TestnetStatus): void {
+  if (state === 'stopped' || state === 'ending') throw notRunning(name)
 }

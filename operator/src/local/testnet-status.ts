@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { Testnet } from '../api/testnet.ts'
 import { NetworkOfShard } from '../api/shard.ts'
+import { FaultStatus } from './fault-status.ts'
 import { ProcessIdentity } from './process-identity.ts'
 import { Handover } from './testnet-state.ts'
 
@@ -11,22 +12,29 @@ const ValidatorStatus = z.strictObject({
   shard: z.number(),
   validator: z.number(),
   /**
-   * `standby`: of a successor, and without a state yet. `waiting`: it died, and is started again in
-   * a moment. `paused`, `down`: by a fault.
+   * Of its process. `running`: it takes clients, which does not say that it is ready. `standby`: of
+   * a successor, and without a state yet. `waiting`: it died, and is started again in a moment.
+   * `paused`, `down`: by a fault.
    */
-  state: z.enum(['starting', 'standby', 'ready', 'waiting', 'stopped', 'paused', 'down']),
+  state: z.enum(['starting', 'standby', 'running', 'waiting', 'stopped', 'paused', 'down']),
   pid: z.number().nullable(),
   /** `host:port` */
   httpAddress: z.string(),
   /** `host:port` */
   p2pAddress: z.string(),
   restarts: z.number(),
+  /** Deaths one after another, each soon after a start; a fault's kill does not count. */
+  deathsInRow: z.number(),
+  /** When its process began to take clients, in Unix milliseconds; null while it does not. */
+  upAtMs: z.number().nullable(),
+  /** When it is started again; null unless it is `waiting` or `down`. */
+  startsAtMs: z.number().nullable(),
   /** How its last process ended, in words. */
   lastEnd: z.string().nullable(),
   dataDirectory: z.string(),
   logFile: z.string(),
 })
-/** One validator as `status` shows it. */
+/** One validator as its supervisor knows it. */
 export type ValidatorStatus = z.infer<typeof ValidatorStatus>
 
 const ReshardingStatus = z.strictObject({
@@ -60,11 +68,11 @@ const GenerationFiles = z.strictObject({
   ),
 })
 
-/** One testnet of this machine as `status` shows it. */
+/** One testnet of this machine as its supervisor knows it; `observeStatus` adds its health. */
 export const TestnetStatus = z.strictObject({
   name: z.string(),
-  /** `ending`: being taken down; `stopped`: no supervisor. */
-  state: z.enum(['starting', 'ready', 'resharding', 'ending', 'stopped']),
+  /** Of its processes. `running`: all take clients; `ending`: being taken down. */
+  state: z.enum(['starting', 'running', 'resharding', 'ending', 'stopped']),
   folder: z.string(),
   /** In milliseconds since 1970; `ttl` counts from then. */
   createdAtMs: z.number(),
@@ -88,6 +96,8 @@ export const TestnetStatus = z.strictObject({
   resharding: ReshardingStatus.nullable(),
   /** The latest values of `resharding` that said something new, so that a poll misses no phase. */
   steps: z.array(ReshardingStatus.extend({ number: z.number(), atMs: z.number() })),
+  /** Those that are active. */
+  faults: z.array(FaultStatus),
   /** What went wrong and stays wrong, for people. */
   problem: z.string().nullable(),
 })

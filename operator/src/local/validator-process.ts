@@ -32,7 +32,8 @@ export interface ValidatorEvents {
  */
 export class ValidatorProcess {
   readonly identity: ProcessIdentity
-  isReady = false
+  /** Since when it takes clients, in Unix milliseconds; null while it does not. */
+  upAtMs: number | null = null
   #lastMessage = ''
 
   constructor(child: ChildProcess, identity: ProcessIdentity, events: ValidatorEvents) {
@@ -43,12 +44,12 @@ export class ValidatorProcess {
       if (!parsed.success) return
       if (parsed.data.kind === 'failed') this.#lastMessage = parsed.data.message
       else {
-        this.isReady = true
+        this.upAtMs = Date.now()
         events.onReady()
       }
     })
     child.once('exit', (code, signalName) => {
-      this.isReady = false
+      this.upAtMs = null
       const how = signalName === null ? `exit code ${code}` : `signal ${signalName}`
       const reason = this.#lastMessage === '' ? how : `${this.#lastMessage} (${how})`
       events.onEnd({ reason, ranForMs: performance.now() - startedAt })

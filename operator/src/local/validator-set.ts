@@ -69,7 +69,7 @@ export class ValidatorSet {
   }
 
   get readyCount(): number {
-    return this.#seats.filter((seat) => seat.process?.isReady === true).length
+    return this.#seats.filter(isUp).length
   }
 
   /**
@@ -77,9 +77,7 @@ export class ValidatorSet {
    * have a state. Returns whether there is any to ask.
    */
   probe(isAll: boolean): boolean {
-    const asked = this.#seats.filter(
-      (seat) => seat.process?.isReady === true && (isAll || this.#mayLackState(seat)),
-    )
+    const asked = this.#seats.filter((seat) => isUp(seat) && (isAll || this.#mayLackState(seat)))
     for (const seat of asked) {
       seat.probe ??= new StatusProbe(httpAddressOf(seat), this.#context.onChange)
       void seat.probe.ask()
@@ -245,6 +243,7 @@ export class ValidatorSet {
     return this.#seats.map((seat) => {
       const { validator, p2pPort, restarts } = seat.state
       const { dataDirectory, logFile } = this.filesOf(validator)
+      const waitMs = startableAt(seat) - performance.now()
       return {
         name: `${name}-${validator}`,
         generation: network.generation,
@@ -255,6 +254,9 @@ export class ValidatorSet {
         httpAddress: httpAddressOf(seat),
         p2pAddress: `${LOCAL_HOST}:${p2pPort}`,
         restarts,
+        deathsInRow: seat.backOff.deaths,
+        upAtMs: seat.process?.upAtMs ?? null,
+        startsAtMs: seat.process === null && waitMs > 0 ? Math.round(Date.now() + waitMs) : null,
         lastEnd: seat.lastEnd,
         dataDirectory,
         logFile,
@@ -275,6 +277,10 @@ function startableAt({ notBeforeMs, heldBy }: SupervisedValidator): number {
   return Math.max(notBeforeMs, ...heldBy.values())
 }
 
+function isUp({ process }: SupervisedValidator): boolean {
+  return process !== null && process.upAtMs !== null
+}
+
 function httpAddressOf({ state }: SupervisedValidator): string {
   return `${LOCAL_HOST}:${state.httpPort}`
 }
@@ -282,7 +288,7 @@ function httpAddressOf({ state }: SupervisedValidator): string {
 function stateOf(seat: SupervisedValidator, mayLackState: boolean): ValidatorStatus['state'] {
   if (seat.pausedBy.size > 0) return 'paused'
   if (seat.probe?.report?.standby) return 'standby'
-  if (seat.process !== null) return seat.process.isReady && !mayLackState ? 'ready' : 'starting'
+  if (seat.process !== null) return isUp(seat) && !mayLackState ? 'running' : 'starting'
   if (startableAt(seat) > Math.max(seat.notBeforeMs, performance.now())) return 'down'
   return seat.lastEnd === null ? 'stopped' : 'waiting'
 }

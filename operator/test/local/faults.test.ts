@@ -47,7 +47,7 @@ test('a kill is restarted at once, one with a length stays down so long, and nei
   assert.deepEqual(fault?.targets, [before.name])
   await waitUntil(async () => {
     const now = await validatorOf(place, 'killing', 1)
-    return now.state === 'ready' && now.pid !== before.pid
+    return now.state === 'running' && now.pid !== before.pid
   }, 'it is back')
   const [long] = await putFaults(place, 'killing', [on(1, { action: 'kill', for: '10m' })])
   await waitUntil(
@@ -56,7 +56,7 @@ test('a kill is restarted at once, one with a length stays down so long, and nei
   )
   await clearFaults(place, 'killing', long?.id ?? '')
   await waitUntil(
-    async () => (await validatorOf(place, 'killing', 1)).state === 'ready',
+    async () => (await validatorOf(place, 'killing', 1)).state === 'running',
     'it is back',
   )
   const states = (await faultsOf(place, 'killing')).map(({ state }) => state)

@@ -71,7 +71,7 @@ test('a validator that is killed comes back, later each time, on the same ports 
     await waitUntil(async () => {
       status = await statusOf(place, 'back')
       const now = status.validators[2]
-      return now?.state === 'ready' && now.pid !== pid
+      return now?.state === 'running' && now.pid !== pid
     }, 'restarted')
     down.push(performance.now() - killedAt)
     assert.equal(status.validators[2]?.restarts, death)
@@ -127,7 +127,7 @@ test('when the supervisor is killed, its validators end, and down finds nothing 
   const validators = identitiesOf(status)
   process.kill(launched.supervisor.pid, 'SIGKILL')
   assert.ok(await waitForEnd(validators, 600_000), 'the validators have ended by themselves')
-  assert.deepEqual(await takeDown(place, 'headless', false), { processes: 0, isDataRemoved: false })
+  assert.deepEqual(await takeDown(place, 'headless', false), { processes: 0, kept: [] })
   assert.equal((await statusOf(place, 'headless')).state, 'stopped')
 })
 
@@ -152,7 +152,7 @@ test('down ends a validator that could not notice the death of its supervisor, a
     file,
     readFileSync(file, 'utf8').replace(`"pid": ${first.pid}`, `"pid": ${process.pid}`),
   )
-  assert.deepEqual(await takeDown(place, 'stuck', false), { processes: 3, isDataRemoved: false })
+  assert.deepEqual(await takeDown(place, 'stuck', false), { processes: 3, kept: [] })
   assert.deepEqual(validators.filter(isRunning), [first])
 })
 
@@ -169,10 +169,10 @@ test('a detached testnet outlives its launcher and goes down by name, others sta
     each.p2pAddress,
   ])
   assert.equal(new Set(ports).size, 16)
-  assert.deepEqual(await takeDown(place, 'left', true), { processes: 5, isDataRemoved: true })
+  assert.deepEqual(await takeDown(place, 'left', true), { processes: 5, kept: [] })
   assert.deepEqual(identitiesOf(leftStatus).filter(isRunning), [])
   assert.equal(identitiesOf(rightStatus).filter(isRunning).length, 4)
-  assert.equal((await statusOf(place, 'right')).state, 'ready')
+  assert.equal((await statusOf(place, 'right')).state, 'running')
   assert.equal((await takeDown(place, 'right', true)).processes, 5)
 })
 
@@ -216,24 +216,26 @@ test('a validator that cannot start is told with its own words', async (context)
   await second.stop()
 })
 
-test('what one run left behind keeps nobody from another testnet of its name', async (context) => {
+test('what a run left behind is replaced by the next run, and by nothing else', async (context) => {
   const place = await createPlace(context)
-  const document = smallTestnet('again')
-  const run = launchTestnet(place, { document, isEphemeral: true, portsFrom: null })
-  await run.waitUntilReady(soon())
-  await run.stop()
-  const wider = smallTestnet('again', { shards: 2, genesis: { accountsPerShard: 4 } })
-  const next = launchTestnet(place, { document: wider, isEphemeral: false, portsFrom: null })
-  const status = await next.waitUntilReady(soon())
-  assert.equal(status.network?.generation, 1)
-  assert.equal(status.validators.length, 8)
-  await next.stop()
-  const narrow = {
-    document: smallTestnet('again', { reshard: 'Never' }),
-    isEphemeral: false,
-    portsFrom: null,
+  const networkOf = async (isEphemeral: boolean, spec = {}) => {
+    const document = smallTestnet('again', spec)
+    const launched = launchTestnet(place, { document, isEphemeral, portsFrom: null })
+    const { networkId } = await launched.waitUntilReady(soon())
+    await launched.stop()
+    return networkId
   }
-  assert.throws(() => launchTestnet(place, narrow), { code: 'unsupported' })
+  const first = await networkOf(true)
+  const note = join(place.home, 'again', 'generation-1', 'shard-0', 'note.txt')
+  writeFileSync(note, 'mine')
+  const second = await networkOf(true)
+  assert.notEqual(second, first)
+  assert.equal(readFileSync(note, 'utf8'), 'mine')
+  await assert.rejects(networkOf(false, { genesis: { accountsPerShard: 5 } }), {
+    code: 'unsupported',
+  })
+  assert.equal(await networkOf(false), second)
+  await assert.rejects(networkOf(true), { message: /has a ledger that a new run would discard/ })
 })
 
 test('more shards are refused under Never, and a new generation under Recreate: the old one goes when it is ready', async (context) => {

@@ -10,7 +10,7 @@ import {
 } from '@shardnet/operator/local'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { InputError, loadNetworkOf, localPlace, targetsOf, waitForFirstBlock } from '@shardnet/cli'
+import { InputError, loadNetworkOf, localPlace, targetsOf } from '@shardnet/cli'
 import type { TestnetSize } from './context.ts'
 
 /** Validators of the one shard that is measured. */
@@ -69,7 +69,7 @@ export async function withBenchTestnet<Result>(
     )
     try {
       const status = await launched.waitUntilReady(signal)
-      await waitForFirstBlock(status, signal)
+      await launched.waitUntilCommitting(signal)
       const result = await work(await benchTestnetOf({ ...place, home }, status, fileSystem))
       await mustBeUnbroken(launched)
       return result

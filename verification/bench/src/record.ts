@@ -1,4 +1,5 @@
-import { InputError, writeJson } from '@shardnet/cli'
+import { InputError } from '@shardnet/cli'
+import { writeFileSync } from 'node:fs'
 import { must } from '@shardnet/protocol/primitives'
 import type { BenchResult } from './bench-result.ts'
 import type { BenchName } from './benches.ts'
@@ -27,7 +28,8 @@ export function committedHead(): string {
 export function record(command: MeasureCommand, result: BenchResult, commit: string): string[] {
   return command.names.map((name) => {
     const file = recordingFile(name)
-    writeJson(file, { command: commandLineOf(name, command), commit, ...recordingOf(name, result) })
+    const made = { command: commandLineOf(name, command), commit, ...recordingOf(name, result) }
+    writeFileSync(file, `${JSON.stringify(made, null, 2)}\n`)
     return file
   })
 }

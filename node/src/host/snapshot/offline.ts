@@ -68,13 +68,13 @@ export async function importSnapshot(
   const facts = checkSnapshot(snapshot, genesis, into.shard)
   const folders = dataFoldersOf(into.dataDirectory)
   // Also before the lock, which would be taken from a validator that runs in another container.
-  await refuseLog(folders.log)
+  await refuseLog(into.dataDirectory)
   await realFiles.createFolder(folders.log)
   const unlock = await realFiles.lock(folders.log).catch((error: unknown) => {
     throw error instanceof LogError ? new SnapshotFolderError(error.message) : error
   })
   try {
-    await refuseLog(folders.log)
+    await refuseLog(into.dataDirectory)
     await saveSnapshot(new SnapshotFolder(folders.snapshot), facts.epoch, snapshot)
   } finally {
     await unlock()
@@ -82,10 +82,15 @@ export async function importSnapshot(
   return facts
 }
 
-async function refuseLog(folder: string): Promise<void> {
-  if ((await namesIn(folder)).every((name) => name.startsWith('lock'))) return
+/** Whether a data folder has a log. Without one a validator does not vote in the current epoch. */
+export async function hasLog(dataDirectory: string): Promise<boolean> {
+  return (await namesIn(dataFoldersOf(dataDirectory).log)).some((name) => !name.startsWith('lock'))
+}
+
+async function refuseLog(dataDirectory: string): Promise<void> {
+  if (!(await hasLog(dataDirectory))) return
   throw new SnapshotFolderError(
-    `${dirname(folder)} has a log, and an old copy of one must not vote: stop the validator, move this folder away and import again (with its own whole log a validator needs no import).`,
+    `${dataDirectory} has a log, and an old copy of one must not vote: stop the validator, move this folder away and import again (with its own whole log a validator needs no import).`,
   )
 }
 

@@ -157,7 +157,7 @@ export class ChaosTestnet {
   /** Committed height of a shard, as its furthest validator says. */
   async heightOf(shard: number): Promise<number> {
     const { validators } = await this.status()
-    const asked = validators.filter((each) => each.shard === shard && each.state === 'ready')
+    const asked = validators.filter((each) => each.shard === shard && each.state === 'running')
     const replies = await Promise.all(asked.map((each) => this.askStatus(each)))
     return Math.max(0, ...replies.map((reply) => reply?.committedHeight ?? 0))
   }
@@ -169,7 +169,7 @@ export class ChaosTestnet {
   async newestBlock(shard: number, without: number | null = null): Promise<NewestBlock | null> {
     const { validators } = await this.status()
     const asked = validators.filter(
-      (each) => each.shard === shard && each.state === 'ready' && each.validator !== without,
+      (each) => each.shard === shard && each.state === 'running' && each.validator !== without,
     )
     const replies = (
       await Promise.all(asked.map(async (each) => ({ each, reply: await this.askStatus(each) })))
@@ -194,7 +194,7 @@ export class ChaosTestnet {
     let seen = ''
     const isInSync = async (): Promise<boolean> => {
       const status = await this.validator(seat)
-      if (status.state !== 'ready') {
+      if (status.state !== 'running') {
         seen = `(${status.state}, ${status.restarts} restarts, last: ${status.lastEnd})`
         return false
       }

@@ -1,0 +1,53 @@
+import { type OwnFiles, removeOwn } from '@shardnet/operator/local'
+import { closeSync, lstatSync, openSync, readSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { extname } from 'node:path'
+import { flagProblem, InputError } from '../input-error.ts'
+
+const HEAD_BYTES = 2_048
+/** How results and pages of every format begin. */
+const RESULT_HEAD = /^\{\s*"format": ?\d+,\s*"name": ?"[^"]*",\s*"startedAt":/
+const PAGE_TITLE = / · shardnet load (?:report|matrix)<\/title>/
+
+/** Whether shardnet wrote this result or page. Users' files have the same names. */
+export function isReportFile(file: string): boolean {
+  if (lstatSync(file, { throwIfNoEntry: false })?.isFile() !== true) return false
+  const descriptor = openSync(file, 'r')
+  try {
+    const head = Buffer.alloc(HEAD_BYTES)
+    const text = head.toString('utf8', 0, readSync(descriptor, head))
+    return (extname(file) === '.json' ? RESULT_HEAD : PAGE_TITLE).test(text)
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
+const REPORT_FILES: OwnFiles = { files: /^(?:result\.json|report\.html)$/, isOwn: isReportFile }
+
+/** Removes a report, and its folder if that is empty then. Returns the paths that stay. */
+export function removeReport(folder: string): readonly string[] {
+  return removeOwn(folder, REPORT_FILES)
+}
+
+/** A line for each of these files that is there, and neither empty nor of a report. */
+export function foreignFileProblems(files: readonly string[]): readonly string[] {
+  return files
+    .filter((file) => (lstatSync(file, { throwIfNoEntry: false })?.size ?? 0) > 0)
+    .filter((file) => !isReportFile(file))
+    .map((file) => {
+      const got = `one with ${file}, which shardnet did not write`
+      return flagProblem('--out', 'a folder in which a report replaces only a report', got)
+    })
+}
+
+/** @throws {InputError} with {@link foreignFileProblems}. */
+export function mustBeReplaceable(files: readonly string[]): void {
+  const problems = foreignFileProblems(files)
+  if (problems.length > 0) throw new InputError(problems)
+}
+
+/** Writes a result or a page. @throws {InputError} as {@link mustBeReplaceable}. */
+export async function writeReportFile(file: string, text: string | Uint8Array): Promise<void> {
+  mustBeReplaceable([file])
+  await writeFile(file, text)
+}

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { readdirSync } from 'node:fs'
+import { test } from 'node:test'
+import { commandsFor } from '@shardnet/operator/local'
+import { Command } from 'commander'
+import type { AddCommand } from '../../src/command.ts'
+import { sourcesIn } from './sources.ts'
+
+const folder = new URL('../../src/commands/', import.meta.url)
+const modules = await Promise.all(
+  readdirSync(folder).map((file): Promise<object> => import(new URL(file, folder).href)),
+)
+const adders = modules
+  .flatMap((module) => Object.entries(module))
+  .flatMap(([name, add]) => (name.startsWith('add') ? [add as AddCommand] : []))
+
+/** Parses a line with the real commands, runs nothing, and returns the testnet that it names. */
+function testnetOf(line: string): unknown {
+  const program = new Command('shardnet')
+  for (const add of adders) add(program, () => undefined)
+  let name: unknown = null
+  const disarm = (command: Command): void => {
+    command.exitOverride().action(() => {
+      const isFirst = command.registeredArguments[0]?.name() === 'NAME'
+      name = isFirst ? command.args[0] : command.opts()['name']
+    })
+    command.commands.forEach(disarm)
+  }
+  program.commands.forEach(disarm)
+  assert.match(line, /^npx shardnet /)
+  program.exitOverride().parse(line.split(' ').slice(2), { from: 'user' })
+  return name
+}
+
+const sources = sourcesIn('cli/src', 'operator/src/local').filter(
+  ({ path }) => path !== 'operator/src/local/advice.ts',
+)
+
+function found(pattern: RegExp): string[] {
+  return sources.flatMap(({ path, code }) =>
+    [...code.matchAll(pattern)].map(([text]) => `${path}: ${text.trim()}`),
+  )
+}
+
+test('every advised command is accepted as it is printed, and names its testnet', () => {
+  const { scale, ...others } = commandsFor('mine')
+  for (const line of [scale(3, 4), ...Object.values(others)])
+    assert.equal(testnetOf(line), 'mine', line)
+})
+
+test('no message spells out a command for a local testnet by itself', () => {
+  const commands = /(?<!kubectl )shardnet (?:up|down|status|logs|scale|fault|send|verify|load)\b.*/g
+  // These act on a cluster, have the name in a file, or are the title of a page.
+  const isLocal = (line: string) => !/load (?:--cluster|FILE|\(\?:report)/.test(line)
+  assert.deepEqual(found(commands).filter(isLocal), [])
+})
+
+test('what loses a ledger is advised only as a way to lose it', () => {
+  const losing =
+    /.*(?:--remove-data|\$\{[^}]*removeData|--reshard Recreate|with its data|remove its folder).*/g
+  const lines = found(losing)
+  assert.ok(lines.length >= 3)
+  const isPlain =
+    /To remove it: \$\{removeData|--reshard Recreate discards|\.option\('--remove-data/
+  assert.deepEqual(
+    lines.filter((line) => !isPlain.test(line)),
+    [],
+  )
+})

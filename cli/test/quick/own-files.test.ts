@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { matrixOf, renderMatrix } from '@shardnet/load-generator'
+import { defaultTestnet } from '@shardnet/operator/api'
+import { launchTestnet, removeOwn } from '@shardnet/operator/local'
+import { writeJson } from '../../src/output.ts'
+import { removeReport, writeReportFile } from '../../src/run/report-files.ts'
+import { reportFilesFor } from '../../src/run/results.ts'
+import { reportFolder } from '../../src/run/stored-reports.ts'
+import { sourcesIn } from './sources.ts'
+
+function folderWith(context: TestContext, files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'shardnet-own-'))
+  context.after(() => rmSync(folder, { recursive: true, force: true }))
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, name)), { recursive: true })
+    writeFileSync(join(folder, name), text)
+  }
+  return folder
+}
+
+test('no program removes a folder with whatever is in it', () => {
+  const packages = ['cli', 'operator', 'node', 'load-generator', 'audit']
+  const recursive = /\brm(?:dir)?(?:Sync)?\((?:[^()]|\([^()]*\))*recursive|rm -r/
+  const sources = sourcesIn(...packages.map((name) => `${name}/src`))
+  assert.ok(sources.length > 100)
+  assert.deepEqual(
+    sources.filter(({ code }) => recursive.test(code)).map(({ path }) => path),
+    [],
+  )
+})
+
+/** The modules of commands that may remove or replace a file, and why that file is shardnet's. */
+const WRITERS = {
+  'cli/src/output.ts': 'looks at what the file of --json holds',
+  'cli/src/run/monitor-files.ts': 'fixed names in the folder of a testnet',
+  'cli/src/run/monitor.ts': 'fixed names in the folder of a testnet',
+  'cli/src/run/report-files.ts': 'looks at what a result or page holds',
+  'operator/src/local/admin-token.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/claim.ts': 'fixed names in the folder of a testnet',
+  'operator/src/local/control.ts': 'the socket of a testnet',
+  'operator/src/local/create-network.ts': 'fixed names in the folder of a testnet',
+  'operator/src/local/local-backend.ts': 'moves a generation aside, to a new name',
+  'operator/src/local/own-files.ts': 'removes by the names that shardnet writes',
+  'operator/src/local/root-secret.ts': 'a fixed name in the folder of a testnet',
+  'operator/src/local/take-down.ts': 'the socket of a testnet',
+  'operator/src/local/testnet-state.ts': 'a fixed name in the folder of a testnet',
+}
+
+test('commands remove and replace files in known modules only', () => {
+  const calls =
+    /\b(?:rm|rmdir|unlink|rename|writeFile|copyFile|cp|truncate|createWriteStream)(?:Sync|Durably)?\(|\bopen(?:Sync)?\(.*'w\+?'/
+  const writers = sourcesIn('cli/src', 'operator/src/local').filter(({ code }) => calls.test(code))
+  assert.deepEqual(
+    writers.map(({ path }) => path),
+    Object.keys(WRITERS),
+  )
+})
+
+test('a removal follows no link, and keeps the folders above what stays', (context) => {
+  const folder = folderWith(context, { 'a/x/own': '', 'a/y/own': '', 'a/y/mine': '', 'b/own': '' })
+  symlinkSync(join(folder, 'b'), join(folder, 'a/z'))
+  const kept = removeOwn(join(folder, 'a'), { folders: [[/^.$/, { files: /^own$/ }]] })
+  assert.deepEqual(kept, [join(folder, 'a/y/mine'), join(folder, 'a/z')])
+  assert.deepEqual(readdirSync(join(folder, 'a')), ['y', 'z'])
+  assert.ok(existsSync(join(folder, 'b/own')))
+})
+
+test('files of the user that have the names of a report are not one', async (context) => {
+  const mine = { 'result.json': '{"format": 1}', 'report.html': '<title>Thesis</title>' }
+  const folder = folderWith(context, mine)
+  await assert.rejects(reportFilesFor(folder), /result.json, which .*report.html, which/s)
+  await assert.rejects(writeReportFile(join(folder, 'report.html'), ''), /did not write/)
+  assert.throws(() => reportFolder(folder), /that shardnet wrote/)
+  assert.equal(removeReport(folder).length, 2)
+  for (const [name, text] of Object.entries(mine))
+    assert.equal(readFileSync(join(folder, name), 'utf8'), text)
+})
+
+test('a matrix replaces its own files', async (context) => {
+  const folder = folderWith(context, {})
+  const startedAt = new Date(0).toISOString()
+  const matrix = matrixOf({ name: 'one', startedAt, cells: [], command: '' })
+  for (let turn = 0; turn < 2; turn++) {
+    await writeReportFile(join(folder, 'matrix.json'), JSON.stringify(matrix, null, 2))
+    await writeReportFile(join(folder, 'matrix.html'), renderMatrix(matrix))
+  }
+})
+
+test('--json replaces earlier output, and no manifest or text', (context) => {
+  const manifest = `${JSON.stringify(defaultTestnet(), null, 2)}\n`
+  const mine = { 'a.yaml': 'kind: Testnet\n', 'b.json': manifest, 'c.json': '{ "mine": 1 }\n' }
+  const folder = folderWith(context, mine)
+  for (const [name, text] of Object.entries(mine)) {
+    assert.throws(() => writeJson(join(folder, name), []), /holds something else/)
+    assert.equal(readFileSync(join(folder, name), 'utf8'), text)
+  }
+  for (const value of [{ first: 1 }, []]) writeJson(join(folder, 'out.json'), value)
+  assert.equal(readFileSync(join(folder, 'out.json'), 'utf8'), '[]\n')
+})
+
+for (const name of ['claim.json', 'root.secret', 'monitor/prometheus.yml', 'testnet.json']) {
+  test(`no testnet is made in a folder that has the user's ${name}`, (context) => {
+    const home = folderWith(context, { [`local/${name}`]: 'mine' })
+    const options = { document: defaultTestnet(), isEphemeral: true, portsFrom: null }
+    assert.throws(() => launchTestnet({ home, cacheFolder: home, program: '' }, options), {
+      message: /another name/,
+    })
+    assert.equal(readFileSync(join(home, 'local', name), 'utf8'), 'mine')
+  })
+}

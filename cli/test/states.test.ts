@@ -1,0 +1,143 @@
+import assert from 'node:assert/strict'
+import { globSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { test } from 'node:test'
+import { setTimeout as delay } from 'node:timers/promises'
+import { API_VERSION } from '@shardnet/operator/api'
+import { type ObservedStatus, observeTestnet } from '@shardnet/operator/local'
+import { localPlace } from '../src/place.ts'
+import { runMeasured, Workplace } from './shardnet.ts'
+
+const MINE = 'mine.txt'
+
+/** A testnet `st` of one shard, with short epochs. */
+async function upSmall(place: Workplace): Promise<ObservedStatus> {
+  const spec = { genesis: { accountsPerShard: 200 }, protocol: { epochBlocks: 10 } }
+  const document = { apiVersion: API_VERSION, kind: 'Testnet', metadata: { name: 'other' }, spec }
+  writeFileSync(join(place.home, 'st.json'), JSON.stringify(document))
+  await expect(place, 'up st.json --name st --shards 1 --detach', /^0 .*Every shard commits/s)
+  return until(place, 'Available')
+}
+
+/** Matches the exit code, a space, and all that the command printed; returns that text. */
+async function expect(place: Workplace, line: string, expected: RegExp): Promise<string> {
+  const { code, output, errors } = await place.run(line.split(' '))
+  const text = `${code} ${output}${errors}`
+  assert.match(text, expected, `${line}: ${text}`)
+  return text
+}
+
+/** The limit only ends a test that fails. */
+async function until(place: Workplace, wanted: string | (() => boolean)): Promise<ObservedStatus> {
+  const home = join(place.home, 'testnets')
+  for (const signal = AbortSignal.timeout(300_000); ; await delay(200)) {
+    const seen = await observeTestnet({ ...localPlace(), home }, 'st')
+    if (typeof wanted === 'string' ? seen.summary === wanted : wanted()) return seen
+    assert.ok(!signal.aborted, `never ${String(wanted)}: ${seen.summary}. ${seen.message}`)
+  }
+}
+
+/** The text of `ls` and `status`, and the JSON of both, have one state. */
+async function mustAllSay(place: Workplace, summary: string, message: RegExp): Promise<void> {
+  assert.match((await until(place, summary)).message, message)
+  await expect(place, 'ls', new RegExp(`^0 .*\nst +${summary} `))
+  await expect(place, 'status', new RegExp(`^0 Testnet st: ${summary}, .*\n.*${message.source}`))
+  for (const line of ['ls --json -', 'status --json -'])
+    await expect(place, line, new RegExp(`"summary": "${summary}"`))
+}
+
+function adviceIn(text: string, label: string): string {
+  return new RegExp(`${label}: npx shardnet (.*)`).exec(text)?.[1] ?? assert.fail(text)
+}
+
+function filesIn(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => !entry.isDirectory())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .toSorted()
+}
+
+/** Puts a file of the user's into a folder and into every folder below it. */
+function plant(folder: string): string[] {
+  const below = readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ parentPath, name }) => join(parentPath, name))
+  const files = [folder, ...below].map((each) => join(each, MINE))
+  for (const file of files) writeFileSync(file, 'mine')
+  return files.toSorted()
+}
+
+test('every command tells the same state, under faults and after the supervisor died', async (context) => {
+  const place = await Workplace.create(context)
+  const { networkId, supervisor } = await upSmall(place)
+  await expect(place, 'fault pause --validator 0 --for 1h', /^0 /)
+  await mustAllSay(place, 'Degraded: FaultActive', /3 of 4 .*pause for 1h.* ends in \d+ s/)
+  await expect(place, 'fault partition --validator 1 --for 1h', /^0 /)
+  await mustAllSay(place, 'Unavailable: FaultActive', /Shard 0 has \d of the 3/)
+  await expect(place, 'up --json -', /^0 .*"commits": false.*Unavailable: FaultActive/s)
+  await expect(place, 'fault clear', /^0 /)
+  await until(place, 'Available')
+  process.kill(supervisor?.pid ?? assert.fail('no supervisor'), 'SIGKILL')
+  await mustAllSay(place, 'Stopped: SupervisorDied', /To resume it/)
+  const stopped = /^3 shardnet: Testnet st does not run. To resume it: .* --name st /
+  const verify = `verify account ${networkId} --genesis ${networkId}`
+  for (const line of ['load', 'fault ls', 'scale 2', verify]) await expect(place, line, stopped)
+  const resume = adviceIn(await expect(place, 'send', stopped), 'To resume it')
+  await expect(place, resume, new RegExp(`^0 .*1 shard x 4 .*${networkId}`, 's'))
+})
+
+test('a shard without voters is neither imported into nor brought up, and its logs bring it back', async (context) => {
+  const place = await Workplace.create(context)
+  const { networkId, validators } = await upSmall(place)
+  const folders = validators.map(({ dataDirectory }) => dataDirectory)
+  const home = dirname(folders[0] ?? '')
+  await until(place, () => globSync(join(home, 'data/snapshot/*.state')).length > 0)
+  await expect(place, 'down', /^0 /)
+  await expect(place, `snapshot export ${home} state`, /^0 /)
+  for (const folder of folders) renameSync(folder, `${folder}.away`)
+  await expect(place, `snapshot import state ${home}`, /^2 .*could never commit, and nothing/)
+  await expect(place, 'up --detach', /^3 .*Unavailable: VotersMissing.*move them back/s)
+  await until(place, 'Stopped')
+  for (const folder of folders) {
+    rmSync(folder, { recursive: true })
+    renameSync(`${folder}.away`, folder)
+  }
+  await expect(place, 'up --detach', new RegExp(`^0 .*${networkId}.*Every shard commits`, 's'))
+})
+
+test('commands remove all that they wrote, and no file that lies among it', async (context) => {
+  const place = await Workplace.create(context)
+  const { folder } = await upSmall(place)
+  const thesis = join(place.home, 'thesis')
+  mkdirSync(thesis)
+  const beside = plant(thesis)
+  await runMeasured(2, (seconds) =>
+    place.run(['load', '--rate', '20', '--duration', `${seconds}s`, '--out', 'thesis']),
+  )
+  assert.equal(filesIn(thesis).length, 3)
+  await expect(place, 'report rm thesis', /^0 Removed .* These stay:\n.*mine.txt\n$/)
+  assert.deepEqual(filesIn(thesis), beside)
+  const first = plant(folder)
+  await expect(place, 'scale 1 --validators 5', /^0 .*generation 2,/s)
+  await expect(place, 'down', /^0 /)
+  await expect(place, 'up --detach', /^0 .*1 shard x 5 validators/s)
+  assert.deepEqual(
+    filesIn(folder).filter((file) => file.endsWith(MINE)),
+    first,
+  )
+  const planted = plant(folder)
+  await expect(place, 'scale 1 --validators 4 --reshard Recreate', /^0 .*generation 3,/s)
+  await expect(place, adviceIn(await expect(place, 'down', /^0 /), 'To remove it'), /These stay/)
+  assert.deepEqual(filesIn(folder), planted)
+})
+
+test('with several testnets, none is resumed or removed on a guess, and a damaged one is listed', async (context) => {
+  const place = await Workplace.create(context)
+  for (const name of ['a', 'b']) {
+    mkdirSync(join(place.home, 'testnets', name), { recursive: true })
+    writeFileSync(join(place.home, 'testnets', name, 'testnet.json'), '{}')
+  }
+  await expect(place, 'up', /^2 .*--name: expected one of a, b/)
+  await expect(place, 'down --remove-data', /^2 .*NAME: expected the testnet/)
+  await expect(place, 'ls', /^0 .*\na +Unknown: Unreadable.*\nb +Unknown: Unreadable/)
+})

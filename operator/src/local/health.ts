@@ -1,0 +1,319 @@
+import type { RpcReply } from '@shardnet/node/client'
+import { quorumOf } from '@shardnet/protocol/wire'
+import { faultText } from '../api/fault-text.ts'
+import { commandsFor } from './advice.ts'
+import type { FaultStatus } from './fault-status.ts'
+import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+
+/** What a validator answered just now. */
+export type ValidatorAnswer = Pick<
+  RpcReply<'shardnet_status'>,
+  'committedHeight' | 'epoch' | 'votesFromEpoch' | 'notReady' | 'accounts' | 'drain' | 'standby'
+> & {
+  /** The time in its newest block; null if it showed none. */
+  readonly blockAtMs: number | null
+}
+
+/** All that was seen of a local testnet at one moment. */
+export interface Observation {
+  readonly status: TestnetStatus
+  /** `silent`: it runs and does not answer. `died`: it ended without being told to. */
+  readonly supervisor: 'answers' | 'silent' | 'died' | 'stopped'
+  /** By the names of the validators; none for one that gave none. */
+  readonly answers: ReadonlyMap<string, ValidatorAnswer>
+  readonly nowMs: number
+}
+
+/** `ready` and `notReady` are what `/readyz` says; `unknown` is a process that does not answer. */
+export type ValidatorHealth =
+  | Exclude<ValidatorStatus['state'], 'running'>
+  | 'ready'
+  | 'notReady'
+  | 'crashLooping'
+  | 'unknown'
+
+/** The state of a local testnet, in the words of a Testnet's STATUS in a cluster. */
+export interface Health {
+  /** `Available`: every shard commits and nothing is amiss. `Degraded`: every shard commits. */
+  readonly state:
+    | 'Available'
+    | 'Degraded'
+    | 'Unavailable'
+    | 'Unknown'
+    | 'Starting'
+    | 'Resharding'
+    | 'Ending'
+    | 'Stopped'
+  readonly reason:
+    | 'VotersMissing'
+    | 'ValidatorFails'
+    | 'FaultActive'
+    | 'QuorumMissing'
+    | 'NotCommitting'
+    | 'ValidatorsNotReady'
+    | 'Resharding'
+    | 'ReshardingStalled'
+    | 'NoAnswer'
+    | 'SupervisorFails'
+    | 'SupervisorSilent'
+    | 'SupervisorDied'
+    | null
+  /** State and reason or progress, such as `Degraded: FaultActive` or `Starting 3/8`. */
+  readonly summary: string
+  /** What was seen, when it is expected to end, and what to do. */
+  readonly message: string
+  /** Whether every shard commits the transactions of clients; null when that was not seen. */
+  readonly commits: boolean | null
+  /** Validators of the generation that serves. */
+  readonly ready: number
+}
+
+type Finding = Omit<Health, 'summary' | 'ready'>
+
+/** So many deaths in a row, each soon after a start, are no accident. */
+export const CRASH_LOOP_DEATHS = 3
+const STALL_MS_MIN = 10_000
+const NAMES_MAX = 4
+const PAUSED_PHASES: ReadonlySet<string> = new Set(['draining', 'cancelling', 'starting'])
+
+/** The state of one validator. */
+export function validatorHealth(seen: Observation, validator: ValidatorStatus): ValidatorHealth {
+  const { state, name, deathsInRow } = validator
+  if (seen.supervisor === 'silent') return 'unknown'
+  const answer = seen.answers.get(name)
+  if (answer?.standby) return 'standby'
+  if (answer !== undefined) return answer.notReady === null ? 'ready' : 'notReady'
+  if (state === 'running' || state === 'standby') return 'unknown'
+  const isDown = state === 'waiting' || state === 'starting'
+  return isDown && deathsInRow >= CRASH_LOOP_DEATHS ? 'crashLooping' : state
+}
+
+/** The state of a testnet. Pure: `up`, `ls`, `status` and their JSON all print this. */
+export function healthOf(seen: Observation): Health {
+  const { validators, resharding, network, document, faults } = seen.status
+  const finding = supervisorFinding(seen) ?? networkFinding(seen)
+  const { state, reason } = finding
+  const ready = readyAmong(seen, validators).length
+  const { shards, validatorsPerShard } = network ?? document.spec
+  let summary = reason === null ? state : `${state}: ${reason}`
+  if (state === 'Starting') summary = `Starting ${ready}/${shards * validatorsPerShard}`
+  if (state === 'Resharding')
+    summary = `Resharding: ${resharding?.phase} ${resharding?.progress}`.trim()
+  const message = [finding.message, ...faults.map((each) => faultSentence(each, seen.nowMs))]
+  return { ...finding, summary, message: message.join(' '), ready }
+}
+
+/** Whether waiting does not make a testnet commit. */
+export function isStalled({ state, reason }: Pick<Health, 'state' | 'reason'>): boolean {
+  return state === 'Unavailable' && (reason === 'VotersMissing' || reason === 'ValidatorFails')
+}
+
+/** Longer than a healthy shard goes without a block, also if f proposers in a row are down. */
+export function stallMsOf({ network, document }: TestnetStatus): number {
+  const { protocol, validatorsPerShard } = network ?? document.spec
+  const views = validatorsPerShard - quorumOf(validatorsPerShard) + 2
+  const pauseMs = Math.max(protocol.idleBlockIntervalMs, protocol.blockIntervalMs)
+  return Math.max(STALL_MS_MIN, pauseMs + 2 * views * protocol.viewTimeoutMs)
+}
+
+function supervisorFinding({ status, supervisor }: Observation): Finding | null {
+  const { up, down, logs } = commandsFor(status.name)
+  if (supervisor === 'silent') {
+    const message = `Its supervisor does not answer: it is starting, or hangs. To stop it: ${down}`
+    return { state: 'Unknown', reason: 'SupervisorSilent', message, commits: null }
+  }
+  if (supervisor === 'died') {
+    const message = `Its supervisor ended without being told to (see ${logs}). To resume it: ${up}`
+    return { state: 'Stopped', reason: 'SupervisorDied', message, commits: false }
+  }
+  if (supervisor === 'stopped') {
+    const verb = status.network === null ? 'It has no ledger. To start it anew' : 'To resume it'
+    return { state: 'Stopped', reason: null, message: `${verb}: ${up}`, commits: false }
+  }
+  if (status.state !== 'ending') return null
+  return { state: 'Ending', reason: null, message: 'It is being stopped.', commits: false }
+}
+
+function networkFinding(seen: Observation): Finding {
+  const { network, resharding, problem, validators } = seen.status
+  if (resharding !== null && PAUSED_PHASES.has(resharding.phase)) {
+    const message = ['No generation takes transactions.', ...reshardingSentences(seen)].join(' ')
+    return resharding.problem === null
+      ? { state: 'Resharding', reason: null, message, commits: false }
+      : { state: 'Unavailable', reason: 'ReshardingStalled', message, commits: false }
+  }
+  const byShard = Map.groupBy(validators, ({ shard }) => shard)
+  const [worst, ...others] = Array.from({ length: network?.shards ?? 1 }, (_, shard) => shard)
+    .flatMap((shard) => shardFinding(seen, shard, byShard.get(shard) ?? []) ?? [])
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+  if (worst === undefined) return committingFinding(seen)
+  if (worst.state === 'Starting' && problem !== null)
+    return { state: 'Unavailable', reason: 'SupervisorFails', message: problem, commits: false }
+  const more = others.filter(({ state }) => state === worst.state).length
+  const message = [
+    worst.message,
+    more === 0 ? null : `${more} more ${more === 1 ? 'shard is' : 'shards are'} affected.`,
+    problem,
+    ...reshardingSentences(seen),
+  ]
+  return { ...worst, message: message.filter((each) => each !== null).join(' ') }
+}
+
+/** What waiting does not cure comes first, and what is known before what is not. */
+function rankOf({ state, reason }: Finding): number {
+  const order = ['VotersMissing', 'ValidatorFails', 'Unavailable', 'Unknown', 'Starting']
+  return order.findIndex((word) => word === reason || word === state)
+}
+
+/** Null for a shard that commits. */
+function shardFinding(
+  seen: Observation,
+  shard: number,
+  members: readonly ValidatorStatus[],
+): Finding | null {
+  const { status, answers, nowMs } = seen
+  const size = (status.network ?? status.document.spec).validatorsPerShard
+  const quorum = quorumOf(size)
+  const said = members.flatMap(({ name }) => answers.get(name) ?? [])
+  const voters = size - observersAmong(said)
+  if (voters < quorum) return votersMissing(status.name, shard, { voters, quorum })
+  const ready = largestSide(readyAmong(seen, members), status.faults)
+  const inState = (state: ValidatorHealth) =>
+    members.filter((each) => validatorHealth(seen, each) === state)
+  const blockAtMs = Math.max(0, ...said.map((each) => each.blockAtMs ?? 0))
+  const hasCommitted = blockAtMs >= status.createdAtMs
+  const isRecent = hasCommitted && nowMs - blockAtMs <= stallMsOf(status)
+  if (isRecent && ready >= quorum) return drainFinding(shard, said)
+  const isHit = status.faults.some(({ targets }) => members.some((m) => targets.includes(m.name)))
+  const cause = inState('crashLooping').length > 0 ? 'ValidatorFails' : isHit ? 'FaultActive' : null
+  if (cause === null && !hasCommitted && isStarting(seen, members)) {
+    const message = `Shard ${shard} has not committed since the start.`
+    return { state: 'Starting', reason: null, message, commits: false }
+  }
+  const unavailable = (reason: Finding['reason'], text: string): Finding => {
+    const message = [text, ...validatorSentences(seen, members)].join(' ')
+    return { state: 'Unavailable', reason, message, commits: false }
+  }
+  if (ready + inState('unknown').length < quorum) {
+    const text = `Shard ${shard} has ${ready} of the ${quorum} ready and connected validators that it needs to commit.`
+    // Waiting cures it if the others make a quorum when they are back.
+    const isCurable = size - inState('crashLooping').length >= quorum
+    const other = isHit ? 'FaultActive' : 'QuorumMissing'
+    return unavailable(isCurable ? other : 'ValidatorFails', text)
+  }
+  if (!isRecent && said.some((each) => each.blockAtMs !== null || each.committedHeight === 0)) {
+    const since = hasCommitted ? `for ${secondsText(nowMs - blockAtMs)}` : 'since the start'
+    const text = `Shard ${shard} has committed no block ${since}, with ${ready} of ${size} validators ready.`
+    return unavailable(isHit ? 'FaultActive' : 'NotCommitting', text)
+  }
+  const message = `Too few validators of shard ${shard} answer to tell whether it commits.`
+  return { state: 'Unknown', reason: 'NoAnswer', message, commits: null }
+}
+
+/** A shard that a cancelled resharding has stopped makes blocks, and takes no transactions. */
+function drainFinding(shard: number, said: readonly ValidatorAnswer[]): Finding | null {
+  const isStopped = said.every(({ drain }) => drain !== null && drain.round !== 'open')
+  if (!isStopped) return null
+  const message = `Shard ${shard} was stopped for a resharding, and has not resumed.`
+  return { state: 'Unavailable', reason: 'Resharding', message, commits: false }
+}
+
+/** Those that may not vote in the newest epoch, which only votes can end. */
+function observersAmong(said: readonly ValidatorAnswer[]): number {
+  const newest = Math.max(...said.map(({ epoch }) => epoch))
+  return said.filter(
+    ({ standby, votesFromEpoch }) =>
+      standby === null && (votesFromEpoch === null || votesFromEpoch > newest),
+  ).length
+}
+
+function votersMissing(
+  name: string,
+  shard: number,
+  { voters, quorum }: { readonly voters: number; readonly quorum: number },
+): Finding {
+  const message =
+    `Shard ${shard} can never commit: it has ${voters === 0 ? 'no' : `at most ${voters}`} voters and needs ${quorum}. ` +
+    'A validator without its log votes only after the others have ended an epoch, and a snapshot does not replace the log. ' +
+    `If you moved data folders away, stop the testnet (${commandsFor(name).down}) and move them back; an older copy must never vote. ` +
+    'Otherwise start a testnet of another name.'
+  return { state: 'Unavailable', reason: 'VotersMissing', message, commits: false }
+}
+
+/** The most validators that no partition keeps apart; `/readyz` notices one only later. */
+function largestSide(ready: readonly ValidatorStatus[], faults: readonly FaultStatus[]): number {
+  const partitions = faults.filter(({ fault }) => fault.action === 'partition')
+  const sides = Map.groupBy(ready, ({ name }) =>
+    partitions.map(({ targets }) => targets.includes(name)).join(),
+  )
+  return Math.max(0, ...[...sides.values()].map(({ length }) => length))
+}
+
+function isStarting({ status, nowMs }: Observation, members: readonly ValidatorStatus[]): boolean {
+  const isNew = ({ state, upAtMs, deathsInRow }: ValidatorStatus): boolean =>
+    upAtMs === null
+      ? deathsInRow === 0 && (state === 'starting' || state === 'stopped')
+      : nowMs - upAtMs <= stallMsOf(status)
+  return members.length === 0 || members.some(isNew)
+}
+
+function committingFinding(seen: Observation): Finding {
+  const { validators, resharding, problem, faults } = seen.status
+  const ready = readyAmong(seen, validators).length
+  const message = [
+    `Every shard commits, with ${ready} of ${validators.length} validators ready.`,
+    ...validatorSentences(seen, validators),
+    ...(problem === null ? [] : [problem]),
+    ...reshardingSentences(seen),
+  ].join(' ')
+  const degraded = (reason: Finding['reason']): Finding => {
+    return { state: 'Degraded', reason, message, commits: true }
+  }
+  if (validators.some((each) => validatorHealth(seen, each) === 'crashLooping'))
+    return degraded('ValidatorFails')
+  if (problem !== null) return degraded('SupervisorFails')
+  if (resharding?.problem) return degraded('ReshardingStalled')
+  if (resharding !== null) return { state: 'Resharding', reason: null, message, commits: true }
+  if (faults.length > 0) return degraded('FaultActive')
+  if (ready < validators.length) return degraded('ValidatorsNotReady')
+  return { state: 'Available', reason: null, message, commits: true }
+}
+
+function readyAmong(seen: Observation, validators: readonly ValidatorStatus[]) {
+  return validators.filter((each) => validatorHealth(seen, each) === 'ready')
+}
+
+function reshardingSentences({ status: { resharding } }: Observation): readonly string[] {
+  if (resharding === null) return []
+  const { message, problem } = resharding
+  return problem === null || problem === message ? [message] : [message, problem]
+}
+
+/** Why validators are not ready; a fault's own sentence names those that it holds. */
+function validatorSentences(seen: Observation, members: readonly ValidatorStatus[]): string[] {
+  const sentences = members.flatMap((validator) => {
+    const { name, lastEnd, startsAtMs, deathsInRow, logFile } = validator
+    const when = startsAtMs === null ? 'now' : `in ${secondsText(startsAtMs - seen.nowMs)}`
+    const texts: Partial<Record<ValidatorHealth, string>> = {
+      notReady: `is not ready (${seen.answers.get(name)?.notReady})`,
+      unknown: 'does not answer',
+      starting: 'is starting',
+      standby: 'has no state yet',
+      waiting: `ended (${lastEnd}) and starts again ${when}`,
+      crashLooping: `ended ${deathsInRow} times in a row (${lastEnd}; see ${logFile}) and starts again ${when}`,
+    }
+    const text = texts[validatorHealth(seen, validator)]
+    return text === undefined ? [] : [`${name} ${text}.`]
+  })
+  const more = sentences.length - NAMES_MAX
+  return more > 0 ? [...sentences.slice(0, NAMES_MAX), `${more} more are not ready.`] : sentences
+}
+
+function faultSentence({ id, fault, targets, endsAtMs }: FaultStatus, nowMs: number): string {
+  const whom = targets.length > NAMES_MAX ? `${targets.length} validators` : targets.join(', ')
+  return `Fault ${id} (${faultText(fault)}) hits ${whom} and ends in ${secondsText(endsAtMs - nowMs)}.`
+}
+
+function secondsText(milliseconds: number): string {
+  return `${Math.max(0, Math.ceil(milliseconds / 1_000))} s`
+}

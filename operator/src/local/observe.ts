@@ -1,0 +1,104 @@
+import { isAbandoned } from './claim.ts'
+import { stoppedStatus } from './describe-testnet.ts'
+import {
+  type Health,
+  healthOf,
+  type Observation,
+  type ValidatorAnswer,
+  type ValidatorHealth,
+  validatorHealth,
+} from './health.ts'
+import { LocalError } from './local-error.ts'
+import type { LocalPlace } from './local-place.ts'
+import { knownFolder, statusOf } from './take-down.ts'
+import { loadState } from './testnet-state.ts'
+import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
+
+/** A validator with what it answered just now; null where it did not. */
+export type ObservedValidator = Omit<ValidatorStatus, 'state'> & {
+  readonly state: ValidatorHealth
+  readonly height: number | null
+} & { readonly [Field in AnsweredField]: ValidatorAnswer[Field] | null }
+
+type AnsweredField = Exclude<keyof ValidatorAnswer, 'committedHeight'>
+
+/** A testnet as users are told of it: what its supervisor knows and its validators answer. */
+export type ObservedStatus = Health &
+  Omit<TestnetStatus, 'state' | 'validators' | 'otherValidators'> & {
+    readonly validators: readonly ObservedValidator[]
+    readonly otherValidators: readonly ObservedValidator[]
+  }
+
+const VALIDATOR_ANSWER_MS = 3_000
+const SUPERVISOR_ANSWER_MS = 15_000
+
+/**
+ * Asks the supervisor and the validators of a testnet. It waits only seconds for any of them.
+ * @throws {LocalError} when there is none of that name, or its state is damaged.
+ */
+export async function observeTestnet(place: LocalPlace, name: string): Promise<ObservedStatus> {
+  const folder = knownFolder(place, name)
+  try {
+    return await observeStatus(await statusOf(place, name, SUPERVISOR_ANSWER_MS))
+  } catch (error) {
+    if (!(error instanceof LocalError && error.code === 'notRunning')) throw error
+    const state = loadState(folder.stateFile)
+    if (state === null) throw error
+    const status = { ...stoppedStatus(folder, state), resharding: null }
+    return described({ status, supervisor: 'silent', answers: new Map(), nowMs: Date.now() })
+  }
+}
+
+/** Adds to a status what its validators answer now. */
+export async function observeStatus(status: TestnetStatus): Promise<ObservedStatus> {
+  // Before the questions: a validator that is slow to answer must not age the others' blocks.
+  const nowMs = Date.now()
+  const answers = new Map<string, ValidatorAnswer>()
+  const asked = [...status.validators, ...status.otherValidators].filter(
+    ({ state, upAtMs }) => upAtMs !== null && state !== 'paused',
+  )
+  await Promise.all(
+    asked.map(async ({ name, httpAddress }) => {
+      const answer = await ask(httpAddress)
+      if (answer !== null) answers.set(name, answer)
+    }),
+  )
+  const gone = isAbandoned(status.folder) ? 'died' : 'stopped'
+  const supervisor = status.supervisor === null ? gone : 'answers'
+  return described({ status, supervisor, answers, nowMs })
+}
+
+async function ask(address: string): Promise<ValidatorAnswer | null> {
+  const { RpcCallError, RpcClient } = await import('@shardnet/node/client')
+  const client = new RpcClient(address, { timeoutMs: VALIDATOR_ANSWER_MS })
+  const orNull = (error: unknown): null => {
+    if (error instanceof RpcCallError) return null
+    throw error
+  }
+  const reply = await client.status().catch(orNull)
+  if (reply === null) return null
+  const height = reply.committedHeight
+  const block =
+    height === 0 ? null : await client.call('shardnet_getBlock', { height }).catch(orNull)
+  return { ...reply, blockAtMs: block?.timeMs ?? null }
+}
+
+function described(seen: Observation): ObservedStatus {
+  const withAnswer = (validator: ValidatorStatus): ObservedValidator => {
+    const answer = seen.answers.get(validator.name)
+    const { epoch = null, votesFromEpoch = null, notReady = null, blockAtMs = null } = answer ?? {}
+    const { accounts = null, drain = null, standby = null } = answer ?? {}
+    return {
+      ...validator,
+      state: validatorHealth(seen, validator),
+      height: standby === null ? (answer?.committedHeight ?? null) : null,
+      ...{ blockAtMs, epoch, votesFromEpoch, notReady, accounts, drain, standby },
+    }
+  }
+  return {
+    ...seen.status,
+    ...healthOf(seen),
+    validators: seen.status.validators.map(withAnswer),
+    otherValidators: seen.status.otherValidators.map(withAnswer),
+  }
+}

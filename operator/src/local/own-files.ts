@@ -1,0 +1,68 @@
+import { type Dirent, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+
+/** What shardnet writes into a folder. Everything else there is the user's, links included. */
+export interface OwnFiles {
+  readonly files?: RegExp
+  /** For names that a user's files may have too: whether shardnet wrote this one. */
+  readonly isOwn?: (file: string) => boolean
+  readonly folders?: readonly (readonly [name: RegExp, content: OwnFiles])[]
+}
+
+/** Paths of the files in and below a folder that `own` describes. */
+export function ownFilesIn(folder: string, own: OwnFiles): readonly string[] {
+  return entriesOf(folder).flatMap((entry) => {
+    const path = join(folder, entry.name)
+    const content = contentOf(entry, own)
+    if (content !== undefined) return ownFilesIn(path, content)
+    return isOwnFile(entry, own) ? [path] : []
+  })
+}
+
+/**
+ * Removes the files that `own` describes, and the folders that this empties, `folder` included. It
+ * is the only way in which commands remove a folder. Subfolders go first, then files by name.
+ * @returns the paths that stay because they are not shardnet's.
+ */
+export function removeOwn(folder: string, own: OwnFiles): readonly string[] {
+  const kept: string[] = []
+  for (const entry of entriesOf(folder)) {
+    const path = join(folder, entry.name)
+    const content = contentOf(entry, own)
+    if (content !== undefined) kept.push(...removeOwn(path, content))
+    else if (isOwnFile(entry, own)) rmSync(path, { force: true })
+    else kept.push(path)
+  }
+  try {
+    rmdirSync(folder)
+  } catch (error) {
+    // It holds something, is gone, or is a link or a mount point.
+    if (!hasCode(error, 'ENOTEMPTY', 'EEXIST', 'ENOENT', 'ENOTDIR', 'EBUSY')) throw error
+  }
+  return kept
+}
+
+function contentOf(entry: Dirent, { folders = [] }: OwnFiles): OwnFiles | undefined {
+  return entry.isDirectory() ? folders.find(([name]) => name.test(entry.name))?.[1] : undefined
+}
+
+function isOwnFile(entry: Dirent, { files, isOwn }: OwnFiles): boolean {
+  if (!entry.isFile() || files?.test(entry.name) !== true) return false
+  return isOwn?.(join(entry.parentPath, entry.name)) ?? true
+}
+
+function entriesOf(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).toSorted(
+      (a, b) => Number(b.isDirectory()) - Number(a.isDirectory()) || (a.name < b.name ? -1 : 1),
+    )
+  } catch (error) {
+    if (hasCode(error, 'ENOENT')) return []
+    throw error
+  }
+}
+
+/** Whether an error of the file system has one of these codes. */
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  return error instanceof Error && 'code' in error && codes.includes(String(error.code))
+}

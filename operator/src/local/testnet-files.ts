@@ -1,0 +1,69 @@
+import type { OwnFiles } from './own-files.ts'
+
+/** One of these names, or the temporary name under which such a file is written. */
+function named(names: RegExp): RegExp {
+  return new RegExp(String.raw`^(?:${names.source})(?:(?:\.\d+\.[0-9a-f]{8})?\.new)?$`)
+}
+
+const CLAIM = /claim\.json(?:\.stale)?(?:\.\d+)*/
+
+/** A validator's data folder, as docs/reference/testnet-files.md lists it. */
+export const DATA_FILES: OwnFiles = {
+  files: named(/join|inheritance|inherited\.json|link-rules\.json/),
+  folders: [
+    [/^log$/, { files: named(/\d{8,}\.log|segment\.new|closed|lock(?:\.(?:\d+|stale)\.\w{8})?/) }],
+    [/^snapshot$/, { files: /^(?:\d{8,}\.state|new)$/ }],
+    [/^state$/, { files: /^(?:CURRENT|LOCK|LOG(?:\.old)?|MANIFEST-\d+|\d+\.(?:log|ldb|dbtmp))$/ }],
+  ],
+}
+
+const VALIDATOR: OwnFiles = {
+  files: named(/node\.json|validator\.key/),
+  folders: [[/^data$/, DATA_FILES]],
+}
+
+/** The folder of one generation. */
+export const GENERATION_FILES: OwnFiles = {
+  files: named(/(?:genesis|peers|predecessor)\.json/),
+  folders: [[/^shard-\d+$/, { folders: [[/^validator-\d+$/, VALIDATOR]] }]],
+}
+
+/** The folder `monitor/targets`, which tells Prometheus whom to scrape. */
+export const TARGET_FILES: OwnFiles = { files: named(/(?:validators|load)\.json/) }
+
+const SEGMENTS: OwnFiles = { files: /^\d{6,}(?:-v\d+)?(?:\.repair)?$/ }
+const PROMETHEUS_BLOCK: OwnFiles = {
+  files: /^(?:meta\.json|index|tombstones)(?:\.tmp)?$/,
+  folders: [[/^chunks$/, SEGMENTS]],
+}
+const PROMETHEUS_DATA: OwnFiles = {
+  files: /^(?:lock|queries\.active)$/,
+  folders: [
+    [/^wal$/, { ...SEGMENTS, folders: [[/^checkpoint\.\d+(?:\.tmp)?$/, SEGMENTS]] }],
+    [/^chunks_head$/, SEGMENTS],
+    [/^[0-9A-Z]{26}(?:\.tmp-for-\w+)?$/, PROMETHEUS_BLOCK],
+  ],
+}
+const MONITOR: OwnFiles = {
+  files: /^prometheus\.(?:yml|log)$/,
+  folders: [
+    [/^targets$/, TARGET_FILES],
+    [/^data$/, PROMETHEUS_DATA],
+  ],
+}
+
+/** What a testnet's folder has of its ledger: all generations, and their logs. */
+export const LEDGER_FILES = {
+  folders: [
+    [/^generation-\d+(?:\.kept-\d+)?$/, GENERATION_FILES],
+    [/^logs$/, { files: /^generation-\d+-shard-\d+-validator-\d+\.log$/ }],
+  ],
+} as const satisfies OwnFiles
+
+/** A testnet's whole folder. `testnet.json` goes last, so a removal that broke off can go on. */
+export const TESTNET_FILES: OwnFiles = {
+  files: named(
+    new RegExp(String.raw`${CLAIM.source}|admin\.token|root\.secret|supervisor\.log|testnet\.json`),
+  ),
+  folders: [...LEDGER_FILES.folders, [/^monitor$/, MONITOR], [/^load$/, { files: named(CLAIM) }]],
+}

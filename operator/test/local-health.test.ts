@@ -1,0 +1,229 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { FaultPlan } from '../src/api/index.ts'
+import {
+  healthOf,
+  isStalled,
+  type Observation,
+  type ValidatorAnswer,
+  validatorHealth,
+} from '../src/local/health.ts'
+import type { ReshardingStatus, TestnetStatus, ValidatorStatus } from '../src/local/index.ts'
+import { NOTHING_OBSERVED, planTestnet } from '../src/plan/index.ts'
+import { smallTestnet } from './local/local-fixture.ts'
+
+const NOW = 1_000_000_000
+const LAUNCH = NOW - 600_000
+const document = smallTestnet('t', { shards: 2 })
+const SEATS = Array.from({ length: 8 }, (_, seat) => seat)
+const SHARD_0 = [0, 1, 2, 3]
+const DRAIN = { attempt: 1, successor: '', escrows: 0, overfullShard: null, waitsFor: [] }
+const nameOf = (seat: number) => `v${seat}`
+
+/** Two shards of four that commit; seats 0 to 3 are shard 0. */
+function healthy(): Observation {
+  const validators = SEATS.map((seat): ValidatorStatus => {
+    return {
+      ...{ name: nameOf(seat), generation: 1, shard: seat >> 2, validator: seat % 4 },
+      ...{ state: 'running', pid: 1, restarts: 0, deathsInRow: 0, lastEnd: null },
+      ...{ upAtMs: LAUNCH + 1_000, startsAtMs: null },
+      ...{ httpAddress: '', p2pAddress: '', dataDirectory: '', logFile: 'LOG' },
+    }
+  })
+  const answer: ValidatorAnswer = {
+    ...{ committedHeight: 9, blockAtMs: NOW - 900, epoch: 3, votesFromEpoch: 3 },
+    ...{ notReady: null, accounts: 4, drain: null, standby: null },
+  }
+  const status: TestnetStatus = {
+    ...{ name: 't', state: 'running', createdAtMs: LAUNCH, folder: '', supervisor: null },
+    ...{ document, network: planTestnet(document, NOTHING_OBSERVED).network, networkId: '' },
+    ...{ genesisFile: '', accountsFile: '', validators, handover: null, otherValidators: [] },
+    ...{ generations: [], resharding: null, steps: [], faults: [], problem: null },
+  }
+  const answers = new Map(SEATS.map((seat) => [nameOf(seat), answer]))
+  return { status, supervisor: 'answers', answers, nowMs: NOW }
+}
+
+type Change = (seen: Observation) => Observation
+
+const withStatus =
+  (fields: Partial<TestnetStatus>): Change =>
+  (seen) => ({ ...seen, status: { ...seen.status, ...fields } })
+
+const supervisor =
+  (word: Observation['supervisor']): Change =>
+  (seen) => ({ ...seen, supervisor: word, answers: new Map() })
+
+/** Null for no answer. */
+function say(seats: readonly number[], fields: Partial<ValidatorAnswer> | null): Change {
+  return (seen) => {
+    const answers = [...seen.answers].flatMap(([name, answer]) => {
+      if (!seats.map(nameOf).includes(name)) return [[name, answer] as const]
+      return fields === null ? [] : [[name, { ...answer, ...fields }] as const]
+    })
+    return { ...seen, answers: new Map(answers) }
+  }
+}
+
+function are(seats: readonly number[], fields: Partial<ValidatorStatus>): Change {
+  return (seen) => {
+    const validators = seen.status.validators.map((each, seat) =>
+      seats.includes(seat) ? { ...each, ...fields } : each,
+    )
+    const changed = withStatus({ validators })(seen)
+    return fields.state === undefined ? changed : say(seats, null)(changed)
+  }
+}
+
+function fault(seats: readonly number[], plan: object): Change {
+  const times = { startsAtMs: NOW - 5_000, appliedAtMs: NOW - 5_000, endsAtMs: NOW + 40_000 }
+  const parsed = FaultPlan.parse({ selector: { shards: [0] }, for: '45s', ...plan })
+  const active = { id: 'f1', state: 'active', fault: parsed, targets: seats.map(nameOf) } as const
+  return withStatus({ faults: [{ ...active, ...times, endedAtMs: null, notes: [] }] })
+}
+
+const resharding = (phase: ReshardingStatus['phase'], problem: string | null = null) =>
+  withStatus({ resharding: { phase, progress: '1/2', message: 'It waits.', problem } })
+const gone = { state: 'waiting', upAtMs: null, lastEnd: 'exit code 3' } as const
+const dead = (...seats: number[]) => are(seats, { ...gone, deathsInRow: 1, startsAtMs: NOW + 250 })
+const looping = (...seats: number[]) =>
+  are(seats, { ...gone, deathsInRow: 5, startsAtMs: NOW + 4_000 })
+const paused = (...seats: number[]) => [
+  are(seats, { state: 'paused' }),
+  fault(seats, { action: 'pause' }),
+]
+const cut = (...seats: number[]) => fault(seats, { action: 'partition' })
+const observing = (...seats: number[]) => say(seats, { votesFromEpoch: 4, notReady: 'observing' })
+const imported = say(SHARD_0, { votesFromEpoch: null, notReady: 'observing', blockAtMs: null })
+const standing = say(SHARD_0, { blockAtMs: NOW - 60_000 })
+const relaunched = [withStatus({ createdAtMs: NOW - 500 }), are(SEATS, { upAtMs: NOW - 100 })]
+
+/** What is the case; STATUS, ready validators and the state of v0; a part of the message. */
+const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] = [
+  ['all is well', [], 'Available 8 ready', /^Every shard commits, with 8 of 8 validators ready\.$/],
+  ['one dead', [dead(0)], 'Degraded: ValidatorsNotReady 7 waiting', /v0 ended .* again in 1 s/],
+  ['one dead in each shard', [dead(0, 4)], 'Degraded: ValidatorsNotReady 6 waiting', /6 of 8/],
+  ['one paused', paused(0), 'Degraded: FaultActive 7 paused', /f1 \(pause.*v0 and ends in 40 s/],
+  ['one cut off', [cut(0)], 'Degraded: FaultActive 8 ready', /f1 \(partition/],
+  ['a whole shard cut off', [cut(...SHARD_0)], 'Degraded: FaultActive 8 ready', /Every shard/],
+  ['one crash-looping', [looping(0)], 'Degraded: ValidatorFails 7 crashLooping', /5 times.*LOG/],
+  [
+    'a crash loop beside a fault',
+    [looping(0), ...paused(4)],
+    'Degraded: ValidatorFails 6 crashLooping',
+    /Fault f1/,
+  ],
+  ['one back from a crash loop', [are([0], { deathsInRow: 5 })], 'Available 8 ready', /8 of 8/],
+  ['one observing', [observing(0)], 'Degraded: ValidatorsNotReady 7 notReady', /\(observing\)/],
+  ['one frozen', [say([0], null)], 'Degraded: ValidatorsNotReady 7 unknown', /v0 does not answer/],
+  ['two dead', [dead(0, 1)], 'Unavailable: QuorumMissing 6 waiting', /Shard 0 has 2 of the 3/],
+  ['two paused', paused(0, 1), 'Unavailable: FaultActive 6 paused', /2 of the 3.*ends in 40 s/],
+  ['two cut off', [cut(0, 1)], 'Unavailable: FaultActive 8 ready', /2 of the 3/],
+  ['two crash-looping', [looping(0, 1)], 'Unavailable: ValidatorFails 6 crashLooping', /in 4 s/],
+  [
+    'a fault that takes the quorum beside a crash loop',
+    [looping(0), ...paused(1)],
+    'Unavailable: FaultActive 6 crashLooping',
+    /5 times.*Fault f1/,
+  ],
+  ['all ready, no block', [standing], 'Unavailable: NotCommitting 8 ready', /no block for 60 s/],
+  [
+    'no block under loss',
+    [standing, fault(SHARD_0, { action: 'loss', share: '90%' })],
+    'Unavailable: FaultActive 8 ready',
+    /no block for 60 s.*loss/,
+  ],
+  ['one lagging', [say([0], { blockAtMs: LAUNCH })], 'Available 8 ready', /8 of 8/],
+  ['all imported', [imported], 'Unavailable: VotersMissing 4 notReady', /no voters.*down t\)/],
+  [
+    'all imported, at the launch',
+    [imported, ...relaunched],
+    'Unavailable: VotersMissing 4 notReady',
+    /never commit/,
+  ],
+  ['two observing', [observing(0, 1)], 'Unavailable: VotersMissing 6 notReady', /at most 2 voters/],
+  [
+    'an observer whose epoch has come',
+    [observing(0), say([1], { epoch: 2, votesFromEpoch: 3, notReady: 'observing' })],
+    'Unavailable: QuorumMissing 6 notReady',
+    /2 of the 3/,
+  ],
+  [
+    'no voters in one shard, a fault in another',
+    [observing(4, 5), ...paused(0, 1)],
+    'Unavailable: VotersMissing 4 paused',
+    /^Shard 1 .*1 more shard is/,
+  ],
+  ['nobody answers', [say(SEATS, null)], 'Unknown: NoAnswer 0 unknown', /Too few/],
+  ['two frozen', [say([0, 1], null)], 'Unknown: NoAnswer 6 unknown', /shard 0/],
+  [
+    'two frozen for long',
+    [standing, say([0, 1], null)],
+    'Unavailable: NotCommitting 6 unknown',
+    /v1 does not answer/,
+  ],
+  ['no block is shown', [say(SEATS, { blockAtMs: null })], 'Unknown: NoAnswer 8 ready', /Too few/],
+  ['blocks of before the launch', relaunched, 'Starting 8/8 8 ready', /since the start/],
+  [
+    'no block long after the launch',
+    [say(SEATS, { committedHeight: 0, blockAtMs: null })],
+    'Unavailable: NotCommitting 8 ready',
+    /no block since the start/,
+  ],
+  ['no genesis', [withStatus({ network: null, validators: [] })], 'Starting 0/8 0 -', /start/],
+  [
+    'no genesis, and a full disk',
+    [withStatus({ network: null, validators: [], problem: 'The disk is full.' })],
+    'Unavailable: SupervisorFails 0 -',
+    /disk is full/,
+  ],
+  ['standby', [resharding('standby')], 'Resharding: standby 1/2 8 ready', /Every shard.*waits/],
+  ['draining', [resharding('draining')], 'Resharding: draining 1/2 8 ready', /No generation/],
+  [
+    'a stalled standby',
+    [resharding('standby', 'No secret.')],
+    'Degraded: ReshardingStalled 8 ready',
+    /No secret/,
+  ],
+  [
+    'standby without a quorum',
+    [resharding('standby'), ...paused(0, 1)],
+    'Unavailable: FaultActive 6 paused',
+    /It waits/,
+  ],
+  [
+    'a shard that has not resumed',
+    [say(SHARD_0, { drain: { ...DRAIN, round: 'stopped' } })],
+    'Unavailable: Resharding 8 ready',
+    /Shard 0 was stopped/,
+  ],
+  ['ending', [withStatus({ state: 'ending' })], 'Ending 8 ready', /being stopped/],
+  ['supervisor frozen', [supervisor('silent')], 'Unknown: SupervisorSilent 0 unknown', /down t$/],
+  [
+    'supervisor dead',
+    [supervisor('died'), are(SEATS, { state: 'stopped' })],
+    'Stopped: SupervisorDied 0 stopped',
+    /up --name t/,
+  ],
+  [
+    'stopped',
+    [supervisor('stopped'), are(SEATS, { state: 'stopped' })],
+    'Stopped 0 stopped',
+    /up --name t/,
+  ],
+]
+
+for (const [name, changes, expected, message] of cases) {
+  test(`${name}: ${expected}`, () => {
+    const seen = changes.reduce((each, change) => change(each), healthy())
+    const health = healthOf(seen)
+    const [first] = seen.status.validators
+    const own = first === undefined ? '-' : validatorHealth(seen, first)
+    assert.equal(`${health.summary} ${health.ready} ${own}`, expected)
+    assert.match(health.message, message)
+    const commits = /^(?:Available|Degraded|Resharding: standby)/.test(expected)
+    assert.equal(health.commits, expected.startsWith('Unknown') ? null : commits)
+    assert.equal(health.message.includes('Every shard commits'), commits)
+    assert.equal(isStalled(health), /^Unavailable: (?:VotersMissing|ValidatorFails)/.test(expected))
+  })
+}
