@@ -60,7 +60,7 @@ export function addReport(program: Command, end: (code: ExitCode) => void): void
     .option('--all', 'all reports below reports/, or all results of the namespace')
     .description('remove reports; other files in their folders stay')
     .action(async (names: string[], _: unknown, command: Command) =>
-      end(await rm(names, command.optsWithGlobals())),
+      end(await removeNamed(names, command.optsWithGlobals())),
     )
 }
 
@@ -78,7 +78,7 @@ async function ls(flags: ReportFlags): Promise<ExitCode> {
   return list(flags.json)
 }
 
-async function rm(names: readonly string[], flags: ReportFlags): Promise<ExitCode> {
+async function removeNamed(names: readonly string[], flags: ReportFlags): Promise<ExitCode> {
   const { all = false, cluster = false } = flags
   if (names.length > 0 === all) {
     const got = all ? 'both' : 'nothing'

@@ -119,7 +119,7 @@ async function keep(
     for (const line of await addressLines(status)) say(line)
     if (prometheus !== null) {
       const { startMonitor } = await import('../run/monitor.ts')
-      monitor = await startMonitor(prometheus, status, interrupt.signal)
+      monitor = await startMonitor(prometheus, seen, interrupt.signal)
       say(`  Prometheus ${monitor.address}/query, alerts at ${monitor.address}/alerts`)
     }
     say(`${seen.summary}. ${seen.message}`)
@@ -165,12 +165,14 @@ async function watch(
     await delay(POLL_EVERY_MS, undefined, { signal })
     const status = await launched.status()
     if (status === null) continue
-    await monitor?.follow(status)
     if (status.networkId !== last.networkId && status.networkId !== null)
       for (const line of await addressLines(status)) say(line)
     last = status
-    if (polls % POLLS_PER_LINE !== 0) continue
-    say(progressLine(await observeStatus(status)))
+    const isLineDue = polls % POLLS_PER_LINE === 0
+    if (!isLineDue && monitor === null) continue
+    const seen = await observeStatus(status)
+    await monitor?.follow(seen)
+    if (isLineDue) say(progressLine(seen))
   }
 }
 

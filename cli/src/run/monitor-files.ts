@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { TestnetStatus } from '@shardnet/operator/local'
+import type { ObservedStatus, TestnetStatus } from '@shardnet/operator/local'
 import { stringify } from 'yaml'
 
 /** Where the monitor of a testnet has its files. */
@@ -43,7 +43,7 @@ export function validatorTargets({
   name,
   validators,
   otherValidators,
-}: Pick<TestnetStatus, 'name' | 'validators' | 'otherValidators'>): string {
+}: Pick<ObservedStatus, 'name' | 'validators' | 'otherValidators'>): string {
   return JSON.stringify(
     [...validators, ...otherValidators].map(({ generation, shard, validator, httpAddress }) => ({
       targets: [httpAddress],

@@ -1,13 +1,13 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import type { TestnetStatus } from '@shardnet/operator/local'
+import type { ObservedStatus } from '@shardnet/operator/local'
 import { renderState, type StateFacts } from '@shardnet/operator/state-metrics'
 
 /** A status is read every second; after so long without one the supervisor is taken for gone. */
 const STATUS_AGE_MS_MAX = 30_000
 
-type Reported = Pick<TestnetStatus, 'name' | 'state' | 'createdAtMs' | 'network' | 'validators'>
+type Reported = Pick<ObservedStatus, 'name' | 'state' | 'createdAtMs' | 'network' | 'validators'>
 
 /** What a hub would export of this testnet. The monitor begins once the testnet has started. */
 export function localFacts({
@@ -28,7 +28,7 @@ export function localFacts({
           ready: ready.filter((each) => each.shard === shard).length,
           conditions: [],
         }))
-  const phase = state === 'ending' ? 'ended' : 'started'
+  const phase = state === 'Ending' ? 'ended' : 'started'
   const testnet = { namespace: '', name, createdMs: createdAtMs, pricePerHour: null }
   return { testnets: [{ ...testnet, phase, conditions: [], shards }], clusters: [] }
 }
@@ -46,7 +46,7 @@ export async function startStateExporter(first: Reported): Promise<StateExporter
   let latest = { status: first, atMs: performance.now() }
   const server = createServer((_request, response) => {
     const isStale = performance.now() - latest.atMs > STATUS_AGE_MS_MAX
-    if (isStale || latest.status.state === 'stopped') return void response.writeHead(503).end()
+    if (isStale || latest.status.state === 'Stopped') return void response.writeHead(503).end()
     response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' })
     void renderState(localFacts(latest.status)).then((text) => response.end(text))
   })

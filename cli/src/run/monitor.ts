@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { writeFileDurably } from '@shardnet/node/config'
-import { removeOwn, TARGET_FILES, type TestnetStatus } from '@shardnet/operator/local'
+import { removeOwn, TARGET_FILES, type ObservedStatus } from '@shardnet/operator/local'
 import { flagProblem, InputError } from '../input-error.ts'
 import { PROJECT_ROOT } from '../place.ts'
 import {
@@ -26,7 +26,7 @@ export interface Monitor {
   /** `http://host:port` */
   readonly address: string
   /** Has it scrape the validators of this status, of every generation. */
-  follow(status: TestnetStatus): Promise<void>
+  follow(status: ObservedStatus): Promise<void>
   stop(): Promise<void>
 }
 
@@ -53,7 +53,7 @@ export function findPrometheus(): string {
  */
 export async function startMonitor(
   program: string,
-  status: TestnetStatus,
+  status: ObservedStatus,
   signal: AbortSignal,
   pace = defaultMonitorPace,
 ): Promise<Monitor> {
@@ -66,7 +66,7 @@ export async function startMonitor(
   const supervisor = JSON.stringify([{ targets: [exporter.address], labels }])
   await writeFile(join(folder, 'targets', 'supervisor.json'), supervisor)
   let written = ''
-  const follow = async (now: TestnetStatus): Promise<void> => {
+  const follow = async (now: ObservedStatus): Promise<void> => {
     exporter.follow(now)
     const targets = validatorTargets(now)
     if (targets === written) return

@@ -29,7 +29,7 @@ export const GENERATION_FILES: OwnFiles = {
 }
 
 /** The folder `monitor/targets`, which tells Prometheus whom to scrape. */
-export const TARGET_FILES: OwnFiles = { files: named(/(?:validators|load)\.json/) }
+export const TARGET_FILES: OwnFiles = { files: named(/(?:validators|load|supervisor)\.json/) }
 
 const SEGMENTS: OwnFiles = { files: /^\d{6,}(?:-v\d+)?(?:\.repair)?$/ }
 const PROMETHEUS_BLOCK: OwnFiles = {

@@ -74,7 +74,7 @@ export const TestnetStatus = z.strictObject({
   /** Of its processes. `running`: all take clients; `ending`: being taken down. */
   state: z.enum(['starting', 'running', 'resharding', 'ending', 'stopped']),
   folder: z.string(),
-  /** In milliseconds since 1970; `ttl` counts from then. */
+  /** Of its latest launch, in milliseconds since 1970; `ttl` counts from then. */
   createdAtMs: z.number(),
   supervisor: ProcessIdentity.nullable(),
   document: Testnet,
