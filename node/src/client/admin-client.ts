@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { refusalText } from '../config/problems.ts'
-import { LinkRules, type LinkRule, type LinkRuleOrder } from './link-rule.ts'
+import { HoldAnswer, LinkRules, type LinkRule, type LinkRuleOrder } from './link-rule.ts'
 
 const ANSWER_MS = 5_000
 
@@ -55,6 +55,21 @@ export class AdminClient {
   /** Freezes the validator for `forMs`, at most a minute. It resumes by itself. */
   async pause(forMs: number): Promise<void> {
     await this.#ask('POST', '/v1/pause', { forMs })
+  }
+
+  /**
+   * Keeps the validator's next process from starting it for `forMs`, at most a day. The process
+   * that answers goes on; it tells whether it runs the validator or is held already.
+   */
+  async hold(id: string, forMs: number): Promise<{ readonly isRunning: boolean }> {
+    const answer = HoldAnswer.safeParse(await this.#ask('PUT', `/v1/holds/${id}`, { forMs }))
+    if (answer.success) return answer.data
+    throw new AdminCallError(200, 'an answer that is not about holds')
+  }
+
+  /** Ends a hold before its time. An unknown id ends nothing. */
+  async release(id: string): Promise<void> {
+    await this.#ask('DELETE', `/v1/holds/${id}`, undefined)
   }
 
   async #call(method: string, path: string, body: unknown): Promise<readonly LinkRule[]> {

@@ -109,3 +109,11 @@ const PAUSE_MS_MAX = 60_000
 
 /** Body of `POST /v1/pause`. */
 export const PauseOrder = z.strictObject({ forMs: z.int().min(1).max(PAUSE_MS_MAX) })
+
+/** Body of `PUT /v1/holds/ID`. */
+export const HoldOrder = z.strictObject({ forMs: z.int().min(1).max(LINK_RULE_MS_MAX) })
+
+/** Answer of every request about holds. */
+export const HoldAnswer = z.strictObject({
+  isRunning: z.boolean().describe('False in a process that a hold keeps from starting.'),
+})

@@ -13,6 +13,8 @@ export function dataFoldersOf(dataDirectory: string): {
   readonly inherited: string
   /** Link rules in force, so that a restart does not end a fault. */
   readonly linkRules: string
+  /** Until when the validator is kept from starting. */
+  readonly holds: string
 } {
   return {
     log: join(dataDirectory, 'log'),
@@ -22,5 +24,6 @@ export function dataFoldersOf(dataDirectory: string): {
     inheritance: join(dataDirectory, 'inheritance'),
     inherited: join(dataDirectory, 'inherited.json'),
     linkRules: join(dataDirectory, 'link-rules.json'),
+    holds: join(dataDirectory, 'holds.json'),
   }
 }

@@ -3,6 +3,7 @@ import { basename, dirname } from 'node:path'
 import { pino, type Logger } from 'pino'
 import { loadAddressBook } from '../config/node-config.ts'
 import { loadNodeSetup, type NodeSetup } from '../config/node-setup.ts'
+import { FaultApi } from './admin/fault-api.ts'
 import { liveKernel } from './signatures/kernel.ts'
 import { Validator } from './validator.ts'
 
@@ -28,6 +29,7 @@ export async function run(
     peers = book
     running?.updateAddressBook(book)
   })
+  if (!(await FaultApi.awaitHolds(setup, logger, stopped))) return
   // A function of its own, so that nothing holds the old ledger while the next one is read.
   const runOnce = async (isFirst: boolean): Promise<'joined' | 'stopped'> => {
     running = await Validator.start({ ...setup, peers }, { logger, onFatal: die })

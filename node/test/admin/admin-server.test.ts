@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { createServer, type AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
@@ -10,6 +12,8 @@ import { ConfigError } from '../../src/config/problems.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { AdminServer } from '../../src/host/admin/admin-server.ts'
 import { loadAdminToken } from '../../src/host/admin/admin-token.ts'
+import { FaultApi } from '../../src/host/admin/fault-api.ts'
+import { HoldStore } from '../../src/host/admin/hold-store.ts'
 import { LinkRuleStore } from '../../src/host/admin/link-rule-store.ts'
 import { RuleLinkShaper } from '../../src/host/network/rule-link-shaper.ts'
 
@@ -24,7 +28,9 @@ async function startServer(context: TestContext, folder?: string) {
   const file = join(home, 'link-rules.json')
   const links = await LinkRuleStore.open(file, shaper, logger)
   const token = new Secret(Buffer.from(TOKEN))
-  const server = new AdminServer({ listen: { host: '127.0.0.1', port: 0 }, token, links, logger })
+  const holds = await HoldStore.open(join(home, 'holds.json'))
+  const listen = { host: '127.0.0.1', port: 0 }
+  const server = new AdminServer({ listen, token, links, holds, isRunning: true, logger })
   await server.start()
   context.after(() => server.stop())
   const address = `${server.address.host}:${server.address.port}`
@@ -149,4 +155,28 @@ test('a token that is too short or not there is one sentence that does not quote
   })
   await writeFile(file, `${TOKEN}\n`)
   assert.equal(Buffer.from((await loadAdminToken(file)).reveal()).toString(), TOKEN)
+})
+
+test('holds keep the next process waiting until each is released or over', async (context) => {
+  const { client, home } = await startServer(context)
+  assert.deepEqual(await client.hold('one', 3_600_000), { isRunning: true })
+  await client.hold('two', 3_600_000)
+  const probe = createServer().listen(0, '127.0.0.1')
+  await once(probe, 'listening')
+  const listen = `127.0.0.1:${(probe.address() as AddressInfo).port}`
+  await once(probe.close(), 'close')
+  const tokenFile = join(home, 'token')
+  await writeFile(tokenFile, TOKEN, { mode: 0o600 })
+  const setup = { config: { dataDirectory: home, admin: { listen, tokenFile } } }
+  const wait = (stopped: Promise<string>) =>
+    FaultApi.awaitHolds(setup, pino({ level: 'silent' }), stopped)
+  const never = new Promise<string>(() => undefined)
+  assert.equal(await wait(Promise.resolve('SIGTERM')), false, 'it stops when it is asked to')
+  const waited = wait(never)
+  const held = new AdminClient(listen, TOKEN)
+  while ((await held.links().catch(() => null)) === null);
+  await held.release('one')
+  assert.deepEqual(await held.hold('two', 50), { isRunning: false }, 'the other one still holds')
+  assert.equal(await waited, true)
+  assert.equal(await wait(never), true, 'nothing is left on the disk')
 })

@@ -2,12 +2,13 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo, Socket } from 'node:net'
 import type { Logger } from 'pino'
-import { LINK_RULES_MAX, PauseOrder } from '../../client/link-rule.ts'
+import { HoldOrder, LINK_RULES_MAX, PauseOrder } from '../../client/link-rule.ts'
 import { problemsOf } from '../../config/problems.ts'
 import type { Secret } from '../../config/secret.ts'
 import type { HostAndPort } from '../../config/shapes.ts'
 import { ownerOf, FairSlots } from '../shares/fair-slots.ts'
 import { AdminError } from './admin-error.ts'
+import type { HoldStore } from './hold-store.ts'
 import type { LinkRuleStore } from './link-rule-store.ts'
 
 /** What an admin server is made of. */
@@ -16,6 +17,9 @@ export interface AdminServerOptions {
   /** A client with this token may do everything here. */
   readonly token: Secret
   readonly links: LinkRuleStore
+  readonly holds: HoldStore
+  /** False in a process that waits for its holds to end. */
+  readonly isRunning: boolean
   readonly logger: Logger
 }
 
@@ -24,7 +28,8 @@ const BODY_BYTES_MAX = 4_096 * LINK_RULES_MAX
 const CONNECTIONS_MAX = 16
 const REQUEST_MS_MAX = 5_000
 const HEADER_BYTES_MAX = 8_192
-const USAGE = 'GET /v1/links, PUT /v1/links, DELETE /v1/links[/ID], POST /v1/pause\n'
+const USAGE =
+  'GET /v1/links, PUT /v1/links, DELETE /v1/links[/ID], POST /v1/pause, PUT or DELETE /v1/holds/ID\n'
 
 interface Reply {
   readonly status: number
@@ -32,8 +37,8 @@ interface Reply {
 }
 
 /**
- * The admin server: link faults and pauses. It has its own port and token, and listens only when
- * the configuration names both.
+ * The admin server: link faults, pauses and holds. It has its own port and token, and listens only
+ * when the configuration names both.
  */
 export class AdminServer {
   readonly #options: AdminServerOptions
@@ -101,6 +106,8 @@ export class AdminServer {
     const [path = '/'] = (request.url ?? '/').split('?')
     const id = /^\/v1\/links\/([-a-z0-9]{1,63})$/.exec(path)?.[1] ?? null
     if (path === '/v1/pause' && request.method === 'POST') return this.#pause(request)
+    const hold = /^\/v1\/holds\/([-a-z0-9]{1,63})$/.exec(path)?.[1]
+    if (hold !== undefined) return this.#hold(hold, request)
     if (path !== '/v1/links' && id === null) return { status: 404, body: { message: USAGE } }
     if (request.method === 'GET' && id === null) return this.#rules()
     if (request.method === 'PUT' && id === null) return this.#put(request)
@@ -120,6 +127,21 @@ export class AdminServer {
     if (body.kind === 'bad') return body.reply
     const outcome = await this.#options.links.put(body.value)
     return outcome.kind === 'done' ? this.#rules() : badRequest(outcome.problems)
+  }
+
+  async #hold(id: string, request: IncomingMessage): Promise<Reply> {
+    const { holds, isRunning, logger } = this.#options
+    let forMs = 0
+    if (request.method === 'PUT') {
+      const body = await readJson(request)
+      if (body.kind === 'bad') return body.reply
+      const order = HoldOrder.safeParse(body.value)
+      if (!order.success) return badRequest(problemsOf(order.error, body.value))
+      forMs = order.data.forMs
+    } else if (request.method !== 'DELETE') return { status: 405, body: { message: USAGE } }
+    if (!(await holds.set(id, forMs))) return { status: 400, body: { message: 'too many holds' } }
+    logger.warn({ id, forMs }, forMs === 0 ? 'hold released' : 'hold put')
+    return { status: 200, body: { isRunning } }
   }
 
   /**

@@ -1,12 +1,22 @@
+import { setImmediate } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { mustHold } from '@shardnet/protocol/primitives'
 import { dataFoldersOf } from '../data-folders.ts'
 import { parseHostPort } from '../network/peer-address.ts'
 import { RuleLinkShaper } from '../network/rule-link-shaper.ts'
-import { AdminServer } from './admin-server.ts'
+import { AdminServer, type AdminServerOptions } from './admin-server.ts'
 import { loadAdminToken } from './admin-token.ts'
+import { HoldStore } from './hold-store.ts'
 import { LinkRuleStore } from './link-rule-store.ts'
+
+interface Setup {
+  readonly config: Pick<NodeSetup['config'], 'admin' | 'dataDirectory'>
+}
+
+function holdsOf({ config }: Setup): Promise<HoldStore> {
+  return HoldStore.open(dataFoldersOf(config.dataDirectory).holds)
+}
 
 /**
  * The fault injection of a validator: nothing but an idle shaper unless the configuration enables
@@ -25,14 +35,43 @@ export class FaultApi {
    * Restores the rules that an earlier process was given, before the first frame leaves.
    * @throws ConfigError when the token cannot be used.
    */
-  static async open({ config }: NodeSetup, logger: Logger): Promise<FaultApi> {
+  static async open(setup: Setup, logger: Logger): Promise<FaultApi> {
+    return FaultApi.#open(setup, logger, { holds: await holdsOf(setup), isRunning: true })
+  }
+
+  /**
+   * Waits while an earlier process was told to keep the validator down. Only the admin API answers
+   * meanwhile, so that a hold can be released. Returns false if the process is to stop instead.
+   */
+  static async awaitHolds(
+    setup: Setup,
+    logger: Logger,
+    stopped: Promise<string>,
+  ): Promise<boolean> {
+    const holds = await holdsOf(setup)
+    if (setup.config.admin === undefined || holds.restMs === 0) return true
+    logger.warn({ forMs: holds.restMs }, 'a fault keeps this validator down')
+    const api = await FaultApi.#open(setup, logger, { holds, isRunning: false })
+    await api.start()
+    const reason = await Promise.race([stopped, holds.ended()])
+    // The answer to a release leaves first.
+    await setImmediate()
+    await api.stop()
+    return reason === undefined
+  }
+
+  static async #open(
+    { config }: Setup,
+    logger: Logger,
+    held: Pick<AdminServerOptions, 'holds' | 'isRunning'>,
+  ): Promise<FaultApi> {
     const shaper = new RuleLinkShaper((rule) => logger.warn({ rule }, 'link rule over'))
     if (config.admin === undefined) return new FaultApi(shaper, null)
     const token = await loadAdminToken(config.admin.tokenFile)
     const { linkRules } = dataFoldersOf(config.dataDirectory)
     const links = await LinkRuleStore.open(linkRules, shaper, logger)
     const listen = parseHostPort(config.admin.listen)
-    return new FaultApi(shaper, new AdminServer({ listen, token, links, logger }))
+    return new FaultApi(shaper, new AdminServer({ listen, token, links, logger, ...held }))
   }
 
   /** Where it listens, `host:port`; only while started and open. */
