@@ -41,6 +41,15 @@ describe('a configuration', () => {
       {},
       ['image', 'testnet', 'clouds', 'owner', 'expires', 'budget', 'apiAllowedCidrs'],
     ],
+    [
+      'more gateways than a cluster has NodePorts for',
+      {
+        ...withClouds({ ...aws, weight: 0 }, { ...gcp, machines: 200 }),
+        testnet: { name: 'demo', shards: 462, validatorsPerShard: 4 },
+        budget: { usd: 100_000, email: 'sre@example.org' },
+      },
+      ['clouds[1]'],
+    ],
     ['a key that does not exist', { ...threeClouds, clowds: [] }, ['clowds']],
     ['an unknown cloud', withClouds({ cloud: 'moon', region: 'x' }), ['clouds[0].cloud']],
     [

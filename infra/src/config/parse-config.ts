@@ -1,3 +1,5 @@
+import { gatewaysAmong, type Placed, placementOf } from '../../../operator/src/plan/placement.ts'
+import { GATEWAY_PORTS } from '../clusters/cluster.ts'
 import { isArm, tooManyMachines } from '../clusters/pools.ts'
 import { estimate, type Estimate } from '../cost/estimate.ts'
 import { kindProblems, withoutEmptyFields } from './kind-schema.ts'
@@ -48,6 +50,7 @@ export function parseConfig(
       ? []
       : kindProblems('loadtests', 'load', loadSpecOf(config.load, config.testnet.name))),
     ...layoutProblems(config),
+    ...portProblems(config),
     ...spotProblems(config),
     ...(estimated.kind === 'estimate'
       ? [
@@ -144,6 +147,22 @@ function layoutProblems(config: StackConfig): readonly Problem[] {
       return text === null ? [] : [{ key: keyOf(['clouds', index, 'machines']), text }]
     }),
   ]
+}
+
+/** Each gateway takes two NodePorts, and a managed cluster cannot widen their range. */
+function portProblems(config: StackConfig): readonly Problem[] {
+  const { validatorsPerShard } = config.testnet
+  const parts = placementOf({ spec: testnetSpecOf(config) as Placed['spec'] })
+  const isAlone = parts.every(({ cluster }) => cluster === hubNameOf(config))
+  const available = GATEWAY_PORTS.to - GATEWAY_PORTS.from + 1
+  return config.clouds.flatMap((cloud, index) => {
+    const needed = parts
+      .filter(({ cluster }) => cluster === clusterNameOf(cloud))
+      .reduce((sum, { ordinals }) => sum + 2 * gatewaysAmong(ordinals.count, validatorsPerShard), 0)
+    if (isAlone || config.estimateOnly || !isMade(cloud) || needed <= available) return []
+    const text = `its gateways need ${needed} NodePorts, and a cluster has ${available}; lower its weight, or add clusters`
+    return [{ key: keyOf(['clouds', index]), text }]
+  })
 }
 
 /** Load generators run where the hub is, and nothing else runs on spot machines. */

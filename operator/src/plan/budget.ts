@@ -1,4 +1,4 @@
-import { faultyMax } from './placement.ts'
+import { faultyMax, gatewaysAmong } from './placement.ts'
 import type { ShardPlan } from './shard-plan.ts'
 
 /**
@@ -15,9 +15,7 @@ export function budgetOf(part: ShardPlan, parts: readonly ShardPlan[]): number {
 }
 
 /**
- * How many validators of a part other clusters reach. A client believes f + 1 equal reports, so a
- * shard that lies in one cluster has 2f + 1 gateways, of which f may fail; a shard that is spread
- * needs all of its validators to meet.
+ * How many validators of a part other clusters reach: none where nobody calls from there.
  * @param sets of its network, and of a successor, whose validators fetch the ledger by them.
  * @param isAbroad its cluster is not the hub's, where load generators run.
  */
@@ -27,7 +25,5 @@ export function gatewaysOf(part: ShardPlan, sets: readonly ShardPlan[], isAbroad
     const isCaller = [network.generation, network.predecessor?.generation].includes(generation)
     return isCaller && cluster !== part.cluster
   })
-  if (!isAsked && !isAbroad) return 0
-  const { count } = part.ordinals
-  return count < validatorsPerShard ? count : 2 * faultyMax(validatorsPerShard) + 1
+  return isAsked || isAbroad ? gatewaysAmong(part.ordinals.count, validatorsPerShard) : 0
 }

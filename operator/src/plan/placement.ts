@@ -20,6 +20,15 @@ export function faultyMax(validatorsPerShard: number): number {
 }
 
 /**
+ * How many of so many validators of a shard in one cluster are gateways. A client believes f + 1
+ * equal reports, so a whole shard has 2f + 1, of which f may fail; a shard that is spread needs all
+ * of its validators to meet.
+ */
+export function gatewaysAmong(count: number, validatorsPerShard: number): number {
+  return count < validatorsPerShard ? count : 2 * faultyMax(validatorsPerShard) + 1
+}
+
+/**
  * Where every validator of a testnet runs: a function of the specification alone, so that it never
  * moves by itself.
  */
