@@ -28,7 +28,10 @@ spec:
         - name: Action
           type: string
           jsonPath: .spec.action
-        - name: Targets
+        - name: Selected
+          type: integer
+          jsonPath: .status.selected
+        - name: Hit
           type: integer
           jsonPath: .status.count
         - name: Status
@@ -79,8 +82,9 @@ spec:
                   message: "a Fault cannot change: make another one"
                   reason: FieldValueForbidden
                 - rule: "!(self.action in ['kill', 'pause', 'partition']) || (has(self.selector.all) && self.selector.all) ||
-                    has(self.selector.shards) || has(self.selector.validators) || has(self.selector.role)"
-                  message: "a target (shards, validators or a role) or `all: true`"
+                    has(self.selector.clusters) || has(self.selector.shards) || has(self.selector.validators) ||
+                    has(self.selector.role)"
+                  message: "a target (shards, validators, clusters or a role) or `all: true`"
                   fieldPath: .selector
                   reason: FieldValueRequired
                 - rule: self.action != 'delay' || has(self.latency)
@@ -142,13 +146,25 @@ spec:
                   description: Selects the affected validators.
                   default: {}
                   x-kubernetes-validations:
-                    - rule: "!has(self.all) || !self.all || !(has(self.shards) || has(self.validators) || has(self.role))"
-                      message: "no `all` beside shards, validators or role: it selects every validator"
+                    - rule: "!has(self.all) || !self.all || !(has(self.clusters) || has(self.shards) || has(self.validators) ||
+                        has(self.role))"
+                      message: "no `all` beside shards, validators, clusters or role: it selects every validator"
                       fieldPath: .all
                   properties:
                     all:
                       type: boolean
                       description: Selects every validator. A kill, pause or partition needs this or another field.
+                    clusters:
+                      type: array
+                      description: Names of the clusters whose validators are selected; by default all.
+                      minItems: 1
+                      maxItems: 64
+                      items:
+                        type: string
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                            message: a name of at most 32 small letters, digits and dashes that starts with a letter
                     shards:
                       type: array
                       description: Indexes of the selected shards; by default all.
@@ -250,38 +266,219 @@ spec:
                   description: The metadata.generation that this status describes.
                   minimum: 0
                   format: int64
+                state:
+                  type: string
+                  description: Waiting, Injecting, Active, Unknown, Undone, or Failed if it hit nobody.
+                  maxLength: 32
                 testnetUid:
                   type: string
                   description: UID of the target Testnet. A later Testnet of the same name is never affected.
                   maxLength: 64
                 startTime:
                   type: string
-                  description: When the fault was injected.
+                  description: When the first validator was hit.
                   format: date-time
                   maxLength: 40
                 endTime:
                   type: string
-                  description: When it was undone.
+                  description: When the fault had ended in all clusters.
                   format: date-time
                   maxLength: 40
-                targets:
-                  type: array
-                  description: "Affected validators, as shard/validator: the first 64, or all proposers."
-                  maxItems: 1024
-                  x-kubernetes-list-type: atomic
-                  items:
-                    type: string
-                    maxLength: 63
-                count:
+                selected:
                   type: integer
-                  description: Number of affected validators.
+                  description: Validators that the selector chose.
                   minimum: 0
                   maximum: 1000000
                   format: int32
-                state:
-                  type: string
-                  description: Waiting, Active, Undone or Failed.
-                  maxLength: 32
+                count:
+                  type: integer
+                  description: Validators that were hit.
+                  minimum: 0
+                  maximum: 1000000
+                  format: int32
+                targets:
+                  type: array
+                  description: The first 64 of them, as shard/validator.
+                  maxItems: 64
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 16
+                clusters:
+                  type: array
+                  description: The fault in each cluster that has selected validators.
+                  maxItems: 64
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    required:
+                      - name
+                      - state
+                      - selected
+                      - hit
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the Cluster; empty for the operator’s own.
+                        maxLength: 63
+                      state:
+                        type: string
+                        description: Unknown while the cluster cannot be reached or its operator does not report.
+                        enum:
+                          - Injecting
+                          - Active
+                          - Ended
+                          - Unknown
+                      selected:
+                        type: integer
+                        description: Validators that the selector chose there.
+                        minimum: 0
+                        maximum: 1000000
+                        format: int32
+                      hit:
+                        type: integer
+                        description: Validators that are known to have been hit.
+                        minimum: 0
+                        maximum: 1000000
+                        format: int32
+                      startTime:
+                        type: string
+                        description: When the first of them was hit.
+                        format: date-time
+                        maxLength: 40
+                      endTime:
+                        type: string
+                        description: When the fault ended there.
+                        format: date-time
+                        maxLength: 40
+                      problem:
+                        type: string
+                        description: Why a validator was not hit.
+                        maxLength: 400
+                order:
+                  type: object
+                  description: What the hub asks of the members.
+                  required:
+                    - time
+                    - generation
+                  properties:
+                    time:
+                      type: string
+                      description: When the hub ordered the fault.
+                      format: date-time
+                      maxLength: 40
+                    generation:
+                      type: integer
+                      description: Generation of the network that is hit.
+                      minimum: 1
+                      maximum: 2147483647
+                      format: int32
+                    placement:
+                      type: object
+                      description: Its placement, if the selector names clusters.
+                      properties:
+                        spread:
+                          type: string
+                          description: Shards keeps each shard in one cluster. Validators places at most f validators of a shard in each cluster.
+                          default: Shards
+                          enum:
+                            - Shards
+                            - Validators
+                        clusters:
+                          type: array
+                          description: Member clusters; none means the cluster (or machine) that runs the operator.
+                          default: []
+                          maxItems: 64
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            required:
+                              - name
+                            properties:
+                              name:
+                                type: string
+                                description: Name of a Cluster object.
+                                maxLength: 32
+                                pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                              weight:
+                                type: integer
+                                description: Relative share of the validators placed in this cluster.
+                                default: 1
+                                minimum: 1
+                                maximum: 100
+                                format: int32
+                    proposers:
+                      type: array
+                      description: The proposers at that time, as shard/validator, if the selector asks for them.
+                      maxItems: 1024
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 16
+                    withdrawn:
+                      type: string
+                      description: Why the fault is to end before its time.
+                      maxLength: 256
+                local:
+                  type: object
+                  description: What the member of this cluster reports to the hub.
+                  required:
+                    - clusters
+                    - targets
+                    - over
+                  properties:
+                    clusters:
+                      type: array
+                      description: Validators that were hit, by the name under which they were placed here.
+                      maxItems: 64
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - hit
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the Cluster; empty for the operator’s own.
+                            maxLength: 63
+                          hit:
+                            type: integer
+                            description: Validators that were hit.
+                            minimum: 0
+                            maximum: 1000000
+                            format: int32
+                    targets:
+                      type: array
+                      description: The first of them, as shard/validator.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 16
+                    startTime:
+                      type: string
+                      description: When the first validator was hit.
+                      format: date-time
+                      maxLength: 40
+                    endTime:
+                      type: string
+                      description: When the fault ended.
+                      format: date-time
+                      maxLength: 40
+                    over:
+                      type: boolean
+                      description: Whether the member has finished with the fault.
+                    problem:
+                      type: string
+                      description: Why a validator was not hit.
+                      maxLength: 400
                 conditions:
                   type: array
                   description: Latest observations of the state of the object.

@@ -566,8 +566,9 @@ spec:
                       - action
                     x-kubernetes-validations:
                       - rule: "!(self.action in ['kill', 'pause', 'partition']) || (has(self.selector.all) && self.selector.all) ||
-                          has(self.selector.shards) || has(self.selector.validators) || has(self.selector.role)"
-                        message: "a target (shards, validators or a role) or `all: true`"
+                          has(self.selector.clusters) || has(self.selector.shards) || has(self.selector.validators) ||
+                          has(self.selector.role)"
+                        message: "a target (shards, validators, clusters or a role) or `all: true`"
                         fieldPath: .selector
                         reason: FieldValueRequired
                       - rule: self.action != 'delay' || has(self.latency)
@@ -622,13 +623,25 @@ spec:
                         description: Selects the affected validators.
                         default: {}
                         x-kubernetes-validations:
-                          - rule: "!has(self.all) || !self.all || !(has(self.shards) || has(self.validators) || has(self.role))"
-                            message: "no `all` beside shards, validators or role: it selects every validator"
+                          - rule: "!has(self.all) || !self.all || !(has(self.clusters) || has(self.shards) || has(self.validators) ||
+                              has(self.role))"
+                            message: "no `all` beside shards, validators, clusters or role: it selects every validator"
                             fieldPath: .all
                         properties:
                           all:
                             type: boolean
                             description: Selects every validator. A kill, pause or partition needs this or another field.
+                          clusters:
+                            type: array
+                            description: Names of the clusters whose validators are selected; by default all.
+                            minItems: 1
+                            maxItems: 64
+                            items:
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                                  message: a name of at most 32 small letters, digits and dashes that starts with a letter
                           shards:
                             type: array
                             description: Indexes of the selected shards; by default all.

@@ -9,6 +9,22 @@
     - patch
     - watch
 - apiGroups:
+    - shardnet.dev
+  resources:
+    - faults
+  verbs:
+    - create
+    - delete
+    - list
+    - patch
+    - watch
+- apiGroups:
+    - shardnet.dev
+  resources:
+    - faults/status
+  verbs:
+    - patch
+- apiGroups:
     - ""
   resources:
     - configmaps

@@ -40,22 +40,6 @@
   verbs:
     - patch
 - apiGroups:
-    - shardnet.dev
-  resources:
-    - faults
-  verbs:
-    - create
-    - get
-    - list
-    - patch
-    - watch
-- apiGroups:
-    - shardnet.dev
-  resources:
-    - faults/status
-  verbs:
-    - patch
-- apiGroups:
     - batch
   resources:
     - jobs
@@ -110,6 +94,21 @@
     - list
     - patch
     - watch
+- apiGroups:
+    - shardnet.dev
+  resources:
+    - faults
+  verbs:
+    - create
+    - list
+    - patch
+    - watch
+- apiGroups:
+    - shardnet.dev
+  resources:
+    - faults/status
+  verbs:
+    - patch
 - apiGroups:
     - ""
   resources:

@@ -1,7 +1,6 @@
-import type { ResultMark } from '@shardnet/load-generator'
+import { type LoadResult, withDeviations, withMarks } from '@shardnet/load-generator'
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { FaultPlan } from '@shardnet/operator/api'
-import { faultText } from '@shardnet/operator/api'
 import {
   clearFaults,
   type FaultStatus,
@@ -10,16 +9,15 @@ import {
   putFaults,
   type TestnetStatus,
 } from '@shardnet/operator/local'
-import { problemsOfSelector } from '@shardnet/operator/plan'
+import { accountOfFaults, type FaultCourse, problemsOfSelector } from '@shardnet/operator/plan'
 import { InputError } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 
-/** The faults of one load test: injected when it begins, and reported as marks when it ends. */
+/** The faults of one load test: injected when it begins, and accounted for when it ends. */
 export class FaultRun {
   readonly #testnet: string
   readonly #faults: readonly FaultPlan[]
   #injection: Promise<readonly FaultStatus[]> | null = null
-  #startedAtMs = 0
 
   /** @throws {InputError} when the testnet has no such validators. */
   constructor({ name, network }: TestnetStatus, faults: readonly FaultPlan[]) {
@@ -45,43 +43,40 @@ export class FaultRun {
    */
   at(elapsedMs: number): void {
     if (this.#faults.length === 0 || this.#injection !== null) return
-    this.#startedAtMs = Date.now() - elapsedMs
     const due = this.#faults.map((fault) => {
       const leftMs = Math.round(durationMs(fault.at ?? '') - elapsedMs)
       const { at: _, ...rest } = fault
       return leftMs > 0 ? { ...rest, at: `${leftMs}ms` } : rest
     })
     this.#injection = putFaults(localPlace(), this.#testnet, due)
-    this.#injection.catch(() => undefined) // Told by marks().
+    this.#injection.catch(() => undefined) // Told by addTo().
   }
 
-  /** Ends what is left of the faults and says what happened when. */
-  async marks(): Promise<readonly ResultMark[]> {
-    if (this.#injection === null) return []
+  /** Ends what is left of the faults, and adds to a result what they did and failed to do. */
+  async addTo(result: LoadResult): Promise<LoadResult> {
+    if (this.#faults.length === 0) return result
     try {
-      const ids = new Set((await this.#injection).map(({ id }) => id))
-      for (const id of ids) await clearFaults(localPlace(), this.#testnet, id)
+      const ids = (await this.#injection)?.map(({ id }) => id) ?? []
       const known = await faultsOf(localPlace(), this.#testnet)
-      return known.filter(({ id }) => ids.has(id)).flatMap((each) => this.#marksOf(each))
+      for (const id of ids) await clearFaults(localPlace(), this.#testnet, id)
+      const courses = this.#faults.map((_, index) =>
+        courseOf(known.find(({ id }) => id === ids[index])),
+      )
+      const { marks, deviations } = accountOfFaults(this.#faults, courses, result)
+      return withDeviations(withMarks(result, marks), deviations)
     } catch (error) {
       if (!(error instanceof LocalError)) throw error
-      return [{ atMs: 0, kind: 'note', text: `faults: ${error.message}` }]
+      return withDeviations(result, [`What the faults did is unknown: ${error.message}`])
     }
   }
+}
 
-  #marksOf(status: FaultStatus): readonly ResultMark[] {
-    const { fault, targets, state, appliedAtMs, endedAtMs, startsAtMs, notes } = status
-    const text = `${faultText(fault)} on ${targets.join(', ') || 'nobody'}`
-    const after = notes.length === 0 ? '' : ` (${notes.join('; ')})`
-    const onLoadClock = (atMs: number): number => Math.max(0, Math.round(atMs - this.#startedAtMs))
-    if (appliedAtMs === null)
-      return [{ atMs: onLoadClock(startsAtMs), kind: 'fault', text: `${text}: ${state}${after}` }]
-    const begin = {
-      atMs: onLoadClock(appliedAtMs),
-      kind: 'fault',
-      text: `${text}${after}`,
-    } as const
-    if (endedAtMs === null || fault.for === undefined) return [begin]
-    return [{ ...begin, untilMs: onLoadClock(endedAtMs) }]
+function courseOf(status: FaultStatus | undefined): FaultCourse {
+  const { selected, targets = [], state, appliedAtMs, endedAtMs, notes = [] } = status ?? {}
+  return {
+    ...{ selected, hit: targets.length, whom: targets.join(', ') },
+    startMs: appliedAtMs ?? undefined,
+    endMs: endedAtMs ?? undefined,
+    notes: state === 'cleared' ? [...notes, 'it was cleared'] : notes,
   }
 }

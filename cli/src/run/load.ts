@@ -72,10 +72,8 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
     })
     meter?.onVerdict(result.verdict)
     await meter?.shown(VERDICT_SHOWN_WITHIN_MS)
-    return withMarks(result, [
-      ...((await faults?.marks()) ?? []),
-      ...((await restarts?.marks()) ?? []),
-    ])
+    const marked = withMarks(result, (await restarts?.marks()) ?? [])
+    return (await faults?.addTo(marked)) ?? marked
   } finally {
     restarts?.close()
     await withdraw?.()

@@ -16,6 +16,12 @@ const Selector = z.strictObject({
     .boolean({ error: 'true or false' })
     .optional()
     .describe('Selects every validator. A kill, pause or partition needs this or another field.'),
+  clusters: z
+    .array(resourceName())
+    .min(1)
+    .max(64)
+    .optional()
+    .describe('Names of the clusters whose validators are selected; by default all.'),
   shards: z
     .array(wholeNumber(0, SHARDS_MAX - 1))
     .max(64)

@@ -40,14 +40,16 @@ function faultRules(place: FaultPlace): readonly Rule[] {
 /** A selector that was forgotten would take away every validator. */
 function victimRules({ at, within }: FaultPlace): readonly Rule[] {
   const areSome = (selector: string): string =>
-    ['shards', 'validators', 'role'].map((name) => `has(${selector}.${name})`).join(' || ')
+    ['clusters', 'shards', 'validators', 'role']
+      .map((name) => `has(${selector}.${name})`)
+      .join(' || ')
   return [
     {
       at,
       cel:
         "!(self.action in ['kill', 'pause', 'partition']) || " +
         `(has(self.selector.all) && self.selector.all) || ${areSome('self.selector')}`,
-      message: 'a target (shards, validators or a role) or `all: true`',
+      message: 'a target (shards, validators, clusters or a role) or `all: true`',
       field: '.selector',
       reason: 'FieldValueRequired',
       broken: { spec: within({ action: 'kill', selector: {} }) },
@@ -55,7 +57,7 @@ function victimRules({ at, within }: FaultPlace): readonly Rule[] {
     {
       at: [...at, 'selector'],
       cel: `!has(self.all) || !self.all || !(${areSome('self')})`,
-      message: 'no `all` beside shards, validators or role: it selects every validator',
+      message: 'no `all` beside shards, validators, clusters or role: it selects every validator',
       field: '.all',
       broken: { spec: within({ action: 'kill', selector: { all: true, shards: [0] } }) },
     },

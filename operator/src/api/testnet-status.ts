@@ -1,4 +1,4 @@
-import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
+import { VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
 import { z } from 'zod'
 import { conditions, moment, observedGeneration } from './condition.ts'
 import { oneOf, wholeNumber } from './field.ts'
@@ -247,25 +247,3 @@ export const LoadTestStatus = z.strictObject({
   conditions: conditions(),
 })
 export type LoadTestStatus = z.infer<typeof LoadTestStatus>
-
-/** What became of a fault. */
-export const FaultStatus = z.strictObject({
-  observedGeneration: observedGeneration().optional(),
-  testnetUid: z
-    .string()
-    .max(64)
-    .optional()
-    .describe('UID of the target Testnet. A later Testnet of the same name is never affected.'),
-  startTime: moment().optional().describe('When the fault was injected.'),
-  endTime: moment().optional().describe('When it was undone.'),
-  targets: z
-    .array(z.string().max(63))
-    .max(SHARDS_MAX)
-    .optional()
-    .meta({ 'x-kubernetes-list-type': 'atomic' })
-    .describe('Affected validators, as shard/validator: the first 64, or all proposers.'),
-  count: wholeNumber(0, COUNT_MAX).optional().describe('Number of affected validators.'),
-  state: z.string().max(32).optional().describe('Waiting, Active, Undone or Failed.'),
-  conditions: conditions(),
-})
-export type FaultStatus = z.infer<typeof FaultStatus>

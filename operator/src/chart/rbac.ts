@@ -31,13 +31,6 @@ const hub: readonly Right[] = [
   right('hub', 'shardnet.dev/clusters/status', ['patch'], 'reports whether they answer'),
   right('hub', 'shardnet.dev/loadtests', FOLLOW, 'runs them'),
   right('hub', 'shardnet.dev/loadtests/status', ['patch'], 'reports figures and verdicts'),
-  right(
-    'hub',
-    'shardnet.dev/faults',
-    ['get', ...FOLLOW, ...APPLY],
-    'faults of load tests, and when they were',
-  ),
-  right('hub', 'shardnet.dev/faults/status', ['patch'], 'reports that no member takes them'),
   right('hub', 'batch/jobs', [...FOLLOW, ...APPLY, 'delete'], 'load generators'),
   right('hub', '/services', [...FOLLOW, ...APPLY], 'where clients and load generators meet'),
   right('hub', '/pods', ['list'], 'finds load generators, and validators of a deleted testnet'),
@@ -51,6 +44,9 @@ const EVERYWHERE = ['hub', 'hubRemote'] as const
 /** What a hub makes in every cluster of a testnet, its own or not. */
 const hubEverywhere: readonly Right[] = [
   right(EVERYWHERE, 'shardnet.dev/shards', [...FOLLOW, ...APPLY, 'delete'], 'asks for shards'),
+  right(EVERYWHERE, 'shardnet.dev/faults', [...FOLLOW, ...APPLY], 'faults of load tests and hubs'),
+  right(EVERYWHERE, 'shardnet.dev/faults/status', ['patch'], 'orders them, and reports on them'),
+  right('hubRemote', 'shardnet.dev/faults', ['delete'], 'takes back what it handed over'),
   right(EVERYWHERE, '/configmaps', [...FOLLOW, ...APPLY, 'delete'], 'genesis and address books'),
   right(EVERYWHERE, '/secrets', APPLY, 'shards’ keys'),
   right(EVERYWHERE, '/pods', ['list'], 'what ran, and what was restarted, during a load test'),
@@ -83,7 +79,7 @@ const member: readonly Right[] = [
     [...FOLLOW, 'patch'],
     'reads them, and sets its finalizer',
   ),
-  right('member', 'shardnet.dev/faults/status', ['patch'], 'reports their status'),
+  right('member', 'shardnet.dev/faults/status', ['patch'], 'reports whom they hit'),
   right('member', '/pods', ['delete'], 'faults that kill, evictions that were cut off'),
   right('member', '/pods/eviction', ['create'], 'replaces validators within the budget'),
   right('member', '/events', ['list'], 'why a StatefulSet gets no pods'),

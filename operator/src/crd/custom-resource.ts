@@ -10,13 +10,8 @@ import { schemaOfKind, type Document } from '../api/document.ts'
 import { withEscapedFields } from '../api/kubernetes-cel.ts'
 import type { Rule } from '../api/rule.ts'
 import { rulesOfKind } from '../api/rules.ts'
-import {
-  ClusterStatus,
-  FaultStatus,
-  LoadTestStatus,
-  ShardStatus,
-  TestnetStatus,
-} from '../api/testnet-status.ts'
+import { FaultStatus } from '../api/fault-status.ts'
+import { ClusterStatus, LoadTestStatus, ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import { type Wire, withoutUndefined } from '../api/wire.ts'
 import type { Manifest } from '../objects/kubernetes-object.ts'
 import { columnsOfKind } from './printer-columns.ts'

@@ -77,7 +77,8 @@ export const columnsOfKind: Readonly<Record<Document['kind'], readonly PrinterCo
   Fault: [
     text('Testnet', '.spec.testnet'),
     text('Action', '.spec.action'),
-    number('Targets', '.status.count'),
+    number('Selected', '.status.selected'),
+    number('Hit', '.status.count'),
     text('Status', '.status.state'),
     text('For', '.spec.for'),
     age,

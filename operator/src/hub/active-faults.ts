@@ -1,5 +1,5 @@
 import { documentOf, statusOf } from '../api/cluster-object.ts'
-import { FaultStatus } from '../api/testnet-status.ts'
+import { FaultStatus } from '../api/fault-status.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { windowOf } from '../plan/fault-plan.ts'
 import type { ActiveFault } from '../plan/status-snapshot.ts'

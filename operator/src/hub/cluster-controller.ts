@@ -121,7 +121,8 @@ export class ClusterController {
       member.version = version.gitVersion ?? null
       member.seenAtMs = Date.now()
       // The first list follows the first answer closely.
-      const informers = [member.shards, member.networks.configMaps, member.networks.networkPolicies]
+      const { shards, networks, faults } = member
+      const informers = [shards, networks.configMaps, networks.networkPolicies, faults ?? []].flat()
       const synced = Promise.all(informers.map((informer) => informer.synced()))
       await Promise.race([synced, once(signal, 'abort')])
       // What is there has to be known before anything is decided about it.

@@ -4,6 +4,8 @@ import { LABEL } from '../objects/labels.ts'
 import { ClusterController } from './cluster-controller.ts'
 import { OURS, type SessionOptions } from '../client/cluster-session.ts'
 import { controllerQueue } from '../client/controller-queue.ts'
+import { HubFaultController, type HubFaultControllerOptions } from './fault-controller.ts'
+import { LoadFaults } from './load-marks.ts'
 import { LoadTestController } from './load-test-controller.ts'
 import { hubFacts } from './hub-facts.ts'
 import { LoadWitness } from './load-witness.ts'
@@ -32,6 +34,7 @@ export class HubRole implements Role {
   readonly #testnets: Controlled
   readonly #clusters: Controlled
   readonly #loadTests: Controlled
+  readonly #faults: Controlled
 
   constructor(options: HubRoleOptions, shards: KindInformers) {
     const { session } = options
@@ -46,12 +49,18 @@ export class HubRole implements Role {
       own: { session, shards, networks },
       session: options.sessions,
       onChange: (object) => this.#testnets.add(TestnetController.keyOf(object)),
+      onFault: (key) => this.#faults.add(key),
       manager: MANAGER,
     })
     this.#testnets = this.#controlTestnets(options, informers)
     this.#clusters = this.#controlClusters(options, informers)
-    this.#loadTests = controlLoadTests(options, informers, this.#members)
     options.metrics.reportState(() => hubFacts({ informers, members: this.#members }))
+    const runs = {
+      ...{ informers, members: this.#members },
+      loadTests: session.follow(RESOURCES.loadTests),
+    }
+    this.#loadTests = controlLoadTests(options, runs)
+    this.#faults = controlFaults(options, runs)
     const { configMaps, networkPolicies } = networks
     for (const informer of [shards, configMaps, networkPolicies, informers.rpcServices]) {
       informer.onChange((_key, object) => this.#testnets.add(TestnetController.keyOf(object)))
@@ -87,7 +96,10 @@ export class HubRole implements Role {
       members: this.#members,
       writer: options.session.writer(MANAGER),
       events: options.events,
-      onHealth: () => this.#testnets.addAll(),
+      onHealth: () => {
+        this.#testnets.addAll()
+        this.#faults.addAll()
+      },
     })
     const reconcile = (key: string) => controller.reconcile(key)
     const queue = controllerQueue({ ...options, name: 'cluster', reconcile })
@@ -98,38 +110,45 @@ export class HubRole implements Role {
     this.#clusters.begin()
     this.#testnets.begin()
     this.#loadTests.begin()
+    this.#faults.begin()
   }
 
   async once(): Promise<void> {
     await this.#clusters.once()
     await this.#testnets.once()
     await this.#loadTests.once()
+    await this.#faults.once()
   }
 
   async stop(): Promise<void> {
-    const controlled = [this.#clusters, this.#testnets, this.#loadTests]
+    const controlled = [this.#clusters, this.#testnets, this.#loadTests, this.#faults]
     await Promise.all(controlled.map((each) => each.stop()))
     await this.#members.stop()
   }
 }
 
-function controlLoadTests(
-  options: HubRoleOptions,
-  informers: HubInformers,
-  members: MemberClusters,
-): Controlled {
+/** What LoadTests and Faults are both reconciled from. */
+type RunSources = Pick<HubFaultControllerOptions, 'informers' | 'members' | 'loadTests'>
+
+function controlFaults(options: HubRoleOptions, sources: RunSources): Controlled {
+  const controller = new HubFaultController({ ...options, ...sources })
+  const reconcile = (key: string) => controller.reconcile(key)
+  const queue = controllerQueue({ ...options, name: 'fault', reconcile })
+  const role = new Controlled(queue, reconcile, () => controller.keys())
+  sources.informers.faults.onChange((key) => role.add(key))
+  // A fault ends with its network and with its load test.
+  for (const informer of [sources.informers.testnets, sources.loadTests])
+    informer.onChange(() => role.addAll())
+  return role
+}
+
+function controlLoadTests(options: HubRoleOptions, sources: RunSources): Controlled {
   const { session } = options
-  const loadTests = session.follow(RESOURCES.loadTests)
+  const { loadTests, informers } = sources
+  const loadFaults = new LoadFaults(sources.informers.faults)
   const jobs = session.follow(RESOURCES.jobs, { labelSelector: OURS })
-  const witness = new LoadWitness({ informers, members, logger: options.logger })
-  const controller = new LoadTestController({
-    ...options,
-    loadTests,
-    jobs,
-    informers,
-    members,
-    witness,
-  })
+  const witness = new LoadWitness({ ...sources, logger: options.logger })
+  const controller = new LoadTestController({ ...options, ...sources, jobs, loadFaults, witness })
   const reconcile = (key: string) => controller.reconcile(key)
   const queue = controllerQueue({ ...options, name: 'loadtest', reconcile })
   const role = new Controlled(queue, reconcile, () => loadTests.all().map(keyOf))

@@ -1,6 +1,5 @@
-import { type LoadResult, withMarks } from '@shardnet/load-generator'
+import type { LoadResult } from '@shardnet/load-generator'
 import type { Cause } from '../plan/conditions.ts'
-import { marksOfFaults } from './load-marks.ts'
 import type { LoadTestHost, RunningTest } from './load-test-run.ts'
 
 /** A result with what a step adds to it, or what that step still waits for. */
@@ -16,9 +15,8 @@ type CompletionStep = (
   result: LoadResult,
 ) => Promise<Completion>
 
-const addFaults: CompletionStep = async ({ session }, { object, loadTest }, result) => ({
-  result: withMarks(result, await marksOfFaults(session.client, object, loadTest, result)),
-})
+const addFaults: CompletionStep = ({ loadFaults }, { object, loadTest }, result) =>
+  Promise.resolve({ result: loadFaults.addTo(result, object, loadTest) })
 
 /** It takes a last look at all pods, so it comes after every step that may wait. */
 const addObservations: CompletionStep = async ({ witness }, test, result) => ({

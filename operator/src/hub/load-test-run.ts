@@ -8,6 +8,7 @@ import type { KindInformers } from '../client/kind-informers.ts'
 import type { Writer } from '../client/writer.ts'
 import type { HubInformers } from './hub-snapshot.ts'
 import type { LoadWitness } from './load-witness.ts'
+import type { LoadFaults } from './load-marks.ts'
 import type { LoadedTestnet } from './loaded-testnet.ts'
 import type { MemberClusters } from './member-clusters.ts'
 
@@ -19,6 +20,7 @@ export interface LoadTestHost {
   readonly informers: HubInformers
   readonly members: MemberClusters
   readonly jobs: KindInformers
+  readonly loadFaults: LoadFaults
   readonly events: EventRecorder
   readonly witness: LoadWitness
   readonly defaultImage: string

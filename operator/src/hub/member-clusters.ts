@@ -13,6 +13,8 @@ export interface MemberCluster {
   readonly session: ClusterSession
   readonly shards: KindInformers
   readonly networks: NetworkInformers
+  /** The Faults that were handed to it; null in the hub's own cluster, which needs no copies. */
+  readonly faults: KindInformers | null
   readonly writer: Writer
   isReachable: boolean
   version: string | null
@@ -24,6 +26,8 @@ export interface MemberClustersOptions {
   readonly session: Omit<SessionOptions, 'access' | 'namespaces' | 'member'>
   /** Told of each change of ours in another cluster. */
   readonly onChange: (object: KubernetesObject) => void
+  /** Told of each change of a Fault that was handed to another cluster. */
+  readonly onFault: (key: string) => void
   readonly manager: string
 }
 
@@ -49,7 +53,7 @@ export class MemberClusters {
     const { session, shards, networks } = options.own
     const writer = session.writer(options.manager)
     const known = { isReachable: true, version: null, seenAtMs: Date.now() }
-    this.#own = { name: null, session, shards, networks, writer, ...known }
+    this.#own = { name: null, session, shards, networks, faults: null, writer, ...known }
   }
 
   get own(): MemberCluster {
@@ -117,9 +121,11 @@ export class MemberClusters {
     const networks = followNetworks(session)
     for (const informer of [shards, networks.configMaps, networks.networkPolicies])
       informer.onChange((_key, object) => this.#options.onChange(object))
+    const faults = session.follow(RESOURCES.faults, { labelSelector: OURS })
+    faults.onChange((key) => this.#options.onFault(key))
     session.start()
     const writer = session.writer(this.#options.manager)
     const known = { isReachable: false, version: null, seenAtMs: 0 }
-    return { name, session, shards, networks, writer, ...known }
+    return { name, session, shards, networks, faults, writer, ...known }
   }
 }

@@ -7,6 +7,7 @@ import {
   problemsOfSelector,
   windowOf,
 } from '../plan/fault-plan.ts'
+import { unheardText } from '../plan/fault-words.ts'
 import { errorMessage } from '../error-message.ts'
 import { FAULTS_MAX, type FaultStatus } from './fault-status.ts'
 import { LocalError } from './local-error.ts'
@@ -150,9 +151,13 @@ export class FaultScheduler {
     const untilMs = Math.max(entry.status.endsAtMs, Date.now() + OBSERVE_MS_MAX)
     for (;;) {
       const committees = await this.#ports.observe(isOnProposer)
-      const { steps, warnings } = planFault(id, fault, committees)
+      const { steps, warnings, unheard } = planFault(id, fault, committees)
       if (steps.length > 0 || Date.now() >= untilMs) {
-        entry.status.notes.push(...warnings)
+        entry.status.selected = steps.length + unheard.length
+        entry.status.notes.push(
+          ...warnings,
+          ...(unheard.length > 0 ? [unheardText(unheard.length)] : []),
+        )
         return steps
       }
       await delay(RETRY_MS, undefined, { signal: entry.over.signal })

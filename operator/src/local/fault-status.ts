@@ -10,6 +10,8 @@ export const FaultStatus = z.strictObject({
   fault: FaultPlan,
   /** `failed`: no validator could be hit while its window was open. */
   state: z.enum(['scheduled', 'active', 'over', 'cleared', 'failed']),
+  /** How many validators its selector chose; absent before its time. */
+  selected: z.number().optional(),
   /** Names of the validators that it hit. */
   targets: z.array(z.string()),
   startsAtMs: z.number(),

@@ -10,16 +10,25 @@ import { RESOURCES } from '../client/resource.ts'
 import { Controlled, type Role, type RoleOptions } from '../client/role.ts'
 import { ShardController } from './shard-controller.ts'
 import { claimSummary } from './shard-disks.ts'
+import { noteUnclaimed } from './unclaimed-faults.ts'
 
-/** The member role: Shards of this cluster, and faults of their validators. */
-export function memberRole(options: RoleOptions, shards: KindInformers): readonly Role[] {
-  return [shardRole(options, shards), faultRole(options, shards)]
+/**
+ * The member role: Shards of this cluster, and faults of their validators.
+ * @param hasHub this process has the hub role too.
+ */
+export function memberRole(
+  options: RoleOptions,
+  shards: KindInformers,
+  hasHub = false,
+): readonly Role[] {
+  return [shardRole(options, shards), faultRole(options, shards, hasHub)]
 }
 
-function faultRole(options: RoleOptions, shards: KindInformers): Role {
+function faultRole(options: RoleOptions, shards: KindInformers, hasHub: boolean): Role {
   const faults = options.session.follow(RESOURCES.faults)
   const controller = new FaultController({ ...options, faults, shards })
-  const reconcile = (key: string) => controller.reconcile(key)
+  const reconcile = async (key: string) =>
+    (await controller.reconcile(key)) ?? (hasHub ? null : noteUnclaimed(key, faults, options))
   const queue = controllerQueue({ ...options, name: 'fault', reconcile })
   const role = new Controlled(queue, reconcile, () => faults.all().map(keyOf))
   faults.onChange((key) => role.add(key))

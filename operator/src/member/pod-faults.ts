@@ -1,201 +1,189 @@
-import { AdminClient, RpcClient } from '@shardnet/node/client'
-import { must } from '@shardnet/protocol/primitives'
-import { proposerOf } from '@shardnet/protocol/wire'
+import { AdminClient } from '@shardnet/node/client'
 import type { ApiClient } from '../client/api-client.ts'
 import { isApiError } from '../client/api-error.ts'
 import { objectPath, RESOURCES } from '../client/resource.ts'
 import type { Writer } from '../client/writer.ts'
 import { errorMessage } from '../error-message.ts'
-import type { ObjectMetadata } from '../objects/kubernetes-object.ts'
+import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
 import { PORTS, shardSecretName } from '../objects/names.ts'
 import { SHARD_SECRET_KEYS } from '../objects/shard-secret.ts'
 import {
   type FaultOutcome,
-  type FaultWindow,
-  isToBeKilled,
+  type FaultWork,
   PAUSE_MS_MAX,
+  type PlacedStep,
 } from '../plan/fault-actions.ts'
-import type { FaultStep } from '../plan/fault-plan.ts'
-import { type ShardPlan, validatorsOf } from '../plan/shard-plan.ts'
+import { endOfFault, msOf } from '../plan/fault-order.ts'
+import { targetName } from '../plan/fault-plan.ts'
+import type { ShardPlan } from '../plan/shard-plan.ts'
 
-/** Where a Fault acts: its uid, and what of its testnet runs in this cluster. */
-export interface FaultPlace {
-  readonly uid: string
-  readonly namespace: string
-  readonly parts: readonly ShardPlan[]
-}
-
-/** One step, with the part of a shard that its validator is in. */
-interface Target {
-  readonly step: FaultStep
-  readonly shard: ShardPlan
-  readonly namespace: string
-}
-
-/** What was done for one Fault, by the names of pods. */
-interface Progress {
-  /** Until when what is in needs nothing. */
-  readonly doneUntilMs: Map<string, number>
-  /** To be killed, and not there: these are not counted as killed. */
-  readonly absent: Set<string>
-}
-
-const PROPOSER_MS_MAX = 2_000
-/**
- * A validator that was to be killed once is not killed again in this time, which is more than a
- * second.
- */
-const ONCE_REMEMBERED_MS = 60_000
+/** For how long a validator that does not answer keeps a fault from being undone. */
+const UNDO_MS_MAX = 30_000
 
 /**
- * Injects faults into pods: a kill deletes the pod, and all other actions use the validator's admin
- * API, where they expire by themselves.
+ * Injects one Fault into pods. A kill deletes the pod. All that lasts is asked of the validator's
+ * admin API, where it expires by itself: link rules, a pause, and the hold that keeps a killed
+ * validator down.
  */
 export class PodFaults {
+  readonly uid: string | undefined
   readonly #client: ApiClient
   readonly #writer: Writer
-  /** By the uid of the Fault. */
-  readonly #progress = new Map<string, Progress>()
+  readonly #name: string
+  readonly #namespace: string
+  /** Until when each validator that was hit needs nothing, by `shard/validator`. */
+  readonly #hitUntilMs = new Map<string, number>()
+  /** Why a validator will not be hit, by the same names. */
+  readonly #misses = new Map<string, string>()
+  /** Admin tokens by set, read once in each pass. */
+  readonly #tokens = new Map<string, Promise<string>>()
+  #firstHitMs: number | undefined
+  #undoSinceMs: number | undefined
 
-  constructor(client: ApiClient, writer: Writer) {
+  constructor(client: ApiClient, writer: Writer, { metadata }: KubernetesObject) {
     this.#client = client
     this.#writer = writer
+    this.uid = metadata.uid
+    this.#name = metadata.name
+    this.#namespace = metadata.namespace ?? ''
   }
 
-  /**
-   * Who may propose in each shard, in the newest view that a validator of it tells; none where
-   * nobody answers.
-   */
-  async proposers({ parts, namespace }: FaultPlace): Promise<ReadonlyMap<number, number>> {
-    const views = await Promise.all(parts.map((shard) => newestView(shard, namespace)))
-    const known = parts.flatMap(({ shard, network }, index) => {
-      const view = must(views[index], 'each part was asked for its view')
-      return view === 0 ? [] : [[shard, proposerOf(view, network.validatorsPerShard)] as const]
+  /** Hits those that are not hit yet. What fails is tried again with the next call. */
+  async inject(work: FaultWork): Promise<FaultOutcome> {
+    this.#firstHitMs = msOf(work.before?.startTime) ?? this.#firstHitMs
+    const due = work.steps.filter(({ step }) => {
+      const name = targetName(step.target)
+      return !this.#misses.has(name) && (this.#hitUntilMs.get(name) ?? 0) <= Date.now()
     })
-    return new Map(known)
+    const failures = await this.#each(due, (placed) => this.#inject(placed, work))
+    return this.#outcome([...failures.values()])
   }
 
-  /**
-   * Puts in what is not in yet, for the rest of its time. What fails is tried again with the next
-   * call.
-   */
-  async inject(
-    steps: readonly FaultStep[],
-    place: FaultPlace,
-    window: FaultWindow,
-  ): Promise<FaultOutcome> {
-    const progress = this.#progress.get(place.uid) ?? { doneUntilMs: new Map(), absent: new Set() }
-    this.#progress.set(place.uid, progress)
-    const outcomes = await Promise.allSettled(
-      targetsOf(steps, place).map((target) => this.#inject(target, window, progress)),
-    )
-    const failures = outcomes.flatMap((outcome) =>
-      outcome.status === 'rejected' ? [errorMessage(outcome.reason)] : [],
-    )
-    return { steps: steps.length, failures, absent: progress.absent.size }
+  /** Ends the fault before its time. A validator that is not reached ends it by its deadline. */
+  async undo({ steps, fault, before }: FaultWork): Promise<FaultOutcome> {
+    this.#undoSinceMs ??= Date.now()
+    const lasting = steps.filter(({ step }) => step.kind !== 'pause' && fault.for !== undefined)
+    const failed = await this.#each(lasting, async (placed) => {
+      const { step } = placed
+      const admin = await this.#adminOf(placed)
+      if (step.kind !== 'shape') await admin.release(this.#name)
+      else for (const { id } of step.rules) await admin.clearLinks(id)
+    })
+    const failures = [...failed]
+      .filter(([name]) => this.#hitUntilMs.has(name) || before?.targets.includes(name))
+      .map(([, why]) => `not undone before its time: ${why}`)
+    const outcome = this.#outcome(failures)
+    if (failures.length > 0)
+      return Date.now() - this.#undoSinceMs < UNDO_MS_MAX
+        ? outcome
+        : { ...outcome, undoneMs: Infinity }
+    // A paused validator hears nothing until its piece of the pause is over.
+    const pieces = fault.action === 'pause' ? [...this.#hitUntilMs.values()] : []
+    return { ...outcome, undoneMs: pieces.reduce((one, other) => Math.max(one, other), Date.now()) }
   }
 
-  async #inject(target: Target, window: FaultWindow, progress: Progress): Promise<void> {
-    const { step } = target
-    const { doneUntilMs } = progress
-    const name = podName(target)
+  /** What has come of a fault whose time is over. */
+  close(): Promise<FaultOutcome> {
+    return Promise.resolve(this.#outcome([]))
+  }
+
+  #outcome(failures: readonly string[]): FaultOutcome {
+    const hit = new Set(this.#hitUntilMs.keys())
+    return {
+      hit,
+      firstHitMs: this.#firstHitMs,
+      failures,
+      misses: [...this.#misses.values()].sort(),
+    }
+  }
+
+  /** Why steps failed, by `shard/validator`. */
+  async #each(
+    steps: readonly PlacedStep[],
+    act: (placed: PlacedStep) => Promise<void>,
+  ): Promise<ReadonlyMap<string, string>> {
+    this.#tokens.clear()
+    const failures = steps.map(async (placed) => {
+      try {
+        await act(placed)
+        return []
+      } catch (error) {
+        return [[targetName(placed.step.target), errorMessage(error)] as const]
+      }
+    })
+    return new Map((await Promise.all(failures)).flat())
+  }
+
+  async #inject(placed: PlacedStep, { fault, order }: FaultWork): Promise<void> {
+    const { step } = placed
+    if (fault.for === undefined) return this.#killOnce(placed, Date.parse(order.time))
+    const pod = step.kind === 'kill' ? await this.#podOf(placed) : undefined
+    if (pod === null) throw new RangeError(`${podName(placed)} has no pod`)
+    const admin = await this.#adminOf(placed)
     const nowMs = Date.now()
-    if ((doneUntilMs.get(name) ?? 0) > nowMs) return
-    if (step.kind === 'kill') return this.#kill(target, window, progress)
-    const restMs = window.endMs - nowMs
+    const restMs = Math.ceil(endOfFault(fault, order, this.#firstHitMs ?? nowMs) - nowMs)
     if (restMs <= 0) return
-    const lastsMs = step.kind === 'pause' ? Math.min(restMs, PAUSE_MS_MAX) : Math.max(1, restMs)
-    const admin = await this.#adminOf(target)
-    if (step.kind === 'pause') await admin.pause(lastsMs)
-    else await admin.putLinks(step.rules.map((rule) => ({ ...rule, forMs: lastsMs })))
-    doneUntilMs.set(name, nowMs + lastsMs)
-  }
-
-  /** Kills the pod that was found, and no later one of its name. */
-  async #kill(
-    target: Target,
-    window: FaultWindow,
-    { doneUntilMs, absent }: Progress,
-  ): Promise<void> {
-    const isOnce = window.startMs === window.endMs
-    const name = podName(target)
-    const pod = await this.#podOf(target)
-    if (pod === null) {
-      if (isOnce) absent.add(name)
+    const forMs = step.kind === 'pause' ? Math.min(restMs, PAUSE_MS_MAX) : restMs
+    if (step.kind === 'pause') await admin.pause(forMs)
+    if (step.kind === 'shape' && step.rules.length === 0) {
+      this.#misses.set(targetName(step.target), 'no validator is left to be cut off from')
       return
     }
-    if (!isToBeKilled(Date.parse(pod.creationTimestamp ?? ''), window)) return
-    await this.#writer.kill(pod)
-    absent.delete(name)
-    if (isOnce) doneUntilMs.set(name, Date.now() + ONCE_REMEMBERED_MS)
+    if (step.kind === 'shape') await admin.putLinks(step.rules.map((rule) => ({ ...rule, forMs })))
+    // The hold is on its disk first, so that the pod that replaces it does not start a validator.
+    if (pod !== undefined && (await admin.hold(this.#name, forMs)).isRunning)
+      await this.#writer.kill(pod)
+    this.#noteHit(placed, nowMs + forMs)
   }
 
-  /** Ends steps before their time. What is not reached ends by its own deadline. */
-  async undo(steps: readonly FaultStep[], place: FaultPlace): Promise<void> {
-    this.#progress.delete(place.uid)
-    await Promise.allSettled(
-      targetsOf(steps, place).map(async (target) => {
-        if (target.step.kind !== 'shape') return
-        const admin = await this.#adminOf(target)
-        await Promise.allSettled(target.step.rules.map(({ id }) => admin.clearLinks(id)))
-      }),
-    )
+  /**
+   * A pod that was made after the order has taken the place of one that was killed. Its time is in
+   * whole seconds: a pod of the same second came before.
+   */
+  async #killOnce(placed: PlacedStep, orderedMs: number): Promise<void> {
+    const pod = await this.#podOf(placed)
+    if (pod === null) {
+      this.#misses.set(targetName(placed.step.target), `${podName(placed)} had no pod to kill`)
+      return
+    }
+    if (Date.parse(pod.creationTimestamp ?? '') <= orderedMs) await this.#writer.kill(pod)
+    this.#noteHit(placed, Infinity)
+  }
+
+  #noteHit({ step }: PlacedStep, untilMs: number): void {
+    this.#firstHitMs ??= Date.now()
+    this.#hitUntilMs.set(targetName(step.target), untilMs)
   }
 
   /** The pod of a target; null when it is not there. */
-  async #podOf(target: Target): Promise<ObjectMetadata | null> {
+  async #podOf(placed: PlacedStep): Promise<ObjectMetadata | null> {
     try {
-      const { namespace } = target
-      const path = objectPath(RESOURCES.pods, { namespace, name: podName(target) })
-      const pod = (await this.#client.request({ verb: 'get', path })) as {
-        readonly metadata: ObjectMetadata
-      }
-      return pod.metadata
+      const path = objectPath(RESOURCES.pods, { namespace: this.#namespace, name: podName(placed) })
+      return ((await this.#client.request({ verb: 'get', path })) as KubernetesObject).metadata
     } catch (error) {
       if (isApiError(error, 404)) return null
       throw error
     }
   }
 
-  async #adminOf(target: Target): Promise<AdminClient> {
-    const { shard, namespace } = target
-    const path = objectPath(RESOURCES.secrets, { namespace, name: shardSecretName(shard) })
+  async #adminOf(placed: PlacedStep): Promise<AdminClient> {
+    const { part } = placed
+    const token = this.#tokens.get(part.name) ?? this.#tokenOf(part)
+    this.#tokens.set(part.name, token)
+    const host = `${podName(placed)}.${part.name}.${this.#namespace}.svc`
+    return new AdminClient(`${host}:${PORTS.admin}`, await token)
+  }
+
+  async #tokenOf(part: ShardPlan): Promise<string> {
+    const named = { namespace: this.#namespace, name: shardSecretName(part) }
+    const path = objectPath(RESOURCES.secrets, named)
     const secret = (await this.#client.request({ verb: 'get', path })) as {
       readonly data?: Readonly<Record<string, string>>
     }
-    const token = Buffer.from(secret.data?.[SHARD_SECRET_KEYS.admin] ?? '', 'base64').toString()
-    return new AdminClient(`${hostOf(podName(target), target)}:${PORTS.admin}`, token)
+    return Buffer.from(secret.data?.[SHARD_SECRET_KEYS.admin] ?? '', 'base64').toString()
   }
 }
 
-/** The newest view that a validator of a shard tells; 0 when none answers. */
-async function newestView(shard: ShardPlan, namespace: string): Promise<number> {
-  const views = await Promise.all(
-    validatorsOf(shard).map(({ name }) => {
-      const client = new RpcClient(`${hostOf(name, { shard, namespace })}:${PORTS.http}`)
-      return client.status({ timeoutMs: PROPOSER_MS_MAX }).then(
-        ({ view }) => view,
-        () => 0, // It may be starting: the others tell.
-      )
-    }),
-  )
-  return Math.max(0, ...views)
-}
-
-function targetsOf(
-  steps: readonly FaultStep[],
-  { parts, namespace }: FaultPlace,
-): readonly Target[] {
-  return steps.flatMap((step) => {
-    const shard = parts.find((part) => part.shard === step.target.shard)
-    return shard === undefined ? [] : [{ step, shard, namespace }]
-  })
-}
-
-function podName({ step, shard }: Pick<Target, 'step' | 'shard'>): string {
-  return `${shard.name}-${step.target.validator}`
-}
-
-function hostOf(name: string, { shard, namespace }: Omit<Target, 'step'>): string {
-  return `${name}.${shard.name}.${namespace}.svc`
+function podName({ step, part }: PlacedStep): string {
+  return `${part.name}-${step.target.validator}`
 }

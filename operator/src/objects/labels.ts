@@ -20,6 +20,9 @@ export const LABEL = {
  */
 export const TESTNET_UID = 'shardnet.dev/testnet-uid'
 
+/** Annotation of a Fault that a hub has handed to a member: the UID of the hub's Fault. */
+export const FAULT_UID = 'shardnet.dev/fault-uid'
+
 /** What a pod is: the value of `app.kubernetes.io/component`. */
 export const COMPONENT = { validator: 'validator', load: 'load' } as const
 

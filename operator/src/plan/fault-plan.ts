@@ -3,7 +3,7 @@ import type { LinkRuleOrder } from '@shardnet/node/client'
 import type { Problem } from '@shardnet/node/config'
 import type { FaultPlan } from '../api/fault.ts'
 import { quantityBytes } from '../api/quantity.ts'
-import { faultyMax } from './placement.ts'
+import { faultyMax, type Part } from './placement.ts'
 
 /** One shard's committee at the moment of a fault. */
 export interface ObservedCommittee {
@@ -12,6 +12,8 @@ export interface ObservedCommittee {
   readonly size: number
   /** Who may propose in the view of the moment; null when nobody could tell. */
   readonly proposer: number | null
+  /** Where its validators run; left out on one machine. */
+  readonly parts?: readonly Part[]
 }
 
 /** A validator that a fault affects, by shard and committee index. */
@@ -41,6 +43,10 @@ export interface FaultSteps {
   readonly steps: readonly FaultStep[]
   /** Shards that cannot commit while the fault lasts. */
   readonly warnings: readonly string[]
+  /**
+   * Selected shards whose proposer was asked for and is unknown: each is a target that is missed.
+   */
+  readonly unheard: readonly number[]
 }
 
 /** Start offset and duration of a fault in milliseconds; each is 0 if its field is unset. */
@@ -51,14 +57,10 @@ export function windowOf(fault: FaultPlan): { readonly atMs: number; readonly fo
   }
 }
 
-/**
- * The shard and validator indexes of a selector that the testnet does not have.
- * @param shards the testnet's number of shards, if `committees` has only those of one cluster.
- */
+/** The clusters, shards and validators of a selector that the testnet does not have. */
 export function problemsOfSelector(
   { selector }: Pick<FaultPlan, 'selector'>,
   committees: readonly ObservedCommittee[],
-  shards = committees.length,
 ): readonly Problem[] {
   const size = Math.max(0, ...committees.map((committee) => committee.size))
   const beyond = (field: 'shards' | 'validators', count: number, noun: string) =>
@@ -68,9 +70,51 @@ export function problemsOfSelector(
       return [{ path: `selector.${field}[${index}]`, expected, got: String(each) }]
     })
   return [
-    ...beyond('shards', shards, 'shards'),
+    ...problemsOfClusters(selector.clusters ?? [], committees),
+    ...beyond('shards', committees.length, 'shards'),
     ...beyond('validators', size, 'validators of each shard'),
   ]
+}
+
+function problemsOfClusters(
+  clusters: readonly string[],
+  committees: readonly ObservedCommittee[],
+): readonly Problem[] {
+  const parts = committees.flatMap((committee) => committee.parts ?? [])
+  const known = new Set(parts.flatMap(({ cluster }) => cluster ?? []))
+  const none = parts.length === 0 ? 'runs on this machine' : 'has no placement.clusters'
+  const expected =
+    known.size === 0
+      ? `no cluster, because the testnet ${none} (select shards or validators)`
+      : `a cluster with validators of the testnet (${[...known].join(', ')})`
+  return clusters.flatMap((name, index) =>
+    known.has(name) ? [] : [{ path: `selector.clusters[${index}]`, expected, got: `"${name}"` }],
+  )
+}
+
+/** The part of a shard that has a validator. */
+export function partOf<Found extends Part>(
+  parts: readonly Found[],
+  { shard, validator }: FaultTarget,
+): Found | undefined {
+  return parts.find(({ shard: index, ordinals: { start, count } }) => {
+    return index === shard && validator >= start && validator < start + count
+  })
+}
+
+/** A validator as a status names it, such as `0/2`. */
+export function targetName({ shard, validator }: FaultTarget): string {
+  return `${shard}/${validator}`
+}
+
+/** The validators of such names, in order. */
+export function targetsOfNames(names: Iterable<string>): readonly FaultTarget[] {
+  return [...new Set(names)]
+    .flatMap((name) => {
+      const match = /^([0-9]{1,4})\/([0-9]{1,4})$/.exec(name)
+      return match === null ? [] : [{ shard: Number(match[1]), validator: Number(match[2]) }]
+    })
+    .sort((one, other) => one.shard - other.shard || one.validator - other.validator)
 }
 
 /**
@@ -84,20 +128,27 @@ export function planFault(
   committees: readonly ObservedCommittee[],
 ): FaultSteps {
   const targets = committees.flatMap((committee) => targetsIn(fault, committee))
+  const rules = rulesOf(id, fault, othersOf(targets, committees))
   const steps = targets.map((target): FaultStep => {
     if (fault.action === 'kill' || fault.action === 'pause') return { kind: fault.action, target }
-    return { kind: 'shape', target, rules: rulesOf(id, fault, { target, targets, committees }) }
+    return { kind: 'shape', target, rules }
   })
-  return { steps, warnings: warningsOf(fault, targets, committees) }
+  const { role, shards } = fault.selector
+  const unheard = committees
+    .filter(({ proposer }) => role === 'Proposer' && proposer === null)
+    .flatMap(({ shard }) => ((shards?.includes(shard) ?? true) ? [shard] : []))
+  return { steps, warnings: warningsOf(fault, targets, committees), unheard }
 }
 
 function targetsIn(
   { selector }: FaultPlan,
-  { shard, size, proposer }: ObservedCommittee,
+  { shard, size, proposer, parts = [] }: ObservedCommittee,
 ): readonly FaultTarget[] {
   if (selector.shards !== undefined && !selector.shards.includes(shard)) return []
+  const isInCluster = (validator: number): boolean =>
+    selector.clusters?.includes(partOf(parts, { shard, validator })?.cluster ?? '') ?? true
   const chosen = Array.from({ length: size }, (_, validator) => validator).filter(
-    (validator) => selector.validators?.includes(validator) ?? true,
+    (validator) => (selector.validators?.includes(validator) ?? true) && isInCluster(validator),
   )
   return withRole(selector.role, chosen, { size, proposer }).map((validator) => ({
     shard,
@@ -120,27 +171,18 @@ function withRole(
   }
 }
 
-interface Hit {
-  readonly target: FaultTarget
-  readonly targets: readonly FaultTarget[]
-  readonly committees: readonly ObservedCommittee[]
-}
-
 /**
  * A partition cuts the hit validators off together: they still reach each other. Other faults are
  * on every link of a hit validator, and once on a link between two of them: the receiving end
  * leaves it to the sending one.
  */
-function rulesOf(id: string, fault: FaultPlan, hit: Hit): readonly LinkRuleShape[] {
-  const others = peersOf(hit).filter((peer) => !isAmong(peer, hit.targets))
+function rulesOf(id: string, fault: FaultPlan, others: FaultTarget[]): readonly LinkRuleShape[] {
   const outbound = fault.direction !== 'Inbound'
   const inbound = fault.direction !== 'Outbound'
   const effect = effectOf(fault)
-  const out = fault.action === 'partition' ? others : peersOf(hit)
-  const rule = (direction: 'outbound' | 'inbound', peers: readonly FaultTarget[]) =>
-    peers.length === 0
-      ? []
-      : [{ id: `${id}-${direction}`, direction, peers: [...peers], ...effect }]
+  const out = fault.action === 'partition' ? others : 'all'
+  const rule = (direction: 'outbound' | 'inbound', peers: LinkRuleShape['peers']) =>
+    peers.length === 0 ? [] : [{ id: `${id}-${direction}`, direction, peers, ...effect }]
   return [
     ...(outbound ? rule('outbound', out) : []),
     ...(inbound ? rule('inbound', outbound ? others : out) : []),
@@ -166,18 +208,17 @@ function effectOf(fault: FaultPlan): Partial<LinkRuleShape> {
   }
 }
 
-function peersOf({ target, committees }: Hit): readonly FaultTarget[] {
+/** The validators that are no targets. */
+function othersOf(
+  targets: readonly FaultTarget[],
+  committees: readonly ObservedCommittee[],
+): FaultTarget[] {
+  const hit = new Set(targets.map(targetName))
   return committees
     .flatMap(({ shard, size }) =>
       Array.from({ length: size }, (_, validator) => ({ shard, validator })),
     )
-    .filter((peer) => !isAmong(peer, [target]))
-}
-
-function isAmong(peer: FaultTarget, targets: readonly FaultTarget[]): boolean {
-  return targets.some(
-    ({ shard, validator }) => shard === peer.shard && validator === peer.validator,
-  )
+    .filter((peer) => !hit.has(targetName(peer)))
 }
 
 /**
@@ -190,8 +231,9 @@ function warningsOf(
   committees: readonly ObservedCommittee[],
 ): readonly string[] {
   if (action !== 'kill' && action !== 'pause' && action !== 'partition') return []
+  const byShard = Map.groupBy(targets, ({ shard }) => shard)
   return committees.flatMap(({ shard, size }) => {
-    const hit = targets.filter((target) => target.shard === shard).length
+    const hit = byShard.get(shard)?.length ?? 0
     const quorum = size - faultyMax(size)
     const together = action === 'partition' ? Math.max(hit, size - hit) : size - hit
     if (together >= quorum) return []

@@ -14,7 +14,6 @@ import { OperatorMetrics } from '../client/operator-metrics.ts'
 import { collectionPath, RESOURCES } from '../client/resource.ts'
 import type { Role } from '../client/role.ts'
 import { versionProblem } from '../client/server-version.ts'
-import { unclaimedFaultsRole } from '../hub/unclaimed-faults.ts'
 
 export interface OperatorOptions {
   readonly config: OperatorConfig
@@ -141,7 +140,7 @@ export function createRoles(context: RolesContext): readonly Role[] {
   const sessions = context.sessionOptions
   const hub =
     role === 'member' ? [] : [new HubRole({ ...shared, cacheFolder, nodePorts, sessions }, shards)]
-  const member = role === 'hub' ? [unclaimedFaultsRole(shared)] : memberRole(shared, shards)
+  const member = role === 'hub' ? [] : memberRole(shared, shards, role === 'both')
   return [...hub, ...member]
 }
 

@@ -193,7 +193,18 @@ export class FakeApiServer {
 function patched(found: KubernetesObject, sent: KubernetesObject): KubernetesObject {
   const data = { ...(found['data'] as object), ...(sent['data'] as object) }
   const metadata = { ...found.metadata, ...sent.metadata }
-  return { ...found, ...sent, metadata, ...(Object.keys(data).length === 0 ? {} : { data }) }
+  // A Fault's status has two writers, each with fields of its own.
+  const isShared = found.kind === 'Fault' && sent['status'] !== undefined
+  const shared = isShared && {
+    status: { ...(found['status'] as object), ...(sent['status'] as object) },
+  }
+  return {
+    ...found,
+    ...sent,
+    ...shared,
+    metadata,
+    ...(Object.keys(data).length === 0 ? {} : { data }),
+  }
 }
 
 async function textOf(request: IncomingMessage): Promise<string> {

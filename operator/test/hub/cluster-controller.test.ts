@@ -38,6 +38,7 @@ async function startController(context: TestContext, user: object) {
     own: { session, shards, networks: followNetworks(session) },
     session: sessions,
     onChange: () => undefined,
+    onFault: () => undefined,
     manager: 'test',
   })
   const reported = { reporter: 'test', instance: 'test', mayWrite, onError: () => undefined }

@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict'
 import { test, type TestContext } from 'node:test'
-import { shardSpec } from '../../src/api/rules.ts'
 import type { Condition } from '../../src/api/condition.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
-import { testnetLabels } from '../../src/objects/labels.ts'
 import { momentText } from '../../src/plan/conditions.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 import { MAPS, OWN, setStatus, startHub } from './hub-fixture.ts'
@@ -12,7 +10,6 @@ import { waitUntil } from '../wait-until.ts'
 
 const FAULT = `${OWN}/faults/cut`
 const LOAD = `${OWN}/loadtests/load`
-const EVENTS = 'POST /apis/events.k8s.io/v1/namespaces/default/events'
 
 /** Long enough ago for somebody to have said something of it. */
 function madeAMinuteAgo(kind: string, name: string, spec: object): KubernetesObject {
@@ -32,29 +29,14 @@ async function startServer(context: TestContext): Promise<FakeApiServer> {
   return server
 }
 
-test('a Fault that no member takes says what to do, waits for validators beside it, and begins by itself', async (context) => {
+test('a Fault that is created in a member says that it belongs in the hub', async (context) => {
   const server = await startServer(context)
   const spec = { testnet: 'demo', action: 'pause', for: '1h', selector: { validators: [0] } }
   server.put(FAULT, madeAMinuteAgo('Fault', 'cut', spec))
-  const stopHub = await startRole(server, 'hub')
-  await waitUntil(() => saidOf(server, FAULT)?.reason === 'NoMember', 'that nobody is there')
-  assert.match(saidOf(server, FAULT)?.message ?? '', /--set role=both/)
-  await waitUntil(() => server.requests.includes(EVENTS), 'an event')
-  await stopHub()
-
   const stopMember = await startRole(server, 'member')
   try {
-    await waitUntil(
-      () => saidOf(server, FAULT)?.reason === 'NoValidatorsHere',
-      'that there are none',
-    )
-    const shard = madeAMinuteAgo('Shard', 'demo-g1-shard-0', shardSpec({}))
-    const labels = testnetLabels('demo')
-    server.put(`${OWN}/shards/demo-g1-shard-0`, {
-      ...shard,
-      metadata: { ...shard.metadata, labels },
-    })
-    await waitUntil(() => saidOf(server, FAULT)?.reason === 'Active', 'its begin')
+    await waitUntil(() => saidOf(server, FAULT)?.reason === 'NoHub', 'that nobody is there')
+    assert.match(saidOf(server, FAULT)?.message ?? '', /in the hub; selector\.clusters/)
   } finally {
     await stopMember()
   }

@@ -1,53 +1,58 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { FaultStatus } from '../../src/api/testnet-status.ts'
+import type { FaultReport, FaultStatus } from '../../src/api/fault-status.ts'
 import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
 import { momentText } from '../../src/plan/conditions.ts'
+import type { FakeApiServer } from '../client/fake-api-server.ts'
 import { NAME, startMember } from './member-fixture.ts'
 import { waitUntil } from '../wait-until.ts'
 
 const FAULT = '/apis/shardnet.dev/v1alpha1/namespaces/default/faults/strike'
 const PODS = '/api/v1/namespaces/default/pods'
 
-test('a kill is written down before its pod goes, and is over once it went', async (context) => {
-  const server = await startMember(context)
-  const { apiVersion, kind } = { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Fault' }
-  const creationTimestamp = momentText(Date.now())
-  const metadata = { namespace: 'default', creationTimestamp }
+/** A Fault with the hub's order, beside the pod of validator 2. */
+function order(server: FakeApiServer, spec: object, testnetUid = 'demo'): void {
+  const metadata = { namespace: 'default', creationTimestamp: momentText(Date.now()) }
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name: `${NAME}-2` } }
   server.put(`${PODS}/${NAME}-2`, pod)
-  const spec = { testnet: 'demo', action: 'kill', selector: { validators: [1, 2] } }
-  server.put(FAULT, { apiVersion, kind, metadata: { ...metadata, name: 'strike' }, spec })
-  const status = (): Partial<FaultStatus> => server.get(FAULT)?.['status'] ?? {}
-  await waitUntil(() => status().state === 'Undone', 'its end')
-  const isReleased = (): boolean => server.get(FAULT)?.metadata.finalizers?.length === 0
-  await waitUntil(isReleased, 'its release, so that nobody has to be there when it is deleted')
-  assert.deepEqual(status().targets, ['0/1', '0/2'])
-  assert.equal(status().conditions?.[0]?.message, '1 validator was killed; 1 had no pod to kill.')
-  const writes = server.requests.filter((request) =>
-    /^(PATCH|DELETE) .*(faults|pods)/.test(request),
-  )
-  assert.deepEqual(writes, [
-    `PATCH ${FAULT}`,
-    `PATCH ${FAULT}/status`,
-    `DELETE ${PODS}/${NAME}-2`,
-    `PATCH ${FAULT}/status`,
-    `PATCH ${FAULT}`,
-  ])
+  server.put(FAULT, {
+    ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'Fault' },
+    metadata: { ...metadata, name: 'strike' },
+    spec: { testnet: 'demo', action: 'kill', ...spec },
+    status: { testnetUid, order: { time: new Date().toISOString(), generation: 1 } },
+  })
+}
+
+function reportIn(server: FakeApiServer): FaultReport | undefined {
+  return (server.get(FAULT)?.['status'] as FaultStatus | undefined)?.local
+}
+
+test('a kill is over once its pods went, and says who had none', async (context) => {
+  const server = await startMember(context)
+  order(server, { selector: { validators: [1, 2] } })
+  await waitUntil(() => reportIn(server)?.over === true, 'its end')
+  assert.deepEqual(reportIn(server)?.targets, ['0/2'])
+  assert.equal(reportIn(server)?.problem, `${NAME}-1 had no pod to kill`)
+  const writes = server.requests.filter((each) => /^(PATCH|DELETE) .*(faults|pods)/.test(each))
+  assert.deepEqual(writes, [`DELETE ${PODS}/${NAME}-2`, `PATCH ${FAULT}/status`])
 })
 
-test('a Fault that is deleted before its time is released', async (context) => {
+test('a Fault of an earlier testnet of the same name hits nobody', async (context) => {
   const server = await startMember(context)
-  const spec = { testnet: 'demo', action: 'kill', for: '1h', selector: { validators: [1] } }
-  const metadata = {
-    name: 'strike',
-    namespace: 'default',
-    creationTimestamp: momentText(Date.now()),
-  }
-  server.put(FAULT, { apiVersion: 'shardnet.dev/v1alpha1', kind: 'Fault', metadata, spec })
-  const state = (): unknown => (server.get(FAULT)?.['status'] as Partial<FaultStatus>)?.state
-  await waitUntil(() => state() === 'Active', 'its begin')
+  order(server, { selector: { validators: [2] } }, 'earlier')
+  await waitUntil(() => reportIn(server)?.over === true, 'its end')
+  assert.deepEqual(reportIn(server)?.targets, [])
+  assert.notEqual(server.get(`${PODS}/${NAME}-2`), undefined)
+})
+
+test('a validator that cannot be held down is not killed, and its deleted Fault is released', async (context) => {
+  const server = await startMember(context)
+  order(server, { for: '1h', selector: { validators: [2] } })
+  await waitUntil(() => reportIn(server)?.problem !== undefined, 'why it is not hit')
+  assert.match(reportIn(server)?.problem ?? '', /no answer from the admin API/)
+  assert.notEqual(server.get(`${PODS}/${NAME}-2`), undefined)
   const fault = server.get(FAULT) as KubernetesObject
+  assert.equal(fault.metadata.finalizers?.length, 1)
   const deletionTimestamp = new Date().toISOString()
   server.put(FAULT, { ...fault, metadata: { ...fault.metadata, deletionTimestamp } })
   await waitUntil(() => server.get(FAULT)?.metadata.finalizers?.length === 0, 'its release')

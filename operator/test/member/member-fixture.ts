@@ -7,7 +7,7 @@ import { EventRecorder } from '../../src/client/event-recorder.ts'
 import { OperatorMetrics } from '../../src/client/operator-metrics.ts'
 import { RESOURCES } from '../../src/client/resource.ts'
 import { memberRole } from '../../src/member/member-role.ts'
-import { LABEL, MANAGED_BY } from '../../src/objects/labels.ts'
+import { LABEL, MANAGED_BY, TESTNET_UID } from '../../src/objects/labels.ts'
 import { FakeApiServer } from '../client/fake-api-server.ts'
 
 export const NAME = 'demo-g1-shard-0'
@@ -24,7 +24,12 @@ export async function startMember(context: TestContext, more: object = {}) {
   const labels = { 'app.kubernetes.io/managed-by': MANAGED_BY, [LABEL.testnet]: 'demo' }
   const creationTimestamp = new Date().toISOString()
   const metadata = { name: NAME, namespace: 'default', uid: 'one', labels, creationTimestamp }
-  server.put(SHARD, { apiVersion, kind, metadata: { ...metadata, generation: 1 }, spec })
+  server.put(SHARD, {
+    apiVersion,
+    kind,
+    metadata: { ...metadata, annotations: { [TESTNET_UID]: 'demo' }, generation: 1 },
+    spec,
+  })
   server.put(SECRET, {
     apiVersion: 'v1',
     kind: 'Secret',

@@ -77,8 +77,8 @@ function rulesOnTheWay(steps: readonly FaultStep[], from: string, to: string): n
     .flatMap((step) => (step.kind === 'shape' ? step.rules.map((rule) => ({ step, rule })) : []))
     .filter(({ step, rule }) => {
       const [here, there] = rule.direction === 'outbound' ? [from, to] : [to, from]
-      const peers = rule.peers === 'all' ? [] : rule.peers
-      return nameOf(step.target) === here && peers.some((peer) => nameOf(peer) === there)
+      const isPeer = rule.peers === 'all' || rule.peers.some((peer) => nameOf(peer) === there)
+      return nameOf(step.target) === here && isPeer
     }).length
 }
 
@@ -146,4 +146,11 @@ test('what a testnet does not have is told with its path', () => {
     problemsOfSelector(plan, all).map(({ path }) => path),
     ['selector.shards[1]', 'selector.validators[0]'],
   )
+})
+
+test('on one machine a selector with clusters is refused, with what to write instead', () => {
+  const plan = FaultPlan.parse({ action: 'kill', selector: { clusters: ['west'] } })
+  const [problem] = problemsOfSelector(plan, [{ shard: 0, size: 4, proposer: null }])
+  assert.equal(problem?.path, 'selector.clusters[0]')
+  assert.match(problem.expected, /runs on this machine \(select shards or validators\)/)
 })

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { COMPLETION_INDEX, endOfLoad, failedGenerators } from '../../src/plan/generator-end.ts'
-import { markOfFault } from '../../src/plan/fault-mark.ts'
 
 const OF_JOB = 'Job has reached the specified backoff limit.'
 
@@ -61,21 +60,4 @@ test('a generator that nobody saw again is told by those that missed it; one tha
     verdict: 'Aborted',
     why: `The load was ended: ${OF_JOB}`,
   })
-})
-
-test('a fault is marked where it was on the clock of the load', () => {
-  const startedAtMs = Date.parse(at(0))
-  const fault = {
-    action: 'pause' as const,
-    selector: { role: 'Any' as const },
-    for: '3s',
-  } as unknown as Parameters<typeof markOfFault>[0]
-  const status = { startTime: at(5), endTime: at(8), targets: ['0/1'], state: 'Undone' }
-  assert.deepEqual(markOfFault(fault, status, startedAtMs), {
-    atMs: 5_000,
-    untilMs: 8_000,
-    kind: 'fault',
-    text: 'pause for 3s on 0/1',
-  })
-  assert.equal(markOfFault(fault, {}, startedAtMs), null)
 })

@@ -33,6 +33,7 @@ export function rightsScenario(cluster: Cluster): readonly Step[] {
     grown(scene),
     orphanedGateway(scene),
     killedByFault(scene),
+    paused(scene),
     loaded(scene),
     withoutCapacity(scene),
     underLoad(scene),
@@ -186,7 +187,7 @@ function killedByFault(scene: Scene): Step {
     name: 'a validator is killed by a Fault',
     act: () => kill(scene, 1),
     settled: async () => {
-      await isKilled(scene, '1 validator was killed.')
+      await isKilled(scene, 'Killed validator 1 of shard 0 in east.')
       await scene.isReady()
     },
   }
@@ -204,10 +205,24 @@ function kill(scene: Scene, validator: number): Promise<void> {
 async function isKilled(scene: Scene, words: string): Promise<void> {
   await scene.until(`a Fault that says "${words}"`, FAULT, ({ status }) => {
     const [said] = status?.conditions ?? []
-    return status?.state === 'Undone' && said?.message === words
+    return said?.message === words
   })
   await scene.api.must({ method: 'DELETE', path: FAULT })
   await scene.isGone(FAULT)
+}
+
+/** Validators of fake nodes do not answer: that they are tried is what counts. */
+function paused(scene: Scene): Step {
+  const spec = { testnet: 'demo', action: 'pause', for: '1h', selector: { clusters: ['west'] } }
+  return {
+    name: 'a Fault that lasts is deleted',
+    act: () => scene.apply(FAULT, ours('Fault', 'down', spec)),
+    settled: async () => {
+      await scene.until('an attempt', FAULT, ({ status }) => status?.local !== undefined)
+      await scene.api.must({ method: 'DELETE', path: FAULT })
+      await scene.isGone(FAULT)
+    },
+  }
 }
 
 function loaded(scene: Scene): Step {
@@ -239,7 +254,10 @@ function withoutCapacity(scene: Scene): Step {
       const { message } = await scene.demo.becomes('Degraded', 'True', MAX_MS, 'PodsRefused')
       if (!message.includes('quota')) throw new Error(`does not say why: ${message}`)
       await kill(scene, 0)
-      await isKilled(scene, '0 validators were killed; 1 had no pod to kill.')
+      await isKilled(
+        scene,
+        `It hit nobody. Not hit: 1 of 1 validator in east; ${POD} had no pod to kill.`,
+      )
       await scene.api.must({ method: 'DELETE', path: `${CORE}/resourcequotas/full` })
       await scene.isReady()
     },
@@ -319,9 +337,9 @@ interface Found {
   readonly metadata: { readonly name: string; readonly uid: string }
   readonly spec?: { readonly containers?: readonly { readonly image: string }[] }
   readonly status?: {
-    readonly state?: string
     readonly conditions?: readonly { readonly message: string }[]
     readonly hard?: object
+    readonly local?: object
     readonly startTime?: string
     readonly succeeded?: number
   }

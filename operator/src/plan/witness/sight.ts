@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
 import type { Fault } from '../../api/fault.ts'
 import type { ClusterPrice } from '../../api/observations.ts'
-import type { FaultStatus, ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
+import type { FaultStatus } from '../../api/fault-status.ts'
+import type { ShardStatus, TestnetStatus } from '../../api/testnet-status.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import type { ShardPlan } from '../shard-plan.ts'
 

@@ -13,6 +13,7 @@ import { CloudMachines, type CloudSite } from '../../pulumi/cloud-machines.ts'
 import { makeProject } from '../../pulumi/pulumi-project.ts'
 import { PulumiStack, succeeded } from '../../pulumi/pulumi-stack.ts'
 import { RecordedClouds } from '../../pulumi/recorded-clouds.ts'
+import { ABROAD, checkFaults, FAULTS } from './faults-abroad.ts'
 
 const EXAMPLE = join(import.meta.dirname, '../../../../infra/Pulumi.example.yaml')
 const LOAD_MAX = '--timeout=600s'
@@ -54,8 +55,9 @@ const CUT = {
   },
   load: {
     workload: { crossShard: '30%' },
-    arrivals: { schedule: [{ rate: 20, for: '20s' }] },
+    arrivals: { schedule: [{ rate: 10, for: '55s' }] },
     criteria: { lostMax: 0 },
+    faults: FAULTS,
   },
 } as const
 
@@ -115,7 +117,7 @@ describe('the example stack', () => {
     return hub.cluster.mustRun('kubectl', ['--namespace', 'shardnet', ...words])
   }
   const account = async (): Promise<string> =>
-    `${await inHub('get', 'tn,shards,loadtests,pods', '-o', 'wide')}\n${await inHub('get', 'events')}`
+    `${await inHub('get', 'tn,shards,loadtests,faults,pods', '-o', 'wide')}\n${await inHub('get', 'events')}`
 
   test('ends in a testnet that carries its load', async () => {
     const run = await stack.up()
@@ -124,6 +126,12 @@ describe('the example stack', () => {
     await inHub('wait', verdict, 'loadtest/demo', LOAD_MAX)
     const words = ['get', 'loadtest', 'demo', '-o', 'jsonpath={.status.verdict}']
     assert.equal(await inHub(...words), 'Passed', await account())
+  })
+
+  test('has lost nothing while a gateway was down and a cluster was cut off', async () => {
+    const [hub, member] = sites
+    assert.ok(hub !== undefined && member?.name === ABROAD)
+    await checkFaults(hub.cluster, member.cluster)
   })
 
   test('is taken down whole', async () => {

@@ -9,6 +9,7 @@ import { type Cluster, startCluster } from '../../cluster/cluster.ts'
 import { capture } from '../../cluster/process/capture.ts'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { dryRun } from '../../operator/dry-run.ts'
+import { FaultHandle } from '../../operator/faults.ts'
 import { installKinds, installOperator, operatorToken } from '../../operator/install.ts'
 import { OperatorProcess } from '../../operator/operator-process.ts'
 import { SUITE_CLUSTER, suiteCluster } from '../../operator/suite-cluster.ts'
@@ -175,6 +176,25 @@ describe('a testnet over two member clusters', () => {
     await demo.becomes('Ready', 'True', MAX_MS)
   })
 
+  test('hands a Fault to the members that have its targets, and takes it back', async () => {
+    const [east, west] = members
+    assert.ok(east !== undefined && west !== undefined)
+    const kill = new FaultHandle(hub, NAMESPACE, 'kill')
+    await kill.create({ action: 'kill', selector: { role: 'FaultyMinority' } })
+    await kill.says(
+      /^Undone: Killed validator 0 of shard 0 and validator 0 of shard 1 in east, west/,
+    )
+    for (const member of members) await kill.leaves(member)
+    // Validators of fake nodes do not answer, which the member has to say.
+    const cut = new FaultHandle(hub, NAMESPACE, 'cut')
+    await cut.create({ action: 'partition', for: '1h', selector: { clusters: ['west'] } })
+    await cut.says(/^Injecting: .* 4 of 4 validators in west; no answer from the admin API/)
+    assert.deepEqual([await cut.isIn(east), await cut.isIn(west)], [false, true])
+    await cut.remove()
+    await cut.leaves(west)
+    await demo.becomes('Ready', 'True', MAX_MS)
+  })
+
   test('never reports, when the operator starts again, that what runs there is lost', async () => {
     const seen = async (): Promise<readonly string[]> => {
       const found = [await demo.becomes('Ready', 'True', MAX_MS)]
@@ -204,7 +224,13 @@ describe('a testnet over two member clusters', () => {
       return status.conditions.find(({ type }) => type === 'Ready')?.status
     }
     await waitUntil('a word about the cluster', MAX_MS, async () => (await ready()) === 'False')
+    const kill = new FaultHandle(hub, NAMESPACE, 'meanwhile')
+    await kill.create({ action: 'kill', selector: { validators: [3] } })
+    await kill.says(
+      /^Unknown: Killed validator 3 of shard 0 in east\. Its state in west is unknown/,
+    )
     west.interference = {}
+    await kill.says(/^Undone: Killed .* validator 3 of shard 1 in east, west\.$/)
     await waitUntil('the cluster again', MAX_MS, async () => (await ready()) === 'True')
     await demo.becomes('Ready', 'True', MAX_MS)
   })
@@ -297,6 +323,18 @@ describe('a testnet over two member clusters', () => {
     after(async () => {
       await demo.remove()
       await demo.isGone(MAX_MS)
+    })
+
+    test('counts f for the whole shard in a Fault, and finds a cluster’s part of it', async () => {
+      for (const [name, clusters, said] of [
+        ['anywhere', undefined, /^Undone: Killed validator 0 of shard 0 in east\.$/],
+        ['in-west', ['west'], /^Undone: Killed validator 2 of shard 0 in west\.$/],
+      ] as const) {
+        const kill = new FaultHandle(hub, NAMESPACE, name)
+        await kill.create({ action: 'kill', selector: { role: 'FaultyMinority', clusters } })
+        await kill.says(said)
+      }
+      await demo.becomes('Ready', 'True', MAX_MS)
     })
 
     test('gives both parts a new image, the one without a budget too', async () => {

@@ -30,8 +30,6 @@ const choice = caseChoice()
 
 /** Rights that fake nodes do not lead to, and what does. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
-  'hub: get shardnet.dev/faults': 'the result of a load test with faults, which real pods write',
-  'hub: patch shardnet.dev/faults/status': 'a Fault in a cluster without a member',
   'hub: list /events': 'a load generator that a quota keeps out',
 }
 

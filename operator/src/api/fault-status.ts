@@ -1,0 +1,97 @@
+import { SHARDS_MAX } from '@shardnet/node/config'
+import { z } from 'zod'
+import { conditions, moment, observedGeneration } from './condition.ts'
+import { oneOf, wholeNumber } from './field.ts'
+import { Placement } from './testnet.ts'
+
+const COUNT_MAX = 1_000_000
+/** How many validators a status names. */
+export const TARGETS_MAX = 64
+/** The longest text about validators that were not hit. */
+export const PROBLEM_CHARACTERS_MAX = 400
+
+function seats(most: number) {
+  return z.array(z.string().max(16)).max(most).meta({ 'x-kubernetes-list-type': 'atomic' })
+}
+
+const clusterName = () =>
+  z.string().max(63).describe('Name of the Cluster; empty for the operator’s own.')
+const problem = () =>
+  z.string().max(PROBLEM_CHARACTERS_MAX).optional().describe('Why a validator was not hit.')
+const BY_NAME = { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': ['name'] }
+
+/** What the hub decided when a fault's time came. With it, every member selects alike. */
+export const FaultOrder = z.strictObject({
+  time: moment().describe('When the hub ordered the fault.'),
+  generation: wholeNumber(1, 2_147_483_647).describe('Generation of the network that is hit.'),
+  placement: Placement.optional().describe('Its placement, if the selector names clusters.'),
+  proposers: seats(SHARDS_MAX)
+    .optional()
+    .describe('The proposers at that time, as shard/validator, if the selector asks for them.'),
+  withdrawn: z.string().max(256).optional().describe('Why the fault is to end before its time.'),
+})
+export type FaultOrder = z.infer<typeof FaultOrder>
+
+/** What a member did to the validators of its cluster. */
+export const FaultReport = z.strictObject({
+  clusters: z
+    .array(
+      z.strictObject({
+        name: clusterName(),
+        hit: wholeNumber(0, COUNT_MAX).describe('Validators that were hit.'),
+      }),
+    )
+    .max(64)
+    .meta(BY_NAME)
+    .describe('Validators that were hit, by the name under which they were placed here.'),
+  targets: seats(TARGETS_MAX).describe('The first of them, as shard/validator.'),
+  startTime: moment().optional().describe('When the first validator was hit.'),
+  endTime: moment().optional().describe('When the fault ended.'),
+  over: z.boolean().describe('Whether the member has finished with the fault.'),
+  problem: problem(),
+})
+export type FaultReport = z.infer<typeof FaultReport>
+
+const FaultInCluster = z.strictObject({
+  name: clusterName(),
+  state: oneOf(['Injecting', 'Active', 'Ended', 'Unknown']).describe(
+    'Unknown while the cluster cannot be reached or its operator does not report.',
+  ),
+  selected: wholeNumber(0, COUNT_MAX).describe('Validators that the selector chose there.'),
+  hit: wholeNumber(0, COUNT_MAX).describe('Validators that are known to have been hit.'),
+  startTime: moment().optional().describe('When the first of them was hit.'),
+  endTime: moment().optional().describe('When the fault ended there.'),
+  problem: problem(),
+})
+/** How a fault goes in one cluster, as the hub knows it. */
+export type FaultInCluster = z.infer<typeof FaultInCluster>
+
+/** What became of a fault. The member writes `local`, and the hub all else. */
+export const FaultStatus = z.strictObject({
+  observedGeneration: observedGeneration().optional(),
+  state: z
+    .string()
+    .max(32)
+    .optional()
+    .describe('Waiting, Injecting, Active, Unknown, Undone, or Failed if it hit nobody.'),
+  testnetUid: z
+    .string()
+    .max(64)
+    .optional()
+    .describe('UID of the target Testnet. A later Testnet of the same name is never affected.'),
+  startTime: moment().optional().describe('When the first validator was hit.'),
+  endTime: moment().optional().describe('When the fault had ended in all clusters.'),
+  selected: wholeNumber(0, COUNT_MAX).optional().describe('Validators that the selector chose.'),
+  count: wholeNumber(0, COUNT_MAX).optional().describe('Validators that were hit.'),
+  targets: seats(TARGETS_MAX).optional().describe('The first 64 of them, as shard/validator.'),
+  clusters: z
+    .array(FaultInCluster)
+    .max(64)
+    .optional()
+    .meta(BY_NAME)
+    .describe('The fault in each cluster that has selected validators.'),
+  order: FaultOrder.optional().describe('What the hub asks of the members.'),
+  local: FaultReport.optional().describe('What the member of this cluster reports to the hub.'),
+  conditions: conditions(),
+})
+export type FaultStatus = z.infer<typeof FaultStatus>

@@ -1,0 +1,48 @@
+import type { FaultPlan } from '../api/fault.ts'
+import type { FaultOrder } from '../api/fault-status.ts'
+import { type ObservedCommittee, targetsOfNames, windowOf } from './fault-plan.ts'
+import type { NetworkPlan } from './network-plan.ts'
+import { placementOf } from './placement.ts'
+
+/** A fault that reaches a cluster later than this is shortened there, so that it ends on time. */
+const LATE_MS_MAX = 10_000
+/** For how long a kill without a length is tried. */
+const ONCE_WITHIN_MS = 120_000
+
+/** All committees of a network as an order describes them: the same in the hub and each member. */
+export function committeesOf(
+  { shards, validatorsPerShard }: Pick<NetworkPlan, 'shards' | 'validatorsPerShard'>,
+  { placement, proposers = [] }: Pick<FaultOrder, 'placement' | 'proposers'>,
+): readonly ObservedCommittee[] {
+  const placed = placement && placementOf({ spec: { shards, validatorsPerShard, placement } })
+  const parts = Map.groupBy(placed ?? [], ({ shard }) => shard)
+  const proposerOf = new Map(targetsOfNames(proposers).map((each) => [each.shard, each.validator]))
+  return Array.from({ length: shards }, (_, shard) => ({
+    shard,
+    size: validatorsPerShard,
+    proposer: proposerOf.get(shard) ?? null,
+    parts: parts.get(shard) ?? [],
+  }))
+}
+
+/**
+ * When a member's work on a fault ends. Its length counts from the first validator that the member
+ * hits, as on one machine.
+ * @param firstHitMs left out, the latest possible end.
+ */
+export function endOfFault(fault: FaultPlan, order: FaultOrder, firstHitMs = Infinity): number {
+  const orderedMs = Date.parse(order.time)
+  const { forMs } = windowOf(fault)
+  if (forMs === 0) return orderedMs + ONCE_WITHIN_MS
+  return Math.min(firstHitMs, orderedMs + LATE_MS_MAX) + forMs
+}
+
+/** A moment with its milliseconds: faults are marked on the time line of a load. */
+export function exactMoment(ms: number): string {
+  return new Date(ms).toISOString()
+}
+
+/** The milliseconds of a moment that may be missing. */
+export function msOf(moment: string | undefined): number | undefined {
+  return moment === undefined ? undefined : Date.parse(moment)
+}

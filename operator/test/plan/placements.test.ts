@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { FAULT_ACTIONS } from '@shardnet/node/config'
+import type { Testnet } from '../../src/api/index.ts'
+import { addressBookOf, type AddressBook, shardsOutOfReach } from '../../src/plan/address-book.ts'
+import { planFault, targetName } from '../../src/plan/fault-plan.ts'
+import { hubShard } from '../../src/plan/hub-shard.ts'
+import { networkPlanOf, successorPlanOf } from '../../src/plan/network-plan.ts'
+import { type ShardPlan, shardPlansOf, validatorsOf } from '../../src/plan/shard-plan.ts'
+import { FaultWorld, testnetIn } from './fault-world.ts'
+
+/** Every kind of placement. `hub` is a Cluster that names the hub's own. */
+const PLACEMENTS: Readonly<Record<string, Testnet>> = {
+  'one cluster': testnetIn('Shards', []),
+  'the hub, by name': testnetIn('Shards', ['hub']),
+  'one member': testnetIn('Shards', ['west']),
+  'shards in the hub and a member': testnetIn('Shards', ['hub', 'west']),
+  'shards in members': testnetIn('Shards', ['east', 'west']),
+  'validators in the hub and members': testnetIn('Validators', ['hub', 'east', 'west', 'north']),
+  'validators in members': testnetIn('Validators', ['east', 'west', 'north', 'south']),
+}
+const F = 2
+
+const PARAMETERS: Readonly<Record<string, object>> = {
+  delay: { latency: '100ms' },
+  loss: { share: '10%' },
+  bandwidth: { bytesPerSecond: '1M' },
+}
+const SELECTORS = [
+  { role: 'Proposer' },
+  { role: 'FaultyMinority' },
+  { shards: [1] },
+  { shards: [0, 2], validators: [1, 6] },
+]
+
+const homeOf = ({ cluster }: ShardPlan): string => cluster ?? 'hub'
+
+/** How somebody in a cluster finds some of all sets, when each has the gateways that it is told. */
+function bookIn(cluster: string, sets: readonly ShardPlan[], all = sets): AddressBook {
+  const parts = sets.map((plan) => {
+    const known = { networkId: '', parts: all, isAbroad: homeOf(plan) !== 'hub' }
+    const gateways = validatorsOf(plan)
+      .slice(0, hubShard(plan, known).spec.gateways)
+      .map(({ validator }) => ({ validator, address: 'a:1', http: 'a:2' }))
+    return { plan, isHere: homeOf(plan) === cluster, gateways }
+  })
+  return addressBookOf(parts, 'http')
+}
+
+/** The fewest validators that a book has of a shard. */
+function fewestIn({ local, gateways }: AddressBook): number {
+  const found = [
+    ...local.flatMap(({ shard, count }) => Array.from({ length: count }, () => shard)),
+    ...gateways.map(({ shard }) => shard),
+  ]
+  return Math.min(...[0, 1, 2].map((shard) => found.filter((each) => each === shard).length))
+}
+
+for (const [name, testnet] of Object.entries(PLACEMENTS)) {
+  describe(`a testnet in ${name}`, () => {
+    const network = networkPlanOf(testnet, 1)
+    const sets = shardPlansOf(testnet, network)
+
+    test('can be loaded, and gives clients in each cluster f + 1 reports when f fail', () => {
+      assert.deepEqual(shardsOutOfReach(testnet, bookIn('hub', sets)), [])
+      for (const cluster of new Set(['hub', ...sets.map(homeOf)]))
+        assert.ok(fewestIn(bookIn(cluster, sets)) - F >= F + 1, cluster)
+    })
+
+    test('can hand its ledger to any other placement, under load and when f fail', () => {
+      for (const [to, next] of Object.entries(PLACEMENTS)) {
+        const from = { network, networkId: '', accounts: 1 }
+        const successors = shardPlansOf(next, successorPlanOf(next, 2, from, 'pods'))
+        const all = [...sets, ...successors]
+        for (const cluster of new Set(['hub', ...successors.map(homeOf)])) {
+          for (const some of [sets, successors])
+            assert.ok(fewestIn(bookIn(cluster, some, all)) - F >= F + 1, `${to}, from ${cluster}`)
+        }
+      }
+    })
+
+    test('gets from each action and selector what one machine gets, and says so', () => {
+      const committees = [6, 0, 3].map((proposer, shard) => ({ shard, size: 7, proposer }))
+      for (const action of FAULT_ACTIONS) {
+        for (const selector of SELECTORS) {
+          const spec = { action, selector, for: '40s', ...PARAMETERS[action] }
+          const world = new FaultWorld(testnet, spec).at(0)
+          const { steps } = planFault('f', world.fault.spec, committees)
+          const expected = new Map(steps.map((step) => [targetName(step.target), step]))
+          assert.deepEqual(world.done, expected, JSON.stringify(spec))
+          assert.equal(world.at(39).status.state, 'Active')
+          const { state, targets, count, selected, endTime } = world.at(40).status
+          assert.deepEqual(
+            [state, targets, count, selected, endTime],
+            [
+              'Undone',
+              [...expected.keys()],
+              steps.length,
+              steps.length,
+              '2026-01-01T00:00:40.000Z',
+            ],
+          )
+        }
+      }
+    })
+
+    test('has each of its clusters cut off from all others and from nobody in it', () => {
+      const seatsOf = (some: readonly ShardPlan[]) => some.flatMap(validatorsOf).map(targetName)
+      for (const { name: cluster } of testnet.spec.placement.clusters) {
+        const spec = { action: 'partition', for: '1m', selector: { clusters: [cluster] } }
+        const { done, said } = new FaultWorld(testnet, spec).at(0)
+        const outside = seatsOf(sets.filter((set) => set.cluster !== cluster))
+        assert.deepEqual([...done.keys()], seatsOf(sets.filter((set) => set.cluster === cluster)))
+        assert.match(said, new RegExp(`Cut off validators? .* in ${cluster} for 1m`))
+        for (const step of done.values()) {
+          assert.ok(step.kind === 'shape')
+          const cut = step.rules.map(({ direction, peers }) => [
+            direction,
+            peers === 'all' ? peers : peers.map(targetName),
+          ])
+          assert.deepEqual(
+            cut,
+            outside.length === 0
+              ? []
+              : [
+                  ['outbound', outside],
+                  ['inbound', outside],
+                ],
+          )
+        }
+      }
+    })
+
+    test('refuses a cluster that has none of its validators', () => {
+      const { said } = new FaultWorld(testnet, {
+        action: 'kill',
+        selector: { clusters: ['moon'] },
+      }).at(0)
+      assert.match(said, /^Failed, CannotBegin: selector\.clusters\[0\]: expected .*, got "moon"/)
+    })
+  })
+}

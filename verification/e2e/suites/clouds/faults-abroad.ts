@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import { gunzipSync } from 'node:zlib'
+import { LoadResult } from '@shardnet/load-generator'
+import type { Cluster } from '../../cluster/cluster.ts'
+
+/** The member that has shard 1. */
+export const ABROAD = 'gcp-europe-west4'
+const CUT_MS = 20_000
+const POD = 'demo-g1-shard-1-1'
+
+/** Of a load of 55 s: the proposers of two clusters, one gateway, and a whole cluster. */
+export const FAULTS = [
+  { action: 'delay', latency: '50ms', selector: { role: 'Proposer' }, for: '3s' },
+  { action: 'kill', selector: { clusters: [ABROAD], validators: [1] }, at: '6s', for: '30s' },
+  { action: 'partition', selector: { clusters: [ABROAD] }, at: '20s', for: `${CUT_MS}ms` },
+] as const
+
+/** Checks that the LoadTest `demo` has met these faults, and has lost nothing. */
+export async function checkFaults(hub: Cluster, member: Cluster): Promise<void> {
+  const get = (cluster: Cluster, ...words: readonly string[]): Promise<string> =>
+    cluster.mustRun('kubectl', ['--namespace', 'shardnet', 'get', ...words])
+  const map = await get(hub, 'loadtest', 'demo', '-o', 'jsonpath={.status.result}')
+  const stored = await get(hub, 'configmap', map, '-o', 'jsonpath={.binaryData.*}')
+  const { counts, marks, latency, deviations } = LoadResult.parse(
+    JSON.parse(gunzipSync(Buffer.from(stored, 'base64')).toString()),
+  )
+  console.log(marks, counts, latency.summary)
+  assert.deepEqual(deviations, [])
+  assert.equal(counts.committed, counts.sent)
+  const texts = marks.map(({ text }) => text).join('\n')
+  assert.match(texts, /^delay .* on validator \d of shard 0 and validator \d of shard 1 in /m)
+  assert.match(texts, new RegExp(`^kill for 30s on validator 1 of shard 1 in ${ABROAD}$`, 'm'))
+  assert.match(texts, new RegExp(`^partition .* on validators 0-3 of shard 1 in ${ABROAD}$`, 'm'))
+  assert.ok((latency.summary?.maxMs ?? 0) > CUT_MS * 0.75, 'transfers waited for the other shard')
+  // The second pod is the last: it has waited, and then run its validator.
+  const there = (...words: readonly string[]) =>
+    member.mustRun('kubectl', ['--namespace', 'shardnet', ...words])
+  await there('wait', '--for=condition=Ready', `pod/${POD}`, '--timeout=300s')
+  assert.match(await there('logs', POD), /a fault keeps this validator down/)
+  const kills = await get(member, 'events', '--field-selector=reason=Killing', '-o', 'name')
+  assert.equal(kills.split(POD).length - 1, 1, kills)
+  assert.equal(await get(member, 'faults', '-o', 'name'), '')
+}
