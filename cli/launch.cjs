@@ -43,7 +43,7 @@ var PLATFORM_FAILED = 3
 var programs = {
   test: { testnets: true, needs: EVERYTHING, file: 'tools/test.ts' },
   suites: { needs: EVERYTHING, file: 'tools/suites.ts' },
-  check: { needs: EVERYTHING, file: 'tools/check.ts' },
+  'check:code': { needs: EVERYTHING, file: 'tools/check.ts' },
   fmt: { needs: EVERYTHING, file: 'tools/format.ts' },
   generate: { needs: EVERYTHING, file: 'tools/generate.ts' },
   'test:infra': { needs: EVERYTHING, file: 'tools/test-infra.ts' },
