@@ -26,6 +26,7 @@ export const longTests = [
     name: 'loads',
     paths: [
       'load-generator/test/run-load.e2e.test.ts',
+      'load-generator/test/sight.e2e.test.ts',
       'load-generator/test/resharding',
       'load-generator/test/share',
     ],

@@ -99,7 +99,7 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
     `arrivals: {process: constant, schedule: ${STEADY}}, criteria: {p99Max: ${TIGHT}}, faults: ${faults}`,
   )
   assert.equal(broken.verdict.kind, 'failed', JSON.stringify(broken.verdict))
-  assert.match(broken.verdict.reasons.join(), /p99: expected at most 5s/)
+  assert.match(broken.verdict.reasons.join(), /The p99 latency was .*, and has to be at most 5s/)
   assert.ok(
     broken.marks.some(({ kind }) => kind === 'fault'),
     'the fault stands on the time line',

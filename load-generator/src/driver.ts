@@ -1,6 +1,7 @@
 import type { Tally } from './counting/tally.ts'
 import type { NetworkFacts, Target } from './network.ts'
 import type { ScenarioResult } from './result/scenario-shape.ts'
+import type { Unseen } from './result/unseen-shape.ts'
 import type { Arrivals } from './workload/arrivals.ts'
 import type { Share } from './workload/share.ts'
 import type { Workload } from './workload/workload.ts'
@@ -23,16 +24,22 @@ export interface Driver {
   send(due: DueArrivals): boolean
   /** Called every 100 ms, to expire transactions and to send others again. */
   sweep(): void
-  /** Called after the schedule. Returns true when every transaction has its final status. */
-  drain(): boolean
+  /**
+   * Called after the schedule. While `maySend`, a scenario goes on with the items that it has begun.
+   * Returns true when nothing is left to wait for.
+   */
+  drain(maySend: boolean): boolean
   /** The confirmed height of each shard. */
   heights(): readonly number[]
   /** Counts what is in flight; called once for each `sweep`. */
   inFlight(): InFlight
   /** What a pause waits for, in words. Only a driver that reports pauses needs it. */
   waitsFor?(): string
-  /** Reports every transaction that is still in flight as lost. */
-  end(): DriverEnd
+  /**
+   * Ends what is still in flight. A transaction is lost if it was sent by `sentByMs`, so that it had
+   * its full time, and the driver could see what became of it. All others are unobserved.
+   */
+  end(sentByMs: number): DriverEnd
   /** Releases connections and threads. */
   close(): Promise<void>
 }
@@ -126,6 +133,8 @@ export interface DriverEnd {
   readonly connectionsLost: number
   /** Validators that reported two different blocks for one height. */
   readonly contradictions: number
+  /** The times in which a shard could not be seen; none if left out. */
+  readonly unseen?: readonly Unseen[]
   /** Transactions whose payer was replaced because it had too many in flight. */
   readonly substitutions: number
   /** Null unless the workload is a scenario. */

@@ -88,7 +88,13 @@ const OPTIONS: OpenLoopOptions = {
   targets: [],
   workload: { profile: 'payments', fee: 1, validityHeights: 100, seed: 1 },
   arrivals: { process: 'constant', schedule: [{ rate: 200, forMs: 500 }] },
-  criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+  criteria: {
+    committedPerSecondMin: null,
+    p99MaxMs: null,
+    lostMax: 0,
+    failedShareMax: 0,
+    steady: false,
+  },
   warmUpMs: 0,
   signal: new AbortController().signal,
 }
@@ -104,7 +110,7 @@ test('the engine schedules, counts and reports a run of a driver that is not sha
   )
   assert.ok((result.latency.summary?.p50Ms ?? 0) >= FINALITY_MS)
   assert.equal(result.verdict.kind, 'failed')
-  assert.match(result.verdict.reasons[0] ?? '', /^lost: expected at most 0, measured 1/)
+  assert.match(result.verdict.reasons.join('\n'), /^1 failed: REVERTED .*^1 lost /ms)
   assert.match(renderReport(result), /Failed: REVERTED/)
 })
 

@@ -56,7 +56,13 @@ export const REQUEST: RunRequest = {
     seed: 1,
   },
   arrivals: { process: 'poisson', schedule: [{ rate: 500, forMs: 30_000 }] },
-  criteria: { committedPerSecondMin: 400, p99MaxMs: 2_000, lostMax: 0, steady: true },
+  criteria: {
+    committedPerSecondMin: 400,
+    p99MaxMs: 2_000,
+    lostMax: 0,
+    failedShareMax: 0.01,
+    steady: true,
+  },
   mode: 'open',
   warmUpMs: 5_000,
   facts: [

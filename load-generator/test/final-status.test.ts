@@ -221,7 +221,7 @@ test('a debit whose credit never arrives is lost, not committed', () => {
   fixture.counter.onEvent(eventOf({ orders: { a: resultCode.ok } }))
   fixture.counter.expire([500, 500])
   assert.deepEqual(fixture.statusesInWords(), [], 'what was debited cannot expire')
-  fixture.counter.close()
+  fixture.counter.close(() => true)
   assert.deepEqual(fixture.statusesInWords(), ['a lost'])
 })
 
@@ -300,8 +300,8 @@ test('what has no final status at the end is lost, each once', () => {
   const fixture = new Fixture()
   fixture.send('a')
   fixture.send('b', { credits: 1 })
-  fixture.counter.close()
-  fixture.counter.close()
+  fixture.counter.close(() => true)
+  fixture.counter.close(() => true)
   assert.deepEqual(fixture.statusesInWords(), ['a lost', 'b lost'])
 })
 
@@ -350,7 +350,7 @@ test('a deal without a decision is lost, or ends as the lock that can never pay'
     fixture.counter.onEvent(LOCKED)
     fixture.counter.onEvent(eventOf({ shard: 1, orders: { second: code } }))
     assert.equal(fixture.flight.openCount, 1)
-    fixture.counter.close()
+    fixture.counter.close(() => true)
     assert.equal(fixture.statusesInWords().at(-1), status)
     assert.deepEqual(fixture.nonces, ['deal spent', 'second spent'])
   }

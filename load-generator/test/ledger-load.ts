@@ -18,7 +18,13 @@ export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions
     targets: testnet.targets,
     workload: { profile: 'payments', fee: 1, validityHeights: 1_200, seed: 7, ...workload },
     arrivals: { process: 'constant', schedule: [{ rate: 200, forMs: 500 }] },
-    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    criteria: {
+      committedPerSecondMin: null,
+      p99MaxMs: null,
+      lostMax: 0,
+      failedShareMax: 0,
+      steady: false,
+    },
     signal: new AbortController().signal,
     warmUpMs: 0,
   })
@@ -27,8 +33,12 @@ export async function ledgerTestnet(t: TestContext, options: Partial<FakeOptions
     testnet.isStalled = true
     const beforeStart = () => Promise.resolve(void (testnet.isStalled = false))
     const result = await runLoad({ ...optionsOf(workload), beforeStart, ...more })
-    const { sent, committed, failed, refused, expired, lost } = result.counts
-    assert.equal(committed + failed + refused + expired + lost, sent, 'the books close')
+    const { sent, committed, failed, refused, expired, lost, unobserved } = result.counts
+    assert.equal(
+      committed + failed + refused + expired + lost + unobserved,
+      sent,
+      'the books close',
+    )
     assert.deepEqual(LoadResult.parse(result), result)
     return result
   }

@@ -37,7 +37,13 @@ function load(testnet: FakeTestnet, overrides: Partial<LoadOptions> = {}): Promi
       seed: 7,
     },
     arrivals: { process: 'poisson', schedule: [{ rate: 300, forMs: 1_500 }] },
-    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    criteria: {
+      committedPerSecondMin: null,
+      p99MaxMs: null,
+      lostMax: 0,
+      failedShareMax: 0,
+      steady: false,
+    },
     signal: new AbortController().signal,
     pauses: PAUSES,
     ...overrides,
@@ -126,7 +132,13 @@ test('a generator that is late says so, and its lateness is part of the latency'
     const until = performance.now() + 600
     while (performance.now() < until);
   })
-  const criteria = { committedPerSecondMin: 1, p99MaxMs: null, lostMax: 0, steady: true }
+  const criteria = {
+    committedPerSecondMin: 1,
+    p99MaxMs: null,
+    lostMax: 0,
+    failedShareMax: 0,
+    steady: true,
+  }
   const result = await load(testnet, { warmUpMs: 0, onProgress, criteria })
   assert.ok((result.generator.lateness?.maxMs ?? 0) > 500)
   // Four tenths of the arrivals fall into the pause: counted from the actual sending they would
@@ -161,7 +173,8 @@ test('f + 1 validators that refuse with a lasting code end a transaction as refu
   assert.ok(result.counts.refused > 0)
   assert.deepEqual(Object.keys(result.counts.refusedByCode), ['BAD_SIGNATURE'])
   assert.equal(result.counts.refused + result.counts.committed, result.counts.sent)
-  assert.equal(result.verdict.kind, 'failed', 'shard 0 made no progress')
+  assert.equal(result.verdict.kind, 'failed')
+  assert.match(result.verdict.reasons[0] ?? '', /^\d+ refused: BAD_SIGNATURE /)
 })
 
 test('a validator that is paused, connection and all, is passed by after a while', async (t) => {
@@ -193,7 +206,13 @@ test('too few accounts for the rate: the generator says that it was the limit', 
   const testnet = await fakeTestnet(t, { accountsPerShard: 2, blockMs: 400 })
   const result = await load(testnet, {
     arrivals: { process: 'constant', schedule: [{ rate: 2_000, forMs: 1_000 }] },
-    criteria: { committedPerSecondMin: 10, p99MaxMs: null, lostMax: 0, steady: true },
+    criteria: {
+      committedPerSecondMin: 10,
+      p99MaxMs: null,
+      lostMax: 0,
+      failedShareMax: 0,
+      steady: true,
+    },
   })
   assert.equal(result.generator.wasLimit, true)
   assert.equal(result.verdict.kind, 'generatorLimited')
@@ -240,7 +259,13 @@ test('saturation keeps the asked number in flight and counts everything', async 
       validityHeights: 1_000,
       seed: 3,
     },
-    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    criteria: {
+      committedPerSecondMin: null,
+      p99MaxMs: null,
+      lostMax: 0,
+      failedShareMax: 0,
+      steady: false,
+    },
     signal: new AbortController().signal,
     transactions: 3_000,
     inFlightMax: 200,
@@ -267,7 +292,13 @@ test('saturation that signs more goes on past what was signed before', async (t)
       validityHeights: 1_000,
       seed: 4,
     },
-    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    criteria: {
+      committedPerSecondMin: null,
+      p99MaxMs: null,
+      lostMax: 0,
+      failedShareMax: 0,
+      steady: false,
+    },
     signal: enough.signal,
     transactions: 200,
     signsMore: true,
@@ -330,7 +361,13 @@ test('the trials of a search continue with the nonces that the one before left',
     network,
     targets,
     workload: { profile: 'payments', fee: 1, validityHeights: 1_000, seed: 7 },
-    criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+    criteria: {
+      committedPerSecondMin: null,
+      p99MaxMs: null,
+      lostMax: 0,
+      failedShareMax: 0,
+      steady: false,
+    },
     signal: new AbortController().signal,
     search: { objective, rateMin: 50, rateMax: 400, trialMs: 1_000, trialsMax: 2, precision: 0.05 },
     overload: null,

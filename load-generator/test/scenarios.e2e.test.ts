@@ -57,6 +57,7 @@ describe('scenarios on real ledgers', { concurrency: 4 }, () => {
         assert.equal(scenario?.outcome, 'holds', JSON.stringify(scenario))
         assert.equal(scenario.contention, counts.failedByCode['CAS_MISMATCH'] ?? 0)
         assert.equal(counts.failed, scenario.contention + (counts.failedByCode['REFUSED'] ?? 0))
+        assert.equal(scenario.refusedOnPurpose, counts.failedByCode['REFUSED'] ?? 0)
         assert.notEqual(verdict.kind, 'failed')
       }
     })

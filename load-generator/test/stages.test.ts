@@ -47,7 +47,14 @@ function reshardedResult(
   tally.beginStage({ networkId: 'cd'.repeat(32), shards: 4, validatorsPerShard: 7 }, 15_900)
   for (let ms = 12_000; ms < 30_000; ms += 5) commit(ms, Math.max(ms, 15_900), 100)
   const readings = [reading(0, 0), reading(0, 12_000), reading(1, 17_000), reading(1, 30_000)]
-  const asked = { committedPerSecondMin: 90, p99MaxMs: 500, lostMax: 0, steady: true, ...criteria }
+  const asked = {
+    committedPerSecondMin: 90,
+    p99MaxMs: 500,
+    lostMax: 0,
+    failedShareMax: 0,
+    steady: true,
+    ...criteria,
+  }
   return assembleResult(
     { ...REQUEST, warmUpMs: null, standbyStartsMs, criteria: asked },
     tally,
@@ -89,7 +96,7 @@ test('every stage has to meet the criteria, and the verdict tells of the pause',
   const { verdict } = reshardedResult()
   assert.equal(verdict.kind, 'passed')
   assert.match(
-    verdict.reasons.join('\n'),
+    verdict.notes.join('\n'),
     /^Resharding 2 → 4 shards: paused for 4.00 s \(drain 1.00 s\)/m,
   )
   assert.equal(reshardedResult({ committedPerSecondMin: 150 }).verdict.kind, 'failed')

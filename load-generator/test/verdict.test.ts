@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Evidence } from '../src/result/evidence.ts'
 import { LoadResult, resultJsonSchema, type SafetyCheck } from '../src/result/result.ts'
-import { exitCodeOf, verdictOf, withMarks, withSafety } from '../src/result/verdict.ts'
+import { verdictOf } from '../src/result/decision.ts'
+import { exitCodeOf, withMarks, withSafety } from '../src/result/verdict.ts'
 import { verdictKinds, type Verdict } from '../src/result/verdict-shape.ts'
 import { exampleResult, exampleSearchResult } from './example-result.ts'
 import { notSteadySection } from './example-sections.ts'
@@ -21,13 +22,27 @@ const UNSAFE: SafetyCheck = {
 }
 
 const GOOD: Evidence = {
-  criteria: { committedPerSecondMin: 400, p99MaxMs: 2_000, lostMax: 0, steady: true },
+  criteria: {
+    committedPerSecondMin: 400,
+    p99MaxMs: 2_000,
+    lostMax: 0,
+    failedShareMax: 0,
+    steady: true,
+  },
   safety: SAFE,
   committedPerSecond: 500,
   p99Ms: 900,
+  scenario: null,
+  sent: 100,
+  failures: [],
   lost: 0,
+  unobserved: 0,
+  unseen: [],
+  isWindowUnseen: false,
+  progress: [],
+  contradictions: 0,
   deviations: [],
-  shards: [{ shard: 0, heightFirst: 1, heightLast: 9, sent: 5, committed: 5 }],
+  events: [],
   generatorReasons: [],
   clockJumps: [],
   hasRestarts: false,
@@ -47,13 +62,23 @@ const short: Evidence['steadyState'] = {
   isDisturbed: false,
 }
 const disturbed = { ...drifting, isDisturbed: true }
-const found = { limit: 'testnet', endedBecause: '', overload: null } as const
+const found = {
+  limit: 'testnet',
+  knee: { value: 9, low: 8, high: 10, confidence: 0.95 },
+  endedBecause: '',
+  overload: null,
+} as const
 const overload = { ...exampleOverload(), goodputDuringShare: 0.81, goodputAfterShare: 0.96 }
 const jump = [{ atMs: 5_000, byMs: 60_000 }]
-const noRate = { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false }
+const noRate = {
+  committedPerSecondMin: null,
+  p99MaxMs: null,
+  lostMax: 0,
+  failedShareMax: 0,
+  steady: false,
+}
 const late = ['late']
-const stuck = [{ shard: 0, heightFirst: 1, heightLast: 1, sent: 0, committed: 0 }]
-const deaf = [{ shard: 0, heightFirst: 1, heightLast: 9, sent: 5, committed: 0 }]
+const stuck = [{ outcome: 'missed', text: 'Shard 0 made no block' }] as const
 
 const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] = [
   ['all criteria met', {}, 'passed'],
@@ -64,9 +89,25 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
   ['as many lost as allowed', { lost: 1, criteria: { ...noRate, lostMax: 1 } }, 'passed'],
   ['a safety finding', { safety: UNSAFE }, 'failed'],
   ['safety not checked', { safety: { ...SAFE, kind: 'notChecked' } }, 'passed'],
-  ['a shard without a block', { shards: stuck }, 'failed'],
-  ['a shard that commits nothing of what it was sent', { shards: deaf }, 'failed'],
-  ['no shard at all', { shards: [] }, 'failed'],
+  ['a shard without a block', { progress: stuck }, 'failed'],
+  [
+    'a safety check without an answer',
+    { safety: { ...SAFE, kind: 'notChecked', reason: 'no disk' } },
+    'undecided',
+  ],
+  ['a deviation', { deviations: ['A fault hit nobody'] }, 'invalid'],
+  ['a deviation, and one is lost', { deviations: ['A fault hit nobody'], lost: 1 }, 'failed'],
+  ['too slow while a shard was not observed', { isWindowUnseen: true, p99Ms: 9_000 }, 'undecided'],
+  [
+    'a search that no rate satisfies',
+    { search: { ...found, limit: 'floor', knee: null } },
+    'failed',
+  ],
+  [
+    'a search without an answer',
+    { search: { ...found, limit: 'trials', knee: null } },
+    'undecided',
+  ],
   ['the generator was the limit', { generatorReasons: late }, 'generatorLimited'],
   ['validators ended', { generatorReasons: late, hasRestarts: true }, 'notSteady'],
   [
@@ -133,19 +174,14 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
   ['interrupted and unsafe', { interrupted: true, safety: UNSAFE }, 'failed'],
   ['nothing was measured for p99', { p99Ms: null }, 'undecided'],
   [
-    'nothing was sent, and no block came meanwhile',
-    { shards: stuck, committedPerSecond: 0, p99Ms: null, criteria: noRate },
+    'nothing was sent',
+    { sent: 0, committedPerSecond: 0, p99Ms: null, criteria: noRate },
     'undecided',
   ],
   ['nothing committed in the window', { committedPerSecond: 0, criteria: noRate }, 'undecided'],
   [
     'nothing committed in the window, and one is lost',
     { committedPerSecond: 0, lost: 1 },
-    'failed',
-  ],
-  [
-    'nothing committed of what was sent',
-    { shards: deaf, committedPerSecond: 0, criteria: noRate },
     'failed',
   ],
 ]
@@ -159,9 +195,7 @@ for (const [name, change, expected] of table) {
 }
 
 test('exit codes follow the verdict', () => {
-  const codes = verdictKinds.map((kind) =>
-    exitCodeOf({ kind, reasons: [], notes: [], criteria: [] }),
-  )
+  const codes = verdictKinds.map((kind) => exitCodeOf({ kind }))
   assert.deepEqual(codes, [0, 1, 3, 3, 3, 3, 3, 3])
 })
 

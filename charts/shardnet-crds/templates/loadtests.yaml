@@ -471,10 +471,18 @@ spec:
                           message: a duration above zero and up to 30 days, such as 30s
                     lostMax:
                       type: integer
-                      description: Most transactions without a final status.
+                      description: Most transactions that get no outcome in time.
                       default: 0
                       minimum: 0
                       format: int64
+                    failedMax:
+                      type: string
+                      description: Most transactions that fail, are refused or expire although neither the workload nor a fault plans it; 0%
+                        if left out.
+                      maxLength: 16
+                      x-kubernetes-validations:
+                        - rule: self.matches("^(100(\\.0+)?|\\d{1,2}(\\.\\d+)?)%$")
+                          message: a percentage from 0% to 100%, such as 30%
                     steady:
                       type: boolean
                       description: Whether the run must be steady, and the generator fast enough; true when a rate or a latency is asked for.

@@ -43,9 +43,7 @@ async function matrix(file: string | undefined, flags: MatrixFlags): Promise<Exi
   stream.write(`${matrixText(done.matrix)}\n\nMatrix ${done.page}\n`)
   if (flags.json !== undefined) writeJson(flags.json, done.matrix)
   if (done.matrix.cells.length < cells.length) return exitCode.interrupted
-  const codes = done.matrix.cells.map(({ verdict: kind, reasons }) =>
-    exitCodeOf({ kind, reasons, notes: [], criteria: [] }),
-  )
+  const codes = done.matrix.cells.map(({ verdict: kind }) => exitCodeOf({ kind }))
   if (codes.includes(exitCode.failed)) return exitCode.failed
   return codes.find((code) => code !== exitCode.passed) ?? exitCode.passed
 }

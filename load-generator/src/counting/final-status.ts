@@ -3,6 +3,7 @@
  *
  * - `committed`: it took effect in every shard that it touches.
  * - `failed`: a block ordered it with another result, or its deal did not settle; `code` names it.
+ *   `foundNoRoom` is set for a deal that was refused because its shard was busy.
  * - `refused`: the validators did not admit it, for the permanent reason `code`.
  * - `expired`: its validity ended, and no block had ordered it.
  * - `lost`: it had its full time, its shards could be seen, and none of these became known.
@@ -11,7 +12,7 @@
  */
 export type FinalStatus =
   | { readonly kind: 'committed' }
-  | { readonly kind: 'failed'; readonly code: string }
+  | { readonly kind: 'failed'; readonly code: string; readonly foundNoRoom?: boolean }
   | { readonly kind: 'refused'; readonly code: string }
   | { readonly kind: 'expired' }
   | { readonly kind: 'lost' }

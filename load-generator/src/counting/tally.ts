@@ -1,6 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { FinalStatus } from './final-status.ts'
 import { LatencyHistogram, type HistogramRecord } from './latency-histogram.ts'
+import { type OverdueGroup, OverdueLog } from './overdue-log.ts'
 import { PauseLog, type PauseRecord } from './pause-log.ts'
 import { Series, type SeriesRecord } from './series.ts'
 import { StageTally, type StageRecord, type Successor } from './stage-tally.ts'
@@ -54,6 +55,7 @@ export interface TallyRecord {
   readonly series: SeriesRecord
   readonly stages: readonly StageRecord[]
   readonly pauses: readonly PauseRecord[]
+  readonly overdue: readonly OverdueGroup[]
 }
 
 /**
@@ -65,6 +67,7 @@ export class Tally {
   /** One for each network that the run has sent to. */
   readonly stages: StageTally[]
   readonly pauses = new PauseLog()
+  readonly overdue: OverdueLog
   readonly latency = new LatencyHistogram()
   readonly lateness = new LatencyHistogram()
   scheduled = 0
@@ -92,6 +95,7 @@ export class Tally {
 
   constructor(shards: number, window: MeasuredWindow) {
     this.#window = window
+    this.overdue = new OverdueLog(window.toMs)
     this.stages = [new StageTally(shards, 0, window.toMs)]
   }
 
@@ -125,6 +129,7 @@ export class Tally {
       series: this.series.record(),
       stages: this.stages.map((stage) => stage.record()),
       pauses: structuredClone(this.pauses.all),
+      overdue: this.overdue.groups,
     }
   }
 
@@ -151,6 +156,7 @@ export class Tally {
       this.stages[index]?.add(stage)
     }
     this.pauses.add(record.pauses)
+    for (const group of record.overdue) this.overdue.add(group)
   }
 
   /** An arrival of the schedule, sent or not. */
@@ -192,6 +198,7 @@ export class Tally {
     if (status.kind !== 'committed' && status.kind !== 'lost' && status.kind !== 'unobserved') {
       this.stage.slices.ended(completion.nowMs - this.stage.fromMs)
       this.pauses.onUnsuccessful(status)
+      this.overdue.onFinalStatus(status, completion.scheduledMs, completion.nowMs)
     }
     switch (status.kind) {
       case 'committed':

@@ -15,6 +15,8 @@ import { SendLoop, type LoadProgress, type LoadRunEnd } from './send-loop.ts'
 const IN_FLIGHT_MAX = 200_000
 /** The default wait after the last send, so that what a slow testnet commits late is not lost. */
 export const DRAIN_MS_MAX = 60_000
+/** With slow blocks the default wait grows up to this. */
+export const SLOW_DRAIN_MS_MAX = 240_000
 /** The default wait for the end of a pause: longer than an operator lets a drain take. */
 export const PAUSE_MS_MAX = 180_000
 /** Readings of metrics: often enough for the ends of any window, seldom enough to cost nothing. */
@@ -34,7 +36,7 @@ export interface MeasureOptions {
   readonly cores?: number
   /** The most transactions in flight; 200,000 by default. */
   readonly inFlightMax?: number
-  /** The longest wait for final statuses after the last send; a minute by default. */
+  /** The longest wait for final statuses after the last send; by default a minute or 20 blocks. */
   readonly drainMsMax?: number
   /** The longest pause of a resharding that a run waits out; three minutes by default. */
   readonly pauseMsMax?: number
@@ -87,7 +89,8 @@ export async function measure(
     onPrepared?.()
     await options.beforeStart?.()
     metrics.start(Math.max(READ_EVERY_MS_MIN, endMs / READINGS_PER_RUN))
-    const loop = new SendLoop({ driver, clock, tally, pace, drainMsMax, onProgress, signal })
+    const waits = { drainMsMax, slowDrainMsMax: options.drainMsMax ?? SLOW_DRAIN_MS_MAX }
+    const loop = new SendLoop({ driver, clock, tally, pace, ...waits, onProgress, signal })
     const { substitutions, scenario, ...end } = await loop.run(
       (nowMs) => isOverBudget(options.prices, nowMs),
       () => metrics.read(),

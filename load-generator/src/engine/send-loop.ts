@@ -4,6 +4,7 @@ import { generatorReasons } from '../analysis/generator-limit.ts'
 import type { Tally } from '../counting/tally.ts'
 import type { Driver, DriverEnd, InFlight } from '../driver.ts'
 import type { EarlyEnd } from '../result/resharding-shape.ts'
+import type { Unseen } from '../result/unseen-shape.ts'
 import type { PauseWatch } from './pause-watch.ts'
 import type { RunClock } from './run-clock.ts'
 
@@ -16,6 +17,10 @@ const SWEEP_MS = 100
 const PROGRESS_MS = 250
 /** An interrupted run waits no longer than this for final statuses. */
 const INTERRUPTED_DRAIN_MS = 10_000
+/** After the schedule a scenario goes on for so many times the wait for final statuses. */
+const FOLLOW_UP_WAITS = 3
+/** A deal takes several blocks in each of two shards, one after the other. */
+const DRAIN_BLOCKS = 20
 
 /** A snapshot of a running load, for a live view. Counts are totals since the start. */
 export interface LoadProgress {
@@ -54,6 +59,8 @@ export interface SendLoopParts {
   readonly pace: PauseWatch
   /** Longest wait for final statuses after the last send, pauses apart. */
   readonly drainMsMax: number
+  /** The wait grows up to this on a chain with slow blocks. */
+  readonly slowDrainMsMax: number
   readonly onProgress: (progress: LoadProgress) => void
   readonly signal: AbortSignal
 }
@@ -73,6 +80,7 @@ export interface LoadRunEnd {
   readonly heightsLast: readonly number[]
   readonly connectionsLost: number
   readonly contradictions: number
+  readonly unseen?: readonly Unseen[]
   readonly clockJumps: readonly ClockJump[]
 }
 
@@ -95,7 +103,7 @@ export class SendLoop {
     isOverBudget: (nowMs: number) => boolean,
     onStopped: () => void,
   ): Promise<LoadRunEnd & DriverEnd> {
-    const { driver, clock, tally, pace, signal, drainMsMax } = this.#parts
+    const { driver, clock, tally, pace, signal } = this.#parts
     const startedAt = new Date()
     clock.start()
     const isOver = (nowMs: number) => pace.isOver(nowMs) || isOverBudget(nowMs) || signal.aborted
@@ -104,17 +112,12 @@ export class SendLoop {
     onStopped()
     for (const scheduledMs of pace.stop(stoppedMs)) tally.onUnsent(scheduledMs)
     tally.endWindow(stoppedMs)
-    const interrupted = signal.aborted
-    const pausedMs = pace.pausedMs(stoppedMs)
-    const isWaitOver = (nowMs: number): boolean => {
-      const isCut = interrupted || pace.earlyEnd !== null || (signal.aborted && pace.isPaused)
-      if (isCut) return nowMs - stoppedMs > Math.min(drainMsMax, INTERRUPTED_DRAIN_MS)
-      return nowMs - stoppedMs - (pace.pausedMs(nowMs) - pausedMs) > drainMsMax
-    }
-    await this.#loop(() => driver.drain() || isWaitOver(clock.nowMs()))
+    const wasAborted = signal.aborted
+    const { sentByMs, isCut } = await this.#drain()
+    const interrupted = wasAborted || (isCut && signal.aborted)
     const elapsedMs = clock.nowMs()
     return {
-      ...driver.end(),
+      ...driver.end(sentByMs),
       startedAt,
       elapsedMs,
       stoppedMs,
@@ -123,6 +126,34 @@ export class SendLoop {
       heightsLast: driver.heights(),
       clockJumps: this.#clockWatch.jumps,
     }
+  }
+
+  /**
+   * Waits for final statuses until the last transaction had its full time, which pauses do not use
+   * up. An interruption cuts that short. Returns up to when what was sent had that time.
+   */
+  async #drain(): Promise<{ readonly sentByMs: number; readonly isCut: boolean }> {
+    const { driver, clock, tally, pace, signal, drainMsMax, slowDrainMsMax } = this.#parts
+    const moment = (atMs: number) => ({ atMs, openMs: atMs - pace.pausedMs(atMs) })
+    const stopped = moment(clock.nowMs())
+    let last = { ...stopped, sent: tally.sent }
+    let cutMs = Number.POSITIVE_INFINITY
+    let end = { sentByMs: stopped.atMs, isCut: false }
+    await this.#loop(() => {
+      const maySend = moment(clock.nowMs()).openMs - stopped.openMs < FOLLOW_UP_WAITS * drainMsMax
+      if (driver.drain(maySend)) return true
+      const now = moment(clock.nowMs())
+      if (tally.sent > last.sent) last = { ...now, sent: tally.sent }
+      if (signal.aborted || pace.earlyEnd !== null)
+        cutMs = Math.min(cutMs, now.atMs + Math.min(drainMsMax, INTERRUPTED_DRAIN_MS))
+      const blocksMs = DRAIN_BLOCKS * (tally.stage.blockIntervals.meanMs() ?? 0)
+      const waitMs = Math.max(drainMsMax, Math.min(slowDrainMsMax, blocksMs))
+      if (now.openMs - last.openMs > waitMs) end = { sentByMs: last.atMs, isCut: false }
+      else if (now.atMs > cutMs) end = { sentByMs: now.openMs - waitMs, isCut: true }
+      else return false
+      return true
+    })
+    return end
   }
 
   /** Ticks until `step` returns true, and sweeps now and then. */

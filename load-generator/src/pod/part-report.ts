@@ -5,6 +5,7 @@ import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { Measurement } from '../engine/measure.ts'
 import type { LoadResult } from '../result/result.ts'
 import { EarlyEnd } from '../result/resharding-shape.ts'
+import { Unseen } from '../result/unseen-shape.ts'
 import { Tally } from '../counting/tally.ts'
 import { TallyShape } from './tally-shape.ts'
 
@@ -27,6 +28,7 @@ export const PartReport = z.strictObject({
     heightsLast: perShard,
     connectionsLost: count,
     contradictions: count,
+    unseen: z.array(Unseen).max(32 * SHARDS_MAX),
     clockJumps: z.array(z.strictObject({ atMs: finite, byMs: z.number() })).max(1_000),
   }),
 })
@@ -42,6 +44,7 @@ export function reportOf({ tally, end, substitutions }: Measurement): PartReport
       startedAt: end.startedAt.toISOString(),
       heightsFirst: [...end.heightsFirst],
       heightsLast: [...end.heightsLast],
+      unseen: [...(end.unseen ?? [])],
       clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
     },
   }
@@ -94,6 +97,7 @@ function togetherOf(one: LoadRunEnd, other: PartReport['end']): LoadRunEnd {
     heightsLast: each(Math.max, one.heightsLast, other.heightsLast),
     connectionsLost: one.connectionsLost + other.connectionsLost,
     contradictions: Math.max(one.contradictions, other.contradictions),
+    unseen: [...(one.unseen ?? []), ...other.unseen],
     clockJumps: [...one.clockJumps, ...other.clockJumps],
   }
 }

@@ -1,5 +1,5 @@
 import type { RunRequest } from '../result/assemble.ts'
-import { DRAIN_MS_MAX, PAUSE_MS_MAX, type Measurement } from '../engine/measure.ts'
+import { SLOW_DRAIN_MS_MAX, PAUSE_MS_MAX, type Measurement } from '../engine/measure.ts'
 import type { LoadResult } from '../result/result.ts'
 import { resultOfParts } from './part-report.ts'
 
@@ -30,7 +30,7 @@ export const READY_MS_MAX = 180_000
  * Longest wait for the parts of the others after one's own end: they may wait for the end of a
  * pause and for final statuses so much longer.
  */
-export const REPORT_MS_MAX = PAUSE_MS_MAX + DRAIN_MS_MAX + 30_000
+export const REPORT_MS_MAX = PAUSE_MS_MAX + SLOW_DRAIN_MS_MAX + 30_000
 /**
  * The same for a generator that was stopped: together with waiting for the final statuses before
  * it, less than the half minute that a pod has.

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { STEPS_PER_SLICE } from '../counting/slices.ts'
 import { shardCounters } from '../counting/stage-tally.ts'
 import { codeCounters, counters, type TallyRecord } from '../counting/tally.ts'
+import { Overdue } from '../result/result.ts'
 
 const SHARDS_MAX = 4_096
 const ROWS_MAX = 3_600
@@ -86,4 +87,5 @@ export const TallyShape: z.ZodType<TallyRecord> = z.strictObject({
     .min(1)
     .max(PAUSES_MAX + 1),
   pauses: z.array(Pause).max(PAUSES_MAX),
+  overdue: Overdue,
 })

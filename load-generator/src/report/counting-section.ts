@@ -40,7 +40,8 @@ function comparison({ committedPerSecond, style2018 }: Counting): Markup {
       <p class="quiet">
         ${ratio}${text}. From ${countText(blocks)} blocks; shards were busy
         ${rateText(busyShare * 100)} % of the time, idle time does not count, and both halves of a
-        cross-shard transaction do.
+        cross-shard transaction do. A sharded testnet of 2018 published its rate counted in this way,
+        and the figure is here only for a comparison with that claim.
       </p>
     </div>
   </div>`

@@ -1,11 +1,16 @@
 import { durationText } from '../duration.ts'
+import { failuresOf, failureText } from '../result/failures.ts'
 import type { LoadResult } from '../result/result.ts'
-import { countText, rateText, timeText } from './figures.ts'
+import { countText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
 import { bar, figureTable, pairTable, section, type Row } from './tables.ts'
 
 /** What became of the transactions, by final status and by code. */
-export function transactionsSection({ counts, admission: api }: LoadResult): Markup {
+export function transactionsSection(result: LoadResult): Markup {
+  const { counts, admission: api } = result
+  const planned = failuresOf(result)
+    .filter(({ kind }) => kind === 'planned')
+    .map((failure) => markup`<p>As planned, ${failureText(failure)}.</p>`)
   const byCode = (kind: string, codes: Readonly<Record<string, number>>): Row[] =>
     Object.entries(codes)
       .toSorted(([, a], [, b]) => b - a)
@@ -20,6 +25,7 @@ export function transactionsSection({ counts, admission: api }: LoadResult): Mar
     ...byCode('Refused', counts.refusedByCode),
     ['Expired', countText(counts.expired)],
     ['Lost', countText(counts.lost)],
+    ['Not observed', countText(counts.unobserved)],
   ]
   const answers: Row[] = [
     ['Acknowledged as durable', countText(api.acknowledged)],
@@ -42,6 +48,7 @@ export function transactionsSection({ counts, admission: api }: LoadResult): Mar
         ${pairTable('Answers of the validators', answers)}
       </div>
     </div>`,
+    ...planned,
   )
 }
 
@@ -83,7 +90,7 @@ export function safetySection({ safety }: LoadResult): Markup {
       : markup``
   const facts = safety.facts.map((fact): Row => [fact.name, fact.value])
   const table = facts.length > 0 ? pairTable('Safety check', facts) : markup``
-  const words = markup`<p>${SAFETY_WORDS[safety.kind]}</p>`
+  const words = markup`<p>${SAFETY_WORDS[safety.kind]} ${safety.reason ?? safety.advice ?? ''}</p>`
   return section('safety', 'Safety check', words, list, table)
 }
 
@@ -162,6 +169,7 @@ export function configurationSection(result: LoadResult): Markup {
       'Most latency, 99th percentile',
       criteria.p99MaxMs === null ? 'not asked' : durationText(criteria.p99MaxMs),
     ],
+    ['Most unplanned failures', percentText(criteria.failedShareMax)],
     ['Most lost', countText(criteria.lostMax)],
     ...configuration.facts.map((fact): Row => [fact.name, fact.value]),
     ['Network id', configuration.networkId],
@@ -200,7 +208,8 @@ export function methodSection(): Markup {
       A transaction counts once, when f + 1 validators of every shard it touches reported the same
       block with it: its debit in the payer’s shard and its credit in the payee’s. Latency runs from
       the scheduled moment of sending, so a slow answer never hides the wait of those behind it. A
-      transaction without a final status at the end is lost. Rate is counted inside the measured window by
+      transaction without an outcome a minute after the last send is lost if its shards could be seen,
+      and not observed if they could not. Rate is counted inside the measured window by
       the moment of commit; latency over the transactions scheduled in it.
     </p>`,
   )

@@ -18,6 +18,7 @@ import { VERDICT_WORDS } from './verdict-words.ts'
 const OUTCOME_WORDS = { met: 'met', missed: 'missed', unknown: 'unknown' } as const
 const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   safety: 'Safety check',
+  failed: 'Unplanned failures',
   lost: 'Lost transactions',
   progress: 'Progress',
   invariant: 'Invariant of the scenario',
@@ -25,6 +26,7 @@ const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
   p99: 'Latency, 99th percentile',
   generator: 'Load generator',
   steady: 'Steady state',
+  knee: 'Search',
   goodputOverload: 'Goodput during overload',
   goodputAfter: 'Goodput after overload',
 }
@@ -32,20 +34,19 @@ const CRITERION_WORDS: Readonly<Record<CriterionOutcome['name'], string>> = {
 /** What a reader wants first: the name, the verdict and why. */
 export function verdictSection(result: LoadResult): Markup {
   const { verdict } = result
-  const reasons = verdict.reasons.map((reason) => markup`<li>${reason}</li>`)
-  const reasonList =
-    reasons.length > 0
-      ? markup`<ul class="reasons">
-          ${reasons}
-        </ul>`
-      : markup``
+  const listOf = (sentences: readonly string[], name: string): Markup => {
+    const items = sentences.map((sentence) => markup`<li>${sentence}</li>`)
+    return items.length > 0 ? markup`<ul class="${name}">${items}</ul>` : markup``
+  }
+  const notes = verdict.notes.map((note) => `Note: ${note}`)
   return markup`<header>
     <p class="eyebrow">shardnet load report${result.simulated ? ' · simulated, not measured' : ''}</p>
     <h1>${result.name}</h1>
     <p class="quiet">${subtitleOf(result)}</p>
     <div class="verdict ${verdict.kind}">
       <p class="word">${VERDICT_WORDS[verdict.kind]}</p>
-      ${reasonList}
+      ${listOf(verdict.reasons, 'reasons')}
+      ${listOf(notes, 'reasons quiet')}
     </div>
   </header>`
 }
@@ -70,9 +71,9 @@ export function figuresSection(result: LoadResult): Markup {
       : windowFigures(result)),
     figure('Committed', countText(counts.committed), `${percentText(share)} cross-shard`),
     figure(
-      'Lost',
-      countText(counts.lost),
-      `${countText(counts.failed + counts.refused + counts.expired)} failed or expired`,
+      'Not committed',
+      countText(counts.sent - counts.committed),
+      `${countText(counts.failed + counts.refused + counts.expired)} failed or expired, ${countText(counts.lost)} lost${counts.unobserved > 0 ? `, ${countText(counts.unobserved)} not observed` : ''}`,
     ),
     ...(perMillion === undefined || perMillion === null
       ? []

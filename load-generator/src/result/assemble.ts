@@ -15,6 +15,7 @@ import { pauseText } from './resharding-text.ts'
 import type { ResultMark } from './series-shape.ts'
 import { analyseStage, epochMarksOfStages, pausesOf } from './stages.ts'
 import { totalOf, type Tally } from '../counting/tally.ts'
+import { unseenText } from './unseen-shape.ts'
 import { withMarks } from './verdict.ts'
 import { settingsOf, type Workload } from '../workload/workload.ts'
 
@@ -91,6 +92,7 @@ export function assembleResult(
     offeredPerSecond: stage.offeredPerSecond,
     committedPerSecond,
     counts: countsOf(tally),
+    unseen: [...(end.unseen ?? [])],
     latency: { summary: stage.latency, bins: latency.bins(), encoded: latency.encoded() },
     steadyState: stage.steadyState,
     counting: countingOf({
@@ -107,22 +109,24 @@ export function assembleResult(
     search: null,
     cost: null,
     admission: answersOf(tally, end),
-    generator: {
-      wasLimit: kept.reasons.length > 0,
-      reasons: [...kept.reasons],
-      lateness: tally.lateness.summary(),
-      substitutions,
-      clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
-    },
+    generator: generatorOf(kept, tally, end, substitutions),
     shards: stage.shards,
     series,
     marks: epochMarksOfStages(stages, readings, series),
     configuration: configurationOf(request, stage),
   }
-  return withMarks(result, resharding === null ? [] : pauseMarksOf(resharding))
+  return withMarks(result, [...pauseMarksOf(resharding), ...unseenMarksOf(result)])
 }
 
-function pauseMarksOf(resharding: Resharding): ResultMark[] {
+function unseenMarksOf({ unseen, elapsedMs }: LoadResult): ResultMark[] {
+  return unseen.map((each) => {
+    const untilMs = each.untilMs ?? elapsedMs
+    return { atMs: each.fromMs, untilMs, kind: 'connection', text: unseenText(each) }
+  })
+}
+
+function pauseMarksOf(resharding: Resharding | null): ResultMark[] {
+  if (resharding === null) return []
   return resharding.pauses.map((pause) => {
     const text = pauseText(pause, resharding)
     return { atMs: pause.fromMs, untilMs: pause.untilMs, kind: 'pause', text }
@@ -149,6 +153,22 @@ function countsOf(tally: Tally): LoadResult['counts'] {
     unobserved: tally.unobserved,
     failedByCode: Object.fromEntries(tally.failedByCode),
     refusedByCode: Object.fromEntries(tally.refusedByCode),
+    overdue: tally.overdue.groups,
+  }
+}
+
+function generatorOf(
+  { reasons }: ScheduleAdherence,
+  tally: Tally,
+  end: LoadRunEnd,
+  substitutions: number,
+): LoadResult['generator'] {
+  return {
+    wasLimit: reasons.length > 0,
+    reasons: [...reasons],
+    lateness: tally.lateness.summary(),
+    substitutions,
+    clockJumps: end.clockJumps.map((jump) => ({ ...jump })),
   }
 }
 

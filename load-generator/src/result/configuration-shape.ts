@@ -34,6 +34,7 @@ export const Configuration = z.strictObject({
     committedPerSecondMin: z.number().nullable(),
     p99MaxMs: z.number().nullable(),
     lostMax: count,
+    failedShareMax: z.number().min(0).max(1).describe('failedMax, from 0 to 1.'),
     steady: z.boolean().describe('The run must be steady, and the generator fast enough.'),
   }),
   facts: z

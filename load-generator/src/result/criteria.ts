@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import { checkedDurationMs, Duration } from '../duration.ts'
+import { Percent, shareOf } from '../workload/profiles/fields.ts'
 
 /**
  * Schema of `spec.criteria` of a `LoadTest`: what a run must show to pass. Safety and progress are
@@ -12,7 +13,10 @@ export const CriteriaSpec = z.strictObject({
     .optional()
     .describe('Least committed transactions per second in the window.'),
   p99Max: Duration.optional().describe('Most latency of 99 % of the committed transactions.'),
-  lostMax: z.int().min(0).default(0).describe('Most transactions without a final status.'),
+  lostMax: z.int().min(0).default(0).describe('Most transactions that get no outcome in time.'),
+  failedMax: Percent.optional().describe(
+    'Most transactions that fail, are refused or expire although neither the workload nor a fault plans it; 0% if left out.',
+  ),
   steady: z
     .boolean()
     .optional()
@@ -27,6 +31,8 @@ export interface Criteria {
   readonly committedPerSecondMin: number | null
   readonly p99MaxMs: number | null
   readonly lostMax: number
+  /** From 0 to 1, of what is sent. */
+  readonly failedShareMax: number
   readonly steady: boolean
 }
 
@@ -37,6 +43,7 @@ export function criteriaOf(spec: CriteriaSpec): Criteria {
     committedPerSecondMin: spec.committedPerSecondMin ?? null,
     p99MaxMs: spec.p99Max === undefined ? null : checkedDurationMs(spec.p99Max),
     lostMax: spec.lostMax,
+    failedShareMax: shareOf(spec.failedMax ?? '0%'),
     steady: spec.steady ?? asksForFigures,
   }
 }

@@ -1,4 +1,6 @@
 import type { Criteria } from './criteria.ts'
+import { type Failure, failuresOf } from './failures.ts'
+import { progressOf, type ShardProgress } from './progress.ts'
 import type { EarlyEnd, Resharding, Stage } from './resharding-shape.ts'
 import { layoutText, pauseText } from './resharding-text.ts'
 import type { LoadResult, SafetyCheck } from './result.ts'
@@ -12,12 +14,21 @@ import type { ResultMark } from './series-shape.ts'
 export interface Evidence {
   readonly criteria: Criteria
   readonly safety: SafetyCheck
-  readonly scenario?: ScenarioResult | null
+  readonly scenario: ScenarioResult | null
   readonly committedPerSecond: number
   readonly p99Ms: number | null
+  readonly sent: number
+  readonly failures: readonly Failure[]
   readonly lost: number
+  readonly unobserved: number
+  readonly unseen: LoadResult['unseen']
+  /** A shard was not observed in the window, and no fault or restart says why. */
+  readonly isWindowUnseen: boolean
+  readonly progress: readonly ShardProgress[]
+  readonly contradictions: number
   readonly deviations: readonly string[]
-  readonly shards: LoadResult['shards']
+  /** What happened to the testnet, in order. */
+  readonly events: readonly ResultMark[]
   readonly generatorReasons: readonly string[]
   readonly clockJumps: LoadResult['generator']['clockJumps']
   /** Validators ended in the window, and nobody had ordered it. */
@@ -25,7 +36,7 @@ export interface Evidence {
   readonly steadyState: Pick<LoadResult['steadyState'], 'kind' | 'reasons' | 'isDisturbed'>
   readonly search: Pick<
     NonNullable<LoadResult['search']>,
-    'limit' | 'endedBecause' | 'overload'
+    'limit' | 'knee' | 'endedBecause' | 'overload'
   > | null
   readonly budgetEndedTheRun: boolean
   readonly interrupted: boolean
@@ -33,14 +44,14 @@ export interface Evidence {
   readonly pauses?: {
     readonly notes: readonly string[]
     readonly earlyEnd: EarlyEnd | null
-    /** The run ended with a network that had drained, which takes progress in every shard. */
-    readonly isDrained: boolean
   }
 }
 
+const EVENTS: ReadonlySet<ResultMark['kind']> = new Set(['fault', 'restart', 'note'])
+
 /** What a result says to its verdict. */
 export function evidenceOf(result: LoadResult): Evidence {
-  const { marks, resharding } = result
+  const { marks, resharding, counts, unseen } = result
   const stages = resharding?.stages ?? [result]
   return {
     criteria: result.configuration.criteria,
@@ -48,9 +59,16 @@ export function evidenceOf(result: LoadResult): Evidence {
     scenario: result.scenario,
     committedPerSecond: result.committedPerSecond,
     p99Ms: result.latency.summary?.p99Ms ?? null,
-    lost: result.counts.lost,
+    sent: counts.sent,
+    failures: failuresOf(result),
+    lost: counts.lost,
+    unobserved: counts.unobserved,
+    unseen,
+    isWindowUnseen: stages.some(({ window }) => isUnseenIn(window, result)),
+    progress: progressOf(result),
+    contradictions: result.admission.contradictions,
     deviations: result.deviations,
-    shards: result.shards,
+    events: marks.filter(({ kind }) => EVENTS.has(kind)).sort((a, b) => a.atMs - b.atMs),
     generatorReasons: result.generator.reasons,
     clockJumps: result.generator.clockJumps,
     hasRestarts: stages.some(({ window }) => isMarked({ marks, window }, 'restart')),
@@ -60,6 +78,17 @@ export function evidenceOf(result: LoadResult): Evidence {
     interrupted: result.interrupted,
     ...(resharding === null ? {} : stageEvidenceOf(resharding)),
   }
+}
+
+/** The local supervisor and the operator mark a restart up to this long before or after it. */
+const MARKED_WITHIN_MS = 10_000
+
+function isUnseenIn({ fromMs, toMs }: Stage['window'], { unseen, marks }: LoadResult): boolean {
+  return unseen.some((each) => {
+    if (each.fromMs >= toMs || (each.untilMs ?? toMs) <= fromMs) return false
+    const window = { fromMs: each.fromMs - MARKED_WITHIN_MS, toMs: each.fromMs + MARKED_WITHIN_MS }
+    return !isMarked({ marks, window }, 'fault') && !isMarked({ marks, window }, 'restart')
+  })
 }
 
 /** Whether an event of that kind touches the window. */
@@ -81,14 +110,12 @@ function stageEvidenceOf(resharding: Resharding): Partial<Evidence> {
   const { stages, pauses, earlyEnd } = resharding
   const measured = stages.filter(({ committedPerSecond }) => committedPerSecond > 0)
   const p99sMs = measured.flatMap(({ latency }) => latency?.p99Ms ?? [])
-  const last = pauses.at(-1)
-  const isDrained = last?.outcome === 'unfinished' && last.drainedMs !== null
   const unmeasured = measured.length === 0 ? [] : stages.filter((each) => !measured.includes(each))
   const notes = [
     ...pauses.map((pause) => pauseText(pause, resharding)),
     ...unmeasured.map((stage) => `Nothing was measured in ${nameOf(stage, stages)}`),
   ]
-  const always = { shards: stages.at(-1)?.shards ?? [], pauses: { notes, earlyEnd, isDrained } }
+  const always = { pauses: { notes, earlyEnd } }
   if (stages.length === 1 || measured.length === 0) return always
   return {
     ...always,

@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { OVERDUE_STRETCHES, overdueResults } from '../counting/overdue-log.ts'
 import { Configuration } from './configuration-shape.ts'
 import { Cost } from './cost-shape.ts'
 import { Counting } from './counting-shape.ts'
@@ -9,16 +10,37 @@ import { Mark, Series } from './series-shape.ts'
 import { count, Fact, ms, ShardResult, Summary, Window } from './shapes.ts'
 import { SteadyState } from './steady-state-shape.ts'
 import { ScenarioResult } from './scenario-shape.ts'
+import { Unseen } from './unseen-shape.ts'
 import { Verdict } from './verdict-shape.ts'
 
 /** Version of `result.json`; grows when a reader of the older one would misread it. */
 export const RESULT_FORMAT = 5
 
 const Safety = z.strictObject({
+  advice: z.string().optional().describe('Of a run for which no check was due: how to make one.'),
   kind: z.enum(['passed', 'failed', 'notChecked']),
   findings: z.array(z.string()).describe('What the check objects to; empty when it passed.'),
   facts: z.array(Fact).describe('What the check inspected.'),
+  reason: z
+    .string()
+    .optional()
+    .describe(
+      'With notChecked: why a check that was due gave no answer. The run cannot pass then.',
+    ),
 })
+
+/** When transactions ended for lack of time or room. */
+export const Overdue = z
+  .array(
+    z.strictObject({
+      result: z.enum(overdueResults).describe('The status expired, or a code of failed.'),
+      count,
+      scheduledMs: ms.describe('The latest among them.'),
+      endedMs: ms.describe('The earliest among them.'),
+    }),
+  )
+  .max((OVERDUE_STRETCHES + 1) * overdueResults.length)
+  .describe('Those that ended for lack of time or room, in groups by when they were scheduled.')
 
 const Counts = z.strictObject({
   scheduled: count.describe('Arrivals of the schedule up to its end, or to the interruption.'),
@@ -42,6 +64,7 @@ const Counts = z.strictObject({
   ),
   failedByCode: z.record(z.string(), count),
   refusedByCode: z.record(z.string(), count),
+  overdue: Overdue,
 })
 
 const Answers = z
@@ -110,6 +133,7 @@ export const LoadResult = z.strictObject({
     .min(0)
     .describe('Committed inside the window, per second; each transaction once.'),
   counts: Counts,
+  unseen: z.array(Unseen),
   latency: Latency,
   steadyState: SteadyState,
   counting: Counting,

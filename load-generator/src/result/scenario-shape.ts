@@ -14,6 +14,7 @@ export const ScenarioResult = z.strictObject({
   broken: count,
   undecided: count.describe('Items that did not reach their last step.'),
   contention: count.describe('Transactions that ended as CAS_MISMATCH: the losers of races.'),
+  refusedOnPurpose: count.describe('Deals that were meant to end as REFUSED, and did.'),
   example: z
     .string()
     .nullable()

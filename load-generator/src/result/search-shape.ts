@@ -60,12 +60,13 @@ export const Search = z
     trialsMax: count,
     knee: Estimate.nullable().describe('Highest rate that met the objective, per second.'),
     limit: z
-      .enum(['testnet', 'generator', 'floor', 'ceiling', 'trials', 'interrupted'])
+      .enum(['testnet', 'generator', 'floor', 'ceiling', 'trials', 'spoilt', 'interrupted'])
       .describe(
         [
           'What ended the search. testnet: the knee was found.',
           'generator: it could not offer more. floor: even the lowest rate missed. ceiling: the highest rate asked for met.',
           'trials: the trials were used up first; the interval is wide.',
+          'spoilt: transactions failed for another cause than overload, or were not observed; the figures are of that run.',
         ].join(' '),
       ),
     endedBecause: z.string(),

@@ -40,6 +40,11 @@ export const Mark = z
     untilMs: ms.optional().describe('End, of what lasts; absent for a moment.'),
     kind: z.enum(markKinds),
     text: z.string(),
+    unplanned: z.literal(true).optional().describe('Of a fault that is not in the LoadTest.'),
+    hitByShard: z
+      .array(count)
+      .optional()
+      .describe('Of a fault: the validators that it hit in each shard; absent if not known.'),
   })
   .describe('Something that happened during the run.')
 /** An event on a run's time line, such as a fault, in milliseconds since its start. */

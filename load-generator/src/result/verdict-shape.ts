@@ -4,6 +4,7 @@ import { z } from 'zod'
 export const Criterion = z.strictObject({
   name: z.enum([
     'safety',
+    'failed',
     'lost',
     'progress',
     'invariant',
@@ -11,6 +12,7 @@ export const Criterion = z.strictObject({
     'p99',
     'generator',
     'steady',
+    'knee',
     'goodputOverload',
     'goodputAfter',
   ]),
@@ -43,14 +45,14 @@ export const Verdict = z.strictObject({
     .enum(verdictKinds)
     .describe(
       [
-        'passed: every criterion was met.',
-        'failed: one was missed; a safety finding, a broken invariant, a lost transaction or a shard without progress fails every run.',
+        'passed: every criterion that was checked is met; only safety may be unchecked.',
+        'failed: one was missed; a safety finding, a broken invariant, unplanned failures, lost transactions or a shard that stands still fail every run.',
         'invalid: the run did not take place as written; see deviations.',
         'notSteady: the rate drifted or the backlog grew, so that the figures depend on when they are measured.',
         'generatorLimited: the load generator could not hold the schedule.',
         'clockJumped: the machine slept or its clock was set during the run.',
         'aborted: it was interrupted, its budget was used up, or it could not follow a resharding.',
-        'undecided: what a criterion asks for was not measured, or too short.',
+        'undecided: what a criterion asks for was not observed or not measured, or the run was too short.',
       ].join(' '),
     ),
   reasons: z

@@ -20,6 +20,8 @@ export interface TrialFigures {
   readonly blockIntervalMs?: number | null
   readonly generatorReasons: readonly string[]
   readonly lost: number
+  /** Part of what was sent that could not commit at any rate, such as the losers of races. */
+  readonly futileShare?: number
 }
 
 /** The answer of a trial, and how likely it would come out the same again. */
@@ -63,7 +65,7 @@ export function checkTrial(objective: Objective, figures: TrialFigures): TrialOu
 
 function marginsOf(objective: Objective, figures: TrialFigures): readonly [Margin, ...Margin[]] {
   const { offeredPerSecond, committedPerSecond, backlogPerSecond, lost } = figures
-  const share = committedPerSecond / offeredPerSecond
+  const share = committedPerSecond / offeredPerSecond + (figures.futileShare ?? 0)
   const growth = backlogPerSecond / offeredPerSecond
   const rate = `${Math.round(backlogPerSecond).toLocaleString('en-US')}/s`
   const margins: [Margin, ...Margin[]] = [

@@ -2,6 +2,7 @@ import type { OpenDriver } from '../driver.ts'
 import { DRAIN_MS_MAX } from '../engine/measure.ts'
 import { type EngineOptions, mustBeNoScenario, runOpenLoop } from '../engine/run.ts'
 import { LoadError } from '../network.ts'
+import { failuresOf, isBeyond } from '../result/failures.ts'
 import type { EarlyEnd, Resharding } from '../result/resharding-shape.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { Search, Trial } from '../result/search-shape.ts'
@@ -83,6 +84,8 @@ export async function findKnee(
         blockIntervalMs: state.blockIntervalMs,
       })
       if (run !== null && run.resharding !== null) return abortedBy(run, run.resharding, state)
+      const spoilt = run && spoiltBy(run, state, ending.knee)
+      if (spoilt !== null) return spoilt
       return withVerdict({
         ...result,
         interrupted: ending.limit === 'interrupted',
@@ -102,6 +105,8 @@ export async function findKnee(
     })
     if (last.resharding !== null) return abortedBy(last, last.resharding, state)
     if (last.interrupted) continue
+    const spoilt = spoiltBy(last, state, null)
+    if (spoilt !== null) return spoilt
     state = afterTrial(state, { rate, purpose, fromMs }, trialFiguresOf(last))
     const trial = state.trials.at(-1)
     if (trial?.outcome === 'met') best = last
@@ -119,6 +124,23 @@ function abortedBy(run: LoadResult, resharding: Resharding, state: SearchState):
     resharding.earlyEnd?.kind === 'stuck' ? resharding.earlyEnd : { kind: 'aborted', reason }
   const search = searchResult(state, ending, null)
   return withVerdict({ ...run, resharding: { ...resharding, earlyEnd }, search })
+}
+
+/**
+ * The result of a search that ends with this run, which says nothing about its rate: transactions
+ * failed for another cause than overload, or were not observed. Null if the search can go on.
+ */
+function spoiltBy(run: LoadResult, state: SearchState, knee: Search['knee']): LoadResult | null {
+  if (run.interrupted) return null
+  const { counts, configuration } = run
+  const endedBy = (endedBecause: string): LoadResult => ({
+    ...run,
+    search: searchResult(state, { limit: 'spoilt', knee, endedBecause }, null),
+  })
+  const failed = endedBy('Transactions failed for another cause than their rate.')
+  if (isBeyond(failuresOf(failed), counts.sent, configuration.criteria.failedShareMax))
+    return withVerdict(failed)
+  return counts.unobserved > 0 ? withVerdict(endedBy('A shard was not observed.')) : null
 }
 
 async function overloadAfter(

@@ -4,6 +4,8 @@ import type { TrialFigures } from './objective.ts'
 /** The figures of a trial, from the result of its run. */
 export function trialFiguresOf(result: LoadResult): TrialFigures {
   const { summary } = result.latency
+  const { sent, failed, refused, expired, overdue } = result.counts
+  const futile = overdue.reduce((left, { count }) => left - count, failed + refused + expired)
   return {
     offeredPerSecond: result.offeredPerSecond,
     committedPerSecond: result.committedPerSecond,
@@ -13,5 +15,6 @@ export function trialFiguresOf(result: LoadResult): TrialFigures {
     blockIntervalMs: result.steadyState.blockIntervalMs,
     generatorReasons: result.generator.reasons,
     lost: result.counts.lost,
+    futileShare: futile / Math.max(1, sent),
   }
 }

@@ -45,7 +45,13 @@ export class Generations {
       findSuccessor: this.findSuccessor,
       workload: { profile: 'payments', crossShard: 0.4, ...common, ...workload },
       arrivals: { process: 'constant', schedule: [{ rate: 300, forMs }] },
-      criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+      criteria: {
+        committedPerSecondMin: null,
+        p99MaxMs: null,
+        lostMax: 0,
+        failedShareMax: 0,
+        steady: false,
+      },
       signal: new AbortController().signal,
     }
   }

@@ -47,7 +47,13 @@ async function loadTogether(
         targets: testnet.targets,
         workload: workloadOf(WorkloadSpec.parse({ crossShard: '30%', seed: 3 })),
         arrivals: ARRIVALS,
-        criteria: { committedPerSecondMin: null, p99MaxMs: null, lostMax: 0, steady: false },
+        criteria: {
+          committedPerSecondMin: null,
+          p99MaxMs: null,
+          lostMax: 0,
+          failedShareMax: 0,
+          steady: false,
+        },
         signal: new AbortController().signal,
         beforeStart: () => rendezvous.start(),
       }

@@ -1,3 +1,4 @@
+import { verdictMessage } from '@shardnet/load-generator'
 import { arrivalsOf, scheduleMs } from '@shardnet/load-generator'
 import { z } from 'zod'
 import type { LoadTest } from '../api/load-test.ts'
@@ -168,7 +169,11 @@ const LEFT_BEHIND = 'The Job of an earlier load test of this name is not gone ye
 
 /** What the operator reads of a result, whatever else is in it. */
 const Readable = z.looseObject({
-  verdict: z.looseObject({ kind: z.string(), reasons: z.array(z.string()) }),
+  verdict: z.looseObject({
+    kind: z.string(),
+    reasons: z.array(z.string()),
+    notes: z.array(z.string()).default([]),
+  }),
   committedPerSecond: z.number().nullable(),
   interrupted: z.boolean().optional(),
   generator: z.looseObject({ wasLimit: z.boolean() }).optional(),
@@ -189,11 +194,11 @@ export function figuresOfResult(
   const { summary } = latency
   // A search is one generator's.
   const mayShare = kind === 'GeneratorLimited' && !search
-  const words = mayShare ? [...verdict.reasons, MORE] : verdict.reasons
+  const reasons = mayShare ? [...verdict.reasons, MORE] : verdict.reasons
   const knee = search?.knee
   return {
     verdict: kind,
-    message: words.join('. ').slice(0, MESSAGE_CHARACTERS_MAX),
+    message: verdictMessage({ ...verdict, reasons }).slice(0, MESSAGE_CHARACTERS_MAX),
     committedPerSecond: Math.round(committedPerSecond ?? 0),
     ...(knee ? { knee: Math.round(knee.value) } : {}),
     ...(summary === null

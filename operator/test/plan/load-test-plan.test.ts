@@ -228,7 +228,7 @@ test('passed, failed, aborted and "the generator was the limit" are told apart',
     committedPerSecond: 500,
     p50: '100ms',
     p99: '251ms',
-    message: 'because',
+    message: 'Every criterion that was checked is met. because.',
   })
   assert.equal(result({ kind: 'failed' })?.verdict, 'Failed')
   assert.equal(result({ kind: 'none' }, { interrupted: true })?.verdict, 'Aborted')
@@ -243,7 +243,7 @@ test('passed, failed, aborted and "the generator was the limit" are told apart',
   assert.equal(limited.knee, undefined, 'there was no search')
   const searched = result({ kind: 'generatorLimited' }, { search: { knee: { value: 1_234.6 } } })
   assert.equal(searched?.knee, 1_235)
-  assert.equal(searched.message, 'because', 'one generator searches, whatever it lacks')
+  assert.equal(searched.message, 'because.', 'one generator searches, whatever it lacks')
   assert.equal(result({ kind: 'failed' }, { search: { knee: null } })?.knee, undefined)
   assert.equal(figuresOfResult({ anything: 'else' }), null)
 })

@@ -34,5 +34,6 @@ export const benchCriteria: Criteria = {
   committedPerSecondMin: null,
   p99MaxMs: null,
   lostMax: 0,
+  failedShareMax: 0,
   steady: false,
 }

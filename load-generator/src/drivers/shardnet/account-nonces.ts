@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { RpcClient, rpcMethods } from '@shardnet/node/client'
 import { hexOf } from '@shardnet/protocol/primitives'
+import { faultyMaxOf } from '@shardnet/protocol/wire'
 import { ACCOUNT_ROW_BYTES, LoadError, type LoadNetwork, type Target } from '../../network.ts'
 import { AccountLayout } from '../../workload/account-layout.ts'
 import type { NonceTracker } from './nonces.ts'
@@ -33,31 +34,42 @@ export async function readNonces(
       requests.push({ shard, accounts })
     }
   }
-  const current = await withoutUnready(targets)
+  const current = await currentOf(network, targets)
   let next = 0
   const work = async (): Promise<void> => {
     for (let request = requests[next++]; request !== undefined; request = requests[next++]) {
-      const validators = current.filter((target) => target.shard === request?.shard)
-      const turned = validators
-        .map((_, i) => validators[(i + next) % validators.length])
-        .filter((validator) => validator !== undefined)
-      await readSome(network, turned, { ...request, nonces, signal })
+      const all = targets.filter((target) => target.shard === request?.shard)
+      const best = all.filter((target) => current.has(target))
+      const turned = best.flatMap((_, i) => best[(i + next) % best.length] ?? [])
+      const validators = [...turned, ...all.filter((target) => !current.has(target))]
+      await readSome(network, validators, { ...request, nonces, signal, current })
     }
   }
   await Promise.all(Array.from({ length: REQUESTS_AT_ONCE }, work))
 }
 
-/** A validator that joins answers from an old state: it is left out where its shard has others. */
-async function withoutUnready(targets: readonly Target[]): Promise<readonly Target[]> {
+/**
+ * The validators that are asked first: ready, and among the f + 1 furthest of their shard. One that joins or
+ * is cut off from its peers answers from an old state.
+ */
+async function currentOf(network: LoadNetwork, targets: readonly Target[]): Promise<Set<Target>> {
   const answers = await Promise.allSettled(
     targets.map((each) => new RpcClient(each.httpAddress).status({ timeoutMs: STATUS_TIMEOUT_MS })),
   )
-  const ready = targets.filter((_, index) => {
+  const ready = targets.flatMap((target, index) => {
     const answer = answers[index]
-    return answer?.status === 'fulfilled' && answer.value.notReady === null
+    const isReady = answer?.status === 'fulfilled' && answer.value.notReady === null
+    return isReady ? [{ target, height: answer.value.executedHeight }] : []
   })
-  const served = new Set(ready.map(({ shard }) => shard))
-  return [...ready, ...targets.filter(({ shard }) => !served.has(shard))]
+  const needed = faultyMaxOf(network.validatorsPerShard) + 1
+  const shards = Map.groupBy(ready, ({ target }) => target.shard).values()
+  return new Set(
+    shards.flatMap((shard) => {
+      const heights = shard.map(({ height }) => height).sort((a, b) => b - a)
+      const least = heights[Math.min(needed, heights.length - 1) - 1] ?? 0
+      return shard.filter(({ height }) => height >= least).map(({ target }) => target)
+    }),
+  )
 }
 
 interface NonceRequest {
@@ -65,6 +77,8 @@ interface NonceRequest {
   readonly accounts: readonly number[]
   readonly nonces: NonceTracker
   readonly signal: AbortSignal
+  /** One that fails to answer leaves this set. */
+  readonly current: Set<Target>
 }
 
 async function readSome(
@@ -86,6 +100,7 @@ async function readSome(
     } catch (error) {
       // Another validator of the shard may answer; the last failure is reported when none does.
       cause = error
+      request.current.delete(validator)
     }
   }
   throw new LoadError(

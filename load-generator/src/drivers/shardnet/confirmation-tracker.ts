@@ -39,6 +39,8 @@ export class ConfirmationTracker {
   #nextHeight: number
   #highestAgreed = 0
   #highestClaimed = 0
+  /** By validator: the highest height that it has named on its present connection. */
+  readonly claimed: number[] = []
   readonly #reports = new Map<number, HeightReports>()
   /** Validators caught saying two things about one height. */
   readonly contradictions = new Set<number>()
@@ -62,7 +64,7 @@ export class ConfirmationTracker {
 
   /** One validator reported the digest (hexadecimal) of the event at a height. */
   reportDigest(validator: number, height: number, digest: string): void {
-    const reports = this.#reportsAt(height)
+    const reports = this.#reportsAt(validator, height)
     if (reports === null || validator >= this.#validators) return
     const earlier = reports.digestOf[validator]
     if (earlier !== undefined) {
@@ -82,7 +84,7 @@ export class ConfirmationTracker {
     const decoded = decodeWith(bytes, readCommitEvent)
     if (decoded.kind === 'malformed' || decoded.value.shard !== shard) return false
     const { height } = decoded.value
-    const reports = this.#reportsAt(height)
+    const reports = this.#reportsAt(validator, height)
     if (reports === null) return false
     const digest = hash('sha256', bytes)
     this.reportDigest(validator, height, digest)
@@ -122,7 +124,8 @@ export class ConfirmationTracker {
       : null
   }
 
-  #reportsAt(height: number): HeightReports | null {
+  #reportsAt(validator: number, height: number): HeightReports | null {
+    this.claimed[validator] = Math.max(this.claimed[validator] ?? 0, height)
     this.#highestClaimed = Math.max(this.#highestClaimed, height)
     if (height < this.#nextHeight || height >= this.#nextHeight + HEIGHTS_AHEAD_MAX) return null
     let reports = this.#reports.get(height)

@@ -2,6 +2,7 @@ import type { ServerFrame } from '@shardnet/node/client'
 import { must } from '@shardnet/protocol/primitives'
 import { faultyMaxOf, type CommitEvent } from '@shardnet/protocol/wire'
 import { LoadError, type LoadNetwork, type Target } from '../../network.ts'
+import type { Unseen } from '../../result/unseen-shape.ts'
 import { ShardFeed } from './shard-feed.ts'
 import type { OpenStream } from './stream.ts'
 import { ValidatorLink } from './validator-link.ts'
@@ -28,6 +29,9 @@ export class ConnectionPool {
   readonly #listener: PoolListener
   /** By shard, then by validator. */
   readonly #links: readonly (readonly ValidatorLink[])[]
+  readonly #openStream: OpenStream
+  /** To addresses whose validators have not said yet who they are. */
+  readonly #unplaced: ValidatorLink[] = []
   #feeds: readonly ShardFeed[] = []
   readonly #welcomeHeights: (number | undefined)[][]
   #onWelcome: () => void = () => undefined
@@ -42,6 +46,7 @@ export class ConnectionPool {
   ) {
     this.#network = network
     this.#listener = listener
+    this.#openStream = openStream
     const handlers = {
       onFrame: (link: ValidatorLink, frame: ServerFrame) => this.#onFrame(link, frame),
       onLost: (link: ValidatorLink) => this.#onLost(link),
@@ -68,6 +73,34 @@ export class ConnectionPool {
 
   get contradictions(): number {
     return this.#feeds.reduce((total, feed) => total + feed.contradictions, 0)
+  }
+
+  /** The times in which a shard could not be seen. */
+  get unseen(): readonly Unseen[] {
+    return this.#feeds.flatMap(({ sight }) => sight.unseen)
+  }
+
+  /** Whether a shard is in sight, and was for most of the time between the two. */
+  wasWatched(shard: number, fromMs: number, nowMs: number): boolean {
+    return this.#feeds[shard]?.sight.wasWatched(fromMs, nowMs) ?? false
+  }
+
+  /** Keeps trying an address, and uses it once a validator there names a seat that has none. */
+  place(httpAddress: string): void {
+    const scout = new ValidatorLink({ shard: 0, validator: 0, httpAddress }, this.#openStream, {
+      onLost: () => undefined,
+      onFrame: (_, frame) => {
+        scout.close()
+        if (frame.kind !== 'welcome' || frame.networkId !== this.#network.networkId) return
+        const link = this.#links[frame.shard]?.[frame.validator]
+        if (link === undefined || hasAddress(link)) return
+        link.target = { ...link.target, httpAddress }
+        link.connect()
+        must(this.#feeds[frame.shard], 'addresses are placed after connecting').sight.given += 1
+      },
+    })
+    this.#unplaced.push(scout)
+    scout.connect()
   }
 
   /**
@@ -105,7 +138,8 @@ export class ConnectionPool {
 
   #follow(): void {
     this.#feeds = this.#links.map(
-      (links, shard) => new ShardFeed(shard, links, this.#startHeightOf(shard)),
+      (links, shard) =>
+        new ShardFeed(shard, links, this.#startHeightOf(shard), links.filter(hasAddress).length),
     )
   }
 
@@ -119,7 +153,8 @@ export class ConnectionPool {
     for (let step = 0; step < links.length; step++) {
       const link = links[(preferred + step) % links.length]
       if (link?.isTalking === true) return link
-      if (link?.isTaking === true) silent ??= link
+      if (link?.isTaking !== true) continue
+      if (silent === null || (link.isAnswering && !silent.isAnswering)) silent = link
     }
     return silent
   }
@@ -134,7 +169,7 @@ export class ConnectionPool {
   }
 
   close(): void {
-    for (const link of this.#links.flat()) link.close()
+    for (const link of [...this.#links.flat(), ...this.#unplaced]) link.close()
   }
 
   #onFrame(link: ValidatorLink, frame: ServerFrame): void {
@@ -178,7 +213,7 @@ export class ConnectionPool {
     link.accept()
     const heights = must(this.#welcomeHeights[shard], 'a shard of the network')
     heights[validator] = welcome.height
-    this.#feeds[shard]?.subscribe(validator)
+    this.#feeds[shard]?.onWelcome(validator, welcome.height)
     this.#onWelcome()
   }
 
@@ -242,11 +277,12 @@ export class ConnectionPool {
   }
 
   #unreachable(timeoutMs: number): LoadError {
-    const shards = this.#shardsWithout(hasEnough)
-    return new LoadError(
-      'unreachable',
-      `fewer than f + 1 validators of shard ${shards.join(', ')} answered within ${timeoutMs} ms`,
-    )
+    const needed = faultyMaxOf(this.#network.validatorsPerShard) + 1
+    const lines = this.#shardsWithout(hasEnough).map((shard) => {
+      const given = this.#links[shard]?.filter(hasAddress).length ?? 0
+      return `shard ${shard}: ${this.#welcomesOf(shard).length} of ${given} validators answered within ${timeoutMs / 1_000} s, and a load needs ${needed} (f + 1)`
+    })
+    return new LoadError('unreachable', lines.join('\n'))
   }
 }
 

@@ -27,6 +27,8 @@ export type Discovery =
       readonly kind: 'network'
       readonly network: LoadNetwork
       readonly targets: readonly Target[]
+      /** The addresses at which nobody answered. */
+      readonly unplaced: readonly string[]
       readonly protocol: ProtocolParameters
     }
   | { readonly kind: 'problems'; readonly problems: readonly string[] }
@@ -54,13 +56,15 @@ export async function discoverNetwork(
   if (short.length > 0 && silent.length > 0)
     throw unreachable([...silent.map(({ failure }) => failure), ...short])
   if (short.length > 0) return { kind: 'problems', problems: short }
-  return networkOf(answers, first.network, tableOf)
+  const unplaced = addresses.filter((each) => !answers.some(({ address }) => address === each))
+  return networkOf(answers, first.network, tableOf, unplaced)
 }
 
 async function networkOf(
   answers: readonly Answer[],
   { networkId, shards, validatorsPerShard, parameters }: Network,
   tableOf: TableOf,
+  unplaced: readonly string[],
 ): Promise<Discovery> {
   const { accounts, seed, protocol } = parameters
   const { table, hash } = await tableOf({
@@ -84,7 +88,7 @@ async function networkOf(
   const targets = answers.map(({ address, shard, validator }) => {
     return { shard, validator, httpAddress: address }
   })
-  return { kind: 'network', network, targets, protocol }
+  return { kind: 'network', network, targets, unplaced, protocol }
 }
 
 async function ask(

@@ -17,6 +17,7 @@ import {
   type LoadNetwork,
   type Target,
 } from '../../network.ts'
+import type { Unseen } from '../../result/unseen-shape.ts'
 import { readNonces } from './account-nonces.ts'
 import { ConnectionPool } from './connection-pool.ts'
 import { DEFAULT_PAUSES, Dispatcher, type RetryPauses } from './dispatcher.ts'
@@ -43,6 +44,8 @@ export interface ShardnetOptions {
   readonly network: LoadNetwork
   /** At least f + 1 validators of each shard. */
   readonly targets: readonly Target[]
+  /** Addresses of further validators that did not answer when `targets` were found. */
+  readonly unplaced?: readonly string[] | undefined
   /** `fresh` (the default): no account has paid yet. `used`: their nonces are read first. */
   readonly accounts?: 'fresh' | 'used'
   /** The accounts' nonces, kept by a caller that loads the same testnet several times. */
@@ -93,7 +96,7 @@ class ShardnetDriver implements Driver {
   /** The rows that leave in this tick. */
   readonly #leaving = new Int32Array(SENDS_PER_TICK_MAX)
   /** Of the networks that have ended. */
-  readonly #earlier = { connectionsLost: 0, contradictions: 0 }
+  readonly #earlier = { connectionsLost: 0, contradictions: 0, unseen: [] as Unseen[] }
   #current: Current
   #drains: DrainWatch
   #phase: Phase = 'sending'
@@ -123,6 +126,7 @@ class ShardnetDriver implements Driver {
     const { signal } = this.#context
     if (readsNonces) await readNonces(network, targets, nonces, signal)
     await this.#current.connections.connect(CONNECT_MS, signal)
+    for (const address of this.#setup.unplaced ?? []) this.#current.connections.place(address)
     this.#heightsFirst = this.heights()
     await this.#supplier.supply.whenReady()
   }
@@ -152,6 +156,9 @@ class ShardnetDriver implements Driver {
     const now = clock.nowMs()
     for (let i = 0; i < sent; i++) {
       const row = this.#leaving[i] ?? 0
+      flight.sentMs[row] = now
+      const second = flight.partner[row] ?? NO_ROW
+      if (second !== NO_ROW) flight.sentMs[second] = now
       tally.onSent(flight.payerShard[row] ?? 0, flight.scheduledMs[row] ?? 0, now)
     }
     this.#supplier.onSent(sent)
@@ -169,9 +176,9 @@ class ShardnetDriver implements Driver {
     connections.flush()
   }
 
-  drain(): boolean {
+  drain(maySend: boolean): boolean {
     const { scenario } = this.#supplier
-    if (scenario === null) {
+    if (scenario === null || !maySend) {
       this.#follow(false)
       return this.#flight.count === 0
     }
@@ -200,16 +207,23 @@ class ShardnetDriver implements Driver {
     return counts
   }
 
-  end(): DriverEnd {
+  end(sentByMs: number): DriverEnd {
     const { scenario, supply, substitutions } = this.#supplier
-    const { connectionsLost, contradictions } = this.#current.connections
+    const { connections } = this.#current
+    const { connectionsLost, contradictions } = connections
+    const nowMs = this.#context.clock.nowMs()
     scenario?.stop()
-    this.#statuses.close()
+    this.#statuses.close(
+      (row, shard) =>
+        (this.#flight.sentMs[row] ?? 0) <= sentByMs &&
+        connections.wasWatched(shard, sentByMs, nowMs),
+    )
     supply.dispose()
     return {
       heightsFirst: this.#heightsFirst,
       connectionsLost: this.#earlier.connectionsLost + connectionsLost,
       contradictions: this.#earlier.contradictions + contradictions,
+      unseen: this.#phase === 'drained' ? this.#earlier.unseen : this.#unseen(null),
       substitutions,
       scenario: scenario?.result() ?? null,
     }
@@ -219,6 +233,13 @@ class ShardnetDriver implements Driver {
     this.#search?.close()
     this.#current.connections.close()
     await this.#supplier.close()
+  }
+
+  /** Of all networks so far. `untilMs` ends the times that still last. */
+  #unseen(untilMs: number | null): Unseen[] {
+    const latest = this.#current.connections.unseen
+    const ended = latest.map((each) => ({ ...each, untilMs: each.untilMs ?? untilMs }))
+    return [...this.#earlier.unseen, ...ended]
   }
 
   #poolOf(network: LoadNetwork, targets: readonly Target[]): ConnectionPool {
@@ -266,6 +287,7 @@ class ShardnetDriver implements Driver {
     this.#phase = 'drained'
     this.#supplier.scenario?.stop()
     this.#statuses.onDrained()
+    this.#earlier.unseen = this.#unseen(clock.nowMs())
     this.#current.connections.close()
     changes.onDrained(this.heights())
     if (sendsMore) this.#turnTo(decision)

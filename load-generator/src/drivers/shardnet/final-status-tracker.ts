@@ -28,6 +28,7 @@ export interface FinalStatusListener {
 const COMMITTED: FinalStatus = { kind: 'committed' }
 const EXPIRED: FinalStatus = { kind: 'expired' }
 const LOST: FinalStatus = { kind: 'lost' }
+const UNOBSERVED: FinalStatus = { kind: 'unobserved' }
 
 /**
  * Derives exactly one final status for every transaction in flight from confirmed commit events. A
@@ -39,6 +40,8 @@ export class FinalStatusTracker {
   readonly #listener: FinalStatusListener
   /** By the row of a deal: how its second lock ended without paying. It cannot settle then. */
   readonly #unpaid = new Map<number, FinalStatus>()
+  /** The rows of deals whose first lock ended as BUSY. */
+  readonly #withoutRoom = new Set<number>()
 
   constructor(flight: FlightTable, listener: FinalStatusListener) {
     this.#flight = flight
@@ -90,11 +93,12 @@ export class FinalStatusTracker {
   }
 
   /**
-   * The run is over: what has no final status is lost. A deal that only waits for its deadline ends
-   * as its second lock did.
+   * The run is over. What has no final status is lost if `hadItsChance` says so of its row and of
+   * the shard whose report it waits for, and unobserved if not. A deal that only waits for its
+   * deadline ends as its second lock did.
    */
-  close(): void {
-    this.#endAll(LOST)
+  close(hadItsChance: (row: number, shard: number) => boolean): void {
+    this.#endAll(LOST, hadItsChance)
   }
 
   /**
@@ -102,18 +106,23 @@ export class FinalStatusTracker {
    * will, and is expired. A drain leaves no credit and no deal open: one that is, is lost.
    */
   onDrained(): void {
-    this.#endAll(EXPIRED)
+    this.#endAll(EXPIRED, () => true)
   }
 
-  #endAll(withoutEffect: FinalStatus): void {
-    for (let row = 0; row < this.#flight.rowsUsed; row++) {
-      const state = this.#flight.state[row]
-      if (state === flightState.pending) this.#endWithoutTrace(row, withoutEffect)
-      else if (state === flightState.debited) this.#end(row, LOST)
+  #endAll(withoutEffect: FinalStatus, hadItsChance: (row: number, shard: number) => boolean): void {
+    const { state, payerShard, payeeShard, rowsUsed } = this.#flight
+    const missingIn = (row: number, shards: Uint16Array): FinalStatus =>
+      hadItsChance(row, shards[row] ?? 0) ? LOST : UNOBSERVED
+    for (let row = 0; row < rowsUsed; row++) {
+      if (state[row] === flightState.debited) this.#end(row, missingIn(row, payeeShard))
+      if (state[row] !== flightState.pending) continue
+      const isKnown = hadItsChance(row, payerShard[row] ?? 0)
+      if (!isKnown) this.#flight.tracelessResult[row] = 0
+      this.#endWithoutTrace(row, isKnown ? withoutEffect : UNOBSERVED)
     }
-    for (let row = 0; row < this.#flight.rowsUsed; row++) {
-      if (this.#flight.state[row] === flightState.locked)
-        this.#end(row, this.#unpaid.get(row) ?? LOST)
+    for (let row = 0; row < rowsUsed; row++) {
+      if (state[row] === flightState.locked)
+        this.#end(row, this.#unpaid.get(row) ?? missingIn(row, payerShard))
     }
   }
 
@@ -129,6 +138,7 @@ export class FinalStatusTracker {
     if (this.#flight.role[row] === flightRole.deal && !isWithoutTrace(code)) {
       // A first lock that uses its nonce leads to exactly one decision, whatever its result.
       this.#flight.state[row] = flightState.locked
+      if (code === resultCode.busy) this.#withoutRoom.add(row)
       this.#listener.onNonce(row, true)
       return
     }
@@ -168,7 +178,8 @@ export class FinalStatusTracker {
     if (row === NO_ROW || this.#flight.payerShard[row] !== shard) return
     if (this.#flight.state[row] !== flightState.locked) return
     const name = decisionNameOf(code)
-    if (name !== 'SETTLED') return this.#end(row, { kind: 'failed', code: name })
+    const cause = this.#withoutRoom.has(row) ? { foundNoRoom: true } : {}
+    if (name !== 'SETTLED') return this.#end(row, { kind: 'failed', code: name, ...cause })
     this.#flight.state[row] = flightState.debited
     if (this.#flight.creditsLeft[row] === 0) this.#end(row, COMMITTED)
   }
@@ -192,6 +203,7 @@ export class FinalStatusTracker {
     const isSecond = this.#flight.role[row] === flightRole.secondLock
     if (isSecond && partner !== NO_ROW && status !== COMMITTED) this.#unpaid.set(partner, status)
     this.#unpaid.delete(row)
+    this.#withoutRoom.delete(row)
     this.#listener.onFinalStatus(row, status)
     this.#flight.remove(row)
   }

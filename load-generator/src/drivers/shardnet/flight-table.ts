@@ -26,6 +26,8 @@ export interface OutgoingTransaction {
   readonly validUntil: number
   /** Credits that other shards must report. */
   readonly creditsLeft: number
+  /** The shard that reports them; the payer's if left out. */
+  readonly payeeShard?: number
   /** Its number in a scenario; 0 or none outside of one. */
   readonly step?: number
   /** The second lock, where this is the first one of a deal. */
@@ -58,12 +60,15 @@ export class FlightTable {
   readonly generation: Uint32Array
   readonly account: Uint32Array
   readonly payerShard: Uint16Array
+  readonly payeeShard: Uint16Array
   readonly nonce: Uint32Array
   readonly validUntil: Uint32Array
   readonly creditsLeft: Uint8Array
   readonly crossShard: Uint8Array
   readonly step: Float64Array
   readonly scheduledMs: Float64Array
+  /** When it left for the first time. */
+  readonly sentMs: Float64Array
   /**
    * When to send again without a final status; infinity while an answer of the network is being
    * waited for.
@@ -99,12 +104,14 @@ export class FlightTable {
     this.generation = new Uint32Array(capacity)
     this.account = new Uint32Array(capacity)
     this.payerShard = new Uint16Array(capacity)
+    this.payeeShard = new Uint16Array(capacity)
     this.nonce = new Uint32Array(capacity)
     this.validUntil = new Uint32Array(capacity)
     this.creditsLeft = new Uint8Array(capacity)
     this.crossShard = new Uint8Array(capacity)
     this.step = new Float64Array(capacity)
     this.scheduledMs = new Float64Array(capacity)
+    this.sentMs = new Float64Array(capacity)
     this.retryMs = new Float64Array(capacity)
     this.validator = new Uint8Array(capacity)
     this.sends = new Uint16Array(capacity)
@@ -165,6 +172,7 @@ export class FlightTable {
     this.partner[row] = NO_ROW
     this.account[row] = outgoing.account
     this.payerShard[row] = outgoing.payerShard
+    this.payeeShard[row] = outgoing.payeeShard ?? outgoing.payerShard
     this.nonce[row] = outgoing.nonce
     this.validUntil[row] = outgoing.validUntil
     this.creditsLeft[row] = outgoing.creditsLeft

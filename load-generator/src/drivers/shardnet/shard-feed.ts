@@ -1,10 +1,13 @@
 import type { EventDetail } from '@shardnet/node/client'
 import type { CommitEvent } from '@shardnet/protocol/wire'
 import { ConfirmationTracker } from './confirmation-tracker.ts'
+import { ShardSight } from './shard-sight.ts'
 
 /** What a feed needs of a validator's link; a plain object in tests. */
 export interface FeedLink {
   readonly isReady: boolean
+  readonly isAnswering: boolean
+  probe(height: number): void
   subscribe(detail: EventDetail, fromHeight: number): void
   requestEvent(height: number): void
 }
@@ -14,6 +17,7 @@ const STALLED_MS = 300
 /** After so many askings another validator sends the whole events. */
 const TIMEOUTS_MAX = 2
 const HEIGHTS_PER_REQUEST = 8
+const PROBE_EVERY_MS = 1_000
 
 /**
  * The commit events of one shard, in order and without gaps: the whole events from one validator,
@@ -22,16 +26,19 @@ const HEIGHTS_PER_REQUEST = 8
  */
 export class ShardFeed {
   readonly shard: number
+  readonly sight: ShardSight
   readonly #links: readonly FeedLink[]
   readonly #tracker: ConfirmationTracker
   #full = 0
   #stalledHeight = -1
   #askedMs = 0
   #timeouts = 0
+  #probedMs = 0
 
-  /** `height`: nothing of ours lies at or below it. */
-  constructor(shard: number, links: readonly FeedLink[], height: number) {
+  /** `height`: nothing of ours lies at or below it. `given`: links that have an address. */
+  constructor(shard: number, links: readonly FeedLink[], height: number, given: number) {
     this.shard = shard
+    this.sight = new ShardSight(shard, given)
     this.#links = links
     this.#tracker = new ConfirmationTracker(links.length, height)
     this.#full = Math.max(
@@ -54,6 +61,11 @@ export class ShardFeed {
     const link = this.#links[validator]
     if (link?.isReady !== true) return
     link.subscribe(validator === this.#full ? 'full' : 'digests', this.#tracker.height + 1)
+  }
+
+  onWelcome(validator: number, height: number): void {
+    this.#tracker.claimed[validator] = height
+    this.subscribe(validator)
   }
 
   onDigest(validator: number, height: number, digest: string): void {
@@ -81,6 +93,7 @@ export class ShardFeed {
 
   /** Requests what is missing for the next height. Called a few times a second. */
   tick(nowMs: number): void {
+    this.#watch(nowMs)
     const missing = this.#tracker.missing()
     if (missing === null || missing.height !== this.#stalledHeight) {
       this.#stalledHeight = missing?.height ?? -1
@@ -98,6 +111,18 @@ export class ShardFeed {
     )
     for (const link of helpers)
       for (let height = missing.height; height <= last; height++) link.requestEvent(height)
+  }
+
+  #watch(nowMs: number): void {
+    const { height, claimed } = this.#tracker
+    if (nowMs - this.#probedMs >= PROBE_EVERY_MS) {
+      this.#probedMs = nowMs
+      for (const link of this.#links) link.probe(height + 1)
+    }
+    const witnesses = this.#links.map(({ isAnswering }, validator) => {
+      return { isAnswering, height: claimed[validator] ?? 0 }
+    })
+    this.sight.look(nowMs, height, witnesses)
   }
 
   /**

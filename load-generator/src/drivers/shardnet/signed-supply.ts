@@ -172,6 +172,7 @@ export class SignedSupply {
       length,
       account: planned(rows, i, payer.account),
       payerShard,
+      payeeShard: planned(rows, i, planColumn.payeeShard),
       nonce: planned(rows, i, payer.nonce),
       validUntil: planned(rows, i, payer.validUntil),
       step: planned(rows, i, planColumn.step),

@@ -16,6 +16,10 @@ const BUFFERED_BYTES_MAX = 4 * 1_024 * 1_024
  * often.
  */
 const SILENT_MS = 3_000
+/** A validator that leaves so many probes unanswered does not answer. */
+const PROBES_UNANSWERED_MAX = 4
+/** After so many its connection is made anew: the other end may be gone without a word. */
+const PROBES_BEFORE_RECONNECT = 15
 /** References remembered: more transactions are never unanswered at one validator. */
 const REFERENCES = 1 << 18
 
@@ -31,13 +35,16 @@ export interface LinkListener {
  * answers back to rows, and reconnects with exponential backoff until `close`.
  */
 export class ValidatorLink {
-  readonly target: Target
+  /** Its address may become known after the link was made. */
+  target: Target
   readonly #openStream: OpenStream
   readonly #listener: LinkListener
   #stream: ValidatorStream | null = null
   #isReady = false
   #isClosed = false
   #heardMs = 0
+  /** Calls of `probe` since its last frame. */
+  #silentProbes = 0
   #pauseMs = RECONNECT_MS_MIN
   #expectedUntilMs = 0
   #timer: NodeJS.Timeout | undefined
@@ -73,12 +80,28 @@ export class ValidatorLink {
     return this.isTaking && performance.now() - this.#heardMs < SILENT_MS
   }
 
+  /** Ready, and it has not left its probes unanswered. Its shard may stand still all the same. */
+  get isAnswering(): boolean {
+    return this.#isReady && this.#silentProbes <= PROBES_UNANSWERED_MAX + 1
+  }
+
+  /**
+   * Called once a second. Asks a silent validator for the event of a height: even one that has no
+   * such block says so.
+   */
+  probe(height: number): void {
+    if (!this.#isReady || this.#silentProbes++ === 0) return
+    if (this.#silentProbes > PROBES_BEFORE_RECONNECT) this.reject()
+    else this.requestEvent(height)
+  }
+
   /** `isExpected`: it is about to start, so the first tries follow each other without backoff. */
   connect(isExpected = false): void {
     if (isExpected) this.#expectedUntilMs = performance.now() + EXPECTED_WITHIN_MS
     this.#stream = this.#openStream(this.target, {
       onFrame: (frame) => {
-        this.#heardMs = performance.now()
+        this.#silentProbes = 0
+        if (frame.kind !== 'eventMissing') this.#heardMs = performance.now()
         if (!this.#isClosed) this.#listener.onFrame(this, frame)
       },
       onClosed: () => this.#onClosed(),
@@ -131,7 +154,7 @@ export class ValidatorLink {
     return row !== NO_ROW && generations[row] === this.#generationOfReference[slot] ? row : NO_ROW
   }
 
-  /** Drops the connection to an unexpected validator; tries again later. */
+  /** Drops the connection; tries again later. */
   reject(): void {
     this.#stream?.close()
   }

@@ -12,18 +12,21 @@ export function openWebSocketStream(target: Target, handlers: StreamHandlers): V
     isClosed = true
     handlers.onClosed()
   }
+  const onFrame: StreamHandlers['onFrame'] = (frame) => {
+    if (!isClosed) handlers.onFrame(frame)
+  }
   const open = async (): Promise<void> => {
     const listener = {
-      onRefused: (refusals) => handlers.onFrame({ kind: 'refused', refusals }),
-      onAcknowledged: (ranges) => handlers.onFrame({ kind: 'acknowledged', ranges }),
-      onBusy: (range, retryAfterMs) => handlers.onFrame({ kind: 'busy', ...range, retryAfterMs }),
-      onEvent: (event) => handlers.onFrame({ kind: 'event', event }),
-      onEventDigest: (digest) => handlers.onFrame({ kind: 'eventDigest', ...digest }),
-      onEventMissing: (height) => handlers.onFrame({ kind: 'eventMissing', height }),
+      onRefused: (refusals) => onFrame({ kind: 'refused', refusals }),
+      onAcknowledged: (ranges) => onFrame({ kind: 'acknowledged', ranges }),
+      onBusy: (range, retryAfterMs) => onFrame({ kind: 'busy', ...range, retryAfterMs }),
+      onEvent: (event) => onFrame({ kind: 'event', event }),
+      onEventDigest: (digest) => onFrame({ kind: 'eventDigest', ...digest }),
+      onEventMissing: (height) => onFrame({ kind: 'eventMissing', height }),
       onClose: close,
     } satisfies Parameters<typeof StreamClient.connect>[1]
     client = await StreamClient.connect(target.httpAddress, listener, { signal: abort.signal })
-    handlers.onFrame(client.welcome)
+    onFrame(client.welcome)
   }
   open().catch((error: unknown) => {
     // No server, or another one, at this address: the link tries again. Anything else is a defect
@@ -39,6 +42,8 @@ export function openWebSocketStream(target: Target, handlers: StreamHandlers): V
     close: () => {
       abort.abort()
       client?.close()
+      // A peer that has stopped answering does not confirm the closing either.
+      close()
     },
   }
 }

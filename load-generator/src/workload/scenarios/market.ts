@@ -49,7 +49,8 @@ export function marketScenario(settings: MarketSettings, context: SourceContext)
 function* sale(builder: StepBuilder, cell: Cell, { dataBytes, insolvent }: MarketSettings): Steps {
   const price = builder.random.float() < insolvent ? UNPAYABLE : 2 + builder.random.below(PRICE_MAX)
   yield [builder.put('offer', cell, access.offered, dataBytes)]
-  const [deal] = yield [builder.deal('deal', builder.party(), builder.party(cell.shard), price)]
+  const step = builder.deal('deal', builder.party(), builder.party(cell.shard), price)
+  const [deal] = yield [{ ...step, isUnpayable: price === UNPAYABLE }]
   const isPaid = deal?.end === 'committed'
   if (isPaid) yield [builder.put('grant', cell, access.granted)]
   yield [builder.get('read', cell)]

@@ -37,7 +37,7 @@ export class ScenarioRun implements DraftSource {
   readonly #due = new Set<Attempt>()
   /** By `Draft.step`. */
   readonly #sent = new Map<number, Attempt>()
-  readonly #counts = { held: 0, broken: 0, undecided: 0, contention: 0 }
+  readonly #counts = { held: 0, broken: 0, undecided: 0, contention: 0, refusedOnPurpose: 0 }
   #firstBroken: string | null = null
   #firstUndecided: string | null = null
   #lastStep = 0
@@ -93,6 +93,8 @@ export class ScenarioRun implements DraftSource {
     const outcome = { ...attempt.step, end: endOf(status), read }
     running.history.push(outcome)
     if (outcome.end === 'mismatch') this.#counts.contention += 1
+    const isUnpaid = status.kind === 'failed' && status.code === 'REFUSED' && !status.foundNoRoom
+    if (outcome.isUnpayable === true && isUnpaid) this.#counts.refusedOnPurpose += 1
     if (outcome.end === 'failed' && isOnCell(outcome.draft)) {
       if (tries < TRIES_MAX) return void this.#due.add({ ...attempt, tries: tries + 1 })
       running.givenUp = `its step "${outcome.role}" ended ${'code' in status ? status.code : status.kind} ${tries} times`

@@ -5,6 +5,8 @@ import type { Draft } from '../profiles/profile.ts'
 export interface Step {
   readonly role: string
   readonly draft: Draft
+  /** A deal that is meant to end as REFUSED. */
+  readonly isUnpayable?: boolean
 }
 
 /** A step with what f + 1 validators reported of it. */

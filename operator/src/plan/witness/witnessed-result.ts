@@ -54,7 +54,8 @@ export function witnessed(
     Math.min(result.elapsedMs, Math.max(0, Date.parse(time) - startMs))
   const marks = events.map(({ kind, from, until = timeText(endMs), text }): ResultMark => {
     const [atMs, untilMs] = [onClock(from), onClock(until)]
-    return { atMs, ...(untilMs > atMs ? { untilMs } : {}), kind: MARK_OF[kind], text }
+    const mark = { atMs, ...(untilMs > atMs ? { untilMs } : {}), kind: MARK_OF[kind], text }
+    return kind === 'Fault' ? { ...mark, unplanned: true } : mark
   })
   const { configuration } = result
   const facts = [...configuration.facts, ...factsUntil(seen?.facts ?? [], endMs), ...setup.facts]

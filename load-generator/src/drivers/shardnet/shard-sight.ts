@@ -1,0 +1,87 @@
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import type { Unseen } from '../../result/unseen-shape.ts'
+
+/** A block that a validator has reported is confirmed within so many looks, or cannot be. */
+const LOOKS_BEHIND_MAX = 20
+/** Shorter times without sight are reconnections. */
+const UNSEEN_MS_MIN = 1_000
+/** Beyond so many, a time without sight is joined to the one before. */
+const UNSEEN_MAX = 16
+
+/** What is known of one validator at a look. */
+export interface Witness {
+  readonly isAnswering: boolean
+  /** The highest height that it says it has. */
+  readonly height: number
+}
+
+/**
+ * Tells a shard that stands still from one that cannot be seen. A shard is in sight while f + 1
+ * validators answer, and either its blocks get confirmed or f + 1 of them have no further block:
+ * every quorum has one of these, so the shard stands. It counts looks and not time, so that a
+ * generator that was itself held up blames nobody.
+ */
+export class ShardSight {
+  readonly #shard: number
+  /** Validators whose addresses are known. */
+  given: number
+  readonly #ended: (Unseen & { untilMs: number })[] = []
+  #open: Unseen | null = null
+  #looks = 0
+  #confirmed = { height: -1, look: 0 }
+  /** By validator: a height that it has reported and that is not confirmed, and since when. */
+  readonly #ahead = new Map<number, { readonly height: number; readonly look: number }>()
+
+  constructor(shard: number, given: number) {
+    this.#shard = shard
+    this.given = given
+  }
+
+  get unseen(): readonly Unseen[] {
+    return this.#open === null ? this.#ended : [...this.#ended, this.#open]
+  }
+
+  /** Called a few times a second with the confirmed height and the whole committee. */
+  look(nowMs: number, height: number, witnesses: readonly Witness[]): void {
+    const look = ++this.#looks
+    if (height !== this.#confirmed.height) this.#confirmed = { height, look }
+    const needed = faultyMaxOf(witnesses.length) + 1
+    let [answered, level] = [0, 0]
+    for (const [validator, witness] of witnesses.entries()) {
+      const isLevel = this.#isLevel(validator, witness.height)
+      if (witness.isAnswering) answered += 1
+      if (witness.isAnswering && isLevel) level += 1
+    }
+    const isMoving = look - this.#confirmed.look < LOOKS_BEHIND_MAX
+    if ((isMoving ? answered : level) >= needed) return this.#onSeen(nowMs)
+    const fromMs = this.#open?.fromMs ?? nowMs
+    this.#open = { shard: this.#shard, fromMs, untilMs: null, given: this.given, answered, needed }
+  }
+
+  /** Whether the shard is in sight, and was for most of the time between the two. */
+  wasWatched(fromMs: number, nowMs: number): boolean {
+    if (this.#open !== null) return false
+    const unseenMs = this.#ended.reduce(
+      (sum, each) => sum + Math.max(0, each.untilMs - Math.max(fromMs, each.fromMs)),
+      0,
+    )
+    return unseenMs <= (nowMs - fromMs) / 2
+  }
+
+  #isLevel(validator: number, claimed: number): boolean {
+    const ahead = this.#ahead.get(validator)
+    if (ahead !== undefined && ahead.height > this.#confirmed.height && ahead.height <= claimed)
+      return this.#looks - ahead.look < LOOKS_BEHIND_MAX
+    this.#ahead.set(validator, { height: claimed, look: this.#looks })
+    return true
+  }
+
+  #onSeen(nowMs: number): void {
+    const open = this.#open
+    this.#open = null
+    if (open === null || nowMs - open.fromMs < UNSEEN_MS_MIN) return
+    const last = this.#ended[UNSEEN_MAX - 1]
+    if (last === undefined) this.#ended.push({ ...open, untilMs: nowMs })
+    else last.untilMs = nowMs
+  }
+}

@@ -1,0 +1,152 @@
+import { faultyMaxOf } from '@shardnet/protocol/wire'
+import { timeText } from '../report/figures.ts'
+import { RECOVERY_MS } from './failures.ts'
+import type { Stage } from './resharding-shape.ts'
+import type { LoadResult } from './result.ts'
+import type { CriterionOutcome } from './verdict-shape.ts'
+
+/** A shard stands still from this time without a block on: a change of view takes less. */
+const STANDSTILL_MS_MIN = 10_000
+/** With slow blocks, from so many of its usual gaps on. */
+const STANDSTILL_GAPS_MIN = 4
+
+/** What is worth telling of one shard. Only `missed` and `unknown` keep a run from passing. */
+export interface ShardProgress {
+  readonly outcome: CriterionOutcome['outcome']
+  /** A sentence; null where `unseen` of the result has said it. */
+  readonly text: string | null
+}
+
+type Part = Pick<Stage, 'shards' | 'window' | 'validatorsPerShard' | 'fromMs' | 'toMs'>
+
+/** An interval of the series, for one shard. */
+interface Row {
+  readonly atMs: number
+  readonly hasBlock: boolean
+  readonly isUnseen: boolean
+  /** Transactions were in flight, and no pause kept them from being ordered. */
+  readonly isAwaited: boolean
+  /** Faults of the LoadTest have, or just had, more validators than the shard tolerates. */
+  readonly isExplained: boolean
+}
+
+/**
+ * Judges every shard of every stage by its confirmed heights. It has missed its progress when it
+ * was seen to stand still for most of the window or until the end, and no fault explains that.
+ */
+export function progressOf(result: LoadResult): readonly ShardProgress[] {
+  const { shards, window, elapsedMs, configuration, resharding } = result
+  const { validatorsPerShard } = configuration
+  const whole = { shards, window, validatorsPerShard, fromMs: 0, toMs: elapsedMs }
+  const parts: readonly Part[] = resharding?.stages ?? [whole]
+  return parts.flatMap((part, index) => {
+    const stage = parts.length > 1 ? ` of stage ${index + 1}` : ''
+    const hasDrained = resharding?.pauses.some(
+      (pause) => pause.stage === index && pause.drainedMs !== null,
+    )
+    return part.shards.flatMap((shard) => {
+      const name = `Shard ${shard.shard}${stage}`
+      const rows = rowsOf(result, part, shard)
+      const hasBlocks = hasDrained === true || shard.heightLast > shard.heightFirst
+      const told = hasBlocks
+        ? standstillOf(name, rows, { ...part, ...result.series, isLoaded: shard.sent > 0 })
+        : withoutBlock(name, shard, result)
+      return [...told, ...sightOf(rows, part.window)]
+    })
+  })
+}
+
+function withoutBlock(
+  name: string,
+  { shard, sent }: Part['shards'][number],
+  { unseen, counts }: LoadResult,
+): readonly ShardProgress[] {
+  if (unseen.some((each) => each.shard === shard && each.untilMs === null))
+    return [{ outcome: 'unknown', text: null }]
+  // An idle shard may wait longer for its next block than a run lasts.
+  if (sent === 0) return [{ outcome: 'unknown', text: `${name} got no load and made no block` }]
+  if (counts.unobserved > 0 && counts.lost === 0)
+    return [{ outcome: 'unknown', text: `${name} had made no block when the run was cut short` }]
+  return [{ outcome: 'missed', text: `${name} made no block, although its validators answered` }]
+}
+
+function sightOf(rows: readonly Row[], window: Part['window']): readonly ShardProgress[] {
+  const inside = rows.filter((row) => isIn(row, window))
+  const unseen = inside.filter(({ isUnseen, isExplained }) => isUnseen && !isExplained)
+  return unseen.length > inside.length / 2 ? [{ outcome: 'unknown', text: null }] : []
+}
+
+function standstillOf(
+  name: string,
+  rows: readonly Row[],
+  run: Pick<Part, 'window'> & { readonly intervalMs: number; readonly isLoaded: boolean },
+): readonly ShardProgress[] {
+  const { window, intervalMs } = run
+  const rowsMin = Math.max(STANDSTILL_MS_MIN / intervalMs, STANDSTILL_GAPS_MIN * usualGapOf(rows))
+  const isStanding = (row: Row): boolean => !row.hasBlock && !row.isUnseen && row.isAwaited
+  const standstills = runsOf(rows, isStanding).filter(({ length }) => length >= rowsMin)
+  if (standstills.length === 0 || !run.isLoaded) return []
+  const lengthOf = (some: readonly Row[]): string => timeText(some.length * intervalMs)
+  const all = standstills.flat()
+  const unexplained = all.filter(({ isExplained }) => !isExplained)
+  const last = runsOf(rows, (row) => isStanding(row) && !row.isExplained).at(-1) ?? []
+  const isForGood = !rows.some((row) => row.hasBlock && row.atMs > (last[0]?.atMs ?? 0))
+  const answered = 'although its validators answered'
+  if (last.length >= rowsMin && isForGood) {
+    const from = timeText(standstills.at(-1)?.[0]?.atMs ?? 0)
+    return [{ outcome: 'missed', text: `${name} made no block from ${from} on, ${answered}` }]
+  }
+  const windowMs = window.toMs - window.fromMs
+  const inside = unexplained.filter((row) => isIn(row, window))
+  if (inside.length * intervalMs > windowMs / 2) {
+    const text = `${name} stood still for ${lengthOf(inside)} of a window of ${timeText(windowMs)}, ${answered}`
+    return [{ outcome: 'missed', text }]
+  }
+  const cause = unexplained.length === 0 ? ' under a fault' : ''
+  return [{ outcome: 'met', text: `${name} stood still for ${lengthOf(all)}${cause}` }]
+}
+
+function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['shards'][number]) {
+  const { timeMs, heights, inFlight, intervalMs } = result.series
+  const unseen = result.unseen.filter((each) => each.shard === shard)
+  const pauses = result.marks.filter(({ kind }) => kind === 'pause')
+  const faults = result.marks.filter(({ kind, unplanned }) => kind === 'fault' && !unplanned)
+  return timeMs.flatMap((atMs, i): Row[] => {
+    if (atMs < part.fromMs || atMs >= part.toMs) return []
+    const touches = (fromMs: number, untilMs: number) =>
+      fromMs < atMs + intervalMs && untilMs >= atMs
+    const hit = faults
+      .filter((mark) => touches(mark.atMs, (mark.untilMs ?? mark.atMs) + RECOVERY_MS))
+      .reduce((sum, { hitByShard }) => sum + (hitByShard ? (hitByShard[shard] ?? 0) : Infinity), 0)
+    const isPaused = pauses.some((mark) => touches(mark.atMs, mark.untilMs ?? mark.atMs))
+    const row = {
+      atMs,
+      hasBlock: (heights[i]?.[shard] ?? 0) !== (heights[i - 1]?.[shard] ?? heightFirst),
+      isUnseen: unseen.some(({ fromMs, untilMs }) => touches(fromMs, untilMs ?? Infinity)),
+      isAwaited: (inFlight[i] ?? 0) > 0 && !isPaused,
+      isExplained: hit > faultyMaxOf(part.validatorsPerShard),
+    }
+    return [row]
+  })
+}
+
+/** The median of the rows from one block to the next; infinity with fewer than two blocks. */
+function usualGapOf(rows: readonly Row[]): number {
+  const places = rows.flatMap(({ hasBlock }, i) => (hasBlock ? [i] : []))
+  const gaps = places.slice(1).map((place, i) => place - (places[i] ?? 0))
+  return gaps.sort((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? Infinity
+}
+
+/** The longest runs of neighbours that all have a property. */
+function runsOf(rows: readonly Row[], holds: (row: Row) => boolean): readonly (readonly Row[])[] {
+  const runs: Row[][] = [[]]
+  for (const row of rows) {
+    if (holds(row)) runs.at(-1)?.push(row)
+    else if (runs.at(-1)?.length !== 0) runs.push([])
+  }
+  return runs.filter(({ length }) => length > 0)
+}
+
+function isIn({ atMs }: Row, { fromMs, toMs }: Part['window']): boolean {
+  return atMs >= fromMs && atMs < toMs
+}

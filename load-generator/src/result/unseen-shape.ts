@@ -1,0 +1,29 @@
+import { z } from 'zod'
+import { countText, timeText } from '../report/figures.ts'
+import { count, ms } from './shapes.ts'
+
+/** A time in which a generator could not confirm the blocks of a shard. */
+export const Unseen = z
+  .strictObject({
+    shard: count,
+    fromMs: ms,
+    untilMs: ms.nullable().describe('Null if it lasted until the run ended.'),
+    given: count.describe('Validators of the shard whose addresses the generator had.'),
+    answered: count.describe(
+      'Those that answered. If they are enough, they had blocks that too few of them could report.',
+    ),
+    needed: count.describe('Equal reports that confirm a block: f + 1.'),
+  })
+  .describe('A time in which a generator could not see f + 1 agreeing validators of a shard.')
+export type Unseen = z.infer<typeof Unseen>
+
+/** What is known of such a time, in one sentence without its full stop. */
+export function unseenText({ shard, fromMs, untilMs, given, answered, needed }: Unseen): string {
+  const until = untilMs === null ? 'the end' : timeText(untilMs)
+  const who = `${countText(answered)} of the ${countText(given)} validators that the generator knows answered`
+  const why =
+    answered < needed
+      ? `${who}, and it needs ${needed}`
+      : `${who}, but fewer than ${needed} reported the same next block`
+  return `Shard ${shard} was not observed from ${timeText(fromMs)} to ${until}: ${why}`
+}

@@ -1,0 +1,64 @@
+import type { FinalStatus } from '../src/counting/final-status.ts'
+import { Tally } from '../src/counting/tally.ts'
+import { assembleResult } from '../src/result/assemble.ts'
+import type { Criteria } from '../src/result/criteria.ts'
+import type { LoadResult } from '../src/result/result.ts'
+import type { ResultMark } from '../src/result/series-shape.ts'
+import type { Unseen } from '../src/result/unseen-shape.ts'
+import { withDeviations, withMarks } from '../src/result/verdict.ts'
+import type { ProfileName } from '../src/workload/workload.ts'
+import { END, REQUEST } from './example-result.ts'
+
+/** What happens in a run of a minute on two shards, which sends one transaction a second. */
+export interface RunScript {
+  /** The ends of the transactions from second 20 on; all others commit. */
+  readonly ends?: readonly FinalStatus[]
+  /** Seconds between which the generator confirms no block of shard 1. */
+  readonly withoutBlocks?: readonly [from: number, until: number]
+  readonly blockSeconds?: number
+  readonly unseen?: readonly Unseen[]
+  readonly marks?: readonly ResultMark[]
+  readonly deviations?: readonly string[]
+  readonly criteria?: Partial<Criteria>
+  readonly profile?: ProfileName
+  readonly interrupted?: boolean
+  readonly isLate?: boolean
+}
+
+const SECONDS = 60
+
+/** The result of such a run, by the same code as that of a real one. */
+export function resultOf(script: RunScript): LoadResult {
+  const { ends = [], withoutBlocks: [from, until] = [0, 0], blockSeconds = 1 } = script
+  const tally = new Tally(2, { fromMs: 0, toMs: SECONDS * 1_000 })
+  let heights = [1, 1]
+  for (let second = 0; second < SECONDS; second++) {
+    const [scheduledMs, payerShard] = [second * 1_000, second % 2]
+    const status = ends[second - 20] ?? { kind: 'committed' }
+    const nowMs = scheduledMs + 500
+    tally.onScheduled(scheduledMs)
+    tally.onSent(payerShard, scheduledMs, scheduledMs + (script.isLate === true ? 300 : 0))
+    tally.onFinalStatus({ status, payerShard, crossShard: false, scheduledMs, nowMs })
+    const stands = (shard: number) => shard === 1 && second >= from && second < until
+    if (second % blockSeconds === 0)
+      heights = heights.map((height, shard) => (stands(shard) ? height : height + 1))
+    tally.series.gauge(scheduledMs, 1, heights)
+  }
+  const unasked = { committedPerSecondMin: null, p99MaxMs: null, steady: false }
+  const request = {
+    ...REQUEST,
+    warmUpMs: 0,
+    workload: { ...REQUEST.workload, profile: script.profile ?? 'payments' },
+    criteria: { ...unasked, lostMax: 0, failedShareMax: 0, ...script.criteria },
+  }
+  const end = {
+    ...END,
+    elapsedMs: SECONDS * 1_000,
+    stoppedMs: SECONDS * 1_000,
+    heightsLast: heights,
+    interrupted: script.interrupted ?? false,
+    unseen: script.unseen ?? [],
+  }
+  const result = assembleResult(request, tally, end, { readings: [], cores: 2, substitutions: 0 })
+  return withDeviations(withMarks(result, script.marks ?? []), script.deviations ?? [])
+}

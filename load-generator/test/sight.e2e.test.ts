@@ -1,0 +1,164 @@
+import assert from 'node:assert/strict'
+import { describe, test, type TestContext } from 'node:test'
+import { must } from '@shardnet/protocol/primitives'
+import type { OpenStream } from '../src/drivers/shardnet/stream.ts'
+import { openWebSocketStream } from '../src/drivers/shardnet/websocket-stream.ts'
+import { openPlan, requestOf } from '../src/engine/run.ts'
+import type { LoadProgress } from '../src/engine/send-loop.ts'
+import { PartReport, reportOf, resultOfParts } from '../src/pod/part-report.ts'
+import { verdictMessage } from '../src/result/verdict.ts'
+import { type LoadOptions, runLoad, runPart, runSearch } from '../src/runs.ts'
+import { FakeTestnet } from './fake-testnet.ts'
+import { ledgerTestnet } from './ledger-load.ts'
+
+/** Two shards of four, of which a load knows the first `given` of each. */
+async function behindGateways(t: TestContext, given: number) {
+  const size = { shards: 2, validatorsPerShard: 4, accountsPerShard: 50 }
+  const testnet = new FakeTestnet({ ...size, blockMs: 40 })
+  await testnet.start()
+  t.after(() => testnet.stop())
+  const options: LoadOptions = {
+    network: testnet.network,
+    targets: testnet.targets.filter(({ validator }) => validator < given),
+    workload: { profile: 'payments', crossShard: 0.4, fee: 1, validityHeights: 9_000, seed: 7 },
+    arrivals: { process: 'constant', schedule: [{ rate: 50, forMs: 1_500 }] },
+    criteria: {
+      ...{ committedPerSecondMin: null, p99MaxMs: null, steady: false },
+      ...{ lostMax: 0, failedShareMax: 0 },
+    },
+    pauses: { unansweredMs: 500, acknowledgedMs: 1_000, lostMs: 50, refusedMs: 100 },
+    signal: new AbortController().signal,
+    warmUpMs: 0,
+  }
+  return { testnet, options }
+}
+
+/** Takes each step once, in order, when its condition holds. */
+function steps(...all: (readonly [(progress: LoadProgress) => boolean, () => unknown])[]) {
+  return (progress: LoadProgress): void => {
+    if (all[0]?.[0](progress) === true) void all.shift()?.[1]()
+  }
+}
+const atOnce = () => true
+
+describe('a load whose validators do not all answer', { concurrency: true }, () => {
+  test('with f + 1 given and one gone, nothing is lost and the run is undecided', async (t) => {
+    const { testnet, options } = await behindGateways(t, 2)
+    const onProgress = steps([atOnce, () => testnet.validator(1, 1).stop()])
+    const { counts, verdict } = await runLoad({ ...options, onProgress, drainMsMax: 3_000 })
+    assert.equal(verdict.kind, 'undecided', verdictMessage(verdict))
+    assert.match(verdict.reasons[0] ?? '', /^Shard 1 was not .* 1 of the 2 .* and it needs 2$/)
+    assert.equal(counts.unobserved + counts.committed, counts.sent)
+  })
+
+  test('silent validators are not observed, and those of a standing shard answer', async (t) => {
+    const run = async (isSilent: boolean) => {
+      const { testnet, options } = await behindGateways(t, 4)
+      const interrupt = (): void => {
+        testnet.standing.add(1)
+        for (const index of [0, 1, 2, 3]) testnet.validator(1, index).isPaused = isSilent
+      }
+      return runLoad({ ...options, onProgress: steps([atOnce, interrupt]), drainMsMax: 9_000 })
+    }
+    const [silent, standing] = await Promise.all([run(true), run(false)])
+    assert.deepEqual([silent.verdict.kind, silent.counts.lost], ['undecided', 0])
+    assert.partialDeepStrictEqual(silent.unseen, [{ shard: 1, answered: 0, untilMs: null }])
+    assert.deepEqual([standing.verdict.kind, standing.counts.unobserved], ['failed', 0])
+  })
+
+  test('one of f + 1 that is stuck leaves the shard unobserved, although it answers', async (t) => {
+    const { options } = await behindGateways(t, 2)
+    const openStream: OpenStream = (target, { onFrame, onClosed }) =>
+      openWebSocketStream(target, {
+        onClosed,
+        onFrame: (frame) => {
+          const isStuck = target.shard === 1 && target.validator === 1
+          const isBlock = frame.kind === 'event' || frame.kind === 'eventDigest'
+          onFrame(isStuck && isBlock ? { kind: 'eventMissing', height: 1 } : frame)
+        },
+      })
+    const { counts, verdict } = await runLoad({ ...options, openStream, drainMsMax: 9_000 })
+    assert.deepEqual([verdict.kind, counts.lost], ['undecided', 0])
+    assert.match(verdictMessage(verdict), /2 of the 2 .* but fewer than 2 reported the same/)
+  })
+
+  test('two generators with 2f + 1 given: one is down from the start, one goes', async (t) => {
+    const { testnet, options } = await behindGateways(t, 3)
+    await testnet.validator(0, 0).stop()
+    const onProgress = steps([atOnce, () => testnet.validator(1, 0).stop()])
+    const [first, second] = await Promise.all(
+      [0, 1].map((index) => runPart({ ...options, onProgress }, { index, of: 2 })),
+    )
+    const report = PartReport.parse(JSON.parse(JSON.stringify(reportOf(must(second, 'a part')))))
+    const request = requestOf(options, openPlan(options))
+    const { counts, verdict } = resultOfParts(request, must(first, 'a part'), [report])
+    assert.equal(verdict.kind, 'passed', verdictMessage(verdict))
+    assert.equal(counts.committed, testnet.executedOk.size)
+  })
+
+  test('a validator that was down at first takes the place of one that goes', async (t) => {
+    const { testnet, options } = await behindGateways(t, 2)
+    const late = testnet.validator(0, 2)
+    await late.stop()
+    const swap = () => Promise.all([late.start(), testnet.validator(0, 0).stop()])
+    const unplaced = [`127.0.0.1:${late.port}`]
+    const { counts } = await runLoad({ ...options, unplaced, onProgress: steps([atOnce, swap]) })
+    assert.equal(counts.committed, counts.scheduled)
+  })
+
+  test('a generator catches up on more blocks than it holds reports for', async (t) => {
+    const size = { shards: 1, validatorsPerShard: 4, accountsPerShard: 50 }
+    const testnet = new FakeTestnet({ ...size, blockMs: 5 })
+    await testnet.start()
+    t.after(() => testnet.stop())
+    const { options } = await behindGateways(t, 2)
+    let height = 0
+    testnet.onEvent = (event) => (height = event.height)
+    const gateway = testnet.validator(0, 1)
+    const { counts } = await runLoad({
+      ...options,
+      network: testnet.network,
+      targets: testnet.targets.slice(0, 2),
+      onProgress: steps(
+        [atOnce, () => gateway.stop()],
+        [({ heights: [seen = 0] }) => height > seen + 600, () => gateway.start()],
+      ),
+    })
+    assert.equal(counts.committed, counts.scheduled)
+  })
+
+  test('what an interruption cuts short is not lost', async (t) => {
+    const { testnet, options } = await behindGateways(t, 4)
+    const stop = new AbortController()
+    const onProgress = steps(
+      [atOnce, () => (testnet.isStalled = true)],
+      [({ inFlight }) => inFlight > 10, () => stop.abort()],
+    )
+    const { counts } = await runLoad({ ...options, onProgress, signal: stop.signal })
+    assert.deepEqual([counts.lost, counts.unobserved > 0], [0, true])
+  })
+
+  test('the last steps of a scenario get their full time', async (t) => {
+    // An item has nine steps, which take longer than a run waits for one of them.
+    const { load } = await ledgerTestnet(t, { shards: 1, blockMs: 700 })
+    const arrivals = { process: 'constant', schedule: [{ rate: 10, forMs: 300 }] } as const
+    const { counts, elapsedMs } = await load(
+      { profile: 'collectibles' },
+      { arrivals, drainMsMax: 4_000 },
+    )
+    assert.ok(elapsedMs > 4_300)
+    assert.deepEqual([counts.lost, counts.unobserved], [0, 0])
+  })
+
+  test('a search on accounts without money ends at once, and says so', async (t) => {
+    const { optionsOf } = await ledgerTestnet(t, { balance: 40 })
+    const objective = { p50MaxMs: null, p99MaxMs: null, committedShareMin: 0.98 }
+    const plan = { rateMin: 50, rateMax: 400, trialMs: 1_000, trialsMax: 9, precision: 0.05 }
+    const { verdict, search } = await runSearch({
+      ...optionsOf({}),
+      search: { objective, ...plan },
+    })
+    assert.deepEqual([verdict.kind, search?.limit], ['failed', 'spoilt'])
+    assert.match(verdict.reasons[0] ?? '', /failed: INSUFFICIENT \(the accounts have too little/)
+  })
+})

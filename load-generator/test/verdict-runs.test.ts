@@ -1,0 +1,205 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { DECISION_NAMES, resultCode, resultNameOf } from '@shardnet/protocol/wire'
+import type { FinalStatus } from '../src/counting/final-status.ts'
+import { failuresOf } from '../src/result/failures.ts'
+import { LoadResult } from '../src/result/result.ts'
+import type { ResultMark } from '../src/result/series-shape.ts'
+import { verdictMessage } from '../src/result/verdict.ts'
+import { resultOf, type RunScript } from './scripted-run.ts'
+
+const failed = (code: string): FinalStatus => ({ kind: 'failed', code })
+const EXPIRED = { kind: 'expired' } as const
+const fault = (from: number, until: number, more: Partial<ResultMark> = {}): ResultMark => {
+  const times = { atMs: from * 1_000, untilMs: until * 1_000 }
+  return { ...times, kind: 'fault', text: 'pause', hitByShard: [0, 2], ...more }
+}
+const unseen = (from: number, until: number | null, answered = 1) => {
+  const times = { fromMs: from * 1_000, untilMs: until === null ? null : until * 1_000 }
+  return [{ shard: 1, ...times, given: 3, answered, needed: 2 }]
+}
+const STANDS = { withoutBlocks: [5, 45] } as const
+
+/** By what happens: the verdict, and words of its message. */
+const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
+  'all commit': [{}, 'passed', /is met\. Note: Safety was not checked\.$/],
+  'accounts without money': [
+    { ends: [failed('INSUFFICIENT'), failed('INSUFFICIENT')] },
+    'failed',
+    /^2 failed: INSUFFICIENT \(the accounts have too little money; raise genesis\.balance/,
+  ],
+  'as many failures as allowed': [
+    { ends: [failed('FULL'), failed('FULL'), EXPIRED], criteria: { failedShareMax: 0.05 } },
+    'passed',
+    /Note: Within criteria\.failedMax, 2 failed: FULL/,
+  ],
+  'one more than allowed': [
+    { ends: [failed('FULL'), EXPIRED], criteria: { failedShareMax: 0.03 } },
+    'failed',
+    /2 of 60 transactions \(3\.3 %\) did not succeed, and criteria\.failedMax allows at most 3 %/,
+  ],
+  'a race that the profile plans': [
+    { ends: [failed('CAS_MISMATCH')], profile: 'cells' },
+    'passed',
+    /is met/,
+  ],
+  'a deal refused in a market, and not on purpose': [
+    { ends: [failed('REFUSED')], profile: 'market' },
+    'failed',
+    /too little money/,
+  ],
+  'a deal refused by a busy shard': [
+    { ends: [{ kind: 'failed', code: 'REFUSED', foundNoRoom: true }] },
+    'failed',
+    /^1 failed: REFUSED \(an outbox or the table of escrows was full/,
+  ],
+  'expiry in a fault': [{ ends: [EXPIRED], marks: [fault(15, 25)] }, 'passed', /Meanwhile, at 15/],
+  'expiry before a fault': [{ ends: [EXPIRED], marks: [fault(30, 35)] }, 'failed', /^1 expired/],
+  'no money in a fault': [
+    { ends: [failed('INSUFFICIENT')], marks: [fault(15, 25)] },
+    'failed',
+    /INSUFFICIENT/,
+  ],
+  'expiry out of sight': [
+    { ends: [EXPIRED], unseen: unseen(15, 25) },
+    'undecided',
+    /1 expired \(they were under way while a shard was not observed/,
+  ],
+  'a gateway too few until the end': [
+    { ends: [{ kind: 'unobserved' }], withoutBlocks: [20, 60], unseen: unseen(20, null) },
+    'undecided',
+    /^Shard 1 was not observed from 20\.0 s to the end: 1 of the 3 .* answered, and it needs 2\./,
+  ],
+  'out of sight for a while': [{ unseen: unseen(20, 25) }, 'passed', /Note: Shard 1 was not obs/],
+  'out of sight for most of the window': [
+    { ...STANDS, unseen: unseen(5, 45, 0) },
+    'undecided',
+    /0 of the 3 validators/,
+  ],
+  'killed by a fault for most of the window': [
+    { ...STANDS, unseen: unseen(5, 45, 0), marks: [fault(5, 45)] },
+    'passed',
+    /Meanwhile/,
+  ],
+  'a shard stands for most of the window': [STANDS, 'failed', /^Shard 1 stood still for 40\.0 s/],
+  'a shard stands for a while': [{ withoutBlocks: [5, 20] }, 'passed', /Note: Shard 1 stood still/],
+  'a shard stands to the end': [{ withoutBlocks: [40, 60] }, 'failed', /no block from 40\.0 s on/],
+  'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block,/],
+  'a fault stops it': [{ ...STANDS, marks: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
+  'it does not recover from a fault': [
+    { withoutBlocks: [5, 60], marks: [fault(5, 10)] },
+    'failed',
+    /no block from 5\.00 s on/,
+  ],
+  'a fault that it should tolerate stops it': [
+    { ...STANDS, marks: [fault(5, 45, { hitByShard: [4, 1] })] },
+    'failed',
+    /stood still/,
+  ],
+  'a fault that the LoadTest does not have stops it': [
+    { ...STANDS, marks: [fault(5, 45, { unplanned: true })] },
+    'failed',
+    /stood still/,
+  ],
+  'blocks are 15 s apart': [{ blockSeconds: 15 }, 'passed', /is met\. Note: Safety/],
+  'the generator is late, and no figure is asked for': [
+    { isLate: true },
+    'passed',
+    /Note: The load generator fell behind .* No criterion asks for rate or latency\./,
+  ],
+  'an interruption with transactions in flight': [
+    { ends: [{ kind: 'unobserved' }], interrupted: true },
+    'aborted',
+    /1 of 60 transactions is unknown: the run ended before their time was up/,
+  ],
+}
+
+for (const [name, [script, kind, words]] of Object.entries(table)) {
+  test(`${name}: ${kind}`, () => {
+    const { verdict } = LoadResult.parse(resultOf(script))
+    assert.equal(verdict.kind, kind, verdictMessage(verdict))
+    assert.match(verdictMessage(verdict), words)
+  })
+}
+
+const CODES = [...Object.values(resultCode).map(resultNameOf), ...DECISION_NAMES].filter(
+  (code) => !['OK', 'LOCKED', 'SETTLED'].includes(code),
+)
+const FAILURES = [...CODES.map(failed), { kind: 'refused', code: 'TOO_LARGE' } as const, EXPIRED]
+
+test('one transaction that ends with any result but success fails a run, and is named', () => {
+  for (const end of FAILURES) {
+    const { kind, reasons } = resultOf({ ends: [end] }).verdict
+    assert.equal(kind, 'failed')
+    assert.ok(reasons[0]?.startsWith(`1 ${end.kind}${'code' in end ? `: ${end.code}` : ''} (`))
+  }
+})
+
+const scripts: fc.Arbitrary<RunScript> = fc.record(
+  {
+    ends: fc.array(
+      fc.oneof(
+        fc.constantFrom(...FAILURES),
+        fc.constantFrom<FinalStatus>({ kind: 'lost' }, { kind: 'unobserved' }, EXPIRED),
+      ),
+      { maxLength: 2 },
+    ),
+    withoutBlocks: fc.constantFrom([5, 45] as const, [40, 60] as const, [0, 60] as const),
+    unseen: fc.constantFrom(unseen(15, 25), unseen(0, null), unseen(40, null, 3)),
+    marks: fc.subarray([fault(5, 45), { atMs: 9_000, kind: 'restart', text: 'ended' } as const]),
+    deviations: fc.constant(['A fault hit nobody']),
+    criteria: fc.constantFrom<Partial<LoadResult['configuration']['criteria']>>(
+      { failedShareMax: 0.02, lostMax: 1 },
+      { p99MaxMs: 100 },
+      { p99MaxMs: 9_000, steady: true },
+    ),
+    profile: fc.constantFrom('cells'),
+    interrupted: fc.constant(true),
+    isLate: fc.constant(true),
+  },
+  { requiredKeys: [] },
+)
+/** Most runs have few of these troubles, so that each gets to decide. */
+const fewTroubles = fc
+  .tuple(scripts, fc.array(fc.boolean(), { minLength: 9, maxLength: 9 }))
+  .map(([script, kept]): RunScript =>
+    Object.fromEntries(Object.entries(script).filter((_, i) => kept[i])),
+  )
+
+test('no verdict ignores what went wrong, invents it, or says anything twice', () => {
+  const law = (script: RunScript): void => {
+    const result = resultOf(script)
+    const { counts, verdict, configuration } = result
+    const { kind, reasons, notes, criteria } = verdict
+    const named = (wanted: string) => criteria.find(({ name }) => name === wanted)?.outcome
+    const failures = failuresOf(result)
+    const ended = counts.failed + counts.refused + counts.expired
+    assert.equal(
+      failures.reduce((sum, { count }) => sum + count, 0),
+      ended,
+    )
+    const isLoss = counts.lost > configuration.criteria.lostMax
+    if (isLoss) assert.equal(kind, 'failed')
+    const isSlow = script.criteria?.p99MaxMs === 100
+    const [from = Infinity] = script.withoutBlocks ?? []
+    const isSeenStanding =
+      from < (script.unseen?.find((each) => !each.untilMs)?.fromMs ?? 1e9) / 1e3
+    if (!isLoss && ended === 0 && !isSlow && !isSeenStanding) assert.notEqual(kind, 'failed')
+    if (counts.unobserved > 0) assert.ok(kind !== 'passed' && named('lost') !== 'met')
+    if (script.deviations) assert.ok(kind === 'failed' || kind === 'invalid')
+    if (script.interrupted === true) assert.notEqual(kind, 'passed')
+    if (script.isLate === true) assert.notEqual(named('p99'), 'met')
+    assert.equal(named('safety'), 'unknown')
+    const judged = criteria.filter(({ name }) => name !== 'safety')
+    if (kind === 'passed') assert.ok(judged.every(({ outcome }) => outcome === 'met'))
+    if (kind === 'failed') assert.ok(judged.some(({ outcome }) => outcome === 'missed'))
+    const why = reasons.filter((reason) => !reason.startsWith('Meanwhile'))
+    assert.equal(why.length === 0, kind === 'passed')
+    assert.equal(new Set([...reasons, ...notes]).size, reasons.length + notes.length)
+    assert.doesNotMatch(verdictMessage(verdict), /undefined|NaN|null|Infinity|\.\./)
+  }
+  fc.assert(fc.property(fewTroubles, law), {
+    numRuns: process.env['SHARDNET_EXHAUSTIVE'] ? 10_000 : 100,
+  })
+})
