@@ -32,6 +32,7 @@ export function withLoadFlags(command: Command): Command {
     .option('--price-per-hour <USD>', 'what the machines of the testnet cost an hour')
     .option('--budget <USD>', 'stop the load when this much is spent; needs --price-per-hour')
     .option('--slo <LIMITS>', 'latency objective of the run, such as p99=2s')
+    .option('--failed-max <SHARE>', 'share of transactions that may fail unplanned (default: 0%)')
     .option('--cross-shard <SHARE>', 'share of transactions that touch two shards, such as 30%')
     .option('--deals <SHARE>', 'share of transfers that are deals of two payers, such as 20%')
     .option('--profile <NAME>', `what is sent: ${profileNames.join(', ')}`)

@@ -31,6 +31,9 @@ export interface DocumentFlags {
   readonly profile?: string
   readonly trace?: string
   readonly slo?: string
+  readonly failedMax?: string
+  /** A search reads `slo` itself. */
+  readonly search?: boolean
 }
 
 /** The flag that sets a field; problems are told by what was typed. */
@@ -45,6 +48,7 @@ const flagOfPath: Readonly<Record<string, string>> = {
   'spec.workload.deals': '--deals',
   'spec.workload.seed': '--seed',
   'spec.workload.profile': '--profile',
+  'spec.criteria.failedMax': '--failed-max',
   'spec.workload.file': '--trace',
 }
 
@@ -132,9 +136,14 @@ function withTestnetFlags(base: Testnet, flags: DocumentFlags, problems: string[
 function withLoadFlags(base: LoadTest, flags: DocumentFlags, problems: string[]): LoadTest | null {
   const workload = workloadWith(base.spec.workload, flags)
   const arrivals = arrivalsWith(base.spec.arrivals, flags, workload.profile === 'trace')
-  const { p99MaxMs } = latencyLimitsOf(flags.slo, problems)
-  const criteria =
-    p99MaxMs === null ? base.spec.criteria : { ...base.spec.criteria, p99Max: `${p99MaxMs}ms` }
+  const { p50MaxMs, p99MaxMs } = latencyLimitsOf(flags.slo, problems)
+  if (p50MaxMs !== null && flags.search !== true)
+    problems.push('--slo: p50: expected only with --search, since no other run is held to it')
+  const criteria = {
+    ...base.spec.criteria,
+    ...(p99MaxMs === null ? {} : { p99Max: `${p99MaxMs}ms` }),
+    ...(flags.failedMax === undefined ? {} : { failedMax: flags.failedMax }),
+  }
   const spec = { ...base.spec, workload, arrivals, criteria }
   const checked = checkedWith({ ...base, spec }, problems)
   return checked?.kind === 'LoadTest' ? checked : null

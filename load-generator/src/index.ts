@@ -53,12 +53,6 @@ export type { Trial } from './result/search-shape.ts'
 export { searchMsMax } from './search/run-search.ts'
 export { searchCriteria, searchPlanOf, searchRequestOf } from './search/search-spec.ts'
 export { ValidatorLink } from './drivers/shardnet/validator-link.ts'
-export {
-  exitCodeOf,
-  verdictMessage,
-  withDeviations,
-  withMarks,
-  withSafety,
-} from './result/verdict.ts'
+export { exitCodeOf, withDeviations, withMarks, withSafety } from './result/verdict.ts'
 export { openWebSocketStream } from './drivers/shardnet/websocket-stream.ts'
 export { WorkloadSpec, workloadOf, type Workload } from './workload/workload.ts'

@@ -6,7 +6,7 @@ import { openWebSocketStream } from '../src/drivers/shardnet/websocket-stream.ts
 import { openPlan, requestOf } from '../src/engine/run.ts'
 import type { LoadProgress } from '../src/engine/send-loop.ts'
 import { PartReport, reportOf, resultOfParts } from '../src/pod/part-report.ts'
-import { verdictMessage } from '../src/result/verdict.ts'
+import { verdictMessage } from '../src/result/verdict-shape.ts'
 import { type LoadOptions, runLoad, runPart, runSearch } from '../src/runs.ts'
 import { FakeTestnet } from './fake-testnet.ts'
 import { ledgerTestnet } from './ledger-load.ts'

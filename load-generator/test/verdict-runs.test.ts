@@ -6,7 +6,7 @@ import type { FinalStatus } from '../src/counting/final-status.ts'
 import { failuresOf } from '../src/result/failures.ts'
 import { LoadResult } from '../src/result/result.ts'
 import type { ResultMark } from '../src/result/series-shape.ts'
-import { verdictMessage } from '../src/result/verdict.ts'
+import { verdictMessage } from '../src/result/verdict-shape.ts'
 import { resultOf, type RunScript } from './scripted-run.ts'
 
 const failed = (code: string): FinalStatus => ({ kind: 'failed', code })

@@ -118,9 +118,13 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
       signal: interrupt.signal,
       onProgress: (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs),
     }
-    const result = await loadAlone(status, () =>
+    const measured = await loadAlone(status, () =>
       search === null ? loadTestnet(request) : searched(request, search, view),
     )
+    const result = {
+      ...measured,
+      safety: { ...measured.safety, advice: await safetyAdvice(status) },
+    }
     view.close()
     // First of all: a disk may be full.
     stream.write(`${summaryText(result, stream)}\n\n`)
@@ -138,6 +142,14 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
     view.close()
     interrupt.release()
   }
+}
+
+/** A load leaves its testnet running, and the safety check reads the files of a stopped one. */
+async function safetyAdvice(status: TestnetStatus | null): Promise<string> {
+  const { commandsFor } = await import('@shardnet/operator/local')
+  return status === null
+    ? '`shardnet check DIR` checks copies of the disks of the validators.'
+    : `To stop the testnet and check it: ${commandsFor(status.name).check}`
 }
 
 /**

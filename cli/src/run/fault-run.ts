@@ -1,4 +1,4 @@
-import { type LoadResult, withDeviations, withMarks } from '@shardnet/load-generator'
+import type { LoadResult, ResultMark } from '@shardnet/load-generator'
 import { durationMs } from '@shardnet/load-generator/schema'
 import type { FaultPlan } from '@shardnet/operator/api'
 import {
@@ -52,9 +52,12 @@ export class FaultRun {
     this.#injection.catch(() => undefined) // Told by addTo().
   }
 
-  /** Ends what is left of the faults, and adds to a result what they did and failed to do. */
+  /**
+   * Ends what is left of the faults, and adds to a result what they did and failed to do, and the
+   * faults that somebody injected beside them.
+   */
   async addTo(result: LoadResult): Promise<LoadResult> {
-    if (this.#faults.length === 0) return result
+    const { withDeviations, withMarks } = await import('@shardnet/load-generator')
     try {
       const ids = (await this.#injection)?.map(({ id }) => id) ?? []
       const known = await faultsOf(localPlace(), this.#testnet)
@@ -62,19 +65,42 @@ export class FaultRun {
       const courses = this.#faults.map((_, index) =>
         courseOf(known.find(({ id }) => id === ids[index])),
       )
-      const { marks, deviations } = accountOfFaults(this.#faults, courses, result)
-      return withDeviations(withMarks(result, marks), deviations)
+      // A used-up budget also keeps later faults from beginning.
+      const load = {
+        ...result,
+        interrupted: result.interrupted || result.verdict.kind === 'aborted',
+      }
+      const { marks, deviations } = accountOfFaults(this.#faults, courses, load)
+      const others = known.filter(({ id }) => !ids.includes(id))
+      const all = [...marks, ...unplannedMarksOf(others, result)]
+      return withDeviations(withMarks(result, all), deviations)
     } catch (error) {
       if (!(error instanceof LocalError)) throw error
+      if (this.#faults.length === 0) return result
       return withDeviations(result, [`What the faults did is unknown: ${error.message}`])
     }
   }
+}
+
+/** The marks of those faults that touch a run. */
+export function unplannedMarksOf(
+  statuses: readonly FaultStatus[],
+  load: Pick<LoadResult, 'startedAt' | 'elapsedMs' | 'interrupted'>,
+): readonly ResultMark[] {
+  const during = statuses.filter(
+    ({ endedAtMs }) => (endedAtMs ?? Infinity) >= Date.parse(load.startedAt),
+  )
+  const faults = during.map(({ fault }) => fault)
+  const { marks } = accountOfFaults(faults, during.map(courseOf), load)
+  return marks.map((mark) => ({ ...mark, unplanned: true }))
 }
 
 function courseOf(status: FaultStatus | undefined): FaultCourse {
   const { selected, targets = [], state, appliedAtMs, endedAtMs, notes = [] } = status ?? {}
   return {
     ...{ selected, hit: targets.length, whom: targets.join(', ') },
+    // A validator's name ends with its shard and its number.
+    shards: targets.map((name) => Number(name.split('-').at(-2))),
     startMs: appliedAtMs ?? undefined,
     endMs: endedAtMs ?? undefined,
     notes: state === 'cleared' ? [...notes, 'it was cleared'] : notes,

@@ -8,6 +8,7 @@ import { InputError } from '../input-error.ts'
 import { localPlace } from '../place.ts'
 import { impossibleIn, loadInputOf } from '../load-input.ts'
 import { successorFinder } from './load-network.ts'
+import { changesSince } from './testnet-changes.ts'
 import { loadPlaceOf, type TestnetAccess } from './testnet-access.ts'
 import { announceLoad, isMonitored } from './monitor-files.ts'
 
@@ -36,7 +37,7 @@ const VERDICT_SHOWN_WITHIN_MS = 12_000
  * there.
  */
 export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
-  const { criteriaOf, LoadMeter, runLoad, scheduleMs, withMarks } =
+  const { criteriaOf, LoadMeter, runLoad, scheduleMs, withDeviations, withMarks } =
     await import('@shardnet/load-generator')
   const { access, status, loadTest, isFresh, facts, command, prices, signal, onProgress } = request
   const input = loadInputOf(loadTest)
@@ -50,9 +51,10 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
     status === null || meter === null ? null : await announceLoad(status, await meter.start())
   const restarts = status === null ? null : watchRestarts(status)
   try {
-    const result = await runLoad({
+    const measured = await runLoad({
       network: access.network,
       targets: access.targets,
+      unplaced: access.unplaced,
       workload,
       arrivals,
       criteria: criteriaOf(loadTest.spec.criteria),
@@ -70,10 +72,12 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
         onProgress(progress, totalMs)
       },
     })
+    const marked = withMarks(measured, (await restarts?.marks()) ?? [])
+    const changes = status === null ? [] : await changesSince(status, measured)
+    const result = withDeviations((await faults?.addTo(marked)) ?? marked, changes)
     meter?.onVerdict(result.verdict)
     await meter?.shown(VERDICT_SHOWN_WITHIN_MS)
-    const marked = withMarks(result, (await restarts?.marks()) ?? [])
-    return (await faults?.addTo(marked)) ?? marked
+    return result
   } finally {
     restarts?.close()
     await withdraw?.()

@@ -1,12 +1,16 @@
 import type { LoadProgress, LoadResult, ResultFact, Trial } from '@shardnet/load-generator'
 import type { SearchRequest } from '@shardnet/load-generator/schema'
 import type { LoadTest } from '@shardnet/operator/api'
+import type { TestnetStatus } from '@shardnet/operator/local'
 import { loadInputOf } from '../load-input.ts'
 import type { TestnetAccess } from './testnet-access.ts'
+import { changesSince } from './testnet-changes.ts'
 
 /** One search on one testnet that is up. */
 export interface SearchOnTestnet {
   readonly access: TestnetAccess
+  /** Of a testnet of this machine. */
+  readonly status: TestnetStatus | null
   readonly loadTest: LoadTest
   readonly search: SearchRequest
   readonly facts: readonly ResultFact[]
@@ -22,13 +26,14 @@ export interface SearchOnTestnet {
  * @throws LoadError when the testnet cannot be reached.
  */
 export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResult> {
-  const { criteriaOf, runSearch, searchCriteria, searchPlanOf } =
+  const { criteriaOf, runSearch, searchCriteria, searchPlanOf, withDeviations } =
     await import('@shardnet/load-generator')
   const { access, loadTest, search, facts, command, signal, onProgress, onTrial, onPhase } = request
   let { trialMs } = search
-  return runSearch({
+  const result = await runSearch({
     network: access.network,
     targets: access.targets,
+    unplaced: access.unplaced,
     workload: loadInputOf(loadTest).workload,
     criteria: searchCriteria(criteriaOf(loadTest.spec.criteria), search),
     accounts: 'used',
@@ -43,4 +48,6 @@ export async function searchTestnet(request: SearchOnTestnet): Promise<LoadResul
     onTrial,
     onPhase,
   })
+  const { status } = request
+  return withDeviations(result, status === null ? [] : await changesSince(status, result))
 }

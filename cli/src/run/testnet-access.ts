@@ -11,6 +11,8 @@ import { loadNetworkOf, targetsOf } from './load-network.ts'
 export interface TestnetAccess {
   readonly network: LoadNetwork
   readonly targets: readonly Target[]
+  /** Addresses that were given and did not answer at first. */
+  readonly unplaced?: readonly string[]
   readonly protocol: ProtocolParameters
 }
 
@@ -51,7 +53,7 @@ export async function accessOfUrls(
   })
   if (found.kind === 'problems')
     throw new InputError(found.problems.map((problem) => `--target: ${problem}`))
-  return { network: found.network, targets: found.targets, protocol: found.protocol }
+  return found
 }
 
 /** @throws {InputError} with every address that is none. */

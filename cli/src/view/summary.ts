@@ -1,9 +1,11 @@
 import type { LoadResult } from '@shardnet/load-generator'
-import { commandsFor } from '@shardnet/operator/local'
 import {
   comparisonNotes,
+  failuresOf,
+  failureText,
   layoutText,
   pauseText,
+  SAFETY_NOTE,
   scenarioText,
 } from '@shardnet/load-generator/schema'
 import { clockText, countText, latencyText, tableText } from './format.ts'
@@ -37,8 +39,7 @@ const VERDICT_WORDS: Readonly<Record<LoadResult['verdict']['kind'], string>> = {
 
 /** A result in a few lines. */
 export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): string {
-  const { counts, latency, generator, verdict, safety } = result
-  const share = counts.committed === 0 ? 0 : (100 * counts.committedCrossShard) / counts.committed
+  const { counts, latency, verdict, safety } = result
   const isStaged = (result.resharding?.stages.length ?? 1) > 1
   const all = [
     ...stageRows(result),
@@ -51,17 +52,14 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
       'Latency',
       `p50 ${latencyText(latency.summary?.p50Ms ?? null)}  p99 ${latencyText(latency.summary?.p99Ms ?? null)}`,
     ],
-    [
-      'Transactions',
-      `${countText(counts.sent)} sent, ${countText(counts.committed)} committed (${share.toFixed(1)} % cross-shard), ${countText(counts.failed)} failed, ${countText(counts.refused)} refused, ${countText(counts.expired)} expired, ${countText(counts.lost)} lost`,
-    ],
+    ['Transactions', transactionsText(counts)],
     ...dealRows(counts),
+    ...plannedRows(result),
     [
       'Heights',
       result.shards.map(({ heightFirst, heightLast }) => `${heightFirst}–${heightLast}`).join('  '),
     ],
-    ['Steady', steadyText(result.steadyState)],
-    ...restartRows(result.marks),
+    ['Steady', steadyText(result.steadyState, verdict)],
     ...(result.bottleneck.kind === 'unknown' ? [] : [['Bottleneck', result.bottleneck.text]]),
     ...(result.cost?.actual === undefined || result.cost.actual === null
       ? []
@@ -71,20 +69,41 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
             `${dollars(result.cost.actual.run)}, ${dollars(result.cost.actual.perHour)} an hour`,
           ],
         ]),
-    ...(generator.wasLimit ? [['Generator', generator.reasons.join('; ')]] : []),
-    ...scenarioRows(result.scenario),
-    ['Safety', safetyText(safety, result.name)],
+    ...scenarioRows(result),
+    ['Safety', safetyText(safety)],
     ...factsText(safety.facts).generations.map((line) => ['', line]),
-    ['Verdict', verdictText(verdict, stream)],
   ]
   const rows = all.filter(([title = '']) => !isStaged || !ROWS_OF_ONE_STAGE.has(title))
   const findings = safety.findings.slice(0, FINDINGS_SHOWN_MAX).map((finding) => `  ${finding}`)
   const search = result.search === null ? [] : ['', searchText(result.search)]
-  return [tableText(rows), ...findings, ...search].join('\n')
+  const shown = new Set([SAFETY_NOTE, ...rows.map(([, text]) => text)])
+  const notes = verdict.notes.filter((note) => !shown.has(note)).map((note) => ['Note', note])
+  const table = tableText([...rows, ...verdictRows(verdict, stream), ...notes])
+  return [table, ...findings, ...search].join('\n')
+}
+
+function transactionsText(counts: LoadResult['counts']): string {
+  const { sent, committed, committedCrossShard, unobserved } = counts
+  const share = committed === 0 ? 0 : (100 * committedCrossShard) / committed
+  return [
+    `${countText(sent)} sent`,
+    `${countText(committed)} committed (${share.toFixed(1)} % cross-shard)`,
+    ...(['failed', 'refused', 'expired', 'lost'] as const).map(
+      (status) => `${countText(counts[status])} ${status}`,
+    ),
+    ...(unobserved > 0 ? [`${countText(unobserved)} not observed`] : []),
+  ].join(', ')
+}
+
+/** The verdict tells of the others. */
+function plannedRows(result: LoadResult): readonly (readonly string[])[] {
+  return failuresOf(result)
+    .filter(({ kind }) => kind === 'planned')
+    .map((failure, index) => [index === 0 ? 'As planned' : '', failureText(failure)])
 }
 
 /** The stages of a run that met a resharding, each with the pauses that interrupted or ended it. */
-function stageRows({ resharding }: LoadResult): readonly (readonly string[])[] {
+function stageRows({ resharding, verdict }: LoadResult): readonly (readonly string[])[] {
   if (resharding === null) return []
   const rows = resharding.stages.flatMap((stage, index) => {
     const pauses = resharding.pauses
@@ -103,7 +122,7 @@ function stageRows({ resharding }: LoadResult): readonly (readonly string[])[] {
     ]
     return [
       [title, `${layoutText(stage)}: ${figures.join(', ')}`],
-      ['', `steady: ${steadyText(steadyState)}`],
+      ['', `steady: ${steadyText(steadyState, verdict)}`],
       ...(bottleneck.kind === 'unknown' ? [] : [['', `bottleneck: ${bottleneck.text}`]]),
       ...pauses,
     ]
@@ -111,17 +130,15 @@ function stageRows({ resharding }: LoadResult): readonly (readonly string[])[] {
   return [...rows, ...comparisonNotes(resharding).map((text) => ['Note', text])]
 }
 
-function scenarioRows(scenario: LoadResult['scenario']): readonly (readonly string[])[] {
+function scenarioRows({ scenario, verdict }: LoadResult): readonly (readonly string[])[] {
   if (scenario === null) return []
-  const { name, outcome, contention } = scenario
-  const races = `${countText(contention)} of the failed lost a race (CAS_MISMATCH)`
-  return [
-    ...(contention > 0 ? [['Contention', races]] : []),
-    [
-      'Invariant',
-      `${name}: ${outcome === 'broken' ? 'BROKEN' : outcome} (${scenarioText(scenario)})`,
-    ],
-  ]
+  const { name, outcome } = scenario
+  const details = isTold(scenarioText(scenario), verdict) ? '' : ` (${scenarioText(scenario)})`
+  return [['Invariant', `${name}: ${outcome === 'broken' ? 'BROKEN' : outcome}${details}`]]
+}
+
+function isTold(text: string, { reasons, notes }: LoadResult['verdict']): boolean {
+  return [...reasons, ...notes].some((sentence) => sentence.includes(text))
 }
 
 function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] {
@@ -134,52 +151,40 @@ function dealRows(counts: LoadResult['counts']): readonly (readonly string[])[] 
   return [['Deals', text]]
 }
 
-/** Validators that ended by themselves: the first with its reason. */
-function restartRows(marks: LoadResult['marks']): readonly (readonly string[])[] {
-  const restarts = marks.filter(({ kind }) => kind === 'restart')
-  const [first] = restarts
-  if (first === undefined) return []
-  const others =
-    restarts.length === 1 ? '' : `; ${restarts.length - 1} more restarts are in the report`
-  return [['Restarts', `at ${clockText(first.atMs)} ${first.text}${others}`]]
-}
-
-/** With its interval, and beside it the figure that one would have told in 2018. */
-function committedText({ committedPerSecond, steadyState, counting }: LoadResult): string {
+/** With its interval. */
+function committedText({ committedPerSecond, steadyState }: LoadResult): string {
   const estimate = steadyState.committedPerSecond
   const half = estimate === null ? '' : ` ± ${((estimate.high - estimate.low) / 2).toFixed(1)}`
-  const old = counting.style2018
-  const ratio =
-    old?.ratioToHonest === null ? '' : `, ${old?.ratioToHonest.toFixed(1)} times as much`
-  const other = old === null ? '' : ` (2018-style: ${countText(old.perSecond)}/s${ratio})`
-  return `${committedPerSecond.toFixed(1)}/s${half}${other}`
+  return `${committedPerSecond.toFixed(1)}/s${half}`
 }
 
-function steadyText({ kind, reasons, warmUpMs, isDisturbed }: LoadResult['steadyState']): string {
-  const from = `from ${(warmUpMs / 1_000).toFixed(1)} s on`
-  switch (kind) {
-    case 'steady':
-      return `yes, ${from}`
-    case 'notSteady':
-      return `NO: ${reasons.join('; ')}${isDisturbed ? ' (with a fault in the window)' : ''}`
-    case 'unknown':
-      return `cannot tell: ${reasons.join('; ')}`
-  }
+function steadyText(state: LoadResult['steadyState'], verdict: LoadResult['verdict']): string {
+  if (state.kind === 'steady') return `yes, from ${(state.warmUpMs / 1_000).toFixed(1)} s on`
+  const word = state.kind === 'notSteady' ? 'NO' : 'cannot tell'
+  const reasons = state.reasons.filter((reason) => !isTold(reason, verdict))
+  return reasons.length === 0 ? word : `${word}: ${reasons.join('; ')}`
 }
 
-function safetyText(safety: LoadResult['safety'], testnet: string): string {
+function safetyText(safety: LoadResult['safety']): string {
   switch (safety.kind) {
     case 'passed':
       return `passed (${factsText(safety.facts).totals})`
     case 'failed':
       return `FAILED with ${safety.findings.length} findings`
     case 'notChecked':
-      return `not checked; to stop a testnet of this machine and check it: ${commandsFor(testnet).check}`
+      return safety.advice === undefined ? 'not checked' : `not checked. ${safety.advice}`
   }
 }
 
-function verdictText({ kind, reasons }: LoadResult['verdict'], stream: NodeJS.WriteStream): string {
+/** One reason a line. What follows PASSED is no reason for it, and gets a line of its own. */
+function verdictRows(
+  { kind, reasons }: LoadResult['verdict'],
+  stream: NodeJS.WriteStream,
+): readonly (readonly string[])[] {
   const style = kind === 'passed' ? 'green' : kind === 'failed' ? 'red' : 'yellow'
   const word = coloured(stream, style, VERDICT_WORDS[kind])
-  return reasons.length === 0 ? word : `${word}: ${reasons.join('; ')}`
+  const [first, ...others] = reasons
+  const lines =
+    kind === 'passed' || first === undefined ? [word, ...reasons] : [`${word}: ${first}`, ...others]
+  return lines.map((line, index) => [index === 0 ? 'Verdict' : '', line])
 }

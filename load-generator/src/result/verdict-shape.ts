@@ -64,3 +64,13 @@ export const Verdict = z.strictObject({
   criteria: z.array(Criterion),
 })
 export type Verdict = z.infer<typeof Verdict>
+
+/** A verdict's reasons and then its notes as one paragraph, for a status message or a log. */
+export function verdictMessage(
+  verdict: { readonly kind: string } & Pick<Verdict, 'reasons' | 'notes'>,
+): string {
+  const { kind, reasons, notes } = verdict
+  const first = kind === 'passed' ? ['Every criterion that was checked is met'] : []
+  const sentences = [...first, ...reasons, ...notes.map((note) => `Note: ${note}`)]
+  return sentences.map((sentence) => sentence.replace(/\.?$/, '.')).join(' ')
+}

@@ -18,16 +18,6 @@ export function withDeviations(result: LoadResult, sentences: readonly string[])
   return withVerdict({ ...result, deviations: [...new Set([...result.deviations, ...sentences])] })
 }
 
-/** A verdict's reasons and then its notes as one paragraph, for a status message or a log. */
-export function verdictMessage(
-  verdict: { readonly kind: string } & Pick<Verdict, 'reasons' | 'notes'>,
-): string {
-  const { kind, reasons, notes } = verdict
-  const first = kind === 'passed' ? ['Every criterion that was checked is met'] : []
-  const sentences = [...first, ...reasons, ...notes.map((note) => `Note: ${note}`)]
-  return sentences.map((sentence) => sentence.replace(/\.?$/, '.')).join(' ')
-}
-
 /**
  * Adds events to a result's time line and recomputes its verdict. With a fault or restart in the
  * window, the criteria apply even if the run was not steady.

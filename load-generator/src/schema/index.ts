@@ -8,6 +8,7 @@ export { comparisonNotes, layoutText, pauseText } from '../result/resharding-tex
 export { SAFETY_NOTE } from '../result/decision.ts'
 export { failuresOf, failureText } from '../result/failures.ts'
 export { scenarioText } from '../result/scenario-shape.ts'
+export { verdictMessage } from '../result/verdict-shape.ts'
 export type { LoadProblem } from '../network.ts'
 export { problemsOfLoad } from '../drivers/shardnet/feasibility.ts'
 export { hasTraceProblems, parseTrace, type Trace } from '../workload/trace.ts'

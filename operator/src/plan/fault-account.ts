@@ -15,6 +15,8 @@ export interface FaultCourse {
   readonly hit: number
   /** Those that it hit, in words. */
   readonly whom: string
+  /** The shard of each of them, if all are known. */
+  readonly shards?: readonly number[] | undefined
   readonly startMs: number | undefined
   /** Undefined while it lasts. */
   readonly endMs: number | undefined
@@ -71,11 +73,18 @@ function marksOf(fault: FaultPlan, course: FaultCourse, load: LoadSpan): readonl
   const onLoadClock = (ms: number): number =>
     Math.max(0, Math.round(ms - Date.parse(load.startedAt)))
   const text = `${faultText(fault)} on ${whom}${notesText(course)}`
-  const mark = { atMs: onLoadClock(startMs), kind: 'fault', text } as const
+  const mark = { atMs: onLoadClock(startMs), kind: 'fault', text, ...hitOf(course) } as const
   if (fault.for === undefined) return [mark]
   const untilMs =
     endMs ?? Math.min(startMs + windowOf(fault).forMs, Date.parse(load.startedAt) + load.elapsedMs)
   return [{ ...mark, untilMs: onLoadClock(Math.max(startMs, untilMs)) }]
+}
+
+function hitOf({ shards }: FaultCourse): Pick<ResultMark, 'hitByShard'> {
+  if (shards === undefined) return {}
+  const hitByShard = Array.from({ length: Math.max(-1, ...new Set(shards)) + 1 }, () => 0)
+  for (const shard of shards) hitByShard[shard] = (hitByShard[shard] ?? 0) + 1
+  return { hitByShard }
 }
 
 function deviationOf(fault: FaultPlan, course: FaultCourse, load: LoadSpan): string | null {
@@ -101,11 +110,12 @@ export function courseOfStatus(
   status: FaultStatus,
   removedMs: number | undefined,
 ): FaultCourse {
-  const { selected, count: hit = 0, clusters = [], order, conditions = [] } = status
+  const { selected, count: hit = 0, targets, clusters = [], order, conditions = [] } = status
   const isRemovedEarly = removedMs !== undefined && status.endTime === undefined
   const refusals = conditions.filter(({ reason }) => reason === 'CannotBegin')
   return {
     ...{ selected, hit, whom: hitText(status), startMs: msOf(status.startTime) },
+    shards: targets?.length === hit ? targets.map((seat) => Number.parseInt(seat)) : undefined,
     endMs: msOf(status.endTime) ?? removedMs,
     lastedMs: shortestMs(fault, clusters) ?? undefined,
     unknownIn: clusters.flatMap(({ name, state }) =>

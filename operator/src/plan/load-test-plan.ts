@@ -1,4 +1,4 @@
-import { verdictMessage } from '@shardnet/load-generator'
+import { verdictMessage } from '@shardnet/load-generator/schema'
 import { arrivalsOf, scheduleMs } from '@shardnet/load-generator'
 import { z } from 'zod'
 import type { LoadTest } from '../api/load-test.ts'
