@@ -10,10 +10,19 @@ const POD = 'shardnet.dev/testnet=demo,app.kubernetes.io/component=validator'
 test('a testnet of a cluster is looked at by kubectl, in the namespace and context that were named', async (context) => {
   const place = await Workplace.create(context)
   // Stands in for kubectl, which needs a cluster: says what it was asked, and knows no testnet
-  // "none".
+  // "none". The context "bare" is a hub without validators, and "member" has no Testnet.
   const folder = join(place.home, 'bin')
   await mkdir(folder)
-  const program = '#!/bin/sh\necho "$@"\ncase "$*" in */none*) exit 1;; esac\n'
+  const program = `#!/bin/sh
+case "$*" in
+  */none*) echo "$@"; exit 1;;
+  *=none*) ;;
+  *clusters\\[*=bare) echo east west;;
+  *get\\ pods*=bare | *--output=name*=bare | *--ignore-not-found*=member) ;;
+  *get\\ pods*) printf 'first False\\nsecond True\\n';;
+  *) echo "$@";;
+esac
+`
   await writeFile(join(folder, 'kubectl'), program)
   await chmod(join(folder, 'kubectl'), 0o755)
   const { PATH = '' } = process.env
@@ -36,4 +45,19 @@ test('a testnet of a cluster is looked at by kubectl, in the namespace and conte
   assert.equal(none.code, 3)
   assert.equal(none.output, `get testnets.shardnet.dev/none ${PLACE}\n`, 'nothing else is asked')
   assert.equal((await run('logs', 'demo', '--shard', 'x')).code, 2)
+
+  const runIn = (cluster: string, command: string) =>
+    place.run(['kubectl', command, 'demo', '--context', cluster])
+  const [bareLogs, bareOpen, memberStatus, memberOpen] = await Promise.all([
+    runIn('bare', 'logs'),
+    runIn('bare', 'open'),
+    runIn('member', 'status'),
+    runIn('member', 'open'),
+  ])
+  for (const { code, errors } of [bareLogs, bareOpen]) {
+    assert.equal(code, 2)
+    assert.match(errors, /No validator of testnet demo .* is in east, west: .* --context/)
+  }
+  assert.equal(memberStatus.output, `${shards} --context=member\n`)
+  assert.match(memberOpen.output, /port-forward pod\/second 8080:8080/)
 })

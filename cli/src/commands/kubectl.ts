@@ -1,6 +1,7 @@
 import type { Command } from 'commander'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { text } from 'node:stream/consumers'
 import { clusterChoiceOf, type ClusterFlags, withClusterFlags } from '../cluster-flags.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { InputError } from '../input-error.ts'
@@ -38,15 +39,20 @@ export function addKubectl(program: Command, end: (code: ExitCode) => void): voi
 
 /** Details that the table of `kubectl get` leaves out. */
 const DETAILS = `{{with .status}}{{range .conditions}}{{printf "%-12s %-8s %s\\n" .type .status .message}}{{end}}
-{{with .endpoints}}{{printf "RPC in the cluster: %s\\n" .rpc}}{{end}}{{end}}`
+{{range .clusters}}{{if .name}}Cluster {{.name}}: {{if .reachable}}{{.readyValidators}} of {{.validators}} validators are ready{{else}}cannot be reached{{end}}
+{{end}}{{end}}{{with .endpoints}}{{printf "RPC in the cluster: %s\\n" .rpc}}{{end}}{{end}}`
 
 async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
   const testnet = `testnets.shardnet.dev/${name}`
-  for (const words of [
+  const shards = ['get', 'shards.shardnet.dev', `--selector=shardnet.dev/testnet=${name}`]
+  const hasShards = (await answerTo([...shards, '--output=name'], flags)) !== ''
+  // A member has Shards, and no Testnet.
+  const isMember = hasShards && (await testnetField(name, '.metadata.name', flags)) === ''
+  const ofHub = [
     ['get', testnet],
     ['get', testnet, `--output=go-template=\n${DETAILS}\n`],
-    ['get', 'shards.shardnet.dev', `--selector=shardnet.dev/testnet=${name}`],
-  ]) {
+  ]
+  for (const words of [...(isMember ? [] : ofHub), ...(hasShards ? [shards] : [])]) {
     const code = await kubectl(words, flags)
     if (code !== exitCode.passed) return code
   }
@@ -56,29 +62,92 @@ async function status(name: string, flags: ClusterFlags): Promise<ExitCode> {
 /** More than any testnet has: kubectl refuses to follow more pods than it is told of. */
 const PODS_MAX = 1_000_000
 
-function logs(name: string, { shard, follow = false, ...flags }: LogFlags): Promise<ExitCode> {
+async function logs(
+  name: string,
+  { shard, follow = false, ...flags }: LogFlags,
+): Promise<ExitCode> {
   if (shard !== undefined && !/^\d+$/.test(shard))
     throw new InputError([`--shard: expected the number of a shard, got ${shard}`])
-  const labels = [`shardnet.dev/testnet=${name}`, 'app.kubernetes.io/component=validator']
-  if (shard !== undefined) labels.push(`shardnet.dev/shard=${shard}`)
-  const words = ['logs', `--selector=${labels.join(',')}`, '--prefix', '--tail=20']
+  if ((await validatorsHere(name, shard, flags)) === null) return exitCode.platformFailed
+  const words = ['logs', selectorOf(name, shard), '--prefix', '--tail=20']
   return kubectl([...words, `--max-log-requests=${PODS_MAX}`, `--follow=${follow}`], flags)
 }
 
-function open(name: string, flags: ClusterFlags & { readonly port: string }): Promise<ExitCode> {
+async function open(
+  name: string,
+  flags: ClusterFlags & { readonly port: string },
+): Promise<ExitCode> {
+  const pods = await validatorsHere(name, undefined, flags)
+  if (pods === null) return exitCode.platformFailed
+  // Only the hub's cluster has the testnet's Service.
+  const hasService = (await testnetField(name, '.status.endpoints.rpc', flags)) !== ''
+  const [pod] = (pods.find((line) => line.endsWith(' True')) ?? pods[0] ?? '').split(' ')
   process.stdout.write(
     `http://127.0.0.1:${flags.port}/ is the live page and the RPC until Ctrl-C.\n`,
   )
-  return kubectl(['port-forward', `service/${name}`, `${flags.port}:8080`], flags)
+  const target = hasService ? `service/${name}` : `pod/${pod}`
+  return kubectl(['port-forward', target, `${flags.port}:8080`], flags)
+}
+
+function selectorOf(name: string, shard: string | undefined): string {
+  const ofShard = shard === undefined ? '' : `,shardnet.dev/shard=${shard}`
+  return `--selector=shardnet.dev/testnet=${name},app.kubernetes.io/component=validator${ofShard}`
+}
+
+const NAME_AND_READY =
+  '{range .items[*]}{.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\\n"}{end}'
+
+/**
+ * Name and readiness of each validator's pod in this cluster; null if kubectl failed, and has said
+ * why.
+ * @throws {InputError} if there is none, with where to look instead.
+ */
+async function validatorsHere(
+  name: string,
+  shard: string | undefined,
+  flags: ClusterFlags,
+): Promise<readonly string[] | null> {
+  const words = ['get', 'pods', selectorOf(name, shard), `--output=jsonpath=${NAME_AND_READY}`]
+  const pods = await answerTo(words, flags, 'inherit')
+  if (pods !== '') return pods?.split('\n') ?? null
+  const whose = shard === undefined ? `testnet ${name}` : `shard ${shard} of testnet ${name}`
+  const clusters = (await testnetField(name, '.status.clusters[*].name', flags)) ?? ''
+  const advice =
+    clusters === ''
+      ? ''
+      : ` The testnet is in ${clusters.replaceAll(' ', ', ')}: name such a cluster with --context.`
+  throw new InputError([`No validator of ${whose} has a pod in this cluster.${advice}`])
+}
+
+/** Empty where the field or the Testnet is missing. */
+function testnetField(name: string, path: string, flags: ClusterFlags): Promise<string | null> {
+  const words = ['get', `testnets.shardnet.dev/${name}`, '--ignore-not-found']
+  return answerTo([...words, `--output=jsonpath={${path}}`], flags)
+}
+
+/** What kubectl prints; null if it fails. */
+async function answerTo(
+  words: readonly string[],
+  flags: ClusterFlags,
+  errors: 'inherit' | 'ignore' = 'ignore',
+): Promise<string | null> {
+  const child = spawn('kubectl', [...words, ...placeOf(flags)], {
+    stdio: ['inherit', 'pipe', errors],
+  })
+  const [answer, [code]] = await Promise.all([text(child.stdout), once(child, 'close')])
+  return code === 0 ? answer.trim() : null
+}
+
+function placeOf(flags: ClusterFlags): readonly string[] {
+  return Object.entries(clusterChoiceOf(flags)).flatMap(([flag, value]) =>
+    value === undefined ? [] : [`--${flag}=${value}`],
+  )
 }
 
 /** Runs kubectl in our place: it reads, writes and complains for itself. */
 async function kubectl(words: readonly string[], flags: ClusterFlags): Promise<ExitCode> {
   const { watchInterrupts } = await import('../run/interrupt.ts')
-  const place = Object.entries(clusterChoiceOf(flags)).flatMap(([flag, value]) =>
-    value === undefined ? [] : [`--${flag}=${value}`],
-  )
-  const child = spawn('kubectl', [...words, ...place], { stdio: 'inherit' })
+  const child = spawn('kubectl', [...words, ...placeOf(flags)], { stdio: 'inherit' })
   const interrupt = watchInterrupts(
     () => child.kill(),
     () => child.kill('SIGKILL'),
