@@ -41,6 +41,9 @@ export type HubFaultStep =
   | ({ readonly kind: 'report'; readonly warnings: readonly string[] } & FaultUpdate)
 
 const NOBODY = 'The selector chooses no validator.'
+/** A busy shard is asked again who proposes, until a fault is so late. */
+const PROPOSERS_WITHIN_MS = 8_000
+const ASK_AGAIN_MS = 250
 const RETRY_MS = 5_000
 /** A Fault may be created a little before its testnet; one that waits longer was forgotten. */
 const TESTNET_WITHIN_MS = 600_000
@@ -98,6 +101,9 @@ function begin(snapshot: HubFaultSnapshot, testnet: FaultedTestnet): HubFaultSte
     return failure(status, `${problem.path}: expected ${problem.expected}, got ${problem.got}.`)
   if (selector.role === 'Proposer' && proposers === null) return { kind: 'askProposers' }
   const { steps, warnings, unheard } = planFault(fault.metadata.name, fault.spec, committees)
+  const dueMs = snapshot.createdMs + windowOf(fault.spec).atMs
+  if (unheard.length > 0 && nowMs < dueMs + PROPOSERS_WITHIN_MS)
+    return waiting(status, unheardText(unheard.length), ASK_AGAIN_MS)
   if (steps.length === 0)
     return failure(status, unheard.length > 0 ? unheardText(unheard.length) : NOBODY)
   const order: FaultOrder = {

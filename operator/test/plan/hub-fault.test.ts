@@ -86,11 +86,12 @@ const CASES: Readonly<Record<string, Case>> = {
     spec: { selector: { shards: [0, 1], role: 'Proposer' } },
     happens: (world) => {
       world.proposers = ['0/4']
-      world.at(5).proposers = ['0/5', '1/5']
-      world.at(6).at(25)
+      assert.equal(world.at(5).status.state, 'Waiting')
+      world.at(13).proposers = ['0/5', '1/5']
+      world.at(14).at(33)
     },
     said: 'Undone, SomeNotHit: Paused validator 4 of shard 0 in east for 20s. In 1 shard no validator told who proposes.',
-    marked: [5, 25],
+    marked: [13, 33],
     deviation: /hit only 1 of 2 validators/,
   },
   'cannot reach a member': {

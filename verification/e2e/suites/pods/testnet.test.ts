@@ -160,8 +160,9 @@ describe('a testnet of real pods', () => {
       arrivals: { schedule: [{ rate: 50, for: '25s' }] },
       criteria: { lostMax: 0 },
       faults: [
-        { action: 'kill', selector: { role: 'Proposer' }, at: '5s' },
-        { action: 'partition', selector: { validators: [3] }, at: '15s', for: '5s' },
+        { action: 'kill', selector: { role: 'Proposer' }, at: '10s' },
+        // Before the kill: a validator whose pod is not back could not be cut off.
+        { action: 'partition', selector: { validators: [3] }, at: '2s', for: '5s' },
       ],
     })
     await fixture.until('jsonpath={.status.verdict}', 'loadtest/broken')
@@ -169,8 +170,7 @@ describe('a testnet of real pods', () => {
       await fixture.until('condition=Succeeded', `fault/${fault}`)
     await fixture.kubectl('get', 'loadtests,faults')
     const report = await fixture.report('broken')
-    // Where the killed pods are not back before the cut, no quorum is left until the load has
-    // ended. Its window then has no commit, and the verdict no rate to check.
+    // On a slow machine the window may have no commit, and the verdict no rate to check.
     const expected = report.committedPerSecond > 0 ? 'Passed' : 'Undecided'
     assert.equal((await fixture.read('loadtest', 'broken'))['verdict'], expected)
     assert.ok(report.counts.sent > 1_000)
@@ -182,10 +182,10 @@ describe('a testnet of real pods', () => {
       [],
       'all were ordered',
     )
-    const [killed, cut] = marks
+    const [cut, killed] = marks.toSorted((one, other) => one.atMs - other.atMs)
     // From the start of the load, give or take what it takes to be seen, not from that of its pod.
-    assert.ok(killed !== undefined && killed.atMs >= 4_000 && killed.atMs < 20_000, killed?.text)
-    assert.ok(cut !== undefined && cut.atMs - killed.atMs >= 5_000, cut?.text)
+    assert.ok(killed !== undefined && killed.atMs >= 9_000 && killed.atMs < 25_000, killed?.text)
+    assert.equal(cut?.text, 'partition for 5s on validator 3 of shard 0 and validator 3 of shard 1')
     const { targets, count } = await fixture.read('fault', 'broken-fault-0')
     assert.equal(count, 2, 'one proposer of each shard')
     await fixture.until('condition=Ready', 'testnet/demo')
