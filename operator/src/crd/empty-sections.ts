@@ -12,6 +12,7 @@ import type { StructuralSchema } from './structural-schema.ts'
 export interface EmptySection {
   /** The section and how it is written: the name of a test. */
   readonly title: string
+  readonly hasDefault: boolean
   readonly empty: UncheckedDocument
   /** The same without the section. */
   readonly leftOut: UncheckedDocument
@@ -26,6 +27,7 @@ export function emptySections(kind: Document['kind']): readonly EmptySection[] {
     ([path, { type, default: byDefault }]) =>
       [null, ...(type === 'object' && byDefault !== undefined ? [{}] : [])].map((value) => ({
         title: `${kind}: ${pathText(path)}: ${JSON.stringify(value)}`,
+        hasDefault: byDefault !== undefined,
         empty: documentWithField(kind, path, value),
         leftOut: JSON.parse(
           JSON.stringify(documentWithField(kind, path, undefined)),

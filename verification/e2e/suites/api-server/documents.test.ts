@@ -120,11 +120,13 @@ describe('the API server, with the chart of CRDs', () => {
       assert.deepEqual(wrongs, [])
     })
     test(`takes an empty section of a ${kind} as left out, created or applied`, async () => {
-      for (const { title, empty, leftOut } of emptySections(kind)) {
+      for (const { title, hasDefault, empty, leftOut } of emptySections(kind)) {
         const wanted = outcomeOf(await send(kind, { ...leftOut, metadata: EMPTY }))
         const object = { ...empty, metadata: EMPTY }
         assert.deepEqual(outcomeOf(await send(kind, object)), wanted, title)
-        assert.deepEqual(outcomeOf(await apply(kind, object)), wanted, `${title}, applied`)
+        // Server-side apply refuses any other null (findings/kube-apiserver-apply-null.sh).
+        if (hasDefault)
+          assert.deepEqual(outcomeOf(await apply(kind, object)), wanted, `${title}, applied`)
       }
     })
   }
