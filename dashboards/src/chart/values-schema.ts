@@ -17,7 +17,7 @@ const image = z.strictObject({
   pullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']),
 })
 const quantities = z.strictObject({ cpu: z.string().optional(), memory: z.string().optional() })
-const resources = z.strictObject({ requests: quantities, limits: quantities })
+const resources = z.strictObject({ requests: quantities, limits: quantities }).partial()
 const storage = z.strictObject({
   size: z
     .string()
