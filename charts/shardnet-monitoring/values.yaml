@@ -44,12 +44,16 @@ prometheus:
     pullPolicy: IfNotPresent
   retention: 7d
   storage:
-    # Empty: an emptyDir, lost with the pod.
-    size: ''
+    # A claim, which stays after helm uninstall. Old data goes when 80 % are used. Empty: an emptyDir, lost with the pod.
+    size: 10Gi
     className: ''
   resources:
     requests: { cpu: 200m, memory: 512Mi }
     limits: { memory: 2Gi }
+  # Where alerts go. Without an entry they reach nobody.
+  # {url: 'http://alertmanager.monitoring:9093'}, or with basic authentication:
+  # {url: 'https://alerts.example/alertmanager', username: lab, secret: alerts}, where the Secret has the key password.
+  alertmanagers: []
   # Entries of remote_write as Prometheus reads them.
   remoteWrite: []
   externalLabels: {}

@@ -140,6 +140,7 @@ function platformsOf(
     kind: 'hub',
     cluster: hubName,
     budget: config.budget.usd,
+    alertmanager: config.alertmanager,
     members,
   })
   return { hub, others }

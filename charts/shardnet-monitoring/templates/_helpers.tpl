@@ -33,6 +33,13 @@ seccompProfile:
   type: RuntimeDefault
 {{- end }}
 
+{{/* 80 % of a claim's size, in bytes: a full disk would stop all recording, and compaction needs room. */}}
+{{- define "shardnet-monitoring.retentionBytes" -}}
+{{- $units := dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+{{- $unit := regexFind "[A-Za-z]*$" . }}
+{{- with mulf 0.8 (trimSuffix $unit . | float64) (get $units $unit | default 0) | int64 }}{{ . }}{{ end }}
+{{- end }}
+
 {{/* Alerts with the address of the runbooks before their path. */}}
 {{- define "shardnet-monitoring.alerts" -}}
 {{- $alerts := .Files.Get "generated/alerts.yaml" }}

@@ -63,6 +63,9 @@ spec:
       labels:
         {{- include "shardnet-monitoring.labels" . | nindent 8 }}
         app.kubernetes.io/component: grafana
+      annotations:
+        # Files that are mounted one by one do not follow their ConfigMaps.
+        checksum/config: {{ print (include (print $.Template.BasePath "/dashboards.yaml") .) .Values.scrape.interval | sha256sum }}
     spec:
       automountServiceAccountToken: false
       securityContext:
@@ -77,6 +80,8 @@ spec:
           env:
             - {name: GF_ANALYTICS_REPORTING_ENABLED, value: 'false'}
             - {name: GF_ANALYTICS_CHECK_FOR_UPDATES, value: 'false'}
+            # The Prometheus data source is a plugin in the image. An update would unload it, and then fail on the read-only file system.
+            - {name: GF_PLUGINS_PREINSTALL_AUTO_UPDATE, value: 'false'}
             - {name: GF_PATHS_PROVISIONING, value: /etc/grafana/provisioning}
             {{- if .Values.grafana.adminSecret }}
             - name: GF_SECURITY_ADMIN_USER

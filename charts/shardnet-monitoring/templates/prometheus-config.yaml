@@ -26,6 +26,21 @@ data:
     {{- if $isServer }}
     rule_files: [/etc/prometheus/config/*.rules.yaml]
     {{- end }}
+    {{- with .Values.prometheus.alertmanagers }}
+    {{- if not $isServer }}{{ fail "prometheus.alertmanagers: an agent has no rules, and so no alerts; name them where it forwards to" }}{{ end }}
+    alerting:
+      alertmanagers:
+        {{- range . }}
+        {{- if ne (empty .username) (empty .secret) }}{{ fail "prometheus.alertmanagers: username and secret go together" }}{{ end }}
+        {{- $url := urlParse .url }}
+        - scheme: {{ $url.scheme }}
+          path_prefix: {{ $url.path | default "/" | quote }}
+          static_configs: [{targets: [{{ $url.host | quote }}]}]
+          {{- if .secret }}
+          basic_auth: {username: {{ .username | quote }}, password_file: {{ printf "/etc/prometheus/secrets/%s/password" .secret | quote }}}
+          {{- end }}
+        {{- end }}
+    {{- end }}
     {{- with .Values.prometheus.remoteWrite }}
     remote_write:
       {{- toYaml . | nindent 6 }}

@@ -4,6 +4,7 @@
 {{- $isServer := eq .Values.prometheus.mode "server" }}
 {{- $secrets := .Values.prometheus.extraSecrets }}
 {{- range .Values.prometheus.members }}{{ $secrets = append $secrets .secret }}{{ end }}
+{{- range .Values.prometheus.alertmanagers }}{{ with .secret }}{{ $secrets = append $secrets . }}{{ end }}{{ end }}
 {{- if and (not $isServer) (empty .Values.prometheus.remoteWrite) }}
 {{- fail "prometheus.mode is agent: prometheus.remoteWrite must say where to, an agent stores nothing" }}
 {{- end }}
@@ -102,6 +103,9 @@ spec:
             {{- if $isServer }}
             - --storage.tsdb.path=/prometheus
             - --storage.tsdb.retention.time={{ .Values.prometheus.retention }}
+            {{- with include "shardnet-monitoring.retentionBytes" .Values.prometheus.storage.size }}
+            - --storage.tsdb.retention.size={{ . }}B
+            {{- end }}
             {{- else }}
             - --agent
             - --storage.agent.path=/prometheus

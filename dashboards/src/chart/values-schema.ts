@@ -34,6 +34,21 @@ const Prometheus = z.strictObject({
   retention: duration,
   storage,
   resources,
+  alertmanagers: z
+    .array(
+      z.strictObject({
+        url: z
+          .string()
+          .regex(/^https?:\/\/[^/@?#\s]+(?:\/[^?#\s]*)?$/)
+          .meta({
+            description: 'Address of an Alertmanager, without credentials.',
+            examples: ['http://alertmanager.monitoring:9093'],
+          }),
+        username: z.string().min(1).optional().describe('For basic authentication.'),
+        secret: z.string().min(1).optional().describe('Name of the Secret with its `password`.'),
+      }),
+    )
+    .describe('Where alerts go. Without an entry they reach nobody.'),
   remoteWrite: z
     .array(z.record(z.string(), z.unknown()))
     .describe(

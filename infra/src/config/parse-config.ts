@@ -92,6 +92,9 @@ function nameProblems(config: StackConfig): readonly Problem[] {
     ...(config.hub === undefined || names.includes(config.hub)
       ? []
       : [{ key: keyOf(['hub']), text: `no cluster is called ${config.hub}: ${names.join(', ')}` }]),
+    ...(config.alertmanager !== undefined && !config.monitoring
+      ? [{ key: keyOf(['alertmanager']), text: 'no alerts are made while monitoring is false' }]
+      : []),
     ...(isLocal && config.clouds.some(isMade)
       ? [{ key: keyOf(['image']), text: 'clusters in a cloud cannot pull from this machine' }]
       : []),

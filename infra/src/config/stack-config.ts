@@ -156,6 +156,23 @@ export const StackConfig = z.strictObject({
     .default([])
     .describe('Who else administers the clusters on AWS: EKS lets in who ran the first `up`.'),
   monitoring: z.boolean().default(true),
+  alertmanager: z
+    .strictObject({
+      url: z
+        .string()
+        .regex(
+          /^https?:\/\/[^/@?#\s]+(?:\/[^?#\s]*)?$/,
+          'an address without credentials, such as https://alerts.example/alertmanager',
+        ),
+      username: z.union([z.string().min(1), z.int().transform(String)]).optional(),
+      password: z.string().min(1).optional().describe('Set it with `--secret`.'),
+    })
+    .refine(
+      ({ username, password }) => (username === undefined) === (password === undefined),
+      'username and password go together',
+    )
+    .optional()
+    .describe('Where the hub’s Prometheus sends alerts; without it they reach nobody.'),
   quotas: z
     .record(z.string(), Quota)
     .default({})

@@ -8,6 +8,7 @@ import { StorageClass } from '@pulumi/kubernetes/storage/v1/index.js'
 import { parse } from 'yaml'
 import { POOL_LABEL, TAINTS, type Cluster } from '../clusters/cluster.ts'
 import { kubeconfigOf } from '../clusters/kubeconfig.ts'
+import type { StackConfig } from '../config/stack-config.ts'
 
 /** Namespace of the operator, of the hub's access, and of testnets. */
 export const NAMESPACE = 'shardnet'
@@ -16,6 +17,8 @@ const CHARTS = '../charts'
 /** Name of the chart and of its release. */
 const OPERATOR = 'shardnet-operator'
 const KINDS = 'shardnet-crds'
+/** Of the hub's Prometheus. Its claim goes with the namespace. */
+const METRICS_DISK = '20Gi'
 const HELM_TIMEOUT_SECONDS = 600
 
 /** What runs on a cluster so that testnets can. */
@@ -40,6 +43,7 @@ export type Monitoring =
       /** Name of the Cluster, which each series carries. */
       readonly cluster: string
       readonly budget: number
+      readonly alertmanager: StackConfig['alertmanager']
       readonly members: readonly { readonly cluster: string; readonly access: Access }[]
     }
 
@@ -155,7 +159,7 @@ export class Platform extends pulumi.ComponentResource {
   #monitoring(
     name: string,
     { hubExit }: Cluster,
-    { cluster, budget, members }: Extract<Monitoring, { kind: 'hub' }>,
+    { cluster, budget, alertmanager, members }: Extract<Monitoring, { kind: 'hub' }>,
   ): void {
     const namespace = this.#namespace(name, MONITORING_NAMESPACE)
     const scraped = members.map(({ cluster: member, access: { server, authority, token } }) => {
@@ -177,12 +181,32 @@ export class Platform extends pulumi.ComponentResource {
         prometheus: {
           enabled: true,
           members: scraped,
+          alertmanagers: alertmanager ? [this.#alertmanager(name, namespace, alertmanager)] : [],
+          storage: { size: METRICS_DISK },
           // Members' API servers let in the address by which the hub's own machine leaves.
           ...(hubExit === null ? {} : onHubMachine),
         },
         grafana: { enabled: true },
       },
     })
+  }
+
+  /** An entry of the chart's `prometheus.alertmanagers`; the password goes into a Secret. */
+  #alertmanager(
+    name: string,
+    namespace: Namespace,
+    { url, username, password }: NonNullable<StackConfig['alertmanager']>,
+  ): object {
+    if (password === undefined) return { url }
+    const secret = new Secret(
+      `${name}-alertmanager`,
+      {
+        metadata: { name: 'alertmanager', namespace: namespace.metadata.name },
+        stringData: { password: pulumi.secret(password) },
+      },
+      this.#own,
+    )
+    return { url, username, secret: secret.metadata.name }
   }
 
   /**

@@ -144,6 +144,19 @@ describe('the chart of the monitoring', () => {
       }
     })
 
+  test('its Prometheus stays below 80 % of its claim, and its Grafana replaces no plugin', async () => {
+    const sizes = { '10Gi': '8589934592', '1.5G': '1200000000', '': undefined }
+    for (const [size, bytes] of Object.entries(sizes)) {
+      const values = {
+        prometheus: { enabled: true, storage: { size } },
+        grafana: { enabled: true },
+      }
+      const text = JSON.stringify(await renderChart({ values }))
+      assert.equal(/retention\.size=(\w+)B/.exec(text)?.[1], bytes)
+      assert.ok(text.includes('{"name":"GF_PLUGINS_PREINSTALL_AUTO_UPDATE","value":"false"}'))
+    }
+  })
+
   test('alerts lead to the runbooks where they are published', async () => {
     const objects = await renderChart(renderings['with a Prometheus and a Grafana of its own'])
     const alerts = objects.flatMap(({ data }) => data?.['alerts.rules.yaml'] ?? []).join('\n')
@@ -156,6 +169,19 @@ describe('the chart of the monitoring', () => {
     'an agent that has nowhere to write to': [
       { prometheus: { enabled: true, mode: 'agent' } },
       /prometheus\.remoteWrite must say where to/,
+    ],
+    'an agent with an Alertmanager': [
+      {
+        prometheus: {
+          ...renderings['as an agent that forwards'].values.prometheus,
+          alertmanagers: [{ url: 'http://a' }],
+        },
+      },
+      /an agent has no rules/,
+    ],
+    'a user of an Alertmanager without a password': [
+      { prometheus: { enabled: true, alertmanagers: [{ url: 'http://a', username: 'b' }] } },
+      /username and secret go together/,
     ],
     'an interval that is none': [{ scrape: { interval: 'often' } }, /interval/],
   } as const
