@@ -10,6 +10,7 @@ import {
   variableProblems,
 } from '../src/lint/board-rules.ts'
 import { queriesOf, type LintedBoard, type LintedPanel } from '../src/lint/linted.ts'
+import { madeUpValueProblems, tileProblems } from '../src/lint/panel-rules.ts'
 import {
   generationProblems,
   kindProblems,
@@ -33,6 +34,8 @@ describe('every dashboard', () => {
     variableProblems,
     textProblems,
     unitProblems,
+    tileProblems,
+    madeUpValueProblems,
   }
   const queryRules = {
     syntaxProblems,
@@ -129,6 +132,15 @@ describe('the rules fire on planted boards', () => {
       unitProblems(withPanel({ fieldConfig: { defaults: { unit: 'furlong' } } })).length,
       1,
     )
+  })
+
+  test('a tile that looks back, or has neither words nor a neutral colour for no data', () => {
+    assert.equal(tileProblems(withPanel({ type: 'stat', targets: [{ range: true }] })).length, 3)
+  })
+
+  test('a zero for missing data, or a percentile without its bound', () => {
+    for (const expr of ['up or vector(0)', 'shard:shardnet_order_seconds:p99'])
+      assert.equal(madeUpValueProblems(withPanel({ targets: [{ expr }] })).length, 1)
   })
 
   const all = levelLabels.instance.map((label) => `${label}=~"$${label}"`).join(', ')

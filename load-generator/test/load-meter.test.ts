@@ -40,11 +40,9 @@ test('a scrape shows the last progress, and after the end the verdict', async ()
     assert.match(during, /^shardnet_load_failed_deals_total\{decision="TIMED_OUT"\} 1$/m)
     assert.match(during, /^shardnet_load_limited 1$/m)
     assert.match(during, /^shardnet_load_running 1$/m)
-    meter.onVerdict({ kind: 'undecided', reasons: [], notes: [], criteria: [] })
+    meter.onEnd()
     const after = await scrape(address)
     assert.match(after, /^shardnet_load_running 0$/m)
-    assert.match(after, /^shardnet_load_verdict\{verdict="undecided"\} 1$/m)
-    assert.match(after, /^shardnet_load_verdict\{verdict="passed"\} 0$/m)
   } finally {
     await meter.stop()
   }

@@ -3,7 +3,7 @@ groups:
   - name: shardnet-alerts
     rules:
       - alert: ShardnetShardNotCommitting
-        expr: ((delta(shard:shardnet_height:max[1m]) <= 0 or (shard:shardnet_validators:count unless shard:shardnet_height:max unless (shard:shardnet_ready_validators:max > 0 unless on (namespace, testnet, generation, job, shard) up{job="shardnet-validator"} unless on (namespace, testnet, generation, job) generation:shardnet_started:timestamp))) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase == 2)
+        expr: ((shard:shardnet_committing:bool == 0 unless (shard:shardnet_ready_validators:max > 0 unless on (namespace, testnet, generation, job, shard) up{job="shardnet-validator"} unless on (namespace, testnet, generation, job) generation:shardnet_started:timestamp)) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) unless on (namespace, testnet, job) ((testnet:shardnet_lifecycle:phase == 0 unless on (namespace, testnet, job) generation:shardnet_started:timestamp) or testnet:shardnet_lifecycle:phase == 2)
         for: 1m
         labels:
           severity: page

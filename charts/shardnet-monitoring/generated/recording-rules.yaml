@@ -10,6 +10,8 @@ groups:
         expr: label_replace(max by (namespace, testnet, job, cluster) (shardnet_testnet_phase), "job", "shardnet-validator", "", "") or testnet:shardnet_lifecycle:phase unless on (cluster) shardnet_testnets and on (cluster) last_over_time(shardnet_testnets[1d])
       - record: testnet:shardnet_age:seconds
         expr: time() - label_replace(max by (namespace, testnet, job) (shardnet_testnet_created_timestamp_seconds), "job", "shardnet-validator", "", "")
+      - record: testnet:shardnet_verdict:code
+        expr: label_replace(max by (namespace, testnet, job) (0 * shardnet_testnet_verdict{verdict="Passed"} or 1 * shardnet_testnet_verdict{verdict="Failed"} or 2 * shardnet_testnet_verdict{verdict="Invalid"} or 3 * shardnet_testnet_verdict{verdict="NotSteady"} or 4 * shardnet_testnet_verdict{verdict="GeneratorLimited"} or 5 * shardnet_testnet_verdict{verdict="ClockJumped"} or 6 * shardnet_testnet_verdict{verdict="Aborted"} or 7 * shardnet_testnet_verdict{verdict="Undecided"} or 8 * shardnet_testnet_verdict{verdict="Error"}), "job", "shardnet-validator", "", "")
       - record: cluster:shardnet_operator_leaders:sum
         expr: sum by (cluster, job) (shardnet_operator_is_leader) or group by (cluster, job) (shardnet_testnets) or 0 * group by (cluster, job) (last_over_time(up{job="shardnet-operator"}[1d]))
       - record: namespace:shardnet_price:per_hour
@@ -26,6 +28,8 @@ groups:
         expr: max by (namespace, testnet, generation, job, shard) (shard:shardnet_desired_validators:max) or count by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"})
       - record: shard:shardnet_validators_up:sum
         expr: sum by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count
+      - record: shard:shardnet_committing:bool
+        expr: (delta(shard:shardnet_height:max[1m]) > bool 0 and shard:shardnet_height:max) or (0 * shard:shardnet_validators:count unless shard:shardnet_height:max)
       - record: shard:shardnet_results:rate
         expr: quantile by (namespace, testnet, generation, job, shard, result) (0.5, rate(shardnet_ledger_results_total[2m]))
       - record: shard:shardnet_submitted:rate
@@ -33,13 +37,13 @@ groups:
       - record: shard:shardnet_skips:ratio
         expr: clamp_max(quantile by (namespace, testnet, generation, job, shard) (0.5, sum without (proposer) (rate(shardnet_consensus_skips_total[10m]))) / clamp_min(quantile by (namespace, testnet, generation, job, shard) (0.5, deriv(shardnet_consensus_view[10m])), 0.01), 1)
       - record: shard:shardnet_certificate_seconds:p50
-        expr: histogram_quantile(0.5, sum by (namespace, testnet, generation, job, shard, certificate, le) (rate(shardnet_consensus_certificate_seconds_bucket[10m])))
+        expr: histogram_quantile(0.5, sum by (namespace, testnet, generation, job, shard, certificate, le) (rate(shardnet_consensus_certificate_seconds_bucket[10m]))) >= 0 and on (namespace, testnet, generation, job, shard) shard:shardnet_height:max
       - record: shard:shardnet_certificate_seconds:p99
-        expr: histogram_quantile(0.99, sum by (namespace, testnet, generation, job, shard, certificate, le) (rate(shardnet_consensus_certificate_seconds_bucket[10m])))
+        expr: histogram_quantile(0.99, sum by (namespace, testnet, generation, job, shard, certificate, le) (rate(shardnet_consensus_certificate_seconds_bucket[10m]))) >= 0 and on (namespace, testnet, generation, job, shard) shard:shardnet_height:max
       - record: shard:shardnet_order_seconds:p50
-        expr: histogram_quantile(0.5, sum by (namespace, testnet, generation, job, shard, le) (rate(shardnet_batches_order_seconds_bucket[10m])))
+        expr: histogram_quantile(0.5, sum by (namespace, testnet, generation, job, shard, le) (rate(shardnet_batches_order_seconds_bucket[10m]))) >= 0 and on (namespace, testnet, generation, job, shard) shard:shardnet_height:max
       - record: shard:shardnet_order_seconds:p99
-        expr: histogram_quantile(0.99, sum by (namespace, testnet, generation, job, shard, le) (rate(shardnet_batches_order_seconds_bucket[10m])))
+        expr: histogram_quantile(0.99, sum by (namespace, testnet, generation, job, shard, le) (rate(shardnet_batches_order_seconds_bucket[10m]))) >= 0 and on (namespace, testnet, generation, job, shard) shard:shardnet_height:max
       - record: shard:shardnet_disagreement:bool
         expr: max by (namespace, testnet, generation, job, shard) (shardnet_ledger_compared_fingerprint and (shardnet_ledger_compared_height == on (namespace, testnet, generation, job, shard) group_left () (max by (namespace, testnet, generation, job, shard) (shardnet_ledger_compared_height) > 0))) != bool on (namespace, testnet, generation, job, shard) min by (namespace, testnet, generation, job, shard) (shardnet_ledger_compared_fingerprint and (shardnet_ledger_compared_height == on (namespace, testnet, generation, job, shard) group_left () (max by (namespace, testnet, generation, job, shard) (shardnet_ledger_compared_height) > 0)))
       - record: shard:shardnet_supply:amount
@@ -91,11 +95,11 @@ groups:
       - record: testnet:shardnet_validators:count
         expr: sum by (namespace, testnet, job) ((shard:shardnet_validators:count) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1)
       - record: testnet:shardnet_shards_committing:count
-        expr: sum by (namespace, testnet, job) ((shard:shardnet_height:rate > bool 0) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1)
+        expr: sum by (namespace, testnet, job) ((shard:shardnet_committing:bool) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1)
       - record: testnet:shardnet_reported_supply:amount
         expr: sum by (namespace, testnet, job) ((shard:shardnet_supply:amount) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) and count by (namespace, testnet, job) ((shard:shardnet_supply:amount) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) == testnet:shardnet_shards:count
       - record: testnet:shardnet_supply:amount
-        expr: last_over_time(testnet:shardnet_reported_supply:amount[10m])
+        expr: testnet:shardnet_reported_supply:amount or (last_over_time(testnet:shardnet_reported_supply:amount[10m]) and count by (namespace, testnet, job) (last_over_time(generation:shardnet_shards:count[10m])) > 1 and group by (namespace, testnet, job) (shard:shardnet_height:max))
       - record: testnet:shardnet_resharding:phase
         expr: 1 + max by (namespace, testnet, job) (((shard:shardnet_drain:round) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) == 4) or 1 + clamp_min(min by (namespace, testnet, job) ((shard:shardnet_drain:round) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1), 1) and max by (namespace, testnet, job) ((shard:shardnet_drain:round) and on (namespace, testnet, generation, job) generation:shardnet_current:bool == 1) > 0 or group by (namespace, testnet, job) (generation:shardnet_standby:sum > 0 and generation:shardnet_current:bool == 0) or 0 * count by (namespace, testnet, job) (generation:shardnet_shards:count)
       - record: testnet:shardnet_cpu:rate

@@ -94,6 +94,7 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   const { isInterruption, watchInterrupts } = await import('../run/interrupt.ts')
   const { loadTestnet } = await import('../run/load.ts')
   const { loadAlone } = await import('../run/load-alone.ts')
+  const { showingVerdict } = await import('../run/monitor-files.ts')
   const { reportFilesFor, writeReport } = await import('../run/results.ts')
   const { openRunView } = await import('../view/run-view.ts')
   const { summaryText } = await import('../view/summary.ts')
@@ -119,7 +120,9 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
       onProgress: (progress: LoadProgress, totalMs: number) => view.progress(progress, totalMs),
     }
     const measured = await loadAlone(status, () =>
-      search === null ? loadTestnet(request) : searched(request, search, view),
+      showingVerdict(status, () =>
+        search === null ? loadTestnet(request) : searched(request, search, view),
+      ),
     )
     const result = {
       ...measured,

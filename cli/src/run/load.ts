@@ -28,7 +28,7 @@ export interface LoadRequest {
 }
 
 /** Prometheus scrapes every five seconds. */
-const VERDICT_SHOWN_WITHIN_MS = 12_000
+const END_SHOWN_WITHIN_MS = 12_000
 
 /**
  * Runs a load test to its end, or to the interruption, and its faults meanwhile. The load generator
@@ -75,8 +75,8 @@ export async function loadTestnet(request: LoadRequest): Promise<LoadResult> {
     const marked = withMarks(measured, (await restarts?.marks()) ?? [])
     const changes = status === null ? [] : await changesSince(status, measured)
     const result = withDeviations((await faults?.addTo(marked)) ?? marked, changes)
-    meter?.onVerdict(result.verdict)
-    await meter?.shown(VERDICT_SHOWN_WITHIN_MS)
+    meter?.onEnd()
+    await meter?.shown(END_SHOWN_WITHIN_MS)
     return result
   } finally {
     restarts?.close()

@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs'
-import { rm, writeFile } from 'node:fs/promises'
+import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ObservedStatus, TestnetStatus } from '@shardnet/operator/local'
+import { verdictName } from '@shardnet/operator/metrics'
 import { stringify } from 'yaml'
 
 /** Where the monitor of a testnet has its files. */
@@ -77,4 +78,26 @@ export async function announceLoad(
 /** Whether a Prometheus watches the testnet. */
 export function isMonitored(status: Pick<TestnetStatus, 'folder'>): boolean {
   return existsSync(join(monitorFolderOf(status), 'targets', 'validators.json'))
+}
+
+const verdictFileOf = (status: Pick<TestnetStatus, 'folder'>): string =>
+  join(monitorFolderOf(status), 'targets', 'verdict')
+
+/** Runs a load, and leaves its verdict for the testnet's monitor in place of the last one. */
+export async function showingVerdict<
+  Result extends { readonly verdict: { readonly kind: string } },
+>(status: Pick<TestnetStatus, 'folder'> | null, load: () => Promise<Result>): Promise<Result> {
+  if (status === null || !isMonitored(status)) return load()
+  await rm(verdictFileOf(status), { force: true })
+  const result = await load()
+  // The monitor may have ended meanwhile, and the result matters more than a tile.
+  await writeFile(verdictFileOf(status), verdictName(result.verdict.kind)).catch(() => undefined)
+  return result
+}
+
+/** The verdict that `showingVerdict` left, if there is one. */
+export async function shownVerdict(
+  status: Pick<TestnetStatus, 'folder'>,
+): Promise<string | undefined> {
+  return (await readFile(verdictFileOf(status), 'utf8').catch(() => '')) || undefined
 }

@@ -3,20 +3,20 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { ObservedStatus } from '@shardnet/operator/local'
 import { renderState, type StateFacts } from '@shardnet/operator/state-metrics'
+import { shownVerdict } from './monitor-files.ts'
 
 /** A status is read every second; after so long without one the supervisor is taken for gone. */
 const STATUS_AGE_MS_MAX = 30_000
 
-type Reported = Pick<ObservedStatus, 'name' | 'state' | 'createdAtMs' | 'network' | 'validators'>
+type Reported = Pick<
+  ObservedStatus,
+  'name' | 'folder' | 'state' | 'createdAtMs' | 'network' | 'validators'
+>
 
 /** What a hub would export of this testnet. The monitor begins once the testnet has started. */
-export function localFacts({
-  name,
-  state,
-  createdAtMs,
-  network,
-  validators,
-}: Reported): StateFacts {
+async function localFacts(status: Reported): Promise<StateFacts> {
+  const { name, state, createdAtMs, network, validators } = status
+  const verdict = await shownVerdict(status)
   const ready = validators.filter((each) => each.state === 'ready')
   const shards =
     network === null
@@ -30,7 +30,7 @@ export function localFacts({
         }))
   const phase = state === 'Ending' ? 'ended' : 'started'
   const testnet = { namespace: '', name, createdMs: createdAtMs, pricePerHour: null }
-  return { testnets: [{ ...testnet, phase, conditions: [], shards }], clusters: [] }
+  return { testnets: [{ ...testnet, phase, conditions: [], shards, verdict }], clusters: [] }
 }
 
 /** Stands for the operator before Prometheus, so that rules and boards are those of a cluster. */
@@ -48,7 +48,9 @@ export async function startStateExporter(first: Reported): Promise<StateExporter
     const isStale = performance.now() - latest.atMs > STATUS_AGE_MS_MAX
     if (isStale || latest.status.state === 'Stopped') return void response.writeHead(503).end()
     response.writeHead(200, { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' })
-    void renderState(localFacts(latest.status)).then((text) => response.end(text))
+    void localFacts(latest.status)
+      .then(renderState)
+      .then((text) => response.end(text))
   })
   await once(server.listen({ host: '127.0.0.1', port: 0 }).unref(), 'listening')
   return {

@@ -76,20 +76,21 @@ export function dashboardOf({ uid, title, description, rows }: Board): Dashboard
 }
 
 const VALIDATORS = validator.height.name
-const PLACE = 'cluster=~"$cluster", namespace=~"$namespace"'
+/** Unlike a validator's series, it is there for a testnet that is wanted and down. */
+const WANTED = recorded.shard.validators.record
 
 /** Chained variables: each offers only the values that the earlier ones leave. */
 const variables = [
-  variable('cluster', 'Cluster', `label_values(${VALIDATORS}, cluster)`),
-  variable('namespace', 'Namespace', `label_values(${VALIDATORS}{cluster=~"$cluster"}, namespace)`),
-  variable('testnet', 'Testnet', `label_values(${VALIDATORS}{${PLACE}}, testnet)`),
+  variable('cluster', 'Cluster', 'label_values(up{job=~"shardnet-.+"}, cluster)'),
+  variable('namespace', 'Namespace', `label_values(${WANTED}, namespace)`),
+  variable('testnet', 'Testnet', `label_values(${WANTED}{namespace=~"$namespace"}, testnet)`),
   variable(
     'generation',
     'Generation',
-    `label_values(${VALIDATORS}{${PLACE}, testnet=~"$testnet"}, generation)`,
+    `label_values(${WANTED}{namespace=~"$namespace", testnet=~"$testnet"}, generation)`,
   ),
   variable('job', 'Job', 'label_values(up{job=~"shardnet-.+", testnet=~"$testnet"}, job)'),
-  variable('shard', 'Shard', `label_values(${VALIDATORS}{testnet=~"$testnet"}, shard)`),
+  variable('shard', 'Shard', `label_values(${WANTED}{testnet=~"$testnet"}, shard)`),
   variable(
     'instance',
     'Validator',

@@ -59,6 +59,7 @@ export const consensus: Board = {
           {
             title: 'Time to a certificate, p50',
             description: shard.certificateP50.help,
+            histogram: validator.certificateSeconds,
             unit: 's',
           },
           {
@@ -70,6 +71,7 @@ export const consensus: Board = {
           {
             title: 'Time to a certificate, p99',
             description: shard.certificateP99.help,
+            histogram: validator.certificateSeconds,
             unit: 's',
           },
           {
@@ -157,7 +159,7 @@ export const consensus: Board = {
         plot(
           { title: 'State mismatch', description: shard.disagreement.help, unit: 'short' },
           {
-            expression: `${from(shard.disagreement)} or vector(0)`,
+            expression: `${from(shard.disagreement)}`,
             legend: 'g{{generation}} shard {{shard}}',
           },
         ),

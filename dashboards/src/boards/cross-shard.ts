@@ -2,7 +2,7 @@ import { validator } from '../catalogues.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
 import { plot, stat } from './panel.ts'
-import { current, from, rate, raw } from './select.ts'
+import { current, from, inEveryShard, rate, raw } from './select.ts'
 
 const { shard, testnet } = recorded
 
@@ -28,7 +28,7 @@ export const crossShard: Board = {
             unit: 'short',
           },
           {
-            expression: `sum(${current(from(shard.sentAmount))}) - sum(${current(from(shard.receivedAmount))})`,
+            expression: `sum(${current(from(shard.sentAmount))}) - sum(${current(from(shard.receivedAmount))}) and ${inEveryShard(shard.sentAmount)}`,
             legend: 'in flight',
           },
         ),

@@ -1,3 +1,4 @@
+import { VERDICTS } from '@shardnet/operator/metrics'
 import { load } from '../catalogues.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
@@ -5,6 +6,7 @@ import { plot, stat } from './panel.ts'
 import { from, rate, raw } from './select.ts'
 
 const { testnet, shard } = recorded
+const VERDICT_COLOURS: Readonly<Record<string, string>> = { Passed: 'green', Failed: 'red' }
 
 /** A run as clients see it. Faults are annotations, on this board as on all. */
 export const loadTest: Board = {
@@ -17,36 +19,52 @@ export const loadTest: Board = {
       title: 'The run',
       panels: [
         stat(
-          { title: 'Running', description: load.running.help, unit: 'bool_yes_no' },
+          {
+            title: 'Running',
+            description: load.running.help,
+            unit: 'bool_yes_no',
+            absent: 'No generator',
+          },
           {
             expression: `max by (namespace, testnet) (${raw(load.running)})`,
             legend: '{{testnet}}',
           },
         ),
         stat(
-          { title: 'Paused', description: load.paused.help, unit: 'bool_yes_no' },
+          {
+            title: 'Paused',
+            description: load.paused.help,
+            unit: 'bool_yes_no',
+            absent: 'No generator',
+          },
           {
             expression: `max by (namespace, testnet) (${raw(load.paused)})`,
             legend: '{{testnet}}',
           },
         ),
         stat(
-          { title: 'Generator limited', description: load.limited.help, unit: 'bool_yes_no' },
+          {
+            title: 'Generator limited',
+            description: load.limited.help,
+            unit: 'bool_yes_no',
+            absent: 'No generator',
+          },
           {
             expression: `max by (namespace, testnet) (${raw(load.limited)})`,
             legend: '{{testnet}}',
           },
-          [
-            [0, 'green'],
-            [1, 'red'],
-          ],
+          [[1, 'red']],
         ),
         stat(
-          { title: 'Verdict', description: load.verdict.help, unit: 'bool_yes_no' },
           {
-            expression: `max by (namespace, testnet, verdict) (${raw(load.verdict)})`,
-            legend: '{{testnet}} {{verdict}}',
+            title: 'Verdict',
+            description:
+              'The verdict of the latest load test. There is none while the next one runs.',
+            unit: 'none',
+            absent: 'No verdict',
+            names: VERDICTS.map((name) => [name, VERDICT_COLOURS[name] ?? 'yellow']),
           },
+          { expression: from(recorded.state.verdict), legend: '{{testnet}}' },
         ),
         stat(
           { title: 'Offered', description: recorded.load.offered.help, unit: 'cps' },
@@ -63,7 +81,8 @@ export const loadTest: Board = {
             unit: 's',
           },
           {
-            expression: `max(${raw(load.latency, 'quantile="0.99"')})`,
+            // It is 0 until a transaction has committed.
+            expression: `max(${raw(load.latency, 'quantile="0.99"')}) > 0`,
             legend: 'p99',
           },
         ),
@@ -85,7 +104,7 @@ export const loadTest: Board = {
         ),
         plot(
           { title: 'Latency', description: load.latency.help, unit: 's' },
-          { expression: raw(load.latency), legend: '{{testnet}} {{quantile}}' },
+          { expression: `${raw(load.latency)} > 0`, legend: '{{testnet}} {{quantile}}' },
         ),
         plot(
           {

@@ -1,7 +1,8 @@
 import { operator } from '../catalogues.ts'
+import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
 import { plot, stat } from './panel.ts'
-import { rate, raw, rawPart } from './select.ts'
+import { from, rate, raw, rawPart } from './select.ts'
 
 /** Whether the operators keep up: who writes, what waits, what fails. */
 export const operatorBoard: Board = {
@@ -15,10 +16,10 @@ export const operatorBoard: Board = {
         stat(
           {
             title: 'Leaders',
-            description: `${operator.isLeader.help} One per cluster.`,
+            description: `${recorded.state.leaders.help} There should be one.`,
             unit: 'none',
           },
-          { expression: `sum by (cluster) (${raw(operator.isLeader)})`, legend: '{{cluster}}' },
+          { expression: from(recorded.state.leaders), legend: '{{cluster}}' },
           [
             [0, 'red'],
             [1, 'green'],
@@ -35,10 +36,7 @@ export const operatorBoard: Board = {
             expression: `max by (cluster, member) (${raw(operator.watchAge)})`,
             legend: '{{cluster}} {{member}}',
           },
-          [
-            [0, 'green'],
-            [300, 'red'],
-          ],
+          [[300, 'red']],
         ),
         plot(
           { title: 'Failed reconciles', description: operator.reconcileErrors.help, unit: 'cps' },
@@ -67,6 +65,7 @@ export const operatorBoard: Board = {
           {
             title: 'Reconcile duration, p99',
             description: `${operator.reconcileSeconds.help} 99th percentile.`,
+            histogram: operator.reconcileSeconds,
             unit: 's',
           },
           {

@@ -1,18 +1,14 @@
-import { state } from '../catalogues.ts'
+import { state, validator } from '../catalogues.ts'
 import { PHASES } from '../rules/generation-rules.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
 import { plot, stat, states, type Steps, table } from './panel.ts'
-import { current, from, raw } from './select.ts'
+import { current, from, inEveryShard, raw } from './select.ts'
 
 const { shard, generation, testnet, instance } = recorded
 const allUp: Steps = [
   [0, 'red'],
   [1, 'green'],
-]
-const zeroIsGood: Steps = [
-  [0, 'green'],
-  [1, 'red'],
 ]
 
 /** The first board to open: is it up, is it steady, what does it cost. */
@@ -27,7 +23,8 @@ export const overview: Board = {
         stat(
           {
             title: 'Shards committing',
-            description: 'Share of the shards that committed a block in the last two minutes.',
+            description:
+              'Share of the wanted shards in which a new block was seen within the last minute.',
             unit: 'percentunit',
           },
           {
@@ -39,7 +36,7 @@ export const overview: Board = {
         stat(
           {
             title: 'Validators up',
-            description: 'Share of the current generation’s validators that Prometheus can scrape.',
+            description: 'Share of the wanted validators that Prometheus can scrape.',
             unit: 'percentunit',
           },
           {
@@ -53,25 +50,35 @@ export const overview: Board = {
           { expression: `sum(${from(testnet.committed)})`, legend: 'transactions' },
         ),
         stat(
-          { title: 'Ordering latency, p99', description: shard.orderP99.help, unit: 's' },
-          { expression: `max(${from(shard.orderP99)}) or vector(0)`, legend: 'p99' },
+          {
+            title: 'Ordering latency, p99',
+            description: `${shard.orderP99.help} Of the slowest shard.`,
+            unit: 's',
+            histogram: validator.batchOrderSeconds,
+          },
+          { expression: `max(${from(shard.orderP99)})`, legend: 'p99' },
         ),
         stat(
-          { title: 'State mismatch', description: shard.disagreement.help, unit: 'short' },
-          { expression: `sum(${from(shard.disagreement)}) or vector(0)`, legend: 'shards' },
-          zeroIsGood,
+          {
+            title: 'State mismatch',
+            description:
+              'Shards in which two validators have different states at one height: a safety violation. It is 0 only while every shard is compared.',
+            unit: 'short',
+          },
+          {
+            expression: `sum(${from(shard.disagreement)}) > 0 or (sum(${from(shard.disagreement)}) and ${inEveryShard(shard.disagreement)})`,
+            legend: 'shards',
+          },
+          [[1, 'red']],
         ),
         stat(
           {
             title: 'Largest validator lag',
-            description: `${instance.behind.help} Maximum over all validators.`,
+            description: `${instance.behind.help} Maximum over the validators that answer.`,
             unit: 's',
           },
           { expression: `max(${from(instance.behind)})`, legend: 'behind' },
-          [
-            [0, 'green'],
-            [30, 'red'],
-          ],
+          [[30, 'red']],
         ),
         plot(
           {
@@ -202,6 +209,7 @@ export const overview: Board = {
         stat(
           {
             title: 'Price per hour',
+            absent: 'No price',
             description:
               'Sum of the Clusters’ `pricePerHour`. Machines cost money without a testnet, too.',
             unit: 'currencyUSD',
@@ -211,6 +219,7 @@ export const overview: Board = {
         stat(
           {
             title: 'Cost so far',
+            absent: 'No price',
             description: recorded.state.cost.help,
             unit: 'currencyUSD',
           },

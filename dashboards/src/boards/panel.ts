@@ -2,6 +2,8 @@ import type { Builder, Dataquery } from '@grafana/grafana-foundation-sdk/cog'
 import {
   BigValueColorMode,
   BigValueGraphMode,
+  GraphThresholdsStyleConfigBuilder,
+  GraphThresholdsStyleMode,
   LegendDisplayMode,
   LegendPlacement,
   TooltipDisplayMode,
@@ -11,10 +13,13 @@ import {
   VizOrientation,
 } from '@grafana/grafana-foundation-sdk/common'
 import {
+  FieldColorBuilder,
+  FieldColorModeId,
   MappingType,
   ThresholdsConfigBuilder,
   ThresholdsMode,
   type Panel,
+  type ValueMapping,
 } from '@grafana/grafana-foundation-sdk/dashboard'
 import { DataqueryBuilder, PromQueryFormat } from '@grafana/grafana-foundation-sdk/prometheus'
 import { PanelBuilder as StatBuilder } from '@grafana/grafana-foundation-sdk/stat'
@@ -34,12 +39,27 @@ export interface PanelText {
   readonly title: string
   readonly description: string
   readonly unit: string
+  /** The histogram of seconds whose percentiles it shows. None can be told beyond its last bucket. */
+  readonly histogram?: { readonly buckets: readonly number[] }
 }
 
-/** Colour thresholds in ascending order: [value, colour]. */
+/** Words for the values 0, 1, 2 and so on. */
+export type Names = readonly (readonly [name: string, colour: string])[]
+
+/** The texts of a tile. */
+export interface TileText extends PanelText {
+  /** What it says instead of "No data". */
+  readonly absent?: `No ${string}`
+  readonly names?: Names
+}
+
+/** Colour thresholds in ascending order: [value, colour]. Below the first, a value is neutral. */
 export type Steps = readonly (readonly [from: number, colour: string])[]
 
 export const dataSource = { type: 'prometheus', uid: '${datasource}' } as const
+
+/** Grafana's name for the colour of text. */
+export const NEUTRAL = 'text'
 
 const STAT_HEIGHT = 4
 const PLOT_HEIGHT = 8
@@ -62,44 +82,64 @@ export function plot(text: PanelText, ...queries: readonly Query[]): Builder<Pan
     .lineWidth(1)
     .legend(legend)
     .tooltip(new VizTooltipOptionsBuilder().mode(TooltipDisplayMode.Multi))
+  const bound = text.histogram?.buckets.at(-1)
+  if (bound !== undefined)
+    builder
+      .description(`${text.description} At the dashed line it is ${bound} s or more.`)
+      .mappings([beyond(bound)])
+      .thresholds(thresholdsOf([[bound, 'red']]))
+      .thresholdsStyle(
+        new GraphThresholdsStyleConfigBuilder().mode(GraphThresholdsStyleMode.Dashed),
+      )
   for (const target of targetsOf(queries)) builder.withTarget(target)
   return builder
 }
 
-/** A stat panel with the latest value, a sixth of a screen wide. */
-export function stat(text: PanelText, query: Query, steps: Steps = []): Builder<Panel> {
-  const builder = new StatBuilder()
+/**
+ * A stat panel with the present value, a sixth of a screen wide. Give it green only if its query
+ * counts what is missing, too: what still answers in an outage is usually well.
+ */
+export function stat(text: TileText, query: Query, steps: Steps = []): Builder<Panel> {
+  const { absent = 'No data', names, histogram } = text
+  const bound = histogram?.buckets.at(-1)
+  return new StatBuilder()
     .title(text.title)
     .description(text.description)
     .unit(text.unit)
     .datasource(dataSource)
     .height(STAT_HEIGHT)
     .span(WIDTH / 6)
-    .graphMode(BigValueGraphMode.Area)
-    .colorMode(steps.length > 0 ? BigValueColorMode.Value : BigValueColorMode.None)
+    .graphMode(BigValueGraphMode.None)
+    .colorMode(BigValueColorMode.Value)
+    .colorScheme(new FieldColorBuilder().mode(FieldColorModeId.Thresholds))
     .orientation(VizOrientation.Auto)
-    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['lastNotNull']).values(false))
-  if (steps.length > 0)
-    builder.thresholds(
-      new ThresholdsConfigBuilder()
-        .mode(ThresholdsMode.Absolute)
-        .steps(
-          steps.map(([value, color], index) => ({ value: index === 0 ? null : value, color })),
-        ),
+    .reduceOptions(new ReduceDataOptionsBuilder().calcs(['last']).values(false))
+    .noValue(absent)
+    .mappings([...(names ? [named(names)] : []), ...(bound === undefined ? [] : [beyond(bound)])])
+    .thresholds(thresholdsOf(steps))
+    .withTarget(
+      new DataqueryBuilder().expr(query.expression).legendFormat(query.legend).instant().refId('A'),
     )
-  for (const target of targetsOf([query])) builder.withTarget(target)
-  return builder
+}
+
+function thresholdsOf(steps: Steps): ThresholdsConfigBuilder {
+  return new ThresholdsConfigBuilder()
+    .mode(ThresholdsMode.Absolute)
+    .steps([{ value: null, color: NEUTRAL }, ...steps.map(([value, color]) => ({ value, color }))])
+}
+
+function named(names: Names): ValueMapping {
+  const entries = names.map(([text, color], index) => [index, { text, color, index }])
+  return { type: MappingType.ValueToText, options: Object.fromEntries(entries) }
+}
+
+function beyond(seconds: number): ValueMapping {
+  const result = { text: `> ${seconds} s`, color: 'red' }
+  return { type: MappingType.RangeToText, options: { from: seconds, to: null, result } }
 }
 
 /** A state timeline, half a screen wide. The value of the query is an index of `names`. */
-export function states(
-  text: PanelText,
-  query: Query,
-  names: readonly (readonly [name: string, colour: string])[],
-): Builder<Panel> {
-  const options = Object.fromEntries(
-    names.map(([name, color], index) => [index, { text: name, color, index }]),
-  )
+export function states(text: PanelText, query: Query, names: Names): Builder<Panel> {
   const builder = new StatesBuilder()
     .title(text.title)
     .description(text.description)
@@ -108,7 +148,7 @@ export function states(
     .height(PLOT_HEIGHT)
     .span(WIDTH / 2)
     .mergeValues(true)
-    .mappings([{ type: MappingType.ValueToText, options }])
+    .mappings([named(names)])
   for (const target of targetsOf([query])) builder.withTarget(target)
   return builder
 }

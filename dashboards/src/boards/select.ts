@@ -21,6 +21,11 @@ export function current(expression: string): string {
   return ofCurrent(expression, from(recorded.generation.current))
 }
 
+/** Holds while a series of shards has a value for each shard of the current generations. */
+export function inEveryShard(rule: Pick<RecordingRule, 'record'>): string {
+  return `count(${current(from(rule))}) == count(${current(from(recorded.shard.validators))})`
+}
+
 /** An exported series, filtered by the board's variables and by further matchers. */
 export function raw(metric: MetricDefinition, ...matchers: readonly string[]): string {
   return rawPart(metric, 'value', ...matchers)

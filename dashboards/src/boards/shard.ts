@@ -1,7 +1,7 @@
 import { validator } from '../catalogues.ts'
 import { recorded } from '../rules/recording-rules.ts'
 import type { Board } from './board.ts'
-import { plot, stat, table } from './panel.ts'
+import { NEUTRAL, plot, stat, table } from './panel.ts'
 import { from, rate, raw, rawPart } from './select.ts'
 
 const { shard, instance } = recorded
@@ -29,6 +29,10 @@ export const shardBoard: Board = {
         stat(
           { title: 'Validators up', description: shard.validatorsUp.help, unit: 'none' },
           { expression: from(shard.validatorsUp), legend: 'g{{generation}} shard {{shard}}' },
+          [
+            [0, 'red'],
+            [1, NEUTRAL],
+          ],
         ),
         stat(
           { title: 'Accounts', description: validator.accounts.help, unit: 'short' },
@@ -40,12 +44,17 @@ export const shardBoard: Board = {
         stat(
           { title: 'Supply', description: shard.supply.help, unit: 'short' },
           {
-            expression: `${from(shard.supply)} or vector(0)`,
+            expression: `${from(shard.supply)}`,
             legend: 'g{{generation}} shard {{shard}}',
           },
         ),
         stat(
-          { title: 'Ordering latency, p50', description: shard.orderP50.help, unit: 's' },
+          {
+            title: 'Ordering latency, p50',
+            description: shard.orderP50.help,
+            histogram: validator.batchOrderSeconds,
+            unit: 's',
+          },
           { expression: from(shard.orderP50), legend: 'g{{generation}} shard {{shard}}' },
         ),
       ],
@@ -71,6 +80,7 @@ export const shardBoard: Board = {
         plot(
           {
             title: 'Ordering latency',
+            histogram: validator.batchOrderSeconds,
             description:
               'Time from creating a batch to executing the block that orders it: median and 99th percentile.',
             unit: 's',

@@ -33,8 +33,20 @@ export interface LintedPanel {
   readonly description?: string
   readonly datasource?: { readonly uid?: string }
   readonly gridPos?: LintedPlace
-  readonly fieldConfig?: { readonly defaults?: { readonly unit?: string } }
-  readonly targets?: readonly { readonly expr?: string; readonly legendFormat?: string }[]
+  readonly fieldConfig?: {
+    readonly defaults?: {
+      readonly unit?: string
+      readonly noValue?: string
+      readonly thresholds?: { readonly steps: readonly { readonly color: string }[] }
+      readonly mappings?: readonly { readonly type: string }[]
+    }
+  }
+  readonly targets?: readonly {
+    readonly expr?: string
+    readonly legendFormat?: string
+    readonly instant?: boolean
+    readonly range?: boolean
+  }[]
 }
 
 /** In columns and rows of Grafana's grid. */

@@ -35,10 +35,12 @@ export function unknownSeriesProblems(queries: readonly LintedQuery[]): readonly
 /** Matchers name labels that the series has, and values that it can have. */
 export function unknownLabelProblems(queries: readonly LintedQuery[]): readonly string[] {
   return overSelectors(queries, ({ metric, matchers }) => {
-    const labels = exportedSeries.get(metric)?.labels ?? {}
-    if (!exportedSeries.has(metric)) return null
+    const definition = exportedSeries.get(metric)
+    if (definition === undefined) return null
+    const { labels = {} } = definition
     const wrong = matchers.filter(({ label, operator, value }) => {
       if (value.startsWith('$')) return false
+      if ('openLabels' in definition && definition.openLabels.includes(label)) return false
       return operator !== '=' || labels[label]?.includes(value) !== true
     })
     return wrong.length === 0

@@ -16,8 +16,6 @@ export interface Alert {
 
 /** The ranges and `for` times of the alerts, as Prometheus durations. Only tests shorten them. */
 export interface AlertPace {
-  /** A shard without a block for this long is stuck: an idle one makes a block a second. */
-  readonly silence: string
   readonly short: string
   readonly long: string
   /** For trends. */
@@ -25,7 +23,7 @@ export interface AlertPace {
 }
 
 /** The durations in the chart. */
-export const defaultPace: AlertPace = { silence: '1m', short: '1m', long: '5m', trend: '30m' }
+export const defaultPace: AlertPace = { short: '1m', long: '5m', trend: '30m' }
 
 /** For summaries: the shard that an alert is about. */
 export const ofShard =

@@ -20,16 +20,14 @@ function whileWanted(expression: string): string {
 }
 
 /** The page for a shard that is wanted and makes no block. */
-export function notCommittingAlert({ silence, short }: AlertPace): Alert {
-  const height = shard.height.record
+export function notCommittingAlert({ short }: AlertPace): Alert {
   // Ready validators in a cluster that this Prometheus has never scraped are no outage.
   const unscraped = `(${ready.record} > 0 unless ${onShard} ${TARGETS} unless ${byLevel('on', 'generation')} ${generation.started.record})`
-  const silent = `${shard.validators.record} unless ${height} unless ${unscraped}`
   return {
     name: 'ShardnetShardNotCommitting',
     severity: 'page',
     for: short,
-    expression: whileWanted(`delta(${height}[${silence}]) <= 0 or (${silent})`),
+    expression: whileWanted(`${shard.committing.record} == 0 unless ${unscraped}`),
     summary: `No new block in ${ofShard}`,
     description:
       'A healthy shard commits a block per second even when idle. Either its height is constant, or none of its validators answers. Its transactions and all transfers to it are delayed.',

@@ -38,8 +38,10 @@ export function levelOf(name: string): Level | undefined {
   return LEVELS.find((each) => each === level)
 }
 
-/** The ranges of the recording rules, as Prometheus durations. Each must span four scrapes. */
+/** The ranges of the recording rules, as Prometheus durations. Those of rates must span four scrapes. */
 export interface RuleWindows {
+  /** A shard without a block for this long is stuck: an idle one makes a block a second. */
+  readonly silence: string
   /** The range of rates. */
   readonly now: string
   /** Percentiles and shares, which need more events. */
@@ -47,4 +49,4 @@ export interface RuleWindows {
 }
 
 /** For scrape intervals up to 30 s. */
-export const defaultWindows: RuleWindows = { now: '2m', steady: '10m' }
+export const defaultWindows: RuleWindows = { silence: '1m', now: '2m', steady: '10m' }

@@ -1,3 +1,4 @@
+import { VERDICTS } from '@shardnet/operator/metrics'
 import { operator, state } from '../catalogues.ts'
 import { byLevel, type Level, type RecordingRule } from './recording-rule.ts'
 
@@ -52,6 +53,17 @@ export function stateRules() {
       unit: 's',
       help: 'Time since the testnet was created.',
       expression: `time() - ${reported(state.created.name, 'testnet')}`,
+    },
+    verdict: {
+      record: 'testnet:shardnet_verdict:code',
+      unit: 'none',
+      help: `The verdict of the latest load test: ${VERDICTS.map((name, code) => `${code} ${name}`).join(', ')}.`,
+      expression: reported(
+        VERDICTS.map((name, code) => `${code} * ${state.verdict.name}{verdict="${name}"}`).join(
+          ' or ',
+        ),
+        'testnet',
+      ),
     },
     leaders: {
       record: 'cluster:shardnet_operator_leaders:sum',

@@ -2,6 +2,7 @@ import { validator } from '../catalogues.ts'
 import { ofCurrent, phaseRules } from './generation-rules.ts'
 import { byLevel, type RecordingRule, type RuleWindows } from './recording-rule.ts'
 
+const REPORTED = 'testnet:shardnet_reported_supply:amount'
 const byTestnet = byLevel('by', 'testnet')
 
 /**
@@ -13,6 +14,7 @@ export function testnetRules(windows: RuleWindows) {
 }
 
 function ledgerRules({ steady }: RuleWindows) {
+  const hasResharded = `count ${byTestnet} (last_over_time(generation:shardnet_shards:count[${steady}])) > 1`
   const supplies = ofCurrent('shard:shardnet_supply:amount')
   return {
     committed: {
@@ -36,11 +38,11 @@ function ledgerRules({ steady }: RuleWindows) {
     shardsCommitting: {
       record: 'testnet:shardnet_shards_committing:count',
       unit: 'short',
-      help: 'Shards of the current generation that committed a block within the rate window.',
-      expression: `sum ${byTestnet} (${ofCurrent('shard:shardnet_height:rate > bool 0')})`,
+      help: 'Shards of the current generation that got a new block within the last minute.',
+      expression: `sum ${byTestnet} (${ofCurrent('shard:shardnet_committing:bool')})`,
     },
     reportedSupply: {
-      record: 'testnet:shardnet_reported_supply:amount',
+      record: REPORTED,
       unit: 'short',
       help: 'Sum of the supplies of the current generation, while every shard of it reports one.',
       expression: `sum ${byTestnet} (${supplies}) and count ${byTestnet} (${supplies}) == testnet:shardnet_shards:count`,
@@ -50,7 +52,7 @@ function ledgerRules({ steady }: RuleWindows) {
       unit: 'short',
       help: 'Sum over the shards of balances and escrows plus sent minus received. It must equal the genesis supply.',
       // A successor's shard reports its supply from its 16th block on.
-      expression: `last_over_time(testnet:shardnet_reported_supply:amount[${steady}])`,
+      expression: `${REPORTED} or (last_over_time(${REPORTED}[${steady}]) and ${hasResharded} and group ${byTestnet} (shard:shardnet_height:max))`,
     },
   } as const satisfies Record<string, RecordingRule>
 }

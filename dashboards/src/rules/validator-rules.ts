@@ -59,6 +59,7 @@ export function instanceRules({ now }: RuleWindows) {
 /** Series of one shard. */
 export function shardRules(windows: RuleWindows) {
   return {
+    ...progressRules(windows),
     ...chainRules(windows),
     ...latencyRules(windows),
     ...safetyRules(),
@@ -68,11 +69,13 @@ export function shardRules(windows: RuleWindows) {
   }
 }
 
-function chainRules({ now, steady }: RuleWindows) {
-  const { height, view, skips, results, submitted } = validator
+const HEIGHT = 'shard:shardnet_height:max'
+
+function progressRules({ silence, now }: RuleWindows) {
+  const { height } = validator
   return {
     height: {
-      record: 'shard:shardnet_height:max',
+      record: HEIGHT,
       unit: 'short',
       help: 'Height of the newest committed block of a shard.',
       expression: `max ${byShard} (${height.name})`,
@@ -95,6 +98,18 @@ function chainRules({ now, steady }: RuleWindows) {
       help: 'Validators of a shard that Prometheus can scrape.',
       expression: `sum ${byShard} (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count`,
     },
+    committing: {
+      record: 'shard:shardnet_committing:bool',
+      unit: 'short',
+      help: '1 if a shard got a new block within the last minute; 0 if not, or if none of its validators answers.',
+      expression: `(delta(${HEIGHT}[${silence}]) > bool 0 and ${HEIGHT}) or (0 * shard:shardnet_validators:count unless ${HEIGHT})`,
+    },
+  } as const satisfies Record<string, RecordingRule>
+}
+
+function chainRules({ now, steady }: RuleWindows) {
+  const { view, skips, results, submitted } = validator
+  return {
     results: {
       record: 'shard:shardnet_results:rate',
       unit: 'cps',
@@ -119,8 +134,9 @@ function chainRules({ now, steady }: RuleWindows) {
 
 function latencyRules({ steady }: RuleWindows) {
   const { certificateSeconds, batchOrderSeconds } = validator
+  // Without observations it is NaN; and its window would outlast a shard that is gone.
   const percentile = (share: string, by: string, name: string): string =>
-    `histogram_quantile(${share}, sum ${by} (rate(${name}_bucket[${steady}])))`
+    `histogram_quantile(${share}, sum ${by} (rate(${name}_bucket[${steady}]))) >= 0 and ${onShard} ${HEIGHT}`
   const byCertificate = byLevel('by', 'shard', 'certificate', 'le')
   const byBucket = byLevel('by', 'shard', 'le')
   return {

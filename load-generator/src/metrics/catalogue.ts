@@ -1,5 +1,4 @@
 import type { MetricCatalogue } from '@shardnet/node/metrics'
-import { verdictKinds } from '../result/verdict-shape.ts'
 
 /** Every metric of a running load generator, for dashboards and rules to compile against. */
 export const loadCatalogue = {
@@ -64,11 +63,5 @@ export const loadCatalogue = {
     kind: 'gauge',
     name: 'shardnet_load_paused',
     help: '1 while a resharding keeps the testnet from taking transactions, and arrivals wait.',
-  },
-  verdict: {
-    kind: 'gauge',
-    name: 'shardnet_load_verdict',
-    help: '1 at the verdict of the last run that ended, as far as this process knows it.',
-    labels: { verdict: [...verdictKinds] },
   },
 } as const satisfies MetricCatalogue

@@ -2,7 +2,6 @@ import { createServer, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { createMetrics, type Metrics } from '@shardnet/node/metric-registry'
 import type { LoadProgress } from '../engine/send-loop.ts'
-import type { Verdict } from '../result/verdict-shape.ts'
 import { loadCatalogue } from './catalogue.ts'
 
 const LOOPBACK = '127.0.0.1'
@@ -10,7 +9,7 @@ const CONNECTIONS_MAX = 16
 const REQUEST_TIMEOUT_MS = 5_000
 
 /**
- * A Prometheus exporter for a run: serves its latest progress and its verdict at `GET /metrics`.
+ * A Prometheus exporter for a run: serves its latest progress at `GET /metrics`.
  */
 export class LoadMeter {
   readonly #metrics: Metrics<typeof loadCatalogue> = createMetrics(loadCatalogue)
@@ -65,12 +64,10 @@ export class LoadMeter {
     handles.limited.set(progress.isLimited ? 1 : 0)
   }
 
-  onVerdict({ kind }: Verdict): void {
+  onEnd(): void {
     const { handles } = this.#metrics
     handles.running.set(0)
     handles.paused.set(0)
-    for (const verdict of loadCatalogue.verdict.labels.verdict)
-      handles.verdict.set(verdict === kind ? 1 : 0, { verdict })
   }
 
   async #answer(response: ServerResponse): Promise<void> {

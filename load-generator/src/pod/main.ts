@@ -44,7 +44,7 @@ import { tracedLoad } from './traced-load.ts'
 
 const GENESIS_BYTES_MAX = 256 * 2 ** 20
 /** A pod that is gone has no verdict to show; Prometheus looks every 15 seconds. */
-const VERDICT_SHOWN_WITHIN_MS = 20_000
+const END_SHOWN_WITHIN_MS = 20_000
 
 /**
  * Runs a pod's part of a LoadTest; the first pod prints the result of all for the operator to read.
@@ -89,8 +89,8 @@ async function main(): Promise<void> {
   if (result === null) return
   for (const line of resultLines(JSON.stringify(result))) process.stdout.write(`${line}\n`)
   server.ended()
-  meter.onVerdict(result.verdict)
-  if (meter.isWatched) await meter.shown(VERDICT_SHOWN_WITHIN_MS)
+  meter.onEnd()
+  if (meter.isWatched) await meter.shown(END_SHOWN_WITHIN_MS)
 }
 
 async function runShared(

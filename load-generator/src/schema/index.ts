@@ -2,6 +2,7 @@
 export { ArrivalsSpec, arrivalsOf } from '../workload/arrivals.ts'
 export { CriteriaSpec } from '../result/criteria.ts'
 export { contradictionsOfCriteria } from '../result/criteria-check.ts'
+export { verdictKinds } from '../result/verdict-shape.ts'
 export { durationMs } from '../duration.ts'
 export { simpleProfileNames } from '../workload/profiles/table.ts'
 export { comparisonNotes, layoutText, pauseText } from '../result/resharding-text.ts'

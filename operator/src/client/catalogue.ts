@@ -1,6 +1,6 @@
 import type { MetricCatalogue } from '@shardnet/node/metrics'
 
-export { stateCatalogue } from './state-catalogue.ts'
+export { stateCatalogue, verdictName, VERDICTS } from './state-catalogue.ts'
 
 const controllers = ['testnet', 'shard', 'cluster', 'loadtest', 'fault'] as const
 const kinds = [

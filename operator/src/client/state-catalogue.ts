@@ -1,7 +1,14 @@
+import { verdictKinds } from '@shardnet/load-generator/schema'
 import type { MetricCatalogue } from '@shardnet/node/metrics'
 
 /** The phases of a testnet, by the value of `shardnet_testnet_phase`. */
 export const TESTNET_PHASES = ['starting', 'started', 'ended'] as const
+
+/** A verdict of a result in the spelling of a LoadTest's status. */
+export const verdictName = (kind: string): string => kind.slice(0, 1).toUpperCase() + kind.slice(1)
+
+/** Every value of the label `verdict`. */
+export const VERDICTS: readonly string[] = [...verdictKinds.map(verdictName), 'Error']
 
 const ofTestnet = ['namespace', 'testnet'] as const
 const ofShard = [...ofTestnet, 'generation', 'shard'] as const
@@ -59,6 +66,12 @@ export const stateCatalogue = {
     name: 'shardnet_shard_condition',
     help: '1 for each condition of the shard’s Shard objects, as it stands.',
     openLabels: [...ofShard, ...ofCondition],
+  },
+  verdict: {
+    kind: 'gauge',
+    name: 'shardnet_testnet_verdict',
+    help: '1 for the verdict of the testnet’s latest load test. Missing while the next one runs.',
+    openLabels: [...ofTestnet, 'verdict'],
   },
   clusterPrice: {
     kind: 'gauge',

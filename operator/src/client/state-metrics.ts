@@ -25,6 +25,8 @@ export interface TestnetFacts {
   readonly pricePerHour: number | null
   readonly conditions: Conditions
   readonly shards: readonly ShardFacts[]
+  /** Of its latest load test, if that has ended. */
+  readonly verdict?: string | undefined
 }
 
 /** A Cluster object. */
@@ -61,6 +63,7 @@ function setTestnet(handles: MetricHandles<typeof stateCatalogue>, facts: Testne
   if (facts.pricePerHour !== null) handles.testnetPrice.set(facts.pricePerHour, testnet)
   for (const { type, status, reason } of facts.conditions)
     handles.testnetCondition.set(1, { ...testnet, type, status, reason })
+  if (facts.verdict !== undefined) handles.verdict.set(1, { ...testnet, verdict: facts.verdict })
   if (facts.phase === 'ended') return
   for (const { generation, shard: index, desired, ready, conditions } of facts.shards) {
     const shard = { ...testnet, generation: String(generation), shard: String(index) }

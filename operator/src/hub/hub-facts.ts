@@ -1,5 +1,5 @@
 import { documentOf, statusOf } from '../api/cluster-object.ts'
-import { TestnetStatus } from '../api/testnet-status.ts'
+import { LoadTestStatus, TestnetStatus } from '../api/testnet-status.ts'
 import type { ClusterFacts, ShardFacts, StateFacts, TestnetFacts } from '../client/state-metrics.ts'
 import type { KubernetesObject } from '../objects/kubernetes-object.ts'
 import { isStale } from '../plan/testnet-health.ts'
@@ -13,12 +13,34 @@ import {
 type Sources = Omit<HubSources, 'idle'>
 
 /** What the hub exports as metrics: the statuses in its caches, beside what is wanted. */
-export function hubFacts(sources: Sources): StateFacts {
+export function hubFacts(sources: Sources, loadTests: readonly KubernetesObject[]): StateFacts {
   const { testnets, clusters } = sources.informers
   return {
-    testnets: testnets.all().flatMap((object) => testnetFacts(object, sources) ?? []),
+    testnets: testnets
+      .all()
+      .flatMap((object) => testnetFacts(object, sources) ?? [])
+      .map((facts) => ({ ...facts, verdict: latestVerdict(facts, loadTests) })),
     clusters: clusters.all().flatMap((object) => clusterFacts(object) ?? []),
   }
+}
+
+/** None while a load test runs; those that wait, and those of an earlier testnet, do not count. */
+function latestVerdict(
+  testnet: TestnetFacts,
+  loadTests: readonly KubernetesObject[],
+): string | undefined {
+  const statuses = loadTests.flatMap((object) => {
+    const loadTest = object.metadata.namespace === testnet.namespace ? documentOf(object) : null
+    const isOfIt = loadTest?.kind === 'LoadTest' && loadTest.spec.testnet === testnet.name
+    return isOfIt ? [statusOf(LoadTestStatus, object)] : []
+  })
+  if (statuses.some(({ generators, verdict }) => generators !== undefined && verdict === undefined))
+    return undefined
+  return statuses
+    .map(({ verdict, completionTime = '' }) => ({ verdict, endMs: Date.parse(completionTime) }))
+    .filter(({ endMs }) => endMs >= testnet.createdMs)
+    .sort((one, other) => one.endMs - other.endMs)
+    .at(-1)?.verdict
 }
 
 function identityOf({ metadata: { namespace = '', name, creationTimestamp } }: KubernetesObject) {

@@ -54,11 +54,11 @@ export class HubRole implements Role {
     })
     this.#testnets = this.#controlTestnets(options, informers)
     this.#clusters = this.#controlClusters(options, informers)
-    options.metrics.reportState(() => hubFacts({ informers, members: this.#members }))
     const runs = {
       ...{ informers, members: this.#members },
       loadTests: session.follow(RESOURCES.loadTests),
     }
+    options.metrics.reportState(() => hubFacts(runs, runs.loadTests.all()))
     this.#loadTests = controlLoadTests(options, runs)
     this.#faults = controlFaults(options, runs)
     const { configMaps, networkPolicies } = networks

@@ -28,8 +28,10 @@ export const GENERATION_FILES: OwnFiles = {
   folders: [[/^shard-\d+$/, { folders: [[/^validator-\d+$/, VALIDATOR]] }]],
 }
 
-/** The folder `monitor/targets`, which tells Prometheus whom to scrape. */
-export const TARGET_FILES: OwnFiles = { files: named(/(?:validators|load|supervisor)\.json/) }
+/** The folder `monitor/targets`, which tells Prometheus whom to scrape, and the last verdict. */
+export const TARGET_FILES: OwnFiles = {
+  files: named(/(?:validators|load|supervisor)\.json|verdict/),
+}
 
 const SEGMENTS: OwnFiles = { files: /^\d{6,}(?:-v\d+)?(?:\.repair)?$/ }
 const PROMETHEUS_BLOCK: OwnFiles = {

@@ -52,6 +52,32 @@ test('the leading hub exports what is wanted and what its members report, while 
   assert.doesNotMatch(await metrics.render(true), /testnet="demo"/)
 })
 
+test('the verdict is that of the latest load test, and there is none while the next one runs', async (context) => {
+  const metrics = new OperatorMetrics()
+  const { hub } = await startHub(context, { metrics })
+  const put = (name: string, testnet: string, verdict: string | undefined, year: number): void =>
+    hub.put(`${OWN}/loadtests/${name}`, {
+      ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest', spec: { testnet } },
+      metadata: { name, namespace: 'default', uid: name, generation: 1 },
+      status: { generators: 1, verdict, completionTime: `${year}-01-01T00:00:00Z` },
+    })
+  const becomes = (verdicts: string) =>
+    waitUntil(async () => {
+      const found = (await metrics.render(true)).match(/(?<=verdict=")\w+/g) ?? []
+      return found.join() === verdicts
+    }, `the verdicts "${verdicts}"`)
+  put('of-another', 'other', 'Error', 3003)
+  put('second', 'demo', 'Failed', 3002)
+  put('first', 'demo', 'Passed', 3001)
+  await becomes('Failed')
+  // The hub could not abort it now, so it stays without a verdict.
+  hub.interfere = (method) => (method === 'GET' ? null : { status: 503, body: {} })
+  put('third', 'demo', undefined, 3004)
+  await becomes('')
+  put('third', 'demo', 'Invalid', 3004)
+  await becomes('Invalid')
+})
+
 test('a testnet of 41,440 validators has a few series for each shard, and none once it has ended', async () => {
   const conditions = ['Ready', 'Progressing', 'Degraded'].map(
     (type) => ({ type, status: 'False', reason: 'Any' }) as const,

@@ -13,7 +13,7 @@ export const boardQueries: readonly BoardQuery[] = allBoards
   .flatMap(queriesOf)
 
 /** The one board about something that no testnet of one machine has. */
-export const OPERATOR_BOARD = 'shardnet-operator'
+const OPERATOR_BOARD = 'shardnet-operator'
 
 export const isAnnotation = ({ where }: BoardQuery): boolean => where.includes('/ annotation ')
 export const isOfOperator = ({ where }: BoardQuery): boolean =>

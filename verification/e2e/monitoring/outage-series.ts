@@ -1,14 +1,15 @@
-import { exporters } from '@shardnet/dashboards'
+import { alerts, exporters, recordingGroups } from '@shardnet/dashboards'
 import type { MetricDefinition } from '@shardnet/node/metrics'
 import { renderState, type TestnetFacts } from '@shardnet/operator/state-metrics'
 import { STEP_SECONDS } from './promtool-tests.ts'
+import { tiles } from './tiles.ts'
 
 /** When the outage begins. Until then a testnet of 2 × 4 is healthy, and under load. */
-export const OUTAGE_SECONDS = 300
+const OUTAGE_SECONDS = 300
 /** When it is looked at: the ranges of rates have run out, and alerts have waited. */
 export const LOOK_SECONDS = OUTAGE_SECONDS + 165
 /** Of the one Cluster. */
-export const PRICE_PER_HOUR = 36
+const PRICE_PER_HOUR = 36
 
 /**
  * `gone`: no target any more. `silent`: a target that does not answer. `frozen`: it stands still.
@@ -24,6 +25,8 @@ export interface Outage {
   readonly testnet?: Partial<TestnetFacts> | null
   /** Whether Prometheus has never seen it otherwise. */
   readonly isFromStart?: boolean
+  /** Whether every duration is beyond the last bucket of its histogram. */
+  readonly isSlow?: boolean
   /** Whether the hub goes on finding all validators ready. */
   readonly isUnnoticed?: boolean
 }
@@ -31,9 +34,12 @@ export interface Outage {
 /** The series of one scrape, without the target's labels. */
 type Scrape = (second: number) => readonly (readonly [series: string, value: number])[]
 
-const SHARDS = [0, 1]
-const SEATS = [0, 1, 2, 3]
+export const SHARDS = [0, 1]
+export const SEATS = [0, 1, 2, 3]
 const seconds = Array.from({ length: LOOK_SECONDS / STEP_SECONDS + 1 }, (_, i) => i * STEP_SECONDS)
+
+/** Series that neither a rule, an alert nor a tile reads would only slow promtool down. */
+const read = JSON.stringify([recordingGroups(), alerts(), tiles])
 
 /** Metrics for which 0 is no healthy value. */
 const HEALTHY: Readonly<Record<string, (second: number) => number>> = {
@@ -46,17 +52,20 @@ const HEALTHY: Readonly<Record<string, (second: number) => number>> = {
   shardnet_ledger_compared_height: () => 256,
   shardnet_ledger_results_total: (second) => 10 * second,
   shardnet_load_running: () => 1,
+  shardnet_load_latency_seconds: () => 0.2,
   shardnet_operator_is_leader: () => 1,
 }
 
 /** Every metric of a program's catalogue, under the first value of each label. */
-function catalogueOf(job: string): Scrape {
+function catalogueOf(job: string, { isSlow = false }: Outage): Scrape {
   const metrics = exporters.find((each) => each.job === job)?.metrics ?? []
-  const own = metrics.filter(({ name }) => !/^shardnet_(testnet|shard|cluster|loadtest)/.test(name))
-  return (second) => own.flatMap((metric) => samplesOf(metric, second))
+  const own = metrics.filter(
+    ({ name }) => read.includes(name) && !/^shardnet_(testnet|shard|cluster)/.test(name),
+  )
+  return (second) => own.flatMap((metric) => samplesOf(metric, second, isSlow))
 }
 
-function samplesOf(metric: MetricDefinition, second: number): ReturnType<Scrape> {
+function samplesOf(metric: MetricDefinition, second: number, isSlow: boolean): ReturnType<Scrape> {
   const { quantile = [], ...others } = metric.labels ?? {}
   const labels = [
     ...Object.entries(others).map(([label, [value]]) => `${label}="${value}"`),
@@ -66,7 +75,10 @@ function samplesOf(metric: MetricDefinition, second: number): ReturnType<Scrape>
     `${metric.name}${suffix}{${[...labels, ...more].join(',')}}`
   if (metric.kind !== 'histogram') return [[named(''), HEALTHY[metric.name]?.(second) ?? 0]]
   const bounds = [metric.buckets[0], metric.buckets.at(-1), '+Inf']
-  return bounds.map((bound) => [named('_bucket', `le="${bound}"`), second])
+  return bounds.map((bound) => [
+    named('_bucket', `le="${bound}"`),
+    isSlow && bound !== '+Inf' ? 0 : second,
+  ])
 }
 
 /** What the operator's own code exports of the testnet. */
@@ -78,7 +90,14 @@ async function hubScrape(outage: Outage, isOut: boolean): Promise<ReturnType<Scr
     return { generation: 1, shard, desired: SEATS.length, ready, conditions: [] }
   })
   const both = { namespace: 'lab', createdMs: 0, pricePerHour: PRICE_PER_HOUR }
-  const testnet: TestnetFacts = { ...both, name: 'demo', phase: 'started', conditions: [], shards }
+  const testnet: TestnetFacts = {
+    ...both,
+    name: 'demo',
+    phase: 'started',
+    conditions: [],
+    shards,
+    verdict: 'Passed',
+  }
   const later = outage.testnet === null ? [] : [{ ...testnet, ...outage.testnet }]
   const clusters = [{ ...both, name: 'west' }]
   const text = await renderState({ testnets: isOut ? later : [testnet], clusters })
@@ -94,7 +113,7 @@ export async function outageSeries(outage: Outage): Promise<Readonly<Record<stri
   const [before, after] = [await hubScrape(outage, false), await hubScrape(outage, true)]
   const stored = new Map<string, Map<number, number>>()
   const target = (job: string, labels: string, loss: Loss = null, more: Scrape = () => []) => {
-    const own = catalogueOf(job)
+    const own = catalogueOf(job, outage)
     for (const second of seconds) {
       const now = second >= from ? loss : null
       if (now === 'gone') continue

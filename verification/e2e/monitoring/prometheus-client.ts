@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { waitUntil } from '../cluster/process/wait-until.ts'
-import type { DrawnSeries, Span } from './pictures/written-board.ts'
+import type { DrawnSeries, Span } from './written-board.ts'
 
 /** One query that a board or a rule asks, with Grafana's variables filled in. */
 export interface BoardQuery {
@@ -9,16 +9,12 @@ export interface BoardQuery {
 }
 
 /**
- * What people see who choose "All" everywhere and look at the last minutes, without the zero that a
- * panel shows where there is nothing: that is no data.
+ * What people see who choose "All" everywhere and look at the last minutes.
  */
 export function filledIn({ where, expression }: BoardQuery): BoardQuery {
   return {
     where,
-    expression: expression
-      .replaceAll('$__rate_interval', '1m')
-      .replace(/\$\w+/g, '.*')
-      .replace(/ or vector\(0\)$/, ''),
+    expression: expression.replaceAll('$__rate_interval', '1m').replace(/\$\w+/g, '.*'),
   }
 }
 

@@ -84,7 +84,7 @@ const resharded: Expected = [
 ]
 
 /** The series of whole reshardings, and what rules and alerts make of them. */
-export const reshardingCases = {
+const withHub = {
   slow: {
     title: 'a resharding with a long standby and a slow removal shows its phases, and no alert',
     series: seriesOf(
@@ -192,7 +192,16 @@ export const reshardingCases = {
   },
 } as const satisfies Record<string, RuleCase>
 
-const { slow, quick, cancelled, stopped, notStarting, standing, outage } = reshardingCases
+/** As the Prometheus of a member sees it, to which nobody says what is wanted. */
+function inMember({ title, series, expected }: RuleCase): RuleCase {
+  const own = Object.entries(series).filter(([name]) => !name.includes('_desired_'))
+  return { title: `${title}, also without the hub`, series: Object.fromEntries(own), expected }
+}
+
+const { slow, quick, cancelled, stopped, notStarting, standing, outage } = withHub
+const [quickInMember, outageInMember] = [inMember(quick), inMember(outage)]
+export const reshardingCases = { ...withHub, quickInMember, outageInMember }
+
 const OF_CURRENT = / and on \([^)]*\) generation:shardnet_current:bool == 1/g
 
 /** Changes of one rule, each with a case that must then fail. */
@@ -212,14 +221,14 @@ export const ruleMutants: readonly (readonly [
   ['ShardnetReshardingStuck', 'looks at every generation', OF_CURRENT, '', notStarting],
   ['ShardnetReshardingStuck', 'waits for a later round', 'round > 0', 'round > 1', stopped],
   ['ShardnetReshardingStuck', 'adds attempts up', 'attempt and', 'attempt * 0 and', cancelled],
-  ['generation:shardnet_shards:count', 'forgets a shard', 'count > ', 'count < ', quick],
+  ['generation:shardnet_shards:count', 'forgets a shard', 'count > ', 'count < ', quickInMember],
   ['generation:shardnet_started:timestamp', 'takes some shards for all', '==', '<=', notStarting],
   [
     'generation:shardnet_started:timestamp',
     'forgets',
     'timestamp and',
     'timestamp < 0 and',
-    outage,
+    outageInMember,
   ],
   ['generation:shardnet_current:bool', 'takes the oldest', 'topk', 'bottomk', slow],
   ['instance:shardnet_behind:seconds', 'uses the rate of a new shard', ']) == 0', ']) < 0', slow],
@@ -227,6 +236,12 @@ export const ruleMutants: readonly (readonly [
   ['testnet:shardnet_validators:count', 'counts every generation', OF_CURRENT, '', slow],
   ['testnet:shardnet_shards_committing:count', 'counts every generation', OF_CURRENT, '', slow],
   ['testnet:shardnet_reported_supply:amount', 'sums some shards', '== testnet', '<= testnet', slow],
-  ['testnet:shardnet_supply:amount', 'does not wait for the successor', '[10m]', '[1s]', quick],
+  [
+    'testnet:shardnet_supply:amount',
+    'does not wait for the successor',
+    'amount[10m]',
+    'amount[1s]',
+    quick,
+  ],
   ['testnet:shardnet_resharding:phase', 'reads a replaced network', OF_CURRENT, '', notStarting],
 ]

@@ -5,5 +5,5 @@ import type { AlertPace, RuleWindows } from '@shardnet/dashboards'
  * need not last for minutes: shorter windows and waits. The expressions and their limits are those
  * that operators get.
  */
-export const shortWindows: RuleWindows = { now: '20s', steady: '40s' }
-export const shortPace: AlertPace = { silence: '20s', short: '6s', long: '20s', trend: '1m' }
+export const shortWindows: RuleWindows = { silence: '20s', now: '20s', steady: '40s' }
+export const shortPace: AlertPace = { short: '6s', long: '20s', trend: '1m' }

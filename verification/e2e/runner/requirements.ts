@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { chromiumProgram } from '../browser/chromium.ts'
 import {
+  grafanaTools,
   kubernetesTools,
   kwokTools,
   prometheusTools,
@@ -26,10 +27,14 @@ const NODE_PACKAGES = {
   'util-linux': 'nsenter',
 } as const
 
+/** Debian's name of the package and of its program. */
+const ALERTMANAGER = 'prometheus-alertmanager'
+
 /** The program that provides each kind of tools, and where to get it. */
 const PROVIDERS = {
   packaged: ['micromamba', 'micromamba on the PATH (https://mamba.readthedocs.io)'],
   compiled: ['go', 'Go 1.26 or newer on the PATH (https://go.dev/dl)'],
+  npm: ['npm', 'npm on the PATH'],
 } as const
 
 /** The programs that a suite runs. */
@@ -39,7 +44,7 @@ export function toolsOf(suite: SuiteName): readonly ToolSet[] {
   const sets: Record<SuiteName, readonly ToolSet[]> = {
     'live-page': [],
     'api-server': [cluster],
-    monitoring: [cluster, kwokTools, prometheusTools],
+    monitoring: [cluster, kwokTools, prometheusTools, grafanaTools],
     'infra-engine': [cluster, kwokTools, pulumiTools],
     'control-plane': isOwnCluster ? [cluster] : [cluster, kwokTools],
     pods: [cluster],
@@ -105,6 +110,7 @@ async function missingBesidePackages(suite: SuiteName): Promise<string[]> {
 /** Only these are installed: Debian's containerd would displace the one that Docker brought. */
 async function missingPackages(suite: SuiteName): Promise<readonly string[]> {
   if (suite === 'live-page') return (await chromiumProgram()) === null ? ['chromium'] : []
+  if (suite === 'monitoring') return (await exists(ALERTMANAGER)) ? [] : [ALERTMANAGER]
   const missing: string[] = []
   for (const [name, program] of hasRealNodes(suite) ? Object.entries(NODE_PACKAGES) : [])
     if (!(await exists(program))) missing.push(name)

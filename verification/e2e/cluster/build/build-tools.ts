@@ -8,6 +8,7 @@ import { keepRecentlyUsed } from '../../../../tools/recently-used.ts'
 import { userCacheFolder } from '../../../../tools/user-cache-folder.ts'
 import { compile, compilerInputs } from './compile.ts'
 import { installPackages } from './conda.ts'
+import { installNpmPackages, npmInputs } from './npm.ts'
 import type { ToolSet } from './tool-set.ts'
 
 const POLL_EVERY_MS = 500
@@ -15,7 +16,7 @@ const POLL_EVERY_MS = 500
 /**
  * Folder with the programs of a set, in the user's cache. They are installed or compiled first
  * unless this very set is there. Several callers at once wait for the one that does it.
- * @throws {E2eError} when micromamba or Go is missing, or fails.
+ * @throws {E2eError} when micromamba, Go or npm is missing, or fails.
  */
 export async function ensureTools(set: ToolSet): Promise<string> {
   const parent = join(userCacheFolder(), 'tools')
@@ -27,24 +28,50 @@ export async function ensureTools(set: ToolSet): Promise<string> {
   return folder
 }
 
+interface Recipe {
+  readonly doing: string
+  readonly inputs: () => unknown
+  readonly make: (folder: string) => Promise<void>
+}
+
+function recipeOf(set: ToolSet): Recipe {
+  switch (set.kind) {
+    case 'compiled':
+      return {
+        doing: `Compiling ${set.name} (once; this takes minutes)`,
+        inputs: () => compilerInputs(set),
+        make: (folder) => compile(set, folder),
+      }
+    case 'packaged':
+      return {
+        doing: `Installing ${set.packages.join(', ')} from conda-forge (once)`,
+        inputs: () => [set, process.arch],
+        make: (folder) => installPackages(set, folder),
+      }
+    case 'npm':
+      return {
+        doing: `Installing the packages of ${set.name} with npm (once)`,
+        inputs: () => npmInputs(set),
+        make: (folder) => installNpmPackages(set, folder),
+      }
+  }
+}
+
 /** Equal for equal programs. */
 async function stampOf(set: ToolSet): Promise<string> {
-  const inputs = set.kind === 'compiled' ? await compilerInputs(set) : [set, process.arch]
+  const inputs = await recipeOf(set).inputs()
   return createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16)
 }
 
 /** Into a folder beside it, then in one step into place: what stands there is whole. */
 async function provide(set: ToolSet, folder: string): Promise<void> {
   const startedAt = performance.now()
-  process.stderr.write(
-    set.kind === 'compiled'
-      ? `Compiling ${set.name} (once; this takes minutes)…\n`
-      : `Installing ${set.packages.join(', ')} from conda-forge (once)…\n`,
-  )
+  const { doing, make } = recipeOf(set)
+  process.stderr.write(`${doing}…\n`)
   // A name of its own: the compiler or installer of a killed run may still be writing.
   const half = await mkdtemp(`${folder}.half-`)
   try {
-    await (set.kind === 'compiled' ? compile(set, half) : installPackages(set, half))
+    await make(half)
     await rename(half, folder)
   } finally {
     await rm(half, { recursive: true, force: true })

@@ -2,7 +2,15 @@ import { join } from 'node:path'
 import { E2eError } from '../e2e-error.ts'
 
 /** Programs that the suites run, in pinned versions. Only what has no package is compiled. */
-export type ToolSet = PackagedTools | CompiledTools
+export type ToolSet = PackagedTools | CompiledTools | NpmTools
+
+/** Packages of npm that are too heavy for the root's install. */
+export interface NpmTools {
+  readonly kind: 'npm'
+  readonly name: string
+  /** Folder of their `package.json` and its lock. */
+  readonly module: string
+}
 
 /** Programs from packages of conda-forge. */
 export interface PackagedTools {
@@ -114,6 +122,13 @@ export const prometheusTools: ToolSet = {
   data: {},
 }
 
+/** `@grafana/data`, by which Grafana gives a tile its text and colour. */
+export const grafanaTools: ToolSet = {
+  kind: 'npm',
+  name: 'grafana',
+  module: join(import.meta.dirname, '..', 'grafana'),
+}
+
 /** Pulumi's engine and command line, and its provider for Kubernetes. */
 export const pulumiTools: ToolSet = {
   kind: 'compiled',
@@ -144,6 +159,7 @@ export const toolSets: readonly ToolSet[] = [
   newestKubernetes,
   kwokTools,
   prometheusTools,
+  grafanaTools,
   pulumiTools,
   cometbftTools,
 ]

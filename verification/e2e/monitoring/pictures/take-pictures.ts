@@ -1,47 +1,45 @@
-import { allBoards, dashboardOf } from '@shardnet/dashboards'
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { E2eError } from '../../cluster/e2e-error.ts'
 import { capture } from '../../cluster/process/capture.ts'
 import { filledIn, type PrometheusClient } from '../prometheus-client.ts'
-import { type BoardData, boardPage, type DrawnLine, pageSize } from './board-page.ts'
-import type { DrawnBoard, DrawnPanel, Span } from './written-board.ts'
+import { loadGrafanaDisplay } from '../grafana-display.ts'
+import { type Span, type WrittenBoard, writtenBoards, type WrittenPanel } from '../written-board.ts'
+import { type BoardData, boardPage, pageSize } from './board-page.ts'
+import { type DrawnLine, STEP_SECONDS } from './plot.ts'
 
-const STEP_SECONDS = 2
 /** A page of our own, from a file: nothing that asks a network. */
 const FLAGS = ['--headless', '--no-sandbox', '--disable-gpu', '--no-first-run', '--hide-scrollbars']
 
 /**
- * Draws boards from what a Prometheus holds since a moment, where `SHARDNET_BOARD_PICTURES` names a
- * folder for them. They are the queries, places and units of the boards, and not Grafana's drawing
- * of them.
+ * Draws boards into `board-NAME.png`, from what a Prometheus holds. Queries and places are those of
+ * the boards, and Grafana's code formats the values; the drawing is ours.
  */
 export async function takePictures(
   prometheus: PrometheusClient,
-  isWanted: (uid: string) => boolean,
-  fromSeconds: number,
+  span: Span,
+  names: readonly string[],
+  folder: string,
 ): Promise<void> {
-  const folder = process.env['SHARDNET_BOARD_PICTURES']
-  if (folder === undefined) return
-  await mkdir(folder, { recursive: true })
-  const span = { fromSeconds, toSeconds: Date.now() / 1_000 }
-  const boards = allBoards.map((board): DrawnBoard =>
-    JSON.parse(JSON.stringify(dashboardOf(board))),
-  )
-  for (const board of boards.filter(({ uid }) => isWanted(uid))) {
+  const grafana = await loadGrafanaDisplay()
+  for (const board of writtenBoards) {
+    const name = board.uid.replace('shardnet-', '')
+    if (!names.includes(name)) continue
     const lines = await Promise.all(board.panels.map((panel) => linesOf(prometheus, panel, span)))
     const marks = await marksOf(prometheus, board, span)
-    await draw(board, { span, lines, marks }, join(folder, `${board.uid}.png`))
+    await draw(board, { span, lines, marks, grafana }, join(folder, `board-${name}.png`))
   }
 }
 
 async function linesOf(
   prometheus: PrometheusClient,
-  { targets = [] }: DrawnPanel,
-  span: Span,
+  { type, targets = [] }: WrittenPanel,
+  whole: Span,
 ): Promise<readonly DrawnLine[]> {
+  const isInstant = type === 'stat' || type === 'table'
+  const span = isInstant ? { ...whole, fromSeconds: whole.toSeconds } : whole
   const lines: DrawnLine[] = []
   for (const { expr, legendFormat } of targets) {
     const { expression } = filledIn({ where: '', expression: expr })
@@ -56,7 +54,7 @@ async function linesOf(
 
 async function marksOf(
   prometheus: PrometheusClient,
-  { annotations }: DrawnBoard,
+  { annotations }: WrittenBoard,
   span: Span,
 ): Promise<BoardData['marks']> {
   const marks: { second: number; colour: string }[] = []
@@ -72,7 +70,7 @@ async function marksOf(
   return marks
 }
 
-async function draw(board: DrawnBoard, data: BoardData, target: string): Promise<void> {
+async function draw(board: WrittenBoard, data: BoardData, target: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), 'shardnet-picture-'))
   try {
     const page = join(folder, 'board.html')

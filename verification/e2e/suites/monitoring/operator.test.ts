@@ -3,14 +3,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { findFreePorts, LOCAL_HOST } from '@shardnet/operator/ports'
 import { after, before, describe, test } from 'node:test'
-import {
-  boardQueries,
-  isAnnotation,
-  isOfOperator,
-  OPERATOR_BOARD,
-} from '../../monitoring/board-queries.ts'
+import { boardQueries, isAnnotation, isOfOperator } from '../../monitoring/board-queries.ts'
 import { renderChart } from '../../monitoring/chart.ts'
-import { takePictures } from '../../monitoring/pictures/take-pictures.ts'
 import { WatchingPrometheus } from '../../monitoring/watching-prometheus.ts'
 import { Fixture } from '../../operator/fixture.ts'
 import { TestnetHandle } from '../../operator/testnets.ts'
@@ -18,7 +12,6 @@ import { TestnetHandle } from '../../operator/testnets.ts'
 const MAX_MS = 180_000
 
 describe('a real Prometheus on an operator at work', () => {
-  const startedSeconds = Date.now() / 1_000
   let fixture: Fixture
   let watching: WatchingPrometheus
   before(async () => {
@@ -34,8 +27,6 @@ describe('a real Prometheus on an operator at work', () => {
     })
   })
   after(async () => {
-    const isOfOperators = (uid: string): boolean => uid === OPERATOR_BOARD
-    if (watching !== undefined) await takePictures(watching.client, isOfOperators, startedSeconds)
     await watching?.stop()
     await fixture?.stop()
   })
@@ -46,6 +37,25 @@ describe('a real Prometheus on an operator at work', () => {
     await demo.becomes('Ready', 'True', MAX_MS)
     const queries = boardQueries.filter((query) => isOfOperator(query) && !isAnnotation(query))
     await watching.client.untilFilled(queries, MAX_MS)
+  })
+
+  test('knows from the operator alone which validators are wanted, until the testnet is deleted', async () => {
+    const { client } = watching
+    const where = `{namespace="${fixture.namespace}", testnet="demo", generation="1"}`
+    await client.untilSeries(
+      `shard:shardnet_ready_validators:max${where} == shard:shardnet_validators:count`,
+      MAX_MS,
+    )
+    await client.untilSeries('shardnet_testnet_condition{type="Ready", status="True"}', MAX_MS)
+    await client.untilAlert(
+      { name: 'ShardnetValidatorsMissing', labels: { shard: '0' } },
+      true,
+      MAX_MS,
+    )
+    assert.deepEqual(await client.ruleErrors(), [])
+    const words = ['delete', 'testnet', 'demo', '--wait=false', '--namespace', fixture.namespace]
+    assert.equal((await fixture.cluster.run('kubectl', words)).code, 0)
+    await client.untilSeries('absent({testnet="demo"})', MAX_MS)
   })
 
   test('the API server takes everything that the chart makes by itself', async () => {

@@ -1,21 +1,73 @@
 import assert from 'node:assert/strict'
-import { test } from 'node:test'
+import { before, test } from 'node:test'
+import {
+  type GrafanaDisplay,
+  loadGrafanaDisplay,
+  type Shown,
+} from '../../monitoring/grafana-display.ts'
 import { type OutageCase, outageCases } from '../../monitoring/outage-cases.ts'
-import { LOOK_SECONDS, outageSeries, PRICE_PER_HOUR } from '../../monitoring/outage-series.ts'
+import {
+  LOOK_SECONDS,
+  type Loss,
+  outageSeries,
+  SEATS,
+  SHARDS,
+} from '../../monitoring/outage-series.ts'
 import { answersOf } from '../../monitoring/promtool-answers.ts'
+import { type Tile, tiles } from '../../monitoring/tiles.ts'
 
 const FIRING = 'count by (alertname) (ALERTS{alertstate="firing"})'
-const COST = 'sum(namespace:shardnet_cost:total)'
+/** Machines cost money whether or not anybody reports it. */
+const COST = { 'overview / Price per hour': '$36', 'overview / Cost so far': '$4.65' }
+
+let grafana: GrafanaDisplay
+before(async () => void (grafana = await loadGrafanaDisplay()))
+
+const isAway = (loss: Loss | undefined): boolean => loss === 'gone' || loss === 'silent'
+
+/** What happens to the programs that a value speaks of: those of its shard, if it names one. */
+function lossesOf(outage: OutageCase, { source }: Tile, { sample }: Shown): readonly Loss[] {
+  if (source !== 'validator') return [outage[source] ?? null]
+  const shard = sample?.labels['shard']
+  const shards = shard === undefined ? SHARDS : [Number(shard)]
+  return shards.flatMap((each) => SEATS.map((seat) => outage.validator?.(each, seat) ?? null))
+}
+
+/** What holds for every tile in every outage; null if this value keeps to it. */
+function problemOf(outage: OutageCase, tile: Tile, shown: Shown): string | null {
+  const losses = lossesOf(outage, tile, shown)
+  const isTouched = losses.some((loss) => loss !== null)
+  if (shown.sample === null) {
+    if (shown.colour !== 'neutral' || !shown.text.startsWith('No ')) return 'does not say no data'
+    return isTouched || 'testnet' in outage ? null : 'lacks data that is there'
+  }
+  if (losses.every(isAway) && shown.colour !== 'red') return 'is stale'
+  return isTouched && shown.colour === 'green' ? 'is green' : null
+}
 
 for (const [title, outage] of Object.entries<OutageCase>(outageCases))
-  test(`alerts and cost when ${title}`, async () => {
-    const series = await outageSeries(outage)
-    const [firing = [], cost = []] = await answersOf(series, LOOK_SECONDS, [FIRING, COST])
+  test(`all alerts and tiles when ${title}`, async () => {
+    const queries = [FIRING, ...tiles.map(({ expression }) => expression)]
+    const [firing = [], ...answers] = await answersOf(
+      await outageSeries(outage),
+      LOOK_SECONDS,
+      queries,
+    )
     const counts = firing.map(({ labels, value }) => [labels['alertname'], value])
     assert.deepEqual(Object.fromEntries(counts), outage.firing)
-    const isPriceKnown = outage.isFromStart !== true || outage.operator === undefined
-    assert.deepEqual(
-      cost.map(({ value }) => value.toFixed(2)),
-      isPriceKnown ? [((PRICE_PER_HOUR * LOOK_SECONDS) / 3_600).toFixed(2)] : [],
-    )
+
+    const expected: Readonly<Record<string, string>> = { ...COST, ...outage.shows }
+    const named: Record<string, string> = {}
+    const problems = tiles.flatMap((tile, index) => {
+      const values = grafana.tile(tile.panel, answers[index] ?? [])
+      const words = values
+        .map(({ text, colour }) => (colour === 'neutral' ? text : `${text} ${colour}`))
+        .join(', ')
+      if (tile.name in expected) named[tile.name] = words
+      if (tile.name in expected) return []
+      return values
+        .flatMap((shown) => problemOf(outage, tile, shown) ?? [])
+        .map((problem) => `${tile.name} ${problem}: ${words}`)
+    })
+    assert.deepEqual({ problems, named }, { problems: [], named: expected })
   })

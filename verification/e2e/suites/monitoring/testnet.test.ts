@@ -10,12 +10,15 @@ import {
   boardQueries,
   isAnnotation,
   isOfOperator,
-  OPERATOR_BOARD,
   ruleQueries,
 } from '../../monitoring/board-queries.ts'
 import { MonitoredTestnet } from '../../monitoring/monitored-testnet.ts'
-import { takePictures } from '../../monitoring/pictures/take-pictures.ts'
-import { type AlertSought, filledIn } from '../../monitoring/prometheus-client.ts'
+import {
+  type AlertSought,
+  type BoardQuery,
+  filledIn,
+  type PrometheusClient,
+} from '../../monitoring/prometheus-client.ts'
 
 /**
  * Each alert takes seconds at the short pace; the rest is for a machine that others use as well.
@@ -31,7 +34,6 @@ const [annotations, panels] = [
   boardQueries.filter(isAnnotation),
   boardQueries.filter((query) => !isAnnotation(query) && !isOfOperator(query)),
 ]
-const isOfTestnet = (uid: string): boolean => uid !== OPERATOR_BOARD
 const ofShard = (name: string, shard: number): AlertSought => ({
   name,
   labels: { shard: String(shard) },
@@ -44,13 +46,11 @@ const ofValidator = (name: string, instance: string): AlertSought => ({
 // The alerts here are those that operators get, at the short pace of `monitoring/short-pace.ts`.
 describe('a real Prometheus on a real testnet', () => {
   const disks = new SmallDisks()
-  const startedSeconds = Date.now() / 1_000
   let testnet: MonitoredTestnet
   before(async () => {
     testnet = await MonitoredTestnet.start(NAME, ['--shards=2', '--validators=4'])
   })
   after(async () => {
-    if (testnet !== undefined) await takePictures(testnet.prometheus, isOfTestnet, startedSeconds)
     await testnet?.stop()
     disks.close()
     await testnet?.remove()
@@ -71,13 +71,20 @@ describe('a real Prometheus on a real testnet', () => {
 
   test('has data for every query of every board and for every rule while load is on', async () => {
     const load = testnet.load(...STEADY_LOAD)
-    await load.during(testnet.prometheus.untilFilled([...panels, ...ruleQueries], MAX_MS))
+    // A local testnet has neither a price nor conditions, and no load has ended yet.
+    const isLacking = ({ expression }: BoardQuery): boolean =>
+      /namespace:shardnet|_price_|_condition|_verdict/.test(expression)
+    const filled = (prometheus: PrometheusClient, queries: readonly BoardQuery[]) => {
+      const lacking = queries.filter(isLacking).map(({ where }) => where)
+      return load.during(prometheus.untilFilled(queries, MAX_MS, lacking))
+    }
+    await filled(testnet.prometheus, [...panels, ...ruleQueries])
     assert.deepEqual(await testnet.prometheus.ruleErrors(), [])
-
-    // Nobody gave a price to the testnet of `up --monitor`; all else is there at the default pace.
-    const noPrice = ['testnet:shardnet_cost:total']
-    await load.during(testnet.ofPeople.untilFilled(ruleQueries, MAX_MS, noPrice))
+    await filled(testnet.ofPeople, ruleQueries)
     assert.deepEqual(await testnet.ofPeople.ruleErrors(), [])
+
+    await load.interrupt()
+    await testnet.ofPeople.untilSeries('count(shardnet_testnet_verdict) == 1', MAX_MS)
   })
 
   test('ShardnetDiskFilling: a validator on a disk with little space, until the disk is enlarged', async (context) => {

@@ -1,0 +1,36 @@
+import { type LintedBoard, panelsOf } from './linted.ts'
+
+/**
+ * A tile shows the present or says that it has no data. A range query would show the last value of
+ * a series that has ended, and Grafana gives "no data" the colour of the first threshold.
+ */
+export function tileProblems(board: LintedBoard): readonly string[] {
+  const tiles = panelsOf(board).filter(({ type }) => type === 'stat')
+  return tiles.flatMap(({ title, targets = [], fieldConfig }) => {
+    const { noValue, thresholds } = fieldConfig?.defaults ?? {}
+    return [
+      ...(targets.every(({ instant, range }) => instant === true && range !== true)
+        ? []
+        : ['is no instant query']),
+      ...(noValue?.startsWith('No ') === true ? [] : ['does not say when it has no data']),
+      ...(thresholds?.steps[0]?.color === 'text' ? [] : ['has a colour without data']),
+    ].map((problem) => `${board.uid} / ${title}: ${problem}`)
+  })
+}
+
+/**
+ * No panel makes up a value: a constant where a series is missing, or the bound of a histogram's
+ * last bucket, which is what Prometheus answers for any percentile beyond it.
+ */
+export function madeUpValueProblems(board: LintedBoard): readonly string[] {
+  return panelsOf(board).flatMap(({ title, targets = [], fieldConfig }) => {
+    const reads = (pattern: RegExp): boolean => targets.some(({ expr = '' }) => pattern.test(expr))
+    const isBounded = fieldConfig?.defaults?.mappings?.some(({ type }) => type === 'range') === true
+    return [
+      ...(reads(/\bvector\(/) ? ['shows a constant for missing data'] : []),
+      ...(reads(/histogram_quantile|:p\d+\b/) && !isBounded
+        ? ['shows the last bucket’s bound as a measurement']
+        : []),
+    ].map((problem) => `${board.uid} / ${title}: ${problem}`)
+  })
+}
