@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { test, type TestContext } from 'node:test'
 import { gzipSync } from 'node:zlib'
 import { exampleResult } from '@shardnet/load-generator/testing'
+import { allCommands, createProgram, runProgram } from '../src/program.ts'
 import { Workplace } from './shardnet.ts'
 
 const LOAD = `apiVersion: shardnet.dev/v1alpha1
@@ -50,8 +51,30 @@ async function startClusters(context: TestContext) {
   }
   await writeFile(join(place.home, 'config'), JSON.stringify(config))
   await writeFile(join(place.home, 'load.yaml'), LOAD)
-  const start = (line: string) => place.start(`${line} --kubeconfig config`.split(' '))
-  return { place, state, start, run: (line: string) => start(line).ended }
+  process.env['INIT_CWD'] = place.home
+  const wordsOf = (line: string) => `${line} --kubeconfig config`.split(' ')
+  const start = (line: string) => place.start(wordsOf(line))
+  return { place, state, start, run: (line: string) => runHere(context, wordsOf(line)) }
+}
+
+/** A command in this process: another would load the client of Kubernetes again. */
+async function runHere({ mock }: TestContext, words: readonly string[]) {
+  const outcome = { code: -1, output: '', errors: '' }
+  const mocks = (
+    [
+      ['output', process.stdout],
+      ['errors', process.stderr],
+    ] as const
+  ).map(([name, stream]) => {
+    const write = stream.write.bind(stream)
+    // The test runner's own messages are bytes.
+    return mock.method(stream, 'write', (chunk: string | Uint8Array) =>
+      typeof chunk === 'string' ? Boolean((outcome[name] += chunk)) : write(chunk),
+    )
+  })
+  await runProgram(words, (code) => (outcome.code = code))
+  for (const each of mocks) each.mock.restore()
+  return outcome
 }
 
 /** Every command that talks to a cluster, but for those that have kubectl do it. */
@@ -85,27 +108,25 @@ for (const command of COMMANDS) {
   })
 }
 
-test('kubectl is given the same flags, and no command has only some of them', async (context) => {
-  const { place, run } = await startClusters(context)
-  const folder = join(place.home, 'bin')
-  await mkdir(folder)
-  await writeFile(join(folder, 'kubectl'), '#!/bin/sh\necho "$@"\n')
-  await chmod(join(folder, 'kubectl'), 0o755)
-  const { PATH = '' } = process.env
-  process.env['PATH'] = `${folder}${delimiter}${PATH}`
-  context.after(() => (process.env['PATH'] = PATH))
-  const { output } = await run('kubectl logs demo -n nets --context west')
-  assert.ok(output.endsWith(`--namespace=nets --context=west --kubeconfig=${place.home}/config\n`))
-  const script = (await place.run(['completion', 'bash'])).output.split('\n')
-  const lines = script.filter((line) => /--(context|namespace|kubeconfig)\b/.test(line))
-  assert.ok(lines.length >= 5, script.join('\n'))
-  for (const line of lines)
-    for (const flag of ['--context', '--namespace', '--kubeconfig'])
-      assert.ok(line.includes(flag), line)
+test('a command has all of these flags or none, and none is missing from the table above', () => {
+  const flags = new Set<string | undefined>(['--kubeconfig', '--context', '--namespace', '-n'])
+  const names = allCommands(createProgram(() => undefined)).flatMap((command) => {
+    const found = command.options
+      .flatMap(({ long, short }) => [long, short])
+      .filter((each) => flags.has(each))
+    assert.ok(found.length === 0 || found.length === flags.size, command.name())
+    return found.length === 0 || command.parent?.name() === 'kubectl' ? [] : [command.name()]
+  })
+  const tested = new Set(COMMANDS.flatMap((line) => line.split(' ')))
+  assert.deepEqual(
+    names.filter((name) => !tested.has(name)),
+    [],
+  )
+  assert.equal(names.length, COMMANDS.length)
 })
 
 test('what keeps a command from a cluster is said, with exit code 2', async (context) => {
-  const { place, state, run } = await startClusters(context)
+  const { state, run } = await startClusters(context)
   const load = 'load --cluster load.yaml'
   const cases: readonly (readonly [string, Answer, RegExp])[] = [
     [load, () => [404], /no CRDs of shardnet in namespace of-east of context east/],
@@ -130,7 +151,7 @@ test('what keeps a command from a cluster is said, with exit code 2', async (con
     state.requests.filter((each) => !each.includes(' GET ')),
     [],
   )
-  const none = await place.run([...load.split(' '), '--kubeconfig', 'none'])
+  const none = await runHere(context, [...load.split(' '), '--kubeconfig', 'none'])
   assert.match(none.errors, /--kubeconfig: expected a file/)
 })
 

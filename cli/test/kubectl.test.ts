@@ -4,7 +4,7 @@ import { delimiter, join } from 'node:path'
 import { test } from 'node:test'
 import { Workplace } from './shardnet.ts'
 
-const PLACE = '--namespace=nets --context=west'
+const PLACE = '--namespace=nets --context=west --kubeconfig=/config'
 const POD = 'shardnet.dev/testnet=demo,app.kubernetes.io/component=validator'
 
 test('a testnet of a cluster is looked at by kubectl, in the namespace and context that were named', async (context) => {
@@ -29,7 +29,7 @@ esac
   process.env['PATH'] = `${folder}${delimiter}${PATH}`
   context.after(() => (process.env['PATH'] = PATH))
   const run = (...words: readonly string[]) =>
-    place.run(['kubectl', ...words, '-n', 'nets', '--context', 'west'])
+    place.run(['kubectl', ...words, '-n', 'nets', '--context', 'west', '--kubeconfig', '/config'])
 
   const status = await run('status', 'demo')
   assert.equal(status.code, 0, status.errors)

@@ -1,0 +1,96 @@
+import { Command } from 'commander'
+import { addCheck } from './commands/check.ts'
+import { addCompletion } from './commands/completion.ts'
+import { addConfig } from './commands/config.ts'
+import { addCost } from './commands/cost.ts'
+import { addDoctor } from './commands/doctor.ts'
+import { addDown } from './commands/down.ts'
+import { addFault } from './commands/fault.ts'
+import { addJoin } from './commands/join.ts'
+import { addKubectl } from './commands/kubectl.ts'
+import { addLoad } from './commands/load.ts'
+import { addLogs } from './commands/logs.ts'
+import { addLs } from './commands/ls.ts'
+import { addMatrix } from './commands/matrix.ts'
+import { addOperator } from './commands/operator.ts'
+import { addReport } from './commands/report.ts'
+import { addScale } from './commands/scale.ts'
+import { addSend } from './commands/send.ts'
+import { addSnapshot } from './commands/snapshot.ts'
+import { addStart } from './commands/start.ts'
+import { addStatus } from './commands/status.ts'
+import { addUp } from './commands/up.ts'
+import { addVerify } from './commands/verify.ts'
+import type { AddCommand } from './command.ts'
+import { describeError } from './error-report.ts'
+import { type ExitCode, exitCode } from './exit-code.ts'
+import { unknownOptions } from './unknown-options.ts'
+import { softwareVersion } from './place.ts'
+
+const commands: readonly AddCommand[] = [
+  addStart,
+  addUp,
+  addScale,
+  addLoad,
+  addMatrix,
+  addFault,
+  addStatus,
+  addLogs,
+  addLs,
+  addSend,
+  addVerify,
+  addSnapshot,
+  addOperator,
+  addJoin,
+  addKubectl,
+  addReport,
+  addCost,
+  addConfig,
+  addDoctor,
+  addDown,
+  addCheck,
+  addCompletion,
+]
+
+/** All commands. Each tells `end` its exit code. */
+export function createProgram(end: (code: ExitCode) => void): Command {
+  const program = new Command('shardnet')
+    .description('Launches, loads, breaks and measures sharded BFT testnets.')
+    .version(softwareVersion(), '--version', 'print the version')
+    .helpOption('--help', 'print this help')
+    .helpCommand('help [COMMAND]', 'print the help of a command')
+    .exitOverride()
+    .configureOutput({ outputError: () => undefined })
+    .showSuggestionAfterError()
+  for (const add of commands) add(program, end)
+  for (const command of allCommands(program)) {
+    command
+      .exitOverride()
+      .configureOutput({ outputError: () => undefined })
+      .helpOption('--help', 'print this help')
+  }
+  return program
+}
+
+/** Runs a command line, and reports what goes wrong on standard error. */
+export async function runProgram(
+  words: readonly string[],
+  end: (code: ExitCode) => void,
+): Promise<void> {
+  const program = createProgram(end)
+  try {
+    unknownOptions(program, words)
+    if (words.length === 0) program.outputHelp()
+    else await program.parseAsync(words, { from: 'user' })
+  } catch (error) {
+    const { code, text } = describeError(error)
+    if (text !== '') process.stderr.write(`shardnet: ${text}\n`)
+    if (code === exitCode.badInput && text !== '') process.stderr.write('See: shardnet help\n')
+    end(code)
+  }
+}
+
+/** The commands below one, at any depth. */
+export function allCommands(command: Command): readonly Command[] {
+  return command.commands.flatMap((each) => [each, ...allCommands(each)])
+}
