@@ -122,7 +122,6 @@ function platformsOf(
     return new Platform(`${name}-platform`, {
       cluster,
       role: name === hubName ? 'both' : 'member',
-      hasPeers: clusters.size > 1,
       image: config.image,
       imagePullSecrets: config.testnet.imagePullSecrets ?? [],
       monitoring: config.monitoring ? monitoring : { kind: 'none' },

@@ -26,8 +26,6 @@ export interface PlatformArgs {
   readonly cluster: Cluster
   /** The hub also runs the shards of its own cluster, so it is both. */
   readonly role: 'both' | 'member'
-  /** Whether there are other clusters, which needs addresses of machines. */
-  readonly hasPeers: boolean
   readonly image: string
   /** Secrets for its registry. */
   readonly imagePullSecrets: readonly { readonly name: string }[]
@@ -89,7 +87,8 @@ export class Platform extends pulumi.ComponentResource {
         role: args.role,
         image: imageValues(args.image),
         imagePullSecrets: args.imagePullSecrets,
-        gateways: args.hasPeers,
+        // A single cluster needs no gateways, but its results name its machines.
+        gateways: true,
         ...(args.cluster.hubExit === null ? {} : onHubMachine),
       },
       after: [crds],
