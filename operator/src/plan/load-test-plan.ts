@@ -175,8 +175,6 @@ const Readable = z.looseObject({
     notes: z.array(z.string()).default([]),
   }),
   committedPerSecond: z.number().nullable(),
-  interrupted: z.boolean().optional(),
-  generator: z.looseObject({ wasLimit: z.boolean() }).optional(),
   search: z.looseObject({ knee: z.looseObject({ value: z.number() }).nullable() }).nullish(),
   latency: z.looseObject({
     summary: z.looseObject({ p50Ms: z.number(), p99Ms: z.number() }).nullable(),
@@ -189,8 +187,8 @@ export function figuresOfResult(
 ): (LoadTestStatus & { readonly verdict: string }) | null {
   const parsed = Readable.safeParse(result)
   if (!parsed.success) return null
-  const { verdict, committedPerSecond, latency, interrupted, generator, search } = parsed.data
-  const kind = verdictWord(verdict.kind, interrupted === true, generator?.wasLimit === true)
+  const { verdict, committedPerSecond, latency, search } = parsed.data
+  const kind = verdict.kind.replace(/^./, (first) => first.toUpperCase())
   const { summary } = latency
   // A search is one generator's.
   const mayShare = kind === 'GeneratorLimited' && !search
@@ -209,13 +207,3 @@ export function figuresOfResult(
 
 const MESSAGE_CHARACTERS_MAX = 1_000
 const MORE = 'More spec.generators share the load'
-
-/**
- * Aborted, failed and "the generator was the limit" are told apart, whatever words the result has
- * for them.
- */
-function verdictWord(kind: string, isInterrupted: boolean, wasLimit: boolean): string {
-  if (kind === 'none')
-    return isInterrupted ? 'Aborted' : wasLimit ? 'GeneratorLimited' : 'Undecided'
-  return `${kind.slice(0, 1).toUpperCase()}${kind.slice(1)}`.slice(0, 32)
-}

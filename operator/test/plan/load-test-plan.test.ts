@@ -231,15 +231,11 @@ test('passed, failed, aborted and "the generator was the limit" are told apart',
     message: 'Every criterion that was checked is met. because.',
   })
   assert.equal(result({ kind: 'failed' })?.verdict, 'Failed')
-  assert.equal(result({ kind: 'none' }, { interrupted: true })?.verdict, 'Aborted')
-  assert.equal(
-    result({ kind: 'none' }, { generator: { wasLimit: true } })?.verdict,
-    'GeneratorLimited',
-  )
+  assert.equal(result({ kind: 'aborted' })?.verdict, 'Aborted')
   const limited = result({ kind: 'generatorLimited' })
   assert.equal(limited?.verdict, 'GeneratorLimited')
   assert.match(limited.message ?? '', /More spec\.generators share the load/)
-  assert.equal(result({ kind: 'none' })?.verdict, 'Undecided')
+  assert.equal(result({ kind: 'invalid' })?.verdict, 'Invalid')
   assert.equal(limited.knee, undefined, 'there was no search')
   const searched = result({ kind: 'generatorLimited' }, { search: { knee: { value: 1_234.6 } } })
   assert.equal(searched?.knee, 1_235)
