@@ -202,7 +202,7 @@ describe('a testnet of real pods', () => {
 
   longTest('is loaded without a validator that stays away, and says so', async () => {
     const selector = { shards: [0], validators: [3] }
-    await fixture.apply('Fault', 'away', { testnet: 'demo', action: 'pause', selector, for: '10m' })
+    await fixture.apply('Fault', 'away', { testnet: 'demo', action: 'kill', selector, for: '10m' })
     await fixture.until('condition=Ready=False', 'testnet/demo')
     const arrivals = { schedule: [{ rate: 10, for: '20s' }] }
     const { code, text } = await fixture.load('short', { testnet: 'demo', arrivals })
