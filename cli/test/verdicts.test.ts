@@ -123,3 +123,28 @@ test('a clean run, one that is never steady, one with a fault and one with a slo
   assert.equal(late.verdict.kind, 'generatorLimited', JSON.stringify(late.verdict))
   assert.equal(late.bottleneck.kind, 'generator')
 })
+
+test('accounts without money fail a load and a search, with that cause; a fault that never began is invalid', async (context) => {
+  const place = await Workplace.create(context)
+  const poor = TESTNET.replace(
+    'shards: 1,',
+    "shards: 1, genesis: {accountsPerShard: 20, balance: '40'},",
+  )
+  writeFileSync(join(place.home, 'testnet.yaml'), poor)
+  const up = await place.run(['up', '--detach', 'testnet.yaml'])
+  assert.equal(up.code, 0, up.errors)
+
+  for (const words of ['--rate 20 --duration 4s', '--search --trial 8s --rate 20']) {
+    const { code, output } = await place.run(['load', ...words.split(' ')])
+    assert.equal(code, 1, output)
+    assert.match(output, /FAILED: \d+ failed: INSUFFICIENT \(the accounts have too little money/)
+    assert.doesNotMatch(output, /2018-style|no block/)
+  }
+
+  const faults = '[{action: pause, selector: {validators: [3]}, at: 10m, for: 1s}]'
+  const spec = `arrivals: {schedule: [{rate: 20, for: 2s}]}, faults: ${faults}`
+  writeFileSync(join(place.home, 'late.yaml'), loadTest(spec))
+  const { code, output } = await place.run(['load', 'late.yaml', '--failed-max', '100%'])
+  assert.equal(code, 3, output)
+  assert.match(output, /INVALID: faults\[0\] \(pause for 1s\) never began/)
+})

@@ -92,7 +92,12 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
     const report = PartReport.parse(JSON.parse(JSON.stringify(reportOf(must(second, 'a part')))))
     const request = requestOf(options, openPlan(options))
     const { counts, verdict } = resultOfParts(request, must(first, 'a part'), [report])
-    assert.equal(verdict.kind, 'passed', verdictMessage(verdict))
+    const unmet = verdict.criteria.filter(({ outcome }) => outcome !== 'met')
+    assert.deepEqual(
+      unmet.map(({ name }) => name),
+      ['safety'],
+      verdictMessage(verdict),
+    )
     assert.equal(counts.committed, testnet.executedOk.size)
   })
 

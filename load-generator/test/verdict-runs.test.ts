@@ -85,6 +85,11 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'a shard stands for most of the window': [STANDS, 'failed', /^Shard 1 stood still for 40\.0 s/],
   'a shard stands for a while': [{ withoutBlocks: [5, 20] }, 'passed', /Note: Shard 1 stood still/],
   'a shard stands to the end': [{ withoutBlocks: [40, 60] }, 'failed', /no block from 40\.0 s on/],
+  'a shard stands for a while, and is then out of sight': [
+    { ends: [{ kind: 'unobserved' }], withoutBlocks: [30, 60], unseen: unseen(45, null) },
+    'undecided',
+    /^Shard 1 was not observed from 45/,
+  ],
   'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block,/],
   'a fault stops it': [{ ...STANDS, marks: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
   'it does not recover from a fault': [

@@ -32,9 +32,10 @@ export function searchText(search: Search): string {
       ? 'none found'
       : `${countText(knee.value)}/s (${countText(knee.low)} to ${countText(knee.high)})`
   const lines = [
-    tableText([['OFFERED', 'COMMITTED', 'P50', 'P99', ''], ...rows]),
-    '',
-    `Knee      ${kneeText}; ${search.endedBecause}`,
+    ...(rows.length === 0
+      ? []
+      : [tableText([['OFFERED', 'COMMITTED', 'P50', 'P99', ''], ...rows]), '']),
+    `Knee      ${kneeText}. ${search.endedBecause}`,
   ]
   if (overload !== null) {
     const during = (100 * overload.goodputDuringShare).toFixed(0)

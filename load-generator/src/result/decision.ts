@@ -115,19 +115,26 @@ function sightOf({ unseen, unobserved, sent }: Evidence): readonly string[] {
 function eventsOf({ events, deviations }: Evidence): readonly string[] {
   const texts = events
     .filter(({ text }) => !deviations.includes(text))
-    .map(({ atMs, text }) => `Meanwhile, at ${timeText(atMs)}: ${text}`)
+    .map(
+      ({ atMs, text }) =>
+        `Meanwhile, ${atMs === 0 ? 'from the start' : `at ${timeText(atMs)}`}: ${text}`,
+    )
   return firstOf(texts, 'events in the report')
 }
 
 /** What went wrong within the bounds of the criteria and of the protocol. */
 function toleratedOf(evidence: Evidence): readonly string[] {
   const { failures, sent, lost, contradictions, criteria } = evidence
+  const behind = evidence.search?.overload?.lost ?? 0
   const isAllowed = !isBeyond(failures, sent, criteria.failedShareMax)
   const allowed = failures.filter(({ kind }) => isAllowed && kind === 'unplanned')
   return [
     ...allowed.map((failure) => `Within criteria.failedMax, ${failureText(failure)}`),
     ...(lost > 0 && lost <= criteria.lostMax
       ? [`Within criteria.lostMax, ${countText(lost)} lost`]
+      : []),
+    ...(behind > 0
+      ? [`${countText(behind)} transactions of the overload got no outcome in time`]
       : []),
     ...(contradictions > 0
       ? [`${countText(contradictions)} of the validators reported two blocks for one height`]

@@ -44,7 +44,7 @@ export function matrixCellOf(place: MatrixPlace, result: LoadResult): MatrixCell
   return {
     ...place,
     verdict: verdict.kind,
-    reasons: [...verdict.reasons],
+    reasons: [...verdict.reasons, ...verdict.notes.map((note) => `Note: ${note}`)],
     offeredPerSecond: result.offeredPerSecond,
     committedPerSecond: result.committedPerSecond,
     p50Ms: latency.summary?.p50Ms ?? null,

@@ -90,7 +90,9 @@ function standstillOf(
   const all = standstills.flat()
   const unexplained = all.filter(({ isExplained }) => !isExplained)
   const last = runsOf(rows, (row) => isStanding(row) && !row.isExplained).at(-1) ?? []
-  const isForGood = !rows.some((row) => row.hasBlock && row.atMs > (last[0]?.atMs ?? 0))
+  const isForGood = !rows.some(
+    (row) => (row.hasBlock || row.isUnseen) && row.atMs > (last[0]?.atMs ?? 0),
+  )
   const answered = 'although its validators answered'
   if (last.length >= rowsMin && isForGood) {
     const from = timeText(standstills.at(-1)?.[0]?.atMs ?? 0)
