@@ -1,4 +1,4 @@
-import { addressesIn, mountedBook } from '@shardnet/node/cluster-book'
+import { addressesIn, mountedBook, mountedGenesis } from '@shardnet/node/cluster-book'
 import {
   ConfigError,
   ensureAccountTable,
@@ -13,7 +13,6 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
 import { criteriaOf } from '../result/criteria.ts'
 import { LoadMeter } from '../metrics/load-meter.ts'
 import { LoadError, type Target } from '../network.ts'
@@ -42,7 +41,6 @@ import { PodServer } from './pod-server.ts'
 import { resultLines } from './result-lines.ts'
 import { tracedLoad } from './traced-load.ts'
 
-const GENESIS_BYTES_MAX = 256 * 2 ** 20
 /** A pod that is gone has no verdict to show; Prometheus looks every 15 seconds. */
 const END_SHOWN_WITHIN_MS = 20_000
 
@@ -124,7 +122,7 @@ function indexOf({ generators }: LoadPod): number {
 }
 
 async function loadOf(pod: LoadPod): Promise<Omit<LoadOptions, 'signal' | 'onProgress'>> {
-  const genesis = parseGenesis(await genesisText(pod))
+  const genesis = parseGenesis(await mountedGenesis(GENESIS_FOLDER, pod.genesisParts))
   const { seed, shards, validatorsPerShard, accounts } = genesis
   const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
   const kernel = SignatureKernel.load()
@@ -159,14 +157,6 @@ function reportProgress(elapsedMs: number): void {
   if (elapsedMs - reportedAtMs < REPORT_EVERY_MS) return
   reportedAtMs = elapsedMs
   process.stdout.write(`${Math.round(elapsedMs / 1_000)} s of load\n`)
-}
-
-async function genesisText({ genesisParts }: LoadPod): Promise<string> {
-  const parts = Array.from({ length: genesisParts }, (_, part) =>
-    readFile(join(GENESIS_FOLDER, `genesis-${part}`)),
-  )
-  const bytes = Buffer.concat(await Promise.all(parts))
-  return gunzipSync(bytes, { maxOutputLength: GENESIS_BYTES_MAX }).toString('utf8')
 }
 
 async function targetsOf({ httpHost }: LoadPod, genesis: Genesis): Promise<readonly Target[]> {

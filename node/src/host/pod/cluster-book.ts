@@ -1,11 +1,12 @@
-import { readdir } from 'node:fs/promises'
+import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 import { seatName } from '@shardnet/protocol/wire'
 import { z } from 'zod'
 import { readText } from '../../config/files.ts'
 import type { Genesis } from '../../config/genesis-document.ts'
 import type { PeerAddress } from '../../config/node-config.ts'
-import { parseJson, parseWith } from '../../config/problems.ts'
+import { ConfigError, parseJson, parseWith } from '../../config/problems.ts'
 import { Address, SeatNumber, ShardNumber } from '../../config/shapes.ts'
 
 /** Schema of a {@link ClusterAddressBook}. */
@@ -64,4 +65,24 @@ export function addressesIn(
   const known = new Set(local.map(seatName))
   const abroad = (book?.gateways ?? []).filter((gateway) => !known.has(seatName(gateway)))
   return [...local, ...abroad]
+}
+
+const GENESIS_BYTES_MAX = 256 * 1_048_576
+
+/**
+ * The text of the genesis that a pod has mounted, compressed and in parts.
+ * @throws ConfigError if a part is missing or damaged.
+ */
+export async function mountedGenesis(folder: string, parts: number): Promise<string> {
+  const reads = Array.from({ length: parts }, (_, part) =>
+    readFile(join(folder, `genesis-${part}`)),
+  )
+  try {
+    const bytes = Buffer.concat(await Promise.all(reads))
+    return gunzipSync(bytes, { maxOutputLength: GENESIS_BYTES_MAX }).toString('utf8')
+  } catch (error) {
+    const got = error instanceof Error ? error.message : String(error)
+    const expected = `the genesis in ${parts} parts, compressed`
+    throw new ConfigError(folder, [{ path: '', expected, got }], { cause: error })
+  }
 }

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
-import { gunzipSync } from 'node:zlib'
 import { ensureAccountTable } from '../../config/accounts.ts'
 import { readText, writeFileDurably } from '../../config/files.ts'
 import { parseUnprovenGenesis } from '../../config/genesis.ts'
@@ -16,7 +15,7 @@ import { ConfigError } from '../../config/problems.ts'
 import { Secret } from '../../config/secret.ts'
 import { saveValidatorKeys, validatorKeysOf } from '../../config/validator-keys.ts'
 import { SignatureKernel } from '../signatures/kernel.ts'
-import { addressesIn, mountedBook } from './cluster-book.ts'
+import { addressesIn, mountedBook, mountedGenesis } from './cluster-book.ts'
 import { mayBeActivated, type PodConfig } from './pod-config.ts'
 
 /** The mount paths of a pod, which must match the operator's StatefulSet. */
@@ -47,7 +46,6 @@ export const POD_PATHS: PodPaths = {
 const P2P_PORT = 9_000
 const HTTP_PORT = 8_080
 const ADMIN_PORT = 9_090
-const GENESIS_BYTES_MAX = 256 * 1_048_576
 const BOOK_FILE = 'peers.json'
 
 /** A pod whose files are written. */
@@ -68,7 +66,7 @@ export async function setUpPod(
   validator: number,
   places: PodPaths = POD_PATHS,
 ): Promise<PodSetup> {
-  const text = await genesisText(config, places)
+  const text = await mountedGenesis(places.genesis, config.genesisParts)
   // The validator checks the proofs when it loads what is written here.
   const genesis = parseUnprovenGenesis(text)
   const files = {
@@ -123,20 +121,6 @@ async function accountsFileOf({ seed, accounts }: Genesis, places: PodPaths): Pr
 export function wildcardOf(addresses: readonly string[]): string {
   const isRoutedIpv6 = (address: string) => address.includes(':') && !/^::1$|^fe80:/.test(address)
   return addresses.some(isRoutedIpv6) ? '[::]' : '0.0.0.0'
-}
-
-async function genesisText(config: PodConfig, places: PodPaths): Promise<string> {
-  const parts = Array.from({ length: config.genesisParts }, (_, part) =>
-    readFile(join(places.genesis, `genesis-${part}`)),
-  )
-  try {
-    const bytes = Buffer.concat(await Promise.all(parts))
-    return gunzipSync(bytes, { maxOutputLength: GENESIS_BYTES_MAX }).toString('utf8')
-  } catch (error) {
-    const got = error instanceof Error ? error.message : String(error)
-    const expected = `the genesis in ${config.genesisParts} parts, compressed`
-    throw new ConfigError(places.genesis, [{ path: '', expected, got }], { cause: error })
-  }
 }
 
 async function shardSecret(places: PodPaths): Promise<Secret> {
