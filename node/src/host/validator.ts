@@ -4,6 +4,7 @@ import type { NodeSetup } from '../config/node-setup.ts'
 import { FaultApi } from './admin/fault-api.ts'
 import { parseHostPort } from './network/peer-address.ts'
 import { createNetwork, routeFrames, type FramePorts } from './peer-frames.ts'
+import { DataExport } from './rpc/data-export.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import type { ValidatorIdentity } from './rpc/validator-api.ts'
 import { ShardRuntime, type ProcessServices } from './shard-runtime.ts'
@@ -56,6 +57,7 @@ export class Validator {
       metrics: services.metrics.metrics,
       listen: parseHostPort(config.listen.http),
       limits: { connectionsMax: config.limits.clientConnectionsMax },
+      data: faults.token === null ? undefined : new DataExport(config.dataDirectory, faults.token),
       onError: (error) => services.logger.error({ err: error }, 'a client could not be served'),
     })
     services.metrics.watch(services)

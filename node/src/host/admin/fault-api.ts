@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Logger } from 'pino'
 import type { NodeSetup } from '../../config/node-setup.ts'
+import type { Secret } from '../../config/secret.ts'
 import { mustHold } from '@shardnet/protocol/primitives'
 import { dataFoldersOf } from '../data-folders.ts'
 import { parseHostPort } from '../network/peer-address.ts'
@@ -24,10 +25,13 @@ function holdsOf({ config }: Setup): Promise<HoldStore> {
  */
 export class FaultApi {
   readonly shaper: RuleLinkShaper
+  /** Null while the admin server is closed. */
+  readonly token: Secret | null
   readonly #server: AdminServer | null
 
-  private constructor(shaper: RuleLinkShaper, server: AdminServer | null) {
+  private constructor(shaper: RuleLinkShaper, token: Secret | null, server: AdminServer | null) {
     this.shaper = shaper
+    this.token = token
     this.#server = server
   }
 
@@ -66,12 +70,12 @@ export class FaultApi {
     held: Pick<AdminServerOptions, 'holds' | 'isRunning'>,
   ): Promise<FaultApi> {
     const shaper = new RuleLinkShaper((rule) => logger.warn({ rule }, 'link rule over'))
-    if (config.admin === undefined) return new FaultApi(shaper, null)
+    if (config.admin === undefined) return new FaultApi(shaper, null, null)
     const token = await loadAdminToken(config.admin.tokenFile)
     const { linkRules } = dataFoldersOf(config.dataDirectory)
     const links = await LinkRuleStore.open(linkRules, shaper, logger)
     const listen = parseHostPort(config.admin.listen)
-    return new FaultApi(shaper, new AdminServer({ listen, token, links, logger, ...held }))
+    return new FaultApi(shaper, token, new AdminServer({ listen, token, links, logger, ...held }))
   }
 
   /** Where it listens, `host:port`; only while started and open. */

@@ -1,5 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
+import { DATA_PATH } from '../../client/data-copy.ts'
 import type { LivePage } from '../live/live-page.ts'
+import type { DataExport } from './data-export.ts'
 import type { RpcReply } from './json-rpc.ts'
 import type { RpcLimits } from './rpc-limits.ts'
 import type { ValidatorApi } from './validator-api.ts'
@@ -10,6 +12,7 @@ export interface HttpParts {
   /** Answers the body of a JSON-RPC request. */
   readonly answer: (body: Uint8Array) => Promise<RpcReply>
   readonly live: LivePage
+  readonly data: DataExport | undefined
   readonly limits: RpcLimits
   /** Text of a scrape. */
   readonly renderMetrics: () => Promise<string>
@@ -45,6 +48,8 @@ export async function serveHttp(
     case '/metrics':
       if (!isRead) return refuseMethod(response, 'GET')
       return sendText(response, 200, await parts.renderMetrics(), METRICS_TEXT)
+    case DATA_PATH:
+      return isRead ? serveData(parts, request, response) : refuseMethod(response, 'GET')
     default:
       return sendText(
         response,
@@ -64,6 +69,15 @@ function serveReadiness(api: ValidatorApi, response: ServerResponse): void {
   const { notReady } = api.status()
   if (notReady === null) sendText(response, 200, 'ok\n')
   else sendText(response, 503, `${notReady}\n`)
+}
+
+async function serveData(
+  { data, api }: HttpParts,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  if (data?.isAllowed(request) === true) await data.serve(response, api.status().executedHeight)
+  else sendText(response, 401, 'expected Authorization: Bearer TOKEN\n')
 }
 
 async function serveRpc(

@@ -7,6 +7,7 @@ import type { Metrics } from '../metrics/create-metrics.ts'
 import { FairScheduler } from '../shares/fair-scheduler.ts'
 import { Connections } from './connections.ts'
 import { CachedValue } from '../shares/cached-value.ts'
+import type { DataExport } from './data-export.ts'
 import { serveHttp } from './http-routes.ts'
 import { answerRpc, rpcErrorCode, type RpcDispatch, type RpcResult } from './json-rpc.ts'
 import { createDispatch } from './methods.ts'
@@ -23,6 +24,8 @@ export interface RpcServerOptions {
   /** Port 0 takes a free one; see `address`. */
   readonly listen: { readonly host?: string; readonly port: number }
   readonly limits?: Partial<RpcLimits>
+  /** Without it nobody gets the validator's files. */
+  readonly data?: DataExport | undefined
   /**
    * An internal error while a client was served: the client gets no details, this callback gets the
    * reason.
@@ -155,6 +158,7 @@ export class RpcServer {
     const parts = {
       api: this.#api,
       live: this.#live,
+      data: this.#options.data,
       limits: this.#limits,
       renderMetrics: () => this.#scrape.get(),
       answer: (body: Uint8Array) =>

@@ -1,0 +1,135 @@
+import { createHmac } from 'node:crypto'
+import { mkdir, open } from 'node:fs/promises'
+import { type IncomingMessage, request } from 'node:http'
+import { dirname, join } from 'node:path'
+
+/** Where a validator's HTTP port serves its log and snapshots (docs/reference/log-format.md). */
+export const DATA_PATH = '/v1/data'
+/** The headers of that answer. */
+export const DATA_HEADERS = { height: 'shardnet-height', files: 'shardnet-files' } as const
+
+/** Names of thousands of segments. */
+const HEADER_BYTES_MAX = 131_072
+const FILE = /^(log\/\d{8}\.log|snapshot\/\d{8}\.state|inherited\.json)=(\d{1,12})$/
+
+/**
+ * The token that may read a validator's data. It follows from the admin token and does not reveal
+ * it, so its holder cannot inject faults.
+ * @param adminToken the text of the token's file, without the line end.
+ */
+export function dataTokenOf(adminToken: string | Uint8Array): string {
+  return createHmac('sha256', adminToken).update('shardnet/data').digest('hex')
+}
+
+/** A validator's answer, of which only the headers are read yet. Nothing in it is proved. */
+export interface DataOffer {
+  /** What it has executed. */
+  readonly height: number
+  /** Of all files; `saveTo` writes no more. */
+  readonly bytes: number
+  /** Writes the files below a folder. @throws when the answer ends early, or is closed. */
+  saveTo(folder: string): Promise<void>
+  /** Hangs up. */
+  close(): void
+}
+
+/** Whom to ask for data, and how. */
+export interface DataRequest {
+  /** `host:port` of the HTTP port. */
+  readonly address: string
+  readonly token: string
+  /** `HEAD` asks for the headers alone. */
+  readonly method: 'GET' | 'HEAD'
+  /** Until the headers are there. */
+  readonly answerMs: number
+}
+
+/**
+ * Asks a running validator for its files as they are now: what a crash at this moment would leave.
+ * @throws Error with a few words that quote nothing of the answer but its status.
+ */
+export async function requestData(asked: DataRequest): Promise<DataOffer> {
+  const response = await answerTo(asked)
+  try {
+    if (response.statusCode !== 200) throw new Error(`HTTP status ${response.statusCode}`)
+    const height = String(response.headers[DATA_HEADERS.height])
+    if (!/^\d{1,15}$/.test(height)) throw new Error('an answer without a height')
+    const files = filesOf(String(response.headers[DATA_HEADERS.files]))
+    return {
+      height: Number(height),
+      bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),
+      saveTo: (folder) => save(response, files, folder),
+      close: () => void response.destroy(),
+    }
+  } catch (error) {
+    response.destroy()
+    throw error
+  }
+}
+
+function answerTo({ address, token, method, answerMs }: DataRequest): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    const headers = { authorization: `Bearer ${token}` }
+    const options = { method, headers, agent: false, maxHeaderSize: HEADER_BYTES_MAX }
+    const asking = request(`http://${address}${DATA_PATH}`, options)
+    const fail = (words: string) => {
+      clearTimeout(timer)
+      asking.destroy()
+      reject(new Error(words))
+    }
+    const timer = setTimeout(() => fail(`no answer within ${answerMs / 1_000} s`), answerMs)
+    asking.on('error', ({ code }: NodeJS.ErrnoException) => fail(`no answer: ${code}`))
+    asking.on('response', (response) => {
+      clearTimeout(timer)
+      // Whoever reads the body learns of its end there.
+      resolve(response.on('error', () => undefined))
+    })
+    asking.end()
+  })
+}
+
+interface ListedFile {
+  readonly name: string
+  readonly bytes: number
+}
+
+function filesOf(header: string): readonly ListedFile[] {
+  return (header === '' ? [] : header.split(',')).map((entry) => {
+    const [, name, bytes] = FILE.exec(entry) ?? []
+    if (name === undefined) throw new Error('an answer without a list of files')
+    return { name, bytes: Number(bytes) }
+  })
+}
+
+async function save(
+  response: IncomingMessage,
+  files: readonly ListedFile[],
+  folder: string,
+): Promise<void> {
+  const chunks = (response as AsyncIterable<Buffer>)[Symbol.asyncIterator]()
+  let rest: Buffer = Buffer.alloc(0)
+  const take = async (bytesMax: number): Promise<Buffer> => {
+    if (rest.length === 0) {
+      const next = await chunks.next()
+      if (next.done === true) throw new Error('the answer ended early')
+      rest = next.value
+    }
+    const part = rest.subarray(0, bytesMax)
+    rest = rest.subarray(part.length)
+    return part
+  }
+  try {
+    for (const { name, bytes } of files) {
+      const path = join(folder, name)
+      await mkdir(dirname(path), { recursive: true })
+      await using file = await open(path, 'w')
+      for (let left = bytes; left > 0;) {
+        const part = await take(left)
+        await file.appendFile(part)
+        left -= part.length
+      }
+    }
+  } finally {
+    response.destroy()
+  }
+}

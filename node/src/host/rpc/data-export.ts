@@ -1,0 +1,100 @@
+import { timingSafeEqual } from 'node:crypto'
+import { type FileHandle, open, readdir } from 'node:fs/promises'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { join, relative } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { DATA_HEADERS, dataTokenOf } from '../../client/data-copy.ts'
+import type { Secret } from '../../config/secret.ts'
+import { dataFoldersOf } from '../data-folders.ts'
+
+/** An open file keeps its space on the disk after it is pruned. */
+const STREAM_MS_MAX = 3_600_000
+
+interface OpenedFile {
+  readonly name: string
+  readonly handle: FileHandle
+  readonly bytes: number
+}
+
+/**
+ * Serves the log and the snapshots of a running validator to the safety check. It only reads, and
+ * for one client at a time: a new request ends the one before.
+ */
+export class DataExport {
+  readonly #dataDirectory: string
+  readonly #authorization: Buffer
+  #current: ServerResponse | null = null
+
+  constructor(dataDirectory: string, adminToken: Secret) {
+    this.#dataDirectory = dataDirectory
+    this.#authorization = Buffer.from(`Bearer ${dataTokenOf(adminToken.reveal())}`)
+  }
+
+  isAllowed({ headers }: IncomingMessage): boolean {
+    const shown = Buffer.from(headers.authorization ?? '')
+    const expected = this.#authorization
+    return shown.length === expected.length && timingSafeEqual(shown, expected)
+  }
+
+  /** Answers a `GET` or `HEAD` that is allowed. */
+  async serve(response: ServerResponse, height: number): Promise<void> {
+    this.#current?.destroy()
+    this.#current = response
+    const files: OpenedFile[] = []
+    try {
+      await this.#openInto(files)
+      response.writeHead(200, {
+        'content-type': 'application/octet-stream',
+        'content-length': files.reduce((sum, { bytes }) => sum + bytes, 0),
+        'cache-control': 'no-store',
+        [DATA_HEADERS.height]: height,
+        [DATA_HEADERS.files]: files.map(({ name, bytes }) => `${name}=${bytes}`).join(','),
+      })
+      const body = contentsOf(response.req.method === 'HEAD' ? [] : files)
+      // A client that leaves is no error of the validator, and sees a short answer in any case.
+      await pipeline(body, response, { signal: AbortSignal.timeout(STREAM_MS_MAX) }).catch(() =>
+        response.destroy(),
+      )
+    } finally {
+      if (this.#current === response) this.#current = null
+      await Promise.all(files.map(({ handle }) => handle.close()))
+    }
+  }
+
+  /**
+   * All files are opened before the first byte is sent, so pruning takes none away. Snapshots come
+   * first, because one is written only after the log has its epoch.
+   */
+  async #openInto(files: OpenedFile[]): Promise<void> {
+    const { log, snapshot, inherited } = dataFoldersOf(this.#dataDirectory)
+    const add = async (path: string): Promise<boolean> => {
+      const handle = await unlessMissing(open(path), null)
+      if (handle === null) return false
+      const file = { name: relative(this.#dataDirectory, path), handle, bytes: 0 }
+      files.push(file)
+      file.bytes = (await handle.stat()).size
+      return true
+    }
+    await add(inherited)
+    for (const path of await newestFirst(snapshot, /^\d{8}\.state$/)) await add(path)
+    // Segments are pruned from the oldest on, so those behind a missing one would leave a hole.
+    for (const path of await newestFirst(log, /^\d{8}\.log$/)) if (!(await add(path))) break
+  }
+}
+
+async function newestFirst(folder: string, pattern: RegExp): Promise<readonly string[]> {
+  const names = (await unlessMissing(readdir(folder), [])).filter((name) => pattern.test(name))
+  return names.toSorted((a, b) => b.localeCompare(a)).map((name) => join(folder, name))
+}
+
+function unlessMissing<Found, None>(reading: Promise<Found>, none: None): Promise<Found | None> {
+  return reading.catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return none
+    throw error
+  })
+}
+
+async function* contentsOf(files: readonly OpenedFile[]): AsyncGenerator<Buffer> {
+  for (const { handle, bytes } of files)
+    if (bytes > 0) yield* handle.createReadStream({ start: 0, end: bytes - 1, autoClose: false })
+}
