@@ -19,7 +19,12 @@ export const longTests = [
   { name: 'reshard', paths: ['cli/test/reshard'], startsTestnets: true },
   {
     name: 'processes',
-    paths: ['node/test/process', 'operator/test/local', 'operator/test/run/program.test.ts'],
+    paths: [
+      'node/test/process',
+      'operator/test/local',
+      'operator/test/run/program.test.ts',
+      'audit/test/running-copies.test.ts',
+    ],
     startsTestnets: true,
   },
   {

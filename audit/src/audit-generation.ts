@@ -1,5 +1,6 @@
 import { must, bytesOfHash } from '@shardnet/protocol/primitives'
-import { auditShard } from './audit-shard.ts'
+import { auditShard, keptOf } from './audit-shard.ts'
+import { toCommonEnd } from './common-end.ts'
 import { checkImports, checkSupply } from './cross-shard.ts'
 import { CutCheck, inheritableOf, type ShardStart } from './cut-check.ts'
 import { drainOutcomeOf, type DrainOutcome } from './drain-outcome.ts'
@@ -30,6 +31,7 @@ export interface Generation {
   readonly faulty: readonly FaultyValidator[]
   /** See `GenerationFiles`. */
   readonly hasServed?: boolean
+  readonly runningHeights?: readonly number[] | undefined
 }
 
 /** Of a generation's records only this stays in memory while the next one is checked. */
@@ -52,12 +54,13 @@ export async function auditGeneration(
   generation: Generation,
   tools: GenerationTools,
 ): Promise<AuditedGeneration> {
-  const { facts, validators, faulty, hasServed = false } = generation
+  const { facts, validators, faulty, hasServed = false, runningHeights } = generation
   const { findings, verifier, hooks } = tools
   // A successor whose validators were never started has no folders.
   const mayBeAbsent = !tools.isNewest || facts.predecessor !== null
   if (validators.length === 0 && mayBeAbsent) return withoutReplay(generation, 'absent')
-  const shardRecords = shardRulesOf(facts).map((rules) => new ShardRecords(rules, findings))
+  const isRunning = runningHeights !== undefined
+  const shardRecords = shardRulesOf(facts).map((one) => new ShardRecords(one, findings, isRunning))
   const folders = await readFolders(shardRecords, validators, { findings, verifier, faulty })
   for (const { votes } of shardRecords.flatMap(({ epochs }) => epochs)) await votes.settle()
   const isStandby = facts.predecessor !== null && !folders.flat().some((one) => one.hasStarted)
@@ -67,12 +70,20 @@ export async function auditGeneration(
     facts.predecessor === null
       ? { starts: shardRecords.map(({ rules }) => startOf(new Replay(rules, hooks))), cut: null }
       : checkCut(shardRecords, folders, tools)
+  const inputs = shardRecords.map((records, shard) => {
+    return {
+      records,
+      folders: must(folders[shard], 'facts'),
+      start: must(starts[shard], 'a start'),
+    }
+  })
+  const whole = inputs.map((input) => keptOf(input, findings))
+  const histories = isRunning ? toCommonEnd(whole, runningHeights) : whole
   const reader = new RecordReader()
   try {
-    const shards = shardRecords.map((records, shard) => {
-      const start = must(starts[shard], 'a start')
-      return auditShard(records, must(folders[shard], 'facts'), { findings, reader, hooks, start })
-    })
+    const shards = inputs.map((input, shard) =>
+      auditShard(input, must(histories[shard], 'a history'), { findings, reader, hooks }),
+    )
     checkImports(shards, findings)
     const supply = checkSupply(shards, facts.supply, findings)
     const perShard = shards.map((shard) => shard.report)

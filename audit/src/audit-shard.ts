@@ -16,20 +16,34 @@ interface ShardTools {
   readonly findings: FindingLog
   readonly reader: RecordReader
   readonly hooks: ReplayHooks
+}
+
+/** What was read of one shard, and the state that its chain began with. */
+interface ShardInput {
+  readonly records: ShardRecords
+  readonly folders: readonly FolderFacts[]
   readonly start: ShardStart
 }
 
-/** Checks what one shard's folders hold, and replays it from the oldest state that allows it. */
-export function auditShard(
-  records: ShardRecords,
-  folders: readonly FolderFacts[],
-  tools: ShardTools,
-): ReplayedShard & { readonly report: ShardReport } {
-  const { findings, hooks, start } = tools
-  const { shard, context, isSuccessor } = records.rules
+/** Checks what one shard's folders hold, in everything but its execution. */
+export function keptOf(
+  { records, folders, start }: ShardInput,
+  findings: FindingLog,
+): readonly KeptEpoch[] {
+  const { shard, context } = records.rules
   if (folders.length === 0)
     findings.add({ code: 'shardUncovered', shard, message: 'no folder of this shard was given' })
-  const kept = checkHistory(records, folders, genesisBlockHashOf(context, start.roots), findings)
+  return checkHistory(records, folders, genesisBlockHashOf(context, start.roots), findings)
+}
+
+/** Replays the kept epochs of a shard from the oldest state that allows it. */
+export function auditShard(
+  { records, folders, start }: ShardInput,
+  kept: readonly KeptEpoch[],
+  tools: ShardTools,
+): ReplayedShard & { readonly report: ShardReport } {
+  const { findings, hooks } = tools
+  const { shard, isSuccessor } = records.rules
   if (!isSuccessor && kept.every(({ chain }) => chain.base.height + chain.blocks.length === 0))
     findings.add({
       code: 'nothingCommitted',

@@ -1,7 +1,6 @@
 import { verify } from 'node:crypto'
 import { bytesOfHash, ZERO_HASH, type Hash } from '@shardnet/protocol/primitives'
 import {
-  bodyRootOf,
   EXECUTION_LAG_MAX,
   type BlockHeader,
   type Certificate,
@@ -22,7 +21,8 @@ interface Parent {
   readonly executedHeight: number
 }
 
-type Report = (code: FindingCode, message: string) => void
+/** With `copy` for what only that copy of the proposal has. */
+type Report = (code: FindingCode, message: string, copy?: ProposalCopy) => void
 
 /**
  * Checks the rules that a proposal must keep: for every committed block, and for every other one
@@ -39,14 +39,17 @@ export function checkBlocks(records: EpochRecords, chain: Chain, findings: Findi
   const closing = new ClosingCheck(records.rules, chain.base)
   for (const block of [...blocks].toSorted((a, b) => a.header.height - b.header.height)) {
     const { height } = block.header
-    const report: Report = (code, message) => findings.add({ code, shard, height, message })
+    const report: Report = (code, message, copy) =>
+      findings.add({ code, shard, height, message, ...(copy && { validator: copy.validator }) })
     checkIdentity(block, records, report)
     const parent = parentOf(block, records, chain)
     // A missing parent is reported where the chain is walked.
     if (parent === null) continue
     checkHeader(block, parent, report)
-    for (const copy of block.copies.values())
-      checkJustification(block.header, copy, { records, chain, report })
+    for (const copy of block.copies.values()) {
+      const ofCopy: Report = (code, message) => report(code, message, copy)
+      checkJustification(block.header, copy, { records, chain, report: ofCopy })
+    }
     const misplaced = closing.take(block)
     if (misplaced !== null) report('epochEndWrong', `block ${block.hash}: ${misplaced}`)
     if (!chain.isPruned) checkSkips(block.header, records, report)
@@ -66,7 +69,7 @@ function parentOf({ header }: RecordedBlock, records: EpochRecords, chain: Chain
 }
 
 function checkIdentity(
-  { hash, header, body, copies }: RecordedBlock,
+  { hash, header, copies }: RecordedBlock,
   records: EpochRecords,
   report: Report,
 ): void {
@@ -88,13 +91,12 @@ function checkIdentity(
       `view ${header.view} is the turn of ${proposer}, not of ${header.proposer}`,
     )
   }
-  if (bodyRootOf(body) !== header.bodyRoot)
-    report('bodyRootWrong', `block ${hash} names another body`)
   const key = rules.peerKeys[header.proposer]
-  for (const { signature } of copies.values()) {
-    const isSigned = key !== undefined && verify(null, bytesOfHash(hash), key, signature)
+  for (const copy of copies.values()) {
+    if (!copy.hasNamedBody) report('bodyRootWrong', `block ${hash} names another body`, copy)
+    const isSigned = key !== undefined && verify(null, bytesOfHash(hash), key, copy.signature)
     if (!isSigned)
-      report('proposalForged', `block ${hash}: the signature of proposer ${header.proposer}`)
+      report('proposalForged', `block ${hash}: the signature of proposer ${header.proposer}`, copy)
   }
 }
 

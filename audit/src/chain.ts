@@ -7,7 +7,10 @@ import type { RecordedBlock, EpochRecords } from './epoch-records.ts'
 /** What the blocks of one epoch are checked against. */
 export interface ChainStart {
   readonly base: EpochBase & { readonly timeMs: number; readonly drain: Drain | undefined }
-  /** Some folder has later epochs and not this one: what is in no folder may have been there. */
+  /**
+   * Some folder has later epochs and not this one, or is the copy of a running validator: what is
+   * in no folder may have been there, or be there by now.
+   */
   readonly isPruned: boolean
 }
 

@@ -1,6 +1,7 @@
 import { must } from '@shardnet/protocol/primitives'
 import type { PairState } from '@shardnet/protocol/wire'
 import { blockAt } from './chain.ts'
+import { isAhead } from './common-end.ts'
 import type { RecordedBlock, RecordedImport } from './epoch-records.ts'
 import { isFillerOf } from './epoch-rules.ts'
 import type { FindingLog } from './finding-log.ts'
@@ -57,6 +58,7 @@ function checkImport(
   const isCertified = source.records
     .at(header.epoch)
     .votes.isCertified(['commit'], header.view, headerHash)
+  if (isCertified && source.records.isRunning && isAhead(header, source.kept)) return
   if (!isCertified || !(isOnChain || isGone)) {
     const message = `${name}: header ${headerHash} is not on the source's committed chain`
     findings.add({ code: 'importUncommitted', ...at, message })
@@ -112,6 +114,9 @@ export function checkSupply(
   let balances = 0n
   let escrows = 0n
   let inFlight = 0n
+  const isRunning = shards.some(({ records }) => records.isRunning)
+  // Of copies, one shard's oldest snapshot may be newer than all that another shard's hold.
+  let isApart = false
   for (const { replay } of shards) {
     const { rules } = replay
     balances += replay.accounts.balances()
@@ -121,14 +126,16 @@ export function checkSupply(
       inFlight += inFlightOf(replay, destination)
       const channel = must(replay.channels[other], 'a channel to each shard')
       const taken = destination.channels[rules.shard]?.taken ?? 0
-      if (taken > channel.sent.size) {
+      if (isRunning) isApart ||= taken > channel.sent.size || taken < channel.sent.first
+      else if (taken > channel.sent.size) {
         const message = `${taken} messages taken from shard ${rules.shard}, which sent ${channel.sent.size}`
         findings.add({ code: 'importedMoreThanSent', shard: other, message })
       }
     }
   }
-  const isKnown = shards.every(({ isWhole }) => isWhole)
-  const isExcused = !isKnown && shards.every(({ isWhole, isStateless }) => isWhole || isStateless)
+  const isKnown = !isApart && shards.every(({ isWhole }) => isWhole)
+  const isExcused =
+    !isKnown && shards.every(({ isWhole, isStateless }) => isRunning || isWhole || isStateless)
   const holds = isExcused ? null : isKnown && balances + escrows + inFlight === genesis
   if (holds === false) {
     const message = isKnown

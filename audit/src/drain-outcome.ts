@@ -52,12 +52,13 @@ export function drainOutcomeOf(
 /**
  * A quorum has executed what a certified header shows. So the replay has come that far if every
  * quorum has a member among the folders; fewer folders may all be of validators that were behind.
+ * Copies of running validators show no end.
  */
 function showsItsEnd({ isWhole, kept, records }: ReplayedShard): boolean {
   const parts = kept.flatMap((epoch) => epoch.parts)
   const newest = new Map(parts.map((part) => [part.validator, part]))
   const voters = [...newest.values()].filter((part) => part.isWhole)
-  return isWhole && voters.length > records.rules.size - records.rules.quorum
+  return isWhole && !records.isRunning && voters.length > records.rules.size - records.rules.quorum
 }
 
 function* unsettledIn(replay: Replay, final: ReadonlySet<Replay>): Iterable<string> {

@@ -5,6 +5,7 @@ import {
   type BatchHeader,
   type SignedBatchHeader,
   blockHashOf,
+  bodyRootOf,
   type BlockBody,
   type BlockHeader,
   importDigestOf,
@@ -26,13 +27,16 @@ import { checkBatchForm } from './transaction-form.ts'
 export interface RecordedBlock {
   readonly hash: Hash
   readonly header: BlockHeader
-  readonly body: BlockBody
+  /** The one that the header names, if some folder has it. */
+  body: BlockBody
   readonly copies: Map<string, ProposalCopy>
 }
 
 /** What a proposal carries beside the block, as one folder has it. */
 export interface ProposalCopy {
+  /** Whose log showed it first. */
   readonly validator: number
+  readonly hasNamedBody: boolean
   readonly parentCertificate: Certificate | null
   readonly skipCertificates: readonly Certificate[]
   readonly commitCertificate: Certificate | null
@@ -119,8 +123,11 @@ export class EpochRecords {
     }
     if (block.copies.has(copyKey)) return blockHash
     const { parentCertificate, skipCertificates, commitCertificate, signature } = proposal
+    const hasNamedBody = bodyRootOf(proposal.body) === proposal.header.bodyRoot
+    if (hasNamedBody) block.body = proposal.body
     block.copies.set(copyKey, {
       validator,
+      hasNamedBody,
       parentCertificate,
       skipCertificates,
       commitCertificate,
@@ -174,7 +181,8 @@ export class EpochRecords {
         message: `${name}: the author's signature`,
       })
     }
-    this.#noteBatchPlace(header, digest)
+    // What its author did not sign says nothing against the author.
+    if (isSigned) this.#noteBatchPlace(header, digest)
     const form = checkBatchForm(body, header.count, this.rules)
     const place = {
       file: at.place.file,
@@ -202,7 +210,7 @@ export class EpochRecords {
    */
   addImport(bundle: ImportBundle, at: RecordSource, source: EpochRecords | undefined): Hash {
     const digest = importDigestOf(bundle)
-    source?.votes.addCertificate(bundle.certificate, undefined)
+    source?.votes.addCertificate(bundle.certificate, at.validator, this.rules.shard)
     if (this.imports.has(digest)) return digest
     const { header, pair, first, count } = bundle
     const { leaves, problem } = checkBundle(bundle, this.rules, source?.rules)

@@ -35,18 +35,26 @@ export function checkHistory(
   )
   return shard.epochs.flatMap((records) => {
     const { epoch } = records.rules
-    const parts = partsByEpoch.get(epoch) ?? []
-    const [first] = parts
+    // A start with a forged link is a finding against its holder. It must not pass for a fork.
+    const parts = (partsByEpoch.get(epoch) ?? []).filter(
+      (part) => !shard.isRunning || hasProvedStart(part, shard),
+    )
+    const agreeing = withCommonStart(parts)
+    const [first] = agreeing
     if (first === undefined) return []
     for (const part of parts) checkVoteRules(part, records, baseOf(part, genesisHash), findings)
-    checkWritten(records, parts, findings)
-    const isPruned = folders.some((folder) => hasDropped(folder, epoch))
+    const growing = shard.isRunning ? folders.flatMap((folder) => folder.parts.at(-1) ?? []) : []
+    checkWritten(records, parts, growing, findings)
+    const { size, quorum } = records.rules
+    const isVouched = first.start === null || agreeing.length > size - quorum
+    const start = { logged: first.start, validator: isVouched ? undefined : first.validator }
+    const isPruned = shard.isRunning || folders.some((folder) => hasDropped(folder, epoch))
     const chain = committedChain(records, { base: baseOf(first, genesisHash), isPruned }, findings)
     checkBlocks(records, chain, findings)
     return {
       epoch,
       chain,
-      ordered: orderChain(records, chain, first.start, findings),
+      ordered: orderChain(records, chain, start, findings),
       parts: parts.map((part) => ({
         ...part,
         height: ownHeightOf(part, chain, records, findings),
@@ -65,6 +73,19 @@ export function unbrokenFrom(epochs: readonly KeptEpoch[], first: number): reado
     run.push(next)
   }
   return run
+}
+
+function hasProvedStart({ start }: PartFacts, shard: ShardRecords): boolean {
+  if (start === null) return true
+  const { header } = start.link
+  const hash = blockHashOf(header)
+  return provedLinks(shard.at(header.epoch)).some((link) => blockHashOf(link.header) === hash)
+}
+
+/** The largest group of parts that begin with the same counts, which no certificate covers. */
+function withCommonStart(parts: readonly PartFacts[]): readonly PartFacts[] {
+  const groups = Map.groupBy(parts, ({ start }) => [start?.inNext, start?.acknowledged].join(' '))
+  return [...groups.values()].toSorted((a, b) => b.length - a.length)[0] ?? []
 }
 
 function hasDropped({ parts }: FolderFacts, epoch: number): boolean {

@@ -1,13 +1,5 @@
-import { readFile } from 'node:fs/promises'
-import { accountsOfShard, loadAccountTable } from '@shardnet/node/accounts'
-import { balanceOf, committeesOf, networkIdOf, parseGenesis } from '@shardnet/node/genesis'
-import type { Hash } from '@shardnet/protocol/primitives'
-import type { FaultyValidator, Generation } from './audit-generation.ts'
-import { auditHistory, type AuditOptions } from './audit.ts'
-import type { ValidatorFolder } from './folder.ts'
-import type { NetworkFacts } from './network.ts'
-import type { AuditReport } from './report.ts'
-
+export { auditTestnet, type AuditInput, type GenerationFiles } from './audit-files.ts'
+export { auditRunning, type RunningInput } from './running.ts'
 export type { FaultyValidator, Generation } from './audit-generation.ts'
 export { auditHistory, type AuditOptions } from './audit.ts'
 export { factsOf } from './report-facts.ts'
@@ -44,78 +36,3 @@ export {
   type TransactionSignatures,
   type TransactionVerifier,
 } from './signature-check.ts'
-
-/** One generation of a stopped testnet: a network with its own genesis. */
-export interface GenerationFiles {
-  /** What findings and facts call it; by default its place among those given, from 1. */
-  readonly generation?: number
-  readonly genesisFile: string
-  /** The data folders of all its validators that can be read; none if all are gone. */
-  readonly validators: readonly ValidatorFolder[]
-  readonly faulty?: readonly FaultyValidator[]
-  /** It is known to have served clients, so empty folders are lost data and not a standby. */
-  readonly hasServed?: boolean
-}
-
-/** A stopped testnet: its newest generation, and those before it whose files are there. */
-export interface AuditInput extends GenerationFiles, AuditOptions {
-  /** The table of the first generation's accounts; read only if it is given with folders. */
-  readonly accountsFile: string
-  /**
-   * Oldest first. Successors that were replaced before they ran may be among them: each genesis
-   * names its own predecessor.
-   */
-  readonly predecessors?: readonly GenerationFiles[]
-}
-
-/**
- * Checks the safety of a stopped testnet from its validators' data folders: certificates, votes,
- * forks, ordering, execution, cross-shard messages, the money supply, and what each generation
- * inherited. Violations are findings in the report, not exceptions.
- * @throws ConfigError if the genesis or the account table is invalid.
- * @example
- * const report = await auditTestnet({ genesisFile, accountsFile, validators })
- * if (!report.ok) console.error(report.findings.map(describeFinding).join('\n'))
- */
-export async function auditTestnet(input: AuditInput): Promise<AuditReport> {
-  const generations: Generation[] = []
-  for (const [place, files] of [...(input.predecessors ?? []), input].entries()) {
-    const {
-      generation = place + 1,
-      genesisFile,
-      validators,
-      faulty = [],
-      hasServed = false,
-    } = files
-    const isRead = validators.length > 0 || files === input
-    const facts = await loadFacts(genesisFile, isRead ? input.accountsFile : null)
-    generations.push({ generation, facts, validators, faulty, hasServed })
-  }
-  return await auditHistory(generations, input)
-}
-
-async function loadFacts(genesisFile: string, accountsFile: string | null): Promise<NetworkFacts> {
-  const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
-  const { shards, perShard, balance, tableHash } = genesis.accounts
-  const predecessor = (genesis.predecessor ?? null) as Hash | null
-  const isFunded = predecessor === null && accountsFile !== null
-  const table = isFunded ? await loadAccountTable(accountsFile, tableHash) : null
-  const committees = committeesOf(genesis)
-  return {
-    networkId: networkIdOf(genesis),
-    ownerKey: Buffer.from(genesis.ownerKey, 'hex'),
-    predecessor,
-    funding: {
-      seed: JSON.stringify(genesis.seed),
-      accounts: JSON.stringify({ shards, perShard, balance, tableHash }),
-    },
-    supply: BigInt(shards * perShard) * BigInt(balance),
-    committees,
-    outboxWindow: genesis.protocol.outboxWindow,
-    epochBlocks: genesis.protocol.epochBlocks,
-    epochBytes: genesis.protocol.epochBytes,
-    payloadBytesMax: genesis.protocol.payloadBytesMax,
-    balance: BigInt(balanceOf(genesis)),
-    accounts: table === null ? [] : committees.map((_, at) => accountsOfShard(table, perShard, at)),
-  }
-}

@@ -12,16 +12,24 @@ export interface OrderedBlock {
   readonly batches: readonly RecordedBatch[]
 }
 
+/** The counts of messages that an epoch begins with. */
+interface Start {
+  /** Null in epoch 0. */
+  readonly logged: EpochStart | null
+  /** Whose log says so, where too few do to be sure. */
+  readonly validator: number | undefined
+}
+
 /**
  * Every author's batches and every source's messages in sequence, without a gap, each once; and
  * every named thing is in some folder and is what the name says. Ends before the first block that
  * names something which no folder has: nothing after it can be executed. Batch sequences begin anew
- * in each epoch; messages go on from `start`, which is null in epoch 0.
+ * in each epoch; messages go on from `start`.
  */
 export function orderChain(
   records: EpochRecords,
   chain: Chain,
-  start: EpochStart | null,
+  start: Start,
   findings: FindingLog,
 ): OrderedBlock[] {
   const ordering = new OrderCheck(records, chain, start, findings)
@@ -41,19 +49,22 @@ class OrderCheck {
   readonly #records: EpochRecords
   readonly #findings: FindingLog
   readonly #isPruned: boolean
+  readonly #startedBy: { readonly validator?: number }
   readonly #lastSequence: number[]
   readonly #inNext: number[]
   readonly #acknowledged: number[]
   /** Messages that the imports of the current block repeat, less those that they add, by source. */
   readonly #surplus = new Map<number, number>()
 
-  constructor(records: EpochRecords, chain: Chain, start: EpochStart | null, findings: FindingLog) {
+  constructor(records: EpochRecords, chain: Chain, start: Start, findings: FindingLog) {
+    const { logged, validator } = start
     this.#isPruned = chain.isPruned
+    this.#startedBy = validator === undefined ? {} : { validator }
     this.#records = records
     this.#findings = findings
     this.#lastSequence = Array.from({ length: records.rules.size }, () => 0)
-    this.#inNext = Array.from({ length: records.rules.shards }, (_, at) => start?.inNext[at] ?? 0)
-    this.#acknowledged = [...(start?.acknowledged ?? [])]
+    this.#inNext = Array.from({ length: records.rules.shards }, (_, at) => logged?.inNext[at] ?? 0)
+    this.#acknowledged = [...(logged?.acknowledged ?? [])]
   }
 
   take(block: RecordedBlock): OrderedBlock | null {
@@ -83,7 +94,8 @@ class OrderCheck {
     const problem = this.#sequenceProblem(reference)
     if (problem !== null) {
       const message = `import ${first} + ${count} of shard ${source}: ${problem}`
-      this.#report('importOutOfSequence', height, message)
+      const at = { shard: this.#records.rules.shard, height, ...this.#startedBy }
+      this.#findings.add({ code: 'importOutOfSequence', ...at, message })
     }
     if (count > 0) this.#inNext[source] = first + count
     this.#acknowledged[source] = Math.max(this.#acknowledged[source] ?? 0, acknowledged)

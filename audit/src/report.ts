@@ -232,7 +232,10 @@ export interface SupplyReport {
   readonly balances: string
   readonly escrows: string
   readonly inFlight: string
-  /** Null when not checked: a successor's shard has no state yet, and its cut is unknown. */
+  /**
+   * Null when not checked: a successor's shard has no state yet and its cut is unknown, or copies
+   * of running validators show no common moment.
+   */
   readonly holds: boolean | null
 }
 

@@ -10,11 +10,14 @@ export class ShardRecords {
   /** Of epoch 0. */
   readonly rules: ShardRules
   readonly snapshots: SnapshotCheck
+  /** The folders are copies of running validators: each may lack the newest of the others. */
+  readonly isRunning: boolean
   readonly #findings: FindingLog
   readonly #epochs = new Map<number, EpochRecords>()
 
-  constructor(rules: ShardRules, findings: FindingLog) {
+  constructor(rules: ShardRules, findings: FindingLog, isRunning: boolean) {
     this.rules = rules
+    this.isRunning = isRunning
     this.#findings = findings
     this.snapshots = new SnapshotCheck(rules, findings)
     this.at(0)

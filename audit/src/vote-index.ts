@@ -10,11 +10,16 @@ import {
 import type { FindingLog } from './finding-log.ts'
 import type { ShardRules } from './network.ts'
 
+/** Whose log showed a signature first: with an import, that of another shard's validator. */
+interface Holder {
+  readonly shard: number
+  readonly validator: number
+}
+
 /** A signature, single or aggregate, on one message; each distinct one is checked once. */
 interface SignatureEntry {
   readonly role: 'certificate' | 'vote'
-  /** Whose log showed it first; absent when another shard's did. */
-  readonly validator: number | undefined
+  readonly holder: Holder
   readonly signers: readonly number[]
   readonly signature: Uint8Array
 }
@@ -48,7 +53,8 @@ export class VoteIndex {
   }
 
   /** Takes a certificate; false when its form or its number of signers rules it out already. */
-  addCertificate(certificate: Certificate, validator: number | undefined): boolean {
+  addCertificate(certificate: Certificate, validator: number, shard = this.#rules.shard): boolean {
+    const holder = { shard, validator }
     const { signers: bitmap, signature } = certificate
     const signers = signersOf(bitmap)
     const message = this.#messageOf(certificate)
@@ -56,10 +62,10 @@ export class VoteIndex {
     if (message.entries.has(key)) return true
     const problem = this.#signersProblem(bitmap, signers)
     if (problem !== null) {
-      this.#report(problem.code, validator, `${describe(message)}: ${problem.message}`)
+      this.#report(problem.code, holder, `${describe(message)}: ${problem.message}`)
       return false
     }
-    message.entries.set(key, { role: 'certificate', validator, signers, signature })
+    message.entries.set(key, { role: 'certificate', holder, signers, signature })
     this.#findings.checked.certificates += 1
     return true
   }
@@ -69,7 +75,7 @@ export class VoteIndex {
     const message = this.#messageOf(vote)
     const entry: SignatureEntry = {
       role: 'vote',
-      validator,
+      holder: { shard: this.#rules.shard, validator },
       signers: [validator],
       signature: vote.signature,
     }
@@ -178,7 +184,7 @@ export class VoteIndex {
         message.entries.delete(key)
         const code = entry.role === 'vote' ? 'voteForged' : 'certificateForged'
         const signers = entry.signers.join(', ')
-        this.#report(code, entry.validator, `${describe(message)}: the signature of ${signers}`)
+        this.#report(code, entry.holder, `${describe(message)}: the signature of ${signers}`)
       }
     }
   }
@@ -278,13 +284,12 @@ export class VoteIndex {
       | 'voteForged'
       | 'twoPrepared'
       | 'commitAndSkip',
-    validator: number | undefined,
+    holder: Holder | undefined,
     message: string,
   ): void {
     const { shard } = this.#rules
-    this.#findings.add(
-      validator === undefined ? { code, shard, message } : { code, shard, validator, message },
-    )
+    const of = holder === undefined || holder.shard === shard ? '' : `of shard ${shard}, `
+    this.#findings.add({ code, shard, ...holder, message: `${of}${message}` })
   }
 }
 

@@ -1,0 +1,169 @@
+import { rm } from 'node:fs/promises'
+import { join } from 'node:path'
+import { type DataOffer, requestData } from '@shardnet/node/data-copy'
+import type { ValidatorFolder } from './folder.ts'
+
+/** A validator of a running network, and its HTTP port as `host:port`. */
+export interface Source {
+  readonly shard: number
+  readonly validator: number
+  readonly address: string
+}
+
+/** How long validators get. */
+export interface Patience {
+  /** For the headers of one answer. */
+  readonly answerMs: number
+  /** For f + 1 validators of each shard to answer at all. */
+  readonly reachMs: number
+  /** For a copy, beside the time that its size explains. */
+  readonly copyMs: number
+}
+
+/** Of all copies together. A link that is slower gets no check. */
+const BYTES_PER_MS_MIN = 1_000
+/** Honest copies differ by a snapshot or an epoch, and may be tiny. */
+const LARGER_FACTOR_MAX = 2
+const LARGER_BYTES_MAX = 4 * 2 ** 20
+
+interface Offered extends Source {
+  readonly offer: DataOffer
+}
+
+/** The copying of one shard's validators, of which up to f are dead, slow or lying. */
+export class ShardCopies {
+  readonly shard: number
+  /** By validator: why it has no copy. */
+  readonly missing = new Map<number, string>()
+  readonly folders: ValidatorFolder[] = []
+  /** The fewest validators among which one is honest. */
+  readonly needed: number
+  readonly #sources: readonly Source[]
+  readonly #token: string
+  readonly #patience: Patience
+  #heights: readonly number[] = []
+  /** Ascending by size. */
+  #offered: readonly Offered[] = []
+  readonly #taken: Offered[] = []
+
+  constructor(
+    shard: { readonly shard: number; readonly size: number; readonly token: string },
+    sources: readonly Source[],
+    patience: Patience,
+  ) {
+    this.shard = shard.shard
+    this.needed = Math.floor((shard.size - 1) / 3) + 1
+    this.#sources = sources
+    this.#token = shard.token
+    this.#patience = patience
+    for (let at = 0; at < shard.size; at++) this.missing.set(at, 'no address from here')
+  }
+
+  /** A height that an honest validator has executed; null when too few have answered. */
+  get height(): number | null {
+    return this.#heights[this.needed - 1] ?? null
+  }
+
+  /** Of the offers that were taken. */
+  get bytes(): number {
+    return this.#taken.reduce((sum, { offer }) => sum + offer.bytes, 0)
+  }
+
+  async askHeights(): Promise<void> {
+    const answers = await this.#ask('HEAD', this.#sources)
+    for (const { offer } of answers) offer.close()
+    this.#heights = answers.map(({ offer }) => offer.height).toSorted((a, b) => b - a)
+  }
+
+  /** Fixes the moment of each copy, and refuses sizes that no honest validator vouches for. */
+  async askFiles(): Promise<void> {
+    const answering = this.#sources.filter(({ validator }) => !this.missing.has(validator))
+    const all = (await this.#ask('GET', answering)).toSorted(
+      (a, b) => a.offer.bytes - b.offer.bytes,
+    )
+    const usual = all.at(-this.needed)?.offer.bytes ?? 0
+    const bytesMax = LARGER_FACTOR_MAX * usual + LARGER_BYTES_MAX
+    this.#offered = all.filter(({ offer }, at) => at < this.needed || offer.bytes <= bytesMax)
+    for (const one of all.slice(this.#offered.length))
+      this.#leaveOut(one, `offered ${one.offer.bytes} bytes where others have ${usual}`)
+  }
+
+  /**
+   * Takes the smallest offer that is left, if it fits. Returns its bytes; null when none is left.
+   */
+  takeNext(freeBytes: number): number | null {
+    const [next, ...rest] = this.#offered
+    if (next === undefined) return null
+    this.#offered = rest
+    if (next.offer.bytes > freeBytes) {
+      this.#leaveOut(next, 'no space for the copy')
+      return 0
+    }
+    this.#taken.push(next)
+    return next.offer.bytes
+  }
+
+  /**
+   * Saves what was taken. Once all but f are there, the others get as long again.
+   * @param allBytes of all copies that share the link.
+   */
+  async save(folder: string, allBytes: number): Promise<void> {
+    const { copyMs } = this.#patience
+    const startedMs = performance.now()
+    const enough = Math.max(this.needed, this.#taken.length - this.needed + 1)
+    let isLate = false
+    const giveUp = () => {
+      isLate = true
+      for (const { offer } of this.#taken) offer.close()
+    }
+    const timers = [setTimeout(giveUp, copyMs + allBytes / BYTES_PER_MS_MIN)]
+    const saveOne = async (one: Offered) => {
+      const { shard, validator } = one
+      const dataDirectory = join(folder, `shard-${shard}-${validator}`)
+      try {
+        await one.offer.saveTo(dataDirectory)
+        if (this.folders.push({ shard, validator, dataDirectory }) === enough)
+          timers.push(setTimeout(giveUp, copyMs + performance.now() - startedMs))
+      } catch (error) {
+        const { code = 'ended early' } = error as NodeJS.ErrnoException
+        this.#leaveOut(one, isLate ? 'too slow' : `the copy broke off: ${code}`)
+        await rm(dataDirectory, { recursive: true, force: true })
+      }
+    }
+    await Promise.all(this.#taken.map(saveOne))
+    for (const timer of timers) clearTimeout(timer)
+  }
+
+  #leaveOut({ validator, offer }: Offered, why: string): void {
+    offer.close()
+    this.missing.set(validator, why)
+  }
+
+  async #ask(method: 'GET' | 'HEAD', sources: readonly Source[]): Promise<readonly Offered[]> {
+    const { answerMs } = this.#patience
+    const askOne = async (source: Source): Promise<Offered[]> => {
+      try {
+        const offer = await requestData({ ...source, token: this.#token, method, answerMs })
+        this.missing.delete(source.validator)
+        return [{ ...source, offer }]
+      } catch (error) {
+        this.missing.set(source.validator, (error as Error).message)
+        return []
+      }
+    }
+    return (await Promise.all(sources.map(askOne))).flat()
+  }
+}
+
+/** Divides the space in turns, so that every shard has its first copies before any has all. */
+export function shareSpace(shards: readonly ShardCopies[], freeBytes: number): number {
+  let left = freeBytes
+  for (let open = shards; open.length > 0;) {
+    open = open.filter((shard) => {
+      const bytes = shard.takeNext(left)
+      left -= bytes ?? 0
+      return bytes !== null
+    })
+  }
+  return left
+}

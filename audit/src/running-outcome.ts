@@ -1,0 +1,121 @@
+import type { ShardCopies } from './copies.ts'
+import { type AuditFact, factsOf } from './report-facts.ts'
+import {
+  type AuditReport,
+  describeFinding,
+  type Finding,
+  type FindingCode,
+  type ShardReport,
+} from './report.ts'
+
+/** What was copied of one generation. */
+export interface Copied {
+  readonly generation: number
+  readonly genesisFile: string
+  readonly shards: readonly ShardCopies[]
+}
+
+/** The safety of a running testnet, in the shape of a load test's `result.safety`. */
+export interface RunningOutcome {
+  readonly kind: 'passed' | 'failed' | 'notChecked'
+  readonly findings: string[]
+  readonly facts: AuditFact[]
+  /** With `notChecked`: what could not be seen. */
+  readonly reason?: string
+}
+
+/** In copies these say that something was not seen, and not that it is wrong. */
+const GAP_CODES: ReadonlySet<FindingCode> = new Set([
+  'historyIncomplete',
+  'nothingCommitted',
+  'shardUncovered',
+])
+const FINDINGS_MAX = 100
+const FINDING_CHARACTERS_MAX = 500
+
+/**
+ * A finding fails the check whatever else is missing.
+ * @param report null when too little of `required` was copied for an audit.
+ */
+export function outcomeOf(
+  all: readonly Copied[],
+  required: Copied,
+  report: AuditReport | null,
+): RunningOutcome {
+  const found = (report?.findings ?? []).filter(({ code }) => !GAP_CODES.has(code))
+  const facts = [
+    { name: 'read from', value: 'copies of running validators' },
+    ...(report === null ? [] : factsOf(report)),
+    ...namedIn(found),
+    ...all.flatMap((copied) => shardFactsOf(copied, report)),
+  ]
+  const findings = found
+    .slice(0, FINDINGS_MAX)
+    .map((finding) => describeFinding(finding).slice(0, FINDING_CHARACTERS_MAX))
+  if (findings.length > 0) return { kind: 'failed', findings, facts }
+  const reason = gapIn(required, report)
+  return reason === null
+    ? { kind: 'passed', findings, facts }
+    : { kind: 'notChecked', findings, facts, reason }
+}
+
+/** The list of findings is cut off, and must not hide whose data they are about. */
+function namedIn(findings: readonly Finding[]): AuditFact[] {
+  const names = findings.flatMap(({ generation, shard, validator }) => {
+    const of = generation === undefined ? '' : ` of generation ${generation}`
+    return validator === undefined ? [] : `validator ${validator} of shard ${shard}${of}`
+  })
+  const value = [...new Set(names)].join(', ')
+  return value === '' ? [] : [{ name: 'findings name', value }]
+}
+
+function gapIn({ generation, shards }: Copied, report: AuditReport | null): string | null {
+  if (report === null) {
+    const short =
+      shards.find(({ height }) => height === null) ??
+      shards.find(({ folders, needed }) => folders.length < needed)
+    if (short === undefined) return 'nothing was copied'
+    return `shard ${short.shard} needs copies of ${short.needed} validators; ${missingOf(short)}`
+  }
+  const own = report.generations.find((one) => one.generation === generation)
+  if (own?.state !== 'ran') return `no validator of generation ${generation} has a state`
+  const gap = report.findings.find((one) => (one.generation ?? generation) === generation)
+  if (gap !== undefined) return `shard ${gap.shard}: ${gap.message}`
+  for (const { shard, height } of shards) {
+    const reached = own.perShard[shard]?.height ?? 0
+    if (reached < (height ?? 0))
+      return `the copies of shard ${shard} lead to height ${reached}, and ${height} was committed`
+  }
+  return own.supply.holds === null ? 'the copies show no common moment of all shards' : null
+}
+
+function shardFactsOf({ generation, shards }: Copied, report: AuditReport | null): AuditFact[] {
+  const own = report?.generations.find((one) => one.generation === generation)
+  return shards.map((copies) => {
+    const checked = own?.perShard[copies.shard]
+    const parts = [
+      checked === undefined ? 'not checked' : describeChecked(checked),
+      ...(copies.missing.size === 0 ? [] : [missingOf(copies)]),
+    ]
+    return { name: `shard ${copies.shard} of generation ${generation}`, value: parts.join('; ') }
+  })
+}
+
+function describeChecked({ validators, replayedFrom, blocks }: ShardReport): string {
+  const { epoch, height } = replayedFrom
+  const start = epoch === 0 ? 'the first state' : `the snapshot of epoch ${epoch}`
+  const replayed = blocks === 0 ? 'no block' : `heights ${height + 1} to ${height + blocks}`
+  const read = listed(validators.map(({ validator }) => validator))
+  return `${read} read, ${replayed} replayed from ${start}`
+}
+
+function missingOf({ missing }: ShardCopies): string {
+  const groups = [...Map.groupBy(missing, ([, why]) => why)]
+  const each = groups.map(([why, some]) => `${listed(some.map(([one]) => one))} (${why})`)
+  return `not read: ${each.join(', ')}`
+}
+
+function listed(validators: readonly number[]): string {
+  const noun = validators.length === 1 ? 'validator' : 'validators'
+  return `${noun} ${validators.toSorted((a, b) => a - b).join(', ')}`
+}

@@ -1,0 +1,122 @@
+import { mkdir, readFile, statfs } from 'node:fs/promises'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { parseGenesis } from '@shardnet/node/genesis'
+import { must } from '@shardnet/protocol/primitives'
+import { auditTestnet, type GenerationFiles } from './audit-files.ts'
+import { type Patience, ShardCopies, shareSpace, type Source } from './copies.ts'
+import { type Copied, outcomeOf, type RunningOutcome } from './running-outcome.ts'
+
+/** One generation of a testnet that runs. */
+export interface RunningGeneration {
+  readonly generation: number
+  readonly genesisFile: string
+  /** The validators that can be reached from here. */
+  readonly validators: readonly Source[]
+}
+
+/** A testnet that runs, and the means to check it. */
+export interface RunningInput {
+  /** Those of one ledger that still have validators, oldest first. */
+  readonly generations: readonly RunningGeneration[]
+  /** The one that takes transactions. It has to be seen, unless a later one commits by now. */
+  readonly serving: number
+  /** The table of the first generation's accounts. */
+  readonly accountsFile: string
+  /** See `dataTokenOf`. */
+  readonly tokenOf: (shard: number) => string
+  /** Gets the copies, which stay there. */
+  readonly folder: string
+  /** Of all copies; they also leave half of the free space alone. */
+  readonly bytesMax?: number
+  readonly patience?: Partial<Patience>
+}
+
+const PATIENCE: Patience = { answerMs: 10_000, reachMs: 60_000, copyMs: 20_000 }
+const ASK_AGAIN_MS = 2_000
+/** A node whose disk fills up evicts pods, validators among them. */
+const FREE_SPACE_SHARE = 0.5
+
+/**
+ * Checks the safety of a testnet without stopping it: copies the log and the snapshots of every
+ * validator that answers, and audits the copies up to a common end. It passes only with f + 1
+ * copies of each shard that lead to all that was committed when it began.
+ * @throws ConfigError if a genesis or the account table is invalid.
+ */
+export async function auditRunning(input: RunningInput): Promise<RunningOutcome> {
+  const patience = { ...PATIENCE, ...input.patience }
+  const all = await Promise.all(input.generations.map((one) => copiesOf(one, input, patience)))
+  const required = await reach(all, input.serving, patience.reachMs)
+  if (!isReached(required)) return outcomeOf(all, required, null)
+  await copy([required, ...all.filter((one) => one !== required && isReached(one))], input)
+  if (!isCopied(required)) return outcomeOf(all, required, null)
+  const files = all.map(filesOf)
+  const report = await auditTestnet({
+    ...must(files.at(-1), 'a testnet has a generation'),
+    predecessors: files.slice(0, -1),
+    accountsFile: input.accountsFile,
+  })
+  return outcomeOf(all, required, report)
+}
+
+async function copiesOf(
+  { generation, genesisFile, validators }: RunningGeneration,
+  { tokenOf }: RunningInput,
+  patience: Patience,
+): Promise<Copied> {
+  const genesis = parseGenesis(await readFile(genesisFile, 'utf8'), genesisFile)
+  const size = genesis.validatorsPerShard
+  const byShard = Map.groupBy(validators, ({ shard }) => shard)
+  const shards = Array.from({ length: genesis.shards }, (_, shard) => {
+    const sources = byShard.get(shard) ?? []
+    return new ShardCopies({ shard, size, token: tokenOf(shard) }, sources, patience)
+  })
+  return { generation, genesisFile, shards }
+}
+
+/** Asks for heights until the generation that has to be checked answers, and returns that one. */
+async function reach(all: readonly Copied[], serving: number, reachMs: number): Promise<Copied> {
+  const untilMs = performance.now() + reachMs
+  const open = all.filter(({ generation }) => generation >= serving)
+  for (;;) {
+    await Promise.all(all.flatMap(({ shards }) => shards.map((shard) => shard.askHeights())))
+    const committing = open.findLast(({ shards }) => shards.every(({ height }) => height))
+    const required = committing ?? must(open[0], 'the generation that serves is given')
+    if (isReached(required) || performance.now() >= untilMs) return required
+    await sleep(ASK_AGAIN_MS)
+  }
+}
+
+function isReached({ shards }: Copied): boolean {
+  return shards.every(({ height }) => height !== null)
+}
+
+function isCopied({ shards }: Copied): boolean {
+  return shards.every(({ folders, needed }) => folders.length >= needed)
+}
+
+/** All are asked at once, so that the copies end as close together as they can. */
+async function copy(generations: readonly Copied[], input: RunningInput): Promise<void> {
+  const { folder, bytesMax = Infinity } = input
+  await mkdir(folder, { recursive: true })
+  const { bavail, bsize } = await statfs(folder)
+  const space = Math.min(bytesMax, bavail * bsize * FREE_SPACE_SHARE)
+  await Promise.all(generations.flatMap(({ shards }) => shards.map((shard) => shard.askFiles())))
+  generations.reduce((free, { shards }) => shareSpace(shards, free), space)
+  const bytes = generations.flatMap(({ shards }) => shards).reduce((sum, one) => sum + one.bytes, 0)
+  await Promise.all(
+    generations.flatMap(({ generation, shards }) =>
+      shards.map((shard) => shard.save(join(folder, `generation-${generation}`), bytes)),
+    ),
+  )
+}
+
+function filesOf(copied: Copied): GenerationFiles {
+  const { generation, genesisFile, shards } = copied
+  return {
+    generation,
+    genesisFile,
+    validators: isCopied(copied) ? shards.flatMap(({ folders }) => folders) : [],
+    runningHeights: shards.map(({ height }) => height ?? 0),
+  }
+}

@@ -1,0 +1,103 @@
+import { once } from 'node:events'
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { createServer, type ServerResponse } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { DATA_HEADERS } from '@shardnet/node/data-copy'
+import { must } from '@shardnet/protocol/primitives'
+import { auditRunning, type RunningInput, type ValidatorFolder } from '../../src/index.ts'
+import { startOf } from './epochs.ts'
+import type { FixtureNetwork } from './fixture-network.ts'
+import type { FixtureShard } from './fixture-shard.ts'
+
+/** What an honest validator would answer. */
+export interface Answer {
+  readonly height: number
+  readonly files: string
+  readonly body: Buffer
+}
+
+/** How a validator answers a request. */
+export type Conduct = (response: ServerResponse, answer: Answer) => void
+
+export const honest: Conduct = (response, answer) => void begin(response, answer).end(answer.body)
+
+/** Sends the headers of an answer. */
+export function begin(response: ServerResponse, { height, files }: Answer): ServerResponse {
+  response.writeHead(200, { [DATA_HEADERS.height]: height, [DATA_HEADERS.files]: files })
+  response.flushHeaders()
+  return response
+}
+
+export interface ServedOptions extends Pick<RunningInput, 'bytesMax' | 'patience'> {
+  /** By `shard/validator` of the newest network; null has no address, and others are honest. */
+  readonly conducts?: Readonly<Record<string, Conduct | null>>
+  /** By shard, what the newest network's validators say that they have executed. */
+  readonly heights?: readonly number[]
+  readonly serving?: number
+}
+
+/** Serves the folders of networks, oldest first, as running validators do, and checks them. */
+export async function runServed(networks: readonly FixtureNetwork[], options: ServedOptions = {}) {
+  const { conducts = {}, heights, serving = networks.length, ...limits } = options
+  const directory = await mkdtemp(join(tmpdir(), 'audit-'))
+  const servers: ReturnType<typeof createServer>[] = []
+  const serve = async (folder: ValidatorFolder, network: FixtureNetwork) => {
+    const { shard, validator, dataDirectory } = folder
+    const isNewest = network === networks.at(-1)
+    const conduct = isNewest ? conducts[`${shard}/${validator}`] : honest
+    if (conduct === null) return []
+    const height = (isNewest ? heights?.[shard] : undefined) ?? network.shard(shard).ledger.height
+    const answer = { height, ...filesOf(dataDirectory) }
+    const server = createServer((_request, response) => (conduct ?? honest)(response, answer))
+    servers.push(server)
+    await once(server.listen(0, '127.0.0.1'), 'listening')
+    return [{ shard, validator, address: `127.0.0.1:${(server.address() as AddressInfo).port}` }]
+  }
+  try {
+    const generations = await Promise.all(
+      networks.map(async (network, at) => {
+        const written = await network.write(join(directory, `g${at}`), false)
+        const served = await Promise.all(written.validators.map((one) => serve(one, network)))
+        return { ...written, generation: at + 1, validators: served.flat() }
+      }),
+    )
+    return await auditRunning({
+      generations,
+      serving,
+      accountsFile: must(generations[0], 'a network').accountsFile,
+      tokenOf: () => 'token',
+      folder: join(directory, 'copies'),
+      ...limits,
+      patience: { reachMs: 0, answerMs: 600_000, copyMs: 600_000, ...limits.patience },
+    })
+  } finally {
+    for (const server of servers) server.close().closeAllConnections()
+    await rm(directory, { recursive: true, force: true })
+  }
+}
+
+function filesOf(folder: string): Omit<Answer, 'height'> {
+  const names = existsSync(folder) ? readdirSync(folder, { recursive: true, encoding: 'utf8' }) : []
+  const files = names
+    .filter((name) => name.includes('.'))
+    .map((name) => ({ name, bytes: readFileSync(join(folder, name)) }))
+  return {
+    files: files.map(({ name, bytes }) => `${name}=${bytes.length}`).join(','),
+    body: Buffer.concat(files.map(({ bytes }) => bytes)),
+  }
+}
+
+type Outcome = Awaited<ReturnType<typeof runServed>>
+
+export const factOf = ({ facts }: Outcome, name: string) =>
+  facts.find((fact) => fact.name === name)?.value ?? ''
+
+/** Ends a log after so many groups, with the snapshots that it had by then. */
+export function endLog(shard: FixtureShard, validator: number, groups: number): void {
+  must(shard.logs[validator], 'a log').splice(groups)
+  const files = must(shard.snapshots[validator], 'snapshots')
+  for (const epoch of files.keys()) if (startOf(shard, validator, epoch) < 0) files.delete(epoch)
+}
