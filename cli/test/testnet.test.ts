@@ -163,6 +163,9 @@ describe('in steps', () => {
     const load = await runMeasured(4, (seconds) => place.run(['load', ...gentle(seconds)]))
     assert.equal(load.code, 0, load.errors + load.output)
     assert.equal(resultIn(join(place.home, 'out')).safety.kind, 'notChecked')
+    const running = await place.run(['check'])
+    assert.equal(running.code, 0, running.errors + running.output)
+    assert.match(running.output, /shard 1 of generation 1: validators 0, 1, 2, 3 read, heights/)
     assert.match(
       (await place.run(['logs', 'steps', '0/2', '--lines', '200'])).output,
       /steps-g1-shard-0-2 {2}.*ready/,

@@ -1,24 +1,39 @@
 import type { Command } from 'commander'
+import { existsSync } from 'node:fs'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 
-/** `shardnet check`: the safety check of a run, for disks that were copied from a cluster. */
+const EXIT_CODES = {
+  passed: exitCode.passed,
+  failed: exitCode.failed,
+  notChecked: exitCode.platformFailed,
+} as const
+
+/** `shardnet check`: the safety check of a running testnet, or of disks from a cluster. */
 export function addCheck(program: Command, end: (code: ExitCode) => void): void {
   program
     .command('check')
     .argument(
-      '<DIR>',
-      'genesis.json, genesis-N.json of each predecessor, and a copy of each disk under the name of its claim',
+      '[NAME|DIR]',
+      'testnet (default: the one that runs), or a folder with genesis.json, genesis-N.json of each predecessor, and a copy of each disk under the name of its claim',
     )
-    .description('check the files of validators that were copied from a cluster')
-    .action(async (typed: string) => end(await check(typed)))
+    .description('check the safety of a running testnet, or of disks copied from a cluster')
+    .action(async (typed: string | undefined) => end(await check(typed)))
 }
 
-async function check(typed: string): Promise<ExitCode> {
-  const { resolveTyped } = await import('../place.ts')
+async function check(typed: string | undefined): Promise<ExitCode> {
+  const { listTestnets, statusOf } = await import('@shardnet/operator/local')
+  const { localPlace, resolveTyped } = await import('../place.ts')
   const { copiedFiles } = await import('../run/copied-files.ts')
-  const { checkFiles } = await import('../run/safety.ts')
+  const { checkFiles, checkRunning } = await import('../run/safety.ts')
+  const { testnetName } = await import('../testnet-name.ts')
   const { safetyText } = await import('../view/safety-text.ts')
-  const safety = await checkFiles(await copiedFiles(resolveTyped(typed)))
+  const place = localPlace()
+  const isFolder =
+    typed !== undefined &&
+    (!listTestnets(place).includes(typed) || existsSync(`${resolveTyped(typed)}/genesis.json`))
+  const safety = isFolder
+    ? await checkFiles(await copiedFiles(resolveTyped(typed)))
+    : await checkRunning(place, await statusOf(place, testnetName(place, typed)))
   process.stdout.write(safetyText(safety))
-  return safety.kind === 'passed' ? exitCode.passed : exitCode.failed
+  return EXIT_CODES[safety.kind]
 }

@@ -1,8 +1,19 @@
 import type { SafetyCheck } from '@shardnet/load-generator'
 import type { AuditInput } from '@shardnet/audit'
-import type { TestnetStatus } from '@shardnet/operator/local'
+import { dataTokenOf } from '@shardnet/node/data-copy'
+import {
+  adminTokenOf,
+  commandsFor,
+  LocalError,
+  type LocalPlace,
+  testnetFolder,
+  type TestnetStatus,
+} from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { existsSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { upNetworkOf } from './load-network.ts'
 
 /**
@@ -14,24 +25,60 @@ export function checkSafety(status: TestnetStatus): Promise<SafetyCheck> {
   return checkFiles(auditInputOf(status))
 }
 
-/** The history of a testnet's ledger, for the audit. */
-function auditInputOf(status: TestnetStatus): AuditInput {
-  const { network: serving, accountsFile } = upNetworkOf(status)
+/**
+ * The same without stopping the testnet, on copies that its validators serve. These are kept if
+ * there is a finding, because the validators prune theirs.
+ * @throws {LocalError} when it does not run.
+ */
+export async function checkRunning(place: LocalPlace, status: TestnetStatus): Promise<SafetyCheck> {
+  const { name, state } = status
+  if (state === 'stopped' || state === 'ending') {
+    const advice = `\`${commandsFor(name).check}\` checks its files`
+    throw new LocalError('notRunning', `Testnet ${name} does not run: ${advice}.`)
+  }
+  const { auditRunning } = await import('@shardnet/audit')
+  const { network, accountsFile } = upNetworkOf(status)
+  const all = [...status.validators, ...status.otherValidators]
+  const generations = ledgerOf(status).flatMap(({ network: { generation }, genesisFile }) => {
+    const own = all.filter((one) => one.generation === generation)
+    const validators = own.map((one) => ({ ...one, address: one.httpAddress }))
+    return own.length === 0 ? [] : { generation, genesisFile, validators }
+  })
+  const token = dataTokenOf(adminTokenOf(testnetFolder(place.home, name).adminTokenFile))
+  const folder = await mkdtemp(join(tmpdir(), 'shardnet-check-'))
+  const input = { generations, serving: network.generation, accountsFile, folder }
+  let safety: SafetyCheck | undefined
+  try {
+    safety = await auditRunning({ ...input, tokenOf: () => token })
+  } finally {
+    if (safety?.kind !== 'failed') await rm(folder, { recursive: true })
+  }
+  const kept = safety.kind === 'failed' ? [{ name: 'copies kept in', value: folder }] : []
+  return { ...safety, facts: [...safety.facts, ...kept] }
+}
+
+/** The generations that had the ledger of the one that serves, or may get it. */
+function ledgerOf(status: TestnetStatus): TestnetStatus['generations'] {
   const firstOf = ({ generation, predecessor }: NonNullable<TestnetStatus['network']>): number => {
     const before = status.generations.find(
       ({ network }) => network.generation === predecessor?.generation,
     )
     return before === undefined ? generation : firstOf(before.network)
   }
-  const history = status.generations
-    .filter(({ network }) => firstOf(network) === firstOf(serving))
-    .map(({ network, genesisFile, validators }) => {
-      const { generation } = network
-      const hasServed = generation <= serving.generation
-      // A successor's validator that was never started has no folder.
-      const started = validators.filter((each) => hasServed || existsSync(each.dataDirectory))
-      return { generation, genesisFile, validators: started, hasServed }
-    })
+  const first = firstOf(upNetworkOf(status).network)
+  return status.generations.filter(({ network }) => firstOf(network) === first)
+}
+
+/** The history of a testnet's ledger, for the audit. */
+function auditInputOf(status: TestnetStatus): AuditInput {
+  const { network: serving, accountsFile } = upNetworkOf(status)
+  const history = ledgerOf(status).map(({ network, genesisFile, validators }) => {
+    const { generation } = network
+    const hasServed = generation <= serving.generation
+    // A successor's validator that was never started has no folder.
+    const started = validators.filter((each) => hasServed || existsSync(each.dataDirectory))
+    return { generation, genesisFile, validators: started, hasServed }
+  })
   const newest = must(history.at(-1), 'the generation that serves is among them')
   return { ...newest, accountsFile, predecessors: history.slice(0, -1) }
 }

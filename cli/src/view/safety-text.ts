@@ -1,10 +1,11 @@
 import type { SafetyCheck } from '@shardnet/load-generator'
 
 /** A safety check as the terminal shows it: what was read, and a line for each finding. */
-export function safetyText({ kind, facts, findings }: SafetyCheck): string {
+export function safetyText({ kind, facts, findings, reason }: SafetyCheck): string {
   const { totals, generations } = factsText(facts)
   const details = [...generations, ...findings].map((line) => `  ${line}`)
-  return `${[`Safety check ${kind} (${totals}).`, ...details].join('\n')}\n`
+  const outcome = kind === 'notChecked' ? `Safety not checked: ${reason}` : `Safety check ${kind}`
+  return `${[`${outcome} (${totals}).`, ...details].join('\n')}\n`
 }
 
 /** The totals of a check in one line, and a line for each fact about one generation. */

@@ -1,3 +1,4 @@
+export { adminTokenOf } from './admin-token.ts'
 export { commandsFor } from './advice.ts'
 export type { FaultStatus } from './fault-status.ts'
 export { clearFaults, faultsOf, putFaults } from './faults.ts'
