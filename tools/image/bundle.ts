@@ -14,6 +14,7 @@ const ENTRIES = [
   'load-generator/src/pod/main.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
   'operator/src/main.ts',
+  'operator/src/safety/main.ts',
   'operator/src/hub/genesis-worker.ts',
   'operator/src/hub/committee-worker.ts',
 ] as const

@@ -450,7 +450,7 @@ spec:
                                     message: a duration above zero and up to 30 days, such as 30s
                 criteria:
                   type: object
-                  description: Pass criteria; safety and progress are always checked.
+                  description: Pass criteria. Progress always counts, and so does the safety check unless it is turned off.
                   default:
                     lostMax: 0
                   properties:
@@ -486,6 +486,11 @@ spec:
                     steady:
                       type: boolean
                       description: Whether the run must be steady, and the generator fast enough; true when a rate or a latency is asked for.
+                safetyCheck:
+                  type: boolean
+                  description: After the load, a Job copies and checks the logs of the running validators. A finding fails the run, and
+                    one that could not be checked is Undecided. With false the run can pass unchecked. Kubernetes only.
+                  default: true
                 search:
                   type: object
                   description: Searches for the highest sustainable rate instead of following arrivals. Needs one generator and no faults.
@@ -1695,7 +1700,8 @@ spec:
                   format: int64
                 state:
                   type: string
-                  description: "Summary for kubectl get: Waiting with the reason, Starting, Running with the progress, or Ended."
+                  description: "Summary for kubectl get: Waiting with the reason, Starting, Running with the progress, Checking safety, or
+                    Ended."
                   maxLength: 160
                 generators:
                   type: integer
@@ -1706,6 +1712,11 @@ spec:
                 startTime:
                   type: string
                   description: When the load began.
+                  format: date-time
+                  maxLength: 40
+                loadEndTime:
+                  type: string
+                  description: When the result of the load was collected and began to wait for its verdict.
                   format: date-time
                   maxLength: 40
                 completionTime:

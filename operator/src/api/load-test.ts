@@ -27,8 +27,14 @@ const Spec = z.strictObject({
   workload: WorkloadSpec.prefault({}).describe('The mix of transactions to send.'),
   arrivals: Arrivals.prefault({}).describe('Arrival process and rate schedule.'),
   criteria: CriteriaSpec.prefault({}).describe(
-    'Pass criteria; safety and progress are always checked.',
+    'Pass criteria. Progress always counts, and so does the safety check unless it is turned off.',
   ),
+  safetyCheck: z
+    .boolean()
+    .default(true)
+    .describe(
+      'After the load, a Job copies and checks the logs of the running validators. A finding fails the run, and one that could not be checked is Undecided. With false the run can pass unchecked. Kubernetes only.',
+    ),
   search: SearchSpec.optional().describe(
     'Searches for the highest sustainable rate instead of following arrivals. Needs one generator and no faults.',
   ),

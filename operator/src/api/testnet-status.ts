@@ -207,9 +207,14 @@ export type ClusterStatus = z.infer<typeof ClusterStatus>
 /** What became of a load test. */
 export const LoadTestStatus = z.strictObject({
   observedGeneration: observedGeneration().optional(),
-  state: state('Waiting with the reason, Starting, Running with the progress, or Ended'),
+  state: state(
+    'Waiting with the reason, Starting, Running with the progress, Checking safety, or Ended',
+  ),
   generators: wholeNumber(0, 1_000).optional().describe('Number of load generator pods.'),
   startTime: moment().optional().describe('When the load began.'),
+  loadEndTime: moment()
+    .optional()
+    .describe('When the result of the load was collected and began to wait for its verdict.'),
   completionTime: moment().optional().describe('When the load test ended.'),
   rate: wholeNumber(0, RATE_MAX)
     .optional()

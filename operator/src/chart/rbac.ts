@@ -31,7 +31,7 @@ const hub: readonly Right[] = [
   right('hub', 'shardnet.dev/clusters/status', ['patch'], 'reports whether they answer'),
   right('hub', 'shardnet.dev/loadtests', FOLLOW, 'runs them'),
   right('hub', 'shardnet.dev/loadtests/status', ['patch'], 'reports figures and verdicts'),
-  right('hub', 'batch/jobs', [...FOLLOW, ...APPLY, 'delete'], 'load generators'),
+  right('hub', 'batch/jobs', [...FOLLOW, ...APPLY, 'delete'], 'load generators and safety checks'),
   right('hub', '/services', [...FOLLOW, ...APPLY], 'where clients and load generators meet'),
   right('hub', '/pods', ['list'], 'finds load generators, and validators of a deleted testnet'),
   right('hub', '/pods/log', ['get'], 'reads their results'),
@@ -48,7 +48,7 @@ const hubEverywhere: readonly Right[] = [
   right(EVERYWHERE, 'shardnet.dev/faults/status', ['patch'], 'orders them, and reports on them'),
   right('hubRemote', 'shardnet.dev/faults', ['delete'], 'takes back what it handed over'),
   right(EVERYWHERE, '/configmaps', [...FOLLOW, ...APPLY, 'delete'], 'genesis and address books'),
-  right(EVERYWHERE, '/secrets', APPLY, 'shards’ keys'),
+  right(EVERYWHERE, '/secrets', APPLY, 'shards’ keys, and tokens of safety checks'),
   right(EVERYWHERE, '/pods', ['list'], 'what ran, and what was restarted, during a load test'),
   { ...right(EVERYWHERE, '/nodes', ['get'], 'machine types for results'), scope: 'cluster' },
   right(

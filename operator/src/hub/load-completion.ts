@@ -1,5 +1,6 @@
 import type { LoadResult } from '@shardnet/load-generator'
 import type { Cause } from '../plan/conditions.ts'
+import { addSafety } from './load-safety.ts'
 import type { LoadTestHost, RunningTest } from './load-test-run.ts'
 
 /** A result with what a step adds to it, or what that step still waits for. */
@@ -23,7 +24,7 @@ const addObservations: CompletionStep = async ({ witness }, test, result) => ({
   result: await witness.complete(test, result),
 })
 
-const STEPS: readonly CompletionStep[] = [addFaults, addObservations]
+const STEPS: readonly CompletionStep[] = [addSafety, addFaults, addObservations]
 
 /**
  * The one place where the generators' result is completed, before its verdict is the LoadTest's.

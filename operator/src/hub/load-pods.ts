@@ -1,7 +1,7 @@
 import type { V1JobSpec, V1JobStatus } from '@kubernetes/client-node'
 import type { Wire } from '../api/wire.ts'
 import type { KubernetesObject, ObjectMetadata } from '../objects/kubernetes-object.ts'
-import { COMPONENT, LABEL } from '../objects/labels.ts'
+import { LABEL } from '../objects/labels.ts'
 import type { Cause } from '../plan/conditions.ts'
 import { COMPLETION_INDEX } from '../plan/generator-end.ts'
 import type { ObservedJob } from '../plan/load-test-plan.ts'
@@ -11,7 +11,7 @@ import type { FailedCreateEvents } from '../client/failed-create-events.ts'
 import { collectionPath, objectPath, RESOURCES } from '../client/resource.ts'
 
 /**
- * The pods of a LoadTest, which are those of its Job: an earlier LoadTest of the name may have left
+ * The pods of one Job of a LoadTest, by their owner: an earlier LoadTest of the name may have left
  * some.
  */
 export async function podsOfLoad(
@@ -23,7 +23,7 @@ export async function podsOfLoad(
     verb: 'list',
     path: collectionPath(RESOURCES.pods, job.namespace ?? ''),
     query: {
-      labelSelector: `${LABEL.loadTest}=${loadTest},app.kubernetes.io/component=${COMPONENT.load}`,
+      labelSelector: `${LABEL.loadTest}=${loadTest}`,
     },
   })) as { readonly items?: readonly KubernetesObject[] }
   return (list.items ?? []).filter((pod) => isOwnedBy(pod, job))

@@ -25,12 +25,11 @@ const MANAGER = 'shardnet-load-test'
 /** Reconciles LoadTests: runs a Job for each, and stores its result in a ConfigMap. */
 export class LoadTestController {
   readonly #host: LoadTestHost
-  readonly #failedCreates: FailedCreateEvents
   readonly #notices = new SuccessorNotices()
 
-  constructor(options: Omit<LoadTestHost, 'writer'>) {
-    this.#host = { ...options, writer: options.session.writer(MANAGER) }
-    this.#failedCreates = new FailedCreateEvents(options.session.client, 'Job')
+  constructor(options: Omit<LoadTestHost, 'writer' | 'failedCreates'>) {
+    const failedCreates = new FailedCreateEvents(options.session.client, 'Job')
+    this.#host = { ...options, failedCreates, writer: options.session.writer(MANAGER) }
   }
 
   async reconcile(key: string): Promise<number | null> {
@@ -94,7 +93,10 @@ export class LoadTestController {
     if (!isStarting || startTime !== undefined || verdict !== undefined) return found
     const { client } = this.#host.session
     const { name } = loadTest.metadata
-    return { ...found, podProblem: await problemOfLoad(client, this.#failedCreates, name, job) }
+    return {
+      ...found,
+      podProblem: await problemOfLoad(client, this.#host.failedCreates, name, job),
+    }
   }
 
   /** Another load test of the same testnet, when it is not this one's turn. */
@@ -106,8 +108,8 @@ export class LoadTestController {
       if (!isOurs || namespace !== metadata.namespace || deletionTimestamp !== undefined) return []
       const { verdict, generators } = statusOf(LoadTestStatus, each)
       const job = this.#host.jobs.get(`${namespace}/${loadJobName(name)}`)
-      // Its result may be long in coming: what counts is that nothing is sent any more.
-      const isOver = job !== undefined && hasEnded(jobOf(job, each))
+      // Its result may be long in coming: what counts is that nothing is sent or copied any more.
+      const isOver = !document.spec.safetyCheck && job !== undefined && hasEnded(jobOf(job, each))
       if (verdict !== undefined || isOver) return []
       const createdMs = Date.parse(creationTimestamp)
       return [{ name, wasStarted: generators !== undefined, createdMs }]

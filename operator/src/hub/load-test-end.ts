@@ -1,14 +1,14 @@
 import { LoadResult } from '@shardnet/load-generator'
-import { resultOfLog } from '@shardnet/load-generator/pod'
 import { resultConfigMap } from '../objects/result-config-map.ts'
 import { type Cause, momentText } from '../plan/conditions.ts'
 import { endOfLoad, failedGenerators } from '../plan/generator-end.ts'
 import { figuresOfResult, RUNNING } from '../plan/load-test-plan.ts'
 import { isApiError } from '../client/api-error.ts'
 import { completeResult } from './load-completion.ts'
-import { isOwnedBy, logOfLoad, podsOfLoad } from './load-pods.ts'
+import { isOwnedBy, podsOfLoad } from './load-pods.ts'
 import { type LoadTestHost, POLL_FAST_MS, POLL_MS, type RunningTest } from './load-test-run.ts'
 import { reportProgress, reportVerdict } from './load-test-status.ts'
+import { dropMeasured, keepMeasured, readMeasured } from './measured-result.ts'
 
 /** Reads the generators' result, completes and stores it, and gives the LoadTest its verdict. */
 export async function collectResult(
@@ -16,10 +16,8 @@ export async function collectResult(
   test: RunningTest,
   step: 'pollResult' | 'collectResult',
 ): Promise<number | null> {
-  const { object, status, job } = test
-  const { client } = host.session
-  const log = job === undefined ? null : await logOfLoad(client, object.metadata.name, job.metadata)
-  const text = log === null ? null : resultOfLog(log)
+  const { status } = test
+  const text = await readMeasured(host, test)
   const parsed = text === null ? null : LoadResult.safeParse(JSON.parse(text))
   if (text === null && step === 'pollResult') {
     await reportProgress(host, test, RUNNING)
@@ -31,7 +29,10 @@ export async function collectResult(
   }
   const completion = await completeResult(host, test, parsed.data)
   if ('waitsFor' in completion) {
-    await reportProgress(host, test, completion.waitsFor)
+    const isNew = status.loadEndTime === undefined
+    if (isNew) await keepMeasured(host, test, text)
+    const ended = isNew ? { ...status, loadEndTime: momentText(Date.now()) } : status
+    await reportProgress(host, test, completion.waitsFor, ended)
     return POLL_FAST_MS
   }
   const { result } = completion
@@ -46,6 +47,7 @@ export async function collectResult(
     startTime: status.startTime ?? momentText(Date.parse(result.startedAt)),
     ...stored,
   })
+  await dropMeasured(host, test)
   return null
 }
 
@@ -63,7 +65,7 @@ async function storeResult(
     return { result: metadata.name }
   } catch (error) {
     if (isApiError(error, 403)) {
-      const message = `Its result cannot be stored, and is lost in an hour: ${error.message}`
+      const message = `Its result cannot be stored, and may be lost in an hour: ${error.message}`
       return { reason: 'ResultRefused', message }
     }
     if (!(error instanceof RangeError)) throw error

@@ -4,6 +4,7 @@ import type { BuildContext } from '../objects/build-context.ts'
 import type { KubernetesObject, OwnerReference } from '../objects/kubernetes-object.ts'
 import type { ClusterSession } from '../client/cluster-session.ts'
 import type { EventRecorder } from '../client/event-recorder.ts'
+import type { FailedCreateEvents } from '../client/failed-create-events.ts'
 import type { KindInformers } from '../client/kind-informers.ts'
 import type { Writer } from '../client/writer.ts'
 import type { HubInformers } from './hub-snapshot.ts'
@@ -23,6 +24,7 @@ export interface LoadTestHost {
   readonly loadFaults: LoadFaults
   readonly events: EventRecorder
   readonly witness: LoadWitness
+  readonly failedCreates: FailedCreateEvents
   readonly defaultImage: string
 }
 

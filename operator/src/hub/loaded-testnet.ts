@@ -16,6 +16,8 @@ export interface LoadedTestnet {
   readonly observed: NonNullable<LoadTestSnapshot['testnet']>
   /** The network that takes transactions; null where the object is no Testnet. */
   readonly serving: LoadedNetwork | null
+  /** The one that serves, among those that may have had its ledger or may get it; oldest first. */
+  ledger(): readonly LoadedNetwork[]
   /** The networks after a generation that inherit a ledger. */
   successorsAfter(generation: number): Successors
 }
@@ -74,6 +76,11 @@ export function loadedTestnetOf(
       outOfReach: desired === null ? [] : shardsOutOfReach(desired, book, downOf),
     },
     serving: desired && { network: found ?? networkPlanOf(desired, generation), book },
+    ledger: () =>
+      [...networks.values()]
+        .filter((network) => network.generation <= generation || network.predecessor !== undefined)
+        .sort((one, other) => one.generation - other.generation)
+        .map((network) => ({ network, book: bookOf(network.generation) })),
     successorsAfter,
   }
 }

@@ -24,7 +24,7 @@ export const TESTNET_UID = 'shardnet.dev/testnet-uid'
 export const FAULT_UID = 'shardnet.dev/fault-uid'
 
 /** What a pod is: the value of `app.kubernetes.io/component`. */
-export const COMPONENT = { validator: 'validator', load: 'load' } as const
+export const COMPONENT = { validator: 'validator', load: 'load', safety: 'safety' } as const
 
 /**
  * Label selector, port name and path of each kind of pod that exports metrics. The scrape

@@ -43,7 +43,7 @@ const BESIDE_SCHEDULE_SECONDS = 900
 /** How long a trace lasts, only its pods know. */
 const TRACE_SECONDS_MAX = 86_400
 /** How long pods and their logs stay after the end; the result stays longer. */
-const KEPT_SECONDS = 3_600
+export const KEPT_SECONDS = 3_600
 
 /** The objects of a LoadTest in the order in which they are applied; the Job comes last. */
 export function loadObjects(
@@ -73,7 +73,7 @@ export interface LoadedNetwork {
 }
 
 /** In the generators' own cluster validators are found by name, and need no book. */
-function isRemote({ book }: LoadedNetwork): boolean {
+export function isRemote({ book }: LoadedNetwork): boolean {
   return book.gateways.length > 0
 }
 

@@ -89,6 +89,8 @@ export type LoadTestStep =
  */
 export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot): LoadTestStep {
   if (status.verdict !== undefined) return { kind: 'done' }
+  // Whatever becomes of its Job or its testnet, it has a result by now.
+  if (status.loadEndTime !== undefined) return { kind: 'collectResult' }
   const wasStarted = status.generators !== undefined
   if (job === null || !job.isOurs) {
     if (wasStarted) {
@@ -120,8 +122,12 @@ export function planLoadTest({ status, testnet, job, ahead }: LoadTestSnapshot):
 }
 
 /** Machines may be on the way. Load tests behind this one wait as long. */
-const KEPT_FROM_START_MS_MAX = 600_000
+export const KEPT_FROM_START_MS_MAX = 600_000
 export const RUNNING: Cause = { reason: 'Running', message: 'The load is running.' }
+export const CHECKING: Cause = {
+  reason: 'CheckingSafety',
+  message: 'The load has ended. A Job copies the logs of the validators and checks their safety.',
+}
 export const STARTING: Cause = { reason: 'Starting', message: 'The load generators are starting.' }
 
 function awaited({ podProblem, ageMs }: ObservedJob): LoadTestStep {
@@ -140,6 +146,7 @@ export function loadTestState(
   runsForMs: number,
 ): string {
   if (status !== 'Unknown') return 'Ended'
+  if (reason === CHECKING.reason) return 'Checking safety'
   if (reason === 'Waiting' || reason === 'Starting') return reason
   if (reason !== 'Running') return `Waiting: ${reason}`
   // Nobody here knows how long a search or a trace takes.

@@ -18,7 +18,7 @@ export type Interference = (
 ) => {
   readonly status: number
   readonly headers?: Record<string, string>
-  readonly body?: object
+  readonly body?: object | string
 } | null
 
 /**
@@ -216,9 +216,9 @@ async function textOf(request: IncomingMessage): Promise<string> {
 function send(
   response: ServerResponse,
   status: number,
-  body: object,
+  body: object | string,
   headers: Readonly<Record<string, string>> = {},
 ): void {
   response.writeHead(status, { 'content-type': 'application/json', ...headers })
-  response.end(JSON.stringify(body))
+  response.end(typeof body === 'string' ? body : JSON.stringify(body))
 }

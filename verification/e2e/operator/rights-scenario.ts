@@ -230,7 +230,8 @@ function loaded(scene: Scene): Step {
     name: 'a load test runs to its end',
     act: () => {
       const arrivals = { schedule: [{ rate: 10, for: '1s' }] }
-      const spec = { testnet: 'demo', arrivals, generators: 2 }
+      // With a safety check, the next load test would wait for a verdict that never comes.
+      const spec = { testnet: 'demo', arrivals, generators: 2, safetyCheck: false }
       return scene.apply(`${KINDS}/loadtests/load`, ours('LoadTest', 'load', spec))
     },
     // Its pod is a fake one, whose log nobody can give: that it is asked for is what counts.

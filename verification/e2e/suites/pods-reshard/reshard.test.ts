@@ -95,9 +95,11 @@ describe('a testnet of real pods that is resharded', () => {
     assert.equal(generation, 3)
     if (process.env['SHARDNET_TRANSCRIPT'] !== undefined)
       await writeFile(PAGE, withTyped(page, HEADING, typed))
-    const { counts, resharding, verdict } = await fixture.report('long')
+    const { counts, resharding, safety, verdict } = await fixture.report('long')
     console.log(JSON.stringify({ counts, verdict, pauses: resharding?.pauses }))
     assert.equal(verdict.kind, 'passed')
+    assert.equal(safety.kind, 'passed')
+    assert.match(JSON.stringify(safety.facts), /the load began on generation 1, whose validators/)
     assert.equal(counts.lost, 0)
     assert.deepEqual(
       resharding?.stages.map(({ shards }) => shards.length),

@@ -96,7 +96,9 @@ describe('a testnet of real pods', () => {
     assert.equal((await fixture.podsOf(pods)).length, 2)
     await fixture.kubectl('delete', 'loadtest', name, '--cascade=foreground', WAIT)
     assert.deepEqual(await fixture.report('light'), result)
-    const { counts, configuration, verdict, resources } = result
+    const { counts, configuration, verdict, resources, safety } = result
+    assert.equal(safety.kind, 'passed')
+    assert.match(JSON.stringify(safety.facts), /"validators read","value":"8"/)
     const facts = configuration.facts.map(({ name: of, value }) => `${of}: ${value}`).join('\n')
     for (const fact of [
       /^image: \S+shardnet/m,
@@ -151,6 +153,25 @@ describe('a testnet of real pods', () => {
     assert.equal(counts.scheduled, 60)
     assert.equal(counts.committed, 60)
     await fixture.kubectl('delete', 'configmap', 'recorded')
+  })
+
+  longTest('fails a LoadTest whose safety check finds a damaged log', async () => {
+    // In a group that its validator has long since read; the second time undoes it.
+    const flip = `
+      const fs = require('node:fs'), byte = Buffer.alloc(1)
+      const file = fs.openSync('/data/validator/log/00000001.log', 'r+')
+      fs.readSync(file, byte, 0, 1, 100)
+      fs.writeSync(file, Buffer.of(byte[0] ^ 1), 0, 1, 100)`
+    const inPod = ['exec', 'demo-g1-shard-1-2', '--', '/usr/local/bin/node', '-e', flip]
+    await fixture.kubectl(...inPod)
+    const arrivals = { schedule: [{ rate: 5, for: '2s' }] }
+    await fixture.apply('LoadTest', 'damaged', { testnet: 'demo', arrivals })
+    await fixture.until('condition=Finished', 'loadtest/damaged')
+    await fixture.kubectl(...inPod)
+    assert.equal((await fixture.read('loadtest', 'damaged'))['verdict'], 'Failed')
+    const { safety } = await fixture.report('damaged')
+    assert.match(safety.findings.join('\n'), /^logDamaged: shard 1 validator 2: [^\n]*$/)
+    assert.match(await fixture.kubectl('logs', 'job/damaged-safety'), /^safety check: failed/)
   })
 
   test('loses nothing when Faults kill its proposers and cut others off under load, and all is undone', async () => {

@@ -1,0 +1,66 @@
+import type { V1ConfigMap } from '@kubernetes/client-node'
+import { resultLines, resultOfLog } from '@shardnet/load-generator/pod'
+import { metadataOf } from '../objects/build-context.ts'
+import type { Manifest } from '../objects/kubernetes-object.ts'
+import { LABEL } from '../objects/labels.ts'
+import { isApiError } from '../client/api-error.ts'
+import { collectionPath, RESOURCES } from '../client/resource.ts'
+import { isOwnedBy, logOfLoad } from './load-pods.ts'
+import { contextOf, type LoadTestHost, type RunningTest } from './load-test-run.ts'
+
+/** A ConfigMap holds a mebibyte. */
+const CHARACTERS_MAX = 1_000_000
+
+function nameOf({ object }: RunningTest): string {
+  return `${object.metadata.name}-measured`
+}
+
+/**
+ * Keeps the generators' result in a ConfigMap until there is a verdict: the safety check may take
+ * longer than their pods and machines stay. One that is too large, or refused, stays in their log.
+ */
+export async function keepMeasured(host: LoadTestHost, test: RunningTest, json: string) {
+  const log = resultLines(json).join('\n')
+  if (log.length > CHARACTERS_MAX) return
+  const labels = { [LABEL.loadTest]: test.object.metadata.name }
+  const metadata = metadataOf(nameOf(test), labels, contextOf(test.object))
+  const map: Manifest<V1ConfigMap> = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata,
+    data: { log },
+  }
+  try {
+    await host.writer.apply(map)
+  } catch (error) {
+    if (!isApiError(error, 403)) throw error
+  }
+}
+
+/** The JSON text of the generators' result, as it was kept or from their log; else null. */
+export async function readMeasured(host: LoadTestHost, test: RunningTest): Promise<string | null> {
+  const { object, status, job } = test
+  const kept = status.loadEndTime === undefined ? undefined : await keptLog(host, test)
+  const { name } = object.metadata
+  const log = kept ?? (job && (await logOfLoad(host.session.client, name, job.metadata)))
+  return resultOfLog(log ?? '')
+}
+
+/** Removes what `keepMeasured` wrote. */
+export async function dropMeasured(host: LoadTestHost, test: RunningTest): Promise<void> {
+  if (test.status.loadEndTime === undefined) return
+  const { namespace = '' } = test.object.metadata
+  await host.writer.removeNamed(RESOURCES.configMaps, namespace, nameOf(test))
+}
+
+async function keptLog({ session }: LoadTestHost, test: RunningTest): Promise<string | undefined> {
+  const { metadata } = test.object
+  const list = (await session.client.request({
+    verb: 'list',
+    path: collectionPath(RESOURCES.configMaps, metadata.namespace ?? ''),
+    query: { fieldSelector: `metadata.name=${nameOf(test)}` },
+  })) as { readonly items?: readonly Manifest<V1ConfigMap>[] }
+  const isKept = (map: Manifest<V1ConfigMap>) =>
+    map.metadata.name === nameOf(test) && isOwnedBy(map, metadata)
+  return list.items?.find(isKept)?.data?.['log']
+}

@@ -1,0 +1,169 @@
+import type {
+  V1Container,
+  V1Job,
+  V1PodSpec,
+  V1ResourceRequirements,
+  V1Secret,
+  V1Volume,
+} from '@kubernetes/client-node'
+import type { LoadTest } from '../api/load-test.ts'
+import { quantityBytes } from '../api/quantity.ts'
+import { type Wire, withoutUndefined } from '../api/wire.ts'
+import type { SafetyBudget } from '../plan/safety-plan.ts'
+import { SAFETY_PATHS, type SafetyPod } from '../safety/safety-pod.ts'
+import { addressBookConfigMaps, addressBookVolume } from './address-book-config-map.ts'
+import { type BuildContext, metadataOf } from './build-context.ts'
+import { genesisParts } from './genesis-config-map.ts'
+import { genesisVolume, READ_BY_GROUP } from './genesis-volume.ts'
+import { IMAGE_PROGRAMS } from './image-programs.ts'
+import type { KubernetesObject, Manifest } from './kubernetes-object.ts'
+import { COMPONENT, LABEL, testnetLabels } from './labels.ts'
+import { httpHostOf, isRemote, KEPT_SECONDS, type LoadedNetwork } from './load-job.ts'
+import { podMetadata, podResources, podScheduling } from './pod-fields.ts'
+import { containerSecurity, podSecurity } from './pod-security.ts'
+
+/** What the Job of a safety check is made from. */
+export interface SafetyJobPlan extends Pick<SafetyPod, 'loaded' | 'serving'> {
+  readonly loadTest: LoadTest
+  /** The generations of the loaded ledger that have validators, oldest first. */
+  readonly networks: readonly LoadedNetwork[]
+  /** By shard: they may read a validator's data, and nothing else. */
+  readonly tokens: readonly string[]
+  readonly image: string
+  readonly budget: SafetyBudget
+}
+
+/** Name of the Job that checks the safety after a LoadTest, and of its Secret. */
+export function safetyJobName(loadTest: string): string {
+  return `${loadTest}-safety`
+}
+
+/** The objects of a safety check in the order in which they are applied; the Job comes last. */
+export function safetyObjects(
+  plan: SafetyJobPlan,
+  context: BuildContext,
+): readonly KubernetesObject[] {
+  const { loadTest, networks, tokens, budget } = plan
+  // The testnet's label is what the validators' NetworkPolicy admits clients by.
+  const labels = {
+    ...testnetLabels(loadTest.spec.testnet),
+    [LABEL.loadTest]: loadTest.metadata.name,
+    'app.kubernetes.io/component': COMPONENT.safety,
+  }
+  const metadata = metadataOf(safetyJobName(loadTest.metadata.name), labels, context)
+  const books = networks
+    .filter(isRemote)
+    .flatMap((one) => addressBookConfigMaps(one.network, one.book, context, bookNames(plan, one)))
+  const data = Object.fromEntries(tokens.map((token, shard) => [shard, btoa(token)]))
+  const secret: Manifest<V1Secret> = { apiVersion: 'v1', kind: 'Secret', metadata, data }
+  const job: Manifest<V1Job> = {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata,
+    spec: {
+      // It only reads, so a pod that was evicted can be replaced.
+      backoffLimit: 1,
+      activeDeadlineSeconds: budget.seconds,
+      ttlSecondsAfterFinished: KEPT_SECONDS,
+      template: { metadata: podMetadata(loadTest.spec, labels), spec: podSpec(plan) },
+    },
+  }
+  return [...books, secret, job]
+}
+
+function bookNames({ loadTest }: SafetyJobPlan, { network }: LoadedNetwork) {
+  return (book: number) => `${safetyJobName(loadTest.metadata.name)}-g${network.generation}-${book}`
+}
+
+interface Mount {
+  readonly path: string
+  readonly volume: Wire<V1Volume>
+}
+
+function mountsOf(plan: SafetyJobPlan): readonly Mount[] {
+  const secretName = safetyJobName(plan.loadTest.metadata.name)
+  const ofNetworks = plan.networks.flatMap((one): Mount[] => {
+    const { generation } = one.network
+    // Optional, because a predecessor may be removed at any moment.
+    const genesis = genesisVolume(one.network, { optional: true })
+    const book = addressBookVolume(one.network, bookNames(plan, one))
+    return [
+      {
+        path: SAFETY_PATHS.genesis(generation),
+        volume: { ...genesis, name: `genesis-${generation}` },
+      },
+      ...(isRemote(one)
+        ? [
+            {
+              path: SAFETY_PATHS.book(generation),
+              volume: { ...book, name: `peers-${generation}` },
+            },
+          ]
+        : []),
+    ]
+  })
+  return [
+    ...ofNetworks,
+    {
+      path: SAFETY_PATHS.tokens,
+      volume: { name: 'tokens', secret: { secretName, defaultMode: READ_BY_GROUP } },
+    },
+    {
+      path: SAFETY_PATHS.scratch,
+      volume: { name: 'tmp', emptyDir: { sizeLimit: mebibytes(2 * plan.budget.diskBytesMax) } },
+    },
+  ]
+}
+
+function podSpec(plan: SafetyJobPlan): Wire<V1PodSpec> {
+  const mounts = mountsOf(plan)
+  const container: Wire<V1Container> = {
+    name: 'safety',
+    image: plan.image,
+    args: IMAGE_PROGRAMS.safety,
+    env: [{ name: 'SHARDNET_SAFETY', value: JSON.stringify(podOf(plan)) }],
+    resources: resourcesOf(plan),
+    securityContext: containerSecurity(),
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    volumeMounts: mounts.map(({ path, volume: { name } }) => {
+      return { name, mountPath: path, readOnly: path !== SAFETY_PATHS.scratch }
+    }),
+  }
+  return withoutUndefined<Wire<V1PodSpec>>({
+    restartPolicy: 'Never',
+    ...podScheduling(plan.loadTest.spec),
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    securityContext: podSecurity(),
+    containers: [container],
+    volumes: mounts.map(({ volume }) => volume),
+  })
+}
+
+/** The CPU of a load generator, whose place it takes, and at least that one's memory limit. */
+function resourcesOf({ loadTest, budget }: SafetyJobPlan): Wire<V1ResourceRequirements> {
+  const { requests, limits } = podResources(loadTest.spec)
+  const memoryMax = Math.max(budget.memoryBytesMax, quantityBytes(limits?.['memory'] ?? 0))
+  return {
+    requests: {
+      ...(limits?.['cpu'] === undefined ? { cpu: '100m' } : {}),
+      ...requests,
+      memory: mebibytes(budget.memoryBytes),
+      'ephemeral-storage': mebibytes(budget.diskBytes),
+    },
+    limits: { ...limits, memory: mebibytes(memoryMax) },
+  }
+}
+
+function mebibytes(bytes: number): string {
+  return `${Math.ceil(bytes / 2 ** 20)}Mi`
+}
+
+function podOf({ networks, loaded, serving, budget }: SafetyJobPlan): SafetyPod {
+  const generations = networks.map(({ network }) => ({
+    generation: network.generation,
+    genesisParts: genesisParts(network),
+    httpHost: httpHostOf(network),
+  }))
+  return { format: 1, generations, loaded, serving, bytesMax: budget.diskBytesMax }
+}

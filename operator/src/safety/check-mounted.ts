@@ -1,0 +1,60 @@
+import { auditRunning } from '@shardnet/audit'
+import type { SafetyCheck } from '@shardnet/load-generator'
+import { addressesIn, mountedBook, mountedGenesis } from '@shardnet/node/cluster-book'
+import { ensureAccountTable, networkIdOf, parseGenesis } from '@shardnet/node/config'
+import { SignatureKernel } from '@shardnet/node/signatures'
+import { existsSync, readFileSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { SAFETY_PATHS, type SafetyPod } from './safety-pod.ts'
+
+type Mounted = Awaited<ReturnType<typeof mountedOf>>[number]
+
+/** Checks the running testnet that a pod's configuration and mounts describe. */
+export async function checkMounted(pod: SafetyPod): Promise<SafetyCheck> {
+  const mounted = (await Promise.all(pod.generations.map(mountedOf))).flat()
+  const generations = ledgerOf(mounted.at(-1), mounted)
+  const serving = generations.find(({ generation }) => generation >= pod.serving)
+  if (serving === undefined) {
+    const reason = `generation ${pod.serving} of the testnet is gone`
+    return { kind: 'notChecked', findings: [], facts: [], reason }
+  }
+  const { seed, accounts } = serving.genesis
+  const plan = { seed, shards: accounts.shards, perShard: accounts.perShard }
+  const table = await ensureAccountTable(join(SAFETY_PATHS.scratch, 'accounts'), plan, (seeds) =>
+    SignatureKernel.load().derivePublicKeys(seeds),
+  )
+  const outcome = await auditRunning({
+    generations,
+    serving: serving.generation,
+    accountsFile: table.file,
+    tokenOf: (shard) => readFileSync(join(SAFETY_PATHS.tokens, String(shard)), 'utf8'),
+    folder: join(SAFETY_PATHS.scratch, 'copies'),
+    bytesMax: pod.bytesMax,
+  })
+  const oldest = generations[0]?.generation ?? pod.loaded
+  const gone = {
+    name: `before generation ${oldest}`,
+    value: `not checked: the load began on generation ${pod.loaded}, whose validators are gone`,
+  }
+  return oldest > pod.loaded ? { ...outcome, facts: [...outcome.facts, gone] } : outcome
+}
+
+/** Empty for a generation that was removed before the pod started. */
+async function mountedOf({ generation, genesisParts, httpHost }: SafetyPod['generations'][number]) {
+  const [folder, books] = [SAFETY_PATHS.genesis(generation), SAFETY_PATHS.book(generation)]
+  if (!existsSync(join(folder, 'genesis-0'))) return []
+  const text = await mountedGenesis(folder, genesisParts)
+  const genesis = parseGenesis(text)
+  const genesisFile = join(SAFETY_PATHS.scratch, `genesis-${generation}.json`)
+  await writeFile(genesisFile, text)
+  const book = existsSync(books) ? await mountedBook(books) : null
+  return [{ generation, genesis, genesisFile, validators: addressesIn(genesis, httpHost, book) }]
+}
+
+/** A generation behind those that it has its ledger from. */
+function ledgerOf(last: Mounted | undefined, all: readonly Mounted[]): readonly Mounted[] {
+  if (last === undefined) return []
+  const before = all.find(({ genesis }) => networkIdOf(genesis) === last.genesis.predecessor)
+  return [...ledgerOf(before, all), last]
+}

@@ -1,0 +1,32 @@
+import { z } from 'zod'
+
+/** The mounts of the pod of a safety check. */
+export const SAFETY_PATHS = {
+  /** A file for each shard, named by its number, with the token that may read its validators. */
+  tokens: '/etc/shardnet/tokens',
+  /** For the copies. */
+  scratch: '/tmp',
+  genesis: (generation: number) => `/etc/shardnet/genesis-${generation}`,
+  /** Absent for a generation that lies in the pod's own cluster. */
+  book: (generation: number) => `/etc/shardnet/validators-${generation}`,
+} as const
+
+/** The configuration of that pod, in the variable `SHARDNET_SAFETY`. */
+export const SafetyPod = z.strictObject({
+  format: z.literal(1),
+  /** Those that had validators when the load ended, oldest first. */
+  generations: z.array(
+    z.strictObject({
+      generation: z.int().min(1),
+      genesisParts: z.int().min(1),
+      /** Host and port of a validator, with {shard} and {validator} in it. */
+      httpHost: z.string(),
+    }),
+  ),
+  /** The generation that the load began on, and the one that served at its end. */
+  loaded: z.int().min(1),
+  serving: z.int().min(1),
+  /** Of all copies. */
+  bytesMax: z.int().min(1),
+})
+export type SafetyPod = z.infer<typeof SafetyPod>

@@ -1,0 +1,169 @@
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import { type LoadResult, type SafetyCheck, withSafety } from '@shardnet/load-generator'
+import { resultLines } from '@shardnet/load-generator/pod'
+import { exampleResult } from '@shardnet/load-generator/testing'
+import { dataTokenOf } from '@shardnet/node/data-copy'
+import type { LoadTestStatus } from '../../src/api/testnet-status.ts'
+import type { KubernetesObject } from '../../src/objects/kubernetes-object.ts'
+import { COMPLETION_INDEX } from '../../src/plan/generator-end.ts'
+import type { FakeApiServer } from '../client/fake-api-server.ts'
+import { waitUntil } from '../wait-until.ts'
+import { MAPS, OWN, setStatus, startHub } from './hub-fixture.ts'
+
+const CORE = '/api/v1/namespaces/default'
+const JOBS = '/apis/batch/v1/namespaces/default/jobs'
+const COMPLETE = { conditions: [{ type: 'Complete', status: 'True' }] }
+const FORK = 'fork: shard 0 height 7: 2 committed blocks'
+
+function passingResult(): LoadResult {
+  const example = exampleResult({ marks: [], cost: null })
+  const counts = { ...example.counts, failed: 0, failedByCode: {} }
+  const result = withSafety({ ...example, counts }, { kind: 'notChecked', findings: [], facts: [] })
+  assert.equal(result.verdict.kind, 'passed')
+  return result
+}
+
+/** A hub without validators of its own, whose LoadTests' pods the test plays. */
+class Run {
+  readonly hub: FakeApiServer
+  readonly #logs = new Map<string, string>()
+
+  constructor(hub: FakeApiServer) {
+    this.hub = hub
+    hub.interfere = (_method, path) => {
+      const body = this.#logs.get(path)
+      return body === undefined ? null : { status: 200, body }
+    }
+  }
+
+  create(name: string, more: object = {}): void {
+    const creationTimestamp = new Date().toISOString()
+    this.hub.put(`${OWN}/loadtests/${name}`, {
+      ...{ apiVersion: 'shardnet.dev/v1alpha1', kind: 'LoadTest' },
+      metadata: { name, namespace: 'default', uid: name, generation: 1, creationTimestamp },
+      spec: { testnet: 'demo', ...more },
+    })
+  }
+
+  status(name = 'run'): LoadTestStatus {
+    return this.hub.get(`${OWN}/loadtests/${name}`)?.['status'] ?? {}
+  }
+
+  async job(name: string): Promise<KubernetesObject> {
+    await waitUntil(() => this.hub.get(`${JOBS}/${name}`) !== undefined, `the Job ${name}`)
+    return this.hub.get(`${JOBS}/${name}`) ?? assert.fail()
+  }
+
+  /** Gives a Job a pod that has ended. */
+  async addPod(name: string, status: object, printed?: object): Promise<void> {
+    const { apiVersion, kind, metadata } = await this.job(name)
+    const ownerReferences = [{ apiVersion, kind, name, uid: metadata.uid ?? '', controller: true }]
+    const labels = { ...metadata.labels, [COMPLETION_INDEX]: '0' }
+    const pod = { name, namespace: 'default', labels, ownerReferences }
+    this.hub.put(`${CORE}/pods/${name}`, { apiVersion: 'v1', kind: 'Pod', metadata: pod, status })
+    const lines = printed === undefined ? [] : resultLines(JSON.stringify(printed))
+    this.#logs.set(`${CORE}/pods/${name}/log`, lines.join('\n'))
+  }
+
+  async complete(name: string, printed?: object): Promise<void> {
+    await this.addPod(name, { phase: 'Succeeded' }, printed)
+    setStatus(this.hub, `${JOBS}/${name}`, COMPLETE)
+  }
+
+  async verdict(): Promise<string> {
+    await waitUntil(() => this.status().verdict !== undefined, 'a verdict')
+    return `${this.status().verdict}: ${this.status().message}`
+  }
+}
+
+async function started(context: TestContext, spec: object = {}) {
+  const { hub, east, west } = await startHub(context)
+  const conditions = ['Ready', 'Available'].map((type) => ({
+    ...{ type, status: 'True', reason: 'AllValidatorsReady', message: '' },
+    ...{ observedGeneration: 1, lastTransitionTime: '2026-01-01T00:00:00Z' },
+  }))
+  const gateways = [0, 1, 2].map((validator) => {
+    return { validator, address: '192.0.2.7:31000', http: `192.0.2.7:${31_001 + validator}` }
+  })
+  const status = { readyValidators: 4, updatedValidators: 4, activated: true, conditions, gateways }
+  setStatus(east, `${OWN}/shards/demo-g1-shard-0`, status)
+  setStatus(west, `${OWN}/shards/demo-g1-shard-1`, status)
+  const run = new Run(hub)
+  run.create('run', spec)
+  await waitUntil(() => run.status().generators === 1, 'its start')
+  return { run, west }
+}
+
+async function checking(context: TestContext) {
+  const { run, west } = await started(context)
+  await run.complete('run-load', passingResult())
+  await waitUntil(() => run.status().state === 'Checking safety', 'its check')
+  return { run, west }
+}
+
+const outcome = (kind: SafetyCheck['kind'], more: Partial<SafetyCheck> = {}): SafetyCheck => {
+  return { kind, findings: [], facts: [], ...more }
+}
+
+test('a LoadTest is checked before its verdict, also when its generators are gone by then', async (context) => {
+  const { run, west } = await checking(context)
+  const dataOf = (object?: KubernetesObject) => object?.['data'] as Record<string, string>
+  const admin = dataOf(west.get(`${CORE}/secrets/demo-g1-shard-1-keys`))['admin-token'] ?? ''
+  assert.equal(
+    dataOf(run.hub.get(`${CORE}/secrets/run-safety`))['1'],
+    btoa(dataTokenOf(atob(admin))),
+  )
+  assert.match(JSON.stringify(run.hub.get(`${MAPS}/run-safety-g1-0`)), /192\.0\.2\.7:31003/)
+  run.hub.remove(`${CORE}/pods/run-load`)
+  run.hub.remove(`${JOBS}/run-load`)
+  run.create('next')
+  await waitUntil(
+    () => /when LoadTest run has ended/.test(JSON.stringify(run.status('next'))),
+    'its turn',
+  )
+  assert.equal(run.status().verdict, undefined)
+  await run.complete('run-safety', outcome('passed'))
+  assert.doesNotMatch(await run.verdict(), /^(?!Passed)|Safety/)
+  await run.job('next-load')
+  await waitUntil(() => run.hub.get(`${MAPS}/run-measured`) === undefined, 'only one result')
+})
+
+const OUT_OF_MEMORY = {
+  phase: 'Failed',
+  containerStatuses: [{ state: { terminated: { exitCode: 137, reason: 'OOMKilled' } } }],
+}
+
+const ENDS: Readonly<Record<string, readonly [(run: Run) => Promise<void>, RegExp]>> = {
+  'has a finding': [
+    (run) => run.complete('run-safety', outcome('failed', { findings: [FORK] })),
+    new RegExp(`^Failed: .*${FORK}`),
+  ],
+  'sees too little': [
+    (run) => run.complete('run-safety', outcome('notChecked', { reason: 'shard 1 is silent' })),
+    /^Undecided: The safety check gave no answer: shard 1 is silent/,
+  ],
+  'prints no outcome': [(run) => run.complete('run-safety'), /^Undecided: .*without a complete/],
+  'is killed': [
+    async (run) => {
+      await run.addPod('run-safety', OUT_OF_MEMORY)
+      setStatus(run.hub, `${JOBS}/run-safety`, { conditions: [{ type: 'Failed', status: 'True' }] })
+    },
+    /^Undecided: .*ran out of memory/,
+  ],
+}
+
+for (const [title, [end, expected]] of Object.entries(ENDS)) {
+  test(`a LoadTest whose safety check ${title} does not pass`, async (context) => {
+    const { run } = await checking(context)
+    await end(run)
+    assert.match(await run.verdict(), expected)
+  })
+}
+
+test('a LoadTest that turns the check off passes without a Job, and says so', async (context) => {
+  const { run } = await started(context, { safetyCheck: false })
+  await run.complete('run-load', passingResult())
+  assert.match(await run.verdict(), /^Passed: .*Safety was not checked/)
+  assert.equal(run.hub.get(`${JOBS}/run-safety`), undefined)
+})
