@@ -147,12 +147,12 @@ async function load(file: string | undefined, flags: LoadFlags): Promise<ExitCod
   }
 }
 
-/** A load leaves its testnet running, and the safety check reads the files of a stopped one. */
+/** A load on this machine leaves the safety check to its user. */
 async function safetyAdvice(status: TestnetStatus | null): Promise<string> {
   const { commandsFor } = await import('@shardnet/operator/local')
   return status === null
     ? '`shardnet check DIR` checks copies of the disks of the validators.'
-    : `To stop the testnet and check it: ${commandsFor(status.name).check}`
+    : `To check the running testnet: ${commandsFor(status.name).checkRunning}`
 }
 
 /**

@@ -74,7 +74,7 @@ export function shardsSection({ shards, elapsedMs, resharding }: LoadResult): Ma
 }
 
 const SAFETY_WORDS = {
-  passed: 'The validators’ files were read after they stopped, and hold what they must.',
+  passed: 'The validators’ files that were read hold what they must.',
   failed: 'The check of the validators’ files objects:',
   notChecked: 'The validators’ files were not checked in this run.',
 } as const

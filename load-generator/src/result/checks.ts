@@ -26,12 +26,13 @@ export function firstOf(sentences: readonly string[], others: string): readonly 
 export function safetyCheck({ safety: { kind, findings, reason } }: Evidence): Check {
   const unanswered = reason === undefined ? [] : [`The safety check gave no answer: ${reason}`]
   const found = `${countText(findings.length)} ${findings.length === 1 ? 'finding' : 'findings'}`
+  const first = findings[0] === undefined ? '' : `, first ${findings[0]}`
   return {
     name: 'safety',
     expected: 'no findings',
     measured: { passed: 'no findings', failed: found, notChecked: 'not checked' }[kind],
     outcome: ({ passed: 'met', failed: 'missed', notChecked: 'unknown' } as const)[kind],
-    reasons: kind === 'failed' ? [`The safety check has ${found}`] : unanswered,
+    reasons: kind === 'failed' ? [`The safety check has ${found}${first}`] : unanswered,
   }
 }
 

@@ -10,6 +10,7 @@ export function commandsFor(name: string) {
     load: `npx shardnet load --name ${name}`,
     down: `npx shardnet down ${name}`,
     check: `npx shardnet down ${name} --check`,
+    checkRunning: `npx shardnet check ${name}`,
     removeData: `npx shardnet down ${name} --remove-data`,
     scale: (shards: number, validators: number) =>
       `npx shardnet scale ${shards} --validators ${validators} --name ${name}`,
