@@ -159,7 +159,7 @@ export const consensus: Board = {
         plot(
           { title: 'State mismatch', description: shard.disagreement.help, unit: 'short' },
           {
-            expression: `${from(shard.disagreement)}`,
+            expression: from(shard.disagreement),
             legend: 'g{{generation}} shard {{shard}}',
           },
         ),

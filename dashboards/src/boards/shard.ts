@@ -44,7 +44,7 @@ export const shardBoard: Board = {
         stat(
           { title: 'Supply', description: shard.supply.help, unit: 'short' },
           {
-            expression: `${from(shard.supply)}`,
+            expression: from(shard.supply),
             legend: 'g{{generation}} shard {{shard}}',
           },
         ),

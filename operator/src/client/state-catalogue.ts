@@ -58,7 +58,7 @@ export const stateCatalogue = {
   readyValidators: {
     kind: 'gauge',
     name: 'shardnet_shard_ready_validators',
-    help: 'Ready validators of the shard, over all clusters. Missing while one of these cannot be reached.',
+    help: 'Ready validators of the shard, over all clusters. Missing while one of these does not report.',
     openLabels: ofShard,
   },
   shardCondition: {

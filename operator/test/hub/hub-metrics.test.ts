@@ -33,6 +33,11 @@ test('the leading hub exports what is wanted and what its members report, while 
     ofShard('ready', 1, 1),
   )
 
+  const stale = { readyValidators: 4, activated: true, observedTime: '2020-01-01T00:00:00Z' }
+  setStatus(west, `${OWN}/shards/demo-g1-shard-1`, stale)
+  // An empty line ends the metric: what a silent member last said is not exported.
+  await exports(`${ofShard('ready', 0, 4)}\n`, ofShard('desired', 1, 4))
+
   const cluster = hub.get(`${OWN}/clusters/east`) ?? assert.fail()
   const spec = { kubeconfigSecret: { name: 'east' }, pricePerHour: '1.25' }
   hub.put(`${OWN}/clusters/east`, { ...cluster, spec })

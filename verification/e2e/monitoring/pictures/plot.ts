@@ -86,7 +86,7 @@ function framed(
 export function plot(lines: readonly DrawnLine[], frame: Frame): string {
   const values = lines.flatMap(({ points }) => points.map(([, value]) => value))
   const [least, most] = [Math.min(0, ...values), Math.max(0, ...values)]
-  const range = most - least || 3
+  const range = most - least || 1
   const power = 10 ** Math.floor(Math.log10(range / 4))
   const step = power * ([1, 2, 5].find((each) => each * power >= range / 4) ?? 10)
   const [low, high] = [Math.floor(least / step) * step, Math.ceil((least + range) / step) * step]

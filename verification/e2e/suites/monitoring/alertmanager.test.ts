@@ -57,7 +57,7 @@ test('the chart’s Prometheus pages through a real Alertmanager, and keeps its 
   const server = createServer((request, response) => {
     void text(request).then((body) => {
       requests.set(request.url ?? '', { authorization: request.headers.authorization ?? '', body })
-      response.end()
+      return response.end()
     })
   })
   await once(server.listen(Number(receiver?.split(':')[1]), LOCAL_HOST), 'listening')
