@@ -75,7 +75,8 @@ export function bounded(text: string, charactersMax: number): string {
 export function valueText(value: unknown): string {
   if (value === undefined) return 'none'
   if (Array.isArray(value)) return `[${value.map(valueText).join(', ')}]`
-  if (typeof value !== 'object' || value === null) return `${value as string}`
+  if (typeof value === 'string') return value
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
   const fields = Object.entries(value).map(([name, inner]) => `${name}: ${valueText(inner)}`)
   return fields.length === 0 ? 'none' : `{${fields.sort().join(', ')}}`
 }
