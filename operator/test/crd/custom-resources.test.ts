@@ -86,9 +86,12 @@ test('the columns are those that people know, and scale works on shards', () => 
       .additionalPrinterColumns.filter(({ priority }) => priority === undefined)
       .map(({ name }) => name)
       .join(' ')
-  assert.equal(shown('Testnet'), 'Shards Validators Ready Status TPS P99 Height Cost/h Age')
-  assert.equal(shown('Shard'), 'Testnet Shard Cluster Ready Phase Height TPS Lag Age')
-  assert.equal(shown('LoadTest'), 'Testnet Rate Committed P50 P99 Status Verdict Age')
+  assert.equal(
+    shown('Testnet'),
+    'Shards Validators Ready Status TPS P99 Height Cost/h Observed Age',
+  )
+  assert.equal(shown('Shard'), 'Testnet Shard Cluster Ready Phase Height TPS Lag Observed Age')
+  assert.equal(shown('LoadTest'), 'Testnet Target/s Committed/s P50 P99 Status Verdict Age')
   const shortNames = kinds.flatMap((kind) => namesOfKind[kind].shortNames)
   assert.deepEqual(shortNames, ['tn', 'lt', 'tnc'])
   assert.deepEqual(versionOf('Testnet').subresources.scale, {
