@@ -1,4 +1,6 @@
 const PROGRAM = /\b(?:docker|helm|kubectl|npm|npx|pulumi) \S/
+/** Such as `helm uninstall`: a sentence speaks of it, and nobody types it so. */
+const VERB_ALONE = /^(?:helm|kubectl)\s\w+$/
 
 /**
  * The commands of a Markdown page, in their order: the lines of its `sh` blocks, what is typed in
@@ -11,7 +13,8 @@ export function commandsInPage(page: string): readonly string[] {
     if (language === 'sh') return lines.map(withoutRemark)
     if (language === 'console')
       return lines.filter((line) => line.startsWith('$ ')).map((line) => line.slice(2))
-    return code.search(PROGRAM) === 0 ? [code.replaceAll(/\s+/g, ' ')] : []
+    const isCommand = code.search(PROGRAM) === 0 && !VERB_ALONE.test(code)
+    return isCommand ? [code.replaceAll(/\s+/g, ' ')] : []
   })
 }
 

@@ -34,8 +34,8 @@ const TYPED_ON_PODS = new Set(
     .map(({ command }) => command),
 )
 
-/** Parts of commands that a sentence completes: upgrades.test.ts runs them. */
-const FRAGMENTS = new Set(['helm template', 'kubectl apply --server-side --field-manager=helm'])
+/** A command that its sentence completes: upgrades.test.ts runs it. */
+const FRAGMENT = 'kubectl apply --server-side --field-manager=helm'
 
 describe('the commands that users are shown work', () => {
   let cluster: Cluster
@@ -63,7 +63,7 @@ describe('the commands that users are shown work', () => {
   async function type(commands: readonly string[]): Promise<void> {
     assert.ok(commands.length > 0)
     for (const command of commands) {
-      if (FRAGMENTS.has(command) || ELSEWHERE.some(([form]) => form.test(command))) continue
+      if (command === FRAGMENT || ELSEWHERE.some(([form]) => form.test(command))) continue
       const forward = /^kubectl (-n \S+) port-forward (svc\/\S+) (\d+)$/.exec(command)
       if (forward !== null) {
         const [, place, service, port] = forward
