@@ -58,7 +58,10 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
         testnet.standing.add(1)
         for (const index of [0, 1, 2, 3]) testnet.validator(1, index).isPaused = isSilent
       }
-      return runLoad({ ...options, onProgress: steps([atOnce, interrupt]), drainMsMax: 9_000 })
+      // Nothing is sent again, so that only probes make a validator speak.
+      const pauses = { unansweredMs: 60_000, acknowledgedMs: 60_000, lostMs: 50, refusedMs: 100 }
+      const onProgress = steps([atOnce, interrupt])
+      return runLoad({ ...options, pauses, onProgress, drainMsMax: 9_000 })
     }
     const [silent, standing] = await Promise.all([run(true), run(false)])
     assert.deepEqual([silent.verdict.kind, silent.counts.lost], ['undecided', 0])
@@ -151,7 +154,7 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
       { profile: 'collectibles' },
       { arrivals, drainMsMax: 4_000 },
     )
-    assert.ok(elapsedMs > 4_300)
+    assert.ok(elapsedMs > 8 * 700)
     assert.deepEqual([counts.lost, counts.unobserved], [0, 0])
   })
 
