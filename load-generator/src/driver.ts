@@ -25,8 +25,8 @@ export interface Driver {
   /** Called every 100 ms, to expire transactions and to send others again. */
   sweep(): void
   /**
-   * Called after the schedule. While `maySend`, a scenario goes on with the items that it has begun.
-   * Returns true when nothing is left to wait for.
+   * Called after the schedule. While `maySend`, a scenario goes on with the items that it has
+   * begun. Returns true when nothing is left to wait for.
    */
   drain(maySend: boolean): boolean
   /** The confirmed height of each shard. */
@@ -36,8 +36,8 @@ export interface Driver {
   /** What a pause waits for, in words. Only a driver that reports pauses needs it. */
   waitsFor?(): string
   /**
-   * Ends what is still in flight. A transaction is lost if it was sent by `sentByMs`, so that it had
-   * its full time, and the driver could see what became of it. All others are unobserved.
+   * Ends what is still in flight. A transaction is lost if it was sent by `sentByMs`, so that it
+   * had its full time, and the driver could see what became of it. All others are unobserved.
    */
   end(sentByMs: number): DriverEnd
   /** Releases connections and threads. */

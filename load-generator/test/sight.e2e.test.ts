@@ -71,13 +71,13 @@ describe('a load whose validators do not all answer', { concurrency: true }, () 
 
   test('one of f + 1 that is stuck leaves the shard unobserved, although it answers', async (t) => {
     const { options } = await behindGateways(t, 2)
-    const openStream: OpenStream = (target, { onFrame, onClosed }) =>
+    const openStream: OpenStream = (target, handlers) =>
       openWebSocketStream(target, {
-        onClosed,
+        onClosed: () => handlers.onClosed(),
         onFrame: (frame) => {
           const isStuck = target.shard === 1 && target.validator === 1
           const isBlock = frame.kind === 'event' || frame.kind === 'eventDigest'
-          onFrame(isStuck && isBlock ? { kind: 'eventMissing', height: 1 } : frame)
+          handlers.onFrame(isStuck && isBlock ? { kind: 'eventMissing', height: 1 } : frame)
         },
       })
     const { counts, verdict } = await runLoad({ ...options, openStream, drainMsMax: 9_000 })

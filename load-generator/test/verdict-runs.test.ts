@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DECISION_NAMES, resultCode, resultNameOf } from '@shardnet/protocol/wire'
 import type { FinalStatus } from '../src/counting/final-status.ts'
 import { failuresOf } from '../src/result/failures.ts'

@@ -11,8 +11,8 @@ export interface Failure {
   readonly code: string | null
   readonly count: number
   /**
-   * `planned`: the workload, a fault or a resharding brings it about. `unclear`: the generator's own
-   * lack of sight may have. Only `unplanned` ones count against `failedMax`.
+   * `planned`: the workload, a fault or a resharding brings it about. `unclear`: the generator's
+   * own lack of sight may have. Only `unplanned` ones count against `failedMax`.
    */
   readonly kind: 'planned' | 'unclear' | 'unplanned'
   /** The likely cause, in plain words. */

@@ -49,8 +49,8 @@ export async function readNonces(
 }
 
 /**
- * The validators that are asked first: ready, and among the f + 1 furthest of their shard. One that joins or
- * is cut off from its peers answers from an old state.
+ * The validators that are asked first: ready, and among the f + 1 furthest of their shard. One that
+ * joins or is cut off from its peers answers from an old state.
  */
 async function currentOf(network: LoadNetwork, targets: readonly Target[]): Promise<Set<Target>> {
   const answers = await Promise.allSettled(
