@@ -38,6 +38,7 @@ function exampleTally(): Tally {
   return tally
 }
 
+/** What the example run was asked to do. */
 export const REQUEST: RunRequest = {
   network: {
     name: 'demo',
@@ -72,6 +73,7 @@ export const REQUEST: RunRequest = {
   command: 'npm start -- --rate 500 --seed 1',
 }
 
+/** How the example run ended. */
 export const END: LoadRunEnd = {
   startedAt: new Date('2026-11-23T08:00:00Z'),
   elapsedMs: 30_400,
