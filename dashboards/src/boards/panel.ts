@@ -39,7 +39,7 @@ export interface PanelText {
   readonly title: string
   readonly description: string
   readonly unit: string
-  /** The histogram of seconds whose percentiles it shows. None can be told beyond its last bucket. */
+  /** The histogram of seconds whose percentiles it shows; they end at its last bucket. */
   readonly histogram?: { readonly buckets: readonly number[] }
 }
 

@@ -38,7 +38,7 @@ export function levelOf(name: string): Level | undefined {
   return LEVELS.find((each) => each === level)
 }
 
-/** The ranges of the recording rules, as Prometheus durations. Those of rates must span four scrapes. */
+/** The ranges of the recording rules, as Prometheus durations. A rate needs four scrapes. */
 export interface RuleWindows {
   /** A shard without a block for this long is stuck: an idle one makes a block a second. */
   readonly silence: string

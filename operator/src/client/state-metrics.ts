@@ -1,6 +1,6 @@
 import { createMetrics, type MetricHandles } from '@shardnet/node/metric-registry'
 import type { Condition } from '../api/condition.ts'
-import { stateCatalogue, TESTNET_PHASES } from './state-catalogue.ts'
+import { stateCatalogue, TESTNET_PHASES } from './catalogue.ts'
 
 type Conditions = readonly Pick<Condition, 'type' | 'status' | 'reason'>[]
 
