@@ -131,7 +131,7 @@ function conditionOf(fault: FaultPlan, status: Ordered): ConditionUpdate {
     return { type: 'Succeeded', status: is, reason, message }
   }
   if (state === 'Failed') return said('False', 'NobodyHit')
-  if (state !== 'Undone') return said('Unknown', state === 'Unknown' ? 'ClusterUnknown' : state)
+  if (state !== 'Undone') return said('Unknown', state === 'Unknown' ? 'OutcomeUnknown' : state)
   if (count < selected) return said('False', 'SomeNotHit')
   return said('True', cutMs === null ? 'Undone' : 'EndedEarly')
 }

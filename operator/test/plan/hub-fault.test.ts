@@ -99,7 +99,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.unreachable.add('west')
       world.at(5).at(25).at(50)
     },
-    said: `Unknown, ClusterUnknown: Paused ${EAST} for 20s. Its state in west is unknown: the cluster cannot be reached.`,
+    said: `Unknown, OutcomeUnknown: Paused ${EAST} for 20s. Its state in west is unknown: the cluster cannot be reached.`,
     marked: [5, 25],
     deviation: /has an unknown outcome in west/,
   },
@@ -128,7 +128,7 @@ const CASES: Readonly<Record<string, Case>> = {
       world.at(5).unstaffed.add('west')
       world.at(25).at(41)
     },
-    said: `Unknown, ClusterUnknown: Paused ${BOTH} for 20s. Its state in west is unknown: no operator with the member role reports from there.`,
+    said: `Unknown, OutcomeUnknown: Paused ${BOTH} for 20s. Its state in west is unknown: no operator with the member role reports from there.`,
     marked: [5, 25],
     deviation: /has an unknown outcome in west/,
   },
