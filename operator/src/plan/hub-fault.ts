@@ -49,7 +49,7 @@ const RETRY_MS = 5_000
 const TESTNET_WITHIN_MS = 600_000
 
 /** Whether nothing more happens to a Fault. */
-export function isFaultOver({ state }: FaultStatus): boolean {
+function isFaultOver({ state }: FaultStatus): boolean {
   return state === 'Undone' || state === 'Failed'
 }
 
