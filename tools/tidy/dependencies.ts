@@ -17,6 +17,8 @@ const SHARED_BY_PATH: ReadonlySet<string> = new Set([
   'infra: load-generator/src/cost/price-table.ts',
   'infra: operator/src/api/kubernetes-cel.ts',
   'infra: operator/src/client/server-version.ts',
+  'infra: operator/src/crd/index.ts',
+  'infra: operator/src/crd/structural-schema.ts',
   'infra: operator/src/plan/placement.ts',
   'verification/e2e: tools/recently-used.ts',
   'verification/e2e: tools/user-cache-folder.ts',

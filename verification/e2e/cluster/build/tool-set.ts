@@ -45,7 +45,7 @@ export interface CompiledTools {
 export const KUBERNETES_DEFAULT = '1.34.3'
 
 /** A release of the oldest Kubernetes that is supported. */
-export const KUBERNETES_OLDEST = '1.31.4'
+const KUBERNETES_OLDEST = '1.31.4'
 
 /** Why a text names no Kubernetes for `kubernetesTools`; null when it does. */
 export function kubernetesProblem(version: string): string | null {
