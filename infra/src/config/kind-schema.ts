@@ -2,11 +2,7 @@ import { Environment } from '@marcbachmann/cel-js'
 import { readFileSync } from 'node:fs'
 import { parse } from 'yaml'
 import { z } from 'zod'
-import {
-  celValueOf,
-  kubernetesCel,
-  withPlainFields,
-} from '../../../operator/src/api/kubernetes-cel.ts'
+import { celValueOf, kubernetesCel } from '../../../operator/src/api/kubernetes-cel.ts'
 import {
   type StructuralSchema,
   type Validation,
@@ -83,6 +79,11 @@ const cel = kubernetesCel(Environment)
 
 /** A value, and what it was; undefined where it is new. */
 type Values = Readonly<Record<'self' | 'oldSelf', unknown>>
+
+/** `self.__for__` as `self.for`: cel-js does not know Kubernetes' escape of reserved words. */
+function withPlainFields(rule: string): string {
+  return rule.replaceAll(/\.__([a-z]+)__/g, '.$1')
+}
 
 function holds({ rule, optionalOldSelf }: Validation, { self, oldSelf }: Values): boolean {
   const isNew = oldSelf === undefined

@@ -35,11 +35,6 @@ export function withEscapedFields(cel: string): string {
   )
 }
 
-/** The reverse of {@link withEscapedFields}, for cel-js, which knows no such escape. */
-export function withPlainFields(cel: string): string {
-  return cel.replaceAll(new RegExp(`\\.__(${RESERVED})__`, 'g'), '.$1')
-}
-
 /** A value as CEL has it, which tells `int` from `double`. */
 export function celValueOf(value: unknown): unknown {
   if (Number.isInteger(value)) return BigInt(Number(value))
