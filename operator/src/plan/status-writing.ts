@@ -2,6 +2,8 @@
  * How often figures may be written, so that a testnet that only works costs its API server little.
  */
 const FIGURES_EVERY_MS = 30_000
+/** An observation that is so much newer ends a gap, as after a change of leader. */
+const OVERDUE_MS = 45_000
 
 /** Two versions of a status, and a function that picks the fields whose changes are urgent. */
 export interface StatusChange<Status extends object> {
@@ -11,8 +13,8 @@ export interface StatusChange<Status extends object> {
 }
 
 /**
- * When to write a changed status: at once (0) for a significant change, else 30 s after
- * `writtenMs`; null if nothing changed.
+ * When to write a changed status: at once (0) for a significant change or an overdue
+ * `observedTime`, else 30 s after `writtenMs`; null if nothing changed.
  */
 export function writeAtMs<Status extends object>(
   { before, after, significantFields }: StatusChange<Status>,
@@ -20,7 +22,12 @@ export function writeAtMs<Status extends object>(
 ): number | null {
   if (canonical(before) === canonical(after)) return null
   const isChanged = canonical(significantFields(before)) !== canonical(significantFields(after))
-  return isChanged ? 0 : writtenMs + FIGURES_EVERY_MS
+  const isOverdue = observedMs(after) - observedMs(before) >= OVERDUE_MS
+  return isChanged || isOverdue ? 0 : writtenMs + FIGURES_EVERY_MS
+}
+
+function observedMs(status: object): number {
+  return 'observedTime' in status ? Date.parse(String(status.observedTime)) : Number.NaN
 }
 
 /** One text for equal values, in whatever order their fields came. */

@@ -133,10 +133,12 @@ test('a shard gets its budget once the budget may allow something, and keeps it 
 })
 
 test('figures alone are written every half a minute, significant changes at once, and nothing when nothing changed', () => {
-  const before = { height: 10, readyValidators: 4 }
+  const before = { height: 10, readyValidators: 4, observedTime: '2026-01-01T00:00:00Z' }
   const at = (after: object) =>
     writeAtMs({ before, after, significantFields: significantShardFields }, 5_000)
-  assert.equal(at({ readyValidators: 4, height: 10 }), null)
+  assert.equal(at({ observedTime: before.observedTime, readyValidators: 4, height: 10 }), null)
+  assert.equal(at({ ...before, observedTime: '2026-01-01T00:00:40Z' }), 35_000)
+  assert.equal(at({ ...before, observedTime: '2026-01-01T00:01:00Z' }), 0, 'before it is stale')
   assert.equal(at({ ...before, height: 11 }), 35_000)
   assert.equal(at({ ...before, readyValidators: 3 }), 35_000)
   assert.equal(at({ ...before, activated: true }), 0)
