@@ -81,6 +81,7 @@ export const slowSuites: readonly Suite[] = [
   { name: 'live-page', command: 'npm run e2e -- live-page --install' },
   { name: 'pods', command: 'npm run e2e -- pods --install' },
   { name: 'pods-reshard', command: 'npm run e2e -- pods-reshard --install' },
+  { name: 'pods-outages', command: 'npm run e2e -- pods-outages --install' },
   { name: 'pods-newest', command: 'npm run e2e -- pods --install --kubernetes newest' },
   {
     name: 'control-plane',

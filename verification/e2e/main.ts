@@ -13,6 +13,7 @@ const USAGE = `usage: npm run e2e [-- SUITE] [OPTIONS]
   control-plane   the operator against a real API server and fake nodes; needs micromamba and Go
   pods            the image on real nodes in network namespaces; needs Linux, root, micromamba and system packages
   pods-reshard    a testnet of real pods is scaled under load, and keeps its ledger; needs what pods needs
+  pods-outages    pods, a node or the operator are taken away: status, board, alerts and verdict agree; needs Go and what pods needs
   clouds          infra/'s example stack under load on real nodes in three clusters; needs Go and what pods needs
   all             all of them (default)
 

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { waitUntil } from '../cluster/process/wait-until.ts'
+import type { Sample } from './promtool-answers.ts'
 import type { DrawnSeries, Span } from './written-board.ts'
 
 /** One query that a board or a rule asks, with Grafana's variables filled in. */
@@ -56,10 +57,18 @@ export class PrometheusClient {
 
   /** Number of series that the expression has now. */
   async seriesOf(expression: string): Promise<number> {
-    const { result } = await this.#get<{ result: unknown }>(
-      `query?query=${encodeURIComponent(expression)}`,
-    )
-    return Array.isArray(result) ? result.length : 0
+    return (await this.samplesOf(expression)).length
+  }
+
+  /** The value of each series of the expression now. */
+  async samplesOf(expression: string): Promise<readonly Sample[]> {
+    const { result } = await this.#get<{
+      result: readonly {
+        readonly metric?: Sample['labels']
+        readonly value?: readonly [number, string]
+      }[]
+    }>(`query?query=${encodeURIComponent(expression)}`)
+    return result.map(({ metric = {}, value }) => ({ labels: metric, value: Number(value?.[1]) }))
   }
 
   /** Every series of the expression over a span. */

@@ -49,6 +49,7 @@ export function toolsOf(suite: SuiteName): readonly ToolSet[] {
     'control-plane': isOwnCluster ? [cluster] : [cluster, kwokTools],
     pods: [cluster],
     'pods-reshard': [cluster],
+    'pods-outages': [cluster, prometheusTools, grafanaTools],
     clouds: [cluster, pulumiTools],
   }
   return sets[suite]
@@ -92,7 +93,7 @@ export async function installSystemPackages(
 }
 
 function hasRealNodes(suite: SuiteName): boolean {
-  return suite === 'pods' || suite === 'pods-reshard' || suite === 'clouds'
+  return suite.startsWith('pods') || suite === 'clouds'
 }
 
 async function missingBesidePackages(suite: SuiteName): Promise<string[]> {

@@ -98,6 +98,7 @@ const AT_ONCE: Readonly<Record<SuiteName, number>> = {
   'control-plane': 5,
   pods: 2,
   'pods-reshard': 1,
+  'pods-outages': 1,
   clouds: 1,
 }
 

@@ -7,6 +7,7 @@ export const suiteNames = [
   'control-plane',
   'pods',
   'pods-reshard',
+  'pods-outages',
   'clouds',
 ] as const
 export type SuiteName = (typeof suiteNames)[number]

@@ -8,7 +8,7 @@ import type { Processes } from '../process/processes.ts'
 import { waitUntil } from '../process/wait-until.ts'
 import { LAN_ADDRESS, lanNames, type RealNode, realNodesOf } from './addresses.ts'
 import { cniConfiguration } from './cni.ts'
-import { makeControlGroup } from './control-groups.ts'
+import { killControlGroup, makeControlGroup } from './control-groups.ts'
 import { dnsService, startDns } from './dns.ts'
 import { apiAddressOf, guardMachine, machineAddressOf, type Site } from './internet.ts'
 import { layNetwork, mustRun } from './network.ts'
@@ -108,6 +108,17 @@ export class RealNodes {
   /** Puts an image into every node's containerd, under its own name and others. */
   async load(archive: string, names: Readonly<Record<string, string>> = {}): Promise<void> {
     await Promise.all(this.nodes.map((node) => this.#loadInto(node, archive, names)))
+  }
+
+  /** As a loss of power: the node's pods are killed, and its kubelet tells nobody. */
+  async crash(name: string): Promise<void> {
+    this.#processes.signal(`kubelet-${name}`, 'SIGSTOP')
+    for (const node of this.nodes) if (node.name === name) await killControlGroup(node.controlGroup)
+  }
+
+  /** After `crash`: the kubelet reports again, and restarts the pods. */
+  resume(name: string): void {
+    this.#processes.signal(`kubelet-${name}`, 'SIGCONT')
   }
 
   async #loadInto(

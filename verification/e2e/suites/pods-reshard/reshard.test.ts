@@ -8,7 +8,7 @@ import { after, before, describe, test } from 'node:test'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import { formOf, type Typed, typedIn, withTyped } from '../../docs/console-block.ts'
 import { MAX_MS, PodFixture } from '../pods/pod-fixture.ts'
-import { forwarded, type Running, runningKubectl } from './forwarded.ts'
+import { forwarded, type Running, runningKubectl } from '../pods/forwarded.ts'
 
 const PAGE = join(import.meta.dirname, '../../../../docs/how-to/kubernetes.md')
 const HEADING = 'Resharding'

@@ -2,7 +2,7 @@ import { RpcClient } from '@shardnet/node/client'
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
-import { MAX_MS, NAMESPACE, type PodFixture } from '../pods/pod-fixture.ts'
+import { MAX_MS, NAMESPACE, type PodFixture } from './pod-fixture.ts'
 
 /** A `kubectl` that runs until it is disposed of. */
 export interface Running extends Disposable {

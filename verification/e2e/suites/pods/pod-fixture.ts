@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { capture } from '../../cluster/process/capture.ts'
-import { install } from '../../operator/install.ts'
+import { install, type Values } from '../../operator/install.ts'
 import { NamespaceReader } from '../../operator/snapshot.ts'
 import { startRealNodes, suiteCluster } from '../../operator/suite-cluster.ts'
 
@@ -42,11 +42,12 @@ export class PodFixture {
     this.contents = new NamespaceReader(cluster.api, NAMESPACE)
   }
 
-  static async create(name: string): Promise<PodFixture> {
+  /** @param values of the operator's chart */
+  static async create(name: string, values: Values = {}): Promise<PodFixture> {
     const folder = await mkdtemp(join(tmpdir(), 'shardnet-pods-'))
     const cluster = await suiteCluster(name, startRealNodes)
     const fixture = new PodFixture(cluster, folder)
-    await install(cluster, { namespace: NAMESPACE, values: { gateways: true } })
+    await install(cluster, { namespace: NAMESPACE, values: { gateways: true, ...values } })
     await fixture.kubectl('rollout', 'status', 'deployment/shardnet-operator', WAIT)
     return fixture
   }

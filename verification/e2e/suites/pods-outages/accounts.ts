@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict'
+import { waitUntil } from '../../cluster/process/wait-until.ts'
+import { tiles } from '../../monitoring/tiles.ts'
+import { MAX_MS, NAMESPACE } from '../pods/pod-fixture.ts'
+import type { MonitoredPods } from './monitored-pods.ts'
+
+/** What kubectl, the boards and the alerts say of the testnet at one time, as text. */
+export interface Account {
+  /** READY and STATUS. */
+  readonly testnet: string
+  /** Those of Ready, Available and Degraded that are true. */
+  readonly conditions: string
+  /** PHASE of each Shard. */
+  readonly shards: string
+  /** Text and colour of the tiles for shards that commit, validators that are up, and leaders. */
+  readonly tiles: string
+  /** Those that page or are about an outage, with their shards. */
+  readonly alerts: string
+}
+
+export type ExpectedAccount = { readonly [Part in keyof Account]: string | RegExp }
+
+interface Status {
+  readonly ready?: string
+  readonly state?: string
+  readonly phase?: string
+  readonly conditions?: readonly { readonly type: string; readonly status: string }[]
+}
+
+const OUR_API = `/apis/shardnet.dev/v1alpha1/namespaces/${NAMESPACE}`
+const TILES = ['overview / Shards committing', 'overview / Validators up', 'operator / Leaders']
+const OF_OUTAGES = /ValidatorsMissing|ValidatorLagging|OperatorDown|NotStarting/
+
+/** Waits until all of them say at the same time what is expected. */
+export async function untilAccount(
+  pods: MonitoredPods,
+  expected: ExpectedAccount,
+): Promise<Account> {
+  const history: string[] = []
+  const startMs = performance.now()
+  let account = await accountOf(pods)
+  const fits = (part: keyof Account): boolean => {
+    const wanted = expected[part]
+    return typeof wanted === 'string' ? account[part] === wanted : wanted.test(account[part])
+  }
+  const holds = async (): Promise<boolean> => {
+    account = await accountOf(pods)
+    const line = Object.values(account).join(' | ')
+    if (history.at(-1) !== line)
+      console.log(`${((performance.now() - startMs) / 1_000).toFixed(0).padStart(4)} s  ${line}`)
+    history.push(line)
+    return (['testnet', 'conditions', 'shards', 'tiles', 'alerts'] as const).every(fits)
+  }
+  await waitUntil(Object.values(expected).join(' | '), MAX_MS / 3, holds, () =>
+    pods.fixture.account(),
+  )
+  return account
+}
+
+async function accountOf(pods: MonitoredPods): Promise<Account> {
+  const { fixture, prometheus } = pods
+  const statuses = async (plural: string): Promise<readonly Status[]> => {
+    const list = await fixture.cluster.api.must({ path: `${OUR_API}/${plural}` })
+    return (list as { items: { status?: Status }[] }).items.map(({ status = {} }) => status)
+  }
+  const [{ ready, state, conditions = [] } = {}] = await statuses('testnets')
+  const firing = (await prometheus.alerts()).flatMap(({ labels, state: stage }) => {
+    const { alertname = '', severity, shard } = labels
+    const counts = stage === 'firing' && (severity === 'page' || OF_OUTAGES.test(alertname))
+    return counts
+      ? [`${alertname.replace('Shardnet', '')}${shard === undefined ? '' : `/${shard}`}`]
+      : []
+  })
+  const holds = (wanted: string) =>
+    conditions.some(({ type, status }) => type === wanted && status === 'True')
+  return {
+    testnet: `${ready} ${state}`,
+    conditions: ['Ready', 'Available', 'Degraded'].filter(holds).join(' '),
+    shards: (await statuses('shards')).map(({ phase }) => phase).join(' '),
+    tiles: await tilesText(pods),
+    alerts: [...new Set(firing)].sort().join(' '),
+  }
+}
+
+async function tilesText({ prometheus, grafana }: MonitoredPods): Promise<string> {
+  const shown = TILES.map(async (name) => {
+    const tile = tiles.find((each) => each.name === name) ?? assert.fail(`no tile ${name}`)
+    return grafana.tile(tile.panel, await prometheus.samplesOf(tile.expression))
+  })
+  const values = (await Promise.all(shown)).flat()
+  return values.map(({ text, colour }) => `${text} ${colour}`).join(', ')
+}
