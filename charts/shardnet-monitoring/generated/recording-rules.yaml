@@ -29,7 +29,7 @@ groups:
       - record: shard:shardnet_validators_up:sum
         expr: sum by (namespace, testnet, generation, job, shard) (up{job="shardnet-validator"}) or 0 * shard:shardnet_validators:count
       - record: shard:shardnet_committing:bool
-        expr: (delta(shard:shardnet_height:max[1m]) > bool 0 and shard:shardnet_height:max) or (0 * shard:shardnet_validators:count unless shard:shardnet_height:max)
+        expr: ((delta(shard:shardnet_height:max[1m]) > bool 0 or shard:shardnet_committing:bool) and shard:shardnet_height:max) or (0 * shard:shardnet_validators:count unless shard:shardnet_height:max)
       - record: shard:shardnet_results:rate
         expr: quantile by (namespace, testnet, generation, job, shard, result) (0.5, rate(shardnet_ledger_results_total[2m]))
       - record: shard:shardnet_submitted:rate

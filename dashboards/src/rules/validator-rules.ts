@@ -102,7 +102,8 @@ function progressRules({ silence, now }: RuleWindows) {
       record: 'shard:shardnet_committing:bool',
       unit: 'short',
       help: '1 if a shard got a new block within the last minute; 0 if not, or if none of its validators answers.',
-      expression: `(delta(${HEIGHT}[${silence}]) > bool 0 and ${HEIGHT}) or (0 * shard:shardnet_validators:count unless ${HEIGHT})`,
+      // The first answer after a silence has no delta, and must not resolve the page.
+      expression: `((delta(${HEIGHT}[${silence}]) > bool 0 or shard:shardnet_committing:bool) and ${HEIGHT}) or (0 * shard:shardnet_validators:count unless ${HEIGHT})`,
     },
   } as const satisfies Record<string, RecordingRule>
 }

@@ -71,3 +71,14 @@ for (const [title, outage] of Object.entries<OutageCase>(outageCases))
     })
     assert.deepEqual({ problems, named }, { problems: [], named: expected })
   })
+
+test('the first answer of a validator does not resolve the page of its shard', async () => {
+  const gone = await outageSeries({ validator: (shard) => (shard === 1 ? 'gone' : null) })
+  const series = Object.entries(gone).map(([name, values]) => {
+    const isBack = /^shardnet_consensus_committed_height.*instance="1-0"/.test(name)
+    return [name, isBack ? values.replace(/_$/, '400') : values]
+  })
+  const queries = ['shard:shardnet_height:max', 'ALERTS{alertstate="firing",severity="page"}']
+  const [heights, pages] = await answersOf(Object.fromEntries(series), LOOK_SECONDS, queries)
+  assert.deepEqual([heights?.length, pages?.length], [2, 1])
+})
