@@ -81,7 +81,9 @@ function suspectsAfter(before: CommitWatch | null, now: Heights): CommitWatch['s
     [...now.of].flatMap(([name, height]) => {
       if (height !== null && height >= earlier) return []
       const reason = height === null ? 'NoAnswer' : 'ValidatorsBehind'
-      return [[name, { reason, isRepeated: before?.suspects.has(name) === true }] as const]
+      // When pods came or went in between, it may have been one of those.
+      const isRepeated = before?.suspects.has(name) === true && before.last.ready === now.ready
+      return [[name, { reason, isRepeated }] as const]
     }),
   )
 }

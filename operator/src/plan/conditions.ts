@@ -19,6 +19,11 @@ export function degradedBy(problem: Cause | null): ConditionUpdate {
   return { type: 'Degraded', status: problem === null ? 'False' : 'True', reason, message }
 }
 
+/** Whether a shard has lost its quorum: a count of ready validators then must not lag. */
+export function lacksQuorum(conditions: readonly Condition[]): boolean {
+  return conditions.some(({ type, reason }) => type === 'Available' && reason === 'QuorumMissing')
+}
+
 /**
  * The two conditions by which kstatus, and with it Flux, reads a kind that it does not know:
  * `Reconciling` while waiting helps, `Stalled` when somebody has to do something. Never both.

@@ -103,7 +103,8 @@ export function shardProblem(
     const message = `${missing} of ${shard.spec.ordinals.count} validators ${missing === 1 ? 'is' : 'are'} not ready.`
     return { reason: 'ValidatorsNotReady', message }
   }
-  return wasReached(snapshot) ? suspectsProblem(snapshot) : null
+  const isCurrent = snapshot.commits?.last.ready === set?.ready
+  return isCurrent && wasReached(snapshot) ? suspectsProblem(snapshot) : null
 }
 
 function suspectsProblem({ commits }: ShardSnapshot): Cause | null {

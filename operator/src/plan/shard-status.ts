@@ -1,5 +1,11 @@
 import { ShardStatus } from '../api/testnet-status.ts'
-import { degradedBy, mergeConditions, momentText, type ConditionUpdate } from './conditions.ts'
+import {
+  degradedBy,
+  lacksQuorum,
+  mergeConditions,
+  momentText,
+  type ConditionUpdate,
+} from './conditions.ts'
 import { isSymptom, shardAvailable, shardProblem, wasReached } from './shard-health.ts'
 import { phaseOf } from './shard-phase.ts'
 import type { ShardSnapshot } from './shard-snapshot.ts'
@@ -214,6 +220,11 @@ export function significantShardFields(status: ShardStatus): unknown {
     inherited,
   ]
   const { observedGeneration, revision } = status
-  const set = [activated, defaultImage, activated === true ? revision : null]
+  const set = [
+    activated,
+    defaultImage,
+    activated === true ? revision : null,
+    lacksQuorum(conditions) ? status.readyValidators : null,
+  ]
   return [set, draining, gateways, claims, observedGeneration, resharding]
 }

@@ -2,6 +2,7 @@ import type { Condition } from '../api/condition.ts'
 import type { ShardStatus, TestnetStatus } from '../api/testnet-status.ts'
 import { RATE_MAX, STATUS_NAMES_MAX } from '../api/testnet-status.ts'
 import type { Testnet } from '../api/testnet.ts'
+import { lacksQuorum } from './conditions.ts'
 import { reshardingFields } from './resharding-status.ts'
 import { type ReportedShard, servingShards, type StatusSnapshot } from './status-snapshot.ts'
 import { isGone, testnetSummary } from './testnet-conditions.ts'
@@ -159,7 +160,7 @@ export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
     message: _message,
     worstShards: _worst,
     readyValidators: _count,
-    ready: _ready,
+    ready = '',
     state = '',
     clusters = [],
     conditions = [],
@@ -169,6 +170,7 @@ export function significantTestnetFields(status: TestnetStatus): TestnetStatus {
   const isMessageUrgent = rest.resharding?.phase === 'Draining'
   return {
     ...rest,
+    ...(lacksQuorum(conditions) ? { ready } : {}),
     // People watch a resharding, which is over before the next write would be due.
     state: rest.resharding === undefined ? state.replaceAll(/\d+/g, '') : state,
     clusters: clusters.map((each) => ({ ...each, readyValidators: 0 })),

@@ -186,6 +186,14 @@ test('a condition that turns is written at once, whatever was written a moment b
   }
 })
 
+test('in a shard without a quorum every lost validator is written at once', () => {
+  const conditions = [claim('Available', 'False', 'QuorumMissing', '')]
+  const before = { conditions, readyValidators: 1, ready: '1/4' }
+  const after = { conditions, readyValidators: 0, ready: '0/4' }
+  for (const significantFields of [significantShardFields, significantTestnetFields])
+    assert.equal(writeAtMs({ before, after, significantFields }, 5_000), 0)
+})
+
 test('a rate is rounded to what counts, so that flicker is not written', () => {
   const figures = { ...NO_FIGURES, committedPerSecond: 1_234.5, p99Ms: 250 }
   const status = shardStatus(snapshotWith({ figures }))
