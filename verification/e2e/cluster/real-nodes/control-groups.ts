@@ -91,7 +91,8 @@ async function processesIn(folder: string): Promise<readonly number[]> {
     const text = await readFile(join(folder, 'cgroup.procs'), 'utf8')
     return text.split('\n').filter(Boolean).map(Number)
   } catch (error) {
-    if (hasCode(error, 'ENOENT') || hasCode(error, 'EOPNOTSUPP')) return []
+    // ENODEV: the group was removed while it was read.
+    if (['ENOENT', 'ENODEV', 'EOPNOTSUPP'].some((code) => hasCode(error, code))) return []
     throw error
   }
 }

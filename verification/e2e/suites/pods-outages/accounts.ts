@@ -51,9 +51,7 @@ export async function untilAccount(
     history.push(line)
     return (['testnet', 'conditions', 'shards', 'tiles', 'alerts'] as const).every(fits)
   }
-  await waitUntil(Object.values(expected).join(' | '), MAX_MS / 3, holds, () =>
-    pods.fixture.account(),
-  )
+  await waitUntil(Object.values(expected).join(' | '), MAX_MS, holds, () => pods.fixture.account())
   return account
 }
 

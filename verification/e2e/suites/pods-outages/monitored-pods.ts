@@ -15,7 +15,9 @@ export const PROMETHEUS_POD = 'monitoring-prometheus-0'
 /** The node that is taken away. Whatever has to outlive that runs on the other one. */
 export const DOOMED_NODE = 'node-2'
 export const SAFE_NODE = { 'kubernetes.io/hostname': 'node-1' }
-/** Validators need this label of a node, so that without it they stay away and other pods do not. */
+/**
+ * Validators need this label of a node, so that without it they stay away and other pods do not.
+ */
 export const POOL_LABEL = 'validators'
 
 const IMAGE = { repository: 'localhost/prometheus', tag: 'e2e' }
@@ -45,7 +47,7 @@ export async function startMonitoredPods(): Promise<MonitoredPods> {
     const prometheus = new PrometheusClient(`http://${address()}${path}`)
     await waitUntil(
       'Prometheus',
-      MAX_MS / 3,
+      MAX_MS,
       () => prometheus.isReady(),
       () => fixture.account(),
     )

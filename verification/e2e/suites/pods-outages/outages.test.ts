@@ -59,9 +59,8 @@ describe('outages of a monitored testnet of real pods', () => {
     await untilAccount(pods, HEALTHY)
     await pods.fixture.until('condition=Finished', `loadtest/${name}`)
     const result = await pods.fixture.report(name)
-    const { counts, verdict, marks, safety } = result
-    const { kind, reasons, notes } = verdict
-    console.log(JSON.stringify({ kind, reasons, notes, counts, marks, safety: safety.kind }))
+    const { kind, reasons, notes } = result.verdict
+    console.log([kind, ...reasons, ...notes].join('\n  '))
     const status = await pods.fixture.read('loadtest', name)
     assert.equal(String(status['verdict']).toLowerCase(), kind.toLowerCase())
     return result
