@@ -68,7 +68,7 @@ export async function followChange(change: FollowedChange): Promise<ChangeOutcom
   }
 }
 
-/** Tells of shards that do not commit: a standby waits for them, and no change is well with them. */
+/** Tells of shards that do not commit, for which a standby would wait without a word. */
 class OutageWatch {
   readonly #say: (text: string) => void
   #notBeforeMs = 0
