@@ -75,12 +75,18 @@ test('every command tells the same state, under faults and after the supervisor 
   await expect(place, 'fault partition --validator 1 --for 1h', /^0 /)
   await mustAllSay(place, 'Unavailable: FaultActive', /Shard 0 has \d of the 3/)
   await expect(place, 'up --json -', /^0 .*"commits": false.*Unavailable: FaultActive/s)
+  const verify = `verify account ${networkId} --genesis ${networkId}`
+  for (const line of ['send', 'load --out out', verify, 'scale 1']) {
+    const command = place.start(line.split(' '))
+    await command.says(/Testnet st: Unavailable: FaultActive\. Shard 0 has/)
+    command.child.kill('SIGKILL')
+  }
+  await expect(place, 'logs', /^0 .*st-g1-shard-0-0/s)
   await expect(place, 'fault clear', /^0 /)
   await until(place, 'Available')
   process.kill(supervisor?.pid ?? assert.fail('no supervisor'), 'SIGKILL')
   await mustAllSay(place, 'Stopped: SupervisorDied', /To resume it/)
   const stopped = /^3 shardnet: Testnet st does not run. To resume it: .* --name st /
-  const verify = `verify account ${networkId} --genesis ${networkId}`
   for (const line of ['load', 'fault ls', 'scale 2', verify]) await expect(place, line, stopped)
   const resume = adviceIn(await expect(place, 'send', stopped), 'To resume it')
   await expect(place, resume, new RegExp(`^0 .*1 shard x 4 .*${networkId}`, 's'))
