@@ -4,6 +4,7 @@ import { dataTokenOf } from '@shardnet/node/data-copy'
 import {
   adminTokenOf,
   commandsFor,
+  createScratchFolder,
   LocalError,
   type LocalPlace,
   testnetFolder,
@@ -11,9 +12,6 @@ import {
 } from '@shardnet/operator/local'
 import { must } from '@shardnet/protocol/primitives'
 import { existsSync } from 'node:fs'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { upNetworkOf } from './load-network.ts'
 
 /**
@@ -45,13 +43,14 @@ export async function checkRunning(place: LocalPlace, status: TestnetStatus): Pr
     return own.length === 0 ? [] : { generation, genesisFile, validators }
   })
   const token = dataTokenOf(adminTokenOf(testnetFolder(place.home, name).adminTokenFile))
-  const folder = await mkdtemp(join(tmpdir(), 'shardnet-check-'))
+  const scratch = createScratchFolder('shardnet-check-')
+  const folder = scratch.path
   const input = { generations, serving: network.generation, accountsFile, folder }
   let safety: SafetyCheck | undefined
   try {
     safety = await auditRunning({ ...input, tokenOf: () => token })
   } finally {
-    if (safety?.kind !== 'failed') await rm(folder, { recursive: true })
+    if (safety?.kind !== 'failed') scratch.remove()
   }
   const kept = safety.kind === 'failed' ? [{ name: 'copies kept in', value: folder }] : []
   return { ...safety, facts: [...safety.facts, ...kept] }

@@ -31,14 +31,14 @@ function folderWith(context: TestContext, files: Readonly<Record<string, string>
   return folder
 }
 
-test('no program removes a folder with whatever is in it', () => {
+test('only a scratch folder is removed with whatever is in it', () => {
   const packages = ['cli', 'operator', 'node', 'load-generator', 'audit']
   const recursive = /\brm(?:dir)?(?:Sync)?\((?:[^()]|\([^()]*\))*recursive|rm -r/
   const sources = sourcesIn(...packages.map((name) => `${name}/src`))
   assert.ok(sources.length > 100)
   assert.deepEqual(
     sources.filter(({ code }) => recursive.test(code)).map(({ path }) => path),
-    [],
+    ['operator/src/local/own-files.ts'],
   )
 })
 

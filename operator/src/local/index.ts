@@ -12,7 +12,7 @@ export {
   observeStatus,
   observeTestnet,
 } from './observe.ts'
-export { type OwnFiles, removeOwn } from './own-files.ts'
+export { createScratchFolder, type OwnFiles, removeOwn } from './own-files.ts'
 export { findFreePorts, LOCAL_HOST } from './ports.ts'
 export {
   applyTo,

@@ -1,4 +1,5 @@
-import { type Dirent, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import { type Dirent, mkdtempSync, readdirSync, rmdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
 /** What shardnet writes into a folder. Everything else there is the user's, links included. */
@@ -20,8 +21,8 @@ export function ownFilesIn(folder: string, own: OwnFiles): readonly string[] {
 }
 
 /**
- * Removes the files that `own` describes, and the folders that this empties, `folder` included. It
- * is the only way in which commands remove a folder. Subfolders go first, then files by name.
+ * Removes the files that `own` describes, and the folders that this empties, `folder` included.
+ * Subfolders go first, then files by name.
  * @returns the paths that stay because they are not shardnet's.
  */
 export function removeOwn(folder: string, own: OwnFiles): readonly string[] {
@@ -40,6 +41,12 @@ export function removeOwn(folder: string, own: OwnFiles): readonly string[] {
     if (!hasCode(error, 'ENOTEMPTY', 'EEXIST', 'ENOENT', 'ENOTDIR', 'EBUSY')) throw error
   }
   return kept
+}
+
+/** A new temporary folder. Nobody else knows its name, so it may be removed with all in it. */
+export function createScratchFolder(prefix: string): { readonly path: string; remove(): void } {
+  const path = mkdtempSync(join(tmpdir(), prefix))
+  return { path, remove: () => rmSync(path, { recursive: true }) }
 }
 
 function contentOf(entry: Dirent, { folders = [] }: OwnFiles): OwnFiles | undefined {
