@@ -38,7 +38,8 @@ test('only a scratch folder is removed with whatever is in it', () => {
   assert.ok(sources.length > 100)
   assert.deepEqual(
     sources.filter(({ code }) => recursive.test(code)).map(({ path }) => path),
-    ['operator/src/local/own-files.ts'],
+    // The audit's copies lie in a scratch folder, or on the volume of a Job.
+    ['audit/src/copies.ts', 'operator/src/local/own-files.ts'],
   )
 })
 
