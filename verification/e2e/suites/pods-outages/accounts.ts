@@ -5,7 +5,7 @@ import { MAX_MS, NAMESPACE } from '../pods/pod-fixture.ts'
 import type { MonitoredPods } from './monitored-pods.ts'
 
 /** What kubectl, the boards and the alerts say of the testnet at one time, as text. */
-export interface Account {
+interface Account {
   /** READY and STATUS. */
   readonly testnet: string
   /** Those of Ready, Available and Degraded that are true. */
@@ -27,32 +27,28 @@ interface Status {
   readonly conditions?: readonly { readonly type: string; readonly status: string }[]
 }
 
+const PARTS = ['testnet', 'conditions', 'shards', 'tiles', 'alerts'] as const
 const OUR_API = `/apis/shardnet.dev/v1alpha1/namespaces/${NAMESPACE}`
 const TILES = ['overview / Shards committing', 'overview / Validators up', 'operator / Leaders']
 const OF_OUTAGES = /ValidatorsMissing|ValidatorLagging|OperatorDown|NotStarting/
 
-/** Waits until all of them say at the same time what is expected. */
-export async function untilAccount(
-  pods: MonitoredPods,
-  expected: ExpectedAccount,
-): Promise<Account> {
-  const history: string[] = []
+/** Waits until all of them say at the same time what is expected, and prints each change. */
+export async function untilAccount(pods: MonitoredPods, expected: ExpectedAccount): Promise<void> {
   const startMs = performance.now()
-  let account = await accountOf(pods)
-  const fits = (part: keyof Account): boolean => {
-    const wanted = expected[part]
-    return typeof wanted === 'string' ? account[part] === wanted : wanted.test(account[part])
-  }
+  let printed = ''
   const holds = async (): Promise<boolean> => {
-    account = await accountOf(pods)
-    const line = Object.values(account).join(' | ')
-    if (history.at(-1) !== line)
-      console.log(`${((performance.now() - startMs) / 1_000).toFixed(0).padStart(4)} s  ${line}`)
-    history.push(line)
-    return (['testnet', 'conditions', 'shards', 'tiles', 'alerts'] as const).every(fits)
+    const account = await accountOf(pods)
+    const line = PARTS.map((part) => account[part]).join(' | ')
+    const seconds = ((performance.now() - startMs) / 1_000).toFixed(0)
+    if (line !== printed) console.log(`${seconds.padStart(4)} s  ${line}`)
+    printed = line
+    return PARTS.every((part) => {
+      const wanted = expected[part]
+      return typeof wanted === 'string' ? account[part] === wanted : wanted.test(account[part])
+    })
   }
-  await waitUntil(Object.values(expected).join(' | '), MAX_MS, holds, () => pods.fixture.account())
-  return account
+  const what = PARTS.map((part) => expected[part]).join(' | ')
+  await waitUntil(what, MAX_MS, holds, () => pods.fixture.account())
 }
 
 async function accountOf(pods: MonitoredPods): Promise<Account> {

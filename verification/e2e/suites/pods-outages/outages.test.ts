@@ -63,6 +63,7 @@ describe('outages of a monitored testnet of real pods', () => {
     console.log([kind, ...reasons, ...notes].join('\n  '))
     const status = await pods.fixture.read('loadtest', name)
     assert.equal(String(status['verdict']).toLowerCase(), kind.toLowerCase())
+    assert.deepEqual(result.safety.findings, [])
     return result
   }
 
@@ -108,7 +109,7 @@ describe('outages of a monitored testnet of real pods', () => {
     restore = async () => nodes.resume(DOOMED_NODE)
     await nodes.crash(DOOMED_NODE)
     await untilAccount(pods, {
-      // On a slow machine Kubernetes notices before the alerts fire.
+      // The dead pods stay ready, and the living ones cease to be once they miss their peers.
       testnet: /^(8\/8 Unavailable: NotCommitting|4\/8 Unavailable: QuorumMissing)$/,
       conditions: /^(Ready )?Degraded$/,
       shards: 'Unavailable Unavailable',
