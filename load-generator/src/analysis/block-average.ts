@@ -20,7 +20,7 @@ export function averagedOverBlock(columns: SliceColumns, blockIntervalMs: number
   return { ...columns, committed, backlog: movingAverage(columns.backlog, width) }
 }
 
-/** Each value as the mean of the last `width` ones, a fraction included; zeros precede the first. */
+/** Each value as the mean of the last `width`, a fraction included; zeros precede the first. */
 export function movingAverage(values: readonly number[], width: number): readonly number[] {
   if (width <= 1) return values
   const sums = [0]
