@@ -53,7 +53,9 @@ export async function findReport(
  * @throws {InputError} when there is none.
  */
 export function reportFolder(typed: string): string {
-  const candidates = [join(reportsHome(), typed), resolveTyped(typed)]
+  // A path such as ./run must never come to mean the report of that name.
+  const isName = !/^(?:\.{0,2}\/|\.{0,2}$)/.test(typed)
+  const candidates = [...(isName ? [join(reportsHome(), typed)] : []), resolveTyped(typed)]
   const found = candidates.find(isReport)
   if (found === undefined)
     throw new InputError([

@@ -10,12 +10,13 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { test, type TestContext } from 'node:test'
 import { matrixOf, renderMatrix } from '@shardnet/load-generator'
 import { defaultTestnet } from '@shardnet/operator/api'
 import { launchTestnet, removeOwn } from '@shardnet/operator/local'
 import { writeJson } from '../../src/output.ts'
+import { reportsHome } from '../../src/place.ts'
 import { removeReport, writeReportFile } from '../../src/run/report-files.ts'
 import { reportFilesFor } from '../../src/run/results.ts'
 import { reportFolder } from '../../src/run/stored-reports.ts'
@@ -88,6 +89,17 @@ test('files of the user that have the names of a report are not one', async (con
   assert.equal(removeReport(folder).length, 2)
   for (const [name, text] of Object.entries(mine))
     assert.equal(readFileSync(join(folder, name), 'utf8'), text)
+})
+
+test('a path means that folder, even if a report has its name', (context) => {
+  const result = '{"format": 5, "name": "one", "startedAt": ""}'
+  mkdirSync(reportsHome(), { recursive: true })
+  const stored = mkdtempSync(join(reportsHome(), 'own-'))
+  context.after(() => rmSync(stored, { recursive: true }))
+  writeFileSync(join(stored, 'result.json'), result)
+  const name = basename(stored)
+  assert.equal(reportFolder(name), stored)
+  assert.throws(() => reportFolder(`./${name}`), /that shardnet wrote/)
 })
 
 test('a matrix replaces its own files', async (context) => {
