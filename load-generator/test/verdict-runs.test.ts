@@ -90,6 +90,9 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
     'undecided',
     /^Shard 1 was not observed from 45/,
   ],
+  'a shard stands after its first block': [{ withoutBlocks: [1, 60] }, 'failed', /from 1\.00 s on/],
+  'a shard has a block at each end': [{ withoutBlocks: [1, 58] }, 'failed', /still for 57\.0 s/],
+  'blocks are 25 s apart': [{ blockSeconds: 25 }, 'passed', /is met\. Note: Safety/],
   'a shard never makes a block': [{ withoutBlocks: [0, 60] }, 'failed', /^Shard 1 made no block,/],
   'a fault stops it': [{ ...STANDS, marks: [fault(5, 45)] }, 'passed', /40\.0 s under a fault/],
   'it does not recover from a fault': [

@@ -44,12 +44,19 @@ export function progressOf(result: LoadResult): readonly ShardProgress[] {
     const hasDrained = resharding?.pauses.some(
       (pause) => pause.stage === index && pause.drainedMs !== null,
     )
+    const blocksMax = Math.max(...part.shards.map((each) => each.heightLast - each.heightFirst))
     return part.shards.flatMap((shard) => {
       const name = `Shard ${shard.shard}${stage}`
       const rows = rowsOf(result, part, shard)
       const hasBlocks = hasDrained === true || shard.heightLast > shard.heightFirst
+      const usualGap = usualGapOf(rows, Math.min(blocksMax, shard.sent))
       const told = hasBlocks
-        ? standstillOf(name, rows, { ...part, ...result.series, isLoaded: shard.sent > 0 })
+        ? standstillOf(name, rows, {
+            ...part,
+            ...result.series,
+            usualGap,
+            isLoaded: shard.sent > 0,
+          })
         : withoutBlock(name, shard, result)
       return [...told, ...sightOf(rows, part.window)]
     })
@@ -79,10 +86,14 @@ function sightOf(rows: readonly Row[], window: Part['window']): readonly ShardPr
 function standstillOf(
   name: string,
   rows: readonly Row[],
-  run: Pick<Part, 'window'> & { readonly intervalMs: number; readonly isLoaded: boolean },
+  run: Pick<Part, 'window'> & {
+    readonly intervalMs: number
+    readonly usualGap: number
+    readonly isLoaded: boolean
+  },
 ): readonly ShardProgress[] {
   const { window, intervalMs } = run
-  const rowsMin = Math.max(STANDSTILL_MS_MIN / intervalMs, STANDSTILL_GAPS_MIN * usualGapOf(rows))
+  const rowsMin = Math.max(STANDSTILL_MS_MIN / intervalMs, STANDSTILL_GAPS_MIN * run.usualGap)
   const isStanding = (row: Row): boolean => !row.hasBlock && !row.isUnseen && row.isAwaited
   const standstills = runsOf(rows, isStanding).filter(({ length }) => length >= rowsMin)
   if (standstills.length === 0 || !run.isLoaded) return []
@@ -132,11 +143,16 @@ function rowsOf(result: LoadResult, part: Part, { shard, heightFirst }: Part['sh
   })
 }
 
-/** The median of the rows from one block to the next; infinity with fewer than two blocks. */
-function usualGapOf(rows: readonly Row[]): number {
+/**
+ * The median of the rows from one block to the next. Of fewer than three gaps that would be the
+ * standstill itself, so the pace is then that of the blocks that were due.
+ * @param blocksDue as many as the quickest shard made, and no more than this one got transactions.
+ */
+function usualGapOf(rows: readonly Row[], blocksDue: number): number {
   const places = rows.flatMap(({ hasBlock }, i) => (hasBlock ? [i] : []))
   const gaps = places.slice(1).map((place, i) => place - (places[i] ?? 0))
-  return gaps.sort((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? Infinity
+  const median = gaps.sort((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? Infinity
+  return gaps.length < 3 ? Math.min(median, rows.length / Math.max(1, blocksDue)) : median
 }
 
 /** The longest runs of neighbours that all have a property. */
