@@ -18,6 +18,8 @@ export interface CommitWatch {
   readonly last: Heights
   /** The shard's height at the last answer, and when that was; null before the first. */
   readonly answered: { readonly height: number; readonly atMs: number } | null
+  /** By name, the highest that each validator has given since watching began. */
+  readonly peaks: ReadonlyMap<string, number>
   /** When the height was last seen to rise, or else when watching began. */
   readonly sinceMs: number
   readonly hasRisen: boolean
@@ -56,23 +58,35 @@ export function commitWatchAfter(
   const { atMs } = now
   const height = heightOf(now)
   const known = before?.answered ?? null
-  const seen = { last: now, roseWithReady: null, suspects: suspectsAfter(before, now) }
+  const suspects = suspectsAfter(before, now)
+  const seen = { last: now, roseWithReady: null, suspects, peaks: peaksAfter(before, now) }
   const anew = { ...seen, sinceMs: atMs, hasRisen: false }
   if (height === null) return before === null ? { ...anew, answered: null } : { ...before, ...seen }
   const answered = { height, atMs }
   if (before === null || known === null || atMs - known.atMs > 2 * stalledMs)
-    return { ...anew, answered }
+    return { ...anew, answered, peaks: peaksAfter(null, now) }
+  // The height of a shard that stands still goes up and down with who answers, and with a liar.
+  const peaks = [...now.of].map(([name, given]) => {
+    return [name, given === null ? null : (before.peaks.get(name) ?? known.height)] as const
+  })
+  const earlier = Math.max(known.height, heightOf({ of: new Map(peaks) }) ?? 0)
   // A rise at some time during a silence says nothing about now.
-  if (height <= known.height || known.atMs !== before.last.atMs)
-    return { ...before, ...seen, answered }
+  if (height <= earlier || known.atMs !== before.last.atMs) return { ...before, ...seen, answered }
   const roseWithReady = Math.max(before.last.ready, now.ready)
   return { ...anew, answered, hasRisen: true, roseWithReady }
 }
 
 /** What more than a third of those that answered have reached: no single validator's word. */
-function heightOf({ of }: Heights): number | null {
+function heightOf({ of }: Pick<Heights, 'of'>): number | null {
   const heights = [...of.values()].flatMap((height) => height ?? [])
   return heights.sort((one, other) => other - one)[Math.floor(heights.length / 3)] ?? null
+}
+
+function peaksAfter(before: CommitWatch | null, { of }: Heights): CommitWatch['peaks'] {
+  const peaks = new Map(before?.peaks)
+  for (const [name, height] of of)
+    if (height !== null) peaks.set(name, Math.max(height, peaks.get(name) ?? 0))
+  return peaks
 }
 
 function suspectsAfter(before: CommitWatch | null, now: Heights): CommitWatch['suspects'] {

@@ -140,6 +140,14 @@ test('neither one validator’s word nor a rise during a silence shows that a sh
   assert.equal(stateAfter([5, 5, 5, 5], [6, 6, 5, 5], [7, 7, 5, 5]), 'committing')
   assert.equal(stateAfter([5, 5, 5, 5], [6, 5, 5, 5], [7, 5, 5, 5]), 'stalled')
   assert.notEqual(stateAfter([5, 5, 5, 5], [null, null], [7, 7, 7, 7]), 'committing')
+  for (const other of [null, 0]) {
+    const [up, down] = [
+      [6, 6, 5, 5],
+      [6, other, 5, 5],
+    ]
+    assert.equal(stateAfter(up, down, up, down, up), 'stalled', 'one comes and goes, or lies')
+  }
+  assert.equal(stateAfter([5, 99, 5, 5], [6, 0, 6, 6], [7, 0, 7, 7], [8, 0, 8, 8]), 'committing')
 })
 
 const PAGE = readFileSync(new URL('../../../docs/how-to/kubernetes.md', import.meta.url), 'utf8')
