@@ -48,6 +48,16 @@ export function quantityBytes(quantity: Quantity): number {
   return Number(unitsOf(quantity, 'stored') / 1_000n)
 }
 
+/** The same text for all spellings of an amount: `500m` for `0.5`, and `1Gi` for `1024Mi`. */
+export function quantityText(quantity: Quantity): string {
+  const units = unitsOf(quantity, 'stored')
+  if (units % 1_000n !== 0n) return `${units}m`
+  let [whole, power] = [units / 1_000n, 0]
+  for (; whole > 0n && whole % 1_024n === 0n && power < BINARY_PREFIXES.length - 1; power++)
+    whole /= 1_024n
+  return power === 0 ? `${whole}` : `${whole}${BINARY_PREFIXES[power]}i`
+}
+
 export function isQuantity(text: string): boolean {
   return QUANTITY.test(text)
 }

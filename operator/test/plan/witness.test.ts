@@ -119,6 +119,16 @@ test('an edit of any field is a mark, and one that replaces pods makes the run i
   }
 })
 
+test('another spelling of an amount is no edit, and another amount is', () => {
+  const deviationsWith = (cpu: number, size: string) => {
+    const resources = { requests: { cpu, memory: '0.5Gi' }, limits: { memory: '1024Mi' } }
+    const edited = { revision: 2, spec: { resources, storage: { ...TESTNET.spec.storage, size } } }
+    return resultAfter([-5], [10, edited], [31, edited]).deviations.join('\n')
+  }
+  assert.equal(deviationsWith(0.5, '10240Mi'), '')
+  assert.match(deviationsWith(2, '10G'), /cpu: 500m.* to .*cpu: 2,.*\n.*from size: 10Gi to/)
+})
+
 function faultAt(seconds: number, action: string, isPlanned: boolean): Look {
   const selector = { shards: [1], validators: [2] }
   const { apiVersion } = TESTNET

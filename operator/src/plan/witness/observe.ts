@@ -5,6 +5,7 @@ import {
   type ObservedEvent,
   type ObservedFact,
 } from '../../api/observations.ts'
+import { quantityText } from '../../api/quantity.ts'
 import type { Testnet } from '../../api/testnet.ts'
 import { DIGEST, factsAfter } from './facts.ts'
 import { outagesAfter } from './outages.ts'
@@ -67,8 +68,21 @@ export function observe(before: Observations | undefined, sight: Sight): Observa
 
 function specOf(spec: Testnet['spec']): Observations['spec'] {
   return Object.keys(EDITS).map((name) => {
-    return { name, value: bounded(valueText(Reflect.get(spec, name)), OBSERVED_MAX.value) }
+    const given: unknown = Reflect.get(spec, name)
+    const value = name === 'resources' || name === 'storage' ? inOneSpelling(given) : given
+    return { name, value: bounded(valueText(value), OBSERVED_MAX.value) }
   })
+}
+
+/** Another spelling of an amount replaces no pod. */
+function inOneSpelling(value: unknown, name = ''): unknown {
+  if (typeof value === 'object' && value !== null)
+    return Object.fromEntries(
+      Object.entries(value).map(([key, inner]) => [key, inOneSpelling(inner, key)]),
+    )
+  const isAmount = ['cpu', 'memory', 'size'].includes(name)
+  const isGiven = typeof value === 'string' || typeof value === 'number'
+  return isAmount && isGiven ? quantityText(value) : value
 }
 
 /** What changed between two looks. If the operator was away, that may have been at any time. */
