@@ -24,6 +24,7 @@ function reshardedResult(
   criteria: Partial<Criteria> = {},
   lastShardMs = 0,
   standbyStartsMs: readonly number[] = [],
+  expiringFromMs = Infinity,
 ): LoadResult {
   const tally = new Tally(2, { fromMs: 0, toMs: 30_000 })
   const commit = (scheduledMs: number, sentMs: number, takesMs: number): void => {
@@ -31,7 +32,7 @@ function reshardedResult(
       tally.sent % Math.min(sentMs < lastShardMs ? 3 : 4, tally.stage.sentByShard.length)
     tally.onScheduled(scheduledMs)
     tally.onSent(payerShard, scheduledMs, sentMs)
-    const status = { kind: 'committed' } as const
+    const status = { kind: scheduledMs < expiringFromMs ? 'committed' : 'expired' } as const
     tally.onFinalStatus({
       status,
       payerShard,
@@ -101,6 +102,12 @@ test('every stage has to meet the criteria, and the verdict tells of the pause',
   )
   assert.equal(reshardedResult({ committedPerSecondMin: 150 }).verdict.kind, 'failed')
   assert.equal(reshardedResult({ p99MaxMs: 300 }).verdict.kind, 'failed')
+})
+
+test('a run does not pass by its first stage when the second commits nothing', () => {
+  const { verdict } = reshardedResult({}, 0, [], 12_000)
+  assert.equal(verdict.kind, 'undecided')
+  assert.match(verdict.notes.join('\n'), /^Nothing was measured in stage 2/m)
 })
 
 test('report and comparison name the stage of each figure', () => {

@@ -102,9 +102,12 @@ export function isMarked(
   )
 }
 
+/** A stage with a shorter window may end before its first commits. */
+const JUDGED_WINDOW_MS_MIN = 10_000
+
 /**
- * What a verdict takes from a run that met a resharding. Every stage in which something committed
- * has to meet the criteria, so the figures are those of the worst.
+ * What a verdict takes from a run that met a resharding. Every stage in which something committed,
+ * or had the time to, has to meet the criteria, so the figures are those of the worst.
  */
 function stageEvidenceOf(resharding: Resharding): Partial<Evidence> {
   const { stages, pauses, earlyEnd } = resharding
@@ -117,9 +120,15 @@ function stageEvidenceOf(resharding: Resharding): Partial<Evidence> {
   ]
   const always = { pauses: { notes, earlyEnd } }
   if (stages.length === 1 || measured.length === 0) return always
+  const isAnyFruitless = unmeasured.some(
+    ({ offeredPerSecond, window }) =>
+      offeredPerSecond > 0 && window.toMs - window.fromMs >= JUDGED_WINDOW_MS_MIN,
+  )
   return {
     ...always,
-    committedPerSecond: Math.min(...measured.map((stage) => stage.committedPerSecond)),
+    committedPerSecond: isAnyFruitless
+      ? 0
+      : Math.min(...measured.map((stage) => stage.committedPerSecond)),
     p99Ms: p99sMs.length === 0 ? null : Math.max(...p99sMs),
     steadyState: worstSteadyState(measured, stages),
   }
