@@ -43,6 +43,11 @@ function longTest(name: string, body: () => Promise<void>): void {
   if (process.env['SHARDNET_SHORT'] === undefined) void test(name, body)
 }
 
+/** A test replaces the operator's pods, which then have other names. */
+function withoutOperators(contents: Snapshot): Snapshot {
+  return new Map([...contents].filter(([key]) => !key.startsWith('Pod shardnet-operator-')))
+}
+
 /**
  * Two shards of four validators, loads, faults, a rollout and a recreation, in pods of the image,
  * as a user would have them.
@@ -337,7 +342,7 @@ describe('a testnet of real pods', () => {
       'the namespace as it was',
       MAX_MS,
       async () => {
-        left = differences(bare, await fixture.contents.read())
+        left = differences(withoutOperators(bare), withoutOperators(await fixture.contents.read()))
         return left.length === 0
       },
       () => left.join('\n'),
