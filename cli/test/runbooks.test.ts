@@ -23,6 +23,8 @@ const schemas = kinds.map(
   (kind): Schema =>
     customResourceOf(kind).spec?.versions[0]?.schema?.openAPIV3Schema ?? assert.fail(kind),
 )
+const MONITORING = join(import.meta.dirname, '../../charts/shardnet-monitoring/values.schema.json')
+const chartValues = JSON.parse(readFileSync(MONITORING, 'utf8')) as Schema
 const nodeFields = Object.keys(z.toJSONSchema(NodeConfig, { io: 'input' }).properties ?? {})
 
 /** Whether a path leads to a field from here. */
@@ -38,6 +40,11 @@ function isWithin(schema: Schema, path: readonly string[]): boolean {
   if (Object.hasOwn(properties, path[0] ?? '') && leads(schema, path)) return true
   const below = [...Object.values(properties), ...(items === undefined ? [] : [items])]
   return below.some((child) => isWithin(child, path))
+}
+
+function isChartValue(field: string): boolean {
+  const path = field.split('.')
+  return Object.hasOwn(chartValues.properties ?? {}, path[0] ?? '') && leads(chartValues, path)
 }
 
 /** Paths in a patch, such as `spec.storage.size`. */
@@ -67,7 +74,9 @@ function unknownFields(page: string): readonly string[] {
     const others = new Set([...FOREIGN, ...(step.includes('`node.json`') ? nodeFields : [])])
     return fieldsIn(step).filter(
       (field) =>
-        !others.has(field) && !schemas.some((schema) => isWithin(schema, field.split('.'))),
+        !others.has(field) &&
+        !isChartValue(field) &&
+        !schemas.some((schema) => isWithin(schema, field.split('.'))),
     )
   })
 }
@@ -77,15 +86,15 @@ describe('runbooks', () => {
     return { name, text: readFileSync(join(FOLDER, name), 'utf8') }
   })
 
-  test('name fields that a kind or the configuration of a validator has', () => {
+  test('name fields of a kind, the monitoring chart or the configuration of a validator', () => {
     for (const { name, text } of pages) assert.deepEqual(unknownFields(text), [], name)
     const named = new Set(pages.flatMap(({ text }) => fieldsIn(text)))
     for (const field of ['storage.size', 'spec.storage.size', 'status.generation', 'retention'])
       assert.ok(named.has(field), `${field} is seen`)
-    const wrong = '`limits.pendingTransactionsMax`, `resharding: No` and \'{"spec":{"disk":1}}\''
+    const wrong = '`limits.pendingTransactionsMax`, `rescale: No` and \'{"spec":{"disk":1}}\''
     assert.deepEqual(unknownFields(wrong), [
       'limits.pendingTransactionsMax',
-      'resharding',
+      'rescale',
       'spec.disk',
     ])
   })
