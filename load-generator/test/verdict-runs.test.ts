@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { DECISION_NAMES, resultCode, resultNameOf } from '@shardnet/protocol/wire'
 import type { FinalStatus } from '../src/counting/final-status.ts'
-import { failuresOf } from '../src/result/failures.ts'
+import { failuresOf, MET_FAULT } from '../src/result/failures.ts'
 import { LoadResult } from '../src/result/result.ts'
 import type { ResultMark } from '../src/result/series-shape.ts'
 import { verdictMessage } from '../src/result/verdict-shape.ts'
@@ -194,6 +194,7 @@ test('no verdict ignores what went wrong, invents it, or says anything twice', (
     const isSeenStanding =
       from < (script.unseen?.find((each) => !each.untilMs)?.fromMs ?? 1e9) / 1e3
     if (!isLoss && ended === 0 && !isSlow && !isSeenStanding) assert.notEqual(kind, 'failed')
+    if (failures.some(({ why }) => why === MET_FAULT)) assert.match(notes.join(), /met a fault/)
     if (counts.unobserved > 0) assert.ok(kind !== 'passed' && named('lost') !== 'met')
     if (script.deviations) assert.ok(kind === 'failed' || kind === 'invalid')
     if (script.interrupted === true) assert.notEqual(kind, 'passed')

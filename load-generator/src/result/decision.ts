@@ -8,7 +8,7 @@ import {
   safetyCheck,
 } from './checks.ts'
 import type { Evidence } from './evidence.ts'
-import { failureText, isBeyond } from './failures.ts'
+import { failureText, isBeyond, MET_FAULT } from './failures.ts'
 import { unseenText } from './unseen-shape.ts'
 import type { Verdict } from './verdict-shape.ts'
 
@@ -130,6 +130,7 @@ function toleratedOf(evidence: Evidence): readonly string[] {
   const allowed = failures.filter(({ kind }) => isAllowed && kind === 'unplanned')
   return [
     ...allowed.map((failure) => `Within criteria.failedMax, ${failureText(failure)}`),
+    ...failures.filter(({ why }) => why === MET_FAULT).map(failureText),
     ...(lost > 0 && lost <= criteria.lostMax
       ? [`Within criteria.lostMax, ${countText(lost)} lost`]
       : []),

@@ -19,6 +19,9 @@ export interface Failure {
   readonly why: string
 }
 
+/** The cause of what expired or timed out under a fault. */
+export const MET_FAULT = 'they met a fault'
+
 const MONEY =
   "raise genesis.balance or genesis.accountsPerShard of a new Testnet, or lower the workload's fee"
 const TOO_LATE =
@@ -118,7 +121,7 @@ function overdueExplanationsOf(result: LoadResult, name: string): readonly Expla
   const causes = [
     ['planned', 'this kind of run overloads the testnet on purpose', always],
     ['planned', 'they met the pause of a resharding', marked('pause')],
-    ['planned', 'they met a fault', marked('fault')],
+    ['planned', MET_FAULT, marked('fault')],
     ['unclear', 'they were under way while a shard was not observed', blind],
   ] as const
   let left = result.counts.overdue.filter((group) => group.result === name)
