@@ -15,6 +15,11 @@ const CONVERGED_MAX_MS = 180_000
 const LEFT_EVERY_MS = 500
 /** Of the operator's log, where a lifecycle went wrong. */
 const LOG_LINES_SHOWN = 40
+/**
+ * An operator that cannot renew its lease exits, and no Deployment restarts it here. Six lifecycles
+ * at once can keep the API server of a slow machine from answering within the default deadline.
+ */
+const LONG_LEASE = { SHARDNET_LEASE_SECONDS: '40' }
 
 /**
  * What disturbs one lifecycle of a testnet. `kill` ends the operator at once; another one goes on
@@ -80,12 +85,12 @@ async function live(
   const bare = await fixture.contents.read()
   await fixture.forgetLease()
   proxy.forget()
-  let operator: OperatorProcess = await fixture.startOperator()
+  let operator: OperatorProcess = await fixture.startOperator(LONG_LEASE)
   const successions: Promise<void>[] = []
   const succeed = async (): Promise<void> => {
     await operator.kill()
     await fixture.forgetLease()
-    operator = await fixture.startOperator()
+    operator = await fixture.startOperator(LONG_LEASE)
   }
   proxy.interference = disturbance(() => {
     operator.signal('SIGKILL')
@@ -135,7 +140,7 @@ export async function lateWriteLifecycle(
   const bare = await fixture.contents.read()
   await fixture.forgetLease()
   proxy.forget()
-  const first = await fixture.startOperator()
+  const first = await fixture.startOperator(LONG_LEASE)
   const other = new ApiProxy(cluster.access)
   const url = await other.listen()
   const gate = Promise.withResolvers<void>()
@@ -144,7 +149,7 @@ export async function lateWriteLifecycle(
   proxy.interference = holdAt(label, gate.promise, {
     onHeld: () => {
       first.signal('SIGSTOP')
-      succession = fixture.startOperator({}, url)
+      succession = fixture.startOperator(LONG_LEASE, url)
     },
     onAnswered: answered.resolve,
   })
