@@ -41,6 +41,10 @@ export class Download {
     return this.#missing.size === 0
   }
 
+  get heldBytes(): number {
+    return this.#heldBytes
+  }
+
   get progress(): number {
     return this.isComplete ? 1 : this.#heldBytes / this.manifest.rowBytes
   }
@@ -55,6 +59,13 @@ export class Download {
     if (!this.#missing.delete(key)) return
     this.#rows.set(key, rows)
     this.#heldBytes += rows.length
+  }
+
+  /** Forgets its rows. */
+  clear(): void {
+    for (const wanted of this.wanted) this.#missing.set(wanted.key, wanted)
+    this.#rows.clear()
+    this.#heldBytes = 0
   }
 
   /** The first missing piece that fits; it becomes the last. */

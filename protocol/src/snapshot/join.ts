@@ -1,8 +1,9 @@
 import { decodeWith } from '../primitives/byte-reader.ts'
 import { equalBytes, joinBytes } from '../primitives/bytes.ts'
-import { faultyMaxOf } from '../wire/committee.ts'
+import { faultyMaxOf, quorumOf } from '../wire/committee.ts'
 import { checkEpochLink, type EpochLink } from '../wire/epoch-link.ts'
 import { pieceBytesOf, type SnapshotContext } from './context.ts'
+import { DownloadQueue } from './download-queue.ts'
 import { Download, keyOf } from './download.ts'
 import type { SnapshotDraft } from './file.ts'
 import { parseManifest } from './manifest.ts'
@@ -14,6 +15,8 @@ const REQUESTS_MAX = 8
 const WINDOW_PIECES = 4
 /** A peer without a snapshot is probably writing one, so it is polled this often per timeout. */
 const POLLS_PER_TIMEOUT = 4
+/** Timeouts for which silent peers and a withheld newer snapshot are waited for. */
+const PATIENCE_TIMEOUTS = 4
 /** About twice the most accounts and cells. A scratch file may have pieces of many epochs. */
 const RESTORED_BYTES_MAX = 256 * 2 ** 20
 
@@ -27,7 +30,7 @@ interface JoinOptions extends SnapshotContext {
   readonly timeoutMs: number
   /** The pause after a peer had no snapshot of use; a quarter of the timeout by default. */
   readonly pollMs?: number
-  /** Which snapshots are of use, by their unchecked links; all by default. */
+  /** Which snapshots are of use, whatever their age, by their unchecked links. */
   readonly accepts?: (link: EpochLink) => boolean
 }
 
@@ -46,8 +49,8 @@ interface Peer {
 /**
  * State sync: fetches a snapshot from the members of a shard, and verifies each piece against a
  * certified epoch end. Each peer is asked for the pieces of its own offer, peers with equal offers
- * share the work, and the first complete offer wins. So no peer can hold up another, and one honest
- * peer is enough.
+ * share the work, and the first complete offer wins. It must be of the newest epoch that any offer
+ * proves, or of the one before, whose log the members still have. One honest peer is enough.
  */
 export class Join {
   readonly #options: JoinOptions
@@ -57,10 +60,21 @@ export class Join {
   #restoredBytes = 0
   /** Keys in the scratch file: a peer that changes its offer back and forth must not fill it. */
   readonly #saved = new Set<string>()
+  readonly #patienceMs: number
+  readonly #queue: DownloadQueue
+  /** Seats that have answered, the own one included. */
+  readonly #heard = new Set<number>()
+  #startedAtMs: number | null = null
+  #newestEpoch = 0
+  /** When that epoch was first offered, or a new piece of it or of the one before came. */
+  #newestGrewAtMs = -Infinity
   #draft: SnapshotDraft | null = null
 
   constructor(options: JoinOptions) {
     this.#options = options
+    this.#patienceMs = PATIENCE_TIMEOUTS * options.timeoutMs
+    this.#queue = new DownloadQueue(this.#patienceMs)
+    if (options.self !== null) this.#heard.add(options.self)
     this.#peers = Array.from({ length: options.size }, (_, seat): Peer => ({
       seat,
       phase: 'resting',
@@ -73,7 +87,12 @@ export class Join {
 
   /** The share of the state that is here, 0 to 1. It may fall when an epoch goes. */
   get progress(): number {
-    return Math.max(0, ...this.#downloads().map(({ progress }) => progress))
+    return Math.max(0, ...this.#queue.active.map(({ progress }) => progress))
+  }
+
+  /** Of the rows in memory; a piece counts for each offer that has it. */
+  get heldBytes(): number {
+    return this.#queue.offered.reduce((sum, { heldBytes }) => sum + heldBytes, 0)
   }
 
   /** The file, once all of it is here and proved. */
@@ -103,6 +122,8 @@ export class Join {
 
   /** Payloads of `fetchState` to send now, by seat. To be called after answers and on a tick. */
   requests(nowMs: number): { readonly to: number; readonly bytes: Uint8Array }[] {
+    this.#startedAtMs ??= nowMs
+    if (this.#draft === null) this.#arrange(nowMs)
     if (this.#draft !== null) return []
     const underWay = new Set<string>()
     for (const { pending } of this.#peers) {
@@ -113,7 +134,7 @@ export class Join {
     }
     return this.#peers.flatMap((peer) => {
       const requests =
-        peer.phase === 'serving'
+        peer.phase === 'serving' && this.#queue.isActive(peer.download)
           ? this.#requestPieces(peer, underWay, nowMs)
           : this.#requestOffer(peer, nowMs)
       return requests.map((request) => ({ to: peer.seat, bytes: encodeStateRequest(request) }))
@@ -124,6 +145,19 @@ export class Join {
   onAnswer(from: number, bytes: Uint8Array, nowMs: number): Uint8Array | null {
     const peer = this.#peers.find(({ seat }) => seat === from)
     if (this.#draft !== null || peer === undefined || peer.phase === 'resting') return null
+    this.#heard.add(from)
+    const piece = this.#take(peer, bytes, nowMs)
+    this.#arrange(nowMs)
+    return piece
+  }
+
+  /** A request to a peer is known to be lost: it is asked for an offer again at `againMs`. */
+  onFailure(from: number, againMs: number): void {
+    const peer = this.#peers.find(({ seat }) => seat === from)
+    if (peer !== undefined) rest(peer, againMs)
+  }
+
+  #take(peer: Peer, bytes: Uint8Array, nowMs: number): Uint8Array | null {
     const decoded = decodeWith(new Uint8Array(bytes), readStateAnswer)
     if (decoded.kind === 'malformed') return null
     const answer = decoded.value
@@ -134,15 +168,25 @@ export class Join {
     return null
   }
 
-  /** A request to a peer is known to be lost: it is asked for an offer again at `againMs`. */
-  onFailure(from: number, againMs: number): void {
-    const peer = this.#peers.find(({ seat }) => seat === from)
-    if (peer !== undefined) rest(peer, againMs)
+  /** Decides what is fetched, and whether a complete snapshot is new enough to end the join. */
+  #arrange(nowMs: number): void {
+    const { size, accepts } = this.#options
+    const isOfAnyAge = accepts !== undefined
+    const isWithheld = nowMs - this.#newestGrewAtMs >= this.#patienceMs
+    const epochMin = isOfAnyAge || isWithheld ? 0 : this.#newestEpoch - 1
+    this.#queue.arrange(epochMin, this.#restored, nowMs)
+    const isLate = nowMs - (this.#startedAtMs ?? nowMs) >= this.#patienceMs
+    // A Byzantine peer can deliver a small state before an honest one has made its offer.
+    if (!isOfAnyAge && !isLate && this.#heard.size < quorumOf(size)) return
+    for (const download of this.#queue.active)
+      if (download.isComplete && download.epoch > (this.#draft?.epoch ?? 0))
+        this.#draft = download.draft(this.#options)
   }
 
   #requestOffer(peer: Peer, nowMs: number): StateRequest[] {
     if (nowMs < peer.offerDueMs) return []
     peer.phase = 'asked'
+    peer.pending.clear()
     peer.offerDueMs = nowMs + this.#options.timeoutMs
     return [{ epoch: this.#options.epochMin, index: null }]
   }
@@ -190,63 +234,59 @@ export class Join {
       rest(peer, nowMs + this.#options.timeoutMs)
       return
     }
-    // An offer costs a pairing: a peer gets one per timeout, and one more for each new epoch.
-    if (download.epoch > peer.newestEpoch) peer.offerDueMs = nowMs
+    if (download.epoch > this.#newestEpoch) {
+      this.#newestEpoch = download.epoch
+      this.#newestGrewAtMs = nowMs
+    }
+    // An offer costs a pairing: a peer gets one per timeout, and one more for each recent epoch.
+    if (download.epoch > peer.newestEpoch && this.#isRecent(download)) peer.offerDueMs = nowMs
     peer.newestEpoch = Math.max(peer.newestEpoch, download.epoch)
     peer.phase = 'serving'
     peer.download = download
-    const offers = this.#peers.filter((other) => other.download !== null).length
-    if (offers > faultyMaxOf(this.#options.size)) this.#restored.clear()
-    this.#finishIfComplete(download)
+    const offers = this.#peers.flatMap((other) => other.download ?? [])
+    const faultyMax = faultyMaxOf(this.#options.size)
+    this.#queue.add(download, offers.filter((other) => other === download).length > faultyMax)
+    this.#queue.keep(new Set(offers))
+    this.#arrange(nowMs)
+    if (offers.length > faultyMax) this.#restored.clear()
+  }
+
+  #isRecent({ epoch }: Download): boolean {
+    return epoch >= this.#newestEpoch - 1
   }
 
   /** Null for an offer that is too old or not proved. */
   #downloadOf(link: EpochLink, bytes: Uint8Array): Download | null {
     const { parameters, trust, epochMin } = this.#options
     const epoch = link.header.epoch + 1
-    const others = this.#downloads()
-    const same = others.find(
+    const same = this.#queue.offered.find(
       (other) => other.epoch === epoch && equalBytes(other.manifest.bytes, bytes),
     )
     if (same !== undefined) return same
     if (epoch < epochMin || checkEpochLink(link, parameters.shard, trust) !== null) return null
     const manifest = parseManifest(bytes, link.header.executed.roots, this.#options)
-    if (manifest.kind === 'malformed') return null
-    const download = new Download(link, manifest.value)
-    for (const held of [this.#restored, ...others.map(({ rows }) => rows)])
-      for (const [key, rows] of held) download.add(key, rows)
-    return download
+    return manifest.kind === 'malformed' ? null : new Download(link, manifest.value)
   }
 
   /** Late pieces count too: on a slow link all of them are late. */
   #onPiece(peer: Peer, index: number, rows: Uint8Array, nowMs: number): Uint8Array | null {
-    const wanted = peer.download?.wanted[index]
-    if (wanted === undefined) return null
+    const { download } = peer
+    const wanted = download?.wanted[index]
+    if (download === null || wanted === undefined) return null
     const { key, piece } = wanted
     peer.pending.delete(key)
-    if (peer.download?.rows.has(key) === true) return null
+    if (!this.#queue.isActive(download) || download.rows.has(key)) return null
     // mutant: unchecked-piece, misplaced-piece
     if (!isPiece(piece, rows, this.#options)) {
       // Not for ever: it may be the one honest peer, with a fault that passes.
       rest(peer, nowMs + this.#options.timeoutMs)
       return null
     }
-    for (const download of this.#downloads()) {
-      download.add(key, rows)
-      this.#finishIfComplete(download)
-    }
-    if (this.#saved.has(key)) return null
+    this.#queue.onPiece(key, rows, nowMs)
+    const isNew = !this.#saved.has(key)
+    if (isNew && this.#isRecent(download)) this.#newestGrewAtMs = nowMs
     this.#saved.add(key)
-    return joinBytes([encodePiece(piece), rows])
-  }
-
-  #finishIfComplete(download: Download): void {
-    if (download.isComplete && download.epoch > (this.#draft?.epoch ?? 0))
-      this.#draft = download.draft(this.#options)
-  }
-
-  #downloads(): Download[] {
-    return [...new Set(this.#peers.flatMap(({ download }) => download ?? []))]
+    return isNew ? joinBytes([encodePiece(piece), rows]) : null
   }
 }
 

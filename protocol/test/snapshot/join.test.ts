@@ -21,9 +21,11 @@ const ledger = ledgerOf({ count: 40 })
 const context = snapshotContextOf(ledger, 200)
 const file = fileOf(ledger, context)
 change(ledger, { accounts: 1 })
-const newerFile = fileOf(ledger, context, 3)
+const newerFile = fileOf(ledger, context, 2)
+const newestFile = fileOf(ledger, context, 9)
 const honest = serverOf(context, file)
 const newer = serverOf(context, newerFile)
+const newest = serverOf(context, newestFile)
 const OFFER_REQUEST = encodeStateRequest({ epoch: 1, index: null })
 
 function joinOf(own: SnapshotContext = context, epochMin = 1): Join {
@@ -123,14 +125,68 @@ test('a snapshot below the least epoch is not taken, and one that comes later is
   assert.deepEqual(run(joinOf(context, 2), [old, switching(3, honest, newer)]).file, newerFile)
 })
 
+test('an old snapshot that comes first is not taken, however slow the honest peer is', () => {
+  for (const delayMs of [1, 12, TIMEOUT_MS / 2, 3 * TIMEOUT_MS]) {
+    const join = joinOf()
+    const late = new Map<number, Uint8Array[]>()
+    for (let ms = 0; join.draft === null; ms++) {
+      for (const bytes of late.get(ms) ?? []) join.onAnswer(1, must(newest(bytes), 'an answer'), ms)
+      const sent = join.requests(ms)
+      for (const { to, bytes } of sent)
+        if (to === 0) join.onAnswer(0, must(honest(bytes), 'an answer'), ms)
+      late.set(
+        ms + delayMs,
+        sent.filter(({ to }) => to === 1).map(({ bytes }) => bytes),
+      )
+    }
+    assert.equal(join.draft.epoch, 9, `${delayMs} ms`)
+  }
+})
+
+test('an old snapshot is taken when the others are silent or withhold a newer one', () => {
+  for (const others of [[], [onlyOffers(newest)], [switching(5, newest, () => null)]]) {
+    const joined = run(joinOf(), [honest, ...others])
+    assert.deepEqual(joined.file, file)
+    assert.ok(joined.ms < 5 * TIMEOUT_MS)
+  }
+})
+
+test('a peer that was behind is asked again, and serves the snapshot that another withholds', () => {
+  const joined = run(joinOf(), [onlyOffers(newest), switching(2, honest, newest)])
+  assert.deepEqual(joined.file, newestFile)
+})
+
+test('three states are held at most, and the one honest peer gets its turn', () => {
+  const size = 31
+  const withholding = Array.from({ length: 10 }, (_, at): Serve => {
+    const serve = serverOf(context, fileOf(ledgerOf({ count: 40, sent: 11 + 2 * at }), context))
+    const isLast = (index: number | null) =>
+      index !== null && serve(encodeStateRequest({ epoch: 1, index: index + 1 })) === null
+    return (request) => (isLast(indexOf(request)) ? null : serve(request))
+  })
+  for (const honestCount of [1, 11]) {
+    const join = new Join({ ...context, self: 30, size, epochMin: 1, timeoutMs: TIMEOUT_MS })
+    const peers = [...withholding, ...Array.from({ length: honestCount }, () => honest)]
+    let heldMax = 0
+    const measured = peers.map((serve): Serve => (request) => {
+      heldMax = Math.max(heldMax, join.heldBytes)
+      return serve(request)
+    })
+    const joined = run(join, measured)
+    assert.deepEqual(joined.file, file)
+    assert.ok(heldMax > 0 && heldMax <= 3 * file.length, `${heldMax} bytes`)
+    assert.ok(honestCount === 1 || joined.ms < TIMEOUT_MS, 'f + 1 equal offers go first')
+  }
+})
+
 test('when the epoch goes the join moves to a newer one and keeps what is equal', () => {
   const all = run(joinOf(), [newer]).pieces.length
   let served = 0
   const counting: Serve = (request) => {
-    if (readStateRequest(new ByteReader(request)).epoch === 3) served += 1
+    if (readStateRequest(new ByteReader(request)).epoch === 2) served += 1
     return newer(request)
   }
-  const joined = run(joinOf(), [switching(all - 3, honest, counting)])
+  const joined = run(joinOf(), [switching(all - 3, honest, counting), onlyOffers(honest)])
   assert.deepEqual(joined.file, newerFile)
   assert.ok(served < all / 2 && joined.ms < TIMEOUT_MS)
 })
