@@ -1,7 +1,7 @@
 import { decodeWith } from '@shardnet/protocol/primitives'
 import { type Forwarded, isFinderFrame, isForwardFrame } from '@shardnet/protocol/routing'
 import {
-  isImportFrame,
+  kindOfFrame,
   readPeerMessage,
   type ImportBundle,
   type PeerMessage,
@@ -21,8 +21,8 @@ import { routingOptionsOf } from './routing-options.ts'
 export interface FramePorts {
   /** In a standby, other frames than those of state sync are held. */
   isStandby(): boolean
-  /** False when the frames of this peer are not even read. */
-  isHeard(from: Seat): boolean
+  /** False when this frame is not even read. */
+  isHeard(from: Seat, frame: Uint8Array): boolean
   /** From our shard. */
   message(from: number, message: PeerMessage): void
   /** From the bundle's source shard. */
@@ -74,7 +74,7 @@ export function routeFrames(
     const isOurShard = from.shard === shard
     // Members of other shards have no reason to send us anything else, and long messages cost time
     // to read.
-    if (!isOurShard && (purpose !== 'crossshard' || !isImportFrame(frame)))
+    if (!isOurShard && (purpose !== 'crossshard' || kindOfFrame(frame) !== 'import'))
       return ports.malformed(from, frame.length)
     const decoded = decodeWith(frame, readPeerMessage)
     if (decoded.kind === 'malformed') return ports.malformed(from, frame.length)
@@ -85,7 +85,7 @@ export function routeFrames(
     ports.bundle(from.validator, message.bundle)
   }
   network.onFrame((from, purpose, frame) => {
-    if (!ports.isStandby() && !ports.isHeard(from)) return
+    if (!ports.isStandby() && !ports.isHeard(from, frame)) return
     if (purpose === 'crossshard' && isFinderFrame(frame)) {
       if (!finder.onFrame(from, frame)) ports.malformed(from, frame.length)
     } else if (purpose === 'crossshard' && isForwardFrame(frame)) {
@@ -97,6 +97,6 @@ export function routeFrames(
   return (next) => {
     ports = next
     for (const { from, purpose, frame } of held.takeAll())
-      if (ports.isHeard(from)) onMessage(from, purpose, frame)
+      if (ports.isHeard(from, frame)) onMessage(from, purpose, frame)
   }
 }

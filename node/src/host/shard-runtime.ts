@@ -321,8 +321,8 @@ export class ShardRuntime {
     const isMember = ({ shard }: Seat) => shard === this.#setup.config.shard
     return {
       isStandby: () => this.isStandby,
-      isHeard: (from) =>
-        this.#isRunning && (!isMember(from) || this.#driver.isHeard(from.validator)),
+      isHeard: (from, frame) =>
+        this.#isRunning && (!isMember(from) || this.#driver.isHeard(from.validator, frame)),
       message: (from, message) => {
         if (message.kind === 'state') return this.#snapshots.onState(from, message.bytes)
         if (message.kind !== 'fetchState')

@@ -4,7 +4,15 @@ export { ownBatchCapacity } from './rules/batches.ts'
 export { isBodyFull } from './rules/propose.ts'
 export { type Effect, type Note, type Purpose, type ServeRequest } from './effect.ts'
 export { type Claim, ImportShares, type Payer, bundleBytesOf } from './state/import-shares.ts'
-export { type BatchVerdict, type Clock, type Input, type TimerName, type Uplink } from './input.ts'
+export { authorAllowanceOf, proposerAllowanceOf } from './state/disk-shares.ts'
+export {
+  type BatchVerdict,
+  type Clock,
+  type DiskLevel,
+  type Input,
+  type TimerName,
+  type Uplink,
+} from './input.ts'
 export {
   ImportOrder,
   type Ordering,

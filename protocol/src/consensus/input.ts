@@ -33,6 +33,12 @@ export interface Uplink {
   readonly backlogBytes: number
 }
 
+/**
+ * How much of its disk budget the host has left. With `low` the replica logs only what is final and
+ * what lets the epoch end; with `full` it leaves out the data of final blocks too, and falls behind.
+ */
+export type DiskLevel = 'ample' | 'low' | 'full'
+
 /** An event that `step` hands to a replica: a message, a timer, or the completion of an effect. */
 export type Input =
   /** `nonce`: drawn at random for each start. Without one an observer stays an observer. */
@@ -51,6 +57,7 @@ export type Input =
    * more.
    */
   | { readonly kind: 'paced'; readonly stretch: number }
+  | { readonly kind: 'disk'; readonly level: DiskLevel }
   /** The persist with this id, and all before it, are on disk. */
   | { readonly kind: 'persisted'; readonly id: number }
   /** `unchecked`: the host had no capacity for the check, and nothing is known about the bytes. */

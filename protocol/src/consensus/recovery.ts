@@ -4,6 +4,7 @@ import type { LogRecord } from '../wire/log-record.ts'
 import type { Effect } from './effect.ts'
 import type { ReplicaOptions } from './parameters.ts'
 import { Replica } from './replica.ts'
+import { isInWindow } from './rules/batches.ts'
 import { adoptCertificate } from './rules/certificate.ts'
 import { connectCommitted, deliverCommitted, adoptLink } from './rules/finalize.ts'
 import { addLoggedImport } from './rules/imports.ts'
@@ -110,6 +111,8 @@ export class Recovery {
         entry.onDurable(isOwn)
         replica.batchAcks.add(header.author, header.sequence, digest, parameters.self)
         if (isOwn) replica.batches.skipOwn(header.sequence)
+        else if (isInWindow(replica, header.author, header.sequence))
+          replica.diskShares.chargeAuthor(entry.reference)
         return
       }
       case 'import': {
@@ -135,6 +138,7 @@ export class Recovery {
       const entry = entryOf(hash, proposal, 0)
       entry.onDurable()
       replica.tree.add(entry)
+      if (view > replica.tip.view) replica.diskShares.chargeProposer(proposer, proposal.body)
     }
     if (view <= replica.committedView) return
     // mutant: forgotten-vote-2

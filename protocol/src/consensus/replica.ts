@@ -4,7 +4,7 @@ import type { Certificate } from '../wire/certificate.ts'
 import type { LogRecord } from '../wire/log-record.ts'
 import { type PeerMessage, stamped } from '../wire/peer-message.ts'
 import type { Effect, Purpose } from './effect.ts'
-import type { Clock, TimerName } from './input.ts'
+import type { Clock, DiskLevel, TimerName } from './input.ts'
 import {
   deriveParameters,
   type ReplicaOptions,
@@ -14,11 +14,13 @@ import {
 import { Announcements } from './state/announcements.ts'
 import { AuthorStanding } from './state/author-standing.ts'
 import { BallotBox, OwnBallots } from './state/ballots.ts'
-import { BatchPool } from './state/batch-pool.ts'
+import { type BatchEntry, BatchPool } from './state/batch-pool.ts'
 import { type BlockEntry, BlockTree } from './state/block-tree.ts'
 import { CatchUp } from './state/catch-up.ts'
 import { CertificateStore } from './state/certificate-store.ts'
 import { ChunkAssembler } from './state/chunk-assembler.ts'
+import { DiskShares } from './state/disk-shares.ts'
+import { ImportCosts } from './state/import-costs.ts'
 import { PeerBudgets } from './state/peer-budgets.ts'
 import { EvidencePool } from './state/evidence-pool.ts'
 import { ExecutionState } from './state/execution-state.ts'
@@ -49,11 +51,13 @@ export class Replica {
   #clock: Clock = { monotonicMs: 0, wallMs: 0 }
   #epochBeganAtMs = 0
   #isHalted = false
+  #diskLevel: DiskLevel = 'ample'
   #nonce: number | null = null
   readonly #ends = new Map<number, Hash>()
 
   readonly execution: ExecutionState
-  readonly imports: ImportPool
+  readonly imports = new ImportPool()
+  readonly importCosts: ImportCosts
   readonly standing = new AuthorStanding()
   readonly load = new UplinkLoad()
   readonly pacemaker = new Pacemaker()
@@ -67,10 +71,10 @@ export class Replica {
     this.checks = new SignatureChecks(options.crypto, options.testing?.isLean === true)
     const parameters = { ...deriveParameters(options), crypto: this.checks }
     this.#epoch = createEpochParts(parameters, {})
-    this.budgets = new PeerBudgets(parameters.size)
+    this.budgets = new PeerBudgets(parameters.size, this.checks)
     this.execution = new ExecutionState(parameters.size, parameters.genesisRoots)
     this.proposerStats = new ProposerStats(parameters.size, parameters.faultyMax)
-    this.imports = new ImportPool()
+    this.importCosts = new ImportCosts(parameters)
   }
 
   /** Starts from an epoch end as a network starts from its genesis block: without an activation. */
@@ -136,6 +140,23 @@ export class Replica {
   /** Who announced each batch; an honest proposer names only what a quorum announced. */
   get batchAcks(): Announcements {
     return this.#epoch.batchAcks
+  }
+
+  /** Who acknowledged the bundles that have not reached us yet. */
+  get importAcks(): Announcements {
+    return this.#epoch.importAcks
+  }
+
+  get diskShares(): DiskShares {
+    return this.#epoch.diskShares
+  }
+
+  get diskLevel(): DiskLevel {
+    return this.#diskLevel
+  }
+
+  setDiskLevel(level: DiskLevel): void {
+    this.#diskLevel = level
   }
 
   get heldAcks(): HeldAcks {
@@ -244,17 +265,31 @@ export class Replica {
     this.output.log(record, after)
   }
 
+  logBatch(entry: BatchEntry): void {
+    const { signed, body, digest } = entry
+    entry.startLogging()
+    this.log({ kind: 'batch', signed, body }, { kind: 'batch', digest })
+  }
+
   /**
-   * Logs a block once, preceded by the bundles that it names and that are here; later ones are
-   * logged by the next call.
+   * Logs a block once, at its proposer's expense, preceded by what it names and only memory holds;
+   * what comes later is logged by the next call.
    */
   logBlock(entry: BlockEntry): void {
-    for (const { digest } of entry.body.imports) {
-      const bundle = this.imports.startLogging(digest)
-      if (bundle !== null) this.log({ kind: 'import', bundle }, { kind: 'import', digest })
+    const { proposal, body, hash } = entry
+    if (this.#diskLevel !== 'full') {
+      for (const { digest } of body.imports) {
+        const bundle = this.imports.startLogging(digest)
+        if (bundle !== null) this.log({ kind: 'import', bundle }, { kind: 'import', digest })
+      }
+      for (const { digest } of body.batches) {
+        const batch = this.batches.get(digest)
+        if (batch?.status === 'held') this.logBatch(batch)
+      }
     }
-    if (entry.proposal === null || !entry.startLogging()) return
-    this.log({ kind: 'proposal', proposal: entry.proposal }, { kind: 'proposal', hash: entry.hash })
+    if (proposal === null || !entry.startLogging()) return
+    this.diskShares.chargeProposer(proposal.header.proposer, body)
+    this.log({ kind: 'proposal', proposal }, { kind: 'proposal', hash })
   }
 
   setTimer(name: TimerName, delayMs: number): void {
@@ -277,6 +312,8 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     batches: new BatchPool(),
     chunks: new ChunkAssembler(),
     batchAcks: new Announcements(),
+    importAcks: new Announcements(),
+    diskShares: new DiskShares(parameters),
     heldAcks: new HeldAcks(),
     fetches: new FetchQueue(),
     hints: new FetchQueue(size),

@@ -17,6 +17,7 @@ import {
   onImport,
   onImportAck,
   onImportDurable,
+  onOffer,
   sendHeldImport,
 } from './rules/imports.ts'
 import { onPartial } from './rules/partials.ts'
@@ -28,7 +29,7 @@ import { onViewDeadline } from './rules/skip.ts'
 import { onTreeTimer } from './rules/tree-up.ts'
 import { onOwnVoteDurable, onVote } from './rules/votes.ts'
 import type { BlockEntry } from './state/block-tree.ts'
-import { BYTES_PER_COST, readingCostOf } from './state/peer-budgets.ts'
+import { BYTES_PER_COST } from './state/peer-budgets.ts'
 import type { AfterPersist } from './state/step-output.ts'
 import { askForLink, onEpochGone, onEpochLink, tryHandOver } from './rules/epoch-end.ts'
 import { answerWhetherOpen, askWhetherOpen, onEpochOpen } from './rules/rejoin.ts'
@@ -48,6 +49,8 @@ import { NOTHING_NEW, type NothingNew, type RequestViolation, type Violation } f
 export function step(replica: Replica, input: Input, clock: Clock): readonly Effect[] {
   if (replica.isHalted) return []
   replica.setClock(clock)
+  // No sender of this step caused what earlier ones checked.
+  replica.budgets.waive()
   handle(replica, input)
   progress(replica)
   // mutant: vote-before-disk
@@ -61,8 +64,12 @@ function handle(replica: Replica, input: Input): void {
       return start(replica)
     case 'message':
       return receive(replica, input.from, input.message)
-    case 'undecodable':
-      return replica.budgets.add(input.from, 1 + input.bytes / BYTES_PER_COST, replica.nowMs)
+    case 'undecodable': {
+      const cost = 1 + input.bytes / BYTES_PER_COST
+      return replica.budgets.add(input.from, input.kind, cost, replica.nowMs)
+    }
+    case 'disk':
+      return replica.setDiskLevel(input.level)
     case 'foreignImport':
       return refuse(
         replica,
@@ -110,15 +117,15 @@ function start(replica: Replica): void {
   announceAgain(replica)
 }
 
-/** Handles a message. If it was refused or useless, its cost is charged to the sender's budget. */
+/** Handles a message, and charges its work to the sender whatever the verdict. */
 function receive(replica: Replica, from: number, message: PeerMessage): void {
-  const { checks, budgets, nowMs } = replica
-  if (budgets.isOver(from, nowMs)) return refuse(replica, from, message.kind, 'overBudget')
-  const before = checks.cost
+  const { budgets, nowMs } = replica
+  const { kind } = message
+  if (budgets.isOver(from, kind, nowMs)) return refuse(replica, from, kind, 'overBudget')
   const code = onMessage(replica, from, message)
-  if (code === NOTHING_NEW) return budgets.add(from, readingCostOf(message), nowMs)
-  if (code !== null) budgets.add(from, checks.cost - before + readingCostOf(message), nowMs)
-  refuse(replica, from, message.kind, code)
+  // mutant: unpaid-acceptance
+  budgets.chargeMessage(from, message, nowMs)
+  if (code !== NOTHING_NEW) refuse(replica, from, kind, code)
 }
 
 function refuse(
@@ -175,7 +182,9 @@ function onMessage(
     case 'import':
       return onImport(replica, from, message.bundle)
     case 'importAck':
-      return onImportAck(replica, from, message.reference)
+      return (
+        onImportAck(replica, from, message.reference) ?? onOffer(replica, from, message.reference)
+      )
     case 'certificates':
       return onCertificates(replica, message.certificates)
     case 'blocks':

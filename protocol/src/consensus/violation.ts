@@ -7,8 +7,7 @@ import type { LinkRejection } from '../wire/epoch-link.ts'
 import type { BatchVerdict } from './input.ts'
 
 /**
- * The verdict on a message that breaks no rule and brings no information. It is not reported, but
- * it counts against its sender's budget, so that nobody can repeat it without limit.
+ * The verdict on a message that breaks no rule and brings no information. It is not reported.
  */
 export const NOTHING_NEW = 'nothingNew'
 export type NothingNew = typeof NOTHING_NEW
@@ -45,6 +44,7 @@ export type BlockViolation =
   | 'executedNotFinal'
   | 'wrongRoots'
   | 'overQuota'
+  | 'overAllowance'
   | 'secondBatch'
   | 'badBatch'
   | 'wrongReference'
@@ -63,8 +63,10 @@ export type BatchViolation =
   | BatchHeaderViolation
   | Exclude<BatchVerdict, 'valid'>
   | 'wrongLength'
-  | 'outOfWindow'
-  | 'secondBatch'
+  | PlaceViolation
+
+/** Why a batch that no block names is not logged, whatever its bytes are. */
+export type PlaceViolation = 'outOfWindow' | 'faultyAuthor' | 'secondBatch' | 'noSpace'
 
 /** Why a chunk of an erasure-coded batch is dropped. */
 export type ChunkViolation =

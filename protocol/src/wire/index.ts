@@ -111,7 +111,7 @@ export {
   encodePeerMessage,
   epochOf,
   stamped,
-  isImportFrame,
+  kindOfFrame,
   readPeerMessage,
   readVote,
   writeVote,

@@ -67,13 +67,14 @@ type MessageBody =
   /** From the author to its carrier, and from there to all. */
   | { readonly kind: 'chunk'; readonly chunk: Chunk }
   | ({ readonly kind: 'batchAck' } & BatchAck)
-  /** Several acknowledgements at once, to the next proposer of a large committee. */
+  /** Acknowledgements, on which nobody fetches a bundle; a large committee sends many at once. */
   | {
       readonly kind: 'acks'
       readonly batches: readonly BatchAck[]
       readonly imports: readonly ImportReference[]
     }
   | { readonly kind: 'import'; readonly bundle: ImportBundle }
+  /** An acknowledgement by a first receiver, which offers the bundle to those that lack it. */
   | { readonly kind: 'importAck'; readonly reference: ImportReference }
   | { readonly kind: 'fetchBatch'; readonly digest: Hash }
   | { readonly kind: 'fetchImport'; readonly digest: Hash }
@@ -312,9 +313,13 @@ const READERS = new Map<number, MessageReader>([
   [TAGS.state, (from) => ({ kind: 'state', bytes: from.sized(FRAME_BYTES_MAX) })],
 ])
 
-/** Whether a frame has the tag of an `import` message; the rest is not checked. */
-export function isImportFrame(frame: Uint8Array): boolean {
-  return frame[1] === TAGS.import
+const KINDS = new Map<number | undefined, PeerMessage['kind']>(
+  Object.entries(TAGS).map(([kind, tag]) => [tag, kind as PeerMessage['kind']]),
+)
+
+/** The kind of message that a frame's tag names, or null; the rest is not checked. */
+export function kindOfFrame(frame: Uint8Array): PeerMessage['kind'] | null {
+  return KINDS.get(frame[1]) ?? null
 }
 
 /** Reads one peer message; use with `decodeWith`. */

@@ -200,15 +200,15 @@ test('a member that answers with a bundle without its certificate is not asked f
   const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 10)
   const { replica, feed } = voter(cluster, 0)
   const bundle = neighbour.bundle({ count: 4 })
-  const digest = importDigestOf(bundle)
-  replica.fetches.want('import', digest, [1, 2])
+  replica.fetches.want({ kind: 'import', ...referenceOf(bundle) }, [1, 2])
   const certificate = { ...bundle.certificate, signature: new Uint8Array(96) }
   const effects = feed({ kind: 'import', bundle: { ...bundle, certificate } }, 1)
   assert.deepEqual(refusalsIn(effects), ['badSignature'])
   const asked = effects.flatMap((effect) =>
     effect.kind === 'send' && effect.message.kind === 'fetchImport' ? [effect.to] : [],
   )
-  assert.deepEqual([asked, replica.fetches.holdersOf(digest)], [[[2]], [2]])
+  assert.deepEqual(asked, [[2]])
+  assert.deepEqual(replica.fetches.due(CLOCK.monotonicMs + 10_000, 1)[0]?.member, 2)
 })
 
 test('an acknowledgement is ordered once, also where blocks become final slowly', () => {

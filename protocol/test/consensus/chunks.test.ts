@@ -178,7 +178,7 @@ test('a member that floods chunks is not heard any more, and the batch gets thro
   const chunk = must(cluster.chunksOf(BODY)[1], 'a chunk')
   for (let i = 0; i < 300; i++)
     cluster.give(1, 2, { ...chunk, rootSignature: cluster.random.bytes(64) })
-  assert.ok(cluster.machine(1).replica.budgets.isOver(2, 0))
+  assert.ok(cluster.machine(1).replica.budgets.isOver(2, 'chunk', 0))
   cluster.spread()
   cluster.assertOrdered()
 })

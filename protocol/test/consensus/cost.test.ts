@@ -165,7 +165,7 @@ test('what a member repeats counts against its budget, however right it is', () 
   for (const message of repeated) {
     const { replica, feed } = voter(cluster, 0)
     let heard = 0
-    while (heard < 1_000 && !replica.budgets.isOver(BYZANTINE, CLOCK.monotonicMs)) {
+    while (heard < 1_000 && !replica.budgets.isOver(BYZANTINE, message.kind, CLOCK.monotonicMs)) {
       feed(message, BYZANTINE)
       heard++
     }

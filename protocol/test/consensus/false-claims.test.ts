@@ -119,6 +119,7 @@ test('an author with many batches for one place gets one of them onto a disk', (
       from: BYZANTINE,
       message: { kind: 'batch', signed: { header, signature }, body },
     })
+    cluster.run(1)
   }
   cluster.run(3_000)
   const batches = cluster.machine(0).disk.filter(({ kind }) => kind === 'batch')

@@ -195,7 +195,7 @@ test('a member that passes on the bundles of a Byzantine member is still heard',
     for (const again of [input, input, input]) cluster.feed(0, again)
   }
   assert(replica.imports.size <= 256)
-  assert(!replica.budgets.isOver(1, replica.nowMs))
+  assert(!replica.budgets.isOver(1, 'import', replica.nowMs))
 })
 
 test('a large committee takes no long bundle unasked, and no small one that proves nothing', () => {
@@ -222,7 +222,7 @@ test('first receivers pass a bundle on although a member gave it to them first',
   assert(countOf('import') <= 2 * 20, `${countOf('import')} bundles`)
 })
 
-test('a Byzantine member of the source makes a first receiver send one bundle to all, and announce the rest', () => {
+test('a Byzantine member of the source makes a first receiver send one bundle to all, and offer its share of the rest', () => {
   const { cluster, neighbour } = withNeighbour(20, 100)
   const countOf = countMessages(cluster)
   for (let first = 1; first <= 60; first += 2)
@@ -232,5 +232,6 @@ test('a Byzantine member of the source makes a first receiver send one bundle to
       bundle: neighbour.bundle({ first, count: 9 }),
     })
   assert.equal(countOf('import'), 19)
-  assert(countOf('importAck') >= 29 * 19)
+  // A twentieth of a burst of 150 certificates, of which the first was sent whole.
+  assert.equal(countOf('importAck'), 7 * 19)
 })

@@ -202,7 +202,7 @@ test('a collector keeps only what a head sums of its own group, for views that a
   )
   assert.deepEqual([replica.partials.size, cluster.checks], [0, 0])
   for (let again = 0; again < 300; again++) partial(8, sumOf([8]))
-  assert(replica.budgets.isOver(8, replica.nowMs))
+  assert(replica.budgets.isOver(8, 'partial', replica.nowMs))
 })
 
 test('a forged partial hides no vote, and its head pays for each further one', () => {

@@ -9,7 +9,12 @@ import {
   type Replica,
   step,
 } from '@shardnet/protocol/consensus'
-import { encodeLogRecord, type LogRecord, encodePeerMessage } from '@shardnet/protocol/wire'
+import {
+  encodeLogRecord,
+  type LogRecord,
+  encodePeerMessage,
+  kindOfFrame,
+} from '@shardnet/protocol/wire'
 
 import { releaseBytes } from '../release-bytes.ts'
 import { HaltError } from './halt-error.ts'
@@ -57,12 +62,10 @@ export class ReplicaDriver {
     return this.#isStopped ? 0 : ownBatchCapacity(this.replica)
   }
 
-  /**
-   * False for a member whose invalid messages cost too much of late: its messages are not even
-   * read.
-   */
-  isHeard(member: number): boolean {
-    return !this.replica.budgets.isOver(member, Math.floor(performance.now()))
+  /** False for a member whose frames of this kind cost too much of late: they are not even read. */
+  isHeard(member: number, frame: Uint8Array): boolean {
+    const kind = kindOfFrame(frame) ?? 'undecodable'
+    return !this.replica.budgets.isOver(member, kind, Math.floor(performance.now()))
   }
 
   /** Takes an input; inputs that arise while one is stepped wait their turn. */

@@ -22,26 +22,35 @@ const HOLD_PER_INTERVAL = 2 / 3
 
 /** Announces a batch of another author that has just reached our disk. */
 export function announceBatch(replica: Replica, entry: BatchEntry): void {
-  announce(replica, entry, !replica.parameters.isLarge)
+  announce(replica, entry, false)
 }
 
 /**
- * Announces a bundle that has just been checked. In a large committee only its first receivers send
- * something to all members: one of them the bundle itself if it is small, else each the
- * announcement. The other one announces a small bundle only if it waits too long.
+ * Announces a bundle that has just been checked. Only its first receivers offer it to all members,
+ * who then fetch it. In a large committee one of them sends a small bundle itself instead, and the
+ * other one offers that only if it waits too long.
  */
 export function announceImport(replica: Replica, entry: ImportEntry): void {
-  const { bundle, range, isFromSource } = entry
+  const { bundle, range } = entry
   const { isLarge, timing } = replica.parameters
-  const isSmall = bundle !== null && range.count <= PUSHED_MESSAGES_MAX
-  // A Byzantine member of the source has any number of valid bundles: members fetch within their
-  // budgets.
-  const mayPush = () => replica.imports.pushes.take(replica.nowMs, 4 * timing.networkDelayMs)
-  const isSpread = isLarge && isFromSource && (!isSmall || hasTurnToPush(replica, entry))
-  const isPushed = isSpread && isSmall && mayPush()
+  const isSmall = isLarge && bundle !== null && range.count <= PUSHED_MESSAGES_MAX
+  const isSpread = (!isSmall || hasTurnToPush(replica, entry)) && mayOffer(replica, entry)
+  const isPushed =
+    isSpread && isSmall && replica.imports.pushes.take(replica.nowMs, 4 * timing.networkDelayMs)
   entry.announcements.take(replica.nowMs, 0)
   if (isPushed) replica.send('all', 'data', { kind: 'import', bundle })
-  announce(replica, entry, !isLarge || (isSpread && !isPushed))
+  announce(replica, entry, isSpread && !isPushed)
+}
+
+/**
+ * Whether we offer a bundle to all members. A Byzantine relay can give each of us other valid
+ * bundles, so what we offer for it is limited to a share of its budget.
+ */
+function mayOffer({ importCosts, nowMs, parameters }: Replica, entry: ImportEntry): boolean {
+  const { relay, range } = entry
+  if (relay === null || entry.isOffered) return entry.isOffered
+  if (parameters.testing?.isLean || importCosts.tryOffer(range, relay, nowMs)) entry.onOffered()
+  return entry.isOffered
 }
 
 /**
@@ -65,8 +74,7 @@ export function announceAgain(replica: Replica): void {
   const blocksMs = isLarge ? 2 * timing.blockIntervalMs * replica.pacemaker.stretch : 0
   for (const entry of waitingOf(replica)) {
     if (!entry.announcements.take(replica.nowMs, 4 * timing.networkDelayMs + blocksMs)) continue
-    const isOurs = 'range' in entry ? entry.isFromSource : entry.author === self
-    announce(replica, entry, !isLarge || isOurs)
+    announce(replica, entry, 'range' in entry ? mayOffer(replica, entry) : entry.author === self)
   }
 }
 
@@ -88,10 +96,14 @@ export function announceToNextProposer(replica: Replica): void {
   if (proposer === self) return
   for (let first = 0; first < entries.length; first += ACKS_PER_MESSAGE_MAX) {
     const part = entries.slice(first, first + ACKS_PER_MESSAGE_MAX)
-    const batches = part.filter((entry) => 'author' in entry).map(batchAckOf)
-    const imports = part.filter((entry) => 'range' in entry).map(({ range }) => range)
-    replica.send([proposer], 'consensus', { kind: 'acks', batches, imports })
+    replica.send([proposer], 'consensus', acksOf(part))
   }
+}
+
+function acksOf(entries: readonly Held[]): PeerMessage {
+  const batches = entries.filter((entry) => 'author' in entry).map(batchAckOf)
+  const imports = entries.filter((entry) => 'range' in entry).map(({ range }) => range)
+  return { kind: 'acks', batches, imports }
 }
 
 /** The first view whose proposal we have not seen. */
@@ -99,18 +111,22 @@ function nextViewOf({ view, tree }: Replica): number {
   return tree.ofView.has(view) ? view + 1 : view
 }
 
-/** To all members, or to the next proposer that can still name it. */
-function announce(replica: Replica, entry: Held, isToAll: boolean): void {
-  if (isToAll) return replica.send('all', 'consensus', acknowledgementOf(entry))
+/**
+ * An offer goes to all members. So does an acknowledgement, except in a large committee, where it
+ * goes to the next proposer that can still name the entry.
+ */
+function announce(replica: Replica, entry: Held, isOffer: boolean): void {
+  if (isOffer || !replica.parameters.isLarge)
+    return replica.send('all', 'consensus', messageOf(entry, isOffer))
   const { heldAcks, nowMs } = replica
   if (heldAcks.isEmpty && nowMs < heldAcks.dueAtMs)
     replica.setTimer('acks', heldAcks.dueAtMs - nowMs)
   heldAcks.add(entry)
 }
 
-function acknowledgementOf(entry: Held): PeerMessage {
-  if ('range' in entry) return { kind: 'importAck', reference: entry.range }
-  return { kind: 'batchAck', ...batchAckOf(entry) }
+function messageOf(entry: Held, isOffer: boolean): PeerMessage {
+  if ('author' in entry) return { kind: 'batchAck', ...batchAckOf(entry) }
+  return isOffer ? { kind: 'importAck', reference: entry.range } : acksOf([entry])
 }
 
 function batchAckOf({ author, sequence, digest }: BatchEntry): BatchAck {

@@ -19,7 +19,7 @@ import type { BatchAck } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
-import type { BatchHeaderViolation, BatchViolation } from '../violation.ts'
+import type { BatchHeaderViolation, BatchViolation, PlaceViolation } from '../violation.ts'
 import { announceBatch } from './announce.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
@@ -48,11 +48,30 @@ export function isInWindow(replica: Replica, author: number, sequence: number): 
  */
 export function ownBatchCapacity(replica: Replica): number {
   const { self } = replica.parameters
-  if (!replica.canVote) return 0
+  if (!replica.canVote || replica.diskLevel !== 'ample') return 0
   return Math.max(
     0,
     orderedOf(replica, self) + UNORDERED_BATCHES_MAX - (replica.batches.ownNext - 1),
   )
+}
+
+/**
+ * Why a batch that no block names would not be logged, at its author's expense; null if it would.
+ * This one function decides what we request on acknowledgements and what we take.
+ */
+export function checkPlace(
+  replica: Replica,
+  { author, sequence, digest }: BatchAck,
+): PlaceViolation | null {
+  // mutant: shared-bound
+  if (!isInWindow(replica, author, sequence)) return 'outOfWindow'
+  // mutant: unpaid-author-1
+  if (replica.evidence.isFaulty(author)) return 'faultyAuthor'
+  if (replica.batches.digestsAt(author, sequence).some((other) => other !== digest))
+    return 'secondBatch'
+  // mutant: unpaid-author-2
+  if (!replica.diskShares.hasSpaceForAuthor(author)) return 'noSpace'
+  return replica.diskLevel === 'ample' ? null : 'noSpace'
 }
 
 /**
@@ -72,17 +91,20 @@ export function onBatch(
   if (violation !== null) return excludeHolder(replica, digest, from, violation)
   const isKnown = replica.batches.get(digest) !== undefined
   if (!isKnown) {
-    const isCertified = replica.fetches.isCertified(digest)
-    // mutant: shared-bound
-    if (!isCertified && !isInWindow(replica, author, sequence))
-      return excludeHolder(replica, digest, from, 'outOfWindow')
+    const reference = { kind: 'batch', author, sequence, length, digest } as const
+    const refusal = replica.fetches.isWanted(reference) ? null : checkPlace(replica, reference)
+    if (refusal === 'outOfWindow') return excludeHolder(replica, digest, from, refusal)
+    // A second batch is evidence, and one with our signature tells that our log is incomplete.
+    const isOwn = author === replica.parameters.self
+    if (refusal !== null && refusal !== 'secondBatch' && !isOwn) return refusal
     if (!isPeerSignatureValid(replica, author, bytesOfHash(digest), signed.signature))
       return excludeHolder(replica, digest, from, 'badSignature')
     // All of ours that are not ordered yet are here: this one was made in a run that the log does
     // not know, or by another process.
-    if (author === replica.parameters.self) stopSigning(replica)
-    if (isSecondBatch(replica, digest, signed) && !replica.fetches.isWanted(digest))
-      return 'secondBatch'
+    if (isOwn) stopSigning(replica)
+    recordSecondBatch(replica, digest, signed)
+    if (refusal !== null) return refusal
+    replica.budgets.waive()
     replica.batches.ensure(digest, signed).receive(body, from)
     replica.emit({ kind: 'checkBatch', signed, digest, body })
   }
@@ -103,11 +125,8 @@ export function checkBatchHeader(
   return header.count * TRANSACTION_HEADER_BYTES > header.length ? 'wrongSize' : null
 }
 
-/**
- * The log already has another batch of this author with this sequence. That is evidence, and the
- * second batch gets no space on our disk unless a quorum ordered it.
- */
-function isSecondBatch(replica: Replica, digest: Hash, signed: SignedBatchHeader): boolean {
+/** Records the evidence if we have another batch of this author with this sequence. */
+function recordSecondBatch(replica: Replica, digest: Hash, signed: SignedBatchHeader): void {
   const { author, sequence } = signed.header
   const side = ({ header, signature }: SignedBatchHeader): VoteEvidence => {
     return {
@@ -122,7 +141,6 @@ function isSecondBatch(replica: Replica, digest: Hash, signed: SignedBatchHeader
     const first = must(replica.batches.get(other), 'a digest at a place has an entry').signed
     recordEvidence(replica, { validator: author, view: sequence }, side(first), side(signed))
   }
-  return others.length > 0
 }
 
 /**
@@ -141,7 +159,7 @@ export function onBatchChecked(
   if (verdict === 'unchecked') return replica.batches.remove(digest)
   if (verdict === 'badBody') {
     replica.batches.remove(digest)
-    replica.budgets.add(entry.bodyFrom, AGGREGATE_COST, replica.nowMs)
+    replica.budgets.add(entry.bodyFrom, 'batch', AGGREGATE_COST, replica.nowMs)
     return noteBadBatch(
       replica,
       entry.bodyFrom,
@@ -149,21 +167,20 @@ export function onBatchChecked(
     )
   }
   for (const queue of [replica.fetches, replica.hints]) queue.settle(digest)
-  if (verdict === 'valid') return writeBatch(replica, entry)
+  if (verdict === 'valid' && checkPlace(replica, entry) === null) {
+    replica.diskShares.chargeAuthor(entry.reference)
+    return replica.logBatch(entry)
+  }
+  replica.batches.keepForView(entry, replica.view)
+  // mutant: logged-when-named
+  if (verdict === 'valid') return entry.hold()
   entry.refuse()
+  replica.evidence.markFaulty(entry.author)
   noteBadBatch(replica, entry.author, verdict)
 }
 
 function noteBadBatch(replica: Replica, from: number, code: BatchViolation): void {
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'batch', code } })
-}
-
-export function writeBatch(replica: Replica, entry: BatchEntry): void {
-  entry.startLogging()
-  replica.log(
-    { kind: 'batch', signed: entry.signed, body: entry.body },
-    { kind: 'batch', digest: entry.digest },
-  )
 }
 
 /** The batch is on disk: acknowledge it, or send it to all members if it is our own. */
@@ -198,19 +215,22 @@ export function onBatchAck(
 }
 
 /**
- * Requests batches that never arrived from members that announced them, when their author is one of
- * these (an author can only spoil its own sequence), or when there are f + 1 of them, one of whom
- * is honest. A batch that got a chunk within 4Δ is still on its way. Called on the tick.
+ * Requests batches that never arrived and that we would take, from members that announced them:
+ * when their author is one of these (an author can only spoil its own sequence), or when there are
+ * f + 1 of them, one of whom is honest. A batch that got a chunk within 4Δ is still on its way.
+ * Called on the tick.
  */
 export function wantAnnounced(replica: Replica): void {
   const { faultyMax, timing } = replica.parameters
   const sinceMs = replica.nowMs - 4 * timing.networkDelayMs
   const arriving = replica.chunks.unfinished().filter(({ grewAtMs }) => grewAtMs > sinceMs)
   const onTheWay = new Set(arriving.map(({ digest }) => digest))
-  for (const { lane: author, digest, members } of replica.batchAcks.announced()) {
+  for (const { lane: author, place: sequence, digest, members } of replica.batchAcks.announced()) {
     const isLikely = members.length > faultyMax || members.includes(author)
-    if (isLikely && replica.batches.get(digest) === undefined && !onTheWay.has(digest))
-      replica.hints.want('batch', digest, members)
+    if (!isLikely || replica.batches.get(digest) !== undefined || onTheWay.has(digest)) continue
+    const reference = { kind: 'acknowledged', author, sequence, digest } as const
+    // mutant: wanted-refused-1
+    if (checkPlace(replica, reference) === null) replica.hints.want(reference, members)
   }
 }
 
@@ -234,7 +254,7 @@ export function onPacked(
   }
   const entry = replica.batches.ensure(batchDigestOf(header), signBatch(replica, header))
   entry.receive(packed.body, self)
-  writeBatch(replica, entry)
+  replica.logBatch(entry)
 }
 
 export function signBatch({ parameters }: Replica, header: BatchHeader): SignedBatchHeader {

@@ -3,19 +3,16 @@
  * (Danezis et al., EuroSys 2022), so a vote has to wait for their bytes. The Coq model has no
  * bodies; `R2_block_held` covers the block itself.
  */
-import type { Hash } from '../../primitives/hash.ts'
 import type { BlockBody } from '../../wire/block.ts'
+import type { Proposal } from '../../wire/proposal.ts'
 import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
+import type { Reference } from '../state/fetch-queue.ts'
 import { applyOrdering, type Ordering } from '../state/ordering.ts'
 import { applyProgress } from '../state/epoch-progress.ts'
 
 /** The batches and imports that a body names and that are missing here. */
-export type Missing = {
-  readonly kind: 'batch' | 'import'
-  readonly digest: Hash
-  readonly isBad: boolean
-}
+export type Missing = Extract<Reference, { kind: 'batch' | 'import' }>
 
 /**
  * The named batches that are not on our disk yet, and the named imports that never came: those go
@@ -23,14 +20,12 @@ export type Missing = {
  */
 export function missingOf(replica: Replica, body: BlockBody): Missing[] {
   const missing: Missing[] = []
-  for (const { digest } of body.imports) {
-    if (replica.imports.get(digest) === undefined)
-      missing.push({ kind: 'import', digest, isBad: false })
-  }
-  for (const { digest } of body.batches) {
-    const status = replica.batches.get(digest)?.status
+  for (const item of body.imports)
+    if (replica.imports.get(item.digest) === undefined) missing.push({ ...item, kind: 'import' })
+  for (const item of body.batches) {
+    const status = replica.batches.get(item.digest)?.status
     // mutant: prepare-before-disk
-    if (status !== 'durable') missing.push({ kind: 'batch', digest, isBad: status === 'bad' })
+    if (status !== 'durable') missing.push({ ...item, kind: 'batch' })
   }
   return missing
 }
@@ -40,18 +35,38 @@ export function missingOf(replica: Replica, body: BlockBody): Missing[] {
  * kernels of the validators disagree, and this replica stops.
  */
 export function wantMissing(replica: Replica, body: BlockBody, holders: readonly number[]): void {
-  for (const { kind, digest, isBad } of missingOf(replica, body)) {
-    if (isBad) return replica.halt(`certified batch ${digest} fails our own check`, [])
-    if (isUnderWay(replica, kind, digest)) continue
-    const others = holders.filter((holder) => holder !== replica.parameters.self)
-    replica.fetches.want(kind, digest, others)
+  const others = holders.filter((holder) => holder !== replica.parameters.self)
+  for (const item of missingOf(replica, body)) {
+    if (item.kind === 'batch' && replica.batches.get(item.digest)?.status === 'bad')
+      return replica.halt(`certified batch ${item.digest} fails our own check`, [])
+    if (!isUnderWay(replica, item) && replica.diskLevel !== 'full')
+      replica.fetches.want(item, others)
   }
 }
 
 /** True when the bytes of a named batch or import are here, under check or being written. */
-export function isUnderWay(replica: Replica, kind: Missing['kind'], digest: Hash): boolean {
+export function isUnderWay(replica: Replica, { kind, digest }: Missing): boolean {
   const pool = kind === 'batch' ? replica.batches : replica.imports
   return pool.get(digest) !== undefined
+}
+
+/**
+ * Whether we may log a block that is not final, with all that it names. `wait`: our disk is nearly
+ * full, and lacks some of that.
+ */
+export function checkSpace(
+  { diskShares, diskLevel, batches, imports }: Replica,
+  { header, body }: Proposal,
+): 'valid' | 'wait' | 'overAllowance' {
+  // mutant: unpaid-proposer
+  if (!diskShares.hasSpaceForProposer(header.proposer, body)) return 'overAllowance'
+  if (diskLevel === 'ample') return 'valid'
+  const entries = [
+    ...body.batches.map(({ digest }) => batches.get(digest)),
+    ...body.imports.map(({ digest }) => imports.get(digest)),
+  ]
+  const areLogged = entries.every((one) => one?.status === 'logging' || one?.status === 'durable')
+  return areLogged ? 'valid' : 'wait'
 }
 
 /**
@@ -70,7 +85,7 @@ export function orderingOf(
     path.push(at)
     const parent = replica.blocks.get(at.parentHash)
     if (parent === undefined) {
-      replica.fetches.want('proposal', at.parentHash, holders)
+      replica.fetches.want({ kind: 'proposal', digest: at.parentHash }, holders)
       return null
     }
     at = parent

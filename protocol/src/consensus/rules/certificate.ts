@@ -9,6 +9,7 @@ import { bitmapOf, type Certificate, signersOf, type VoteKind } from '../../wire
 import { proposerOf } from '../../wire/committee.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+import { AGGREGATE_COST } from '../state/signature-checks.ts'
 import { collectorsOf } from '../vote-tree.ts'
 import { isCertificateValid, isSumValid } from './check-signature.ts'
 import { endTurn, enterView } from './enter-view.ts'
@@ -96,6 +97,7 @@ export function adoptCertificate(replica: Replica, certificate: Certificate): vo
   const { kind, view } = certificate
   noticeOwnSignature(replica, certificate)
   replica.certificates.add(certificate)
+  replica.budgets.waive(AGGREGATE_COST)
   // mutant: unlogged-certificate
   replica.log({ kind: 'certificate', certificate })
   if (kind !== 'prepare' && contradicts(replica, view)) return
@@ -155,6 +157,7 @@ export function tryCertify(replica: Replica, kind: VoteKind, view: number, value
     return
   }
   const bad = badSignersOf(replica, agreeing)
+  replica.budgets.chargeChecks(bad, 'vote', replica.nowMs)
   for (const signer of bad) refuseVote(replica, signer, { view, kind })
   if (bad.length > 0) tryCertify(replica, kind, view, value)
 }

@@ -72,6 +72,7 @@ function openAssembly(replica: Replica, arrival: Arrival): ChunkViolation | null
     isPeerSignatureValid(replica, author, chunkRootPreimage(header, root), chunk.rootSignature) &&
     isPeerSignatureValid(replica, author, bytesOfHash(batchDigestOf(header)), signature)
   if (!isSigned) return 'badSignature'
+  replica.budgets.waive()
   const assembly = replica.chunks.open(chunk, root)
   assembly.try(index)
   takeChunk(replica, assembly, arrival)
@@ -93,6 +94,8 @@ function takeChunk(replica: Replica, assembly: Assembly, arrival: Arrival): void
   // As if the author had sent it: the root proves who made these bytes, not that they are the body.
   // mutant: trusted-root
   onBatch(replica, signed.header.author, signed, body)
+  // A place is decoded once, and the carrier of the last chunk did not choose its bytes.
+  replica.budgets.waive()
 }
 
 /**

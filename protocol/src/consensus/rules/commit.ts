@@ -7,7 +7,7 @@
 import { type Certificate, signersOf } from '../../wire/certificate.ts'
 import { proposerOf } from '../../wire/committee.ts'
 import type { Replica } from '../replica.ts'
-import { missingOf, wantMissing } from './block-body.ts'
+import { checkSpace, missingOf, wantMissing } from './block-body.ts'
 import { castVote } from './sign.ts'
 
 /** Votes COMMIT for every prepared block that R3 allows, and requests what the others miss. */
@@ -16,9 +16,14 @@ export function tryCommitVotes(replica: Replica): void {
   for (const certificate of preparedOf(replica)) {
     const entry = replica.blocks.get(certificate.value)
     if (!entry?.proposal) {
-      replica.fetches.want('proposal', certificate.value, holdersOf(replica, certificate))
+      replica.fetches.want(
+        { kind: 'proposal', digest: certificate.value },
+        holdersOf(replica, certificate),
+      )
       continue
     }
+    // Without our vote it may still become final, and is fetched then.
+    if (checkSpace(replica, entry.proposal) !== 'valid') continue
     replica.logBlock(entry)
     if (missingOf(replica, entry.body).length > 0) {
       wantMissing(replica, entry.body, holdersOf(replica, certificate))

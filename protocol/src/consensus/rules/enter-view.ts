@@ -32,6 +32,8 @@ export function enterView(
   if (reason === 'skip') replica.pacemaker.forgetAnnounced()
   replica.proposerStats.begin()
   replica.fetches.forgetNamed()
+  // The block of the view that we leave may be prepared, and then needs its batches.
+  replica.batches.dropUnloggedBelow(view - 1)
   replica.emit({ kind: 'note', note: { kind: 'enteredView', view, reason } })
   replica.setTimer('view', viewTimeoutOf(replica) * (reason === 'start' ? START_TIMEOUTS : 1))
   // A tick that is not late runs on: views of a busy shard are shorter, and nobody would ever ask

@@ -17,7 +17,7 @@ import type { LogRecord } from '../../wire/log-record.ts'
 import { ALL_TO_ALL_SIZE_MAX, trustOf } from '../parameters.ts'
 import type { Replica } from '../replica.ts'
 import { NOTHING_NEW, type NothingNew } from '../violation.ts'
-import { signBatch, unorderedOwnBatches, writeBatch } from './batches.ts'
+import { signBatch, unorderedOwnBatches } from './batches.ts'
 import { acceptCertificate } from './certificate.ts'
 import { enterView } from './enter-view.ts'
 import { adoptLink } from './finalize.ts'
@@ -38,6 +38,7 @@ export function onEpochLink(replica: Replica, link: EpochLink): LinkRejection | 
     return null
   }
   acceptCertificate(replica, link.certificate)
+  replica.budgets.waive()
   adoptLink(replica, link)
   return null
 }
@@ -83,7 +84,7 @@ export function tryHandOver(replica: Replica): void {
       const entry = replica.batches.ensure(batchDigestOf(record.signed.header), record.signed)
       entry.renew(must(unordered[replica.batches.takeOwnNext() - 1], 'one record for each batch'))
       // mutant: late-renewal
-      writeBatch(replica, entry)
+      replica.logBatch(entry)
     }
   }
   shareLink(replica, link)

@@ -7,7 +7,10 @@ import type { Hash } from '../../primitives/hash.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import { CERTIFICATES_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+import type { Reference, Request } from '../state/fetch-queue.ts'
+import { isObsolete } from '../state/ordering.ts'
 import type { Violation } from '../violation.ts'
+import { checkPlace } from './batches.ts'
 import { acceptCertificate } from './certificate.ts'
 import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
 
@@ -17,16 +20,33 @@ import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
  */
 export function askForMissing(replica: Replica): void {
   const pauseMs = 4 * replica.parameters.timing.networkDelayMs
-  for (const queue of [replica.fetches, replica.hints]) {
-    for (const { want, ask } of queue.due(replica.nowMs, pauseMs)) {
-      // Its bytes came and are under check.
-      if (replica.batches.get(want.hash) !== undefined) continue
-      replica.send([ask], 'sync', requestOf(want.kind, want.hash))
-    }
-  }
+  for (const request of replica.fetches.due(replica.nowMs, pauseMs)) ask(replica, request)
+  for (const request of replica.hints.due(replica.nowMs, pauseMs)) askOnHint(replica, request)
   const newest = newestCommitted(replica)
   if (newest !== replica.tip.hash && replica.blocks.has(newest))
     askForRange(replica, holdersOfCommitted(replica))
+}
+
+function ask(replica: Replica, { reference, member }: Request): void {
+  // Its bytes came and are under check.
+  if (replica.batches.get(reference.digest) !== undefined) return
+  replica.budgets.expect(member, reference)
+  replica.send([member], 'sync', messageOf(reference))
+}
+
+/** Only what we would still take is requested, and a bundle only within its holder's budget. */
+function askOnHint(replica: Replica, request: Request): void {
+  const { reference, member, isRetry } = request
+  const { importCosts, nowMs } = replica
+  // mutant: wanted-refused-2
+  if (reference.kind === 'acknowledged' && checkPlace(replica, reference) !== null)
+    return replica.hints.forget(reference)
+  if (reference.kind === 'import') {
+    if (isObsolete(replica.finalOrdering, reference)) return replica.hints.forget(reference)
+    if (isRetry && importCosts.isOver(reference.source, `member ${member}`, nowMs)) return
+    if (isRetry) importCosts.chargeFetched(reference, `member ${member}`, nowMs)
+  }
+  ask(replica, request)
 }
 
 /** A member that sent a wrong answer is not asked for that item again. Returns the violation. */
@@ -41,9 +61,9 @@ export function excludeHolder<Code extends Violation>(
   return violation
 }
 
-function requestOf(kind: 'batch' | 'import' | 'proposal', hash: Hash): PeerMessage {
-  if (kind === 'proposal') return { kind: 'fetchProposal', hash }
-  return { kind: kind === 'batch' ? 'fetchBatch' : 'fetchImport', digest: hash }
+function messageOf({ kind, digest }: Reference): PeerMessage {
+  if (kind === 'proposal') return { kind: 'fetchProposal', hash: digest }
+  return { kind: kind === 'import' ? 'fetchImport' : 'fetchBatch', digest }
 }
 
 /** Views first .. last that a proposal skipped and for which we hold no skip certificate. */

@@ -38,6 +38,7 @@ export function connectCommitted(
   for (const entry of path.toReversed()) {
     must(orderingOf(replica, entry), 'a certified block follows its parent in order')
     replica.logBlock(entry)
+    replica.diskShares.onFinal(entry.body, entry.height)
     entry.certify(certificateFor(replica, entry))
     replica.final.extend({ hash: entry.hash, view: entry.view, height: entry.height })
   }
@@ -97,7 +98,8 @@ function wantAncestor(replica: Replica, hash: Hash, child: BlockEntry | undefine
   const holders = holdersOfCommitted(replica)
   const isNear = child === undefined || child.height - replica.tip.height <= RANGE_SYNC_GAP
   const certifiedView = replica.handover.link?.header.lastCommitted.view ?? Infinity
-  if (isNear || child.view > certifiedView) replica.fetches.want('proposal', hash, holders)
+  if (isNear || child.view > certifiedView)
+    replica.fetches.want({ kind: 'proposal', digest: hash }, holders)
   if (!isNear) askForRange(replica, holders)
 }
 
@@ -120,10 +122,9 @@ export function askForRange(replica: Replica, holders: readonly number[]): void 
   const { catchUp } = replica
   if (catchUp.range !== null || holders.length === 0) return
   if (!catchUp.ranges.take(replica.nowMs, pauseMs)) return
-  replica.send([catchUp.nextOf(holders)], 'sync', {
-    kind: 'fetchBlocks',
-    fromHeight: replica.tip.height + 1,
-  })
+  const holder = catchUp.nextOf(holders)
+  replica.budgets.expect(holder, { kind: 'blocks' })
+  replica.send([holder], 'sync', { kind: 'fetchBlocks', fromHeight: replica.tip.height + 1 })
 }
 
 /** Hands final blocks to the ledger in order, each once everything it names is on our disk. */
@@ -171,8 +172,17 @@ function deliver(replica: Replica, entry: BlockEntry): void {
   replica.batches.dropThrough(ordering.lastSequence)
   replica.batchAcks.dropThrough(ordering.lastSequence)
   replica.chunks.dropThrough(ordering.lastSequence)
-  replica.imports.dropTaken(ordering, replica.hints)
+  for (const { digest } of entry.body.imports) refundImport(replica, digest)
+  replica.imports.dropObsolete(ordering)
+  replica.importAcks.dropThrough(ordering.inNext)
   forgetBlocks(replica)
+}
+
+/** A bundle that was ordered is nobody's cost. */
+function refundImport({ imports, importCosts, nowMs }: Replica, digest: Hash): void {
+  const { range, payer, relay, isOffered } = must(imports.get(digest), 'a delivered bundle is here')
+  if (payer !== null && payer !== relay) importCosts.refund(range, payer, nowMs)
+  if (relay !== null && isOffered) importCosts.refund(range, relay, nowMs)
 }
 
 /** Keeps the last delivered blocks and every block that may still become final. */

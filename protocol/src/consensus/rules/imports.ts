@@ -9,9 +9,9 @@ import type { Hash } from '../../primitives/hash.ts'
 import type { ImportRange, ImportReference } from '../../wire/block.ts'
 import { type ImportBundle, importDigestOf, importRangeOf } from '../../wire/import-bundle.ts'
 import type { Replica } from '../replica.ts'
-import { ImportEntry } from '../state/import-pool.ts'
+import { ImportEntry, referenceOf } from '../state/import-pool.ts'
 import type { Payer } from '../state/import-shares.ts'
-import { hasTaken } from '../state/ordering.ts'
+import { isObsolete } from '../state/ordering.ts'
 import {
   type AdmissionViolation,
   type ImportViolation,
@@ -45,20 +45,22 @@ export function onForeignImport(
 ): ImportViolation | null {
   const payer: Payer = `source ${from}`
   const range = importRangeOf(bundle)
-  const violation = checkAdmission(replica, range, payer)
+  const violation = checkAdmission(replica, range, payer) ?? checkBudget(replica, range, payer)
   if (violation !== null) return violation === 'old' ? null : violation
   if (replica.imports.isSilenced(range.source, from, replica.nowMs)) return 'silenced'
   const alike = replica.imports.alikeOf(range, bundle.header)
   if (alike !== null) {
     // Who gave it to us first may have given it to nobody else.
-    if (replica.parameters.isLarge && !alike.isFromSource) {
-      alike.onSentBySource()
+    if (alike.relay === null) {
+      alike.onSentBy(payer)
       announceImport(replica, alike)
     }
     return null
   }
   const code = takeChecked(replica, bundle, payer)
   if (code !== null) replica.imports.silence(range.source, from, replica.nowMs + SILENCE_MS)
+  else if (!replica.parameters.testing?.isLean)
+    replica.importCosts.chargePushed(range, payer, replica.nowMs)
   return code
 }
 
@@ -71,21 +73,24 @@ export function onImport(
   from: number,
   bundle: ImportBundle,
 ): ImportViolation | NothingNew | null {
-  const digest = importDigestOf(bundle)
-  const isPushed = replica.parameters.isLarge && bundle.count <= PUSHED_MESSAGES_MAX
-  // An honest member passes on what a Byzantine member of the source chose, so it is not charged
-  // for a small bundle that comes twice or finds no capacity.
-  if (replica.imports.get(digest) !== undefined) return isPushed ? null : NOTHING_NEW
-  if (replica.fetches.isWanted(digest))
+  const reference = { ...referenceOf(bundle), kind: 'import' } as const
+  const { digest } = reference
+  if (replica.imports.get(digest) !== undefined) return NOTHING_NEW
+  if (replica.fetches.isWanted(reference))
     return excludingSender(replica, bundle, from, takeChecked(replica, bundle, null))
-  if (!isPushed && !replica.hints.isWanted(digest)) return 'notAsked'
   const payer: Payer = `member ${from}`
-  const violation = checkAdmission(replica, importRangeOf(bundle), payer)
-  if (violation === null)
+  const admission = checkAdmission(replica, reference, payer)
+  // A request is charged when it is made.
+  if (!replica.hints.isWanted(reference)) {
+    const isPushed = replica.parameters.isLarge && bundle.count <= PUSHED_MESSAGES_MAX
+    if (!isPushed) return admission === 'old' ? NOTHING_NEW : 'notAsked'
+    if ((admission ?? checkBudget(replica, reference, payer)) !== null) return NOTHING_NEW
+    chargeFetched(replica, reference, payer)
+  }
+  if (admission === null)
     return excludingSender(replica, bundle, from, takeChecked(replica, bundle, payer))
   replica.hints.settle(digest)
-  replica.imports.forgetAnnounced(digest)
-  return violation === 'old' || isPushed ? null : violation
+  return NOTHING_NEW
 }
 
 /**
@@ -102,8 +107,8 @@ function excludingSender(
 }
 
 /**
- * Whether a bundle that no block names may be kept, by its range and its sender alone. `old`: the
- * final chain has taken all of it.
+ * Whether a bundle that no block names may be kept, by its range and its sender alone. `old`: no
+ * block can name it any more.
  */
 function checkAdmission(
   replica: Replica,
@@ -114,10 +119,24 @@ function checkAdmission(
   const ordering = replica.finalOrdering
   const next = ordering.inNext[source]
   if (next === undefined || source === replica.parameters.shard) return 'unknownSource'
-  if (hasTaken(ordering, range)) return 'old'
+  // mutant: obsolete-bundle
+  if (isObsolete(ordering, range)) return 'old'
   if (count > 0 && first > next + AHEAD_MAX) return 'tooFarAhead'
-  if (!replica.imports.isHeard(source, payer, replica.nowMs)) return 'overBudget'
   return replica.imports.hasCapacity(range, payer, next) ? null : 'tooManyBundles'
+}
+
+function checkBudget(replica: Replica, { source }: ImportRange, payer: Payer): 'overBudget' | null {
+  return replica.importCosts.isOver(source, payer, replica.nowMs) ? 'overBudget' : null
+}
+
+function chargeFetched(replica: Replica, range: ImportRange, payer: Payer): void {
+  if (!replica.parameters.testing?.isLean)
+    replica.importCosts.chargeFetched(range, payer, replica.nowMs)
+}
+
+/** Where the acknowledgements of a bundle are kept: above the messages that make it obsolete. */
+function placeOf({ first, count }: ImportRange): number {
+  return first + Math.max(1, count)
 }
 
 /**
@@ -129,16 +148,17 @@ function takeChecked(
   bundle: ImportBundle,
   payer: Payer | null,
 ): BundleRejection | null {
-  const { shard, self, testing } = replica.parameters
+  const { shard, self } = replica.parameters
   const { networkId, committees, verifyAggregate } = trustOf(replica.parameters)
   const context = { ourShard: shard, networkId, committees, verifyAggregate }
   const verdict = checkImportBundle(bundle, context)
   if (verdict.kind === 'invalid') return verdict.code
   const { digest } = verdict
-  const others = replica.hints.holdersOf(digest)
-  const holders = others.length === 0 ? [self] : [...new Set([self, ...others])]
-  if (payer !== null && !testing?.isLean)
-    replica.imports.charge(importRangeOf(bundle), payer, replica.nowMs)
+  // The budgets for bundles, or the allowance of a proposer, bound these checks.
+  replica.budgets.waive()
+  const range = referenceOf(bundle)
+  const others = replica.importAcks.membersOf(range.source, placeOf(range), digest)
+  const holders = [self, ...others]
   const entry = new ImportEntry(bundle, { payer, view: replica.view, holders })
   replica.imports.add(
     entry,
@@ -165,27 +185,37 @@ export function onImportDurable(replica: Replica, digest: Hash): void {
   replica.imports.get(digest)?.onDurable()
 }
 
-/**
- * A member has a bundle; if we never saw it, we fetch it there: only its first receivers got it
- * from the other shard.
- */
+/** A member has a bundle, which may not have reached us yet. */
 export function onImportAck(
   replica: Replica,
   from: number,
   reference: ImportReference,
-): AdmissionViolation | null {
-  const { digest } = reference
+): 'unknownSource' | null {
+  const { source, digest } = reference
+  const { committees, shard } = replica.parameters
+  if (source >= committees.length || source === shard) return 'unknownSource'
   const known = replica.imports.get(digest)
-  if (known !== undefined) {
-    known.addHolder(from)
+  if (known !== undefined) known.addHolder(from)
+  else if (!isObsolete(replica.finalOrdering, reference))
+    replica.importAcks.add(source, placeOf(reference), digest, from)
+  return null
+}
+
+/**
+ * A first receiver offers a bundle: if we would keep it, we fetch it there. Other holders only
+ * acknowledge, or one member could make all the others pass on its bundles.
+ */
+export function onOffer(replica: Replica, from: number, offered: ImportReference): null {
+  const reference = { ...offered, kind: 'import' } as const
+  const { hints, imports, evidence } = replica
+  if (imports.get(reference.digest) !== undefined || evidence.isFaulty(from)) return null
+  const payer: Payer = `member ${from}`
+  const isNew = !hints.isWanted(reference)
+  if (isNew && (checkAdmission(replica, offered, payer) ?? checkBudget(replica, offered, payer)))
     return null
-  }
-  const violation = checkAdmission(replica, reference, `member ${from}`)
-  if (violation === null || replica.hints.isWanted(digest)) {
-    replica.hints.want('import', digest, [from])
-    if (replica.hints.isWanted(digest)) replica.imports.noteAnnounced(reference)
-  }
-  return violation === 'unknownSource' ? violation : null
+  hints.want(reference, [from])
+  if (isNew && hints.isWanted(reference)) chargeFetched(replica, reference, payer)
+  return null
 }
 
 /**

@@ -64,10 +64,9 @@ export function tryCertifyPartials(replica: Replica, statement: Statement): void
 
 /** Those who made the search necessary share its cost. False when it found nobody. */
 function refuseBad(replica: Replica, statement: Statement, summands: readonly Summand[]): boolean {
-  const before = replica.checks.cost
   const bad = badSignersOf(replica, summands)
+  replica.budgets.chargeChecks(bad, 'partial', replica.nowMs)
   for (const sender of bad) {
-    replica.budgets.add(sender, (replica.checks.cost - before) / bad.length, replica.nowMs)
     // A head is in its own partial, so no sender has two summands.
     const message = replica.partials.refuse(sender, statement) ? 'partial' : 'vote'
     refuseVote(replica, sender, statement, message)

@@ -18,7 +18,7 @@ import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
 import type { BlockViolation } from '../violation.ts'
 import { isInWindow } from './batches.ts'
-import { isUnderWay, missingOf, orderingOf } from './block-body.ts'
+import { checkSpace, isUnderWay, missingOf, orderingOf } from './block-body.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
 import { castVote } from './sign.ts'
 import type { BatchHeader } from '../../wire/batch.ts'
@@ -70,7 +70,10 @@ function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): Ve
   const justification = checkParent(replica, entry, proposal)
   if (justification !== 'valid') return justification
   if (parent === undefined) {
-    replica.fetches.want('proposal', entry.parentHash, holdersOfParent(replica, proposal))
+    replica.fetches.want(
+      { kind: 'proposal', digest: entry.parentHash },
+      holdersOfParent(replica, proposal),
+    )
     return 'wait'
   }
   // mutant: any-height
@@ -83,7 +86,7 @@ function checkBlock(replica: Replica, entry: BlockEntry, proposal: Proposal): Ve
     return 'wait'
   if (orderingOf(replica, entry) === null) return 'badOrder'
   const roots = checkRoots(replica, entry, parent)
-  return roots === 'valid' ? checkBody(replica, proposal) : roots
+  return roots === 'valid' ? checkBody(replica, entry, proposal) : roots
 }
 
 /**
@@ -141,26 +144,35 @@ function finalAncestorHeight(replica: Replica, entry: BlockEntry): number | null
 /**
  * Every named batch is checked and on our disk, every named import checked and here; what never
  * came is asked of the proposer, whose word alone it stands on: it is wanted as long as the view
- * lasts, and only within the limits that hold for what is pushed.
+ * lasts, within its author's quota and the proposer's allowance. What no author pays for stays in
+ * memory until all has come.
  */
-function checkBody(replica: Replica, { header, body }: Proposal): Verdict {
+function checkBody(replica: Replica, entry: BlockEntry, proposal: Proposal): Verdict {
+  const { header, body } = proposal
   for (const batch of body.batches) {
     if (!isInWindow(replica, batch.author, batch.sequence)) return 'overQuota'
     if (!replica.batches.mayBeNamed(batch, header.proposer)) return 'secondBatch'
     const known = replica.batches.get(batch.digest)
     if (known?.status === 'bad') return 'badBatch'
-    if (known?.status === 'durable' && !isSameBatch(known.signed.header, batch))
-      return 'wrongReference'
+    if (known !== undefined && !isSameBatch(known.signed.header, batch)) return 'wrongReference'
   }
   for (const item of body.imports) {
     const known = replica.imports.get(item.digest)
     if (known !== undefined && !isSameRange(known.range, item)) return 'wrongReference'
   }
+  const space = checkSpace(replica, proposal)
+  if (space !== 'valid') return space
   const missing = missingOf(replica, body)
+  if (missing.length === 0) return 'valid'
   const holders = header.proposer === replica.parameters.self ? [] : [header.proposer]
-  for (const { kind, digest } of missing)
-    if (!isUnderWay(replica, kind, digest)) replica.fetches.wantNamed(kind, digest, holders)
-  return missing.length === 0 ? 'valid' : 'wait'
+  for (const item of missing)
+    if (!isUnderWay(replica, item)) replica.fetches.wantNamed(item, holders)
+  const statuses = missing.map(({ kind, digest }) =>
+    kind === 'batch' ? replica.batches.get(digest)?.status : undefined,
+  )
+  const areChecked = statuses.every((status) => status === 'held' || status === 'logging')
+  if (areChecked && statuses.includes('held')) replica.logBlock(entry)
+  return 'wait'
 }
 
 function isSameBatch(a: BatchHeader, b: BatchReference): boolean {

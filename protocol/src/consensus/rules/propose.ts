@@ -59,9 +59,11 @@ export function tryPropose(replica: Replica): void {
   if (isLarge && replica.nowMs < Math.min(pacedMs, idleMs))
     return proposeAt(replica, Math.min(pacedMs, idleMs))
   const draft = draftOn(replica, parent, ordering)
+  // Only the end of the epoch frees our disk.
+  const isPressed = replica.diskLevel !== 'ample' && replica.parameters.epochLimits.epochBlocks > 0
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
-    parent.height === 0 || draft.hasWork
+    parent.height === 0 || draft.hasWork || isPressed
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : idleMs
   if (replica.nowMs >= earliestMs) propose(replica, draft)
@@ -167,7 +169,7 @@ function chooseParent(replica: Replica): BlockEntry | null {
     index === replica.parameters.self ? [] : [index],
   )
   if (entry === undefined) {
-    replica.fetches.want('proposal', hash, others)
+    replica.fetches.want({ kind: 'proposal', digest: hash }, others)
     return null
   }
   return orderingOf(replica, entry, others) === null ? null : entry
@@ -210,10 +212,12 @@ function chooseBody(
   executedHeight: number,
 ): BlockBody {
   if (replica.pacemaker.skipsInRow >= EMPTY_FROM_SKIPS) return EMPTY_BODY
+  if (replica.diskLevel !== 'ample') return EMPTY_BODY
   if (parent.height + 1 - executedHeight > EXECUTION_LAG_MAX) return EMPTY_BODY
   // mutant: executed-inbox-1
   const { imports, bytes } = chooseImports(replica, ordering)
-  return { imports, batches: chooseBatches(replica, ordering, BLOCK_BYTES_TARGET - bytes) }
+  const batches = chooseBatches(replica, ordering, BLOCK_BYTES_TARGET - bytes)
+  return replica.diskShares.fitting(replica.parameters.self, { imports, batches })
 }
 
 /** True when an honest proposer could add no batch to this body, or no import. */

@@ -61,22 +61,22 @@ function isLinked(proposals: readonly Proposal[], last: Hash): boolean {
 
 /** Checks the next blocks of the range, and draws its consequences after the last one. */
 export function checkRange(replica: Replica): void {
-  const { catchUp, nowMs, checks, budgets } = replica
+  const { catchUp, nowMs, budgets } = replica
   const { range } = catchUp
   if (range === null) return
-  const before = checks.cost
   let checksLeft = CHECKS_PER_STEP_MAX
   for (const [index, next] of range.left.entries()) {
     checksLeft -= next.skipCertificates.length + 2
     // mutant: range-in-one-step
     if (checksLeft < 0) {
       catchUp.checked(index)
+      budgets.waive()
       return replica.setTimer('range', 0)
     }
     const violation = takeFinal(replica, next)
     if (violation !== null) {
       catchUp.endRange()
-      budgets.add(range.from, checks.cost - before, nowMs)
+      budgets.chargeChecks([range.from], 'blocks', nowMs)
       const note = {
         kind: 'refused',
         from: range.from,
@@ -88,6 +88,7 @@ export function checkRange(replica: Replica): void {
   }
   catchUp.endRange()
   catchUp.ranges.reset()
+  budgets.waive()
   finishRange(replica, range.certificate)
 }
 

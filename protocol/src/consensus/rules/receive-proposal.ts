@@ -36,7 +36,7 @@ export function onProposal(
     return 'badViews'
   if (bodyRootOf(proposal.body) !== header.bodyRoot) return 'wrongBody'
   const hash = blockHashOf(header)
-  const isWanted = replica.fetches.isWanted(hash)
+  const isWanted = replica.fetches.isWanted({ kind: 'proposal', digest: hash })
   if (!isWanted && header.view <= replica.committedView) {
     answerBehind(replica, from)
     return NOTHING_NEW
@@ -57,6 +57,7 @@ export function onProposal(
   noticeOwnProposal(replica, hash, header)
   replica.tree.add(entryOf(hash, settled, replica.nowMs))
   replica.fetches.settle(hash)
+  replica.budgets.waive()
   return null
 }
 

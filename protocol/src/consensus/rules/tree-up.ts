@@ -6,6 +6,7 @@
  */
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
+import { AGGREGATE_COST } from '../state/signature-checks.ts'
 import type { Climb } from '../state/vote-aggregator.ts'
 import { collectorsOf, groupOf, groupWaitMsOf, headOf } from '../vote-tree.ts'
 import { badSignersOf, refuseVote, type Summand, sumOf } from './certificate.ts'
@@ -58,10 +59,12 @@ function sendPartial(replica: Replica, climb: Climb): void {
   const votes = agreeingWith(replica, climb.vote)
   if (votes.length > climb.summed) {
     const partial = sumOf(replica, votes)
-    if (partial !== null && isSumValid(replica, partial))
+    if (partial !== null && isSumValid(replica, partial)) {
+      replica.budgets.waive(AGGREGATE_COST)
       replica.send(collectorsOf(partial.view, size), 'consensus', { kind: 'partial', partial })
-    else {
+    } else {
       const bad = badSignersOf(replica, votes)
+      replica.budgets.chargeChecks(bad, 'vote', replica.nowMs)
       for (const signer of bad) refuseVote(replica, signer, climb.vote)
       if (bad.length > 0) return sendPartial(replica, climb)
     }

@@ -78,6 +78,8 @@ function countVote(replica: Replica, from: number, vote: Vote): VoteViolation | 
  * counts for nothing.
  */
 function accuse(replica: Replica, from: number, first: Vote, second: Vote): VoteViolation {
+  // mutant: checked-again
+  if (replica.evidence.has(from, first, second)) return 'secondVote'
   if (!isVoteValid(replica, from, first) || !isVoteValid(replica, from, second))
     return 'badSignature'
   const side = (vote: Vote): VoteEvidence => ({

@@ -20,7 +20,7 @@ interface Announced {
 
 /**
  * Announcements: which member claims to have which digest on disk. A lane is an author's batches, a
- * place is a sequence number there. The announcements of a member use only its own capacity, and
+ * place is a sequence number there; or a source's bundles, by their last message. The announcements of a member use only its own capacity, and
  * never become facts about a place: those come from signed or checked bytes.
  */
 export class Announcements {
@@ -71,19 +71,19 @@ export class Announcements {
     return found
   }
 
-  /** Every digest that was announced, with the members who did. */
-  *announced(): Generator<{ lane: number; digest: Hash; members: number[] }> {
-    for (const [lane, members] of [...this.#lanes].sort(([a], [b]) => a - b)) {
-      const holders = new Map<Hash, number[]>()
-      for (const [member, said] of members) {
-        for (const { digest, isFalse } of said) {
+  /** Every digest that was announced at a place, with the members who did. */
+  *announced(): Generator<{ lane: number; place: number; digest: Hash; members: number[] }> {
+    for (const [lane, ofLane] of [...this.#lanes].sort(([a], [b]) => a - b)) {
+      const found = new Map<string, { place: number; digest: Hash; members: number[] }>()
+      for (const [member, said] of ofLane) {
+        for (const { place, digest, isFalse } of said) {
           if (isFalse) continue
-          const known = holders.get(digest)
-          if (known === undefined) holders.set(digest, [member])
-          else known.push(member)
+          const known = found.get(place + digest) ?? { place, digest, members: [] }
+          known.members.push(member)
+          found.set(place + digest, known)
         }
       }
-      for (const [digest, found] of holders) yield { lane, digest, members: found }
+      for (const one of found.values()) yield { lane, ...one }
     }
   }
 
@@ -91,7 +91,7 @@ export class Announcements {
   dropThrough(last: readonly number[]): void {
     for (const [lane, members] of this.#lanes) {
       for (const [member, said] of members) {
-        const left = said.filter((one) => one.place > must(last[lane], 'an author is a member'))
+        const left = said.filter((one) => one.place > must(last[lane], 'a lane has a last place'))
         if (left.length === 0) members.delete(member)
         else if (left.length < said.length) members.set(member, left)
       }

@@ -4,8 +4,11 @@ import type { SignedBatchHeader } from '../../wire/batch.ts'
 import type { BatchReference } from '../../wire/block.ts'
 import { RateLimit } from './rate-limit.ts'
 
-/** Where a batch is on its way: under check, being written, on our disk, or spoiled. */
-export type BatchStatus = 'checking' | 'logging' | 'durable' | 'bad'
+/**
+ * Where a batch is on its way: under check, valid but with nobody to pay for its space on our disk,
+ * being written, on our disk, or spoiled.
+ */
+export type BatchStatus = 'checking' | 'held' | 'logging' | 'durable' | 'bad'
 
 /**
  * A batch from its arrival until final blocks have passed it. Its body is held only until it is
@@ -33,6 +36,12 @@ export class BatchEntry {
 
   get sequence(): number {
     return this.signed.header.sequence
+  }
+
+  /** What a block says of it. */
+  get reference(): BatchReference {
+    const { author, sequence, length } = this.signed.header
+    return { author, sequence, length, digest: this.digest }
   }
 
   get status(): BatchStatus {
@@ -66,6 +75,10 @@ export class BatchEntry {
     this.#replaces = earlier.status === 'durable' ? earlier.digest : earlier.replaces
   }
 
+  hold(): void {
+    this.#status = 'held'
+  }
+
   startLogging(): void {
     this.#status = 'logging'
   }
@@ -94,6 +107,8 @@ export class BatchPool {
    * place.
    */
   readonly #claims = new Map<number, Map<number, Map<number, Hash>>>()
+  /** Batches that were checked and not logged, with the view of their check. */
+  readonly #unlogged = new Map<BatchEntry, number>()
   #ownNext = 1
 
   /** Sequence of our own next batch. */
@@ -150,10 +165,25 @@ export class BatchPool {
     return claims.get(proposer) === digest
   }
 
+  /** A batch that is held or bad stays only while the block that named it may be voted for. */
+  keepForView(entry: BatchEntry, view: number): void {
+    this.#unlogged.set(entry, view)
+  }
+
+  /** Drops what was kept for views below this one, and has not been logged since. */
+  dropUnloggedBelow(view: number): void {
+    for (const [entry, keptFor] of this.#unlogged) {
+      if (keptFor >= view) continue
+      if (entry.status === 'held' || entry.status === 'bad') this.remove(entry.digest)
+      this.#unlogged.delete(entry)
+    }
+  }
+
   remove(digest: Hash): void {
     const entry = this.#byDigest.get(digest)
     if (entry === undefined) return
     this.#byDigest.delete(digest)
+    this.#unlogged.delete(entry)
     const bySequence = this.#bySequence.get(entry.author)
     const left = this.digestsAt(entry.author, entry.sequence).filter((other) => other !== digest)
     if (left.length === 0) bySequence?.delete(entry.sequence)

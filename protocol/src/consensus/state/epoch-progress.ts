@@ -57,7 +57,8 @@ export function applyProgress(
   if (body.mark !== undefined) return null
   const { epochBlocks, epochBytes } = parameters.epochLimits
   if (epochBlocks === 0) return parent
-  const bytes = parent.bytes + loggedBytesOf(body)
+  let { bytes } = parent
+  for (const item of [...body.batches, ...body.imports]) bytes += loggedBytesOf(item)
   const isFull = height - parameters.base.height >= epochBlocks || bytes >= epochBytes
   // mutant: no-early-close
   const isDue = isFull || needsSnapshot(executed.roots.drain, parameters)
@@ -81,9 +82,10 @@ export function startProgressOf({ base, isSuccessor }: ReplicaParameters): Epoch
   return isInherited ? { kind: 'closed', height: 0 } : { kind: 'open', bytes: 0 }
 }
 
-function loggedBytesOf({ batches, imports }: BlockBody): number {
-  let bytes = 0
-  for (const { length } of batches) bytes += length + BATCH_OVERHEAD_BYTES
-  for (const { count } of imports) bytes += count * OUTBOX_MESSAGE_BYTES + IMPORT_OVERHEAD_BYTES
-  return bytes
+/** The most that the record of a batch or a bundle takes in the log. */
+export function loggedBytesOf(
+  item: { readonly length: number } | { readonly count: number },
+): number {
+  if ('length' in item) return item.length + BATCH_OVERHEAD_BYTES
+  return item.count * OUTBOX_MESSAGE_BYTES + IMPORT_OVERHEAD_BYTES
 }

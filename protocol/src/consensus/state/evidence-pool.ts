@@ -3,20 +3,38 @@ import type { VoteEvidence } from '../../wire/log-record.ts'
 /** Evidence that was logged: one pair of signatures for each member and pair of kinds. */
 export class EvidencePool {
   readonly #seen = new Set<string>()
+  readonly #faulty = new Set<number>()
 
   get size(): number {
     return this.#seen.size
   }
 
+  /** True when we have seen a signature of the member that no honest one makes. */
+  isFaulty(validator: number): boolean {
+    return this.#faulty.has(validator)
+  }
+
+  /** For a proof that is too long for the log: a batch whose signed bytes break a rule. */
+  markFaulty(validator: number): void {
+    this.#faulty.add(validator)
+  }
+
+  /** True when there is a pair of these kinds against the member. */
+  has(validator: number, first: Side, second: Side): boolean {
+    return this.#seen.has(nameOf(validator, first, second))
+  }
+
   /** Notes a pair; false when there is one of these kinds against the member. */
-  add(
-    validator: number,
-    first: Pick<VoteEvidence, 'kind'>,
-    second: Pick<VoteEvidence, 'kind'>,
-  ): boolean {
-    const pair = `${validator}/${first.kind}/${second.kind}`
-    if (this.#seen.has(pair)) return false
-    this.#seen.add(pair)
+  add(validator: number, first: Side, second: Side): boolean {
+    if (this.has(validator, first, second)) return false
+    this.#seen.add(nameOf(validator, first, second))
+    this.markFaulty(validator)
     return true
   }
+}
+
+type Side = Pick<VoteEvidence, 'kind'>
+
+function nameOf(validator: number, first: Side, second: Side): string {
+  return `${validator}/${first.kind}/${second.kind}`
 }

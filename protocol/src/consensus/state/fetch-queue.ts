@@ -1,13 +1,38 @@
 import type { Hash } from '../../primitives/hash.ts'
+import type { BatchReference, ImportReference } from '../../wire/block.ts'
+import type { BatchAck } from '../../wire/peer-message.ts'
 
-/** Something we miss. */
-export interface Missing {
-  readonly kind: 'batch' | 'import' | 'proposal'
-  readonly hash: Hash
+/**
+ * Something that we miss, with all that was said about it. Whoever names a hash chooses it, so an
+ * arrival is only what we wanted if it agrees in every field. The hash of a block is enough: it is
+ * wanted only when a certificate covers it.
+ */
+export type Reference =
+  | ({ readonly kind: 'batch' } & BatchReference)
+  | ({ readonly kind: 'acknowledged' } & BatchAck)
+  | ({ readonly kind: 'import' } & ImportReference)
+  | { readonly kind: 'proposal'; readonly digest: Hash }
+
+/** What a reference says beside its digest. */
+function claimOf(reference: Reference): string {
+  switch (reference.kind) {
+    case 'batch':
+      return `batch ${reference.author} ${reference.sequence} ${reference.length}`
+    case 'acknowledged':
+      return `acknowledged ${reference.author} ${reference.sequence}`
+    case 'import': {
+      const { source, first, count, acknowledged } = reference
+      return `import ${source} ${first} ${count} ${acknowledged}`
+    }
+    case 'proposal':
+      return 'proposal'
+  }
 }
 
-/** The members that may have it. */
-interface Want extends Missing {
+/** The search for one item. */
+interface Want {
+  readonly reference: Reference
+  readonly claim: string
   /** Validators likely to have it, best first. */
   readonly holders: number[]
   /** Members that sent something else: they are not asked again. */
@@ -18,6 +43,13 @@ interface Want extends Missing {
   isNamed: boolean
   attempts: number
   askAgainAtMs: number
+}
+
+/** A request that is due. */
+export interface Request {
+  readonly reference: Reference
+  readonly member: number
+  readonly isRetry: boolean
 }
 
 /** Requests sent at once; the rest waits for the next step. */
@@ -31,7 +63,9 @@ const ATTEMPTS_MAX = 64
  * after a pause or a wrong answer, until it arrives.
  */
 export class FetchQueue {
-  readonly #wants = new Map<Hash, Want>()
+  readonly #wants = new Set<Want>()
+  /** Of several references with one digest, at most one is true. */
+  readonly #byDigest = new Map<Hash, readonly Want[]>()
   /** By member: how many items are wanted on its claim alone. */
   readonly #brought = new Map<number, number>()
   readonly #perMemberMax: number
@@ -49,27 +83,17 @@ export class FetchQueue {
     this.#perMemberMax = Math.floor(WANTS_MAX / members)
   }
 
-  isWanted(hash: Hash): boolean {
-    return this.#wants.has(hash)
-  }
-
-  /** The members that may have the item. */
-  holdersOf(hash: Hash): readonly number[] {
-    return this.#wants.get(hash)?.holders ?? []
-  }
-
-  /** True when a quorum certified the block that names the item, and not only a proposal. */
-  isCertified(hash: Hash): boolean {
-    return this.#wants.get(hash)?.isNamed === false
+  isWanted(reference: Reference): boolean {
+    return this.#find(reference) !== undefined
   }
 
   get size(): number {
     return this.#wants.size
   }
 
-  want(kind: Missing['kind'], hash: Hash, holders: readonly number[]): void {
-    const known = this.#wants.get(hash)
-    if (known === undefined) return this.#add({ kind, hash, isNamed: false }, holders)
+  want(reference: Reference, holders: readonly number[]): void {
+    const known = this.#find(reference)
+    if (known === undefined) return this.#add(reference, holders, false)
     known.isNamed = false
     if (known.holders.length === 0) this.#quietUntilMs = Number.NEGATIVE_INFINITY
     for (const holder of holders)
@@ -77,25 +101,27 @@ export class FetchQueue {
   }
 
   /** Wants what nothing but the proposal of this view names. */
-  wantNamed(kind: Missing['kind'], hash: Hash, holders: readonly number[]): void {
-    if (!this.#wants.has(hash)) this.#add({ kind, hash, isNamed: true }, holders)
+  wantNamed(reference: Reference, holders: readonly number[]): void {
+    if (!this.isWanted(reference)) this.#add(reference, holders, true)
   }
 
   /** Forgets what only the proposal of the view named that we leave. */
   forgetNamed(): void {
-    for (const { hash, isNamed } of this.#wants.values()) if (isNamed) this.settle(hash)
+    for (const want of this.#wants) if (want.isNamed) this.#remove(want)
+  }
+
+  forget(reference: Reference): void {
+    const want = this.#find(reference)
+    if (want !== undefined) this.#remove(want)
   }
 
   clear(): void {
-    this.#wants.clear()
-    this.#brought.clear()
+    for (const want of this.#wants) this.#remove(want)
   }
 
-  /** The item is here and was verified: an answer alone ends no search. */
-  settle(hash: Hash): void {
-    const broughtBy = this.#wants.get(hash)?.broughtBy
-    if (broughtBy !== undefined) this.#brought.set(broughtBy, this.#broughtBy(broughtBy) - 1)
-    this.#wants.delete(hash)
+  /** The item of this digest is here and was verified: an answer alone ends no search. */
+  settle(digest: Hash): void {
+    for (const want of this.#byDigest.get(digest) ?? []) this.#remove(want)
   }
 
   /**
@@ -103,57 +129,74 @@ export class FetchQueue {
    * asked at once. Without another holder the item is dropped. An item that only a proposal names
    * stays: it would be wanted anew, and its proposer asked again, as long as the view lasts.
    */
-  excludeHolder(hash: Hash, member: number): void {
-    const want = this.#wants.get(hash)
-    const at = want?.holders.indexOf(member) ?? -1
-    if (want === undefined || at < 0) return
-    // mutant: forgiving-retry-1
-    want.excluded.add(member)
-    // mutant: forgiving-retry-2
-    want.holders.splice(at, 1)
-    if (want.holders.length === 0 && !want.isNamed) return this.settle(hash)
-    want.askAgainAtMs = 0
-    this.#quietUntilMs = Number.NEGATIVE_INFINITY
-  }
-
-  #add(
-    { kind, hash, isNamed }: Pick<Want, 'kind' | 'hash' | 'isNamed'>,
-    holders: readonly number[],
-  ): void {
-    if (this.#wants.size >= WANTS_MAX) return
-    const broughtBy = holders.find((holder) => this.#broughtBy(holder) < this.#perMemberMax)
-    if (broughtBy === undefined && holders.length > 0) return
-    if (broughtBy !== undefined) this.#brought.set(broughtBy, this.#broughtBy(broughtBy) + 1)
-    const search = { holders: [...holders], excluded: new Set<number>(), broughtBy }
-    this.#wants.set(hash, { kind, hash, isNamed, ...search, attempts: 0, askAgainAtMs: 0 })
-    this.#quietUntilMs = Number.NEGATIVE_INFINITY
-  }
-
-  #broughtBy(member: number): number {
-    return this.#brought.get(member) ?? 0
+  excludeHolder(digest: Hash, member: number): void {
+    for (const want of this.#byDigest.get(digest) ?? []) {
+      const at = want.holders.indexOf(member)
+      if (at < 0) continue
+      // mutant: forgiving-retry-1
+      want.excluded.add(member)
+      // mutant: forgiving-retry-2
+      want.holders.splice(at, 1)
+      if (want.holders.length === 0 && !want.isNamed) this.#remove(want)
+      want.askAgainAtMs = 0
+      this.#quietUntilMs = Number.NEGATIVE_INFINITY
+    }
   }
 
   /** The items that are due, each with the validator to ask now; marks them as requested. */
-  due(nowMs: number, pauseMs: number): { readonly want: Missing; readonly ask: number }[] {
-    const due: { readonly want: Missing; readonly ask: number }[] = []
+  due(nowMs: number, pauseMs: number): Request[] {
+    const due: Request[] = []
     if (this.#wants.size === 0 || nowMs < this.#quietUntilMs) return due
     let nextMs = Number.POSITIVE_INFINITY
-    for (const want of this.#wants.values()) {
+    for (const want of this.#wants) {
       if (due.length >= ASKED_AT_ONCE_MAX) {
         nextMs = nowMs
         break
       }
-      if (want.attempts >= ATTEMPTS_MAX) this.settle(want.hash)
-      const ask = want.holders[want.attempts % Math.max(1, want.holders.length)]
-      if (ask === undefined) continue
+      if (want.attempts >= ATTEMPTS_MAX) this.#remove(want)
+      const member = want.holders[want.attempts % Math.max(1, want.holders.length)]
+      if (member === undefined) continue
       if (want.askAgainAtMs <= nowMs) {
-        want.attempts++
+        due.push({ reference: want.reference, member, isRetry: want.attempts++ > 0 })
         want.askAgainAtMs = nowMs + pauseMs * Math.min(8, want.attempts)
-        due.push({ want, ask })
       }
       nextMs = Math.min(nextMs, want.attempts < ATTEMPTS_MAX ? want.askAgainAtMs : nowMs)
     }
     this.#quietUntilMs = nextMs
     return due
+  }
+
+  #find(reference: Reference): Want | undefined {
+    const wants = this.#byDigest.get(reference.digest)
+    if (wants === undefined) return undefined
+    const claim = claimOf(reference)
+    // mutant: bare-hash
+    return wants.find((want) => want.claim === claim)
+  }
+
+  #add(reference: Reference, holders: readonly number[], isNamed: boolean): void {
+    if (this.#wants.size >= WANTS_MAX) return
+    const broughtBy = holders.find((holder) => this.#broughtBy(holder) < this.#perMemberMax)
+    if (broughtBy === undefined && holders.length > 0) return
+    if (broughtBy !== undefined) this.#brought.set(broughtBy, this.#broughtBy(broughtBy) + 1)
+    const excluded = new Set<number>()
+    const search = { holders: [...holders], excluded, broughtBy, attempts: 0, askAgainAtMs: 0 }
+    const want = { reference, claim: claimOf(reference), isNamed, ...search }
+    this.#wants.add(want)
+    this.#byDigest.set(reference.digest, [...(this.#byDigest.get(reference.digest) ?? []), want])
+    this.#quietUntilMs = Number.NEGATIVE_INFINITY
+  }
+
+  #remove(want: Want): void {
+    const { reference, broughtBy } = want
+    if (broughtBy !== undefined) this.#brought.set(broughtBy, this.#broughtBy(broughtBy) - 1)
+    this.#wants.delete(want)
+    const others = this.#byDigest.get(reference.digest)?.filter((other) => other !== want) ?? []
+    if (others.length === 0) this.#byDigest.delete(reference.digest)
+    else this.#byDigest.set(reference.digest, others)
+  }
+
+  #broughtBy(member: number): number {
+    return this.#brought.get(member) ?? 0
   }
 }

@@ -9,11 +9,9 @@ import {
   type ImportReference,
 } from '../../wire/block.ts'
 import { importDigestOf, importRangeOf, type ImportBundle } from '../../wire/import-bundle.ts'
-import type { FetchQueue } from './fetch-queue.ts'
-import { ImportCosts } from './import-costs.ts'
 import { compareUse, ImportShares, type Claim, type Payer } from './import-shares.ts'
 import { RateLimit } from './rate-limit.ts'
-import { hasTaken, type ImportOrder, type Ordering } from './ordering.ts'
+import { type ImportOrder, isObsolete, type Ordering } from './ordering.ts'
 
 /** How a bundle came; `holders` are different members. */
 interface Arrival {
@@ -23,7 +21,7 @@ interface Arrival {
 }
 
 /** What a block says of a bundle that it names; one object for all who get the same bundle. */
-const referenceOf = memoize((bundle: ImportBundle): ImportReference => {
+export const referenceOf = memoize((bundle: ImportBundle): ImportReference => {
   const { source, first, count, acknowledged } = importRangeOf(bundle)
   return { source, first, count, acknowledged, digest: importDigestOf(bundle) }
 })
@@ -51,7 +49,8 @@ export class ImportEntry {
   #holders: readonly number[] | Set<number>
   #status: 'held' | 'logging' | 'durable' = 'held'
   #bundle: ImportBundle | null
-  #isFromSource: boolean
+  #relay: Payer | null
+  #isOffered = false
 
   constructor(bundle: ImportBundle, { payer, view, holders }: Arrival) {
     this.range = referenceOf(bundle)
@@ -60,21 +59,30 @@ export class ImportEntry {
     this.view = view
     this.#holders = holders
     this.#bundle = bundle
-    this.#isFromSource = payer?.startsWith('source') === true
+    this.#relay = payer?.startsWith('source') === true ? payer : null
   }
 
   get status(): 'held' | 'logging' | 'durable' {
     return this.#status
   }
 
-  /** True when a member of its source shard sent it to us. */
-  get isFromSource(): boolean {
-    return this.#isFromSource
+  /** The first member of its source shard that sent it to us; null if none did. */
+  get relay(): Payer | null {
+    return this.#relay
   }
 
   /** A member of its source shard sent it too, after one of ours. */
-  onSentBySource(): void {
-    this.#isFromSource = true
+  onSentBy(relay: Payer): void {
+    this.#relay = relay
+  }
+
+  /** True once its relay is charged for our offering it to all members. */
+  get isOffered(): boolean {
+    return this.#isOffered
+  }
+
+  onOffered(): void {
+    this.#isOffered = true
   }
 
   /** Null once it is on our disk. */
@@ -132,11 +140,8 @@ export class ImportPool {
    * only with a certificate.
    */
   readonly #named = new Set<ImportEntry>()
-  readonly #costs = new Map<number, ImportCosts>()
   /** By source: its members that are not listened to, and until when. */
   readonly #silencedUntilMs = new Map<number, Map<number, number>>()
-  /** Announced bundles that we request, as their members describe them. */
-  readonly #announced = new Map<Hash, ImportRange>()
 
   get(digest: Hash): ImportEntry | undefined {
     return this.#byDigest.get(digest)
@@ -172,18 +177,6 @@ export class ImportPool {
     return nowMs < (this.#silencedUntilMs.get(source)?.get(member) ?? Number.NEGATIVE_INFINITY)
   }
 
-  /** False while checks of this payer's valid bundles cost too much. */
-  isHeard(source: number, payer: Payer, nowMs: number): boolean {
-    return this.#costs.get(source)?.isOver(payer, nowMs) !== true
-  }
-
-  /** A valid bundle of this payer was checked. */
-  charge(range: ImportRange, payer: Payer, nowMs: number): void {
-    const costs = this.#costs.get(range.source) ?? new ImportCosts()
-    this.#costs.set(range.source, costs)
-    costs.add(range, payer, nowMs)
-  }
-
   /**
    * True when a bundle would be kept if this payer brought it; `next` is the next message to take
    * of its source.
@@ -205,7 +198,6 @@ export class ImportPool {
       for (const other of shares?.displacedBy(entry, next) ?? []) this.#remove(other)
       shares?.add(entry)
     } else if (entry.status === 'held') this.#named.add(entry)
-    this.#announced.delete(digest)
     this.#byDigest.set(digest, entry)
   }
 
@@ -219,22 +211,6 @@ export class ImportPool {
     entry.startLogging()
     this.#release(entry)
     return entry.bundle
-  }
-
-  /**
-   * A bundle is requested because a member announced it; it is given up when it brings nothing new.
-   */
-  noteAnnounced({ digest, ...range }: ImportReference): void {
-    this.#announced.set(digest, range)
-  }
-
-  forgetAnnounced(digest: Hash): void {
-    this.#announced.delete(digest)
-  }
-
-  /** Bundles that are requested because a member announced them. */
-  get announcedSize(): number {
-    return this.#announced.size
   }
 
   /**
@@ -265,17 +241,10 @@ export class ImportPool {
     return found
   }
 
-  /**
-   * Drops the bundles that bring nothing new to a chain with this ordering state, and requests them
-   * no more.
-   */
-  dropTaken(ordering: Ordering, hints: FetchQueue): void {
+  /** Drops the bundles that no block can name in a chain with this ordering state. */
+  dropObsolete(ordering: Ordering): void {
     for (const entry of this.#byDigest.values())
-      if (hasTaken(ordering, entry.range)) this.#remove(entry)
-    for (const [digest, range] of this.#announced) {
-      if (hasTaken(ordering, range)) hints.settle(digest)
-      if (!hints.isWanted(digest)) this.#announced.delete(digest)
-    }
+      if (isObsolete(ordering, entry.range)) this.#remove(entry)
   }
 
   /**

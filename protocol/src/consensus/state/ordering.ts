@@ -224,3 +224,16 @@ export function hasTaken(
     ? acknowledged <= (ordering.acknowledged[source] ?? 0)
     : first + count <= (ordering.inNext[source] ?? 0)
 }
+
+/**
+ * True when no block can name a bundle any more: the chain has all of it, or so much of it that it
+ * repeats more than a block may.
+ */
+export function isObsolete(
+  ordering: Pick<Ordering, 'inNext' | 'acknowledged'>,
+  range: ImportRange,
+): boolean {
+  const repeated = (ordering.inNext[range.source] ?? 0) - range.first
+  const added = range.count - repeated
+  return hasTaken(ordering, range) || (range.count > 0 && repeated - added > REPEATED_MESSAGES_MAX)
+}

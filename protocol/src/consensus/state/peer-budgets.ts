@@ -1,55 +1,114 @@
-import type { PeerMessage } from '../../wire/peer-message.ts'
+import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from '../../wire/block.ts'
+import { MESSAGES_PER_BUNDLE_MAX } from '../../wire/import-bundle.ts'
+import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
+import { BLOCKS_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-message.ts'
+import type { Reference } from './fetch-queue.ts'
+import { LeakyBuckets } from './leaky-buckets.ts'
+import type { SignatureChecks } from './signature-checks.ts'
 
 /**
- * What the refused messages of all members together may cost in a second, in checks of an ed25519
- * signature: about a quarter of a slow core, of which each member has the same part.
+ * What the messages of all members together may cost in a second beside the progress that they
+ * bring, in checks of an ed25519 signature: about a quarter of a slow core, in equal shares.
  */
 const COST_PER_SECOND = 800
+const BURST = 200
 /** Bytes that are read in the time of one such check. */
 export const BYTES_PER_COST = 8_192
 /** Batches and imports of a block that are read and hashed in the time of one such check. */
 const REFERENCES_PER_COST = 128
-/** More than the cost of the most expensive message that an honest member may send too late. */
-const BUDGET = 200
+/** The answers to as many requests as leave at once, all for full bundles. */
+const EXPECTED_MAX = 64 * bundleCostOf(MESSAGES_PER_BUNDLE_MAX)
 
-/**
- * What it takes to read and hash a message before it can be refused, where that is much more than
- * it takes to send it.
- */
-export function readingCostOf(message: PeerMessage): number {
+/** What caused a cost. Nobody honest sends what cannot be decoded, so that stops every kind. */
+type Cause = PeerMessage['kind'] | 'undecodable'
+
+/** Rounded down, because small bundles come unasked in a large committee. */
+function bundleCostOf(count: number): number {
+  return Math.floor((count * OUTBOX_MESSAGE_BYTES) / BYTES_PER_COST)
+}
+
+/** What it takes to read and hash a message, where that is much more than it takes to send it. */
+function readingCostOf(message: PeerMessage): number {
   if (message.kind === 'partial') return 1
   if (message.kind === 'blocks') return message.proposals.length
-  if (message.kind === 'import') return message.bundle.messages.length / BYTES_PER_COST
+  if (message.kind === 'import') return bundleCostOf(message.bundle.count)
   if (message.kind !== 'proposal' && message.kind !== 'acks') return 0
   const { batches, imports } = message.kind === 'acks' ? message : message.proposal.body
   return (batches.length + imports.length) / REFERENCES_PER_COST
 }
 
+function answerCostOf(request: Reference | { readonly kind: 'blocks' }): number {
+  if (request.kind === 'blocks') return BLOCKS_PER_REPLY_MAX
+  if (request.kind === 'import') return bundleCostOf(request.count)
+  if (request.kind !== 'proposal') return 0
+  return (BATCHES_PER_BLOCK_MAX + IMPORTS_PER_BLOCK_MAX) / REFERENCES_PER_COST
+}
+
 /**
- * A leaky bucket for each member, which its refused and useless messages fill. A member over its
- * budget is ignored until enough time has passed. The unit is the CPU time of one ed25519 check.
+ * The work that each member causes, in the CPU time of one ed25519 check. Whatever its verdict, a
+ * message is charged to its sender, unless a rule waives its checks or names who else caused them.
+ * So a rule that forgets the matter makes nothing free. A member over its budget is not heard with
+ * the kinds of messages that brought it there.
  */
 export class PeerBudgets {
-  readonly #spent = new Map<number, { cost: number; atMs: number }>()
-  readonly #refillPerMs: number
+  readonly #checks: SignatureChecks
+  readonly #buckets: LeakyBuckets<number>
+  /** By member: what filled its bucket since that was empty. */
+  readonly #causes = new Map<number, Set<Cause>>()
+  /** By member: the cost of reading what we requested of it. */
+  readonly #expected = new Map<number, number>()
+  /** Checks up to this total cost are charged or waived. */
+  #settled = 0
 
-  constructor(members: number) {
-    this.#refillPerMs = COST_PER_SECOND / members / 1000
+  constructor(members: number, checks: SignatureChecks) {
+    this.#checks = checks
+    this.#buckets = new LeakyBuckets({ perSecond: COST_PER_SECOND / members, burst: BURST })
   }
 
-  isOver(member: number, nowMs: number): boolean {
-    return this.#spentAt(member, nowMs) > BUDGET
+  isOver(member: number, kind: Cause, nowMs: number): boolean {
+    const causes = this.#causes.get(member)
+    if (causes === undefined || !this.#buckets.isOver(member, nowMs)) return false
+    return causes.has(kind) || causes.has('undecodable') || kind === 'undecodable'
   }
 
-  add(member: number, cost: number, nowMs: number): void {
-    if (cost > 0)
-      this.#spent.set(member, { cost: this.#spentAt(member, nowMs) + cost, atMs: nowMs })
+  /** We sent a request: however late its answer comes, reading it is not the member's debt. */
+  expect(member: number, request: Reference | { readonly kind: 'blocks' }): void {
+    const cost = (this.#expected.get(member) ?? 0) + answerCostOf(request)
+    if (cost > 0) this.#expected.set(member, Math.min(cost, EXPECTED_MAX))
   }
 
-  #spentAt(member: number, nowMs: number): number {
-    const spent = this.#spent.get(member)
-    return spent === undefined
-      ? 0
-      : Math.max(0, spent.cost - (nowMs - spent.atMs) * this.#refillPerMs)
+  /**
+   * Nobody is charged for the checks of this step so far, or for `cost` of them. Only for checks
+   * that filled a slot, such as a view's certificate, or that another budget pays for.
+   */
+  waive(cost = Infinity): void {
+    this.#settled = Math.min(this.#checks.cost, this.#settled + cost)
+  }
+
+  /** These members caused the checks of this step so far, in equal parts. */
+  chargeChecks(members: readonly number[], cause: Cause, nowMs: number): void {
+    const cost = this.#checks.cost - this.#settled
+    this.waive()
+    for (const member of members) this.add(member, cause, cost / members.length, nowMs)
+  }
+
+  /** Charges a message after it was handled: its reading, and the checks that are left. */
+  chargeMessage(member: number, message: PeerMessage, nowMs: number): void {
+    const cost = readingCostOf(message)
+    const expected = cost === 0 ? 0 : (this.#expected.get(member) ?? 0)
+    if (expected > cost) this.#expected.set(member, expected - cost)
+    else if (expected > 0) this.#expected.delete(member)
+    const checks = this.#checks.cost - this.#settled
+    this.waive()
+    // mutant: charged-answer
+    this.add(member, message.kind, checks + Math.max(0, cost - expected), nowMs)
+  }
+
+  add(member: number, cause: Cause, cost: number, nowMs: number): void {
+    if (cost <= 0) return
+    const isEmpty = this.#buckets.levelOf(member, nowMs) === 0
+    const causes = (isEmpty ? undefined : this.#causes.get(member)) ?? new Set<Cause>()
+    this.#causes.set(member, causes.add(cause))
+    this.#buckets.add(member, cost, nowMs)
   }
 }

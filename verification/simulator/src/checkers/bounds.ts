@@ -52,7 +52,7 @@ function sizesOf(replica: Replica): readonly (readonly [string, number, number])
     ['announced batches of one author', replica.batchAcks.mostOfMember, ANNOUNCED_PER_MEMBER],
     ['wants', replica.fetches.size, WANTS_MAX],
     ['hints', replica.hints.size, WANTS_MAX],
-    ['announced bundles', replica.imports.announcedSize, WANTS_MAX],
+    ['announced bundles of one source', replica.importAcks.mostOfMember, ANNOUNCED_PER_MEMBER],
     ['pieces of evidence', replica.evidence.size, size * EVIDENCE_PER_MEMBER],
   ]
 }

@@ -80,8 +80,8 @@ export const LIE_MUTANTS: readonly Mutant[] = [
     changes: { ...ONE_EPOCH, byzantine: 'forgers', hasTableFilling: true },
     edits: {
       'shared-bound': [
-        '!isCertified',
-        '!isCertified && replica.batches.size >= UNORDERED_BATCHES_MAX || !isCertified',
+        '!isInWindow',
+        '(replica.batches.get(digest) === undefined && replica.batches.size >= UNORDERED_BATCHES_MAX) || !isInWindow',
       ],
     },
   },

@@ -1,0 +1,28 @@
+/** A leaky bucket for each key: costs fill it, and it drains at a fixed rate. */
+export class LeakyBuckets<Key> {
+  readonly #levels = new Map<Key, { readonly cost: number; readonly atMs: number }>()
+  readonly #perMs: number
+  readonly #burst: number
+
+  constructor({ perSecond, burst }: { readonly perSecond: number; readonly burst: number }) {
+    this.#perMs = perSecond / 1000
+    this.#burst = burst
+  }
+
+  /** Costs are added afterwards, so a bucket may hold one cost more than its burst. */
+  isOver(key: Key, nowMs: number): boolean {
+    return this.levelOf(key, nowMs) > this.#burst
+  }
+
+  levelOf(key: Key, nowMs: number): number {
+    const level = this.#levels.get(key)
+    return level === undefined ? 0 : Math.max(0, level.cost - (nowMs - level.atMs) * this.#perMs)
+  }
+
+  /** A negative cost is a refund, which empties the bucket at most. */
+  add(key: Key, cost: number, nowMs: number): void {
+    const level = this.levelOf(key, nowMs) + cost
+    if (level > 0) this.#levels.set(key, { cost: level, atMs: nowMs })
+    else this.#levels.delete(key)
+  }
+}
