@@ -1,8 +1,10 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js'
-import { bytesOfHex } from '@shardnet/protocol/primitives'
+import { ed25519 } from '@noble/curves/ed25519.js'
+import { bytesOfHex, type Hash } from '@shardnet/protocol/primitives'
 import { BLS_KEY_BYTES, BLS_SIGNATURE_BYTES, type Trust } from '@shardnet/protocol/wire'
 import type { Genesis } from './genesis/genesis-document.ts'
 import { createTrust } from './proofs/commit-proof.ts'
+import { signedAnswerDigest } from './rpc/committee-methods.ts'
 
 const CIPHERSUITE = 'BLS_SIG_BLS12381G2_XMD:SHA-256_SSWU_RO_POP_'
 const { G1, G2, longSignatures } = bls12_381
@@ -41,4 +43,21 @@ class PortableBls {
 /** The trust anchor of a genesis: it verifies commit certificates of all shards and epochs. */
 export function trustOf(genesis: Genesis): Trust {
   return createTrust(genesis, new PortableBls())
+}
+
+/** Whom a request of `shardnet_callSigned` was for, and its text. */
+export interface SignedQuestion {
+  readonly networkId: Hash
+  /** Of the seat that was asked, from the genesis. */
+  readonly peerKey: string
+  readonly request: string
+}
+
+/** Whether that validator of that network gave this response to this request. */
+export function isSignedAnswer(
+  { response, signature }: { readonly response: string; readonly signature: string },
+  { networkId, peerKey, request }: SignedQuestion,
+): boolean {
+  const digest = signedAnswerDigest(networkId, request, response)
+  return ed25519.verify(bytesOfHex(signature), digest, bytesOfHex(peerKey))
 }

@@ -68,7 +68,7 @@ function transactionOf(nonce: number): Uint8Array {
   const key = new Uint8Array(32).fill(nonce + 1)
   return encodeTransfer({
     networkId: NETWORK_ID,
-    payerSlot: 3,
+    payerSlot: 60_000,
     payerKey: key,
     nonce,
     validUntil: 100,
@@ -189,18 +189,21 @@ test('a certificate must be a quorum of this committee on this block', () => {
   const { header } = proofOf()
   const quorum = quorumOf(SIZE)
   const all = Array.from({ length: SIZE }, (_, i) => i)
-  assert.equal(commitProblemOf(header, sign(header, all.slice(0, quorum)), trust), null)
-  assert.equal(commitProblemOf(header, sign(header, all), trust), null)
+  assert.equal(commitProblemOf(header, sign(header, all.slice(0, quorum)), 2, trust), null)
+  assert.equal(commitProblemOf(header, sign(header, all), 2, trust), null)
   const few = sign(header, all.slice(0, quorum - 1))
-  assert.match(commitProblemOf(header, few, trust)?.reason ?? '', /no quorum/)
+  assert.match(commitProblemOf(header, few, 2, trust)?.reason ?? '', /no quorum/)
   const prepared = { ...sign(header, all), kind: 'prepare' as const }
-  assert.match(commitProblemOf(header, prepared, trust)?.reason ?? '', /no commit certificate/)
+  assert.match(commitProblemOf(header, prepared, 2, trust)?.reason ?? '', /no commit certificate/)
   const outside = { ...sign(header, all), signers: Uint8Array.of(0xff) }
-  assert.match(commitProblemOf(header, outside, trust)?.reason ?? '', /outside the committee/)
+  assert.match(commitProblemOf(header, outside, 2, trust)?.reason ?? '', /outside the committee/)
   const longer = { ...sign(header, all), signers: Uint8Array.of(0x7f, 0) }
-  assert.match(commitProblemOf(header, longer, trust)?.reason ?? '', /outside the committee/)
+  assert.match(commitProblemOf(header, longer, 2, trust)?.reason ?? '', /outside the committee/)
   const other = { ...trust, networkId: ZERO_HASH }
-  assert.match(commitProblemOf(header, sign(header, all), other)?.reason ?? '', /another committee/)
+  assert.match(
+    commitProblemOf(header, sign(header, all), 2, other)?.reason ?? '',
+    /another committee/,
+  )
   const wrong = { ...sign(header, all), signature: new Uint8Array(96) }
-  assert.match(commitProblemOf(header, wrong, trust)?.reason ?? '', /a wrong signature/)
+  assert.match(commitProblemOf(header, wrong, 2, trust)?.reason ?? '', /a wrong signature/)
 })

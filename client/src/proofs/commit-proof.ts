@@ -3,6 +3,9 @@ import {
   type BlockHeader,
   type Certificate,
   checkCommitCertificate,
+  checkEpochLink,
+  type EpochLink,
+  isLastRound,
   readBlockHeader,
   readCertificate,
   type Trust,
@@ -52,6 +55,7 @@ export function createTrust(genesis: Genesis, bls: Pick<Trust, 'verifyAggregate'
 }
 
 const PROBLEMS = {
+  wrongShard: invalid('wrongCommittee', 'a block of another shard'),
   unknownCommittee: invalid('wrongCommittee', 'a block of a shard that the network does not have'),
   wrongContext: invalid('wrongCommittee', 'a block of another committee'),
   wrongCertificate: invalid('badCertificate', 'no commit certificate of this block'),
@@ -60,14 +64,22 @@ const PROBLEMS = {
   badSignature: invalid('badCertificate', 'a wrong signature'),
 }
 
-/** Verifies a commit certificate. Null if a quorum of the header's shard committed the header. */
+/** Verifies a commit certificate. Null if a quorum of `shard` committed the header. */
 export function commitProblemOf(
   header: BlockHeader,
   certificate: Certificate,
+  shard: number,
   trust: Trust,
 ): ProofProblem | null {
-  const rejection = checkCommitCertificate(header, certificate, trust)
+  const rejection = checkCommitCertificate(header, certificate, shard, trust)
   return rejection === null ? null : PROBLEMS[rejection]
+}
+
+/** Whether a link proves that the network of `trust` gave its ledger to `successor`, for good. */
+export function isSuccession(link: EpochLink, successor: string, trust: Trust): boolean {
+  const { drain } = link.header.executed.roots
+  if (!isLastRound(drain, 0) || drain.successor !== successor) return false
+  return checkEpochLink(link, 0, trust) === null
 }
 
 /** Canonical bytes of a header and its certificate. */

@@ -4,6 +4,7 @@ export {
   type CertifiedHeader,
   commitProblemOf,
   createTrust,
+  isSuccession,
   type ProofProblem,
   writeCertifiedHeader,
 } from './commit-proof.ts'

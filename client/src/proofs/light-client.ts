@@ -5,7 +5,7 @@ import {
   verifyAccountProof,
   verifyCellProof,
 } from '@shardnet/protocol/ledger'
-import { bytesOfHex, decodeWith, equalBytes, type Hash, hexOf } from '@shardnet/protocol/primitives'
+import { bytesOfHex, decodeWith, type Hash, hexOf } from '@shardnet/protocol/primitives'
 import {
   type BlockHeader,
   type Drain,
@@ -104,8 +104,8 @@ export async function verifyAccount(
   const { header, bytes } = found
   const proof = decodeWith(bytes, readAccountProof)
   if (proof.kind === 'malformed') return MALFORMED
-  const verdict = verifyAccountProof(proof.value, header.executed.roots.state)
-  if (verdict.kind === 'invalid' || !equalBytes(proof.value.address, address)) return WRONG_ROOT
+  const verdict = verifyAccountProof(proof.value, address, header.executed.roots.state)
+  if (verdict.kind === 'invalid') return WRONG_ROOT
   return { kind: 'proved', header, account: verdict.kind === 'present' ? verdict.account : null }
 }
 
@@ -124,8 +124,8 @@ export async function verifyCell(
   const { header, bytes } = found
   const proof = decodeWith(bytes, readCellProof)
   if (proof.kind === 'malformed') return MALFORMED
-  const verdict = verifyCellProof(proof.value, header.executed.roots.state)
-  if (verdict.kind === 'invalid' || !equalBytes(proof.value.key, key)) return WRONG_ROOT
+  const verdict = verifyCellProof(proof.value, key, header.executed.roots.state)
+  if (verdict.kind === 'invalid') return WRONG_ROOT
   return { kind: 'proved', header, value: verdict.value }
 }
 
@@ -232,8 +232,8 @@ function fetchState(
       if (commit.kind === 'malformed') return MALFORMED
       const { header, certificate } = commit.value
       // Under the root of any other shard the key is provably absent.
-      if (header.shard !== shard) return otherShard
-      const problem = commitProblemOf(header, certificate, trust) ?? ageProblemOf(header, source)
+      const problem =
+        commitProblemOf(header, certificate, shard, trust) ?? ageProblemOf(header, source)
       const proof = proofs.get(header.executed.roots.state)
       if (problem !== null || proof === undefined) return problem ?? WRONG_ROOT
       return { kind: 'proved', header, bytes: bytesOfHex(proof) }

@@ -23,6 +23,8 @@ import {
   type Trust,
   BATCH_BYTES_MAX,
   arenaOf,
+  offsetOf,
+  ownerOfSlot,
   transactionIdOf,
   transactionLengthAt,
 } from '@shardnet/protocol/wire'
@@ -71,19 +73,18 @@ export type ProofVerdict =
 const LATER_BLOCKS_MAX = 64
 const RESULT_PATH_MAX = Math.ceil(Math.log2(BATCHES_PER_BLOCK_MAX))
 
-/** Verifies that the transaction with this id was executed, and returns its result. */
+/**
+ * Verifies that the payer's shard executed the transaction with this id, and returns its result.
+ * The id covers the payer, so no other shard's quorum is trusted.
+ */
 export function verifyTransactionProof(
   proof: TransactionProof,
   id: Hash,
   trust: Trust,
 ): ProofVerdict {
   const { header, certificate, receipt, batchHeader, batchBody } = proof
-  const commitProblem = commitProblemOf(header, certificate, trust)
-  if (commitProblem !== null) return commitProblem
-  if (!verifyReceipt(receipt, header.executed.roots.result))
-    return invalid('wrongRoot', 'results that are not under the result root')
-  if (batchDigestOf(batchHeader) !== receipt.digest)
-    return invalid('wrongRoot', 'a header of another batch')
+  if (!verifyReceipt(receipt, batchDigestOf(batchHeader), header.executed.roots.result))
+    return invalid('wrongRoot', "the batch's results are not under the result root")
   if (hashOfBytes(sha256(batchBody)) !== batchHeader.bodyHash)
     return invalid('wrongRoot', 'a body of another batch')
   const found = findIn(batchBody, id, trust.networkId)
@@ -91,6 +92,10 @@ export function verifyTransactionProof(
   if (found === null || result === undefined)
     return invalid('wrongRoot', 'the batch does not hold the transaction')
   const { place, transaction } = found
+  const slot = arenaOf(transaction).view.getUint16(offsetOf.payerSlot)
+  const shard = ownerOfSlot(slot, trust.committees.length)
+  const commitProblem = commitProblemOf(header, certificate, shard, trust)
+  if (commitProblem !== null) return commitProblem
   const read = readAt(receipt.reads, place)
   return { kind: 'proved', height: header.executed.height, result, read, transaction }
 }

@@ -1,6 +1,7 @@
 import { bytesOfHex, decodeWith, type Hash } from '@shardnet/protocol/primitives'
-import { checkEpochLink, drainRound, readEpochLink } from '@shardnet/protocol/wire'
+import { readEpochLink } from '@shardnet/protocol/wire'
 import type { Genesis } from '../genesis/genesis-document.ts'
+import { isSuccession } from '../proofs/commit-proof.ts'
 import { fetchGenesis } from '../proofs/light-client.ts'
 import { RpcCallError, RpcClient } from '../rpc/rpc-client.ts'
 import type { RpcReply } from '../rpc/rpc-methods.ts'
@@ -98,8 +99,7 @@ export class Connection {
     const link = decodeWith(bytesOfHex(reply.succession), readEpochLink)
     if (link.kind === 'malformed') return false
     const { drain } = link.value.header.executed.roots
-    if (drain?.round !== drainRound.decided || drain.successor !== reply.networkId) return false
-    if (checkEpochLink(link.value, 0, old.trust) !== null) return false
+    if (drain === undefined || !isSuccession(link.value, reply.networkId, old.trust)) return false
     const client = new RpcClient(url, this.#options)
     const found = await fetchGenesis(drain.successor, { client, signal })
     if (found.kind === 'invalid' || old !== this.#network) return false

@@ -1,7 +1,5 @@
-import { ed25519 } from '@noble/curves/ed25519.js'
-import { bytesOfHex, type Hash, hexOf } from '@shardnet/protocol/primitives'
+import { type Hash, hexOf } from '@shardnet/protocol/primitives'
 import type { Seat } from '@shardnet/protocol/wire'
-import { signedAnswerDigest } from '../rpc/committee-methods.ts'
 import {
   jsonOf,
   resultOf,
@@ -10,6 +8,7 @@ import {
   type RpcClient,
 } from '../rpc/rpc-client.ts'
 import type { RpcMethod, RpcParams, RpcReply } from '../rpc/rpc-methods.ts'
+import { isSignedAnswer } from '../trust.ts'
 import { firstOf, lingering } from '../waiting.ts'
 import type { Directory } from './directory.ts'
 import { randomBytes } from './inputs.ts'
@@ -101,8 +100,7 @@ export class Validator {
         const answer = await lingering(signal, (late) =>
           clientOf(url).call('shardnet_callSigned', params, { signal: late, answerBytesMax }),
         )
-        const digest = signedAnswerDigest(networkId, request, answer.response)
-        if (!ed25519.verify(bytesOfHex(answer.signature), digest, bytesOfHex(this.#peerKey)))
+        if (!isSignedAnswer(answer, { networkId, peerKey: this.#peerKey, request }))
           throw new RpcCallError(`${url}: not signed by ${this.#name}`, { kind: 'badAnswer' })
         this.#route = url
         return answer.response

@@ -178,7 +178,10 @@ test('results are proved after a restart, under the first certified header that 
   for (const height of [1, 2, 3, 4, 5, 7]) {
     const { header, receipt } = must((await chain.ask(height, true))?.receipt, 'a receipt')
     assert.equal(header.height, height + 3 + ((height + 1) % 2))
-    assert.ok(verifyReceipt(receipt, header.executed.roots.result), `height ${height}`)
+    assert.ok(
+      verifyReceipt(receipt, receipt.digest, header.executed.roots.result),
+      `height ${height}`,
+    )
   }
   assert.partialDeepStrictEqual(await chain.ask(8, true), { height: 8, receipt: null })
 })

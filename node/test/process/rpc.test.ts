@@ -207,7 +207,7 @@ test('a cell is shown with a proof under the state root of a certified header', 
     // One validator's state may be behind what the others agreed on.
     if (!two.equals(reply.value)) return null
     const root = await stateRootAt(client, reply.height)
-    return root === null ? null : verifyCellProof(proof.value, root as Hash)
+    return root === null ? null : verifyCellProof(proof.value, cell(), root as Hash)
   })
   assert.ok(verdict.kind === 'proved')
   assert.deepEqual(Buffer.from(verdict.value), two)

@@ -77,9 +77,10 @@ function checkAnew(bundle: ImportBundle, context: BundleContext): Checked {
     asked.push(signed)
     return context.verifyAggregate(...signed)
   }
+  const { header, certificate } = bundle
   const code =
     checkPlace(bundle, context) ??
-    checkCommitCertificate(bundle.header, bundle.certificate, { ...context, verifyAggregate }) ??
+    checkCommitCertificate(header, certificate, header.shard, { ...context, verifyAggregate }) ??
     checkMessages(bundle, context)
   const verdict: BundleVerdict =
     code === null ? { kind: 'valid', digest: importDigestOf(bundle) } : { kind: 'invalid', code }

@@ -2,6 +2,7 @@ import { digest2Bytes32 } from '@chainsafe/as-sha256'
 import type { ByteReader } from '../primitives/byte-reader.ts'
 import { FormatError } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
+import { equalBytes } from '../primitives/bytes.ts'
 import { bytesOfHash, hashOfBytes, HASH_BYTES, ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import { ADDRESS_BYTES } from '../wire/transaction.ts'
 import { accountLeafOf, writeBitmap, type Account } from './account-leaf.ts'
@@ -39,12 +40,16 @@ export type AccountVerdict =
   | { readonly kind: 'invalid' }
 
 /**
- * Verifies that the account at `proof.address` exists or does not exist under a state root. The
- * caller takes the root from a certified header, and compares the address with the one it asked
- * for.
+ * Verifies that the account at `address` exists or does not exist under a state root, which the
+ * caller takes from a certified header of the address's shard.
  */
-export function verifyAccountProof(proof: AccountProof, root: Hash): AccountVerdict {
-  const { address, found } = proof
+export function verifyAccountProof(
+  proof: AccountProof,
+  address: Uint8Array,
+  root: Hash,
+): AccountVerdict {
+  const { found } = proof
+  if (!equalBytes(proof.address, address)) return { kind: 'invalid' }
   if (address.length !== ADDRESS_BYTES || proof.slotPath.length !== SLOT_DEPTH)
     return { kind: 'invalid' }
   const slotNode = slotNodeOf(proof)

@@ -1,5 +1,6 @@
 import { FormatError, type ByteReader } from '../primitives/byte-reader.ts'
 import type { ByteWriter } from '../primitives/byte-writer.ts'
+import { equalBytes } from '../primitives/bytes.ts'
 import { hashOfBytes, ZERO_HASH, type Hash } from '../primitives/hash.ts'
 import { CELL_KEY_BYTES, CELL_VALUE_BYTES_MAX } from '../wire/cell-form.ts'
 import { cellLeafOf } from './cell-leaf.ts'
@@ -32,12 +33,12 @@ export type CellVerdict =
   | { readonly kind: 'invalid' }
 
 /**
- * Checks a proof against a state root; the caller takes the root from a certified header and asks
- * about `proof.key`.
+ * Verifies what the cell at `key` holds under a state root, which the caller takes from a certified
+ * header of the key's shard.
  */
-export function verifyCellProof(proof: CellProof, root: Hash): CellVerdict {
-  const { key, found, branches, accountsRoot } = proof
-  if (key.length !== CELL_KEY_BYTES) return { kind: 'invalid' }
+export function verifyCellProof(proof: CellProof, key: Uint8Array, root: Hash): CellVerdict {
+  const { found, branches, accountsRoot } = proof
+  if (key.length !== CELL_KEY_BYTES || !equalBytes(proof.key, key)) return { kind: 'invalid' }
   if (found === null) {
     const isEmpty = branches.length === 0 && stateRootOf(accountsRoot, ZERO_HASH) === root
     return isEmpty ? { kind: 'proved', value: new Uint8Array(0) } : { kind: 'invalid' }

@@ -56,10 +56,11 @@ export function proveResult(leaves: readonly Hash[], batchIndex: number): Hash[]
 }
 
 /**
- * True when the receipt's results are under `resultRoot`; the root itself must come from a
- * certified header.
+ * True when the receipt has the results of the batch of that digest under `resultRoot`, which must
+ * come from a certified header of the batch's shard.
  */
-export function verifyReceipt(receipt: Receipt, resultRoot: Hash): boolean {
+export function verifyReceipt(receipt: Receipt, digest: Hash, resultRoot: Hash): boolean {
+  if (receipt.digest !== digest) return false
   const leaf = resultLeafOf(receipt.digest, receipt)
   const batchesRoot = rootOfPath(leaf, receipt.batchIndex, receipt.path)
   if (batchesRoot === null) return false

@@ -28,7 +28,7 @@ export class DownloadQueue {
     return download !== null && this.#active.has(download)
   }
 
-  /** @param isTrue whether so many peers offer it that one of them is honest; it then goes first. */
+  /** @param isTrue whether f + 1 peers offer it, so that one is honest; it then goes first. */
   add(download: Download, isTrue: boolean): void {
     if (isTrue) this.#offered = [download, ...this.#offered.filter((other) => other !== download)]
     else if (!this.#offered.includes(download)) this.#offered.push(download)

@@ -75,6 +75,7 @@ export function isDecision(link: EpochLink, context: InheritanceContext): boolea
 export function isOfDecision({ header }: EpochLink, decision: EpochLink): boolean {
   const { drain } = header.executed.roots
   const decided = decision.header.executed.roots.drain
+  if (drain?.successor !== decided?.successor) return false
   // mutant: undrained-snapshot, snapshot-of-any-attempt
   return isLastRound(drain, header.shard) && drain.attempt === decided?.attempt
 }

@@ -14,6 +14,7 @@ export interface Trust {
 
 /** Why a certificate does not prove a header. */
 export type CommitRejection =
+  | 'wrongShard'
   | 'unknownCommittee'
   | 'wrongContext'
   | 'wrongCertificate'
@@ -22,15 +23,17 @@ export type CommitRejection =
   | 'badSignature'
 
 /**
- * Verifies that a quorum of the header's committee committed exactly this header. Costs one
+ * Verifies that a quorum of `shard` committed exactly this header. Costs one
  * aggregate signature check, after the cheap checks.
  * @returns null if so, else the reason.
  */
 export function checkCommitCertificate(
   header: BlockHeader,
   certificate: Certificate,
+  shard: number,
   trust: Trust,
 ): CommitRejection | null {
+  if (header.shard !== shard) return 'wrongShard'
   const first = trust.committees[header.shard]
   if (first?.shard !== header.shard) return 'unknownCommittee'
   const committee = committeeAt(first, header.epoch)

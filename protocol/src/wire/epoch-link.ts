@@ -52,7 +52,7 @@ export function readEpochLink(reader: ByteReader): EpochLink {
 }
 
 /** Why a link proves nothing. */
-export type LinkRejection = CommitRejection | 'wrongShard' | 'noEpochEnd' | 'wrongFiller'
+export type LinkRejection = CommitRejection | 'noEpochEnd' | 'wrongFiller'
 
 /**
  * Null when the link proves an epoch end of `shard`. Members never change, so it needs no link
@@ -60,10 +60,9 @@ export type LinkRejection = CommitRejection | 'wrongShard' | 'noEpochEnd' | 'wro
  */
 export function checkEpochLink(link: EpochLink, shard: number, trust: Trust): LinkRejection | null {
   const { header, mark, filler, certificate } = link
-  if (header.shard !== shard) return 'wrongShard'
   if (header.bodyRoot !== bodyRootOf({ ...EMPTY_BODY, mark })) return 'noEpochEnd'
   if (filler !== null && !isFillerOf(filler, header)) return 'wrongFiller'
-  return checkCommitCertificate(filler ?? header, certificate, trust)
+  return checkCommitCertificate(filler ?? header, certificate, shard, trust)
 }
 
 function isFillerOf(filler: BlockHeader, end: BlockHeader): boolean {

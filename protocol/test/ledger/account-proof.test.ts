@@ -37,11 +37,17 @@ function prove(ledger: Ledger, address: Uint8Array): AccountProof {
   return proof
 }
 
+/** Asks about the address that the proof names. */
+const verdictOn = (
+  proof: Parameters<typeof verifyAccountProof>[0],
+  root: Parameters<typeof verifyAccountProof>[2],
+) => verifyAccountProof(proof, proof.address, root)
+
 test('every account is proved present with its balance and nonces', () => {
   const ledger = crowded()
   for (let i = 0; i < COUNT; i++) {
     const { address } = testAccount(1, 4, i, SPREAD)
-    const verdict = verifyAccountProof(prove(ledger, address), ledger.roots.state)
+    const verdict = verdictOn(prove(ledger, address), ledger.roots.state)
     assert.deepEqual(verdict, { kind: 'present', account: ledger.accountOf(address) })
   }
 })
@@ -50,7 +56,7 @@ test('addresses without account are proved absent, in crowded and in empty slots
   const ledger = crowded()
   for (let i = COUNT; i < COUNT + 50; i++) {
     const { address } = testAccount(1, 4, i, i % 2 === 0 ? SPREAD : 1000)
-    assert.deepEqual(verifyAccountProof(prove(ledger, address), ledger.roots.state), {
+    assert.deepEqual(verdictOn(prove(ledger, address), ledger.roots.state), {
       kind: 'absent',
     })
   }
@@ -64,9 +70,9 @@ test('addresses that differ in their last bit only have proofs of their own', ()
   third[31] = (third[31] ?? 0) ^ 2
   const rows = joinBytes([seeded('a'), base, seeded('b'), twin])
   const ledger = Ledger.genesis(parametersOf(0, 1), rows, 5, TABLE_HASH)
-  assert.equal(verifyAccountProof(prove(ledger, base), ledger.roots.state).kind, 'present')
-  assert.equal(verifyAccountProof(prove(ledger, twin), ledger.roots.state).kind, 'present')
-  assert.equal(verifyAccountProof(prove(ledger, third), ledger.roots.state).kind, 'absent')
+  assert.equal(verdictOn(prove(ledger, base), ledger.roots.state).kind, 'present')
+  assert.equal(verdictOn(prove(ledger, twin), ledger.roots.state).kind, 'present')
+  assert.equal(verdictOn(prove(ledger, third), ledger.roots.state).kind, 'absent')
   assert.equal(prove(ledger, base).branches.length, 1)
 })
 
@@ -79,7 +85,7 @@ test('a proof does not hold under the root of another height', () => {
   const { address } = testAccount(1, 4, 0, SPREAD)
   const { state } = ledger.roots
   executeTransfers(ledger, [{ from: testAccount(1, 4, 0, SPREAD), to: [{ address, amount: 5 }] }])
-  assert.equal(verifyAccountProof(prove(ledger, address), state).kind, 'invalid')
+  assert.equal(verdictOn(prove(ledger, address), state).kind, 'invalid')
 })
 
 test('no byte of a proof can be changed without losing it', () => {
@@ -88,7 +94,7 @@ test('no byte of a proof can be changed without losing it', () => {
   const absent = prove(ledger, testAccount(1, 4, COUNT + 1, SPREAD).address)
   const empty = prove(ledger, testAccount(1, 4, 900, 1000).address)
   for (const proof of [present, absent, empty]) {
-    const said = verifyAccountProof(proof, ledger.roots.state)
+    const said = verdictOn(proof, ledger.roots.state)
     assert.notEqual(said.kind, 'invalid')
     const writer = new ByteWriter(1024)
     writeAccountProof(writer, proof)
@@ -98,7 +104,7 @@ test('no byte of a proof can be changed without losing it', () => {
       tampered[i] = (tampered[i] ?? 0) ^ (1 + (i % 255))
       const decoded = decodeWith(tampered, readAccountProof)
       if (decoded.kind === 'malformed') continue
-      const verdict = verifyAccountProof(decoded.value, ledger.roots.state)
+      const verdict = verdictOn(decoded.value, ledger.roots.state)
       // Another asked address may be absent by the same walk; what is found there must not change.
       if (i < 32) assert.notEqual(verdict.kind, 'present', `byte ${i}`)
       else assert.equal(verdict.kind, 'invalid', `byte ${i}`)
@@ -112,7 +118,7 @@ test('an account cannot be proved absent by leading to its neighbour', () => {
   for (let i = 1; i < COUNT; i++) {
     const neighbour = prove(ledger, testAccount(1, 4, i, SPREAD).address)
     assert.notEqual(
-      verifyAccountProof({ ...neighbour, address }, ledger.roots.state).kind,
+      verdictOn({ ...neighbour, address }, ledger.roots.state).kind,
       'absent',
       `account ${i}`,
     )
@@ -129,12 +135,12 @@ test('an account cannot be proved absent by claiming other bits, or an empty slo
       i === neighbour.branches.length - 1 ? { ...branch, bit } : branch,
     )
     assert.notEqual(
-      verifyAccountProof({ ...neighbour, address, branches }, ledger.roots.state).kind,
+      verdictOn({ ...neighbour, address, branches }, ledger.roots.state).kind,
       'absent',
     )
   }
   assert.equal(
-    verifyAccountProof({ ...proof, found: null, branches: [] }, ledger.roots.state).kind,
+    verdictOn({ ...proof, found: null, branches: [] }, ledger.roots.state).kind,
     'invalid',
   )
 })
@@ -146,15 +152,12 @@ test('the padding of a branch sibling is checked, so a proof has one encoding', 
     bit,
     sibling: `${sibling.slice(0, 63)}1` as Hash,
   }))
-  assert.equal(verifyAccountProof({ ...proof, branches }, ledger.roots.state).kind, 'invalid')
+  assert.equal(verdictOn({ ...proof, branches }, ledger.roots.state).kind, 'invalid')
 })
 
 test('a shard without accounts has the zero state root, under which everything is absent', () => {
   const ledger = Ledger.genesis(parametersOf(0, 1), new Uint8Array(0), 5, TABLE_HASH)
   assert.equal(ledger.roots.state, ZERO_HASH)
-  assert.equal(verifyAccountProof(prove(ledger, seeded('any')), ledger.roots.state).kind, 'absent')
-  assert.equal(
-    verifyAccountProof(prove(ledger, seeded('any')), hashOfBytes(seeded('root'))).kind,
-    'invalid',
-  )
+  assert.equal(verdictOn(prove(ledger, seeded('any')), ledger.roots.state).kind, 'absent')
+  assert.equal(verdictOn(prove(ledger, seeded('any')), hashOfBytes(seeded('root'))).kind, 'invalid')
 })

@@ -38,10 +38,16 @@ function prove(ledger: Ledger, key: Uint8Array): CellProof {
   return proof
 }
 
+/** Asks about the key that the proof names. */
+const verdictOn = (
+  proof: Parameters<typeof verifyCellProof>[0],
+  root: Parameters<typeof verifyCellProof>[2],
+) => verifyCellProof(proof, proof.key, root)
+
 test('every cell is proved with its value, and every other key of the shard without one', () => {
   const ledger = filled()
   for (let index = 0; index < 2 * COUNT; index++) {
-    const verdict = verifyCellProof(prove(ledger, keyOf(index)), ledger.roots.state)
+    const verdict = verdictOn(prove(ledger, keyOf(index)), ledger.roots.state)
     const value = index < COUNT ? valueOf(index) : new Uint8Array(0)
     assert.deepEqual(verdict, { kind: 'proved', value }, `cell ${index}`)
   }
@@ -51,9 +57,9 @@ test('accounts are proved under the same root as before there were cells beside 
   const ledger = filled()
   const proof = ledger.proveAccount(payer.address)
   assert.ok(proof !== null)
-  assert.equal(verifyAccountProof(proof, ledger.roots.state).kind, 'present')
+  assert.equal(verifyAccountProof(proof, proof.address, ledger.roots.state).kind, 'present')
   assert.equal(
-    verifyAccountProof({ ...proof, cellsRoot: ZERO_HASH }, ledger.roots.state).kind,
+    verifyAccountProof({ ...proof, cellsRoot: ZERO_HASH }, proof.address, ledger.roots.state).kind,
     'invalid',
   )
 })
@@ -62,11 +68,11 @@ test('a shard without cells proves that', () => {
   const ledger = genesisLedger(1, 4)
   const proof = prove(ledger, keyOf(0))
   assert.equal(proof.found, null)
-  assert.deepEqual(verifyCellProof(proof, ledger.roots.state), {
+  assert.deepEqual(verdictOn(proof, ledger.roots.state), {
     kind: 'proved',
     value: new Uint8Array(0),
   })
-  assert.equal(verifyCellProof(proof, filled().roots.state).kind, 'invalid')
+  assert.equal(verdictOn(proof, filled().roots.state).kind, 'invalid')
 })
 
 test('a key of another shard is not proved at all', () => {
@@ -78,7 +84,7 @@ test('a proof does not hold under the root of another height', () => {
   const proof = prove(ledger, keyOf(0))
   const operation = { kind: 'put', cell: keyOf(7), value: valueOf(0) } as const
   executeTransfers(ledger, [{ from: payer, nonce: COUNT, operation }])
-  assert.equal(verifyCellProof(proof, ledger.roots.state).kind, 'invalid')
+  assert.equal(verdictOn(proof, ledger.roots.state).kind, 'invalid')
 })
 
 test('no byte of a proof can be changed without losing it', () => {
@@ -93,7 +99,7 @@ test('no byte of a proof can be changed without losing it', () => {
       tampered[i] = (tampered[i] ?? 0) ^ (1 + (i % 255))
       const decoded = decodeWith(tampered, readCellProof)
       if (decoded.kind === 'malformed') continue
-      const verdict = verifyCellProof(decoded.value, ledger.roots.state)
+      const verdict = verdictOn(decoded.value, ledger.roots.state)
       // Another asked key may be absent by the same walk; what is found there must not change.
       const isAbsent = verdict.kind === 'proved' && verdict.value.length === 0
       assert.ok(verdict.kind === 'invalid' || (i < 32 && isAbsent), `byte ${i}`)
@@ -106,10 +112,10 @@ test('a cell cannot be proved absent by leading to its neighbour, or by claiming
   const key = keyOf(0)
   for (let i = 1; i < COUNT; i++) {
     const neighbour = { ...prove(ledger, keyOf(i)), key }
-    assert.equal(verifyCellProof(neighbour, ledger.roots.state).kind, 'invalid', `cell ${i}`)
+    assert.equal(verdictOn(neighbour, ledger.roots.state).kind, 'invalid', `cell ${i}`)
   }
   const none = { ...prove(ledger, key), found: null, branches: [] }
-  assert.equal(verifyCellProof(none, ledger.roots.state).kind, 'invalid')
+  assert.equal(verdictOn(none, ledger.roots.state).kind, 'invalid')
 })
 
 test('branches out of order and siblings with other padding are refused', () => {
@@ -117,10 +123,10 @@ test('branches out of order and siblings with other padding are refused', () => 
   const proof = prove(ledger, keyOf(0))
   assert.ok(proof.branches.length > 2)
   const turned = { ...proof, branches: proof.branches.toReversed() }
-  assert.equal(verifyCellProof(turned, ledger.roots.state).kind, 'invalid')
+  assert.equal(verdictOn(turned, ledger.roots.state).kind, 'invalid')
   const branches = proof.branches.map(({ bit, sibling }) => ({
     bit,
     sibling: `${sibling.slice(0, 63)}1` as Hash,
   }))
-  assert.equal(verifyCellProof({ ...proof, branches }, ledger.roots.state).kind, 'invalid')
+  assert.equal(verdictOn({ ...proof, branches }, ledger.roots.state).kind, 'invalid')
 })

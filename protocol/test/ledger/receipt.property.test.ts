@@ -23,6 +23,10 @@ function readsOf(codes: Uint8Array): Uint8Array {
   return codes.toReversed().subarray(codes.length >> 1)
 }
 
+/** Asks about the batch that the receipt names. */
+const isUnder = (receipt: Parameters<typeof verifyReceipt>[0], root: typeof ZERO_HASH) =>
+  verifyReceipt(receipt, receipt.digest, root)
+
 test('every batch of a block has a receipt, which proves its own results and place only', () => {
   fc.assert(
     fc.property(batches, fc.nat(), (results, flip) => {
@@ -43,30 +47,26 @@ test('every batch of a block has a receipt, which proves its own results and pla
           previous: before,
           later: [after],
         }
-        assert.ok(verifyReceipt(receipt, root))
+        assert.ok(isUnder(receipt, root))
         const forged = codes.slice()
         forged[flip % codes.length] = (forged[flip % codes.length] ?? 0) ^ 1
-        assert.ok(!verifyReceipt({ ...receipt, results: forged }, root), 'other results')
+        assert.ok(!isUnder({ ...receipt, results: forged }, root), 'other results')
         const [rest, last] = [codes.subarray(0, -1), codes.subarray(-1)]
         const moved = { ...receipt, results: rest, reads: joinBytes([last, receipt.reads]) }
-        assert.ok(!verifyReceipt(moved, root), 'other border between results and reads')
+        assert.ok(!isUnder(moved, root), 'other border between results and reads')
         const unread = { ...receipt, reads: receipt.reads.subarray(1) }
-        assert.ok(receipt.reads.length === 0 || !verifyReceipt(unread, root), 'other reads')
-        assert.ok(!verifyReceipt({ ...receipt, digest: ZERO_HASH }, root), 'other batch')
-        assert.ok(!verifyReceipt({ ...receipt, previous: ZERO_HASH }, root), 'other chain before')
-        assert.ok(!verifyReceipt({ ...receipt, later: [] }, root), 'chain cut off')
-        assert.ok(!verifyReceipt({ ...receipt, later: [after, after] }, root), 'chain too long')
-        assert.ok(!verifyReceipt({ ...receipt, batchIndex: batchIndex + 1 }, root), 'other place')
+        assert.ok(receipt.reads.length === 0 || !isUnder(unread, root), 'other reads')
+        assert.ok(!isUnder({ ...receipt, digest: ZERO_HASH }, root), 'other batch')
+        assert.ok(!isUnder({ ...receipt, previous: ZERO_HASH }, root), 'other chain before')
+        assert.ok(!isUnder({ ...receipt, later: [] }, root), 'chain cut off')
+        assert.ok(!isUnder({ ...receipt, later: [after, after] }, root), 'chain too long')
+        assert.ok(!isUnder({ ...receipt, batchIndex: batchIndex + 1 }, root), 'other place')
         assert.ok(
-          !verifyReceipt({ ...receipt, path: receipt.path.slice(1) }, root) ||
-            receipt.path.length === 0,
+          !isUnder({ ...receipt, path: receipt.path.slice(1) }, root) || receipt.path.length === 0,
           'shorter path',
         )
-        assert.ok(
-          !verifyReceipt({ ...receipt, path: [...receipt.path, ZERO_HASH] }, root),
-          'longer path',
-        )
-        assert.ok(!verifyReceipt({ ...receipt, batchIndex: -1 }, root))
+        assert.ok(!isUnder({ ...receipt, path: [...receipt.path, ZERO_HASH] }, root), 'longer path')
+        assert.ok(!isUnder({ ...receipt, batchIndex: -1 }, root))
       }
     }),
   )
@@ -88,11 +88,11 @@ test('a receipt holds under the root of the block that executed the batch, and u
     previous: ZERO_HASH,
     later: [],
   }
-  assert.ok(verifyReceipt(receipt, executed.roots.result))
-  assert.ok(!verifyReceipt(receipt, ZERO_HASH))
+  assert.ok(isUnder(receipt, executed.roots.result))
+  assert.ok(!isUnder(receipt, ZERO_HASH))
   const idle = ledger.executeBlock(blockOf(ledger, {}))
   assert.equal(idle.roots.result, executed.roots.result, 'a block without batches changes nothing')
   const next = ledger.executeBlock(blockOf(ledger, { batches: [batchOf([])] }))
   const later = batchesRootOf(next.resultLeaves)
-  assert.ok(later !== null && verifyReceipt({ ...receipt, later: [later] }, next.roots.result))
+  assert.ok(later !== null && isUnder({ ...receipt, later: [later] }, next.roots.result))
 })
