@@ -85,6 +85,7 @@ export class PartReading {
   #votesSeen = 0
   #recordCount = 0
   #isObserver = true
+  #isDeactivated = false
 
   constructor(
     validator: number,
@@ -128,6 +129,9 @@ export class PartReading {
     switch (record.kind) {
       case 'activation':
         this.#takeActivation(record)
+        return undefined
+      case 'deactivation':
+        this.#isDeactivated = true
         return undefined
       case 'batch': {
         const { digest, work } = this.#records.addBatch(record.signed, record.body, {
@@ -198,6 +202,8 @@ export class PartReading {
     this.#votesSeen += 1
     if (this.#isObserver)
       this.#report('voteByObserver', `${kind} in view ${view} without an activation record`)
+    if (this.#isDeactivated)
+      this.#report('voteByObserver', `${kind} in view ${view} after a deactivation record`)
     const earlier = this.#votes.get(`${kind} ${view}`)
     if (earlier !== undefined && earlier !== value) {
       this.#report('doubleVote', `${kind} in view ${view} on ${earlier} and on ${value}`)

@@ -64,6 +64,7 @@ const LIES: { readonly [Kind in LogRecord['kind']]: readonly Lie<Kind>[] } = {
     (one) => ({ ...one, link: { ...one.link, header: { ...one.link.header, height: 99 } } }),
   ],
   // The fixture's logs have none: these are checked for each holder as they are read.
+  deactivation: [],
   evidence: [],
   link: [],
 }

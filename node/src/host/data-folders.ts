@@ -15,6 +15,8 @@ export function dataFoldersOf(dataDirectory: string): {
   readonly linkRules: string
   /** Until when the validator is kept from starting. */
   readonly holds: string
+  /** Why the validator halted. While it exists, the validator does not start. */
+  readonly halted: string
 } {
   return {
     log: join(dataDirectory, 'log'),
@@ -25,5 +27,6 @@ export function dataFoldersOf(dataDirectory: string): {
     inherited: join(dataDirectory, 'inherited.json'),
     linkRules: join(dataDirectory, 'link-rules.json'),
     holds: join(dataDirectory, 'holds.json'),
+    halted: join(dataDirectory, 'halted'),
   }
 }

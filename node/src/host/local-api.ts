@@ -169,6 +169,7 @@ export class LocalApi implements ValidatorApi {
    */
   #observing(): string | null {
     const { replica } = this.#parts
+    if (replica.logCheck.isPending) return 'starting: a quorum has yet to confirm its log'
     if (replica.canVote) return null
     if (replica.parameters.epochLimits.epochBlocks === 0)
       return 'observing: without epochs it does not vote again'

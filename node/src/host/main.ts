@@ -13,7 +13,7 @@ const USAGE = `usage: main.ts run CONFIG        run one validator until it is as
        main.ts pod               run the validator that this pod of a cluster is
        main.ts prepare           load everything and end: fills Node's compile cache
 `
-const exitCode = { ok: 0, failed: 1, badInput: 2, platform: 3 } as const
+const exitCode = { ok: 0, failed: 1, badInput: 2, platform: 3, halted: 4 } as const
 
 /** How long the last words may take to leave. */
 const LAST_WORDS_MS = 500
@@ -26,7 +26,7 @@ function sentenceOf(error: unknown): { readonly text: string; readonly code: num
   )
   if (isPlatform && error instanceof Error) return { text: error.message, code: exitCode.platform }
   if (error instanceof HaltError)
-    return { text: `stopped for safety: ${error.message}`, code: exitCode.failed }
+    return { text: `stopped for safety: ${error.message}`, code: exitCode.halted }
   if (error instanceof Defect) return { text: error.stack ?? error.message, code: exitCode.failed }
   return {
     text: error instanceof Error ? (error.stack ?? error.message) : String(error),

@@ -4,6 +4,9 @@ import { pino, type Logger } from 'pino'
 import { type AddressBook, loadAddressBook } from '../config/node-config.ts'
 import { loadNodeSetup } from '../config/node-setup.ts'
 import { FaultApi } from './admin/fault-api.ts'
+import { HaltError } from './consensus/halt-error.ts'
+import { refuseIfHalted, saveHalt } from './consensus/halt-file.ts'
+import { dataFoldersOf } from './data-folders.ts'
 import { liveKernel } from './signatures/kernel.ts'
 import { Validator } from './validator.ts'
 
@@ -21,6 +24,16 @@ export async function run(
     level: process.env['SHARDNET_LOG_LEVEL'] ?? 'info',
     base: { shard, validator: seat },
   })
+  const { halted } = dataFoldersOf(setup.config.dataDirectory)
+  refuseIfHalted(halted)
+  const onFatal = (error: unknown): void => {
+    try {
+      if (error instanceof HaltError) saveHalt(halted, error)
+    } catch (failure) {
+      logger.error({ err: failure }, 'the halt may not be recorded: do not restart this validator')
+    }
+    die(error)
+  }
   const { name: kernel, passedOver } = liveKernel()
   logger.info({ kernel, passedOver }, 'signature kernel chosen')
   let book: AddressBook = { peers: setup.peers, entryPoints: setup.entryPoints }
@@ -32,7 +45,7 @@ export async function run(
   if (!(await FaultApi.awaitHolds(setup, logger, stopped))) return
   // A function of its own, so that nothing holds the old ledger while the next one is read.
   const runOnce = async (isFirst: boolean): Promise<'joined' | 'stopped'> => {
-    running = await Validator.start({ ...setup, ...book }, { logger, onFatal: die })
+    running = await Validator.start({ ...setup, ...book }, { logger, onFatal })
     running.updateAddressBook(book)
     logger.info(running.addresses, 'ready')
     if (isFirst && process.connected) process.send?.({ kind: 'ready', ...running.addresses })

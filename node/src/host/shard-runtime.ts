@@ -251,7 +251,10 @@ export class ShardRuntime {
       serve: ({ to, request }) => void this.#answers.answer(to, request),
       batchLogged: ({ digest, replaces }) => this.#transactions.onBatchLogged(digest, replaces),
       needState: () => this.#join(),
-      note: (note) => metrics.onNote(note, logger),
+      note: (note) => {
+        metrics.onNote(note, logger)
+        if (note.kind === 'logConfirmed') this.#transactions.tryPack()
+      },
       stepped: (seconds) => metrics.onStep(seconds),
       fatal: onFatal,
     }

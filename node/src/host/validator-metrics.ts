@@ -178,6 +178,8 @@ export class ValidatorMetrics {
         return logger.error(
           'a signature of this validator is missing in its log (is the folder an old copy, or the key in use elsewhere?): it votes no more in this epoch',
         )
+      case 'logConfirmed':
+        return logger.debug('log confirmed')
       case 'vote':
         return handles.votes.inc({ vote: note.vote })
     }

@@ -69,6 +69,6 @@ export function reportedPhase(
   if (epochBlocks === 0) return null
   if (votesFromEpoch === null || notReady.startsWith('joining')) return joiningPhase(name)
   if (votesFromEpoch === epoch) return null
-  const note = `${name} started on an empty disk, so it votes only from epoch ${votesFromEpoch}.`
+  const note = `${name} started on an empty or old disk, so it votes only from epoch ${votesFromEpoch}.`
   return { reason: 'ValidatorObserving', note }
 }

@@ -63,8 +63,8 @@ export type Effect =
   /** The peers have pruned our epoch: only a snapshot brings this validator further. */
   | { readonly kind: 'needState' }
   /**
-   * More than f members are faulty, or our kernel disagrees with a certificate: stop the process
-   * and keep the evidence.
+   * More than f members are faulty, or our kernel disagrees with a certificate: stop the process,
+   * keep the evidence, and do not start again before somebody has looked at it.
    */
   | {
       readonly kind: 'halt'
@@ -100,4 +100,6 @@ export type Note =
   | { readonly kind: 'evidence'; readonly validator: number; readonly view: number }
   /** Our key signed something that is missing from our log: this replica signs nothing any more. */
   | { readonly kind: 'signedElsewhere' }
+  /** The members know of no signature that our log lacks: signing begins. */
+  | { readonly kind: 'logConfirmed' }
   | { readonly kind: 'vote'; readonly vote: 'prepare' | 'commit' | 'skip'; readonly view: number }

@@ -5,10 +5,10 @@ import type { PeerMessage } from '../wire/peer-message.ts'
 
 /**
  * The replica's timers: the view's deadline, the tick that repeats messages, a delayed proposal,
- * the next part of a range of blocks under check, the next wait in the tree of votes, and the next
- * message of collected acknowledgements.
+ * the next part of a range of blocks under check, the next wait in the tree of votes, the next
+ * message of collected acknowledgements, and the next step of the check of its log.
  */
-export type TimerName = 'view' | 'tick' | 'propose' | 'range' | 'tree' | 'acks'
+export type TimerName = 'view' | 'tick' | 'propose' | 'range' | 'tree' | 'acks' | 'logCheck'
 
 /**
  * Verdict on bytes that the host checked off the consensus thread: a pure function of the bytes and
@@ -35,14 +35,18 @@ export interface Uplink {
 
 /**
  * How much of its disk budget the host has left. With `low` the replica logs only what is final and
- * what lets the epoch end; with `full` it leaves out the data of final blocks too, and falls behind.
+ * what lets the epoch end; with `full` it leaves out the data of final blocks too, and falls
+ * behind.
  */
 export type DiskLevel = 'ample' | 'low' | 'full'
 
 /** An event that `step` hands to a replica: a message, a timer, or the completion of an effect. */
 export type Input =
-  /** `nonce`: drawn at random for each start. Without one an observer stays an observer. */
-  | { readonly kind: 'start'; readonly nonce?: number }
+  /**
+   * `nonce`: drawn at random for each start. Without one the replica asks nothing: it trusts its
+   * log, and an observer stays an observer. `isLogNewest` is for a simulated disk, which can know.
+   */
+  | { readonly kind: 'start'; readonly nonce?: number; readonly isLogNewest?: boolean }
   /** From a validator of our own shard; the channel proved the sender. */
   | { readonly kind: 'message'; readonly from: number; readonly message: PeerMessage }
   /** Bytes from a validator of our own shard that are no message. */

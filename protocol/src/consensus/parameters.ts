@@ -78,7 +78,7 @@ export interface TestingOptions {
   readonly hasTree?: boolean
   /**
    * For thousands of honest replicas in one process: the replica remembers few verdicts on
-   * signatures and few delivered blocks, and does not charge bundles to their senders.
+   * signatures, few delivered blocks and no signers, and does not charge bundles to their senders.
    */
   readonly isLean?: boolean
 }

@@ -101,6 +101,8 @@ export class Recovery {
             record.validator === parameters.self &&
             record.epoch === parameters.epoch,
         )
+      case 'deactivation':
+        return replica.own.stop()
       case 'batch': {
         const { header } = record.signed
         const digest = batchDigestOf(header)

@@ -28,6 +28,7 @@ import { FetchQueue } from './state/fetch-queue.ts'
 import { type FinalBlock, FinalChain } from './state/final-chain.ts'
 import { HeldAcks } from './state/held-acks.ts'
 import { ImportPool } from './state/import-pool.ts'
+import { LogCheck } from './state/log-check.ts'
 import { Pacemaker } from './state/pacemaker.ts'
 import { VoteAggregator } from './state/vote-aggregator.ts'
 import { SignatureChecks } from './state/signature-checks.ts'
@@ -60,6 +61,7 @@ export class Replica {
   readonly importCosts: ImportCosts
   readonly standing = new AuthorStanding()
   readonly load = new UplinkLoad()
+  readonly logCheck = new LogCheck()
   readonly pacemaker = new Pacemaker()
   readonly proposerStats: ProposerStats
   /** All signatures are checked here: `parameters.crypto`. */
@@ -185,7 +187,7 @@ export class Replica {
     return this.#epoch.handover
   }
 
-  /** What this process asks with whether it may vote again; null when it never asks. */
+  /** What this process asks with whether it may vote; null when it never asks. */
   get nonce(): number | null {
     return this.#nonce
   }
@@ -219,7 +221,7 @@ export class Replica {
 
   /**
    * Stops this replica because safety is violated, which at most f faulty members cannot cause.
-   * After a restart it halts again when it meets the proof again.
+   * The host keeps it from starting again.
    */
   halt(reason: string, certificates: readonly Certificate[]): void {
     // mutant: no-alarm

@@ -20,6 +20,13 @@ import {
   onOffer,
   sendHeldImport,
 } from './rules/imports.ts'
+import {
+  answerLastSigned,
+  askWhoSpeaks,
+  beginLogCheck,
+  onLastSigned,
+  onLogCheckTimer,
+} from './rules/log-check.ts'
 import { onPartial } from './rules/partials.ts'
 import { tryPrepare } from './rules/prepare.ts'
 import { knowsOfWork, tryPropose } from './rules/propose.ts'
@@ -51,7 +58,9 @@ export function step(replica: Replica, input: Input, clock: Clock): readonly Eff
   replica.setClock(clock)
   // No sender of this step caused what earlier ones checked.
   replica.budgets.waive()
+  const isStarting = input.kind === 'start' || replica.logCheck.isPending
   handle(replica, input)
+  if (isStarting && !replica.logCheck.isPending) start(replica)
   progress(replica)
   // mutant: vote-before-disk
   return replica.output.take()
@@ -61,9 +70,11 @@ function handle(replica: Replica, input: Input): void {
   switch (input.kind) {
     case 'start':
       replica.setNonce(input.nonce ?? null)
-      return start(replica)
+      if (input.isLogNewest !== true) beginLogCheck(replica)
+      return
     case 'message':
-      return receive(replica, input.from, input.message)
+      receive(replica, input.from, input.message)
+      return askWhoSpeaks(replica, input.from)
     case 'undecodable': {
       const cost = 1 + input.bytes / BYTES_PER_COST
       return replica.budgets.add(input.from, input.kind, cost, replica.nowMs)
@@ -79,6 +90,9 @@ function handle(replica: Replica, input: Input): void {
       )
     case 'timer':
       if (!replica.output.isCurrent(input.name, input.sequence)) return
+      if (input.name === 'logCheck') return onLogCheckTimer(replica)
+      // `start` sets both again.
+      if (replica.logCheck.isPending && (input.name === 'view' || input.name === 'tick')) return
       if (input.name === 'view') return onViewDeadline(replica)
       if (input.name === 'tick') return onTick(replica)
       if (input.name === 'range') return checkRange(replica)
@@ -109,6 +123,7 @@ function handle(replica: Replica, input: Input): void {
  * again.
  */
 function start(replica: Replica): void {
+  if (replica.canVote) replica.emit({ kind: 'note', note: { kind: 'logConfirmed' } })
   enterView(replica, replica.view, 'start')
   for (const own of [...replica.own.all.values()]) {
     for (const vote of [...own.durable.values()]) onOwnVoteDurable(replica, vote)
@@ -145,19 +160,27 @@ function onMessage(
 ): Violation | NothingNew | null {
   // mutant: open-in-any-epoch
   const epoch = epochOf(message) ?? replica.parameters.epoch
+  if (message.kind === 'vote') replica.logCheck.onVote([from], epoch, message.vote)
   // mutant: vote-of-any-epoch
   if (epoch !== replica.parameters.epoch) return onOtherEpoch(replica, from, message, epoch)
   switch (message.kind) {
     case 'link':
       return onEpochLink(replica, message.link)
     case 'gone':
-      onEpochGone(replica, from)
+      // A join would continue this log in a later epoch. The members say it again.
+      if (!replica.logCheck.isPending) onEpochGone(replica, from)
       return null
     case 'askEpochOpen':
       answerWhetherOpen(replica, from, message.nonce)
       return null
     case 'epochOpen':
       onEpochOpen(replica, from, message.nonce)
+      return null
+    case 'askLastSigned':
+      answerLastSigned(replica, from, message.nonce)
+      return null
+    case 'lastSigned':
+      onLastSigned(replica, from, message)
       return null
     case 'fetchLink':
     case 'fetchState':
@@ -293,8 +316,9 @@ function progress(replica: Replica): void {
   connectCommitted(replica)
   deliverCommitted(replica)
   if (replica.isHalted) return
-  tryHandOver(replica)
-  if (replica.handover.link === null) {
+  const maySign = !replica.logCheck.isPending
+  if (maySign) tryHandOver(replica)
+  if (maySign && replica.handover.link === null) {
     tryCommitVotes(replica)
     if (replica.proposerStats.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
     tryPropose(replica)

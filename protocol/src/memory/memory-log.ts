@@ -33,6 +33,7 @@ export class MemoryLog {
         return void this.#links.set(record.link.header.epoch, { kind: 'link', link: record.link })
       case 'link':
       case 'activation':
+      case 'deactivation':
       case 'vote':
       case 'evidence':
         return

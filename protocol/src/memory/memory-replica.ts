@@ -66,12 +66,15 @@ export abstract class MemoryReplica {
     return this.#log.final
   }
 
-  /** Starts, or starts again, with what is on its disk. */
-  boot(): void {
+  /**
+   * Starts, or starts again, with what is on its disk.
+   * @param isLogNewest false to have the members confirm the log, as a real validator does.
+   */
+  boot(isLogNewest = true): void {
     this.kill()
     this.recover()
     this.isAlive = true
-    this.feed({ kind: 'start', nonce: this.#incarnation })
+    this.feed({ kind: 'start', nonce: this.#incarnation, isLogNewest })
   }
 
   /** Whatever is not on the disk is gone. */

@@ -35,6 +35,8 @@ export type LogRecord =
       readonly validator: number
       readonly epoch: number
     }
+  /** The key signed something that this log lacks: the validator signs no more in this epoch. */
+  | { readonly kind: 'deactivation' }
   | { readonly kind: 'batch'; readonly signed: SignedBatchHeader; readonly body: Uint8Array }
   | { readonly kind: 'import'; readonly bundle: ImportBundle }
   | { readonly kind: 'proposal'; readonly proposal: Proposal }
@@ -72,6 +74,7 @@ const TAGS = {
   evidence: 7,
   epochStart: 8,
   link: 9,
+  deactivation: 10,
 } as const satisfies Record<LogRecord['kind'], number>
 const EVIDENCE_KINDS: readonly VoteEvidence['kind'][] = [
   'prepare',
@@ -104,6 +107,8 @@ export function encodeLogRecord(record: LogRecord): Uint8Array {
       break
     case 'activation':
       writer.hash(record.networkId).u16(record.shard).u16(record.validator).u64(record.epoch)
+      break
+    case 'deactivation':
       break
     case 'batch':
       writeSignedBatchHeader(writer, record.signed)
@@ -172,6 +177,8 @@ export function readLogRecord(reader: ByteReader): LogRecord {
         validator: reader.u16(),
         epoch: reader.u64(),
       }
+    case TAGS.deactivation:
+      return { kind: 'deactivation' }
     case TAGS.batch:
       return {
         kind: 'batch',

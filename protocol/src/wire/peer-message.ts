@@ -19,6 +19,7 @@ import {
 } from './certificate.ts'
 import { type Chunk, readChunk, writeChunk } from './chunk.ts'
 import { readImportBundle, writeImportBundle, type ImportBundle } from './import-bundle.ts'
+import { type LastSigned, readLastSigned, writeLastSigned } from './last-signed.ts'
 import { readProposal, writeProposal, type Proposal } from './proposal.ts'
 import { readEpochLink, writeEpochLink, type EpochLink } from './epoch-link.ts'
 
@@ -97,6 +98,9 @@ type MessageBody =
   /** Asks whether the epoch is still open; only "yes" is sent, with the same nonce. */
   | { readonly kind: 'askEpochOpen'; readonly nonce: number }
   | { readonly kind: 'epochOpen'; readonly nonce: number }
+  /** Asks after a start what the sender has signed in any epoch; the answer has the nonce. */
+  | { readonly kind: 'askLastSigned'; readonly nonce: number }
+  | ({ readonly kind: 'lastSigned'; readonly nonce: number } & LastSigned)
   /** A request for a part of a snapshot, and its answer. Consensus does not read them. */
   | { readonly kind: 'fetchState'; readonly bytes: Uint8Array }
   | { readonly kind: 'state'; readonly bytes: Uint8Array }
@@ -155,6 +159,8 @@ const TAGS = {
   partial: 28,
   chunk: 29,
   acks: 36,
+  askLastSigned: 37,
+  lastSigned: 38,
 } as const satisfies Record<PeerMessage['kind'], number>
 
 export const PEER_FORMAT_VERSION = 3
@@ -218,7 +224,10 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
       return writeEpochLink(writer, message.link)
     case 'askEpochOpen':
     case 'epochOpen':
+    case 'askLastSigned':
       return void writer.u64(message.nonce)
+    case 'lastSigned':
+      return writeLastSigned(writer.u64(message.nonce), message)
     case 'fetchState':
     case 'state':
       return void writer.sized(message.bytes)
@@ -309,6 +318,8 @@ const READERS = new Map<number, MessageReader>([
   [TAGS.gone, () => ({ kind: 'gone' })],
   [TAGS.askEpochOpen, (from) => ({ kind: 'askEpochOpen', nonce: from.u64() })],
   [TAGS.epochOpen, (from) => ({ kind: 'epochOpen', nonce: from.u64() })],
+  [TAGS.askLastSigned, (from) => ({ kind: 'askLastSigned', nonce: from.u64() })],
+  [TAGS.lastSigned, (from) => ({ kind: 'lastSigned', nonce: from.u64(), ...readLastSigned(from) })],
   [TAGS.fetchState, (from) => ({ kind: 'fetchState', bytes: from.sized(STATE_REQUEST_BYTES_MAX) })],
   [TAGS.state, (from) => ({ kind: 'state', bytes: from.sized(FRAME_BYTES_MAX) })],
 ])

@@ -53,7 +53,7 @@ test('a validator that only was away votes again', () => {
   assert(cluster.machine(1).replica.canVote)
 })
 
-test('two old copies among four fork a shard, and a validator halts within 3 s of meeting both chains', () => {
+test('two old copies without a witness fork a shard, and a validator halts within 3 s of meeting both chains', () => {
   const waited = Array.from({ length: 8 }, (_, seed) => {
     const cluster = new Cluster(4, seed)
     cluster.run(900 + seed * 37)
@@ -65,7 +65,7 @@ test('two old copies among four fork a shard, and a validator halts within 3 s o
     for (const restore of copies) restore()
     cutOff(cluster, 0)
     cluster.run(10)
-    for (const index of [1, 2]) cluster.boot(index)
+    for (const index of [1, 2]) cluster.machine(index).boot(false)
     cluster.run(60_000)
     const [one, other] = [cluster.machine(0).committed, cluster.machine(3).committed]
     if (one.every((hash, at) => (other[at] ?? hash) === hash)) return []

@@ -44,6 +44,13 @@ test('a wiped validator votes again after a power cut behind each step of its jo
   }
 })
 
+test('a restored validator notices, and votes again in a later epoch', () => {
+  const plan = { ...drawFocusedPlan(2, { faults: ['restored folder'] }), faultPhaseMs: 12_000 }
+  const { violation, faults } = new World(plan).run()
+  assert.equal(violation, null)
+  assert.ok((faults['restored folder: noticed'] ?? 0) > 0)
+})
+
 test('a start from an old checkpoint prunes no block that it has yet to execute', () => {
   const epochs = { ...QUIET.epochs, partsMax: 100 }
   const world = new World({ ...QUIET, epochs, checkpointMs: 10_000, faultPhaseMs: 20_000 })

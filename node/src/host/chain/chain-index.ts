@@ -63,6 +63,7 @@ export class ChainIndex {
       }
       case 'link':
       case 'activation':
+      case 'deactivation':
       case 'vote':
       case 'evidence':
         return

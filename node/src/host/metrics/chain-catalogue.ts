@@ -68,6 +68,8 @@ const consensus = {
         'gone',
         'askEpochOpen',
         'epochOpen',
+        'askLastSigned',
+        'lastSigned',
         'fetchState',
         'state',
         'partial',

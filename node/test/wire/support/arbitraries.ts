@@ -215,6 +215,14 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
     gone: fc.constant({ kind: 'gone' }),
     askEpochOpen: fc.record({ kind: fc.constant('askEpochOpen'), nonce: u64 }),
     epochOpen: fc.record({ kind: fc.constant('epochOpen'), nonce: u64 }),
+    askLastSigned: fc.record({ kind: fc.constant('askLastSigned'), nonce: u64 }),
+    lastSigned: fc.record({
+      kind: fc.constant('lastSigned'),
+      nonce: u64,
+      vote: fc.option(fc.record({ epoch: u64, sum: certificate })),
+      proposal: fc.option(fc.record({ header: blockHeader, signature: bytesOf(64) })),
+      batch: fc.option(signedBatchHeader),
+    }),
     fetchState: fc.record({ kind: fc.constant('fetchState'), bytes: bytesUpTo(256) }),
     state: fc.record({ kind: fc.constant('state'), bytes: bytesUpTo(300) }),
   }
@@ -233,6 +241,7 @@ const recordKinds: { readonly [K in LogRecord['kind']]: Arbitrary<LogRecord & { 
     acknowledged: fc.array(u64),
   }),
   link: fc.record({ kind: fc.constant('link'), link }),
+  deactivation: fc.constant({ kind: 'deactivation' }),
   activation: fc.record({
     kind: fc.constant('activation'),
     networkId: hash,

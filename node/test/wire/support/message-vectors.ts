@@ -46,6 +46,14 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   { kind: 'gone', epoch: 7 },
   { kind: 'askEpochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
   { kind: 'epochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
+  { kind: 'askLastSigned', nonce: 2 ** 40 + 5 },
+  {
+    kind: 'lastSigned',
+    nonce: 2 ** 40 + 5,
+    vote: { epoch: 0, sum: certificates.commit },
+    proposal: { header: firstProposal.header, signature: firstProposal.signature },
+    batch: signedBatch,
+  },
   { kind: 'fetchState', bytes: fixedBytes('request', 12) },
   { kind: 'state', bytes: fixedBytes('answer', 40) },
   {
@@ -118,6 +126,7 @@ const fixedLogRecords: readonly LogRecord[] = [
   },
   { kind: 'epochStart', link: fixedLink, inNext: [0, 2], acknowledged: [0, 7] },
   { kind: 'link', link: fixedLink },
+  { kind: 'deactivation' },
 ]
 
 /** docs/reference/vectors/log-record.json */
@@ -131,7 +140,7 @@ export function logRecordVectors(): VectorFile {
     signatures: [],
     refused: [
       refusedOf('tag 0', 'logRecord', withByte(activation, 0, 0)),
-      refusedOf('tag 10', 'logRecord', withByte(activation, 0, 10)),
+      refusedOf('tag 11', 'logRecord', withByte(activation, 0, 11)),
       refusedOf('a byte short', 'logRecord', activation.subarray(0, -1)),
     ],
   }

@@ -48,7 +48,7 @@ export function isInWindow(replica: Replica, author: number, sequence: number): 
  */
 export function ownBatchCapacity(replica: Replica): number {
   const { self } = replica.parameters
-  if (!replica.canVote || replica.diskLevel !== 'ample') return 0
+  if (!replica.canVote || replica.logCheck.isPending || replica.diskLevel !== 'ample') return 0
   return Math.max(
     0,
     orderedOf(replica, self) + UNORDERED_BATCHES_MAX - (replica.batches.ownNext - 1),

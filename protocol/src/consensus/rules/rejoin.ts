@@ -1,7 +1,7 @@
 /**
- * When a validator that lost its log may vote again: from the first epoch that provably began after
- * its process started. The rule is the project's own. The Coq model ends earlier: by its
- * `activation_record` such a member never votes again. See docs/explanation/epochs.md.
+ * When a validator with an empty or old log may vote again: from the first epoch that provably
+ * began after its process started. The rule is the project's own. The Coq model ends earlier: by
+ * its `activation_record` such a member never votes again. See docs/explanation/epochs.md.
  */
 import type { Replica } from '../replica.ts'
 
@@ -24,7 +24,8 @@ export function askWhetherOpen(replica: Replica): void {
  */
 export function answerWhetherOpen(replica: Replica, to: number, nonce: number): void {
   const isOpen = replica.finalOrdering.epoch.kind === 'open'
-  if (replica.canVote && isOpen) replica.send([to], 'sync', { kind: 'epochOpen', nonce })
+  const isWhole = replica.canVote && !replica.logCheck.isPending
+  if (isWhole && isOpen) replica.send([to], 'sync', { kind: 'epochOpen', nonce })
 }
 
 /** Only the nonce shows that an answer was given after this process had started. */

@@ -7,7 +7,7 @@
 import { mustHold } from '../../primitives/errors.ts'
 import { type Hash, ZERO_HASH } from '../../primitives/hash.ts'
 import type { BlockHeader } from '../../wire/block.ts'
-import { type Certificate, type VoteKind, votePreimage } from '../../wire/certificate.ts'
+import { type Certificate, signersOf, type VoteKind, votePreimage } from '../../wire/certificate.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 
@@ -23,6 +23,7 @@ export function castVote(
   const { context, crypto } = replica.parameters
   // mutant: old-vote-3
   mustHold(replica.canVote && view > replica.committedView, 'votes only above the committed view')
+  mustHold(!replica.logCheck.isPending, 'votes only once the log is confirmed')
   replica.own.open(view).decide(kind, value)
   const signature = crypto.signVote(votePreimage(context, kind, view, value))
   const vote: Vote = { kind, view, value, signature, executedHeight: replica.execution.height }
@@ -34,13 +35,14 @@ export function castVote(
 /**
  * A verified certificate with our signature under a vote that we have no record of: the log lost
  * its end, the folder is an old copy, or another process has our key. What else was signed is not
- * known here, so this replica signs nothing any more.
- * The first one is logged at once, so that a restart meets it before it forgets that view.
+ * known here, so this replica signs nothing any more. The other signers may ask the same of us.
  */
 export function noticeOwnSignature(replica: Replica, certificate: Certificate): void {
+  const { epoch, testing } = replica.parameters
+  if (testing?.isLean !== true)
+    replica.logCheck.onVote(signersOf(certificate.signers), epoch, certificate)
   if (!namesUnknownVote(replica, certificate)) return
   replica.own.onUnknownVote()
-  replica.log({ kind: 'certificate', certificate })
   stopSigning(replica)
 }
 
@@ -61,11 +63,13 @@ export function noticeOwnProposal(replica: Replica, hash: Hash, header: BlockHea
   if (replica.own.of(view)?.proposed !== hash) stopSigning(replica)
 }
 
-/** Our key signed something that is missing from our log. */
+/** Our key signed something that is missing from our log. A restart reads that there. */
 export function stopSigning(replica: Replica): void {
   if (!replica.canVote) return
   replica.own.stop()
-  // Another process may have our key: a new epoch would not mend that.
-  replica.setNonce(null)
+  replica.log({ kind: 'deactivation' })
+  // Once the log was confirmed, another process may have our key: a new epoch would not mend that.
+  if (!replica.logCheck.isPending) replica.setNonce(null)
+  replica.logCheck.finish()
   replica.emit({ kind: 'note', note: { kind: 'signedElsewhere' } })
 }

@@ -20,8 +20,9 @@ interface Announced {
 
 /**
  * Announcements: which member claims to have which digest on disk. A lane is an author's batches, a
- * place is a sequence number there; or a source's bundles, by their last message. The announcements of a member use only its own capacity, and
- * never become facts about a place: those come from signed or checked bytes.
+ * place is a sequence number there; or a source's bundles, by their last message. The announcements
+ * of a member use only its own capacity, and never become facts about a place: those come from
+ * signed or checked bytes.
  */
 export class Announcements {
   /** By lane, then member: what it announced, ascending by place. No lane is empty. */

@@ -12,9 +12,11 @@ import {
 const PIECE_TAG = 2
 const PIECE_NUMBER_AT = 12
 
-/** The answer that does most harm, whatever is true: every epoch is open, and pruned. */
+/** The answer that does most harm, whatever is true: all is open, pruned and unsigned. */
 export function falseAnswerTo(message: PeerMessage): PeerMessage | null {
   if (message.kind === 'askEpochOpen') return { ...message, kind: 'epochOpen' }
+  if (message.kind === 'askLastSigned')
+    return { ...message, kind: 'lastSigned', vote: null, proposal: null, batch: null }
   return message.kind === 'fetchLink' ? { ...message, kind: 'gone' } : null
 }
 

@@ -60,6 +60,7 @@ export function drawOfEpochs(random: Random): PeerMessage {
     { kind: 'gone' },
     { kind: 'askEpochOpen', nonce },
     { kind: 'epochOpen', nonce },
+    { kind: 'askLastSigned', nonce },
     // For any snapshot.
     { kind: 'fetchState', bytes: new Uint8Array(9) },
   ])

@@ -103,6 +103,7 @@ export class Forger implements Actor {
     const send = (to: Seat, frame: Frame): void => this.#send(to, frame)
     this.#machine = new Machine(seat, world, { send, watch: UNWATCHED })
     this.#machine.initialise()
+    this.#machine.isLogChecked = false
   }
 
   start(): void {

@@ -62,6 +62,7 @@ class Twins implements Actor {
       const send = (to: Seat, frame: Frame) => ports.send(side, to, frame)
       const machine = new Machine(seat, world, { send, watch: UNWATCHED }, side === 0 ? 'a' : 'b')
       machine.initialise()
+      machine.isLogChecked = false
       return machine
     }
     this.#halves = [create(0), create(1)]

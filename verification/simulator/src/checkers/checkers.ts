@@ -104,6 +104,17 @@ export class Checkers implements MachineWatch {
     this.folders.onWiped(machine)
   }
 
+  /** The function returned says that the folder is again as it is now. */
+  onCopied(machine: Machine): () => void {
+    const epoch = this.logs.epochOf(machine)
+    const restoreFolder = this.folders.onCopied(machine, epoch)
+    return () => {
+      this.logs.onRestored(machine, epoch)
+      this.clients.onWiped(machine)
+      restoreFolder()
+    }
+  }
+
   onBoot(machine: Machine, restored: Restored): void {
     this.agreement.onBoot(machine)
     for (const part of this.logs.onRecovered(machine, restored.records)) this.#take(machine, part)
@@ -168,6 +179,7 @@ export class Checkers implements MachineWatch {
   }
 
   onDurable(machine: Machine, records: readonly LogRecord[]): void {
+    if (records.some(({ kind }) => kind === 'vote')) this.folders.onVote(machine)
     const [first] = records
     if (first?.kind === 'epochStart') this.logs.onHandover(machine, first.link.header, records)
     for (const part of splitByEpoch(records, this.logs.epochOf(machine))) this.#take(machine, part)
@@ -180,6 +192,7 @@ export class Checkers implements MachineWatch {
     this.blame.onDurable(shard, part)
     for (const record of part.records) {
       if (record.kind === 'epochStart') this.#epochs[shard]?.onStart(machine.name, record)
+      if (record.kind === 'deactivation') this.folders.onDeactivation(machine, part.epoch)
       if (record.kind === 'activation') this.folders.onActivation(machine, record.epoch)
     }
   }

@@ -9,6 +9,8 @@ import type { Verdict } from './verdict.ts'
 class History {
   /** The shard's epoch at the last wipe; null once the validator votes again. */
   wipedIn: number | null = null
+  /** The last epoch of a restored copy, and whether its validator has yet to notice. */
+  copy: { readonly epoch: number; isUnnoticed: boolean } | null = null
   /** Both last from a fault until the next snapshot. */
   isDamaged = false
   mayBeWithoutState: boolean
@@ -26,7 +28,8 @@ class History {
 
 /**
  * I19: a folder always has a state that fits its log, gets the snapshot of its newest epoch end,
- * and keeps no more than it needs. I20: a wiped validator votes only in epochs that began later.
+ * and keeps no more than it needs. I20: a wiped or restored validator votes only in epochs that
+ * began later.
  */
 export class Folders {
   readonly #verdict: Verdict
@@ -52,6 +55,39 @@ export class Folders {
     this.#historyOf(machine).wipedIn = epoch
   }
 
+  /** The function returned says that the folder is again as it is now, in this epoch. */
+  onCopied(machine: Machine, epoch: number): () => void {
+    const history = structuredClone(this.#historyOf(machine))
+    return () => {
+      history.copy = { epoch, isUnnoticed: true }
+      history.wipedIn = this.#epochsOf(machine).epoch
+      this.#histories.set(machine, history)
+    }
+  }
+
+  /** True until the log of a restored folder says that it is old. */
+  isRestored(machine: Machine): boolean {
+    return this.#historyOf(machine).copy?.isUnnoticed === true
+  }
+
+  onDeactivation(machine: Machine, epoch: number): void {
+    const { copy, wipedIn } = this.#historyOf(machine)
+    // A start after a restore reads the records of earlier epochs as new ones.
+    if (copy !== null && epoch < copy.epoch) return
+    this.#verdict.check(wipedIn !== null, 'I20 wiped', () => {
+      return `${machine.name} stops signing in epoch ${epoch}, although its log is whole`
+    })
+    if (copy?.isUnnoticed === true) machine.world.counts.add('restored folder: noticed')
+    if (copy !== null) copy.isUnnoticed = false
+  }
+
+  /** A vote that the running process has logged. */
+  onVote(machine: Machine): void {
+    this.#verdict.check(!this.isRestored(machine), 'I20 wiped', () => {
+      return `${machine.name} votes with a folder that was restored from an older copy`
+    })
+  }
+
   /** The snapshot of an epoch rots, or all of them are lost. */
   onDamaged(machine: Machine, epoch: number | 'all'): void {
     const history = this.#historyOf(machine)
@@ -64,7 +100,7 @@ export class Folders {
 
   onActivation(machine: Machine, epoch: number): void {
     const history = this.#historyOf(machine)
-    if (history.wipedIn === null) return
+    if (history.wipedIn === null || epoch <= (history.copy?.epoch ?? -1)) return
     this.#verdict.check(epoch > history.wipedIn, 'I20 wiped', () => {
       return `${machine.name} may vote in epoch ${epoch}, and was wiped in ${history.wipedIn}`
     })

@@ -51,6 +51,9 @@ export class LogOrder {
   /** By machine, ascending. */
   readonly #loggedParts = new Map<string, LoggedPart[]>()
 
+  /** By machine: the last epoch of the copy that its folder was restored from. */
+  readonly #restoredIn = new Map<string, number>()
+
   constructor(
     verdict: Verdict,
     facts: readonly CommitteeFacts[],
@@ -70,6 +73,11 @@ export class LogOrder {
   onWiped({ name, seat }: Machine): void {
     this.#loggedParts.delete(name)
     this.votes[seat.shard]?.onWiped(name)
+  }
+
+  onRestored(machine: Machine, epoch: number): void {
+    this.onWiped(machine)
+    this.#restoredIn.set(machine.name, epoch)
   }
 
   /** Takes all that a restarted machine read, and returns the records that were not known. */
@@ -150,6 +158,10 @@ export class LogOrder {
         return
       case 'link':
         return this.#mustBeOfEpoch(machine, logged, record.link.header)
+      case 'deactivation':
+        logged.isActivated = false
+        logged.ownBatches.length = 0
+        return
       case 'activation':
         logged.isActivated = true
         return this.#mustBeOfEpoch(machine, logged, record)
@@ -187,8 +199,9 @@ export class LogOrder {
     for (const { digest } of proposal.body.imports) logged.imports.add(digest)
     logged.blocks.set(blockHashOf(proposal.header), proposal)
     this.#mustBeOfEpoch(machine, logged, proposal.header)
-    // A wiped validator fetches its old blocks like those of others.
-    if (logged.isActivated && proposal.header.proposer === machine.seat.validator)
+    // A wiped or restored validator fetches its old blocks like those of others.
+    const isWhole = logged.isActivated && logged.epoch > (this.#restoredIn.get(machine.name) ?? -1)
+    if (isWhole && proposal.header.proposer === machine.seat.validator)
       this.#mustBeJustified(machine, logged, proposal)
   }
 

@@ -106,6 +106,8 @@ export class SignatureTap {
       case 'gone':
       case 'askEpochOpen':
       case 'epochOpen':
+      case 'askLastSigned':
+      case 'lastSigned':
       case 'fetchState':
       case 'state':
       case 'batchAck':

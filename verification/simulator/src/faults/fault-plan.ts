@@ -17,6 +17,7 @@ const EPOCH_FAULT_OF = {
   'lost state': 'wipe',
   'rotten snapshot': 'corruptMiddle',
   'no space for a snapshot': 'fillDisk',
+  'restored folder': 'wipe',
 } as const satisfies Record<string, FaultName>
 export type EpochFaultKind = keyof typeof EPOCH_FAULT_OF
 

@@ -1,10 +1,12 @@
 import type { Random } from '@shardnet/protocol/primitives'
+import { quorumOf } from '@shardnet/protocol/wire'
 import type { Machine } from '../world/machine.ts'
 import { JOIN_EDGES } from './edge-crash.ts'
 import { mayImpair, type InjectionTargets } from './fault-targets.ts'
 import { crashKind, type MachineFaults } from './machine-faults.ts'
 
 const POLL_MS = 250
+const COPY_AGE_MEAN_MS = 3_000
 
 /** Faults after which a machine needs a snapshot, its own or that of its peers. */
 export class FolderFaults {
@@ -21,13 +23,60 @@ export class FolderFaults {
    * way.
    */
   wipe(machine: Machine, random: Random): void {
-    const { checkers, later } = this.#targets
     if (!this.#stop(machine, 'wipe', random)) return
+    this.#erase(machine)
+    if (random.chance(0.3))
+      this.#targets.later(random.exponential(1_500), () => this.wipe(machine, random))
+  }
+
+  /** Copies the folder during a short stop, and puts the copy back some time later. */
+  restoreLater(machine: Machine, random: Random): void {
+    const { checkers, later } = this.#targets
+    const { process, disk, folder } = machine
+    if (process?.replica.canVote !== true || process.isStandby) return
+    const { view, parameters } = process.replica
+    const { epoch } = parameters
+    const isBetweenEpochs =
+      checkers.logs.epochOf(machine) !== epoch || folder.files().some((file) => file.epoch > epoch)
+    if (isBetweenEpochs || checkers.isImpaired(machine)) return
+    machine.crash('power')
+    const restores = [disk.copy(), folder.copy(), checkers.onCopied(machine)]
+    machine.start()
+    later(random.exponential(COPY_AGE_MEAN_MS), () => {
+      if (!this.#stop(machine, 'restored folder', random)) return
+      for (const restore of restores) restore()
+      this.#wipeUnlessWitnessed(machine, { epoch, view })
+    })
+  }
+
+  /**
+   * Keeps the assumption of docs/explanation/epochs.md true. Where a quorum would answer without a
+   * vote that the copy lacks, the folder is emptied before the last of those answers arrives.
+   */
+  #wipeUnlessWitnessed(machine: Machine, copy: { epoch: number; view: number }): void {
+    const { checkers, machines, plan, counts } = this.#targets
+    const { shard } = machine.seat
+    const unaware = new Set<number>()
+    machine.overhear = (from, frame) => {
+      if (!checkers.folders.isRestored(machine)) return void (machine.overhear = null)
+      const decoded = frame.decode()
+      if (decoded.kind === 'malformed' || decoded.value.kind !== 'lastSigned') return
+      const { vote } = decoded.value
+      const isHonest = machines[shard]?.some(({ seat }) => seat.validator === from.validator)
+      const isLacking = vote !== null && (vote.epoch - copy.epoch || vote.sum.view - copy.view) > 0
+      if (from.shard !== shard || (isHonest === true && isLacking)) return
+      if (unaware.add(from.validator).size + 1 < quorumOf(plan.size)) return
+      counts.add('restored folder: no witness')
+      if (machine.state === 'starting' || machine.isUp) machine.restart()
+      this.#erase(machine)
+    }
+  }
+
+  #erase(machine: Machine): void {
     machine.disk.erase()
     machine.folder.erase()
     machine.folder.inheritedRoots = null
-    checkers.onWiped(machine)
-    if (random.chance(0.3)) later(random.exponential(1_500), () => this.wipe(machine, random))
+    this.#targets.checkers.onWiped(machine)
   }
 
   /** Checkpoint and snapshots go, the log with its votes stays. */
@@ -77,6 +126,8 @@ export class FolderFaults {
   /** False when the shard cannot spare the machine. */
   #stop(machine: Machine, fault: string, random: Random): boolean {
     if (!machine.isUp || !mayImpair(this.#targets, machine)) return false
+    // Without its state it would join before anybody has answered.
+    if (fault !== 'wipe' && this.#targets.checkers.folders.isRestored(machine)) return false
     machine.crash('kill')
     machine.world.trace.line(() => `${machine.name} suffers: ${fault}`)
     this.#targets.counts.add(fault)

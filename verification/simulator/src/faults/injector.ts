@@ -166,6 +166,8 @@ export class Injector {
         return this.#folder.keepAway(machine, random)
       case 'wipe':
         return this.#folder.wipe(machine, random)
+      case 'restored folder':
+        return this.#folder.restoreLater(machine, random)
       case 'lost state':
         return this.#folder.loseState(machine, random)
       case 'rotten snapshot':

@@ -120,7 +120,7 @@ export class Member {
 
   start(): void {
     const { shards, size } = this.#context.plan
-    this.feed({ kind: 'start', nonce: 1 }, 0)
+    this.feed({ kind: 'start', nonce: 1, isLogNewest: true }, 0)
     if (shards > 1) this.#tickRelayIn((RELAY_TICK_MS * (this.#self + 1)) / size)
     this.entry?.tryPack()
   }

@@ -57,6 +57,11 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
     edits: { 'unasked-rejoin': ['parameters.quorum', '0'] },
   },
   {
+    name: 'epochs: a restored validator believes its log',
+    focus: { faults: ['restored folder'] },
+    edits: { 'trusted-old-log': '' },
+  },
+  {
     name: 'epochs: members answer about their own one',
     focus: { faults: ['wipe'] },
     edits: { 'open-in-any-epoch': ['epochOf(message)', "('nonce' in message ? null : $&)"] },

@@ -81,6 +81,8 @@ function describeFields(message: PeerMessage): string {
     case 'gone':
     case 'askEpochOpen':
     case 'epochOpen':
+    case 'askLastSigned':
+    case 'lastSigned':
     case 'fetchState':
     case 'state':
       return message.kind

@@ -135,6 +135,15 @@ export class Disk {
     this.#files.delete(segment)
   }
 
+  /** Copies the files of a disk without power; the function returned puts them back, once. */
+  copy(): () => void {
+    const files = structuredClone(this.#files)
+    return () => {
+      this.#files = files
+      this.syncNames()
+    }
+  }
+
   erase(): void {
     this.#files.clear()
     this.syncNames()

@@ -88,6 +88,7 @@ export interface MachineHost {
   readonly folder: StateFolder
   /** Monotonic milliseconds of the machine per true one. */
   readonly drift: number
+  readonly isLogChecked: boolean
   /** Factor on the durations of everything that the processor does. */
   readonly slowness: number
   /** What runs: another one after a restart. */

@@ -60,6 +60,10 @@ export class Machine implements Actor, MachineHost {
   readonly drift: number
   /** Factor on the durations of everything that the processor does. */
   slowness = 1
+  /** False for a Byzantine validator, which asks nobody before it signs. */
+  isLogChecked = true
+  /** Sees each frame before the process does. */
+  overhear: ((from: Seat, frame: Frame) => void) | null = null
   state: MachineState = 'off'
   /** What runs; null unless the state is `up`. */
   process: ValidatorProcess | null = null
@@ -146,6 +150,7 @@ export class Machine implements Actor, MachineHost {
   }
 
   onFrame(from: Seat, frame: Frame): void {
+    this.overhear?.(from, frame)
     if (this.#early !== null && this.#early.push([from, frame]) > EARLY_MAX) this.#early.shift()
     if (this.#thread.isFree) this.process?.onFrame(from, frame)
     else if (this.#thread.heldCount < HELD_MAX) this.#hold(() => this.process?.onFrame(from, frame))

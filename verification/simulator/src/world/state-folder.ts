@@ -53,6 +53,23 @@ export class StateFolder {
     return this.snapshots.cutPower()
   }
 
+  /** As {@link Disk.copy}. */
+  copy(): () => void {
+    const { inheritedFiles, inheritedRoots } = this
+    const checkpoint = this.#checkpoint && {
+      height: this.#checkpoint.height,
+      entries: new Map(this.#checkpoint.entries),
+    }
+    const restoreSnapshots = this.snapshots.copy()
+    return () => {
+      restoreSnapshots()
+      this.#checkpoint = checkpoint
+      this.pieces = []
+      this.inheritedFiles = inheritedFiles
+      this.inheritedRoots = inheritedRoots
+    }
+  }
+
   erase(): void {
     this.dropCheckpoint()
     this.snapshots.erase()

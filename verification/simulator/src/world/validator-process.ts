@@ -129,7 +129,8 @@ export class ValidatorProcess {
     if (this.#opened.source === 'peers') return this.#findState()
     this.relay.start()
     if (shards > 1) this.#tickRelay()
-    this.feed({ kind: 'start', nonce: this.machine.random.uint32() })
+    const { random, isLogChecked } = this.machine
+    this.feed({ kind: 'start', nonce: random.uint32(), isLogNewest: !isLogChecked })
     // How long a validator rests between blocks follows from what they cost it: no two agree.
     const pace = new Random(this.machine.world.plan.seed, `pace of ${this.machine.name}`)
     this.feed({ kind: 'paced', stretch: pace.between(1, STRETCH_MAX) })

@@ -1,0 +1,163 @@
+/**
+ * The check of a log at each start. No folder can show that it is not an old copy, so the replica
+ * asks the members for its own newest signatures, and signs nothing until they have answered. The
+ * rule is the project's own and outside the Coq model. docs/explanation/epochs.md has the
+ * assumption that it rests on.
+ */
+import { bytesOfHash, type Hash } from '../../primitives/hash.ts'
+import { batchDigestOf } from '../../wire/batch.ts'
+import { blockHashOf } from '../../wire/block.ts'
+import { bitmapOf, contextHashOf, signersOf, votePreimage } from '../../wire/certificate.ts'
+import { committeeAt, committeeHashOf } from '../../wire/committee.ts'
+import type { LastSigned } from '../../wire/last-signed.ts'
+import type { Replica } from '../replica.ts'
+import { type LogEnd, placeOf } from '../state/log-check.ts'
+import { answerBehind } from './anti-entropy.ts'
+import { isPeerSignatureValid } from './check-signature.ts'
+import { stopSigning } from './sign.ts'
+
+/** In network delays: the pause between two questions, and the wait for members beyond a quorum. */
+const REPEAT_DELAYS = 4
+const GRACE_DELAYS = 2
+
+/** Begins the check, unless the replica signs nothing anyway or has nobody to ask. */
+export function beginLogCheck(replica: Replica): void {
+  const { own, committedView, parameters } = replica
+  if (!replica.canVote || replica.nonce === null || parameters.size === 1) return
+  let votePlace = placeOf({ kind: 'commit', view: committedView })
+  let proposedView = committedView
+  for (const [view, { durable, proposed }] of own.all) {
+    for (const vote of durable.values()) votePlace = Math.max(votePlace, placeOf(vote))
+    if (proposed !== null) proposedView = Math.max(proposedView, view)
+  }
+  replica.logCheck.begin({ votePlace, proposedView })
+  askAgain(replica)
+}
+
+/** Ends the check if a quorum has answered, and else repeats the question. */
+export function onLogCheckTimer(replica: Replica): void {
+  const { logCheck, parameters } = replica
+  if (!logCheck.isPending) return
+  // With ourselves: more could never answer beside f dead members.
+  if (logCheck.answered.size + 1 >= parameters.quorum) logCheck.finish()
+  else askAgain(replica)
+}
+
+function askAgain(replica: Replica): void {
+  const { size, timing } = replica.parameters
+  ask(replica, [...Array(size).keys()])
+  replica.setTimer('logCheck', REPEAT_DELAYS * timing.networkDelayMs)
+}
+
+/** A member that speaks can be reached now, which it may not have been when we asked. */
+export function askWhoSpeaks(replica: Replica, member: number): void {
+  const { logCheck, nowMs, parameters } = replica
+  if (
+    logCheck.isPending &&
+    logCheck.questions.take(nowMs, parameters.timing.networkDelayMs, member)
+  )
+    ask(replica, [member])
+}
+
+function ask(replica: Replica, members: readonly number[]): void {
+  const { logCheck, nonce, parameters } = replica
+  const to = members.filter((one) => one !== parameters.self && !logCheck.answered.has(one))
+  if (nonce !== null && to.length > 0) replica.send(to, 'sync', { kind: 'askLastSigned', nonce })
+}
+
+/** Every running member answers, also before its own check has ended: all may start at once. */
+export function answerLastSigned(replica: Replica, to: number, nonce: number): void {
+  const { logCheck, nowMs, parameters } = replica
+  if (!logCheck.answers.take(nowMs, parameters.timing.networkDelayMs, to)) return
+  // Ahead of the answer on its stream, so that the member signs in no view that we have left.
+  answerBehind(replica, to)
+  replica.send([to], 'consensus', { kind: 'lastSigned', nonce, ...lastSignedOf(replica, to) })
+}
+
+function lastSignedOf(replica: Replica, member: number): LastSigned {
+  let [proposal, batch]: [LastSigned['proposal'], LastSigned['batch']] = [null, null]
+  for (const { proposal: next, view } of replica.blocks.values())
+    if (next?.header.proposer === member && view > (proposal?.header.view ?? 0))
+      proposal = { header: next.header, signature: next.signature }
+  for (const { author, sequence, signed } of replica.batches.entries())
+    if (author === member && sequence > (batch?.header.sequence ?? 0)) batch = signed
+  const seen = replica.logCheck.seenOf(member)
+  if (seen === undefined) return { vote: null, proposal, batch }
+  const { kind, view, value, signature } = seen.vote
+  const signers =
+    'signers' in seen.vote ? seen.vote.signers : bitmapOf([member], replica.parameters.size)
+  const sum = { kind, view, value, signers, signature }
+  return { vote: { epoch: seen.epoch, sum }, proposal, batch }
+}
+
+/**
+ * Only our own signature counts as proof that the log is old, so a Byzantine member can hide
+ * something but cannot silence us. Its answer is checked once.
+ */
+export function onLastSigned(
+  replica: Replica,
+  from: number,
+  answer: LastSigned & { readonly nonce: number },
+): void {
+  const { logCheck, parameters } = replica
+  const { end, answered } = logCheck
+  if (end === null || answer.nonce !== replica.nonce || answered.has(from)) return
+  const isOld =
+    hasLaterVote(replica, end, answer) ||
+    hasLaterProposal(replica, end, answer) ||
+    hasLaterBatch(replica, answer)
+  // mutant: trusted-old-log
+  if (isOld) return stopSigning(replica)
+  logCheck.onAnswer(from)
+  if (answered.size + 1 === parameters.size) logCheck.finish()
+  else if (answered.size + 1 === parameters.quorum)
+    replica.setTimer('logCheck', GRACE_DELAYS * parameters.timing.networkDelayMs)
+}
+
+function hasLaterVote(replica: Replica, end: LogEnd, { vote }: LastSigned): boolean {
+  if (vote === null || !isLater(replica, vote.epoch, placeOf(vote.sum) - end.votePlace))
+    return false
+  const { committee, self, crypto } = replica.parameters
+  const { kind, view, value, signature } = vote.sum
+  const signers = signersOf(vote.sum.signers)
+  const keys = signers.flatMap((signer) => committee.members[signer]?.blsKey ?? [])
+  if (!signers.includes(self) || keys.length < signers.length) return false
+  const preimage = votePreimage(contextOf(replica, vote.epoch), kind, view, value)
+  return crypto.verifyAggregate(keys, preimage, signature)
+}
+
+function hasLaterProposal(replica: Replica, end: LogEnd, { proposal }: LastSigned): boolean {
+  if (proposal === null) return false
+  const { header, signature } = proposal
+  return (
+    isLater(replica, header.epoch, header.view - end.proposedView) &&
+    header.context === contextOf(replica, header.epoch) &&
+    isOwn(replica, blockHashOf(header), signature)
+  )
+}
+
+function hasLaterBatch(replica: Replica, { batch }: LastSigned): boolean {
+  if (batch === null) return false
+  const { header, signature } = batch
+  const { networkId, shard } = replica.parameters
+  return (
+    isLater(replica, header.epoch, header.sequence + 1 - replica.batches.ownNext) &&
+    header.networkId === networkId &&
+    header.shard === shard &&
+    isOwn(replica, batchDigestOf(header), signature)
+  )
+}
+
+/** No epoch begins during the check, so the current one is that in which the log ended. */
+function isLater({ parameters }: Replica, epoch: number, aheadBy: number): boolean {
+  return (epoch - parameters.epoch || aheadBy) > 0
+}
+
+function isOwn(replica: Replica, hash: Hash, signature: Uint8Array): boolean {
+  return isPeerSignatureValid(replica, replica.parameters.self, bytesOfHash(hash), signature)
+}
+
+function contextOf({ parameters }: Replica, epoch: number): Hash {
+  const { networkId, shard, committee } = parameters
+  return contextHashOf(networkId, shard, epoch, committeeHashOf(committeeAt(committee, epoch)))
+}

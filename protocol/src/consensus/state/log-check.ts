@@ -1,0 +1,71 @@
+import type { Certificate } from '../../wire/certificate.ts'
+import type { Vote } from '../../wire/peer-message.ts'
+import { RateLimit } from './rate-limit.ts'
+
+/** Where a log ended when its process started: the key should have signed nothing beyond. */
+export interface LogEnd {
+  /** See `placeOf`. */
+  readonly votePlace: number
+  readonly proposedView: number
+}
+
+/** A vote of one member, alone or in a certificate. */
+interface SeenVote {
+  readonly epoch: number
+  readonly place: number
+  readonly vote: Vote | Certificate
+}
+
+/** Orders the votes of one member in an epoch: within a view, PREPARE comes first. */
+export function placeOf({ kind, view }: Pick<Vote, 'kind' | 'view'>): number {
+  return 2 * view + (kind === 'prepare' ? 0 : 1)
+}
+
+/** Both sides of the question whether a log is the newest. It outlasts epochs. */
+export class LogCheck {
+  readonly questions = new RateLimit()
+  readonly answers = new RateLimit()
+  readonly #seen: (SeenVote | undefined)[] = []
+  readonly #answered = new Set<number>()
+  #end: LogEnd | null = null
+
+  /** Null unless the check of our own log is under way. Meanwhile nothing is signed. */
+  get end(): LogEnd | null {
+    return this.#end
+  }
+
+  get isPending(): boolean {
+    return this.#end !== null
+  }
+
+  /** Members whose answer showed nothing that our log lacks. */
+  get answered(): ReadonlySet<number> {
+    return this.#answered
+  }
+
+  begin(end: LogEnd): void {
+    this.#end = end
+  }
+
+  onAnswer(member: number): void {
+    this.#answered.add(member)
+  }
+
+  finish(): void {
+    this.#end = null
+  }
+
+  /** The newest vote of a member that came here, or is in a certificate of our log. */
+  seenOf(member: number): SeenVote | undefined {
+    return this.#seen[member]
+  }
+
+  onVote(signers: readonly number[], epoch: number, vote: Vote | Certificate): void {
+    const seen = { epoch, place: placeOf(vote), vote }
+    for (const signer of signers) {
+      const known = this.#seen[signer]
+      if (known === undefined || (epoch - known.epoch || seen.place - known.place) > 0)
+        this.#seen[signer] = seen
+    }
+  }
+}
