@@ -1,7 +1,7 @@
 #!/bin/sh
 # Builds the Node addon for every platform by the one recipe: Rust 1.94.0 of conda-forge and its linker (see README.md).
 #   build-addon.sh             writes the artefacts into addon/
-#   build-addon.sh FOLDER      writes them there
+#   build-addon.sh FOLDER      writes them there; a platform after it, such as linux-x64, is the only one built
 #   build-addon.sh --test      runs the tests of the arithmetic instead
 #   build-addon.sh --install   gets the toolchain first (needs micromamba); may stand before the others
 set -eu
@@ -63,6 +63,7 @@ fi
 
 folder=${1:-$native/addon}
 for platform in $platforms; do
+  case ${2:-} in '' | "${platform%:*}") ;; *) continue ;; esac
   target=${platform#*:}
   # Node-API and the C library are found in the process that loads the addon.
   case $target in

@@ -25,9 +25,6 @@ use alloc::boxed::Box;
 use curve::{Curve, Dalek};
 use kernel::{Kernel, Refusal};
 
-/// Fewer rows leave lanes empty and are cheaper with dalek. The host's self-test has this many.
-const LANES_ROWS_MIN: usize = 8;
-
 /// Checks the input of `input::read_job`, and answers the rows checked alone so far.
 type Verifier = Box<dyn FnMut(&mut [u8], [u32; 4]) -> Result<u32, Refusal>>;
 
@@ -47,14 +44,10 @@ fn open(arithmetic: u32) -> Option<Verifier> {
 }
 
 fn verifier<C: Curve + 'static>() -> Verifier {
-    let (mut for_many, mut for_few) = (Kernel::<C>::new(), Kernel::<Dalek>::new());
+    let mut kernel = Kernel::<C>::new();
     Box::new(move |input, lengths| {
         let (job, verdicts) = input::read_job(input, lengths)?;
-        if verdicts.len() < LANES_ROWS_MIN {
-            for_few.verify_rows(&job, verdicts)?;
-        } else {
-            for_many.verify_rows(&job, verdicts)?;
-        }
-        Ok(for_many.single_checks.wrapping_add(for_few.single_checks))
+        kernel.verify_rows(&job, verdicts)?;
+        Ok(kernel.single_checks)
     })
 }

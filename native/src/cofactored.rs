@@ -34,6 +34,7 @@ pub enum Search {
 }
 
 /// Rows under one set of distinct keys, with scratch space that is reused from part to part.
+/// Its methods answer nothing when the arithmetic is broken; what was accepted until then is void.
 pub struct Equation<'points, C: Curve> {
     base: &'points C::Point,
     /// Terms name only keys that are points.
@@ -49,44 +50,47 @@ impl<'points, C: Curve> Equation<'points, C> {
     }
 
     /// Accepts exactly the terms that hold the rule; without a search, all of them or none.
-    pub fn judge(&mut self, terms: &[Term<C>], search: Search, accept: &mut impl FnMut(usize)) {
+    pub fn judge(&mut self, terms: &[Term<C>], search: Search, accept: &mut impl FnMut(usize)) -> Option<()> {
         if terms.len() < EQUATION_ROWS_MIN {
             return self.judge_singly(terms, accept);
         }
-        let error = self.error(terms);
+        let error = self.error(terms)?;
         if search == Search::Each || is_small(&error) {
-            self.judge_with_error(terms, error, accept);
+            self.judge_with_error(terms, error, accept)?;
         }
+        Some(())
     }
 
     /// The error of a whole is the sum of the errors of its halves, so each level of the search pays for one half only.
-    fn judge_with_error(&mut self, terms: &[Term<C>], error: EdwardsPoint, accept: &mut impl FnMut(usize)) {
+    fn judge_with_error(&mut self, terms: &[Term<C>], error: EdwardsPoint, accept: &mut impl FnMut(usize)) -> Option<()> {
         if is_small(&error) {
-            return terms.iter().for_each(|term| accept(term.verdict));
+            terms.iter().for_each(|term| accept(term.verdict));
+            return Some(());
         }
         if terms.len() <= SEARCH_ROWS_MIN {
             return self.judge_singly(terms, accept);
         }
         let (left, right) = terms.split_at(terms.len() / 2);
-        let left_error = self.error(left);
-        self.judge_with_error(left, left_error, accept);
-        self.judge_with_error(right, error - left_error, accept);
+        let left_error = self.error(left)?;
+        self.judge_with_error(left, left_error, accept)?;
+        self.judge_with_error(right, error - left_error, accept)
     }
 
-    fn judge_singly(&mut self, terms: &[Term<C>], accept: &mut impl FnMut(usize)) {
+    fn judge_singly(&mut self, terms: &[Term<C>], accept: &mut impl FnMut(usize)) -> Option<()> {
         self.single_checks = self.single_checks.wrapping_add(terms.len() as u32);
         for term in terms {
-            let key = C::edwards(self.key_of(term));
+            let key = C::edwards(self.keys[term.key].as_ref()?)?;
             let commitment =
                 EdwardsPoint::vartime_double_scalar_mul_basepoint(&-term.challenge, &key, &term.response);
-            if is_small(&(commitment - C::edwards(term.commitment))) {
+            if is_small(&(commitment - C::edwards(term.commitment)?)) {
                 accept(term.verdict);
             }
         }
+        Some(())
     }
 
     /// Σ z(R + kA − sB): of small order when all rows hold; otherwise it is not, but with probability 2^-127.
-    fn error(&mut self, terms: &[Term<C>]) -> EdwardsPoint {
+    fn error(&mut self, terms: &[Term<C>]) -> Option<EdwardsPoint> {
         let mut products = Vec::with_capacity(2 * terms.len() + 1);
         let mut base = Scalar::ZERO;
         for term in terms {
@@ -99,15 +103,11 @@ impl<'points, C: Curve> Equation<'points, C> {
         for term in terms {
             // Taking the sum leaves nothing for a later row of the same key, and the scratch space empty.
             if let Some(sum) = self.sums[term.key].take() {
-                products.push((sum, self.key_of(term)));
+                products.push((sum, self.keys[term.key].as_ref()?));
             }
         }
         products.push((base, self.base));
         C::sum(&products)
-    }
-
-    fn key_of(&self, term: &Term<C>) -> &'points C::Point {
-        self.keys[term.key].as_ref().expect("the key of a term is a point")
     }
 }
 

@@ -10,16 +10,18 @@ use sha2::{Digest, Sha512};
 pub type Message<'arena> = [&'arena [u8]; 4];
 
 /// Every implementation gives the same answers for the same input: a difference is a fork.
+/// A wrong result must not stop the process, so none may become an index or a length unchecked.
 pub trait Curve {
     type Point: Copy;
 
     /// The point of each encoding as ZIP-215 reads it, or nothing for bytes that are no point.
     fn decompress(encodings: &[&[u8; 32]]) -> Vec<Option<Self::Point>>;
 
-    /// Σ scalar · point.
-    fn sum(terms: &[(Scalar, &Self::Point)]) -> EdwardsPoint;
+    /// Σ scalar · point. Nothing only if the arithmetic is broken.
+    fn sum(terms: &[(Scalar, &Self::Point)]) -> Option<EdwardsPoint>;
 
-    fn edwards(point: &Self::Point) -> EdwardsPoint;
+    /// Nothing only if the arithmetic is broken.
+    fn edwards(point: &Self::Point) -> Option<EdwardsPoint>;
 
     /// The SHA-512 of each message.
     fn hashes(messages: &[Message]) -> Vec<[u8; 64]>;
@@ -35,13 +37,13 @@ impl Curve for Dalek {
         encodings.iter().map(|&&bytes| CompressedEdwardsY(bytes).decompress()).collect()
     }
 
-    fn sum(terms: &[(Scalar, &EdwardsPoint)]) -> EdwardsPoint {
+    fn sum(terms: &[(Scalar, &EdwardsPoint)]) -> Option<EdwardsPoint> {
         let scalars = terms.iter().map(|(scalar, _)| scalar);
-        EdwardsPoint::vartime_multiscalar_mul(scalars, terms.iter().map(|&(_, point)| point))
+        Some(EdwardsPoint::vartime_multiscalar_mul(scalars, terms.iter().map(|&(_, point)| point)))
     }
 
-    fn edwards(point: &EdwardsPoint) -> EdwardsPoint {
-        *point
+    fn edwards(point: &EdwardsPoint) -> Option<EdwardsPoint> {
+        Some(*point)
     }
 
     fn hashes(messages: &[Message]) -> Vec<[u8; 64]> {

@@ -15,12 +15,14 @@ const EQUATION_ROWS_MAX: usize = 4_096;
 /// Verdict of a row that holds the rule; any other row has 0.
 const ACCEPTED: u8 = 1;
 
-/// Why a whole call was refused: a mistake of the host, never of a peer.
+/// Why a whole call was refused: a mistake of the host or the kernel, never of a peer. The verdicts are void.
 #[derive(Clone, Copy)]
 #[repr(u32)]
 pub enum Refusal {
     InputTooShort = 1,
     RowOutOfArena = 2,
+    /// A point that is none, or a missing result. The host asks dalek instead.
+    BrokenArithmetic = 3,
 }
 
 /// What a call is about.
@@ -36,7 +38,8 @@ pub struct Job<'input> {
 
 /// What outlives a call: the cache of keys, and nothing that a verdict depends on.
 pub struct Kernel<C: Curve> {
-    base: C::Point,
+    /// Nothing only if the arithmetic is broken.
+    base: Option<C::Point>,
     cache: KeyCache<C::Point>,
     /// Rows checked alone since the start, wrapping: what forgeries cost, to be watched.
     pub single_checks: u32,
@@ -44,7 +47,7 @@ pub struct Kernel<C: Curve> {
 
 impl<C: Curve> Kernel<C> {
     pub fn new() -> Self {
-        let base = C::decompress(&[ED25519_BASEPOINT_COMPRESSED.as_bytes()])[0].expect("B is a point");
+        let base = C::decompress(&[ED25519_BASEPOINT_COMPRESSED.as_bytes()]).pop().flatten();
         Self { base, cache: KeyCache::new(), single_checks: 0 }
     }
 
@@ -55,7 +58,8 @@ impl<C: Curve> Kernel<C> {
         let parts = job.rows.chunks(EQUATION_ROWS_MAX * ROW_BYTES).zip(verdicts.chunks_mut(EQUATION_ROWS_MAX));
         for (rows, verdicts) in parts {
             let rows: Option<Vec<Row>> = rows.chunks_exact(ROW_BYTES).map(|row| read_row(row, job.arena)).collect();
-            self.verify_part(job, &rows.ok_or(Refusal::RowOutOfArena)?, &mut coefficients, verdicts);
+            let rows = rows.ok_or(Refusal::RowOutOfArena)?;
+            self.verify_part(job, &rows, &mut coefficients, verdicts).ok_or(Refusal::BrokenArithmetic)?;
             if job.search == Search::None && verdicts.contains(&0) {
                 break;
             }
@@ -66,12 +70,16 @@ impl<C: Curve> Kernel<C> {
         Ok(())
     }
 
-    fn verify_part(&mut self, job: &Job, rows: &[Row], coefficients: &mut Coefficients, verdicts: &mut [u8]) {
+    /// Nothing when the arithmetic is broken.
+    fn verify_part(&mut self, job: &Job, rows: &[Row], coefficients: &mut Coefficients, verdicts: &mut [u8]) -> Option<()> {
         let (distinct, key_indices) = distinct_keys(rows);
-        let keys = self.decompress_keys(&distinct);
+        let keys = self.decompress_keys(&distinct)?;
         let commitments = C::decompress(&rows.iter().map(|row| row.commitment).collect::<Vec<_>>());
         let messages: Vec<Message> = rows.iter().map(|row| [row.commitment, row.key, job.prefix, row.message]).collect();
         let hashes = C::hashes(&messages);
+        if commitments.len() != rows.len() || hashes.len() != rows.len() {
+            return None;
+        }
         let mut terms = Vec::with_capacity(rows.len());
         for (verdict, (row, key)) in rows.iter().zip(key_indices).enumerate() {
             let parts = (canonical_scalar(row.response), &keys[key], &commitments[verdict]);
@@ -80,26 +88,30 @@ impl<C: Curve> Kernel<C> {
                 let coefficient = coefficients.next();
                 terms.push(Term::<C> { verdict, key, commitment, response, challenge, coefficient });
             } else if job.search == Search::None {
-                return;
+                return Some(());
             }
         }
-        let mut equation = Equation::new(&self.base, &keys);
-        equation.judge(&terms, job.search, &mut |verdict| verdicts[verdict] = ACCEPTED);
+        let mut equation = Equation::new(self.base.as_ref()?, &keys);
+        equation.judge(&terms, job.search, &mut |verdict| verdicts[verdict] = ACCEPTED)?;
         self.single_checks = self.single_checks.wrapping_add(equation.single_checks);
+        Some(())
     }
 
     /// The point of each key, or nothing when its bytes are no point (those are not remembered).
-    fn decompress_keys(&mut self, keys: &[&[u8; 32]]) -> Vec<Option<C::Point>> {
+    fn decompress_keys(&mut self, keys: &[&[u8; 32]]) -> Option<Vec<Option<C::Point>>> {
         let mut points: Vec<_> = keys.iter().map(|key| self.cache.get(key)).collect();
         let unknown: Vec<usize> = (0..keys.len()).filter(|&at| points[at].is_none()).collect();
         let found = C::decompress(&unknown.iter().map(|&at| keys[at]).collect::<Vec<_>>());
+        if found.len() != unknown.len() {
+            return None;
+        }
         for (at, point) in unknown.into_iter().zip(found) {
             if let Some(point) = point {
                 self.cache.insert(keys[at], point);
                 points[at] = Some(point);
             }
         }
-        points
+        Some(points)
     }
 }
 

@@ -52,9 +52,9 @@ pub struct Point {
 }
 
 impl<F: Field> Lanes<F> {
-    /// Whether −B comes out right. Broken arithmetic is found here, where it does not stop the process.
+    /// Whether −B comes out right.
     pub fn works() -> bool {
-        Self::decompress(&[ED25519_BASEPOINT_COMPRESSED.as_bytes()])[0].is_some_and(|base| {
+        Self::decompress(&[ED25519_BASEPOINT_COMPRESSED.as_bytes()]).pop().flatten().is_some_and(|base| {
             Self::sum_by_windows(&[(-Scalar::ONE, &base)], 4) == Some(-ED25519_BASEPOINT_POINT)
         })
     }
@@ -77,12 +77,12 @@ impl<F: Field> Curve for Lanes<F> {
         points
     }
 
-    fn sum(terms: &[(Scalar, &Point)]) -> EdwardsPoint {
-        Self::sum_by_windows(terms, sum::best_width(terms, F::Vector::LANES)).expect("a sum of points is a point")
+    fn sum(terms: &[(Scalar, &Point)]) -> Option<EdwardsPoint> {
+        Self::sum_by_windows(terms, sum::best_width(terms, F::Vector::LANES))
     }
 
-    fn edwards(point: &Point) -> EdwardsPoint {
-        CompressedEdwardsY(point.encoding).decompress().expect("dalek decodes what the lanes decode")
+    fn edwards(point: &Point) -> Option<EdwardsPoint> {
+        CompressedEdwardsY(point.encoding).decompress()
     }
 
     fn hashes(messages: &[Message]) -> Vec<[u8; 64]> {

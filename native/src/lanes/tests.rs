@@ -155,8 +155,8 @@ fn sums_are_like_daleks<F: Field>() {
     let meeting = [(same, &last[0]), (same, &last[0]), (same, &last[1]), (same, &last[1])];
     let alone = distinct[..25].chunks(1);
     for terms in [&distinct[..], &edges, &meeting, &meeting[..2], &[]].into_iter().chain(alone) {
-        let expected: EdwardsPoint = terms.iter().map(|(scalar, point)| scalar * Lanes::<F>::edwards(point)).sum();
-        assert_eq!(Lanes::<F>::sum(terms), expected);
+        let expected: EdwardsPoint = terms.iter().map(|(scalar, point)| scalar * Lanes::<F>::edwards(point).unwrap()).sum();
+        assert_eq!(Lanes::<F>::sum(terms), Some(expected));
         for width in 2..=8 {
             assert_eq!(Lanes::<F>::sum_by_windows(terms, width), Some(expected), "windows of {width} bits");
         }
