@@ -46,6 +46,11 @@ export const longTests = [
     startsTestnets: false,
   },
   {
+    name: 'wrong-lanes',
+    paths: ['node/test/signatures/wrong-lanes.test.ts'],
+    startsTestnets: true,
+  },
+  {
     name: 'verdicts',
     paths: ['load-generator/test/search', 'load-generator/test/analysis'],
     startsTestnets: false,

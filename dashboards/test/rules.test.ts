@@ -162,6 +162,7 @@ describe('metrics', () => {
       ['shardnet_signatures_check_seconds', 'for tuning the kernel, by hand'],
       ['shardnet_signatures_cpu_seconds_total', 'for the bottleneck of a report'],
       ['shardnet_signatures_kernel_live', 'a fact, not a measurement'],
+      ['shardnet_signatures_vector_disabled', 'the log has it as an error, with the reason'],
       ['shardnet_rpc_request_seconds', 'people wait for it, testnets do not'],
       ['shardnet_rpc_acknowledged_transactions_total', 'for comparing with submitted, by hand'],
       ['shardnet_process_heap_used_bytes', 'part of resident_bytes'],

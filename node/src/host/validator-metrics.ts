@@ -24,6 +24,7 @@ import { watchNetwork } from './network/network-metrics.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
 import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
 import { liveKernel } from './signatures/kernel.ts'
+import { processLanes } from './signatures/lanes-switch.ts'
 import type { SignaturePool } from './signatures/signature-pool.ts'
 
 /** The parts of the process that are read at every scrape. */
@@ -96,6 +97,7 @@ export class ValidatorMetrics {
       handles.escrows.set(escrows.count)
       handles.escrowAge.set(escrows.oldestAgeMs / 1000)
       handles.signatureCpuSeconds.total(signatures.cpuSeconds)
+      handles.signatureVectorDisabled.set(processLanes.defect === null ? 0 : 1)
       handles.headerAge.set(this.#headerAges.median)
       handles.pendingTransactions.set(transactions.pending)
       handles.view.set(replica.view)

@@ -11,6 +11,7 @@ import { DataExport } from './rpc/data-export.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import type { ValidatorIdentity } from './rpc/validator-api.ts'
 import { ShardRuntime, type ProcessServices } from './shard-runtime.ts'
+import { liveKernel } from './signatures/kernel.ts'
 import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
 
@@ -93,6 +94,11 @@ export class Validator {
         workers: 1,
         jobsMax: SIGNATURE_JOBS_MAX,
         onAnswered: (seconds) => metrics.onSignaturesAnswered(seconds),
+        onLanesOff: (defect) =>
+          context.logger.error(
+            { defect, kernel: liveKernel().name },
+            'the vector arithmetic of the signature kernel is wrong and was switched off; please report it',
+          ),
       }),
     }
     const shard = await ShardRuntime.open(setup, services)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { SignatureKernel, usableKernels } from '../../src/host/signatures/kernel.ts'
 import type { SignatureJob } from '../../src/host/signatures/signature-job.ts'
 
-const kernels = usableKernels().map((name) => [name, SignatureKernel.load(name)] as const)
+const kernels = usableKernels().map((name) => [name, SignatureKernel.loadUnguarded(name)] as const)
 
 /** The answer or the error that all builds share. A difference would be a fork. */
 function agreed<Answer>(ask: (kernel: SignatureKernel) => Answer): Answer {

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
 import { test } from 'node:test'
 import { Defect } from '@shardnet/protocol/primitives'
-import { SignatureKernel } from '../../src/host/signatures/kernel.ts'
 import type { SignatureJob } from '../../src/host/signatures/signature-job.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
-import { createWebAssemblyInstance } from '../../src/host/signatures/webassembly-instance.ts'
 import { everyKernel as kernel } from './every-kernel.ts'
 import { jobOf, plainVerdicts, signedRows, tampered } from './signed-rows.ts'
 
@@ -37,23 +34,6 @@ test('honest jobs hold together, in one call and with their own number of verdic
 test('a wrong row in one of several jobs refuses that job and no other', () => {
   for (const forged of COUNTS.keys())
     assert.deepEqual(plain(kernel.verifyTogether(jobsWith(forged))), verdictsWith(forged))
-})
-
-test('arithmetic that refuses honest rows costs no member its batch, and is reported', async () => {
-  const instance = createWebAssemblyInstance()
-  const broken = new SignatureKernel(
-    // One byte less of the prefix moves every row.
-    {
-      ...instance,
-      verifyRows: ([all, rows, prefix, arena]) =>
-        instance.verifyRows([all, rows, prefix - 1, arena]),
-    },
-    () => SignatureKernel.load('webassembly'),
-  )
-  assert.ok(jobsWith(null).every((job) => !broken.verifyRows(job).includes(1)))
-  const warned = once(process, 'warning')
-  assert.deepEqual(plain(broken.verifyTogether(jobsWith(2))), verdictsWith(2))
-  assert.match(String((await warned)[0]), /refused what dalek accepts/)
 })
 
 test('a key that lies in the bytes of the neighbour only is a defect, although it would hold', () => {

@@ -69,7 +69,7 @@ function assertLikeNoble(rows: readonly SignedRow[]): number[] {
   const mixed = rows.flatMap((row, index) => [row, honest[index] ?? row])
   const expected = truth.flatMap((verdict) => [verdict, 1])
   assert.deepEqual([...kernel.verifyRows(jobOf(mixed))], expected, 'among honest rows')
-  // A wrong sum would hide behind the search; a member's batch gets none. Enough rows for lanes.
+  // A wrong sum would hide behind the search; a member's batch gets none.
   const accepted = [...rows.filter((_, index) => truth[index] === 1), ...signedRows(64)]
   const together = kernel.verifyRows({ ...jobOf(accepted), verdict: 'all' })
   assert.ok(

@@ -67,6 +67,11 @@ const signatures = {
     help: '1 for the kernel in use, 0 for the others.',
     labels: { kernel: ['webassembly', 'native'] },
   },
+  signatureVectorDisabled: {
+    kind: 'gauge',
+    name: 'shardnet_signatures_vector_disabled',
+    help: "1 once the kernel's vector arithmetic was found wrong and switched off.",
+  },
 } as const satisfies MetricCatalogue
 
 const network = {

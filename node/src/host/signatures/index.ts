@@ -1,3 +1,3 @@
 /** The Ed25519 kernel of native/, for deriving account keys and verifying signatures in bulk. */
 export { KERNEL_VARIABLE } from './kernel-choice.ts'
-export { liveKernel, SignatureKernel } from './kernel.ts'
+export { DALEK_KERNEL, hasLanes, liveKernel, SignatureKernel } from './kernel.ts'

@@ -1,8 +1,9 @@
-import { randomFillSync } from 'node:crypto'
+import { randomFillSync, randomInt } from 'node:crypto'
 import { must, mustHold, equalBytes } from '@shardnet/protocol/primitives'
 import { createAddonInstance } from './addon-instance.ts'
 import { chooseKernel, KERNEL_VARIABLE, problemOf, type KernelChoice } from './kernel-choice.ts'
 import { KERNEL_NAMES, type KernelInstance, type KernelName } from './kernel-instance.ts'
+import { type LanesSwitch, processLanes } from './lanes-switch.ts'
 import { ROW_WORDS, rowCount } from './signature-job.ts'
 import type { SignatureJob } from './signature-job.ts'
 import { createWebAssemblyInstance } from './webassembly-instance.ts'
@@ -23,9 +24,37 @@ const REFUSALS: readonly string[] = [
   'the input is too short',
   'a row points outside of the arena',
 ]
+const BROKEN_ARITHMETIC = 3
 
 /** The addon without arithmetic of our own. */
-const DALEK = 'native-portable'
+export const DALEK_KERNEL = 'native-portable'
+
+/** The builds with vector arithmetic, and the rows below which it saves little time or none. */
+const LANES_ROWS_MIN: Readonly<Partial<Record<KernelName, number>>> = {
+  'native-avx512ifma': 8,
+  'native-avx512': 8,
+  'native-avx2': 64,
+}
+
+/** Dalek repeats one in so many calls of the vector arithmetic. */
+const REPEAT_ONE_IN = 100
+
+/** Vector arithmetic that does the work of dalek until it is found wrong. */
+export interface Lanes {
+  readonly instance: KernelInstance
+  /** Smaller calls go to dalek. */
+  readonly rowsMin: number
+  readonly switch: LanesSwitch
+}
+
+/** One call of a build. With `allOrNone` all verdicts are the same. */
+interface Call {
+  readonly prefix: Uint8Array
+  readonly jobs: readonly SignatureJob[]
+  readonly allOrNone: boolean
+}
+
+type Verdicts = Uint8Array<ArrayBuffer>
 
 let live: KernelChoice | undefined
 
@@ -35,13 +64,20 @@ let live: KernelChoice | undefined
  * @throws ConfigError when the variable names none that works.
  */
 export function liveKernel(): KernelChoice {
-  live ??= chooseKernel(process.env[KERNEL_VARIABLE], (name) => SignatureKernel.load(name))
+  live ??= chooseKernel(process.env[KERNEL_VARIABLE], (name) => SignatureKernel.loadUnguarded(name))
   return live
+}
+
+/** Whether a build has vector arithmetic of our own. */
+export function hasLanes(name: KernelName): boolean {
+  return name in LANES_ROWS_MIN
 }
 
 /** The builds that work here, the fastest first. */
 export function usableKernels(): readonly KernelName[] {
-  return KERNEL_NAMES.filter((name) => problemOf(name, () => SignatureKernel.load(name)) === null)
+  return KERNEL_NAMES.filter(
+    (name) => problemOf(name, () => SignatureKernel.loadUnguarded(name)) === null,
+  )
 }
 
 /**
@@ -51,29 +87,37 @@ export function usableKernels(): readonly KernelName[] {
  */
 export class SignatureKernel {
   readonly #instance: KernelInstance
-  readonly #loadReference: (() => SignatureKernel) | null
-  #reference: SignatureKernel | null = null
+  readonly #lanes: Lanes | null
 
-  /** @param loadReference gives the kernel that repeats a refusal; null when this one decides. */
-  constructor(instance: KernelInstance, loadReference: (() => SignatureKernel) | null = null) {
+  /** @param instance decides whenever it is asked. */
+  constructor(instance: KernelInstance, lanes: Lanes | null = null) {
     this.#instance = instance
-    this.#loadReference = loadReference
-  }
-
-  /** Starts an instance of a build. @throws when that build cannot be loaded here. */
-  static load(name: KernelName = liveKernel().name): SignatureKernel {
-    if (name === 'webassembly') return new SignatureKernel(createWebAssemblyInstance())
-    const loadReference = name === DALEK ? null : () => SignatureKernel.load(DALEK)
-    return new SignatureKernel(createAddonInstance(name), loadReference)
+    this.#lanes = lanes
   }
 
   /**
-   * One byte per row: 1 when the signature holds by ZIP-215, 0 when not. The bytes are copied once
-   * before anything is read, so shared memory that changes meanwhile cannot split a verdict.
+   * Starts a build, with dalek as the guard of its vector arithmetic.
+   * @throws when that build cannot be loaded here.
+   */
+  static load(name: KernelName = liveKernel().name): SignatureKernel {
+    const rowsMin = LANES_ROWS_MIN[name]
+    if (rowsMin === undefined) return SignatureKernel.loadUnguarded(name)
+    const lanes = { instance: createInstance(name), rowsMin, switch: processLanes }
+    return new SignatureKernel(createInstance(DALEK_KERNEL), lanes)
+  }
+
+  /** A build alone, for tests of its arithmetic: dalek would hide what they look for. */
+  static loadUnguarded(name: KernelName): SignatureKernel {
+    return new SignatureKernel(createInstance(name))
+  }
+
+  /**
+   * One byte per row: 1 when the signature holds by ZIP-215, 0 when not. The bytes must not change
+   * during the call.
    * Defect: rows that point outside of the bytes.
    */
-  verifyRows(job: SignatureJob): Uint8Array<ArrayBuffer> {
-    return this.#verify(job.prefix, [job], job.verdict === 'all')
+  verifyRows(job: SignatureJob): Verdicts {
+    return this.#verify(callOf(job), { repeatsRefusal: false })
   }
 
   /**
@@ -82,61 +126,45 @@ export class SignatureKernel {
    * a second check, so only jobs whose author is known, and is penalised for a wrong one, go
    * together. A refusal stops an author's sequence, so dalek repeats one of our own arithmetic.
    */
-  verifyTogether(jobs: readonly SignatureJob[]): readonly Uint8Array<ArrayBuffer>[] {
-    const [first] = jobs
-    if (first === undefined) return []
-    const isOnePrefix = jobs.every(({ prefix }) => equalBytes(prefix, first.prefix))
-    if (jobs.length > 1 && isOnePrefix && this.#verify(first.prefix, jobs, true)[0] === 1)
+  verifyTogether(jobs: readonly SignatureJob[]): readonly Verdicts[] {
+    const alone = () => jobs.map((job) => this.#verify(callOf(job), { repeatsRefusal: true }))
+    const [first, second] = jobs
+    if (first === undefined || second === undefined) return alone()
+    if (!jobs.every(({ prefix }) => equalBytes(prefix, first.prefix))) return alone()
+    const call = { prefix: first.prefix, jobs, allOrNone: true }
+    if (!refusesAny(this.#verify(call, { repeatsRefusal: false })))
       return jobs.map((job) => new Uint8Array(rowCount(job)).fill(1))
-    return jobs.map((job) => this.#confirmed(job))
+    const verdicts = alone()
+    if (verdicts.some(refusesAny)) return verdicts
+    // Refused together and accepted apart: one of the two answers is wrong.
+    const decided = jobs.map((job) => this.#decide(callOf(job)))
+    this.#lanes?.switch.switchOff(decided.some(refusesAny) ? 'acceptedInvalid' : 'refusedValid')
+    return decided
   }
 
-  #confirmed(job: SignatureJob): Uint8Array<ArrayBuffer> {
-    const verdicts = this.verifyRows(job)
-    if (this.#loadReference === null || !verdicts.includes(0)) return verdicts
-    this.#reference ??= this.#loadReference()
-    const repeated = this.#reference.verifyRows(job)
-    if (!equalBytes(repeated, verdicts))
-      process.emitWarning(
-        `the signature kernel refused what dalek accepts: set ${KERNEL_VARIABLE}=${DALEK}, and report it`,
-      )
-    return repeated
-  }
-
-  /** Verdicts of all rows, job after job; with `allOrNone` they are all the same. */
-  #verify(
-    prefix: Uint8Array,
-    jobs: readonly SignatureJob[],
-    allOrNone: boolean,
-  ): Uint8Array<ArrayBuffer> {
-    const count = jobs.reduce((sum, job) => sum + rowCount(job), 0)
-    const arenaBytes = jobs.reduce((sum, { bytes }) => sum + bytes.length, 0)
-    const verdictsAt = SEED_BYTES + count * ROW_BYTES
-    const prefixAt = verdictsAt + count
-    const arenaAt = prefixAt + prefix.length
-    const input = this.#reserve(arenaAt + arenaBytes)
-    // Fresh for each call and from this process alone: a peer who knew it could forge a batch.
-    randomFillSync(input, 0, SEED_BYTES)
-    input.set(prefix, prefixAt)
-    let rowAt = SEED_BYTES
-    let base = 0
-    for (const { bytes, rows } of jobs) {
-      const moved = jobs.length === 1 ? rows : movedRows(rows, base, bytes.length)
-      input.set(new Uint8Array(moved.buffer, moved.byteOffset, moved.byteLength), rowAt)
-      input.set(bytes, arenaAt + base)
-      rowAt += rows.byteLength
-      base += bytes.length
+  #verify(call: Call, { repeatsRefusal }: { readonly repeatsRefusal: boolean }): Verdicts {
+    const lanes = this.#lanes
+    if (lanes === null || lanes.switch.defect !== null || rowsOf(call) < lanes.rowsMin)
+      return this.#decide(call)
+    const found = verdictsOf(lanes.instance, call)
+    if (found === null) {
+      lanes.switch.switchOff('noPoint')
+      return this.#decide(call)
     }
-    this.#mustSucceed(
-      this.#instance.verifyRows([allOrNone ? 1 : 0, count, prefix.length, arenaBytes]),
-    )
-    return this.#answer(verdictsAt, count)
+    // From the system's randomness: a peer who could predict it would forge in the other calls.
+    const isRepeated = randomInt(REPEAT_ONE_IN) === 0 || (repeatsRefusal && refusesAny(found))
+    if (!isRepeated) return found
+    const decided = this.#decide(call)
+    const row = decided.findIndex((verdict, at) => verdict !== found[at])
+    if (row >= 0) lanes.switch.switchOff(decided[row] === 1 ? 'refusedValid' : 'acceptedInvalid')
+    return decided
   }
 
-  /**
-   * Rows that had to be checked alone since the start, modulo 2^32: what forgeries cost this
-   * instance.
-   */
+  #decide(call: Call): Verdicts {
+    return must(verdictsOf(this.#instance, call), 'the arithmetic of the signature kernel works')
+  }
+
+  /** Rows that dalek or an unguarded build checked alone, modulo 2^32: what forgeries cost. */
   get singleChecks(): number {
     return this.#instance.singleChecks()
   }
@@ -144,27 +172,66 @@ export class SignatureKernel {
   /** Public keys of 32-byte seeds laid end to end (RFC 8032, section 5.1.5), in the same order. */
   derivePublicKeys(seeds: Uint8Array): Uint8Array<ArrayBuffer> {
     mustHold(seeds.length % KEY_BYTES === 0, 'seeds have 32 bytes each')
-    this.#reserve(seeds.length).set(seeds)
-    this.#mustSucceed(this.#instance.derivePublicKeys(seeds.length / KEY_BYTES))
-    return this.#answer(0, seeds.length)
+    reserve(this.#instance, seeds.length).set(seeds)
+    mustSucceed(this.#instance.derivePublicKeys(seeds.length / KEY_BYTES))
+    return this.#instance.buffer(seeds.length).slice()
   }
+}
 
-  #reserve(byteLength: number): Uint8Array<ArrayBuffer> {
-    mustHold(
-      byteLength <= KERNEL_INPUT_BYTES_MAX,
-      `signature input of ${byteLength} bytes is too large`,
-    )
-    return this.#instance.buffer(byteLength)
-  }
+function createInstance(name: KernelName): KernelInstance {
+  return name === 'webassembly' ? createWebAssemblyInstance() : createAddonInstance(name)
+}
 
-  #answer(at: number, byteLength: number): Uint8Array<ArrayBuffer> {
-    return this.#instance.buffer(at + byteLength).slice(at)
-  }
+function callOf(job: SignatureJob): Call {
+  return { prefix: job.prefix, jobs: [job], allOrNone: job.verdict === 'all' }
+}
 
-  #mustSucceed(status: number): void {
-    if (status === 0) return
-    mustHold(false, `signature kernel: ${must(REFUSALS[status], 'a known status')}`)
+function refusesAny(verdicts: Verdicts): boolean {
+  return verdicts.includes(0)
+}
+
+function rowsOf({ jobs }: Call): number {
+  return jobs.reduce((sum, job) => sum + rowCount(job), 0)
+}
+
+/** Verdicts of all rows, job after job; null when the instance finds its arithmetic broken. */
+function verdictsOf(instance: KernelInstance, call: Call): Verdicts | null {
+  const { prefix, jobs, allOrNone } = call
+  const count = rowsOf(call)
+  const arenaBytes = jobs.reduce((sum, { bytes }) => sum + bytes.length, 0)
+  const verdictsAt = SEED_BYTES + count * ROW_BYTES
+  const prefixAt = verdictsAt + count
+  const arenaAt = prefixAt + prefix.length
+  const input = reserve(instance, arenaAt + arenaBytes)
+  // Fresh for each call and from this process alone: a peer who knew it could forge a batch.
+  randomFillSync(input, 0, SEED_BYTES)
+  input.set(prefix, prefixAt)
+  let rowAt = SEED_BYTES
+  let base = 0
+  for (const { bytes, rows } of jobs) {
+    const moved = jobs.length === 1 ? rows : movedRows(rows, base, bytes.length)
+    input.set(new Uint8Array(moved.buffer, moved.byteOffset, moved.byteLength), rowAt)
+    input.set(bytes, arenaAt + base)
+    rowAt += rows.byteLength
+    base += bytes.length
   }
+  const status = instance.verifyRows([allOrNone ? 1 : 0, count, prefix.length, arenaBytes])
+  if (status === BROKEN_ARITHMETIC) return null
+  mustSucceed(status)
+  return instance.buffer(prefixAt).slice(verdictsAt)
+}
+
+function reserve(instance: KernelInstance, byteLength: number): Uint8Array<ArrayBuffer> {
+  mustHold(
+    byteLength <= KERNEL_INPUT_BYTES_MAX,
+    `signature input of ${byteLength} bytes is too large`,
+  )
+  return instance.buffer(byteLength)
+}
+
+function mustSucceed(status: number): void {
+  if (status === 0) return
+  mustHold(false, `signature kernel: ${must(REFUSALS[status], 'a known status')}`)
 }
 
 /**

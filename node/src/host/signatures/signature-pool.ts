@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { Worker } from 'node:worker_threads'
 import { must, mustHold } from '@shardnet/protocol/primitives'
 import { KERNEL_INPUT_BYTES_MAX, liveKernel } from './kernel.ts'
+import { type LanesDefect, processLanes } from './lanes-switch.ts'
 import { ROW_WORDS, rowCount } from './signature-job.ts'
 import type { SignatureJob } from './signature-job.ts'
 
@@ -32,6 +33,8 @@ export type SignaturePoolOptions = {
   readonly jobsMax: number
   /** Called with the duration of each answered job, waiting included. */
   readonly onAnswered?: (seconds: number) => void
+  /** Called once, with the first answer after the vector arithmetic was switched off. */
+  readonly onLanesOff?: (defect: LanesDefect) => void
 }
 
 /** What waits in a worker's port is checked together with what is there when its turn comes. */
@@ -50,7 +53,7 @@ type Outstanding = {
  * A worker answers in the order it was asked, so the first job of `asked` is the one that is
  * answered.
  */
-type Lane = {
+type Thread = {
   readonly worker: Worker
   /** One number in shared memory, that the worker keeps. */
   readonly cpuSeconds: Float64Array
@@ -63,9 +66,10 @@ type Lane = {
  */
 export class SignaturePool {
   readonly #workers: number
-  #lanes: readonly Lane[] = []
+  #threads: readonly Thread[] = []
   readonly #jobsMax: number
   readonly #onAnswered: (seconds: number) => void
+  #onLanesOff: SignaturePoolOptions['onLanesOff']
   readonly #waiting: Outstanding[] = []
   readonly #exits: Promise<unknown>[] = []
   readonly #jobs = { each: 0, all: 0 }
@@ -78,6 +82,7 @@ export class SignaturePool {
     this.#workers = options.workers
     this.#jobsMax = options.jobsMax
     this.#onAnswered = options.onAnswered ?? (() => undefined)
+    this.#onLanesOff = options.onLanesOff
   }
 
   /**
@@ -90,8 +95,8 @@ export class SignaturePool {
 
   /** Starts the workers now, so that the first job need not wait for it. */
   warmUp(): void {
-    if (this.#lanes.length > 0 || this.#ended !== undefined) return
-    this.#lanes = Array.from({ length: this.#workers }, () => this.#startLane())
+    if (this.#threads.length > 0 || this.#ended !== undefined) return
+    this.#threads = Array.from({ length: this.#workers }, () => this.#startThread())
   }
 
   /** Accepted jobs that have no answer yet: the gauge for back-pressure. */
@@ -104,7 +109,7 @@ export class SignaturePool {
    * they wait for a core.
    */
   get cpuSeconds(): number {
-    return this.#lanes.reduce((sum, { cpuSeconds }) => sum + must(cpuSeconds[0], 'a counter'), 0)
+    return this.#threads.reduce((sum, { cpuSeconds }) => sum + must(cpuSeconds[0], 'a counter'), 0)
   }
 
   /**
@@ -150,38 +155,43 @@ export class SignaturePool {
     return this.close()
   }
 
-  #startLane(): Lane {
+  #startThread(): Thread {
     const cpuSeconds = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT))
     const worker = new Worker(new URL('signature-worker.ts', import.meta.url), {
       name: 'signatures',
       workerData: { kernelName: liveKernel().name, cpuSeconds },
     })
-    const lane: Lane = { worker, cpuSeconds, asked: [] }
+    const thread: Thread = { worker, cpuSeconds, asked: [] }
     this.#exits.push(new Promise((resolve) => worker.once('exit', resolve)))
-    worker.on('message', (verdicts: Verdicts) => this.#answer(lane, verdicts))
+    worker.on('message', (verdicts: Verdicts) => this.#answer(thread, verdicts))
     worker.on('messageerror', (cause) => this.#crash(cause))
     worker.on('error', (cause) => this.#crash(cause))
     worker.on('exit', (code) => this.#crash(new Error(`it exited with code ${code}`)))
-    return lane
+    return thread
   }
 
   #hand(): void {
     while (this.#waiting.length > 0) {
-      const lane = this.#lanes.reduce((a, b) => (b.asked.length < a.asked.length ? b : a))
-      if (lane.asked.length >= JOBS_PER_WORKER) return
+      const thread = this.#threads.reduce((a, b) => (b.asked.length < a.asked.length ? b : a))
+      if (thread.asked.length >= JOBS_PER_WORKER) return
       const next = must(this.#waiting.shift(), 'a waiting job')
-      lane.asked.push(next)
+      thread.asked.push(next)
       const { prefix, bytes, rows } = next.job
-      lane.worker.postMessage(next.job, [prefix.buffer, bytes.buffer, rows.buffer])
+      thread.worker.postMessage(next.job, [prefix.buffer, bytes.buffer, rows.buffer])
     }
   }
 
-  #answer(lane: Lane, verdicts: Verdicts): void {
+  #answer(thread: Thread, verdicts: Verdicts): void {
     // A crash elsewhere may have rejected the job while its answer was on the way.
-    const answered = lane.asked.shift()
+    const answered = thread.asked.shift()
     if (answered === undefined) return
     this.#jobs[answered.job.verdict ?? 'each'] -= 1
     this.#onAnswered((performance.now() - answered.acceptedAtMs) / 1000)
+    const { defect } = processLanes
+    if (defect !== null) {
+      this.#onLanesOff?.(defect)
+      this.#onLanesOff = undefined
+    }
     answered.resolve(verdicts)
     this.#hand()
     if (this.jobs === 0) this.#drained?.()
@@ -199,7 +209,7 @@ export class SignaturePool {
     })
     this.#ended = error
     const outstanding = [
-      ...this.#lanes.flatMap((lane) => lane.asked.splice(0)),
+      ...this.#threads.flatMap((thread) => thread.asked.splice(0)),
       ...this.#waiting.splice(0),
     ]
     this.#jobs.each = 0
@@ -210,7 +220,7 @@ export class SignaturePool {
   }
 
   async #terminate(): Promise<void> {
-    for (const { worker } of this.#lanes) void worker.terminate()
+    for (const { worker } of this.#threads) void worker.terminate()
     await Promise.all(this.#exits)
   }
 }
