@@ -2,7 +2,12 @@ import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto'
 import type { KeyObject } from 'node:crypto'
 import { must } from '@shardnet/protocol/primitives'
 import type { KernelName } from '../src/host/signatures/kernel-instance.ts'
-import { liveKernel, SignatureKernel } from '../src/host/signatures/kernel.ts'
+import {
+  DALEK_KERNEL,
+  hasLanes,
+  liveKernel,
+  SignatureKernel,
+} from '../src/host/signatures/kernel.ts'
 import { ROW_WORDS } from '../src/host/signatures/signature-job.ts'
 import type { SignatureJob } from '../src/host/signatures/signature-job.ts'
 
@@ -14,6 +19,8 @@ export interface SignatureRates {
   readonly newSenders: number
   /** That build, with every sender in the cache. */
   readonly cachedSenders: number
+  /** The addon without vector arithmetic, with new senders; null if that build has none. */
+  readonly portable: number | null
   /** The WebAssembly build, with new senders. */
   readonly webAssembly: number
   /** node:crypto, which checks one signature at a time. */
@@ -41,6 +48,9 @@ export function measureSignatureRates(): SignatureRates {
     kernel: liveKernel().name,
     newSenders: rateOf(MEASURED_ROWS, freshCheck(kernel, signed)),
     cachedSenders: rateOf(MEASURED_ROWS, () => mustAccept(kernel, jobOf(signed, MEASURED_ROWS))),
+    portable: hasLanes(liveKernel().name)
+      ? rateOf(MEASURED_ROWS, freshCheck(SignatureKernel.load(DALEK_KERNEL), signed))
+      : null,
     webAssembly: rateOf(MEASURED_ROWS, freshCheck(SignatureKernel.load('webassembly'), signed)),
     nodeCrypto: nodeCryptoRate(signed),
   }

@@ -3,6 +3,7 @@ export const figureDefinitions = {
   // signatures
   kernelChecksPerSecondPerCore: { unit: 'checks/s', label: 'Kernel, new senders' },
   kernelKnownSenderChecksPerSecondPerCore: { unit: 'checks/s', label: 'Kernel, cached senders' },
+  portableChecksPerSecondPerCore: { unit: 'checks/s', label: 'native-portable, new senders' },
   webAssemblyChecksPerSecondPerCore: { unit: 'checks/s', label: 'WebAssembly, new senders' },
   nodeCryptoChecksPerSecond: { unit: 'checks/s', label: 'node:crypto, singly' },
   // micro: CPU time of one validator of four for one transaction
@@ -22,6 +23,11 @@ export const figureDefinitions = {
   // saturation. `--against` reads the first two from other commits, so their names stay.
   signedCommittedPerSecond: { unit: 'transactions/s', label: 'Committed' },
   cpuMicrosecondsPerTransaction: { unit: 'CPU µs', label: 'All validators, per transaction' },
+  portableCommittedPerSecond: { unit: 'transactions/s', label: 'Committed, native-portable' },
+  portableCpuMicrosecondsPerTransaction: {
+    unit: 'CPU µs',
+    label: 'All validators, native-portable',
+  },
   loadCpuMicrosecondsPerTransaction: { unit: 'CPU µs', label: 'Load generator, per transaction' },
   boundPerSecond: { unit: 'transactions/s', label: 'Bound by signature checks alone' },
   ratioToBound: { unit: 'ratio', label: 'Committed over that bound' },

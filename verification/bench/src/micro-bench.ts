@@ -27,13 +27,14 @@ export interface PartCosts {
   readonly votes: number
 }
 
-/** The signature kernel beside its WebAssembly build and node:crypto. */
+/** The signature kernel beside its other builds and node:crypto. */
 export async function measureSignatures({ note }: BenchContext): Promise<Figures> {
   const rates = measureSignatureRates()
   note('signature kernel', rates.kernel)
   return {
     kernelChecksPerSecondPerCore: rates.newSenders,
     kernelKnownSenderChecksPerSecondPerCore: rates.cachedSenders,
+    ...(rates.portable === null ? {} : { portableChecksPerSecondPerCore: rates.portable }),
     webAssemblyChecksPerSecondPerCore: rates.webAssembly,
     nodeCryptoChecksPerSecond: rates.nodeCrypto,
   }

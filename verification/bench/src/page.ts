@@ -12,6 +12,9 @@ validators of a shard for one transaction, and "MB" one validator's memory.
 const LIMITS = `## Limits
 
 - Everything shares one machine, so links have no delay and more shards add no throughput.
+- On x86-64, rates rest on the signature kernel's own
+  [vector arithmetic](../../native/README.md#guards), which has had no outside review. The build
+  \`native-portable\` uses only curve25519-dalek.
 - Peak rates use presigned transfers. Signing on the same cores lowers them considerably.
 - CometBFT runs \`kvstore\` and checks no transaction signatures, but answers each transaction over
   JSON-RPC. Its defaults cap it at 5,000 a second on any machine, so name the row with a ratio.

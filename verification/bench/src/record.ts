@@ -46,7 +46,9 @@ export function recordingOf(
   const fact = (wanted: string, prefix = ''): string[] =>
     result.facts.filter((each) => each.name === wanted).map(({ value }) => prefix + value)
   const peer = name === 'peers' ? fact('CometBFT', 'CometBFT ') : []
-  const kernel = name === 'signatures' ? fact('signature kernel', 'kernel ') : []
+  const kernel = ['signatures', 'saturation'].includes(name)
+    ? fact('signature kernel', 'kernel ')
+    : []
   const machine = [fact('processor'), kernel, fact('file system'), fact('Node.js', 'Node '), peer]
   const problems = result.problems.filter((problem) => problem.startsWith(`${name}: `))
   return {
@@ -58,10 +60,12 @@ export function recordingOf(
 }
 
 function figureTable({ figures }: FigureColumns, result: BenchResult): Table {
-  const rows = figures.map((name) => {
-    const { values } = must(result.figures[name], 'a bench measures all of its figures')
+  const rows = figures.flatMap((name) => {
+    // A machine without vector arithmetic has no figures to compare with `native-portable`.
+    const values = result.figures[name]?.values
+    if (values === undefined) return []
     const { label, unit } = figureDefinitions[name]
-    return [label, unit === 'ratio' ? spreadText(values) : `${spreadText(values)} ${unit}`]
+    return [[label, unit === 'ratio' ? spreadText(values) : `${spreadText(values)} ${unit}`]]
   })
   return { columns: ['Figure', 'Measured'], rows }
 }

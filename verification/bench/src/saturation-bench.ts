@@ -1,5 +1,6 @@
 import { bucketsBetween, quantileOf } from '@shardnet/load-generator'
 import type { Scrape } from '@shardnet/node/metrics'
+import { DALEK_KERNEL, hasLanes, KERNEL_VARIABLE, liveKernel } from '@shardnet/node/signatures'
 import { must } from '@shardnet/protocol/primitives'
 import { availableParallelism } from 'node:os'
 import { BenchError } from './bench-error.ts'
@@ -7,7 +8,7 @@ import { VALIDATORS, withBenchTestnet } from './bench-testnet.ts'
 import type { BenchContext } from './context.ts'
 import type { Figures } from './figures.ts'
 import { runClosedLoop, type SaturatedRun } from './saturate.ts'
-import { costOf, type Sample, takeSample } from './window.ts'
+import { type Cost, costOf, type Sample, takeSample } from './window.ts'
 
 /** Enough for a window of seconds on fast cores, and within the nonces of 10,000 accounts. */
 const TRANSACTIONS = 400_000
@@ -16,8 +17,36 @@ const IN_FLIGHT_MAX = 16_000
 const WARM_UP_MS = 4_000
 const FOR_MS_MAX = 16_000
 
-/** The peak throughput of four validators under a closed loop of presigned transfers. */
+/**
+ * The peak throughput of four validators under a closed loop of presigned transfers. Where it rests
+ * on our own vector arithmetic, a second testnet gives the rate without it.
+ */
 export async function measureSaturation(context: BenchContext): Promise<Figures> {
+  const figures = saturationFigures(context, await runSaturated(context))
+  if (!hasLanes(liveKernel().name)) return figures
+  context.log(`saturation: again with ${DALEK_KERNEL}`)
+  const portable = await withKernel(DALEK_KERNEL, () => runSaturated(context))
+  checkCounts(context, portable)
+  const cost = costInWindow(portable)
+  return {
+    ...figures,
+    portableCommittedPerSecond: cost.committedPerSecond,
+    portableCpuMicrosecondsPerTransaction: cost.cpuMicroseconds,
+  }
+}
+
+/** Validators inherit the environment of this process. */
+async function withKernel<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+  const before = process.env[KERNEL_VARIABLE] ?? ''
+  process.env[KERNEL_VARIABLE] = name
+  try {
+    return await work()
+  } finally {
+    process.env[KERNEL_VARIABLE] = before
+  }
+}
+
+function runSaturated(context: BenchContext): Promise<SaturatedRun> {
   const { signal, log } = context
   return withBenchTestnet(signal, async (testnet) => {
     const before = await testnet.scrapeAll(signal)
@@ -34,16 +63,21 @@ export async function measureSaturation(context: BenchContext): Promise<Figures>
     const after = await testnet.scrapeAll(signal)
     context.note('file system', testnet.fileSystem)
     context.note('saturation', `${IN_FLIGHT_MAX} in flight, ${TRANSACTIONS} signed before`)
-    return saturationFigures(context, { result, samples, before, after })
+    return { result, samples, before, after }
   })
 }
 
-function saturationFigures(context: BenchContext, saturated: SaturatedRun): Figures {
-  const { result, samples, before, after } = saturated
+function costInWindow({ result, samples }: SaturatedRun): Cost {
   const { fromMs, toMs } = result.window
   const inWindow = samples.filter(({ elapsedMs }) => elapsedMs >= fromMs && elapsedMs <= toMs)
   const cost = costOf(inWindow)
   if (cost === null) throw new BenchError('nothing was committed in the measured window')
+  return cost
+}
+
+function saturationFigures(context: BenchContext, saturated: SaturatedRun): Figures {
+  const { result, before, after } = saturated
+  const cost = costInWindow(saturated)
   const { committedPerSecond: perSecond, cpuMicroseconds: validators } = cost
   const load = cost.loadCpuMicroseconds
   checkCounts(context, saturated)

@@ -33,7 +33,13 @@ export const sections: readonly Section[] = [
     text: `One shard of four validators commits presigned transfers as fast as it can. Each
       validator checks every signature, executes every block and syncs every vote to disk.`,
     shown: {
-      figures: ['signedCommittedPerSecond', 'cpuMicrosecondsPerTransaction', 'othersShare'],
+      figures: [
+        'signedCommittedPerSecond',
+        'portableCommittedPerSecond',
+        'cpuMicrosecondsPerTransaction',
+        'portableCpuMicrosecondsPerTransaction',
+        'othersShare',
+      ],
     },
   },
   {
@@ -113,6 +119,7 @@ export const sections: readonly Section[] = [
       figures: [
         'kernelChecksPerSecondPerCore',
         'kernelKnownSenderChecksPerSecondPerCore',
+        'portableChecksPerSecondPerCore',
         'webAssemblyChecksPerSecondPerCore',
         'nodeCryptoChecksPerSecond',
       ],
