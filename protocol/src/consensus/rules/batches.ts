@@ -19,28 +19,14 @@ import type { BatchAck } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
-import type { BatchHeaderViolation, BatchViolation, PlaceViolation } from '../violation.ts'
+import type { BatchHeaderViolation, BatchViolation } from '../violation.ts'
 import { announceBatch } from './announce.ts'
+import { checkPlace, isInWindow, orderedOf } from './batch-quota.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { recordEvidence } from './evidence.ts'
 import { excludeHolder } from './fetch.ts'
 import { sendOwnBatch } from './send-batch.ts'
 import { stopSigning } from './sign.ts'
-
-/** Last sequence of an author that the final chain has ordered. */
-function orderedOf(replica: Replica, author: number): number {
-  return must(replica.finalOrdering.lastSequence[author], 'an author is a member')
-}
-
-/**
- * The quota: true while an author may have a batch of this sequence under way. It holds for what we
- * take, for what we name, and for what a block names that we vote for; else a proposer could have
- * everybody write down what no quota admits.
- */
-export function isInWindow(replica: Replica, author: number, sequence: number): boolean {
-  const ordered = orderedOf(replica, author)
-  return sequence > ordered && sequence <= ordered + UNORDERED_BATCHES_MAX
-}
 
 /**
  * How many more batches of our own may be under way: without capacity the admission queue packs no
@@ -53,25 +39,6 @@ export function ownBatchCapacity(replica: Replica): number {
     0,
     orderedOf(replica, self) + UNORDERED_BATCHES_MAX - (replica.batches.ownNext - 1),
   )
-}
-
-/**
- * Why a batch that no block names would not be logged, at its author's expense; null if it would.
- * This one function decides what we request on acknowledgements and what we take.
- */
-export function checkPlace(
-  replica: Replica,
-  { author, sequence, digest }: BatchAck,
-): PlaceViolation | null {
-  // mutant: shared-bound
-  if (!isInWindow(replica, author, sequence)) return 'outOfWindow'
-  // mutant: unpaid-author-1
-  if (replica.evidence.isFaulty(author)) return 'faultyAuthor'
-  if (replica.batches.digestsAt(author, sequence).some((other) => other !== digest))
-    return 'secondBatch'
-  // mutant: unpaid-author-2
-  if (!replica.diskShares.hasSpaceForAuthor(author)) return 'noSpace'
-  return replica.diskLevel === 'ample' ? null : 'noSpace'
 }
 
 /**

@@ -6,7 +6,7 @@ import { must } from '../../primitives/errors.ts'
 import { BATCHES_PER_BLOCK_MAX, type BatchReference } from '../../wire/block.ts'
 import type { Replica } from '../replica.ts'
 import { BatchOrder, type Ordering } from '../state/ordering.ts'
-import { isInWindow } from './batches.ts'
+import { isInWindow } from './batch-quota.ts'
 
 /** An author's batches that may be named next, in order, and what the block has of it so far. */
 class AuthorLine {

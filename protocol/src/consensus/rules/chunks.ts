@@ -13,7 +13,8 @@ import { chunkCodeOf, chunkIndexOf, decodeChunks } from '../chunk-code.ts'
 import type { Replica } from '../replica.ts'
 import type { Assembly } from '../state/chunk-assembler.ts'
 import { type ChunkViolation, NOTHING_NEW, type NothingNew } from '../violation.ts'
-import { checkBatchHeader, isInWindow, onBatch } from './batches.ts'
+import { isInWindow } from './batch-quota.ts'
+import { checkBatchHeader, onBatch } from './batches.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 
 /** A chunk whose sender and lengths are right. */

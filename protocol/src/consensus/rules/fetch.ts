@@ -10,7 +10,7 @@ import type { Replica } from '../replica.ts'
 import type { Reference, Request } from '../state/fetch-queue.ts'
 import { isObsolete } from '../state/ordering.ts'
 import type { Violation } from '../violation.ts'
-import { checkPlace } from './batches.ts'
+import { checkPlace } from './batch-quota.ts'
 import { acceptCertificate } from './certificate.ts'
 import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
 
