@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { domainHash, type Hash } from '../../src/primitives/hash.ts'
+import { proposerAllowanceOf } from '../../src/consensus/state/disk-shares.ts'
+import { domainHash, type Hash, ZERO_HASH } from '../../src/primitives/hash.ts'
 import type { BlockBody } from '../../src/wire/block.ts'
 import { importDigestOf, importRangeOf } from '../../src/wire/import-bundle.ts'
 import { ByzantineMember } from './byzantine-member.ts'
@@ -125,29 +126,50 @@ test('a proposer whose valid blocks reach one member only has one block of bundl
   assert(cluster.machine(0).notes.includes('refused:overAllowance'))
 })
 
-test('an honest proposer whose bundles are lost in skipped views stays within what voters allow it', () => {
-  const cluster = new Cluster(4, 62, [NEIGHBOUR])
-  const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 8_192)
-  // Only member 0 hears the blocks of member 1, and the others propose no bundles.
-  cluster.tamper = (from, to, message) => {
-    const isLost = message.kind === 'proposal' && message.proposal.body.imports.length > 0
-    const isAck = message.kind === 'acks' || message.kind === 'importAck'
-    return (isLost && from === 1 && to !== 0) || (isAck && to !== 1) ? [] : [message]
+test('an honest proposer that has lost most of its allowance names what voters still allow it', () => {
+  const cluster = new Cluster(4, 62)
+  // A batch counts as its length + 256 bytes: two short ones fit beside the lost one.
+  const length = proposerAllowanceOf(BATCH_BYTES) - 256 - 2 * 336
+  const lost = { author: 0, sequence: 99, length, digest: ZERO_HASH }
+  for (const { replica } of cluster.machines)
+    for (const seat of range(4))
+      replica.diskShares.chargeProposer(seat, { imports: [], batches: [lost] })
+  for (const at of range(12)) assert(cluster.pack(at % 4, `batch ${at}`))
+  cluster.run(1_000)
+  const { replica, disk, notes } = cluster.machine(0)
+  const sizes = disk.map((one) => (one.kind === 'proposal' ? one.proposal.body.batches.length : 0))
+  assert.equal(Math.max(...sizes), 2)
+  assert.deepEqual(replica.finalOrdering.lastSequence, [3, 3, 3, 3])
+  assert(!notes.includes('refused:overAllowance'))
+})
+
+test('an author with evidence against it gets no more batches logged unasked', () => {
+  const { cluster, member } = start()
+  for (const [at, sequence] of [1, 1, 2].entries()) {
+    member.batch(sequence, `batch ${at}`, [0])
+    cluster.run(20)
   }
-  for (const turn of range(30)) {
-    for (const first of [0, 4_096]) {
-      const bundle = neighbour.bundle({ first, count: 4_096, taken: turn })
-      for (const seat of range(4)) cluster.feed(seat, { kind: 'foreignImport', from: 0, bundle })
-    }
-    cluster.run(10_000)
-    if (loggedBy(cluster, 0).imports > 3.7 * MIB) break
-  }
-  const bundle = neighbour.bundle({ count: 4_096, taken: 99 })
-  for (const seat of range(4)) cluster.feed(seat, { kind: 'foreignImport', from: 0, bundle })
-  cluster.run(100_000)
-  const { imports } = loggedBy(cluster, 1)
-  assert(imports > 3.7 * MIB && imports < 4.2 * MIB, `${imports} bytes`)
-  assert(!cluster.machine(0).notes.includes('refused:overAllowance'))
+  assert.equal(loggedBy(cluster, 0).batches, 80)
+})
+
+test('an author whose batches give way to final ones that it withholds gets one quota logged', () => {
+  const { cluster, member } = start()
+  member.awaitTurn()
+  const { tamper } = cluster
+  // Without the short batches, the first member has no evidence.
+  cluster.tamper = (from, to, message) =>
+    from === 0 && message.kind === 'fetchBatch' ? [] : tamper(from, to, message)
+  for (const at of range(8)) member.batch(at + 1, long('lost'), [0])
+  member.propose(member.honest, { batches: range(8).map((at) => member.batch(at + 1, '')) })
+  cluster.run(20)
+  const { view, tree } = cluster.machine(1).replica
+  const certificate = member.forge.certificate([1, 2, 3], 'commit', view, tree.ofView.get(view))
+  member.send([0], { kind: 'certificate', certificate })
+  cluster.run(20)
+  assert.equal(member.ordered, 8)
+  member.batch(9, long('one more'), [0])
+  cluster.run(20)
+  assert.equal(loggedBy(cluster, 0).batches, 8 * BATCH_BYTES)
 })
 
 test('batches that nobody would take are not fetched from honest members', () => {
