@@ -4,11 +4,12 @@ import type { ImportBundle } from '../wire/import-bundle.ts'
 import type { PeerMessage } from '../wire/peer-message.ts'
 
 /**
- * The replica's timers: the view's deadline, the tick that repeats messages, a delayed proposal,
- * the next part of a range of blocks under check, the next wait in the tree of votes, the next
- * message of collected acknowledgements, and the next step of the check of its log.
+ * The replica's timers: the view's deadline, the tick that repeats messages, their early
+ * repetition, a delayed proposal, the next part of a range of blocks under check, the next wait in
+ * the tree of votes, the next message of collected acknowledgements, and the next step of the check
+ * of its log.
  */
-export type TimerName = 'view' | 'tick' | 'propose' | 'range' | 'tree' | 'acks' | 'logCheck'
+export type TimerName = 'view' | 'tick' | 'repeat' | 'propose' | 'range' | 'tree' | 'acks' | 'logCheck'
 
 /**
  * Verdict on bytes that the host checked off the consensus thread: a pure function of the bytes and

@@ -9,6 +9,7 @@ import { onBatch, onBatchAck, onBatchChecked, onBatchDurable, onPacked } from '.
 import { acceptCertificate } from './rules/certificate.ts'
 import { onChunk } from './rules/chunks.ts'
 import { tryCommitVotes } from './rules/commit.ts'
+import { onRoundOverdue } from './rules/early-repair.ts'
 import { enterView, noticeWork } from './rules/enter-view.ts'
 import { askForMissing, onCertificates, serveCertificates } from './rules/fetch.ts'
 import { connectCommitted, deliverCommitted } from './rules/finalize.ts'
@@ -95,6 +96,7 @@ function handle(replica: Replica, input: Input): void {
       if (replica.logCheck.isPending && (input.name === 'view' || input.name === 'tick')) return
       if (input.name === 'view') return onViewDeadline(replica)
       if (input.name === 'tick') return onTick(replica)
+      if (input.name === 'repeat') return onRoundOverdue(replica)
       if (input.name === 'range') return checkRange(replica)
       if (input.name === 'tree') return onTreeTimer(replica)
       if (input.name === 'acks') return replica.heldAcks.onDue()

@@ -66,7 +66,10 @@ export function onTick(replica: Replica): void {
   announceAgain(replica)
   askForMissing(replica)
   const waitedMs = replica.nowMs - replica.pacemaker.enteredAtMs
-  if (waitedMs >= resendAfterMs(replica) + replica.parameters.fallbackMs) resend(replica)
+  if (waitedMs >= resendAfterMs(replica) + replica.parameters.fallbackMs) {
+    resend(replica)
+    if (replica.pacemaker.rounds.isOpen) replica.pacemaker.rounds.noticeTrouble()
+  }
   replica.pacemaker.countTick()
   replica.setTimer('tick', tickDelayOf(replica))
 }

@@ -23,6 +23,7 @@ import type { BatchHeaderViolation, BatchViolation } from '../violation.ts'
 import { announceBatch } from './announce.ts'
 import { checkPlace, isInWindow, orderedOf } from './batch-quota.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
+import { wantOvertaken } from './early-repair.ts'
 import { recordEvidence } from './evidence.ts'
 import { excludeHolder } from './fetch.ts'
 import { sendOwnBatch } from './send-batch.ts'
@@ -163,6 +164,7 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
     sendOwnBatch(replica, entry)
     replica.emit({ kind: 'batchLogged', digest, replaces: entry.replaces })
   } else announceBatch(replica, entry)
+  wantOvertaken(replica, entry)
 }
 
 /**

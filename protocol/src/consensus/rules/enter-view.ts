@@ -65,6 +65,7 @@ export function endTurn(replica: Replica, view: number, isSkipped: boolean): voi
   const { proposerStats, nowMs, parameters } = replica
   const isWaited = view > replica.view || (view === replica.view && viewTimeoutOf(replica) > 0)
   if (isSkipped && isWaited) replica.pacemaker.countSkip()
+  if (isSkipped) replica.pacemaker.rounds.noticeTrouble()
   if (view === replica.view && proposerStats.workSinceMs !== null) {
     const longestMs = MEASURED_TIMEOUTS_MAX * parameters.timing.viewTimeoutMs
     proposerStats.measure(view, Math.min(nowMs - proposerStats.workSinceMs, longestMs))

@@ -11,6 +11,7 @@ import { collectorsOf } from '../vote-tree.ts'
 import { answerBehind } from './anti-entropy.ts'
 import { tryCertify } from './certificate.ts'
 import { isVoteValid } from './check-signature.ts'
+import { watchRound } from './early-repair.ts'
 import { recordEvidence } from './evidence.ts'
 import { tryCertifyPartials } from './partials.ts'
 import { answerSingleVote } from './tree-down.ts'
@@ -28,6 +29,7 @@ export function onOwnVoteDurable(replica: Replica, vote: Vote): void {
   replica.own.open(vote.view).onDurable(vote)
   if (replica.parameters.hasTree && vote.kind !== 'skip') sendUpTree(replica, vote)
   else replica.send(recipientsOf(replica, vote), 'consensus', { kind: 'vote', vote })
+  watchRound(replica, vote)
   countVote(replica, replica.parameters.self, vote)
 }
 

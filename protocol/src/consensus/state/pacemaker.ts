@@ -1,8 +1,11 @@
+import { RoundTimes } from './round-times.ts'
+
 /**
  * The replica's timing: its view, when the view began, and how long to wait before proposing,
  * repeating or skipping.
  */
 export class Pacemaker {
+  readonly rounds = new RoundTimes()
   #view = 1
   #enteredAtMs = 0
   #skipsInRow = 0
@@ -39,6 +42,7 @@ export class Pacemaker {
   enter(view: number, nowMs: number): void {
     this.#view = view
     this.#enteredAtMs = nowMs
+    this.rounds.end(nowMs)
     this.#proposeAtMs = 0
   }
 

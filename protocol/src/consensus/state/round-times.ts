@@ -1,0 +1,55 @@
+const ROUNDS_KEPT = 16
+/** Several turns of every member of a committee that sends its votes to all. */
+const WARY_VIEWS = 64
+
+/**
+ * How long the latest views went on after our first vote in them. The median ignores the rounds in
+ * which a message was lost, and those that f proposers drew out.
+ */
+export class RoundTimes {
+  readonly #tookMs: number[] = []
+  #beganAtMs: number | null = null
+  #repeats = 0
+  #waryViews = 0
+
+  /** Null until a round was measured. */
+  get medianMs(): number | null {
+    return this.#tookMs.toSorted((a, b) => a - b)[this.#tookMs.length >> 1] ?? null
+  }
+
+  /** How often the current view's messages were repeated early. */
+  get repeats(): number {
+    return this.#repeats
+  }
+
+  /** Whether we voted in the current view. */
+  get isOpen(): boolean {
+    return this.#beganAtMs !== null
+  }
+
+  /** Whether one of the latest views was skipped or stood: a quorum may have no member to spare. */
+  get isWary(): boolean {
+    return this.#waryViews > 0
+  }
+
+  noticeTrouble(): void {
+    this.#waryViews = WARY_VIEWS
+  }
+
+  begin(nowMs: number): void {
+    this.#beganAtMs ??= nowMs
+  }
+
+  countRepeat(): void {
+    this.#repeats++
+  }
+
+  /** The view is left. */
+  end(nowMs: number): void {
+    if (this.#beganAtMs !== null) this.#tookMs.push(nowMs - this.#beganAtMs)
+    if (this.#tookMs.length > ROUNDS_KEPT) this.#tookMs.shift()
+    this.#beganAtMs = null
+    this.#repeats = 0
+    this.#waryViews = Math.max(0, this.#waryViews - 1)
+  }
+}
