@@ -38,13 +38,14 @@ export class ReplayDeals {
   readonly #rules: DealRules
   readonly #payments: ReplayPayments
   #height = 0
+  #nextStart = 0n
   #ofBlock: ExecutedDecision[] = []
 
   /** `escrows` are those of a snapshot. */
   constructor(rules: DealRules, payments: ReplayPayments, escrows: readonly Escrow[]) {
     this.#rules = rules
     this.#payments = payments
-    for (const escrow of escrows) {
+    for (const escrow of escrows.toSorted((a, b) => Number(a.start - b.start))) {
       this.escrows.put(escrow)
       for (const deposit of escrow.deposits) this.#check.onDeposit(deposit)
     }
@@ -57,6 +58,7 @@ export class ReplayDeals {
 
   beginBlock(height: number): void {
     this.#height = height
+    this.#nextStart = BigInt(height) << 32n
     this.#ofBlock = []
   }
 
@@ -121,25 +123,29 @@ export class ReplayDeals {
   }
 
   /** Why no escrow takes the deposit; null when one does. */
-  #obstacleTo(deposit: Message): 'BUSY' | 'DECLINED' | null {
+  #obstacleTo(deposit: Message): 'DECLINED' | null {
     const { to, deadline, index } = deposit
     if (deadline < this.#height || deadline > this.#height + DEADLINE_HEIGHTS_MAX) return 'DECLINED'
     const escrow = this.escrows.find(to, deadline)
-    if (escrow === undefined) return this.escrows.count < this.#rules.escrowsMax ? null : 'BUSY'
+    if (escrow === undefined) return null
     return agrees(escrow, deposit) && depositOf(escrow, index) === undefined ? null : 'DECLINED'
   }
 
   #keep(deposit: Message, terms: Terms | null): void {
     const { to: deal, deadline } = deposit
     const before = this.escrows.find(deal, deadline)
+    if (before === undefined && this.escrows.count >= this.#rules.escrowsMax)
+      this.#dissolve(this.escrows.nextDisplaced(), 'TIMED_OUT')
     const { payees = [], payers = [] } = terms ?? before ?? {}
     const offered = [...(before?.deposits ?? []), deposit]
     for (const one of offered) if (!agrees({ payers }, one)) this.#return(one)
     const deposits = offered.filter((one) => agrees({ payers }, one))
     const place = before?.place ?? this.escrows.lowestFreePlace()
-    const escrow = { place, deal, deadline, payees, payers, deposits }
-    if (deposits.length === payers.length) this.#settle(escrow)
-    else this.escrows.put(escrow)
+    const start = before !== undefined && terms === null ? before.start : this.#nextStart
+    const escrow = { place, start, deal, deadline, payees, payers, deposits }
+    if (deposits.length === payers.length) return this.#settle(escrow)
+    if (start === this.#nextStart) this.#nextStart += 1n
+    this.escrows.put(escrow)
   }
 
   #settle(escrow: Escrow): void {

@@ -1,13 +1,16 @@
-import { FormatError } from '@shardnet/protocol/primitives'
+import { FormatError, must } from '@shardnet/protocol/primitives'
 import { domainHashOf, ZERO_NODE } from './own-hash.ts'
 import { cut, PARTY_BYTES } from './lock-form.ts'
 import { encodeMessage, MESSAGE_BYTES, readMessage, type Message } from './replay-message.ts'
 
 export const GROUP_PLACES = 32
+const START_BYTES = 8
 
 /** What has been paid for one deal. Parties have 40 bytes each, and come with lock 0. */
 export interface Escrow {
   readonly place: number
+  /** Height x 2^32 + ordinal of its opening, or of the arrival of its terms. */
+  readonly start: bigint
   readonly deal: string
   readonly deadline: number
   readonly payees: readonly Buffer[]
@@ -21,16 +24,16 @@ export interface Escrow {
  * @throws FormatError when its length is not that of its parties and some deposits.
  */
 export function readEscrow(place: number, view: Buffer): Escrow {
-  const bytes = Buffer.from(view)
+  const bytes = Buffer.from(view.subarray(START_BYTES))
   const [payees = 0, payers = 0] = bytes
   const parties = cut(bytes.subarray(2), payees + payers, PARTY_BYTES)
   const rest = bytes.subarray(2 + parties.length * PARTY_BYTES)
   if (rest.length === 0 || rest.length % MESSAGE_BYTES !== 0)
-    throw new FormatError(`the escrow at place ${place} has ${bytes.length} bytes`)
+    throw new FormatError(`the escrow at place ${place} has ${view.length} bytes`)
   const { to: deal, deadline } = readMessage(rest)
   const deposits = cut(rest, rest.length / MESSAGE_BYTES, MESSAGE_BYTES).map(readMessage)
   const terms = { payees: parties.slice(0, payees), payers: parties.slice(payees) }
-  return { place, deal, deadline, deposits, ...terms }
+  return { place, start: view.readBigUInt64BE(), deal, deadline, deposits, ...terms }
 }
 
 /**
@@ -39,6 +42,8 @@ export function readEscrow(place: number, view: Buffer): Escrow {
  */
 export class ReplayEscrows {
   readonly #byName = new Map<string, Escrow>()
+  /** The names of those without terms, and of those with terms, by start. */
+  readonly #kinds = [new Set<string>(), new Set<string>()] as const
   /** By place; `ZERO_NODE` itself where it is free. */
   readonly #leaves: Uint8Array[] = []
   /** Hashes of the groups that did not change since the last root. */
@@ -67,17 +72,29 @@ export class ReplayEscrows {
     return place < 0 ? this.#leaves.length : place
   }
 
-  /** Adds the escrow, or replaces the one at its place. */
+  /** The oldest escrow of the more numerous kind; of those without terms if neither is. */
+  nextDisplaced(): Escrow {
+    const [bare, agreed] = this.#kinds
+    const [name = ''] = bare.size >= agreed.size ? bare : agreed
+    return must(this.#byName.get(name), 'a full table has an escrow')
+  }
+
+  /** Adds the escrow, or replaces the one at its place. New starts have to come in order. */
   put(escrow: Escrow): void {
     const { payees, payers, deposits } = escrow
     const counts = Uint8Array.of(payees.length, payers.length)
-    const parts = [counts, ...payees, ...payers, ...deposits.map(encodeMessage)]
-    this.#byName.set(escrow.deal + escrow.deadline, escrow)
-    this.#setLeaf(escrow.place, domainHashOf('shardnet/escrow/v1', parts))
+    const start = Buffer.alloc(START_BYTES)
+    start.writeBigUInt64BE(escrow.start)
+    const parts = [start, counts, ...payees, ...payers, ...deposits.map(encodeMessage)]
+    const name = escrow.deal + escrow.deadline
+    this.#byName.set(name, escrow)
+    if (payers.length > 0) this.#kinds[0].delete(name)
+    this.#kinds[payers.length > 0 ? 1 : 0].add(name)
+    this.#setLeaf(escrow.place, domainHashOf('shardnet/escrow/v2', parts))
   }
 
   remove(escrow: Escrow): void {
-    this.#byName.delete(escrow.deal + escrow.deadline)
+    for (const names of [this.#byName, ...this.#kinds]) names.delete(escrow.deal + escrow.deadline)
     this.#setLeaf(escrow.place, ZERO_NODE)
   }
 

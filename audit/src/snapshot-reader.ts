@@ -8,7 +8,7 @@ import { sha256Of } from './own-hash.ts'
 import { GROUP_PLACES, readEscrow, type Escrow } from './replay-escrows.ts'
 import type { ReplayState } from './replay.ts'
 
-const FORMAT_VERSION = 3
+const FORMAT_VERSION = 4
 const HEAD_BYTES = 68
 const FOOT_BYTES = 8
 const ROW_BYTES = { account: 56, cell: 161, message: 96 }

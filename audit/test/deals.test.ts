@@ -80,7 +80,7 @@ for (const epoch of [0, 1]) {
 test('a snapshot with another amount in an escrow is found', async () => {
   const network = buildDeals()
   const files = must(network.shard(0).snapshots[0], 'snapshots')
-  const lastOfFirstEscrow = 68 + 2 + 2 + 4 * 40 + 95
+  const lastOfFirstEscrow = 68 + 2 + 10 + 4 * 40 + 95
   files.set(1, flipped(must(files.get(1), 'a snapshot'), lastOfFirstEscrow))
   const report = await run(network)
   assert.deepEqual(codesOf(report), ['snapshotWrong'])

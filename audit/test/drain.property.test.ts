@@ -26,8 +26,8 @@ class Twins {
   readonly ledger: Ledger
   readonly replay: Replay
 
-  constructor(network: FixtureNetwork, shard: number, balance = 1000) {
-    const limits = { accountsMax: ACCOUNTS_MAX, escrowsMax: 512 }
+  constructor(network: FixtureNetwork, shard: number, balance = 1000, escrowsMax = 2) {
+    const limits = { accountsMax: ACCOUNTS_MAX, escrowsMax }
     const parameters = { ...network.shard(shard).ledger.parameters, ...limits }
     const accounts = accountsOfShard(network.table, ACCOUNTS, shard)
     this.ledger = Ledger.genesis(parameters, accounts, balance, tableHash)
@@ -162,7 +162,7 @@ test('through any drains, the replay and the ledger agree on every root', () => 
 
 test('both wait for escrows that one block cannot time out', () => {
   const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
-  const twins = new Twins(network, 0, 100_000)
+  const twins = new Twins(network, 0, 100_000, 512)
   const payers = [0, 1].map((index) => ({ shard: 0, index, amount: 1 }))
   const terms = { payers, payees: payers, deadline: 900, index: 0 }
   twins.execute(Array.from({ length: 260 }, (_, nonce) => network.lock({ ...terms, nonce })))
@@ -179,6 +179,20 @@ test('both wait for escrows that one block cannot time out', () => {
       [4, 0],
     ],
   )
+})
+
+test('both displace the same escrows, and so does a replay that starts from them', () => {
+  const network = new FixtureNetwork({ shards: 1, accounts: ACCOUNTS })
+  const twins = new Twins(network, 0, 100_000, 4)
+  const payers = [0, 1].map((index) => ({ shard: 0, index, amount: 1 }))
+  for (const [nonce, index] of [0, 0, 0, 0, 0, 1, 1, 0, 1, 1, 1, 0, 1].entries())
+    twins.execute([network.lock({ payers, payees: payers, deadline: 900 + nonce, index, nonce })])
+  const { rules, height, deals } = twins.replay
+  assert.equal(deals.decisions.TIMED_OUT, 5)
+  const escrows = deals.escrows.all().toSorted((a, b) => Number(b.start - a.start))
+  const state = { height, result: ZERO_HASH, accounts: [], cells: [], channels: [], escrows }
+  const started = new Replay(rules, {}, state).deals.escrows
+  assert.deepEqual(started.nextDisplaced(), deals.escrows.nextDisplaced())
 })
 
 test('both find room up to the last account and the last cell', () => {

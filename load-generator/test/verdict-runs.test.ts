@@ -52,7 +52,7 @@ const table: Readonly<Record<string, readonly [RunScript, string, RegExp]>> = {
   'a deal refused by a busy shard': [
     { ends: [{ kind: 'failed', code: 'REFUSED', foundNoRoom: true }] },
     'failed',
-    /^1 failed: REFUSED \(an outbox or the table of escrows was full/,
+    /^1 failed: REFUSED \(an outbox was full/,
   ],
   'expiry in a fault': [{ ends: [EXPIRED], marks: [fault(15, 25)] }, 'passed', /Meanwhile, at 15/],
   'expiry before a fault': [{ ends: [EXPIRED], marks: [fault(30, 35)] }, 'failed', /^1 expired/],

@@ -56,6 +56,7 @@ export interface TransactionState {
 
 /** How a deal ended, as f + 1 validators of the first payer's shard report it. */
 export interface DealDecision {
+  /** `TIMED_OUT` comes before the deadline in a resharding, or if newer deals displaced it. */
   readonly decision: 'SETTLED' | 'REFUSED' | 'TIMED_OUT'
   readonly height: number
 }

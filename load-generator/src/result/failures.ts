@@ -26,13 +26,13 @@ const MONEY =
   "raise genesis.balance or genesis.accountsPerShard of a new Testnet, or lower the workload's fee"
 const TOO_LATE =
   'no block ordered them while they were valid; lower the rate, or raise workload.validityHeights'
-const NO_ROOM =
-  'an outbox or the table of escrows was full; lower the rate or the cross-shard share'
+const NO_ROOM = 'an outbox was full; lower the rate or the cross-shard share'
 
 const CAUSES: Readonly<Record<string, string>> = {
   INSUFFICIENT: `the accounts have too little money; ${MONEY}`,
   REFUSED: `the first payers of these deals have too little money; ${MONEY}`,
-  TIMED_OUT: 'the second deposit of these deals came too late, or its payer had too little money',
+  TIMED_OUT:
+    'the second deposit of these deals came too late, or its payer had too little money, or newer deals filled the table of escrows',
   expired: TOO_LATE,
   EXPIRED: TOO_LATE,
   BUSY: NO_ROOM,

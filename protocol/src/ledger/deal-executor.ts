@@ -60,7 +60,8 @@ export class DealExecutor {
 
   /**
    * Takes a deposit into its escrow, and settles the deal with the last one. With any other result
-   * than LOCKED nothing has changed. `terms` come with the first payer's deposit.
+   * than LOCKED nothing has changed. `terms` come with the first payer's deposit. In a full table
+   * a new escrow displaces an old one.
    */
   offer(deposit: OutboxMessage, height: number, terms: DealTerms | null): ResultCode {
     const { escrows } = this.#ports
@@ -69,13 +70,13 @@ export class DealExecutor {
     // mutant: far-deadline
     if (deposit.deadline > height + DEADLINE_HEIGHTS_MAX) return resultCode.declined
     const before = escrows.find(deposit)
-    // mutant: crowded-escrows
-    if (before === null && escrows.isFull) return resultCode.busy
     const { payees = [], payers = [] } = terms ?? before ?? {}
     const earlier = before?.deposits ?? []
     if (!isAsAgreed(deposit, payers)) return resultCode.declined
     // mutant: locked-twice
     if (earlier.some(({ index }) => index === deposit.index)) return resultCode.declined
+    // mutant: crowded-escrows
+    if (before === null && escrows.isFull) this.#cancel(escrows.displace(), decisionCode.timedOut)
     for (const other of earlier) if (!isAsAgreed(other, payers)) this.#return(other)
     const deposits = [...earlier.filter((other) => isAsAgreed(other, payers)), deposit]
     const escrow = { payees, payers, deposits }

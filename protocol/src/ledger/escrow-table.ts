@@ -12,6 +12,7 @@ import {
   escrowsRootOf,
   type Escrow,
   type EscrowPlaces,
+  type EscrowStart,
 } from './escrow.ts'
 
 /** A shard's open escrows, for metrics. */
@@ -26,6 +27,7 @@ export interface EscrowSummary {
 interface Entry {
   readonly place: number
   readonly deadline: number
+  start: EscrowStart
   /** Not part of the state. */
   readonly openedAtMs: number
   /** Of all deposits, so that the supply needs no escrow decoded. */
@@ -44,6 +46,26 @@ function amountOf({ deposits }: Escrow): number {
   return deposits.reduce((sum, { amount }) => sum + amount, 0)
 }
 
+/** Entries in the order of their starts. */
+class Queue {
+  readonly entries = new Set<Entry>()
+  /**
+   * A new iterator would pass every entry that was deleted before, thousands in a flood. An old one
+   * keeps the set's earlier tables alive, so it lasts one block.
+   */
+  #cursor: SetIterator<Entry> | null = null
+
+  takeOldest(): Entry {
+    const entry = must((this.#cursor ??= this.entries.values()).next().value, 'an oldest escrow')
+    this.entries.delete(entry)
+    return entry
+  }
+
+  rewind(): void {
+    this.#cursor = null
+  }
+}
+
 /** The escrows of a shard, each at a place, and the root over them. */
 export class EscrowTable {
   readonly #placesMax: number
@@ -51,6 +73,8 @@ export class EscrowTable {
   readonly #places: (Uint8Array | null)[] = []
   /** Oldest first. */
   readonly #entries = new Map<string, Entry>()
+  readonly #withTerms = new Queue()
+  readonly #withoutTerms = new Queue()
   readonly #leaves: Uint8Array[] = []
   readonly #groups: Hash[] = []
   readonly #unsealed = new Set<number>()
@@ -61,19 +85,21 @@ export class EscrowTable {
   #deadlineMin = Infinity
   #firstBlockAtMs: number | null = null
   #nowMs = 0
+  #nextStart: EscrowStart = { height: 0, ordinal: 0 }
   /** Places that changed since a checkpoint took them. */
   readonly unstored = new Set<number>()
 
   /** @throws FormatError for stored bytes that are no escrow. */
   constructor(placesMax = ESCROWS_MAX, stored: EscrowPlaces = []) {
     this.#placesMax = placesMax
-    for (const [place, bytes] of stored.entries()) {
-      this.#places.push(null)
-      if (!bytes) continue
-      const escrow = decodeEscrow(bytes)
-      this.#open(must(escrow.deposits[0], 'an escrow has a deposit'), place).amount =
-        amountOf(escrow)
-      this.#write(place, bytes)
+    for (const bytes of stored) this.#places.push(bytes ?? null)
+    const held = stored.flatMap((bytes, place) => (bytes ? { ...decodeEscrow(bytes), place } : []))
+    held.sort((a, b) => a.start.height - b.start.height || a.start.ordinal - b.start.ordinal)
+    for (const { place, start, ...escrow } of held) {
+      const entry = this.#open(must(escrow.deposits[0], 'an escrow has a deposit'), place)
+      Object.assign(entry, { start, amount: amountOf(escrow) })
+      this.#queueOf(escrow).entries.add(entry)
+      this.#write(place, must(stored[place], 'the place has an escrow'))
     }
   }
 
@@ -89,7 +115,10 @@ export class EscrowTable {
     return this.#entries.size >= this.#placesMax
   }
 
-  beginBlock(timeMs: number): void {
+  beginBlock(height: number, timeMs: number): void {
+    this.#nextStart = { height, ordinal: 0 }
+    this.#withTerms.rewind()
+    this.#withoutTerms.rewind()
     this.#firstBlockAtMs ??= timeMs
     this.#nowMs = timeMs
   }
@@ -107,7 +136,29 @@ export class EscrowTable {
     const first = must(escrow.deposits[0], 'an escrow has a deposit')
     const entry = this.#entries.get(keyOf(first)) ?? this.#open(first, this.#takePlace())
     entry.amount = amountOf(escrow)
-    this.#write(entry.place, encodeEscrow(escrow))
+    const { entries } = this.#queueOf(escrow)
+    if (!entries.has(entry)) {
+      this.#withoutTerms.entries.delete(entry)
+      entries.add(entry)
+      entry.start = this.#nextStart
+      this.#nextStart = { ...entry.start, ordinal: entry.start.ordinal + 1 }
+    }
+    this.#write(entry.place, encodeEscrow(escrow, entry.start))
+  }
+
+  /**
+   * Removes the escrow that has to make room: the oldest of those with terms if they are the
+   * majority, else the oldest of the others. Keys and money are free on a testnet, so only age
+   * tells a deal from a flood. Terms come only with a transaction of this shard, so other shards
+   * cannot displace an escrow that has them while such escrows hold half of the places or fewer.
+   */
+  displace(): Escrow {
+    // mutant: displaced-by-any-shard
+    const isWithTerms = this.#withTerms.entries.size > this.#withoutTerms.entries.size
+    const { place } = (isWithTerms ? this.#withTerms : this.#withoutTerms).takeOldest()
+    const escrow = this.#escrowAt(place)
+    this.remove(must(escrow.deposits[0], 'an escrow has a deposit'))
+    return escrow
   }
 
   /** Frees the place of the escrow that the message is meant for, if there is one. */
@@ -116,6 +167,8 @@ export class EscrowTable {
     const entry = this.#entries.get(key)
     if (entry === undefined) return
     this.#entries.delete(key)
+    this.#withTerms.entries.delete(entry)
+    this.#withoutTerms.entries.delete(entry)
     this.#freeFrom = Math.min(this.#freeFrom, entry.place)
     this.#write(entry.place, null)
   }
@@ -166,6 +219,10 @@ export class EscrowTable {
     return { count: this.#entries.size, oldestAgeMs: this.#nowMs - sinceMs }
   }
 
+  #queueOf({ payers }: Escrow): Queue {
+    return payers.length > 0 ? this.#withTerms : this.#withoutTerms
+  }
+
   #escrowAt(place: number): Escrow {
     return decodeEscrow(must(this.#places[place], 'the place has an escrow'))
   }
@@ -178,7 +235,8 @@ export class EscrowTable {
   }
 
   #open(deposit: OutboxMessage, place: number): Entry {
-    const entry = { place, deadline: deposit.deadline, openedAtMs: this.#nowMs, amount: 0 }
+    const { deadline } = deposit
+    const entry = { place, deadline, start: this.#nextStart, openedAtMs: this.#nowMs, amount: 0 }
     this.#entries.set(keyOf(deposit), entry)
     this.#deadlineMin = Math.min(this.#deadlineMin, entry.deadline)
     return entry

@@ -17,8 +17,17 @@ export const ESCROWS_MAX = 16_384
 export const GROUP_PLACES = 32
 export const GROUPS_MAX = ESCROWS_MAX / GROUP_PLACES
 const ESCROW_BYTES_MAX =
-  2 + (PAYEES_MAX + LOCKS_MAX) * PAYEE_BYTES + LOCKS_MAX * OUTBOX_MESSAGE_BYTES
+  10 + (PAYEES_MAX + LOCKS_MAX) * PAYEE_BYTES + LOCKS_MAX * OUTBOX_MESSAGE_BYTES
 export const GROUP_BYTES_MAX = GROUP_PLACES * (2 + ESCROW_BYTES_MAX)
+
+/**
+ * When an escrow was opened or, once it has them, got its terms: the height, and how many escrows
+ * did either earlier in that block.
+ */
+export interface EscrowStart {
+  readonly height: number
+  readonly ordinal: number
+}
 
 /** The deposits of one deal, which its coordinator shard holds until the deal is decided. */
 export interface Escrow {
@@ -32,9 +41,10 @@ export interface Escrow {
 /** Encoded escrows by place; null is a free place. */
 export type EscrowPlaces = readonly (Uint8Array | null)[]
 
-/** u8 payees, u8 payers, the payees, the payers, the deposits as messages. */
-export function encodeEscrow({ payees, payers, deposits }: Escrow): Uint8Array {
-  const writer = new ByteWriter().u8(payees.length).u8(payers.length)
+/** u32 height, u32 ordinal, u8 payees, u8 payers, the payees, the payers, the deposits. */
+export function encodeEscrow({ payees, payers, deposits }: Escrow, start: EscrowStart): Uint8Array {
+  const writer = new ByteWriter().u32(start.height).u32(start.ordinal)
+  writer.u8(payees.length).u8(payers.length)
   writeParties(writeParties(writer, payees), payers)
   for (const deposit of deposits) writeOutboxMessage(writer, deposit)
   return writer.finish()
@@ -44,20 +54,21 @@ export function encodeEscrow({ payees, payers, deposits }: Escrow): Uint8Array {
  * The fields are views of the bytes.
  * @throws FormatError
  */
-export function decodeEscrow(bytes: Uint8Array): Escrow {
+export function decodeEscrow(bytes: Uint8Array): Escrow & { readonly start: EscrowStart } {
   const reader = new ByteReader(bytes)
+  const start = { height: reader.u32(), ordinal: reader.u32() }
   const [payeeCount, payerCount] = [reader.u8(), reader.u8()]
   const payees = readParties(reader, payeeCount)
   const payers = readParties(reader, payerCount)
   const deposits = [readOutboxMessage(reader)]
   while (reader.left > 0) deposits.push(readOutboxMessage(reader))
-  return { payees, payers, deposits }
+  return { start, payees, payers, deposits }
 }
 
 export function escrowLeafOf(escrow: Uint8Array | null): Uint8Array {
   return escrow === null
     ? new Uint8Array(HASH_BYTES)
-    : bytesOfHash(domainHash('shardnet/escrow/v1', escrow))
+    : bytesOfHash(domainHash('shardnet/escrow/v2', escrow))
 }
 
 /** Over the 32 packed leaves of a group; zero when all its places are free. */

@@ -151,7 +151,7 @@ export class Ledger {
     mustHold(block.height === this.#height + 1, 'blocks execute in order')
     this.#accounts.beginBlock()
     this.#cells.beginBlock()
-    this.#escrows.beginBlock(block.timeMs)
+    this.#escrows.beginBlock(block.height, block.timeMs)
     const credits = block.imports.map((bundle) =>
       executeImport(bundle, block.height, this.#pairs, this.#executor),
     )

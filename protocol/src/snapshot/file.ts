@@ -11,7 +11,7 @@ import { lengthOf, type Piece } from './piece.ts'
 /** Length of the fixed header of a snapshot file. */
 export const SNAPSHOT_HEAD_BYTES = 68
 const MAGIC = asciiBytes('shardsnp')
-const FORMAT = 3
+const FORMAT = 4
 const FOOT_BYTES = 8
 /** So that a damaged foot cannot make a server read the whole file. */
 const TAIL_BYTES_MAX = 16 * 2 ** 20

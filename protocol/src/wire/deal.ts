@@ -43,7 +43,10 @@ export interface Lock {
   readonly index: number
 }
 
-/** How a deal ended. Only `settled` pays the payees; the others return every deposit. */
+/**
+ * How a deal ended. Only `settled` pays the payees; the others return every deposit. A drain or a
+ * full table of escrows can end a deal as `timedOut` before its deadline.
+ */
 export const decisionCode = { settled: 1, refused: 2, timedOut: 3 } as const
 export type DecisionCode = (typeof decisionCode)[keyof typeof decisionCode]
 

@@ -137,17 +137,6 @@ test('a deal settles once, however often a payer signs again', () => {
   assert.deepEqual(shards.balancesOf(alice, bob, carol), [890, 690, 1020])
 })
 
-test('a full table is BUSY for a new deal, returns deposits, and lets open deals settle', () => {
-  const shards = new Shards({ escrowsMax: 1 })
-  const other = giftWith({ firstNonce: 1 })
-  const results = shards.submit(lockOf(alice, gift), lockOf(alice, other))
-  assert.deepEqual(results, ['LOCKED', 'BUSY'])
-  shards.submit(lockOf(bob, other), lockOf(bob, gift, 1))
-  shards.exchange()
-  assert.deepEqual(shards.decisions, ['REFUSED', 'SETTLED'])
-  assert.deepEqual(shards.balancesOf(alice, bob, carol), [790, 790, 1020])
-})
-
 test('a block times out 256 escrows at most, the earliest deadlines first', () => {
   const shards = new Shards({ balance: 1_000_000 })
   const deadlines = [3, ...Array.from({ length: 256 }, () => 2)]

@@ -125,7 +125,7 @@ test('another network, shard, committee, cut or format has its code', () => {
     ['unproved', { pieceBytes: 330 }],
   ] as const)
     assert.throws(() => readSnapshot(file, { ...smallContext, ...changes }, TABLE_HASH), { code })
-  file[11] = 4
+  file[11] = 5
   new DataView(file.buffer).setUint32(64, crc32(file.subarray(0, 64)))
   assert.throws(() => readSnapshot(file, smallContext, TABLE_HASH), { code: 'newerFormat' })
 })

@@ -6,7 +6,7 @@ import { World } from '../src/world/world.ts'
 test('deals end in every way, send every message, and pay all or nobody', () => {
   const open = new Set([
     'import that repeats messages',
-    ...['SETTLED', 'REFUSED', 'TIMED_OUT'].map((name) => `deal: ${name}`),
+    ...['SETTLED', 'REFUSED', 'TIMED_OUT', 'displaced'].map((name) => `deal: ${name}`),
     ...['deposit', 'refusal', 'credit', 'return'].map((name) => `deal message: ${name}`),
     ...['LOCKED', 'DECLINED', 'BUSY', 'INSUFFICIENT', 'STALE'].map((name) => `lock: ${name}`),
   ])

@@ -116,8 +116,9 @@ function escrowDigests(): DigestVector[] {
     return digest
   }
   const parties = [Uint8Array.of(1, 2), bytes.subarray(64, 104), bytes.subarray(116, 196)]
-  const escrow = joinBytes([...parties, codecs.outboxMessage.encode(deposit)])
-  const leaf = hashOf('leaf of the escrow', domainOf('shardnet/escrow/v1'), escrow)
+  const start = Uint8Array.of(0, 0, 0, 1, 0, 0, 0, 0)
+  const escrow = joinBytes([start, ...parties, codecs.outboxMessage.encode(deposit)])
+  const leaf = hashOf('leaf of the escrow', domainOf('shardnet/escrow/v2'), escrow)
   const group = hashOf(
     'group 0',
     domainOf('shardnet/escrow-group/v1'),

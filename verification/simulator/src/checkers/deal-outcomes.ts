@@ -138,7 +138,10 @@ export class DealOutcomes {
     const { payers, deadline } = deal.terms
     // A lack of room ends an attempt behind the timeouts of the same block.
     const isDraining = isStopped(drain) || (drain?.overfullShard ?? null) !== null
-    if (decision === 'SETTLED' || (decision === 'TIMED_OUT' && !isDraining)) {
+    const mayBeDisplaced = this.#byId.size > this.#world.plan.deals.escrowsMax
+    if (decision === 'TIMED_OUT' && height <= deadline && !isDraining)
+      this.#world.counts.add('deal: displaced')
+    if (decision === 'SETTLED' || (decision === 'TIMED_OUT' && !isDraining && !mayBeDisplaced)) {
       const isInTime = height <= deadline
       this.#check(isInTime === (decision === 'SETTLED'), deal, `is ${decision} at height ${height}`)
     }

@@ -57,6 +57,10 @@ const OTHERS: readonly Mutant[] = [
   { name: 'deals: a deposit taken after the deadline', edits: { 'late-deposit': '' } },
   { name: 'deals: a deadline at any distance', edits: { 'far-deadline': '' } },
   { name: 'deals: more escrows than places', edits: { 'crowded-escrows': '' } },
+  {
+    name: 'deals: other shards displace escrows with terms first',
+    edits: { 'displaced-by-any-shard': ['this.#withoutTerms.entries.size', '0'] },
+  },
   { name: 'deals: an escrow takes one lock twice', edits: { 'locked-twice': '' } },
   {
     name: 'deals: settled with one deposit missing',
