@@ -9,7 +9,15 @@ import type { PeerMessage } from '../wire/peer-message.ts'
  * the tree of votes, the next message of collected acknowledgements, and the next step of the check
  * of its log.
  */
-export type TimerName = 'view' | 'tick' | 'repeat' | 'propose' | 'range' | 'tree' | 'acks' | 'logCheck'
+export type TimerName =
+  | 'view'
+  | 'tick'
+  | 'repeat'
+  | 'propose'
+  | 'range'
+  | 'tree'
+  | 'acks'
+  | 'logCheck'
 
 /**
  * Verdict on bytes that the host checked off the consensus thread: a pure function of the bytes and

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ReplicaOptions } from '../../src/consensus/parameters.ts'
+import { isShardLive } from '../../src/consensus/rules/enter-view.ts'
 import type { PeerMessage } from '../../src/wire/peer-message.ts'
 import { Cluster } from './cluster.ts'
 
@@ -74,10 +75,46 @@ test('a healthy shard sends each vote once, however its delays vary within the b
   assert.equal(new Set(names).size, names.length)
 })
 
-test('a shard that comes to stand repeats early three times, and then only on the tick', () => {
+test('a shard that comes to stand repeats early five times, and then only on the tick', () => {
   const cluster = clusterWithOneDead(1)
   cluster.kill(3)
   const sent = tap(cluster, 3)
   cluster.run(30_000)
-  assert.equal(sent.filter(({ kind }) => kind === 'fetchCertificates').length, 3)
+  assert.equal(sent.filter(({ kind }) => kind === 'fetchCertificates').length, 5)
+})
+
+test('a lost COMMIT is repaired before the next idle block, whoever proposes next', () => {
+  const cluster = clusterWithOneDead(1)
+  const lost = new Set<number>()
+  cluster.tamper = (from, to, message) => {
+    if (from !== 0 || to !== 1 || message.kind !== 'vote') return [message]
+    if (message.vote.kind !== 'commit' || lost.has(message.vote.view)) return [message]
+    lost.add(message.vote.view)
+    return []
+  }
+  const [ahead, behind] = [cluster.machine(0), cluster.machine(1)]
+  for (let blocks = 0; blocks < 12; blocks++) {
+    const { length } = ahead.committed
+    while (ahead.committed.length === length) cluster.run(10)
+    const reached = ahead.committed.length
+    cluster.run(500)
+    assert(behind.committed.length >= reached, `height ${reached}`)
+  }
+})
+
+test('a member that hears of commits late does not give a dead proposer the full time', () => {
+  const cluster = clusterWithOneDead(1)
+  const late: (() => void)[] = []
+  cluster.tamper = (from, to, message) => {
+    if (message.kind !== 'vote' || message.vote.kind !== 'commit') return [message]
+    late.push(() => cluster.feed(to, { kind: 'message', from, message }))
+    return []
+  }
+  const { replica } = cluster.machine(0)
+  while (!replica.proposerStats.isGivenUp(replica.view) || isShardLive(replica)) cluster.run(10)
+  const { view } = replica
+  cluster.run(100)
+  for (const deliver of late) deliver()
+  cluster.run(1_500)
+  assert(replica.view > view)
 })

@@ -228,3 +228,17 @@ test('members that hear each other late, as on a slow machine that starts them a
   assert.ok(cluster.checkAgreement() > 0)
   assert.equal(skipsSeen(cluster), 0)
 })
+
+test('a suspected proposer may keep the block interval, however short the usual turn is', () => {
+  const cluster = new Cluster(4, 1)
+  cluster.run(100)
+  for (const [seat, { replica }] of cluster.machines.entries()) {
+    cluster.feed(seat, { kind: 'paced', stretch: 10 })
+    for (let view = 0; view < 200; view++)
+      replica.proposerStats.measure(view, view % 4 === 2 ? 200 : 5)
+  }
+  cluster.pack(0, 'work')
+  cluster.run(500)
+  assert.equal(skipsSeen(cluster), 0)
+  assert(proposersOfLast(cluster, 4).has(2))
+})

@@ -6,21 +6,23 @@
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
+import { isShardLive } from './enter-view.ts'
 
 /** A round is overdue after this many usual ones: its proposer's is twice that of the others. */
 const USUAL_ROUNDS = 3
 /** Early repetitions in one view; after them only the tick repeats. */
-const REPEATS_MAX = 3
+const REPEATS_MAX = 5
 
 function isAllToAll({ parameters }: Replica): boolean {
   return !parameters.isLarge && !parameters.hasTree
 }
 
-/** Our vote has left. From now on the view should end within a round. */
+/** Our vote has left. From now on its certificate should come within a round. */
 export function watchRound(replica: Replica, vote: Vote): void {
-  if (vote.kind === 'commit' || vote.view !== replica.view || !isAllToAll(replica)) return
-  replica.pacemaker.rounds.begin(replica.nowMs)
-  planRepeat(replica)
+  const { rounds } = replica.pacemaker
+  if (!isAllToAll(replica)) return
+  if (vote.view === replica.view) rounds.begin(replica.nowMs)
+  if (vote.view === replica.view || !rounds.isOpen) planRepeat(replica)
 }
 
 /**
@@ -28,30 +30,38 @@ export function watchRound(replica: Replica, vote: Vote): void {
  */
 function planRepeat(replica: Replica): void {
   const { rounds } = replica.pacemaker
-  const { size, timing } = replica.parameters
-  if (!rounds.isWary || replica.view - replica.committedView > size) return
-  if (rounds.repeats >= REPEATS_MAX) return
+  const { timing } = replica.parameters
+  if (!rounds.isWary || !isShardLive(replica) || rounds.repeats >= REPEATS_MAX) return
   const usualMs = USUAL_ROUNDS * (rounds.medianMs ?? timing.networkDelayMs)
   replica.setTimer('repeat', Math.max(timing.networkDelayMs, usualMs))
 }
 
+/** A lost COMMIT matters only while no later block is under way, whose COMMIT would replace it. */
+function openVoteOf({ own, view, committedView, parameters }: Replica): Vote | undefined {
+  const votes = own.of(view)?.durable
+  let vote = votes?.get('skip') ?? votes?.get('prepare')
+  const oldest = Math.max(committedView + 1, view - parameters.size)
+  for (let at = view - 1; at >= oldest; at--) vote ??= own.of(at)?.durable.get('commit')
+  return vote
+}
+
 /**
  * Repeats our vote to all, because we cannot know who misses it. Members whose vote we miss may
- * lack our proposal, or have left the view: then they have its certificate.
+ * lack our proposal, or have the certificate already.
  */
 export function onRoundOverdue(replica: Replica): void {
-  const { view, pacemaker, parameters } = replica
-  const own = replica.own.of(view)
-  const vote = own?.durable.get('skip') ?? own?.durable.get('prepare')
-  if (!pacemaker.rounds.isOpen || vote === undefined || replica.handover.link !== null) return
-  const heard = replica.votes.of(view, vote.kind)
-  const silent = [...parameters.committee.members.keys()].filter((member) => !heard.has(member))
-  const proposal = own?.proposed ? replica.blocks.get(own.proposed)?.proposal : undefined
-  if (proposal && vote.kind === 'prepare')
-    replica.send(silent, 'consensus', { kind: 'proposal', proposal })
+  const vote = openVoteOf(replica)
+  if (vote === undefined || replica.handover.link !== null) return
+  const { view, kind } = vote
+  const heard = replica.votes.of(view, kind)
+  const seats = [...replica.parameters.committee.members.keys()]
+  const silent = seats.filter((member) => !heard.has(member))
+  const isOwnBlock = kind === 'prepare' && replica.own.of(view)?.proposed === vote.value
+  const proposal = isOwnBlock ? replica.blocks.get(vote.value)?.proposal : null
+  if (proposal) replica.send(silent, 'consensus', { kind: 'proposal', proposal })
   replica.send('all', 'consensus', { kind: 'vote', vote })
   replica.send(silent, 'sync', { kind: 'fetchCertificates', first: view, last: view })
-  pacemaker.rounds.countRepeat()
+  replica.pacemaker.rounds.countRepeat()
   planRepeat(replica)
 }
 

@@ -48,10 +48,27 @@ export function enterView(
  * suspected proposer gets less time, so the deadline may come sooner.
  */
 export function noticeWork(replica: Replica): void {
-  const { proposerStats, pacemaker, nowMs } = replica
   const beforeMs = viewTimeoutOf(replica)
   if (beforeMs === 0) return
-  proposerStats.noticeWork(nowMs)
+  replica.proposerStats.noticeWork(replica.nowMs)
+  advanceDeadline(replica, beforeMs)
+}
+
+/** Whether a block was committed within the last round of proposers. */
+export function isShardLive({ view, committedView, parameters }: Replica): boolean {
+  return view - committedView <= parameters.size
+}
+
+/**
+ * A commit shows that the shard is live, which we did not know when we entered the view. The others
+ * may have known it, and their SKIP makes no certificate without ours.
+ */
+export function noticeLive(replica: Replica): void {
+  advanceDeadline(replica, fullTimeoutOf(replica))
+}
+
+function advanceDeadline(replica: Replica, beforeMs: number): void {
+  const { pacemaker, nowMs } = replica
   const timeoutMs = viewTimeoutOf(replica)
   if (timeoutMs < beforeMs)
     replica.setTimer('view', Math.max(0, pacemaker.enteredAtMs + timeoutMs - nowMs))
@@ -81,18 +98,19 @@ export function endTurn(replica: Replica, view: number, isSkipped: boolean): voi
 function viewTimeoutOf(replica: Replica): number {
   const { proposerStats, view, pacemaker, parameters } = replica
   const fullMs = fullTimeoutOf(replica)
-  const isShardLive = view - replica.committedView <= parameters.size
-  if (!isShardLive) return fullMs
+  if (!isShardLive(replica)) return fullMs
   if (proposerStats.isGivenUp(view)) return 0
   if (proposerStats.usualMs === null) return fullMs
   const turnMs = USUAL_TURNS * proposerStats.usualMs
   if (!proposerStats.isSuspected(view, turnMs)) return fullMs
-  const { idleBlockIntervalMs } = parameters.timing
+  const { idleBlockIntervalMs, blockIntervalMs } = parameters.timing
   const idleMs =
     proposerStats.workSinceMs === null
       ? idleBlockIntervalMs
       : proposerStats.workSinceMs - pacemaker.enteredAtMs
-  return Math.min(fullMs, turnMs + Math.min(idleMs, idleBlockIntervalMs) + parameters.fallbackMs)
+  // An honest proposer keeps the block interval, of which the usual turn may have seen nothing.
+  const dueMs = Math.max(Math.min(idleMs, idleBlockIntervalMs), blockIntervalMs * pacemaker.stretch)
+  return Math.min(fullMs, turnMs + dueMs + parameters.fallbackMs)
 }
 
 /** Four usual turns, at least the genesis timeout, doubled for each skip in a row. */
