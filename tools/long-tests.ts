@@ -39,6 +39,7 @@ export const longTests = [
   },
   { name: 'tutorial', paths: ['verification/e2e/test/tutorial.test.ts'], startsTestnets: true },
   { name: 'client', paths: ['node/test/client/testnet'], startsTestnets: false },
+  { name: 'transport', paths: ['node/test/network/slow-links.test.ts'], startsTestnets: false },
   { name: 'simulator', paths: ['verification/simulator/test'], startsTestnets: false },
   {
     name: 'signatures',

@@ -85,6 +85,13 @@ export const network: Board = {
           },
         ),
         plot(
+          { title: 'Stalled streams', description: validator.streamsStalled.help, unit: 'cps' },
+          {
+            expression: `sum by (generation, shard, purpose) (${rate(raw(validator.streamsStalled))})`,
+            legend: 'g{{generation}} shard {{shard}} {{purpose}}',
+          },
+        ),
+        plot(
           {
             title: 'Dropped: queue full',
             description: instance.droppedFrames.help,

@@ -3,8 +3,9 @@ import { afterEach } from 'node:test'
 import { hexOf, domainHash, sha256, type Hash } from '@shardnet/protocol/primitives'
 import { type Committee, type Seat, seatName } from '@shardnet/protocol/wire'
 import { PeerNetwork, type PeerNetworkOptions } from '../../src/host/network/peer-network.ts'
-import type { PeerAddress } from '../../src/host/network/peer-address.ts'
+import type { HostPort, PeerAddress } from '../../src/host/network/peer-address.ts'
 import type { Purpose } from '../../src/host/network/purpose.ts'
+import { TcpRelay, Wire, type WireShape } from './tcp-relay.ts'
 
 export const NETWORK_ID: Hash = domainHash('test/network', Uint8Array.of(1))
 
@@ -48,6 +49,13 @@ export function stopAfterTest<T extends { stop(): Promise<void> | void }>(starte
 afterEach(async () => {
   for (const started of running.splice(0)) await started.stop()
 })
+
+/** A relay in front of a port, with the same shape in both directions. */
+export async function relayTo(target: HostPort, shape: WireShape) {
+  const [forth, back] = [new Wire(shape), new Wire(shape)]
+  const { address } = stopAfterTest(await TcpRelay.start({ target: () => target, forth, back }))
+  return { address, back }
+}
 
 /** A frame as a test sees it. */
 export interface GotFrame {

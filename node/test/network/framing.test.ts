@@ -2,7 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Backoff } from '../../src/host/network/backoff.ts'
-import { FrameHeaderWatch, STREAM_WINDOW_BYTES_MAX } from '../../src/host/network/bounded-yamux.ts'
+import {
+  FRAME_PIECES_MAX,
+  FrameHeaderWatch,
+  STREAM_WINDOW_BYTES_MAX,
+} from '../../src/host/network/bounded-yamux.ts'
 import { FrameQueue } from '../../src/host/network/frame-queue.ts'
 import { FrameReader } from '../../src/host/network/frame-reader.ts'
 import { parseHostPort } from '../../src/host/network/peer-address.ts'
@@ -141,7 +145,7 @@ test('a reader refuses length 0 and lengths above the maximum, and holds little 
   assert.equal(reader.heldBytes, 262_144)
 })
 
-test('the muxer watch follows headers however they are cut and stops at a frame larger than any window', () => {
+test('the muxer watch follows headers however they are cut and stops at a frame too large or in too many pieces', () => {
   const header = (type: number, length: number): Buffer => {
     const bytes = Buffer.alloc(12)
     bytes.writeUInt8(type, 1)
@@ -163,6 +167,13 @@ test('the muxer watch follows headers however they are cut and stops at a frame 
     hostile.see(honest)
     assert.throws(() => hostile.see(header(0, STREAM_WINDOW_BYTES_MAX + 1)))
   }
+  const watch = new FrameHeaderWatch()
+  const inPieces = (count: number) => [
+    header(0, count),
+    ...Array.from({ length: count }, () => Uint8Array.of(0)),
+  ]
+  watch.see([...inPieces(FRAME_PIECES_MAX), ...inPieces(FRAME_PIECES_MAX)])
+  assert.throws(() => watch.see(inPieces(FRAME_PIECES_MAX + 1)), /too many pieces/)
 })
 
 test('window updates wait until they are worth a frame, and no sender waits for one', () => {
@@ -171,6 +182,7 @@ test('window updates wait until they are worth a frame, and no sender waits for 
   fc.assert(
     fc.property(sizes, (messages) => {
       const updates = new WindowUpdates(window / 2)
+      const stream = {}
       let [capacity, frames, bytes] = [window, 0, 0]
       for (const message of messages) {
         for (let left = message; left > 0;) {
@@ -178,7 +190,7 @@ test('window updates wait until they are worth a frame, and no sender waits for 
           assert.ok(length > 0, 'nothing may be sent, and nothing is on its way')
           left -= length
           bytes += length
-          const update = updates.next({ type: 1, flag: 0, streamID: 1, length })
+          const update = updates.next({ type: 1, flag: 0, streamID: 1, length }, stream)
           capacity += (update?.length ?? 0) - length
           if (update !== null) frames++
         }
@@ -188,15 +200,15 @@ test('window updates wait until they are worth a frame, and no sender waits for 
   )
 })
 
-test('what opens or ends a stream is sent at once, and a stream that has ended leaves nothing', () => {
+test('what opens or ends a stream is sent at once, and each stream has its own count', () => {
   const updates = new WindowUpdates(500)
   const update = { type: 1, flag: 0, streamID: 1, length: 499 }
   const acknowledgement = { ...update, flag: 2 }
-  assert.equal(updates.next(update), null)
-  assert.equal(updates.next(acknowledgement), acknowledgement)
-  updates.forget(1)
-  assert.equal(updates.next(update), null)
-  assert.deepEqual(updates.next({ ...update, length: 1 }), { ...update, length: 500 })
+  const [one, other] = [{}, {}]
+  assert.equal(updates.next(update, one), null)
+  assert.equal(updates.next(acknowledgement, one), acknowledgement)
+  assert.equal(updates.next(update, other), null)
+  assert.deepEqual(updates.next({ ...update, length: 1 }, one), { ...update, length: 500 })
 })
 
 test('the pause doubles to its maximum, with jitter, and only a lasting success resets it', () => {

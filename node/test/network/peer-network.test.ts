@@ -6,10 +6,10 @@ import type { LinkVerdict, ShapedFrame } from '../../src/host/network/link-shape
 import { NetworkError } from '../../src/host/network/network-error.ts'
 import { PURPOSES, purposeRules } from '../../src/host/network/purpose.ts'
 import { STREAM_WINDOW_BYTES_MAX } from '../../src/host/network/bounded-yamux.ts'
-import { CountingRelay } from './counting-relay.ts'
 import {
   committeesOf,
   peerSeedOf,
+  relayTo,
   shareAddresses,
   startPeers,
   TestPeer,
@@ -68,7 +68,7 @@ test('a vote is not answered by a frame of the muxer', async () => {
   const [a, b] = SEATS_2.map((self) => new TestPeer({ self, committees: committeesOf(1, 4) }))
   assert.ok(a && b)
   for (const { network } of [a, b]) await network.start()
-  const relay = await CountingRelay.to(b.network.listenAddress)
+  const relay = await relayTo(b.network.listenAddress, { delayMs: 0, bitsPerSecond: Infinity })
   a.network.updateAddressBook([{ ...B, address: relay.address }])
   const votes = 200
   let backBytes = 0
@@ -76,11 +76,11 @@ test('a vote is not answered by a frame of the muxer', async () => {
     assert.ok(a.network.send(B, 'consensus', new Uint8Array(200)))
     await b.when(() => b.frames.length === vote + 1)
     // The first one opens a stream, which takes answers.
-    if (vote === 0) backBytes = relay.backBytes
+    if (vote === 0) backBytes = relay.back.bytes
   }
   assert.ok(
-    relay.backBytes - backBytes < 10 * votes,
-    `${relay.backBytes - backBytes} bytes came back`,
+    relay.back.bytes - backBytes < 10 * votes,
+    `${relay.back.bytes - backBytes} bytes came back`,
   )
 })
 

@@ -5,10 +5,11 @@ import { once } from 'node:events'
 import { test } from 'node:test'
 import { domainHash } from '@shardnet/protocol/primitives'
 import { FRAME_BYTES_MAX } from '@shardnet/protocol/wire'
+import { boundedYamux, UNSENT_BYTES_MAX } from '../../src/host/network/bounded-yamux.ts'
 import { FrameReader } from '../../src/host/network/frame-reader.ts'
 import { protocolOf, PURPOSES } from '../../src/host/network/purpose.ts'
-import { committeesOf, peerSeedOf, startPeers, TestPeer } from './fixture.ts'
-import { closed, dial, startRawPeer } from './raw-peer.ts'
+import { committeesOf, NETWORK_ID, peerSeedOf, startPeers, TestPeer } from './fixture.ts'
+import { belowMuxer, closed, dial, listenAddressOf, startRawPeer } from './raw-peer.ts'
 
 const A = { shard: 0, validator: 0 }
 const B = { shard: 0, validator: 1 }
@@ -150,12 +151,35 @@ test('a committee member whose muxer announces 4 GiB is cut off before they are 
   const header = Buffer.alloc(12)
   header.writeUInt32BE(1, 4)
   header.writeUInt32BE(0xffff_ffff, 8)
-  // The encrypted stream below the muxer: the one place from which a raw muxer header can be sent.
-  const { muxer } = connection as unknown as {
-    muxer: { maConn: { send(bytes: Uint8Array): boolean } }
-  }
-  muxer.maConn.send(header)
+  belowMuxer(connection).send(header)
   await closed(connection)
+  await assertAlive(a, b)
+})
+
+test('a connection that holds more unsent bytes than its streams can cause is closed', async () => {
+  const [a, b] = await startPair()
+  const ours = await startRawPeer(peerSeedOf(C), NETWORK_ID, boundedYamux())
+  const below = belowMuxer(await dial(ours, a.address))
+  // As behind a full socket.
+  below.writableNeedsDrain = true
+  below.send(new Uint8Array(UNSENT_BYTES_MAX))
+  assert.equal(below.status, 'open')
+  below.send(new Uint8Array(1))
+  assert.equal(below.status, 'aborted')
+  await assertAlive(a, b)
+})
+
+test('a committee member whose encrypted bytes are false loses its connection, not our node', async () => {
+  const [a, b] = await startPair()
+  const byzantine = await startRawPeer(peerSeedOf(C))
+  // Without a tag, and with a false one for each of the two ciphers.
+  for (const length of [15, 16, 767, 65_535]) {
+    const connection = await dial(byzantine, a.address)
+    const message = Buffer.alloc(2 + length, 7)
+    message.writeUInt16BE(length)
+    belowMuxer(connection).stream.send(message)
+    await closed(connection)
+  }
   await assertAlive(a, b)
 })
 
@@ -201,10 +225,7 @@ test('a stream that the peer resets is opened again, and the frame that it had i
       else reader.read(data, received.resolve)
     })
   })
-  const port = other
-    .getMultiaddrs()[0]
-    ?.getComponents()
-    .find(({ name }) => name === 'tcp')?.value
+  const { port } = listenAddressOf(other)
   const addressBook = [{ ...B, address: `127.0.0.1:${port}` }]
   const a = new TestPeer({ self: A, committees: committeesOf(1, 4), addressBook })
   await a.network.start()

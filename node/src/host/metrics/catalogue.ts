@@ -122,6 +122,12 @@ const network = {
     help: 'Streams of peers cut because of a frame length that no honest peer sends.',
     labels: { purpose: purposes },
   },
+  streamsStalled: {
+    kind: 'counter',
+    name: 'shardnet_network_stalled_streams_total',
+    help: 'Streams to peers that were replaced because their queue stood still on a working connection.',
+    labels: { purpose: purposes },
+  },
   connectionsRefused: {
     kind: 'counter',
     name: 'shardnet_network_refused_connections_total',

@@ -13,21 +13,26 @@ const TYPE_DATA = 0
 export const STREAM_WINDOW_BYTES_MAX = 2_097_152
 const STREAM_WINDOW_BYTES_MIN = 262_144
 const STREAMS_MAX = 16
-
+/** A frame of the largest window fits into 33 encrypted messages. */
+export const FRAME_PIECES_MAX = 1_024
 /**
- * Methods of the muxer that are not in the contract: they take decrypted bytes, send a frame, and
- * forget a stream.
+ * Bytes behind a full socket. Each stream adds one chunk and then waits; the muxer's answers to a
+ * peer's frames do not wait.
  */
+export const UNSENT_BYTES_MAX = 524_288
+
+/** Parts of the muxer that are not in the contract. */
 interface MuxerInside {
+  readonly streams: readonly { readonly streamId: number }[]
   onData(bytes: Uint8Array | Iterable<Uint8Array>): void
   sendFrame(header: FrameHeader, data?: unknown): boolean
-  closeStream(streamId: number): void
 }
 
 /**
  * Yamux that refuses a data frame longer than any window before it is buffered: the muxer itself
  * gathers a whole frame first and checks the window afterwards, so that one header could make it
- * hold 4 GiB. It also sends fewer window updates.
+ * hold 4 GiB. It bounds the pieces of a frame and the unsent bytes too, and sends fewer window
+ * updates.
  */
 export function boundedYamux(): () => StreamMuxerFactory {
   const inner = yamux({
@@ -44,6 +49,9 @@ export function boundedYamux(): () => StreamMuxerFactory {
     return {
       protocol: factory.protocol,
       createStreamMuxer(connection: MessageStream): StreamMuxer {
+        // A muxer that missed the `close` would stay open for ever, and throw when it is aborted.
+        if (connection.status !== 'open') throw new Error('the connection closed in its handshake')
+        connection.maxWriteBufferLength = UNSENT_BYTES_MAX
         const muxer = factory.createStreamMuxer(connection)
         const inside = insideOf(muxer)
         guard(inside)
@@ -56,7 +64,7 @@ export function boundedYamux(): () => StreamMuxerFactory {
 
 function insideOf(muxer: StreamMuxer): MuxerInside {
   const inside = muxer as unknown as MuxerInside
-  for (const name of ['onData', 'sendFrame', 'closeStream'] as const)
+  for (const name of ['onData', 'sendFrame'] as const)
     mustHold(typeof inside[name] === 'function', `a yamux muxer has ${name}`)
   return inside
 }
@@ -65,14 +73,10 @@ function insideOf(muxer: StreamMuxer): MuxerInside {
 function spare(muxer: MuxerInside): void {
   const updates = new WindowUpdates(STREAM_WINDOW_BYTES_MIN / 2)
   const send = muxer.sendFrame.bind(muxer)
-  const close = muxer.closeStream.bind(muxer)
   muxer.sendFrame = (header, data) => {
-    const next = updates.next(header)
+    const stream = muxer.streams.find(({ streamId }) => streamId === header.streamID)
+    const next = stream === undefined ? header : updates.next(header, stream)
     return next === null || send(next, data)
-  }
-  muxer.closeStream = (streamId) => {
-    updates.forget(streamId)
-    close(streamId)
   }
 }
 
@@ -90,10 +94,11 @@ export class FrameHeaderWatch {
   readonly #header = Buffer.alloc(HEADER_BYTES)
   #headerFilled = 0
   #bodyLeft = 0
+  #pieces = 0
 
   /**
-   * @throws Error when a data frame is longer than any window; the muxer aborts the connection on
-   * it.
+   * @throws Error when a data frame is longer than any window, or comes in too many pieces, each of
+   * which the muxer would hold as an object; it aborts the connection on that.
    */
   see(bytes: Uint8Array | Iterable<Uint8Array>): void {
     if (bytes instanceof Uint8Array) this.#seePart(bytes)
@@ -104,6 +109,7 @@ export class FrameHeaderWatch {
     let offset = 0
     while (offset < part.length) {
       if (this.#bodyLeft > 0) {
+        if (++this.#pieces > FRAME_PIECES_MAX) throw new Error('a data frame has too many pieces')
         const skipped = Math.min(this.#bodyLeft, part.length - offset)
         this.#bodyLeft -= skipped
         offset += skipped
@@ -124,5 +130,6 @@ export class FrameHeaderWatch {
     if (length > STREAM_WINDOW_BYTES_MAX)
       throw new Error(`a data frame of ${length} bytes is larger than any window`)
     this.#bodyLeft = length
+    this.#pieces = 0
   }
 }

@@ -1,8 +1,8 @@
 import type { Stream, StreamMessageEvent } from '@libp2p/interface'
 import { FRAME_BYTES_MAX } from '@shardnet/protocol/wire'
-import { receiveDirectly } from './direct-stream.ts'
 import { FrameReader } from './frame-reader.ts'
 import type { PurposeRules } from './purpose.ts'
+import { RECEIVER_STATE, writeTo } from './stream-writes.ts'
 import type { PurposeTraffic } from './traffic.ts'
 
 /**
@@ -13,8 +13,8 @@ export type FrameSink = (frame: Uint8Array) => void | Promise<void>
 
 /**
  * Frames of one purpose from one peer. The peer cannot make us hold more than `handlingBytesMax`
- * plus one frame plus the muxer's window: above the first its stream is paused, and the window
- * closes.
+ * plus one frame plus two of the muxer's windows: above the first its stream is paused, and the
+ * window closes.
  */
 export class InboundChannel {
   readonly #rules: PurposeRules
@@ -22,6 +22,7 @@ export class InboundChannel {
   readonly #sink: FrameSink
   #stream: Stream | null = null
   #handlingBytes = 0
+  #isResuming = false
 
   constructor(rules: PurposeRules, traffic: PurposeTraffic, sink: FrameSink) {
     this.#rules = rules
@@ -33,7 +34,6 @@ export class InboundChannel {
   attach(stream: Stream): void {
     this.#stream?.abort(new Error('replaced by a newer stream'))
     this.#stream = stream
-    receiveDirectly(stream)
     const reader = new FrameReader(FRAME_BYTES_MAX)
     stream.addEventListener('message', (event) => this.#onMessage(stream, reader, event))
     stream.addEventListener(
@@ -42,7 +42,7 @@ export class InboundChannel {
       { once: true },
     )
     stream.addEventListener('close', () => this.#detach(stream), { once: true })
-    if (this.#handlingBytes > this.#rules.handlingBytesMax) stream.pause()
+    this.#pauseIfBehind()
   }
 
   #onMessage(stream: Stream, reader: FrameReader, event: StreamMessageEvent): void {
@@ -58,7 +58,7 @@ export class InboundChannel {
     const pending = this.#sink(frame)
     if (pending === undefined) return
     this.#handlingBytes += frame.length
-    if (this.#handlingBytes > this.#rules.handlingBytesMax) this.#pause()
+    this.#pauseIfBehind()
     pending.then(
       () => this.#onHandled(frame.length),
       (error: unknown) => {
@@ -75,12 +75,21 @@ export class InboundChannel {
     this.#handlingBytes -= bytes
     const stream = this.#stream
     if (stream === null || stream.readStatus !== 'paused') return
-    if (this.#handlingBytes * 2 <= this.#rules.handlingBytesMax) stream.resume()
+    if (this.#handlingBytes * 2 > this.#rules.handlingBytesMax) return
+    // `resume` hands over what has gathered and then opens the window, which would undo a pause.
+    this.#isResuming = true
+    stream.resume()
+    this.#isResuming = false
+    writeTo(stream, Uint8Array.of(RECEIVER_STATE.reading))
+    this.#pauseIfBehind()
   }
 
-  #pause(): void {
+  #pauseIfBehind(): void {
     const stream = this.#stream
-    if (stream !== null && stream.readStatus === 'readable') stream.pause()
+    if (this.#isResuming || stream?.readStatus !== 'readable') return
+    if (this.#handlingBytes <= this.#rules.handlingBytesMax) return
+    stream.pause()
+    writeTo(stream, Uint8Array.of(RECEIVER_STATE.behind))
   }
 
   #detach(stream: Stream): void {

@@ -1,7 +1,6 @@
-import type { ConnectionEncrypter, MessageStream, SecuredConnection } from '@libp2p/interface'
+import type { ConnectionEncrypter, SecuredConnection } from '@libp2p/interface'
 import { mustHold } from '@shardnet/protocol/primitives'
 import { releaseBytes } from '../release-bytes.ts'
-import { receiveDirectly, sendDirectly } from './direct-stream.ts'
 import type { StreamBytes } from './frame-reader.ts'
 
 /** A message of Noise is its length in 16 bits and so many sealed bytes, the last 16 their tag. */
@@ -17,16 +16,15 @@ interface Pieces {
 
 /** Parts of the library's encrypted connection that are not in the contract. */
 interface NoiseInside {
-  readonly handshake: { encrypt(plain: Pieces): Pieces; decrypt(sealed: Uint8Array): Pieces }
+  readonly handshake: { encrypt(plain: Pieces): Pieces }
   readonly decoder: { readonly buffer: Pieces; decode(bytes: StreamBytes): Iterable<Uint8Array> }
   encrypt(plain: Pieces): Uint8Array
-  decrypt(sealed: Uint8Array): Pieces
 }
 
 /**
  * The same handshake, cipher and bytes on the wire with less work for each message. The library
- * hands a message to the socket in two pieces, each of which wakes the receiver, ends every read
- * with a thrown error, and wraps the bytes in a dozen lists on their way.
+ * hands a message to the socket in two pieces, each of which wakes the receiver, and ends every
+ * read with a thrown error.
  */
 export function lean<Components>(
   create: (components: Components) => ConnectionEncrypter,
@@ -36,35 +34,23 @@ export function lean<Components>(
     const secureInbound = encrypter.secureInbound.bind(encrypter)
     const secureOutbound = encrypter.secureOutbound.bind(encrypter)
     encrypter.secureInbound = async (plain, options) =>
-      shortened(plain, await secureInbound(plain, options))
+      shortened(await secureInbound(plain, options))
     encrypter.secureOutbound = async (plain, options) =>
-      shortened(plain, await secureOutbound(plain, options))
+      shortened(await secureOutbound(plain, options))
     return encrypter
   }
 }
 
-function shortened<Secured extends SecuredConnection>(
-  plain: MessageStream,
-  secured: Secured,
-): Secured {
+function shortened<Secured extends SecuredConnection>(secured: Secured): Secured {
   const inside = secured.connection as unknown as NoiseInside
   const { handshake, decoder } = inside
-  for (const method of [typeof inside.encrypt, typeof inside.decrypt, typeof decoder.decode])
-    mustHold(method === 'function', 'an encrypted connection has encrypt, decrypt and a decoder')
+  for (const method of [typeof inside.encrypt, typeof decoder.decode])
+    mustHold(method === 'function', 'an encrypted connection has encrypt and a decoder')
   const cutter = new MessageCutter()
   // The library may have read the start of a message already.
   cutter.cut(decoder.buffer.subarray())
   decoder.decode = (bytes) => cutter.cut(bytes)
-  inside.decrypt = (sealed) => {
-    const opened = handshake.decrypt(sealed)
-    releaseBytes(sealed)
-    return opened
-  }
   inside.encrypt = (pieces) => sealedOf(pieces, handshake)
-  sendDirectly(plain, (bytes) => [bytes.subarray()])
-  sendDirectly(secured.connection, (bytes) => bytes)
-  receiveDirectly(plain)
-  receiveDirectly(secured.connection)
   return secured
 }
 

@@ -20,6 +20,7 @@ export function watchNetwork(
       handles.framesDropped.total(traffic.framesDropped, { purpose, reason: 'queueFull' })
       handles.framesDropped.total(traffic.framesShaped, { purpose, reason: 'shaped' })
       handles.streamsRefused.total(traffic.streamsRefused, { purpose })
+      handles.streamsStalled.total(traffic.streamsStalled, { purpose })
     }
     const peers = network.peers()
     handles.peersConnected.set(peers.filter(({ isConnected }) => isConnected).length)

@@ -1,7 +1,10 @@
-import type { Stream } from '@libp2p/interface'
+import type { Connection, Stream } from '@libp2p/interface'
 import { FrameQueue } from './frame-queue.ts'
 import type { Purpose, PurposeRules } from './purpose.ts'
+import { StallWatch } from './stall-watch.ts'
+import { RECEIVER_STATE, writeTo } from './stream-writes.ts'
 import type { PurposeTraffic } from './traffic.ts'
+import type { Writer, WriteTurns } from './write-turns.ts'
 
 /**
  * One write: with the 12-byte muxer header it is exactly one encrypted message of the secure
@@ -14,6 +17,9 @@ export interface OutboundChannelContext {
   readonly purpose: Purpose
   readonly rules: PurposeRules
   readonly traffic: PurposeTraffic
+  readonly stallMs: number
+  /** Shared by the channels to one peer. */
+  readonly turns: WriteTurns
   /** Frames wait and there is no stream. */
   readonly onStreamWanted: () => void
   /** The stream broke, whoever did it. */
@@ -23,19 +29,20 @@ export interface OutboundChannelContext {
 /**
  * The one long-lived outbound stream to a peer for one purpose, and the queue in front of it. The
  * queue outlives streams: what a broken stream had not taken goes out on the next. Frames queued in
- * one turn share a write.
+ * one turn share a write. A stream that stalls is aborted, and so replaced.
  */
-export class OutboundChannel {
+export class OutboundChannel implements Writer {
   readonly purpose: Purpose
   readonly #context: OutboundChannelContext
   readonly #queue: FrameQueue
   #stream: Stream | null = null
-  #isPumpPlanned = false
+  #stalls: StallWatch | null = null
 
   constructor(context: OutboundChannelContext) {
     this.purpose = context.purpose
     this.#context = context
     this.#queue = new FrameQueue(context.rules.queueBytesMax, context.rules.whenFull)
+    context.turns.add(this)
   }
 
   get hasStream(): boolean {
@@ -50,16 +57,59 @@ export class OutboundChannel {
   send(frame: Uint8Array): boolean {
     const { queued, lost } = this.#queue.push(frame)
     this.#context.traffic.framesDropped += lost
-    if (queued) this.#planPump()
+    if (queued) this.#wake()
     return queued
   }
 
   /** Takes a negotiated stream into use. */
-  attach(stream: Stream): void {
+  attach(stream: Stream, connection: Connection): void {
+    const { stallMs, traffic } = this.#context
+    let isReceiverBehind = false
+    const stalls = new StallWatch({
+      connection,
+      stallMs,
+      isWaiting: () =>
+        this.#stream === stream &&
+        !isReceiverBehind &&
+        this.#queue.bytes + stream.writeBufferLength > 0,
+      onStalled: () => {
+        traffic.streamsStalled++
+        stream.abort(new Error('the stream stands still'))
+      },
+    })
     this.#stream = stream
-    stream.addEventListener('drain', () => this.#planPump())
+    this.#stalls = stalls
+    stream.addEventListener('drain', () => this.#wake())
+    // After `drain` the library may still hold a remainder, and no second `drain` follows it.
+    stream.addEventListener('idle', () => {
+      stalls.onMoved()
+      if (this.#queue.bytes > 0) this.#wake()
+    })
+    stream.addEventListener('message', ({ data }) => {
+      isReceiverBehind = data.subarray(data.length - 1)[0] === RECEIVER_STATE.behind
+      stalls.onMoved()
+      stalls.watch()
+    })
     stream.addEventListener('close', () => this.#detach(stream), { once: true })
-    this.#planPump()
+    this.#wake()
+  }
+
+  writeChunk(): boolean {
+    const stream = this.#stream
+    if (stream === null) {
+      if (this.#queue.bytes > 0) this.#context.onStreamWanted()
+      return false
+    }
+    if (stream.status !== 'open' || stream.writableNeedsDrain || stream.writeBufferLength > 0)
+      return false
+    const framesBefore = this.#queue.length
+    const chunk = this.#queue.take(WRITE_BYTES_MAX)
+    if (chunk === null) return false
+    this.#context.traffic.framesSent += framesBefore - this.#queue.length
+    this.#context.traffic.bytesSent += chunk.length
+    this.#stalls?.onMoved()
+    writeTo(stream, chunk)
+    return true
   }
 
   /** Throws queue and stream away; the frames count as dropped. */
@@ -78,46 +128,8 @@ export class OutboundChannel {
     this.#context.onStreamClosed()
   }
 
-  /**
-   * In a microtask: after everything this turn queues, and after libp2p flushed its own remainder
-   * on `drain`.
-   */
-  #planPump(): void {
-    if (this.#isPumpPlanned) return
-    this.#isPumpPlanned = true
-    queueMicrotask(() => {
-      this.#isPumpPlanned = false
-      this.#pump()
-    })
-  }
-
-  #pump(): void {
-    const stream = this.#stream
-    if (stream === null) {
-      if (this.#queue.bytes > 0) this.#context.onStreamWanted()
-      return
-    }
-    while (
-      stream.status === 'open' &&
-      !stream.writableNeedsDrain &&
-      stream.writeBufferLength === 0
-    ) {
-      const framesBefore = this.#queue.length
-      const chunk = this.#queue.take(WRITE_BYTES_MAX)
-      if (chunk === null) return
-      this.#context.traffic.framesSent += framesBefore - this.#queue.length
-      this.#context.traffic.bytesSent += chunk.length
-      if (!this.#write(stream, chunk)) return
-    }
-  }
-
-  /** False when the stream wants a pause or broke; its own 'close' event then moves us on. */
-  #write(stream: Stream, chunk: Uint8Array): boolean {
-    try {
-      return stream.send(chunk)
-    } catch (error) {
-      stream.abort(error instanceof Error ? error : new Error('write failed', { cause: error }))
-      return false
-    }
+  #wake(): void {
+    this.#context.turns.plan()
+    this.#stalls?.watch()
   }
 }

@@ -7,6 +7,7 @@ import type { Member } from './committee-directory.ts'
 import { OutboundChannel } from './outbound-channel.ts'
 import { PURPOSES, protocolOf, purposeRules, type Purpose } from './purpose.ts'
 import type { Traffic } from './traffic.ts'
+import { WriteTurns } from './write-turns.ts'
 
 const BACKOFF = { firstMs: 50, maxMs: 3000, settledMs: 2000 }
 /**
@@ -31,6 +32,7 @@ export interface PeerLinkContext {
   readonly dialsFirst: boolean
   /** Null while no address is known. */
   readonly dial: (signal: AbortSignal) => Promise<Connection> | null
+  readonly stallMs: number
 }
 
 /** The state of a link, for people. */
@@ -48,6 +50,7 @@ export interface LinkStatus {
 export class PeerLink {
   readonly #context: PeerLinkContext
   readonly #backoff = new Backoff(BACKOFF)
+  readonly #turns = new WriteTurns()
   readonly #channels: ReadonlyMap<Purpose, OutboundChannel>
   #connections: Connection[] = []
   #isRunning = false
@@ -110,7 +113,8 @@ export class PeerLink {
   }
 
   onConnectionOpen(connection: Connection): void {
-    if (!this.#isRunning) return
+    // One that closed while it was set up has no `close` event to come.
+    if (!this.#isRunning || connection.status !== 'open') return
     const openedAtMs = connection.timeline.open
     for (const older of this.#connections) {
       const isDead =
@@ -135,6 +139,8 @@ export class PeerLink {
       purpose,
       rules: purposeRules[purpose],
       traffic: this.#context.traffic[purpose],
+      stallMs: this.#context.stallMs,
+      turns: this.#turns,
       onStreamWanted: () => this.#advance(),
       // After a pause: a peer that resets every stream must not keep us busy with new ones.
       onStreamClosed: () => this.#planAdvance(),
@@ -181,7 +187,7 @@ export class PeerLink {
     this.#failed.delete(channel.purpose)
     this.#backoff.succeeded(Date.now())
     this.#lastError = null
-    channel.attach(stream)
+    channel.attach(stream, connection)
   }
 
   #connect(): Promise<void> | null {
@@ -193,6 +199,7 @@ export class PeerLink {
 
   async #adopt(dialing: Promise<Connection>): Promise<void> {
     const connection = await dialing
+    if (connection.status !== 'open') throw new Error('the connection closed at once')
     if (!this.#connections.includes(connection)) this.onConnectionOpen(connection)
   }
 

@@ -35,6 +35,8 @@ export interface PeerNetworkOptions {
   readonly addressBook: readonly PeerAddress[]
   readonly shaper?: LinkShaper
   readonly foreignLimits?: ForeignLimits
+  /** How long a queue may stand before its connection is probed. */
+  readonly stallMs?: number
 }
 
 /**
@@ -51,6 +53,7 @@ export interface PeerStatus extends Seat, LinkStatus {
 
 const PING_INTERVAL_MS = 10_000
 const PING_TIMEOUT_MS = 15_000
+const STALL_MS = 2_000
 /** What libp2p allows by default. */
 const DIALS_WAITING_MIN = 500
 
@@ -285,7 +288,7 @@ export class PeerNetwork {
   }
 
   #addLink(seat: Seat): PeerLink {
-    const { self } = this.#options
+    const { self, stallMs = STALL_MS } = this.#options
     const libp2p = must(this.#libp2p, 'the network is started')
     const member = must(this.#directory.at(seat), 'a link is to a member')
     const dial = (signal: AbortSignal): Promise<Connection> | null =>
@@ -294,7 +297,8 @@ export class PeerNetwork {
       )
     const isEager = seat.shard === self.shard
     const dialsFirst = !isEager || self.validator < seat.validator
-    const link = new PeerLink({ member, traffic: this.#traffic, isEager, dialsFirst, dial })
+    const traffic = this.#traffic
+    const link = new PeerLink({ member, traffic, isEager, dialsFirst, dial, stallMs })
     this.#links.set(seatName(seat), link)
     link.start()
     return link

@@ -15,6 +15,8 @@ export interface PurposeTraffic {
   framesShaped: number
   /** Inbound streams cut because of a length of 0 or above the maximum. */
   streamsRefused: number
+  /** Outbound streams aborted because their queue stood still on a working connection. */
+  streamsStalled: number
 }
 
 export type Traffic = Readonly<Record<Purpose, PurposeTraffic>>
@@ -29,6 +31,7 @@ export function newTraffic(): Traffic {
     framesDropped: 0,
     framesShaped: 0,
     streamsRefused: 0,
+    streamsStalled: 0,
   })
   return { consensus: zero(), data: zero(), sync: zero(), crossshard: zero() }
 }

@@ -16,7 +16,7 @@ const TYPE_WINDOW_UPDATE = 1
  */
 export class WindowUpdates {
   readonly #bytesMin: number
-  readonly #kept = new Map<number, number>()
+  readonly #kept = new WeakMap<object, number>()
 
   /** @param bytesMin at most half of the smallest window */
   constructor(bytesMin: number) {
@@ -26,21 +26,14 @@ export class WindowUpdates {
   /**
    * The header of what is to be sent for it; null for nothing yet. Frames with a flag open or end a
    * stream and always go.
+   * @param stream the header's stream; what is kept for it goes with this object.
    */
-  next(header: FrameHeader): FrameHeader | null {
-    const { type, flag, streamID, length } = header
+  next(header: FrameHeader, stream: object): FrameHeader | null {
+    const { type, flag, length } = header
     if (type !== TYPE_WINDOW_UPDATE || flag !== 0) return header
-    const bytes = length + (this.#kept.get(streamID) ?? 0)
-    if (bytes < this.#bytesMin) {
-      this.#kept.set(streamID, bytes)
-      return null
-    }
-    this.forget(streamID)
-    return { ...header, length: bytes }
-  }
-
-  /** The stream has ended. */
-  forget(streamId: number): void {
-    this.#kept.delete(streamId)
+    const bytes = length + (this.#kept.get(stream) ?? 0)
+    const isKept = bytes < this.#bytesMin
+    this.#kept.set(stream, isKept ? bytes : 0)
+    return isKept ? null : { ...header, length: bytes }
   }
 }

@@ -1,0 +1,39 @@
+/** One who has bytes for a connection. */
+export interface Writer {
+  /** Writes one chunk; false when it has none, or may not write now. */
+  writeChunk(): boolean
+}
+
+/**
+ * Lets the streams to one peer write in turns, first the one that has waited longest. A full socket
+ * pauses all of them and its `drain` wakes all, so in a fixed order one backlog would take the
+ * socket each time.
+ */
+export class WriteTurns {
+  readonly #order = new Set<Writer>()
+  #isPlanned = false
+
+  add(writer: Writer): void {
+    this.#order.add(writer)
+  }
+
+  /**
+   * Writes after everything that this turn queues. The second microtask comes after those in which
+   * libp2p flushes its own streams on `drain`: pings and negotiations must not starve either.
+   */
+  plan(): void {
+    if (this.#isPlanned) return
+    this.#isPlanned = true
+    queueMicrotask(() => queueMicrotask(() => this.#run()))
+  }
+
+  #run(): void {
+    this.#isPlanned = false
+    // One who is added again comes again in this loop, behind the others.
+    for (const writer of this.#order) {
+      if (!writer.writeChunk()) continue
+      this.#order.delete(writer)
+      this.#order.add(writer)
+    }
+  }
+}
