@@ -78,6 +78,11 @@ export const slowSuites: readonly Suite[] = [
   },
   { name: 'hostile-clients', command: 'npm run chaos -- --scenario hostile-clients' },
   { name: 'hostile-member', command: 'npm run chaos -- --scenario hostile-member' },
+  {
+    name: 'slow-links',
+    command: 'npm run chaos -- --scenario slow-links --seed 1',
+    exhaustive: 'npm run chaos -- --scenario slow-links --for 10m',
+  },
   { name: 'live-page', command: 'npm run e2e -- live-page --install' },
   { name: 'packages', command: 'npm run e2e -- packages --install' },
   { name: 'pods', command: 'npm run e2e -- pods --install' },

@@ -54,6 +54,8 @@ async function runScenario(
     const result = await new ChaosRun(options, say, signal).run()
     return { result, text: resultText(result) }
   }
+  if (scenario === 'slow-links')
+    return (await import('./slow-links/link-run.ts')).runSlowLinks(options, say, signal)
   const { AttackRun } = await import('./attack/attack-run.ts')
   const result = await new AttackRun(scenario, options, say, signal).run()
   return { result, text: attackText(result) }

@@ -3,7 +3,7 @@ import { FaultPlan } from '@shardnet/operator/api'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { ATTACKS } from './attack/attack-result.ts'
 
-const SCENARIOS = ['faults', ...ATTACKS, 'epochs', 'deals'] as const
+const SCENARIOS = ['faults', ...ATTACKS, 'epochs', 'deals', 'slow-links'] as const
 
 /** The command line of `npm run chaos`, with its defaults filled in. */
 export interface ChaosOptions {
@@ -11,7 +11,7 @@ export interface ChaosOptions {
   /** The minimum number of epochs of the scenario `epochs`. */
   readonly epochs: number
   readonly seed: number
-  /** The minimum duration of the scenario `faults` or of an attack. */
+  /** The minimum duration of the scenario `faults`, of `slow-links` or of an attack. */
   readonly lengthMs: number
   /** The file for the result as JSON; `-` is standard output. */
   readonly json: string | null
@@ -32,6 +32,7 @@ Scenarios:
   hostile-member   1 shard of 4; one validator is Byzantine and sends forged blocks and floods
   epochs           2 shards of 4; logs are pruned, and validators lose their disks and rejoin
   deals            3 shards of 4; all are killed, and one shard is paused past the deals' deadlines
+  slow-links       1 shard of 4; long transactions nearly fill links of 50 ms and 20 Mbit/s
 
 Exit codes: 0 clean, 1 violation (the folder is kept), 2 bad input, 3 the run does not count or
 could not run.`
@@ -47,13 +48,13 @@ export function parseOptions(words: readonly string[]): ChaosOptions {
     .option('--seed <n>', 'seed of schedule and load (default: random)', integerIn(0, SEED_MAX))
     .option(
       '--for <time>',
-      'minimum duration of faults (default: 3m; less is the short form) or of an attack (default: 45s)',
+      'minimum duration of faults (default: 3m; less is the short form), of an attack or of slow-links (default: 45s)',
       parseDuration,
     )
     .option('--epochs <n>', 'minimum length of the scenario epochs', integerIn(1, 100_000), 1)
     .option(
       '--rate <n>',
-      'transactions per second over all shards (default: 120; 400 in an attack)',
+      'transactions per second over all shards (default: 120; 400 in an attack; 90 in slow-links)',
       integerIn(1, 2_000),
     )
     .option('--json <file>', 'also write the result as JSON; - is standard output')
@@ -63,13 +64,14 @@ export function parseOptions(words: readonly string[]): ChaosOptions {
     .parse(words, { from: 'user' })
     .opts<Flags>()
   const isAttack = ATTACKS.some((name) => name === flags.scenario)
+  const isSlowLinks = flags.scenario === 'slow-links'
   return {
     scenario: flags.scenario,
     epochs: flags.epochs,
     seed: flags.seed ?? Math.floor(Math.random() * SEED_MAX),
-    lengthMs: flags.for ?? (isAttack ? 45_000 : 180_000),
+    lengthMs: flags.for ?? (isAttack || isSlowLinks ? 45_000 : 180_000),
     json: flags.json ?? null,
-    rate: flags.rate ?? (isAttack ? 400 : 120),
+    rate: flags.rate ?? (isAttack ? 400 : isSlowLinks ? 90 : 120),
   }
 }
 

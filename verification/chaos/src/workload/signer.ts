@@ -67,8 +67,13 @@ export class Payer {
   }
 
   /** One token to a payee. */
-  transfer(payee: Uint8Array, validUntil: number, nonce = this.#nonce++): SignedTransaction {
-    const terms = { nonce, validUntil, fee: 1 }
+  transfer(
+    payee: Uint8Array,
+    validUntil: number,
+    nonce = this.#nonce++,
+    payloadBytes = 0,
+  ): SignedTransaction {
+    const terms = { nonce, validUntil, fee: 1, payload: new Uint8Array(payloadBytes) }
     return signed(this.#signer.transfer(terms, [{ address: payee, amount: 1 }]))
   }
 

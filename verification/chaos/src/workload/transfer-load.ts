@@ -14,6 +14,9 @@ export interface TransferLoadOptions {
   readonly rate: number
   /** Share of transfers that go to another shard. */
   readonly crossShard: number
+  readonly payloadBytes: number
+  /** No transfer is created while so many are not committed. */
+  readonly pendingMax: number
   /** Makes every fifth transaction a deal; null for transfers alone. */
   readonly deals: Pick<DealLoad, 'create'> | null
 }
@@ -28,6 +31,7 @@ const TICK_MS = 25
 
 /** Transfers of one token at a steady rate, as far as the payers' nonce windows let them. */
 export class TransferLoad {
+  committed = 0
   readonly #options: TransferLoadOptions
   readonly #payers: readonly Payer[]
   readonly #source: PaymentSource
@@ -36,6 +40,7 @@ export class TransferLoad {
   #lastMs = 0
   #credit = 0
   #turn = 0
+  #created = 0
 
   constructor(options: TransferLoadOptions) {
     const { network, shards, seed, crossShard } = options
@@ -71,7 +76,8 @@ export class TransferLoad {
   }
 
   #create(): void {
-    const { client, deals } = this.#options
+    const { client, deals, payloadBytes, pendingMax } = this.#options
+    if (this.#created - this.committed >= pendingMax) return
     if (deals !== null && ++this.#turn % DEAL_ONE_IN === 0) return deals.create()
     const { payerShard, payerIndex, payeeShard, payeeIndex } = this.#source.next()
     const account = payerShard * TRANSFER_PAYERS + payerIndex
@@ -81,7 +87,11 @@ export class TransferLoad {
     const nonce = this.#nonces.take(account)
     if (nonce === null) return
     const validUntil = client.heightOf(payerShard) + VALID_FOR_HEIGHTS
-    const signed = payer.transfer(payee.address, validUntil, nonce)
-    client.submit(payerShard, signed, () => this.#nonces.spend(account, nonce))
+    const signed = payer.transfer(payee.address, validUntil, nonce, payloadBytes)
+    this.#created++
+    client.submit(payerShard, signed, () => {
+      this.committed++
+      this.#nonces.spend(account, nonce)
+    })
   }
 }

@@ -27,6 +27,10 @@ export interface WorkloadOptions {
   readonly forgetful?: readonly Seat[]
   /** A fifth of the rate are deals. Needs two shards or more. */
   readonly hasDeals?: boolean
+  /** Of each transfer; none by default. */
+  readonly payloadBytes?: number
+  /** The most transfers that are sent and not committed; by default as many as nonces allow. */
+  readonly pendingMax?: number
 }
 
 /**
@@ -41,10 +45,9 @@ export class Workload {
   readonly #deals: DealLoad | null
   #dealVerdict: Awaited<ReturnType<DealLoad['check']>> | null = null
 
-  constructor(
-    status: TestnetStatus,
-    { seed, rate, faulty, forgetful = faulty, hasDeals = false }: WorkloadOptions,
-  ) {
+  constructor(status: TestnetStatus, options: WorkloadOptions) {
+    const { seed, rate, faulty, forgetful = faulty, hasDeals = false } = options
+    const { payloadBytes = 0, pendingMax = Infinity } = options
     const { validators } = status
     const shards = 1 + Math.max(...validators.map(({ shard }) => shard))
     this.#faulty = faulty
@@ -63,9 +66,15 @@ export class Workload {
       seed,
       rate,
       crossShard: CROSS_SHARD,
+      payloadBytes,
+      pendingMax,
       deals: this.#deals,
     })
     this.#cells = new CellLoad({ ...shared, random: new Random(seed, 'cells') })
+  }
+
+  get transfersCommitted(): number {
+    return this.#transfers.committed
   }
 
   start(): void {

@@ -1,0 +1,112 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { Testnet } from '@shardnet/operator/api'
+import type { LaunchedTestnet } from '@shardnet/operator/local'
+import { commitOfClone } from '../commit.ts'
+import type { ChaosOptions } from '../options.ts'
+import { prunedLines } from '../result.ts'
+import { StuckError, type ChaosTestnet } from '../testnet/chaos-testnet.ts'
+import { ExitWatch } from '../testnet/exit-watch.ts'
+import { withTemporaryTestnet } from '../testnet/temporary-testnet.ts'
+import { Workload } from '../workload/workload.ts'
+import { checkLinks, linksText } from './link-result.ts'
+import { Relays } from './relays.ts'
+
+const VALIDATORS = 4
+const LINK = { delayMs: 50, bitsPerSecond: 20e6 }
+const PAYLOAD_BYTES = 32_768
+/** A few blocks' worth, so that a slow moment does not turn the load into an overload. */
+const PENDING_MAX = 240
+const WARM_UP_TRANSACTIONS = 200
+const STALLS_METRIC = 'shardnet_network_stalled_streams_total'
+
+const document = Testnet.parse({
+  apiVersion: 'shardnet.dev/v1alpha1',
+  kind: 'Testnet',
+  metadata: { name: 'slow-links' },
+  spec: { shards: 1, validatorsPerShard: VALIDATORS, genesis: { accountsPerShard: 256 } },
+})
+
+interface Run extends ChaosOptions {
+  readonly relays: Relays
+  readonly say: (line: string) => void
+  readonly signal: AbortSignal
+}
+
+/**
+ * The scenario `slow-links`: long transactions nearly fill the uplinks of four validators, whose
+ * connections pass through TCP relays.
+ */
+export async function runSlowLinks(options: ChaosOptions, say: Run['say'], signal: AbortSignal) {
+  using relays = new Relays(VALIDATORS, LINK)
+  await relays.start()
+  const program = fileURLToPath(new URL('validator.ts', import.meta.url))
+  const { seen, folder } = await withTemporaryTestnet(
+    { document, program },
+    signal,
+    (launched, testnet) => underLoad(launched, testnet, { ...options, relays, say, signal }),
+  )
+  const { links, checked, violations, missing } = seen
+  const verdict =
+    violations.length > 0
+      ? ['VIOLATION:', ...violations.slice(0, 20), `Kept in ${folder}`]
+      : missing.length > 0
+        ? ['DOES NOT COUNT: clean, but', ...missing]
+        : ['CLEAN']
+  const text = [
+    links === null ? 'The links were not measured.' : linksText(links),
+    `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the ${checked.blocks} blocks that were replayed.`,
+    ...prunedLines(checked),
+    ...verdict,
+  ].join('\n')
+  const run = { format: 1, scenario: 'slow-links', seed: options.seed, commit: commitOfClone() }
+  return { result: { ...run, ...seen }, text }
+}
+
+async function underLoad(launched: LaunchedTestnet, testnet: ChaosTestnet, run: Run) {
+  const { seed, rate } = run
+  const status = await testnet.status()
+  const problems: string[] = []
+  const transfers = { rate, payloadBytes: PAYLOAD_BYTES, pendingMax: PENDING_MAX }
+  const load = new Workload(status, { seed, faulty: [], ...transfers })
+  const exits = new ExitWatch(testnet, (violation) => void problems.push(violation))
+  let links = null
+  load.start()
+  try {
+    const measured = await measure(testnet, load, run)
+    await load.drain(testnet, status.validators)
+    let stalledStreams = 0
+    for (const { httpAddress } of status.validators)
+      stalledStreams += await testnet.poll('stalled streams', () =>
+        testnet.metric(httpAddress, STALLS_METRIC),
+      )
+    links = { ...measured, stalledStreams }
+  } catch (error) {
+    if (!(error instanceof StuckError)) throw error
+    problems.push(error.message)
+  } finally {
+    load.close()
+    await exits.close()
+  }
+  const last = await testnet.status()
+  await launched.stop()
+  run.say('Reading the files of all validators')
+  const { violations: inFiles, ...checked } = await load.verify(last)
+  const { violations, missing } = links ? checkLinks(links) : { violations: [], missing: [] }
+  return { links, checked, violations: [...problems, ...violations, ...inFiles], missing }
+}
+
+async function measure(testnet: ChaosTestnet, load: Workload, { relays, lengthMs, signal }: Run) {
+  const isWarm = async () => load.transfersCommitted >= WARM_UP_TRANSACTIONS
+  await testnet.until('the first transactions commit', isWarm, () => `(${load.transfersCommitted})`)
+  const { bytes, connections } = relays
+  const [committed, sinceMs] = [load.transfersCommitted, performance.now()]
+  await delay(lengthMs, undefined, { signal })
+  const bytesMax = ((performance.now() - sinceMs) * LINK.bitsPerSecond) / 8_000
+  const copiedBytes = (load.transfersCommitted - committed) * PAYLOAD_BYTES * (VALIDATORS - 1)
+  return {
+    uplinkShares: relays.bytes.map((now, index) => (now - (bytes[index] ?? 0)) / bytesMax),
+    committedShare: copiedBytes / (VALIDATORS * bytesMax),
+    reconnections: relays.connections - connections,
+  }
+}
