@@ -90,8 +90,8 @@ for (const name of names) {
 test('peer-message.json, log-record.json and client-stream.json have every kind once', () => {
   const kindsOf = (name: string): unknown[] =>
     committed(name).vectors.map(({ fields }) => Object(fields).kind)
-  assert.equal(new Set(kindsOf('peer-message.json')).size, 24)
-  assert.equal(new Set(kindsOf('log-record.json')).size, 9)
+  assert.equal(new Set(kindsOf('peer-message.json')).size, 26)
+  assert.equal(new Set(kindsOf('log-record.json')).size, 10)
   assert.equal(new Set(kindsOf('client-stream.json')).size, 10)
 })
 
