@@ -1,3 +1,4 @@
+import { ZERO_HASH } from '../../primitives/hash.ts'
 import type { Certificate } from '../../wire/certificate.ts'
 import type { Vote } from '../../wire/peer-message.ts'
 import { RateLimit } from './rate-limit.ts'
@@ -61,6 +62,8 @@ export class LogCheck {
   }
 
   onVote(signers: readonly number[], epoch: number, vote: Vote | Certificate): void {
+    // Single votes are unchecked, and one of a Byzantine member may not fit a certificate's form.
+    if ((vote.kind === 'skip') !== (vote.value === ZERO_HASH)) return
     const seen = { epoch, place: placeOf(vote), vote }
     for (const signer of signers) {
       const known = this.#seen[signer]
