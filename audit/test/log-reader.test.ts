@@ -44,7 +44,6 @@ async function realLog(
   const { log, recovered } = await WriteAheadLog.open({
     directory: join(folder, 'log'),
     networkId: NETWORK,
-    diskBytesMax: 1_000_000,
     segmentBytesMax: 600,
   })
   for await (const record of recovered) assert.fail(`nothing to recover, not ${record.position}`)
@@ -174,7 +173,6 @@ test('the writer of these tests and that of the validator mean the same format',
   const { log, recovered } = await WriteAheadLog.open({
     directory: join(folder, 'log'),
     networkId: NETWORK,
-    diskBytesMax: 1_000_000,
   })
   const texts: string[] = []
   for await (const { bytes } of recovered) texts.push(Buffer.from(bytes).toString())

@@ -16,7 +16,6 @@ export async function measureLogCost(directory: string): Promise<number> {
     const { log, recovered } = await WriteAheadLog.open({
       directory: folder,
       networkId: domainHash('shardnet/bench/v1'),
-      diskBytesMax: 2 ** 32,
     })
     // A log takes appends only after its recovery has been read to the end.
     for await (const { bytes } of recovered) mustHold(bytes.length === 0, 'a new log is empty')

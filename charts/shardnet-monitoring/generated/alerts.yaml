@@ -126,7 +126,7 @@ groups:
           severity: warning
         annotations:
           summary: Log and snapshots outgrow the disk budget at validator {{ $labels.instance }} of shard {{ $labels.shard }} of testnet {{ $labels.testnet }} (generation {{ $labels.generation }})
-          description: The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget shuts down cleanly.
+          description: The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget refuses transactions until it can prune.
           runbook_url: docs/how-to/runbooks/disk-filling.md
       - alert: ShardnetOperatorNotReconciling
         expr: max by (cluster, job) (shardnet_operator_watch_age_seconds) > 300 or sum by (cluster, job) (rate(shardnet_operator_reconcile_errors_total[5m])) > 0.5 * sum by (cluster, job) (rate(shardnet_operator_reconcile_seconds_count[5m]))

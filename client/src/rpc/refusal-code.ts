@@ -22,6 +22,7 @@ export const refusalCode = {
   NOT_OWNER: 17,
   RESERVED_KEY: 18,
   RESHARDING: 19,
+  DISK_LOW: 20,
 } as const
 
 /** The name of a refusal, as JSON-RPC, metrics and reports show it. */

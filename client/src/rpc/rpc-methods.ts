@@ -74,6 +74,9 @@ const methods = {
           .describe(
             '`epoch` for a voter; the next one for an observer that may vote then, else null',
           ),
+        disk: z
+          .enum(['ample', 'low', 'full', 'exhausted'])
+          .describe('unless it is `ample`, transactions are refused with DISK_LOW'),
         notReady: z.string().nullable().describe('the reason of `/readyz`, null when ready'),
         ...reshardingStatus(),
       }),

@@ -223,6 +223,13 @@ export const shardBoard: Board = {
           },
         ),
         plot(
+          { title: 'Disk pressure', description: validator.logPressure.help, unit: 'none' },
+          {
+            expression: raw(validator.logPressure),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
+        ),
+        plot(
           { title: 'Log parts', description: validator.logParts.help, unit: 'none' },
           {
             expression: raw(validator.logParts),

@@ -149,7 +149,7 @@ function resourceAlerts({ short, long, trend }: AlertPace): readonly Alert[] {
       expression: `${full} > 0.8 or (predict_linear(${logUsed.name}[${trend}], 14400) > ${logBudget.name} and ${full} > 0.4 unless ${epoch.name} > 0)`,
       summary: `Log and snapshots outgrow the disk budget at ${ofValidator}`,
       description:
-        'The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget shuts down cleanly.',
+        'The state has grown, the disk is smaller than the budget, or the log is not pruned. A validator that reaches its budget refuses transactions until it can prune.',
       page: 'disk-filling',
     },
   ]

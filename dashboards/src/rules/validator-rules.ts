@@ -32,7 +32,7 @@ export function instanceRules({ now }: RuleWindows) {
     logFull: {
       record: 'instance:shardnet_log_used:ratio',
       unit: 'percentunit',
-      help: 'Used share of the log budget. It falls when the log is pruned; at 1 the validator runs out of disk.',
+      help: 'Used share of the log budget. It falls when the log is pruned; at 1 the validator refuses transactions.',
       expression: `${logUsed.name} / ${logBudget.name}`,
     },
     cpu: {

@@ -72,12 +72,14 @@ export {
 } from './node-config.ts'
 export { programFile } from './program-file.ts'
 export { validatorEnvironment, validatorNodeFlags } from './node-flags.ts'
-export { loadNodeSetup, type NodeSetup } from './node-setup.ts'
+export { formRulesOf, loadNodeSetup, type NodeSetup } from './node-setup.ts'
 export { writeFileDurably } from './files.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'
 export {
   DISK_BYTES_MIN,
   type DiskFactors,
   diskBytesNeeded,
+  type DiskReserve,
+  diskReserveOf,
   epochBytesFitting,
 } from './disk-budget.ts'

@@ -56,7 +56,7 @@ export const NodeConfig = z
       .min(DISK_BYTES_MIN)
       .default(8 * 1024 * MEBIBYTE)
       .describe(
-        'Budget of log and snapshots; the validator stops with one clear sentence when it is used up.',
+        'Budget of log and snapshots; near it the validator prunes, then refuses transactions.',
       ),
     metrics: z
       .strictObject({

@@ -127,7 +127,11 @@ function budgetProblems({ diskBytesMax }: NodeConfig, genesis: Genesis): Problem
 }
 
 /** The static rules of this shard, from the genesis. */
-export function formRulesOf({ config, genesis, networkId }: NodeSetup): FormRules {
+export function formRulesOf({
+  config,
+  genesis,
+  networkId,
+}: Pick<NodeSetup, 'config' | 'genesis' | 'networkId'>): FormRules {
   const slots = slotRangeOf(config.shard, genesis.shards)
   return {
     networkTag: networkTagOf(networkId),

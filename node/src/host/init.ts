@@ -19,7 +19,6 @@ export async function initialise(configFiles: readonly string[]): Promise<void> 
     const { log, recovered } = await WriteAheadLog.open({
       directory: dataFoldersOf(config.dataDirectory).log,
       networkId,
-      diskBytesMax: config.diskBytesMax,
     })
     let records = 0
     for await (const record of recovered) if (record.bytes.length > 0) records++

@@ -20,6 +20,8 @@ import type {
   ValidatorIdentity,
   ValidatorStatus,
 } from './rpc/validator-api.ts'
+import type { DiskGuard } from './snapshot/disk-guard.ts'
+import { DISK_SENTENCES } from './snapshot/disk-host.ts'
 import type { SnapshotHost } from './snapshot/snapshot-host.ts'
 
 /** The parts that the API reads from. */
@@ -30,6 +32,7 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
   readonly transactions: AdmissionQueue
   readonly chain: Pick<OpenedChain, 'hasState' | 'inherited' | 'snapshots'>
   readonly snapshots: SnapshotHost
+  readonly disk: DiskGuard
 }
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
@@ -74,6 +77,7 @@ export class LocalApi implements ValidatorApi {
         ring.from(0)?.height ?? Math.max(ledger.height + 1, reader.index.lowestHeight),
       epoch: replica.parameters.epoch,
       votesFromEpoch: votingEpochOf(replica),
+      disk: this.#parts.disk.state,
       notReady: this.joining() ?? this.#notReady() ?? this.#observing(),
       accounts: chain.hasState ? ledger.accountCount : null,
       drain: this.#drain(),
@@ -100,12 +104,14 @@ export class LocalApi implements ValidatorApi {
   }
 
   submit(submission: Submission): SubmitAnswer {
-    const { replica, snapshots, transactions } = this.#parts
-    if (replica.canVote && snapshots.joining === null) return transactions.submit(submission)
+    const { replica, snapshots, transactions, disk } = this.#parts
+    const isVoting = replica.canVote && snapshots.joining === null
+    if (isVoting && disk.state === 'ample') return transactions.submit(submission)
     // Not `busy`, after which a client comes back: this may last for an epoch.
     const { count, firstReference, listener } = submission
+    const code = isVoting ? refusalCode.DISK_LOW : refusalCode.NOT_VOTING
     for (let index = 0; index < count; index++)
-      listener.onRefused((firstReference + index) >>> 0, refusalCode.NOT_VOTING)
+      listener.onRefused((firstReference + index) >>> 0, code)
     return { kind: 'taken' }
   }
 
@@ -191,13 +197,16 @@ export class LocalApi implements ValidatorApi {
   }
 
   #notReady(): string | null {
-    const { replica, ledger, chain } = this.#parts
+    const { replica, ledger, chain, disk } = this.#parts
     const unconnected = this.#unconnected()
     if (unconnected !== null) return unconnected
     // Whoever counts ready validators before removing the predecessor counts copies of the ledger.
     if (replica.parameters.isSuccessor === true && chain.snapshots.retention.files.length === 0)
       return 'starting: the first snapshot of this network is not durable yet'
     const lag = replica.tip.height - ledger.height
+    // As long as it follows the chain it votes, and the end of the epoch needs that.
+    if (disk.state === 'exhausted' || (disk.state === 'full' && lag > READY_LAG_MAX))
+      return DISK_SENTENCES[disk.state]
     return lag > READY_LAG_MAX ? `executing: ${lag} blocks behind the committed tip` : null
   }
 }

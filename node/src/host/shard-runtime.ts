@@ -25,7 +25,6 @@ import { RelayHost } from './chain/relay-host.ts'
 import { blockDueAtMs, secondsSinceArrival } from './consensus/arrival.ts'
 import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
 import { LiveStats } from './live/live-stats.ts'
-import { dataFoldersOf } from './data-folders.ts'
 import { LocalApi } from './local-api.ts'
 import type { FinderHost } from './network/finder-host.ts'
 import type { PeerNetwork } from './network/peer-network.ts'
@@ -38,6 +37,7 @@ import type { ValidatorIdentity } from './rpc/validator-api.ts'
 import type { SignaturePool } from './signatures/signature-pool.ts'
 import type { ValidatorMetrics, WatchedShard } from './validator-metrics.ts'
 import type { FramePorts } from './peer-frames.ts'
+import { DiskHost } from './snapshot/disk-host.ts'
 import { SnapshotHost } from './snapshot/snapshot-host.ts'
 
 /** Twice what one block may name: what is executed later than that comes from the log. */
@@ -84,6 +84,7 @@ export class ShardRuntime {
   readonly #checker: BatchChecker
   readonly #answers: PeerAnswers
   readonly #snapshots: SnapshotHost
+  readonly #disk: DiskHost
   readonly #logDrain: () => void
   #isRunning = false
 
@@ -106,6 +107,12 @@ export class ShardRuntime {
       fatal: services.onFatal,
     })
     this.#snapshots = new SnapshotHost(setup, chain, services)
+    this.#disk = new DiskHost(chain, {
+      logger: services.logger,
+      feed: (input) => this.#driver.feed(input),
+      prune: () => this.#snapshots.work(),
+      join: () => this.#join(),
+    })
     this.#logDrain = logDrain(ledger, services.logger)
     this.#relay = new RelayHost(ledger, services.finder, setup)
     this.#driver = new ReplicaDriver(replica, this.#driverPorts())
@@ -125,6 +132,7 @@ export class ShardRuntime {
       live: this.#live,
       chain,
       snapshots: this.#snapshots,
+      disk: this.#disk.guard,
       transactions: this.#transactions,
     })
   }
@@ -152,11 +160,8 @@ export class ShardRuntime {
 
   /** What the metrics read at every scrape. */
   get watched(): WatchedShard {
-    const { diskBytesMax, dataDirectory } = this.#setup.config
-    const logFolder = dataFoldersOf(dataDirectory).log
-    const isStandby = () => this.isStandby
-    const transactions = this.#transactions
-    return { chain: this.#chain, transactions, diskBytesMax, logFolder, isStandby }
+    const [chain, transactions, disk] = [this.#chain, this.#transactions, this.#disk.guard]
+    return { chain, transactions, disk, isStandby: () => this.isStandby }
   }
 
   /** Executes the committed blocks that the log holds above the ledger's height. */
@@ -186,6 +191,7 @@ export class ShardRuntime {
     if (this.#chain.hasState) this.#relay.start()
     else this.#join()
     this.#driver.feed({ kind: 'start', nonce: randomInt(2 ** 48 - 1) })
+    if (this.#chain.hasState) this.#disk.start()
   }
 
   /** Takes no more transactions or frames, and relays no more bundles. */
@@ -198,6 +204,7 @@ export class ShardRuntime {
   /** Stops the replica and its timers. Call it before the network stops. */
   stopConsensus(): void {
     this.#driver.stop()
+    this.#disk.stop()
   }
 
   /** Finishes the block that is being executed, saves a checkpoint and closes the data folder. */
@@ -239,7 +246,7 @@ export class ShardRuntime {
   #driverPorts(): DriverPorts {
     const { metrics, logger, onFatal } = this.#services
     return {
-      append: (records, beginsSegment) => this.#chain.log.append(records, beginsSegment),
+      append: (records, beginsSegment) => this.#disk.append(records, beginsSegment),
       logged: (record, position) => this.#onLogged(record, position),
       send: (to, purpose, frame) => this.#send(to, purpose, frame),
       checkBatch: (effect) => void this.#checkBatch(effect),
@@ -270,12 +277,9 @@ export class ShardRuntime {
       this.#bodies.put(batchDigestOf(record.signed.header), record.body, record.body.length)
       this.#buffers.onBatch(record.body.length)
     }
-    if (record.kind === 'import')
-      this.#bundles.put(
-        importDigestOf(record.bundle),
-        record.bundle,
-        record.bundle.messages.length + 2048,
-      )
+    if (record.kind !== 'import') return
+    const { bundle } = record
+    this.#bundles.put(importDigestOf(bundle), bundle, bundle.messages.length + 2048)
   }
 
   /** Step 6: a block is committed, and waits for the executor. */
@@ -328,6 +332,7 @@ export class ShardRuntime {
         this.#isRunning && (!isMember(from) || this.#driver.isHeard(from.validator, frame)),
       message: (from, message) => {
         if (message.kind === 'state') return this.#snapshots.onState(from, message.bytes)
+        if (!this.#disk.guard.admits(from, message)) return
         if (message.kind !== 'fetchState')
           return this.#driver.feed({ kind: 'message', from, message })
         void this.#answers.answerWith(from, 'state', () => this.#snapshots.answer(message.bytes))
@@ -335,7 +340,8 @@ export class ShardRuntime {
       bundle: (from, bundle) => {
         metrics.onBundle()
         this.#relay.onBundle(bundle)
-        this.#driver.feed({ kind: 'foreignImport', from, bundle })
+        if (this.#disk.guard.state !== 'exhausted')
+          this.#driver.feed({ kind: 'foreignImport', from, bundle })
       },
       envelope: (from, frame) => this.#relay.onEnvelope(from, frame),
       refused: (code) => metrics.onEnvelopeRefused(code, logger),
@@ -380,7 +386,7 @@ export class ShardRuntime {
 
   /** Leaves consensus, and fetches a snapshot from the peers. */
   #join(): void {
-    this.#driver.stop()
+    this.stopConsensus()
     this.#transactions.close()
     this.#snapshots.join((to, frame) => this.#send([to], 'sync', frame))
     // Now, and not when the successor's first transactions wait for it.

@@ -14,7 +14,6 @@ import type { Execution } from './chain/block-executor.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
 import { OutboxAges } from './chain/outbox-ages.ts'
 import { secondsSinceArrival } from './consensus/arrival.ts'
-import { logCapacityBytes } from './log/disk-capacity.ts'
 import type { GroupSynced } from './log/write-ahead-log.ts'
 import { catalogue, type NodeCatalogue } from './metrics/catalogue.ts'
 import { createMetrics, type Metrics } from './metrics/create-metrics.ts'
@@ -26,6 +25,7 @@ import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
 import { liveKernel } from './signatures/kernel.ts'
 import { processLanes } from './signatures/lanes-switch.ts'
 import type { SignaturePool } from './signatures/signature-pool.ts'
+import { DISK_STATES, type DiskGuard } from './snapshot/disk-guard.ts'
 
 /** The parts of the process that are read at every scrape. */
 interface WatchedProcess {
@@ -38,8 +38,7 @@ interface WatchedProcess {
 export interface WatchedShard {
   readonly chain: OpenedChain
   readonly transactions: AdmissionQueue
-  readonly diskBytesMax: number
-  readonly logFolder: string
+  readonly disk: DiskGuard
   readonly isStandby: () => boolean
 }
 
@@ -125,16 +124,12 @@ export class ValidatorMetrics {
     })
   }
 
-  #readDisk({ chain: { log, index, snapshots }, diskBytesMax, logFolder }: WatchedShard): void {
+  #readDisk({ chain: { log, index, snapshots }, disk }: WatchedShard): void {
     const { handles } = this.metrics
-    const { files } = snapshots.retention
-    const newest = files.at(-1)?.bytes ?? 0
-    const left = files.reduce((rest, { bytes }) => rest - bytes, diskBytesMax)
-    const capacity = Math.min(left, log.bytesUsed + logCapacityBytes(logFolder))
     handles.logUsed.set(log.bytesUsed)
-    // Pruning goes on only while the next snapshot fits.
-    handles.logBudget.set(Math.max(0, capacity - newest))
-    handles.snapshotBytes.set(newest)
+    handles.logBudget.set(log.bytesUsed + disk.ampleBytes)
+    handles.logPressure.set(DISK_STATES.indexOf(disk.state))
+    handles.snapshotBytes.set(snapshots.retention.files.at(-1)?.bytes ?? 0)
     handles.logParts.set(index.parts.length)
     handles.logFirstHeight.set(index.first.height)
   }

@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { authorAllowanceOf, proposerAllowanceOf } from '@shardnet/protocol/consensus'
 import * as fc from 'fast-check'
 import { accountTableHashOf } from '../../src/config/accounts.ts'
 import { diskBytesNeeded } from '../../src/config/disk-budget.ts'
@@ -124,6 +125,15 @@ test("a successor's disk holds its share of the first generation's accounts", ()
   const neededBy = (shards: number, perShard: number) =>
     diskBytesNeeded({ ...genesis, accounts: { shards, perShard } })
   assert.equal(neededBy(8, 1_000), neededBy(genesis.shards, 4_000))
+})
+
+test('the budget holds what each author and f proposers may log in two epochs without ordering it', () => {
+  const neededBy = (validatorsPerShard: number) =>
+    diskBytesNeeded({ ...genesis, validatorsPerShard })
+  const { batchBytesMax } = genesis.protocol
+  const [author, proposer] = [authorAllowanceOf(batchBytesMax), proposerAllowanceOf(batchBytesMax)]
+  assert.equal(neededBy(6) - neededBy(5), 2 * author)
+  assert.equal(neededBy(7) - neededBy(6), 2 * (author + proposer))
 })
 
 test('files that do not belong together are refused', async () => {

@@ -72,6 +72,7 @@ export function readingOf(stats: LiveStats, changes: Partial<LiveReading> = {}):
       ...{ lowestBlockHeight: 1, lowestResultHeight: 1, lowestEventHeight: 1 },
       epoch: 2,
       votesFromEpoch: 2,
+      disk: 'ample',
       accounts: 3,
       drain: null,
       standby: null,

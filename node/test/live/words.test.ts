@@ -38,6 +38,7 @@ function data(timeMs: number, notReady: string | null = null): Record<string, un
     ...{ lowestBlockHeight: 1, lowestResultHeight: 1, lowestEventHeight: 1 },
     epoch: 2,
     votesFromEpoch: 2,
+    disk: 'ample' as const,
     accounts: 3,
     drain: null,
     standby: null,

@@ -6,7 +6,6 @@ const [directory = '', firstText = '0'] = process.argv.slice(2)
 const { log } = await openWith({
   directory,
   networkId: NETWORK,
-  diskBytesMax: 1_000_000_000,
   segmentBytesMax: 60_000,
 })
 

@@ -3,12 +3,11 @@ import { statfsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { SEGMENT_FULL_BYTES } from '@shardnet/protocol/log'
-import { logCapacityBytes } from '../../src/host/log/disk-capacity.ts'
+import { freeBytesOf } from '../../src/host/log/disk-capacity.ts'
 
-test('a log may fill its file system up to what a start after a crash needs, and a folder that is gone takes nothing', () => {
+test('a folder has the free space of its file system, and one that is gone has none', () => {
   const { blocks, bsize } = statfsSync(tmpdir())
-  const capacity = logCapacityBytes(tmpdir())
-  assert.ok(capacity > 0 && capacity <= blocks * bsize - SEGMENT_FULL_BYTES, `${capacity} bytes`)
-  assert.equal(logCapacityBytes(join(tmpdir(), 'no-such-folder-of-a-testnet')), 0)
+  const capacity = freeBytesOf(tmpdir())
+  assert.ok(capacity > 0 && capacity <= blocks * bsize, `${capacity} bytes`)
+  assert.equal(freeBytesOf(join(tmpdir(), 'no-such-folder-of-a-testnet')), 0)
 })

@@ -104,7 +104,6 @@ test('what is written again is what was checked, even when it leaves the cache m
   const { recovered } = await WriteAheadLog.open({
     directory: FOLDER,
     networkId: NETWORK,
-    diskBytesMax: 1_000_000,
     files,
   })
   const reported: string[] = []

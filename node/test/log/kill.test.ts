@@ -48,7 +48,6 @@ async function openReal(directory: string): Promise<RecoveredTestLog> {
   return openWith({
     directory,
     networkId: NETWORK,
-    diskBytesMax: 1_000_000_000,
     segmentBytesMax: 60_000,
   })
 }

@@ -26,7 +26,6 @@ export async function openLog(
   return openWith({
     directory: FOLDER,
     networkId: NETWORK,
-    diskBytesMax: 1_000_000_000,
     files,
     ...options,
   })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
-import { placeOf } from '@shardnet/protocol/log'
+import { recordBytes, placeOf } from '@shardnet/protocol/log'
 import { hexOf } from '@shardnet/protocol/primitives'
 import { WriteAheadLog, type GroupSynced } from '../../src/host/log/write-ahead-log.ts'
 import { diskError, FaultyFiles, KEEPS_ALL, LOSES_ALL } from './faulty-files.ts'
@@ -211,33 +211,22 @@ test('a full disk stops the log with one sentence, half a group written or none'
   }
 })
 
-test('the byte budget stops the log before it is overrun', async () => {
+test('the log counts what waits for the disk, and then what its files take', async () => {
   const files = new FaultyFiles()
-  const diskBytesMax = 5_000
-  const { log } = await openLog(files, { diskBytesMax, segmentBytesMax: 1_000 })
-  let acknowledged = 0
-  await assert.rejects(
-    async () => {
-      for (;;) {
-        await log.append([recordOf(acknowledged, 200)])
-        acknowledged += 1
-      }
-    },
-    isLogError('budget', /diskBytesMax/),
-  )
-  const sizes = [...files.snapshot().values()].map((bytes) => bytes.length)
-  const total = sizes.reduce((sum, size) => sum + size, 0)
-  assert.equal(log.bytesUsed, total)
-  assert.ok(total <= diskBytesMax && total > diskBytesMax - 500)
-  await log.close()
-  assert.equal((await openLog(files, { diskBytesMax })).records.length, acknowledged)
+  const { log } = await openLog(files, { segmentBytesMax: 1_000 })
+  for (let index = 0; index < 10; index++) {
+    const appended = log.append([recordOf(index, 200)])
+    assert.equal(log.bytesWaiting, recordBytes(recordOf(index, 200)))
+    await appended
+  }
+  const total = [...files.snapshot().values()].reduce((sum, { length }) => sum + length, 0)
+  assert.deepEqual([log.bytesUsed, log.bytesWaiting], [total, 0])
 })
 
 test('an append before the log was read to its end is a defect', async () => {
   const { log } = await WriteAheadLog.open({
     directory: FOLDER,
     networkId: NETWORK,
-    diskBytesMax: 1_000_000,
     files: new FaultyFiles(),
   })
   assert.throws(() => log.append([recordOf(0)]), /read to its end/)
@@ -265,7 +254,6 @@ test('a record that rotted on the disk is not served', async () => {
   const { log } = await WriteAheadLog.open({
     directory: FOLDER,
     networkId: NETWORK,
-    diskBytesMax: 1_000_000,
     files: new FaultyFiles(rotten),
   })
   await assert.rejects(

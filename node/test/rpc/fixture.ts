@@ -97,6 +97,7 @@ export class FakeApi implements ValidatorApi {
       lowestEventHeight: this.ring.from(0)?.height ?? this.height + 1,
       epoch: 0,
       votesFromEpoch: 0,
+      disk: 'ample' as const,
       accounts: 3,
       drain: null,
       standby: null,

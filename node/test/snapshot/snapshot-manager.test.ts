@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { SEGMENT_FULL_BYTES } from '@shardnet/protocol/log'
 import { must, ZERO_HASH } from '@shardnet/protocol/primitives'
 import { Join, SNAPSHOT_HEAD_BYTES } from '@shardnet/protocol/snapshot'
 import { drainRound, EMPTY_BODY, type Drain, type Proposal } from '@shardnet/protocol/wire'
@@ -17,16 +18,17 @@ import { SnapshotPace } from '../../src/host/snapshot/snapshot-pace.ts'
 async function managerOf({
   diskBytesMax = 2 ** 20,
   partsMax = 0,
+  pruneBytes = 0,
   isSuccessor = false,
   files = new FaultyFiles(),
   freeBytes = (): number => Infinity,
 } = {}) {
-  const options = { directory: '/log', networkId: ZERO_HASH, diskBytesMax, files }
+  const options = { directory: '/log', networkId: ZERO_HASH, files }
   const { log, recovered } = await WriteAheadLog.open(options)
   assert.ok((await recovered[Symbol.asyncIterator]().next()).done)
   const [index, folder] = [new ChainIndex(), new SnapshotFolder('/snapshot', files)]
   const retention = new Retention(
-    { context, index, log, diskBytesMax, partsMax, freeBytes, isSuccessor },
+    { context, index, ledger, log, diskBytesMax, pruneBytes, partsMax, freeBytes, isSuccessor },
     await folder.open(),
   )
   const warnings: string[] = []
@@ -41,7 +43,7 @@ async function managerOf({
       const [position] = await log.append([Uint8Array.of(1)], true)
       index.addFinal({ height: header.height, hash: ZERO_HASH })
       index.add({ kind: 'epochStart', ...start }, must(position, 'a position'))
-      retention.onExecuted({ header, body: { ...EMPTY_BODY, mark } } as Proposal, ledger)
+      retention.onExecuted({ header, body: { ...EMPTY_BODY, mark } } as Proposal)
       await manager.work()
     }
   }
@@ -177,7 +179,7 @@ test('a start on a disk that half a snapshot has filled removes it, and nothing 
     if ((await files.list('/snapshot')).includes('new')) throw diskError('ENOSPC', 'write')
     return lock(...folder)
   }
-  const options = { directory: '/log', networkId: ZERO_HASH, diskBytesMax: 2 ** 20, files }
+  const options = { directory: '/log', networkId: ZERO_HASH, files }
   await openLog(options, new SnapshotFolder('/snapshot', files))
   assert.deepEqual(await files.list('/snapshot'), ['00000001.state'])
 })
@@ -187,6 +189,35 @@ test('old parts of the log never take the space of the next snapshot', async () 
   const { warnings, endEpochs } = await managerOf({ diskBytesMax, partsMax: 16 })
   await endEpochs(16)
   assert.deepEqual(warnings, [])
+})
+
+test('short of space, history goes first, then the older snapshot with its part', async () => {
+  let capacity = Infinity
+  const { log, retention, manager, endEpochs, names } = await managerOf({
+    diskBytesMax: 2 ** 30,
+    partsMax: 16,
+    pruneBytes: 1_000,
+    freeBytes: (): number => capacity - log.bytesUsed - retention.bytesUsed,
+  })
+  await endEpochs(5)
+  const withSpace = async (bytes: number) => {
+    capacity = 2 * SEGMENT_FULL_BYTES
+    capacity += bytes - retention.spaceBytes
+    const canFree = retention.canFreeSpace
+    await manager.work()
+    return [canFree, (await names()).length, log.earlier.length]
+  }
+  assert.deepEqual(await withSpace(1_000), [false, 2, 4])
+  assert.deepEqual(await withSpace(999), [true, 2, 1])
+  assert.deepEqual(await withSpace(999), [true, 1, 0])
+  assert.deepEqual(await withSpace(999), [false, 1, 0])
+})
+
+test('the space that is left keeps back the next snapshot, before there was any', async () => {
+  const { retention } = await managerOf({ diskBytesMax: 2 ** 20 })
+  const keptBytes = 2 ** 20 - retention.spaceBytes
+  const { length } = snapshotOf(1)
+  assert.ok(keptBytes > length - 1_000 && keptBytes < 2 * length, `${keptBytes} for ${length}`)
 })
 
 test('a snapshot that somebody removed does not hold up pruning', async () => {

@@ -24,6 +24,7 @@ test('an epochBytes that nobody names fits the disks, from the smallest to those
   for (const shards of [112, 592]) {
     const large = sized('10Gi', { shards, validatorsPerShard: 41_440 / shards })
     assert.equal(diskProblem(networkPlanOf(large, 1), '10Gi', 'pods'), null)
+    assert.equal(networkPlanOf(large, 1).protocol.epochBytes, 512 * MEBIBYTE)
   }
 })
 

@@ -200,6 +200,10 @@ export class Ledger {
     return this.#cells.count
   }
 
+  get escrowPlaces(): FrozenState['escrows'] {
+    return this.#escrows.places
+  }
+
   escrowSummary(): EscrowSummary {
     return this.#escrows.summary()
   }

@@ -9,8 +9,6 @@ export type LogErrorCode =
   | 'olderFormat'
   /** The file system has no space left. */
   | 'diskFull'
-  /** The validator's own byte budget is used up. */
-  | 'budget'
   /** fsync failed: what is on disk is unknown, so it is never tried again. */
   | 'sync'
   /** Any other error of the file system. */

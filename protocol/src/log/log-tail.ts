@@ -11,19 +11,12 @@ import {
   writeRecordHeader,
   type Checksum,
 } from './format.ts'
-import { LogError } from './log-error.ts'
 import type { OpenSegment, RecoveredLog, SegmentPlace } from './scan-log.ts'
 import type { ShutdownMark } from './shutdown-mark.ts'
 
-/** Where a log stands and how much it may hold. */
+/** What the segments of a log are made with. */
 export interface TailOptions {
-  /** For messages. */
-  readonly folder: string
   readonly networkId: Hash
-  /** Budget of the whole log in bytes. */
-  readonly diskBytesMax: number
-  /** Bytes of that budget that snapshots take now. */
-  readonly otherBytes?: () => number
   /** In place of `SEGMENT_FULL_BYTES`. */
   readonly segmentBytesMax?: number
   readonly checksum: Checksum
@@ -115,10 +108,7 @@ export class LogTail {
     return this.#segment?.header.number ?? 0
   }
 
-  /**
-   * Lays out the next group. `salt` is a random u32, used if a new segment begins.
-   * @throws {LogError} `budget`, before anything is written.
-   */
+  /** Lays out the next group. `salt` is a random u32, used if a new segment begins. */
   plan(records: readonly Uint8Array[], salt: number, beginsSegment = false): PlannedGroup {
     mustHold(!this.#isPlanned, 'a group is planned after the one before is synced')
     let payloadLength = 0
@@ -158,7 +148,6 @@ export class LogTail {
       segment === null ||
       (segment.bytes > SEGMENT_HEADER_BYTES &&
         (isDemanded || segment.bytes + groupBytes > segmentBytesMax))
-    this.#mustAfford(groupBytes + (isFull ? SEGMENT_HEADER_BYTES : 0))
     if (!isFull) return null
     if (segment !== null)
       this.#earlier.push({ number: segment.header.number, bytes: segment.bytes })
@@ -167,16 +156,6 @@ export class LogTail {
     this.#segment = { header, bytes: SEGMENT_HEADER_BYTES }
     this.#bytesUsed += SEGMENT_HEADER_BYTES
     return encodeSegmentHeader(header, checksum)
-  }
-
-  #mustAfford(bytes: number): void {
-    const { diskBytesMax, folder } = this.#options
-    const used = this.#bytesUsed + (this.#options.otherBytes?.() ?? 0)
-    if (used + bytes <= diskBytesMax) return
-    throw new LogError(
-      'budget',
-      `${folder}: log and snapshots have used ${used} of their ${diskBytesMax} bytes (diskBytesMax) and need ${bytes} more; raise the budget, or end this testnet.`,
-    )
   }
 
   /** All headers lie in one array: a group has many small records. */

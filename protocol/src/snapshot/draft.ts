@@ -1,5 +1,6 @@
 import { KEY_BYTES, type FrozenState, type FrozenTable } from '../ledger/frozen-state.ts'
 import { encodeGroup, GROUP_PLACES, type EscrowPlaces } from '../ledger/escrow.ts'
+import type { Ledger } from '../ledger/ledger.ts'
 import { SLOT_DEPTH } from '../ledger/state-tree.ts'
 import { ByteWriter } from '../primitives/byte-writer.ts'
 import { must, mustHold } from '../primitives/errors.ts'
@@ -30,6 +31,8 @@ const MOVES_PER_PAUSE = PAUSE_WORK * MOVES_PER_HASH
 const PIECE_OVERHEAD_BYTES = 37 + 3 + 4
 /** A pair state and the length of its frontier. */
 const PAIR_BYTES = 72 + 2
+/** The frontier of an outbox that has had billions of messages. */
+const FRONTIER_BYTES = 32 * HASH_BYTES
 
 /** Yields work that was done, and the rows of each piece. */
 type Steps = Generator<number | Uint8Array, void, undefined>
@@ -66,16 +69,40 @@ export function draftSnapshot(
   return draftOf(content, context)
 }
 
-function bytesMaxOf(frozen: FrozenState, context: SnapshotContext): number {
-  let bytes = 2 + groupCountOf(frozen.escrows) * (2 * GROUP_PLACES + PIECE_OVERHEAD_BYTES)
-  for (const escrow of frozen.escrows) bytes += escrow?.length ?? 0
+/**
+ * About the `bytesMax` of a snapshot of this ledger now, without copying anything. It leaves out
+ * the file's link and the nodes of the outboxes' pieces, which are a few kilobytes.
+ */
+export function estimateSnapshotBytes(ledger: Ledger, context: SnapshotContext): number {
+  const counts = { accounts: ledger.accountCount, cells: ledger.cellCount }
+  const { shard, shards } = context.parameters
+  let bytes = tableBytesMaxOf(counts, ledger.escrowPlaces, context)
+  for (let other = 0; other < shards; other++)
+    if (other !== shard)
+      bytes += PAIR_BYTES + FRONTIER_BYTES + ledger.unacknowledgedOf(other) * ROW_BYTES.messages
+  return bytes
+}
+
+function tableBytesMaxOf(
+  counts: Readonly<Record<TreeKind, number>>,
+  escrows: EscrowPlaces,
+  context: SnapshotContext,
+): number {
+  let bytes = 2 + groupCountOf(escrows) * (2 * GROUP_PLACES + PIECE_OVERHEAD_BYTES)
+  for (const escrow of escrows) bytes += escrow?.length ?? 0
   for (const kind of ['accounts', 'cells'] as const) {
-    const { count } = frozen[kind]
+    const count = counts[kind]
     // Forks of one level have different rows below them, and a trie has fewer branches than rows.
     const perLevel = Math.floor(count / (rowsMaxOf(kind, context) + 1))
     const forks = Math.min(perLevel * PATH_BITS, perLevel * SLOT_DEPTH + count)
     bytes += count * ROW_BYTES[kind] + (forks + 1) * PIECE_OVERHEAD_BYTES
   }
+  return bytes
+}
+
+function bytesMaxOf(frozen: FrozenState, context: SnapshotContext): number {
+  const counts = { accounts: frozen.accounts.count, cells: frozen.cells.count }
+  let bytes = tableBytesMaxOf(counts, frozen.escrows, context)
   for (const pair of frozen.pairs) {
     if (pair === null) continue
     bytes += PAIR_BYTES + pair.frontier.length * HASH_BYTES

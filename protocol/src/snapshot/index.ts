@@ -1,6 +1,6 @@
 export { type SnapshotContext, SnapshotError } from './context.ts'
 export { type Cut, ledgerOfCut, readCut } from './cut.ts'
-export { draftSnapshot } from './draft.ts'
+export { draftSnapshot, estimateSnapshotBytes } from './draft.ts'
 export { SNAPSHOT_HEAD_BYTES, type SnapshotDraft, readSnapshotHead } from './file.ts'
 export {
   type InheritanceContext,

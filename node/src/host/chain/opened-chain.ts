@@ -5,6 +5,7 @@ import { LogError, REMEDY } from '@shardnet/protocol/log'
 import { must } from '@shardnet/protocol/primitives'
 import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol/wire'
 import { committeesOf, GENESIS_EPOCH } from '@shardnet/client/genesis'
+import { type DiskReserve, diskReserveOf } from '../../config/disk-budget.ts'
 import type { NodeSetup } from '../../config/node-setup.ts'
 import { createCrypto, withProvenKeys } from '../crypto/crypto.ts'
 import { erasureCoder } from '../crypto/erasure-coder.ts'
@@ -33,6 +34,7 @@ export interface OpenedChain extends OpenedState {
   readonly log: WriteAheadLog
   readonly index: ChainIndex
   readonly snapshots: Snapshots
+  readonly reserve: DiskReserve
   readonly replica: Replica
   /** What this validator took from the predecessor; null if nothing. */
   readonly inherited: Inherited | null
@@ -58,13 +60,11 @@ export async function openChain(
   const { config, networkId } = setup
   const { diskBytesMax, shard } = config
   const folders = dataFoldersOf(config.dataDirectory)
-  let retention: Retention | null = null
-  const budget = { diskBytesMax, otherBytes: () => retention?.bytesUsed ?? 0 }
   const folder = new SnapshotFolder(folders.snapshot)
   const isSuccessor = setup.genesis.predecessor !== undefined
   // A wrong table of accounts leaves no folder behind; an inheritance is read under the log's lock.
   const funded = isSuccessor ? null : await loadFundedState(setup)
-  const opened = await openLog({ directory: folders.log, networkId, ...budget, onSync }, folder)
+  const opened = await openLog({ directory: folders.log, networkId, onSync }, folder)
   const first = funded ?? (await loadInheritedState(setup, warn))
   const options = replicaOptionsOf(setup, first.roots)
   const recovery = new Recovery(options, [])
@@ -84,15 +84,17 @@ export async function openChain(
   // The functions made here live on.
   first.drop()
   const { log } = opened
-  const freeBytes = () => freeBytesOf(folder.path)
-  const rules = { context, index, log, diskBytesMax, freeBytes, isSuccessor }
-  retention = new Retention(rules, await folder.open())
+  const freeBytes = () => freeBytesOf(folders.log)
+  const reserve = diskReserveOf(setup.genesis.protocol)
+  const space = { diskBytesMax, freeBytes, pruneBytes: reserve.prune }
+  const rules = { context, index, ledger: state.ledger, log, isSuccessor, ...space }
+  const retention = new Retention(rules, await folder.open())
   const noteExecuted = (height: number, roots: Roots) => recovery.executed(height, roots)
   for (const { height, roots } of [...state.roots.entries, state.ledger])
     noteExecuted(height, roots)
   const snapshots = { context, folder, retention, log }
   const [replica, { inherited }] = [recovery.finish(), first]
-  return { ...state, log, index, snapshots, replica, inherited, noteExecuted, summary }
+  return { ...state, log, index, snapshots, reserve, replica, inherited, noteExecuted, summary }
 }
 
 /**

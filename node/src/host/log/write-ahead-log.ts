@@ -37,10 +37,6 @@ export interface LogOptions {
   /** The log's own folder; made when it is missing. */
   readonly directory: string
   readonly networkId: Hash
-  /** Budget of the whole log in bytes. */
-  readonly diskBytesMax: number
-  /** Bytes of that budget that snapshots take now. */
-  readonly otherBytes?: () => number
   readonly onSync?: (group: GroupSynced) => void
   /** The disk, unless a test puts a worse one in. */
   readonly files?: FilePort
@@ -127,7 +123,7 @@ export class WriteAheadLog {
     return this.#tail.earlier
   }
 
-  /** Bytes that wait for their group. */
+  /** Bytes that were appended and are not on disk yet. */
   get bytesWaiting(): number {
     return this.#waitingBytes
   }
@@ -226,8 +222,7 @@ export class WriteAheadLog {
   }
 
   #tailBehind(recovered: RecoveredLog): LogTail {
-    const { directory: folder } = this.#options
-    return new LogTail({ ...this.#options, folder, checksum: crc32 }, recovered)
+    return new LogTail({ ...this.#options, checksum: crc32 }, recovered)
   }
 
   async *#recover(): AsyncGenerator<LoggedRecord> {
@@ -264,7 +259,7 @@ export class WriteAheadLog {
     // Everything that is appended in this turn of the event loop shares the first group.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
-      const group = this.#takeGroup()
+      const group = this.#waiting.splice(0, gatheredCountOf(this.#waiting))
       try {
         await this.#commit(group)
       } catch (error) {
@@ -272,12 +267,6 @@ export class WriteAheadLog {
       }
     }
     this.#draining = null
-  }
-
-  #takeGroup(): Append[] {
-    const group = this.#waiting.splice(0, gatheredCountOf(this.#waiting))
-    for (const { bytes } of group) this.#waitingBytes -= bytes
-    return group
   }
 
   async #commit(group: readonly Append[]): Promise<void> {
@@ -293,6 +282,7 @@ export class WriteAheadLog {
     await file.sync()
     const syncMs = performance.now() - syncFrom
     this.#tail.synced(planned)
+    for (const { bytes } of group) this.#waitingBytes -= bytes
     this.#options.onSync?.({ records: records.length, bytes: planned.bytes, syncMs })
     resolveAll(group, planned.positions)
   }

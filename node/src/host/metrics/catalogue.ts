@@ -33,7 +33,12 @@ const log = {
     kind: 'gauge',
     name: 'shardnet_log_budget_bytes',
     isLean: true,
-    help: 'Bytes that the log may take: the budget, or what the file system has space for when that is less, without the snapshots and one more like the newest. Above it nothing is pruned, and the validator soon stops.',
+    help: 'Bytes that the log may take before transactions are refused: the budget, or what the file system has space for when that is less, without the snapshots, the next one, and a reserve for ending the epoch. Never less than the log takes.',
+  },
+  logPressure: {
+    kind: 'gauge',
+    name: 'shardnet_log_disk_pressure',
+    help: 'How short of disk space the validator is: 0 ample, 1 low (it refuses transactions), 2 full (it falls behind), 3 exhausted (its consensus is paused).',
   },
 } as const satisfies MetricCatalogue
 

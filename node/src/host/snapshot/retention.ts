@@ -1,11 +1,13 @@
+import { authorAllowanceOf } from '@shardnet/protocol/consensus'
 import type { FrozenState, Ledger } from '@shardnet/protocol/ledger'
-import { placeOf, type LogTail } from '@shardnet/protocol/log'
+import { placeOf, SEGMENT_FULL_BYTES, type LogTail } from '@shardnet/protocol/log'
 import {
   draftSnapshot,
+  estimateSnapshotBytes,
   type SnapshotContext,
   type SnapshotDraft,
 } from '@shardnet/protocol/snapshot'
-import { isLastRound, type Proposal } from '@shardnet/protocol/wire'
+import { BATCH_BYTES_MAX, isLastRound, type Proposal } from '@shardnet/protocol/wire'
 import type { ChainIndex } from '../chain/chain-index.ts'
 
 /** A durable snapshot: the state that an epoch begins with. */
@@ -32,9 +34,12 @@ export type DiskStep =
 export interface RetentionOptions {
   readonly context: SnapshotContext
   readonly index: ChainIndex
+  readonly ledger: Ledger
   readonly log: Pick<LogTail, 'earlier' | 'bytesUsed'>
   /** Of log and snapshots together. */
   readonly diskBytesMax: number
+  /** With fewer `spaceBytes`, only the newest snapshot and the log since are kept. */
+  readonly pruneBytes: number
   /** What the file system has free now; without it only the budget counts. */
   readonly freeBytes?: () => number
   /** Whether the network began with the ledger of a predecessor. */
@@ -58,6 +63,8 @@ const PARTS_MAX = 16
  * Not more: on a nearly full disk a snapshot is what lets the log be pruned.
  */
 const LOG_RESERVE_BYTES = 2 ** 20
+/** A join writes the validator's own batches again before it prunes. */
+const JOIN_RESERVE_BYTES = LOG_RESERVE_BYTES + authorAllowanceOf(BATCH_BYTES_MAX)
 
 /** Decides which snapshots are written and what is pruned, in which order. It does no I/O. */
 export class Retention {
@@ -67,6 +74,7 @@ export class Retention {
   #frozen: { readonly epoch: number; readonly state: FrozenState } | null = null
   #joined: SnapshotDraft | null = null
   #writing: SnapshotDraft | null = null
+  #unwrittenBytes = 0
   /** Of the block that the ledger executes next: a start from a checkpoint may be far behind. */
   #executingEpoch = Infinity
 
@@ -89,6 +97,39 @@ export class Retention {
       .reduce((sum, { bytes }) => sum + bytes, 0)
   }
 
+  /**
+   * By how much the log can grow, in the budget and on the file system, and leave space for the
+   * next snapshot; negative when that is lacking already. A start after a crash needs the space of
+   * one segment.
+   */
+  get spaceBytes(): number {
+    const { log, diskBytesMax } = this.#options
+    const next = this.#writing === null ? this.#nextBytes() : 0
+    const ofDisk = this.#freeBytes() - SEGMENT_FULL_BYTES - this.#unwrittenBytes
+    return Math.min(diskBytesMax - log.bytesUsed - this.bytesUsed, ofDisk) - next
+  }
+
+  /**
+   * The `spaceBytes` after a join has replaced log and snapshots; 0 when the file system cannot
+   * take the fetched pieces and their snapshot first.
+   */
+  get spaceAfterJoinBytes(): number {
+    const { log, diskBytesMax } = this.#options
+    const [free, two] = [this.#freeBytes(), 2 * this.#nextBytes()]
+    if (free < two + JOIN_RESERVE_BYTES) return 0
+    return Math.min(diskBytesMax, free + log.bytesUsed + this.bytesUsed - SEGMENT_FULL_BYTES) - two
+  }
+
+  /** Whether space is so short that history and the older snapshot are given up. */
+  get isShort(): boolean {
+    return this.spaceBytes < this.#options.pruneBytes
+  }
+
+  /** Whether space is short, and `steps` has something to give up. */
+  get canFreeSpace(): boolean {
+    return (this.#files.at(-1)?.epoch ?? 0) > this.#options.index.first.epoch && this.isShort
+  }
+
   /** Whether a resharding waits for a snapshot that is not durable yet; run `steps` until it is. */
   get isOwing(): boolean {
     return [this.#frozen, this.#writing].some((due) => due !== null && this.#isAwaited(due.epoch))
@@ -104,11 +145,11 @@ export class Retention {
   }
 
   /** To be called right after each executed block. An end replaces one that still waits. */
-  onExecuted({ header, body }: Proposal, ledger: Ledger): void {
+  onExecuted({ header, body }: Proposal): void {
     const epoch = header.epoch + 1
     this.#executingEpoch = body.mark?.kind === 'end' ? epoch : header.epoch
     if (body.mark?.kind === 'end' && epoch > (this.#files.at(-1)?.epoch ?? 0))
-      this.#frozen = { epoch, state: ledger.freeze() }
+      this.#frozen = { epoch, state: this.#options.ledger.freeze() }
   }
 
   /** A state came from peers. */
@@ -167,9 +208,17 @@ export class Retention {
     return isLastRound(drain, context.parameters.shard)
   }
 
+  #freeBytes(): number {
+    return this.#options.freeBytes?.() ?? Infinity
+  }
+
+  #nextBytes(): number {
+    return estimateSnapshotBytes(this.#options.ledger, this.#options.context)
+  }
+
   #capacityBytes(isAwaited: boolean): number {
-    const { log, diskBytesMax, freeBytes } = this.#options
-    const ofDisk = (freeBytes?.() ?? Infinity) - LOG_RESERVE_BYTES
+    const { log, diskBytesMax } = this.#options
+    const ofDisk = this.#freeBytes() - LOG_RESERVE_BYTES
     return isAwaited ? ofDisk : Math.min(diskBytesMax - log.bytesUsed - this.bytesUsed, ofDisk)
   }
 
@@ -185,12 +234,14 @@ export class Retention {
   *#save(draft: SnapshotDraft): Generator<DiskStep, void, void> {
     const { epoch } = draft
     this.#writing = draft
+    this.#unwrittenBytes = draft.bytesMax
     try {
       yield { kind: 'create' }
       let offset = 0
       for (const bytes of draft.chunks) {
         yield { kind: 'write', bytes, offset }
         offset += bytes.length
+        this.#unwrittenBytes -= bytes.length
       }
       // mutant: unsynced-snapshot
       yield { kind: 'sync' }
@@ -201,28 +252,34 @@ export class Retention {
       this.#files = [...others, { epoch, bytes: offset }].sort((a, b) => a.epoch - b.epoch)
     } finally {
       this.#writing = null
+      this.#unwrittenBytes = 0
     }
   }
 
+  /** While space is short, history goes first, and then the older snapshot with its part. */
   *#prune(): Generator<DiskStep, void, void> {
+    yield* this.#pruneTo(SNAPSHOTS_KEPT, this.#options.partsMax ?? PARTS_MAX)
+    if (this.isShort) yield* this.#pruneTo(SNAPSHOTS_KEPT, 0)
+    if (this.isShort) yield* this.#pruneTo(1, 0)
+  }
+
+  *#pruneTo(snapshots: number, partsMax: number): Generator<DiskStep, void, void> {
     const { index, log } = this.#options
-    const kept = this.#files
-      .slice(-SNAPSHOTS_KEPT)
-      .filter(({ epoch }) => epoch >= index.first.epoch)
+    const kept = this.#files.slice(-snapshots).filter(({ epoch }) => epoch >= index.first.epoch)
     const removed = this.#files.filter((file) => !kept.includes(file))
     this.#files = kept
     for (const { epoch } of removed) yield { kind: 'removeSnapshot', epoch }
-    const first = this.#firstKeptEpoch()
+    const first = this.#firstKeptEpoch(snapshots, partsMax)
     if (first > index.first.epoch) index.dropBefore(first)
     const { segment } = placeOf(index.first.position)
     // mutant: kept-segment
     while ((log.earlier[0]?.number ?? segment) < segment) yield { kind: 'removeSegment' }
   }
 
-  #firstKeptEpoch(): number {
-    const { index, log, diskBytesMax, partsMax = PARTS_MAX } = this.#options
+  #firstKeptEpoch(snapshots: number, partsMax: number): number {
+    const { index, log, diskBytesMax } = this.#options
     // mutant: pruned-first
-    const needed = this.#files.at(-SNAPSHOTS_KEPT)?.epoch ?? 0
+    const needed = this.#files.at(-snapshots)?.epoch ?? 0
     const logBytesMax = diskBytesMax - (SNAPSHOTS_KEPT + 1) * (this.#files.at(-1)?.bytes ?? 0)
     const first = index.parts.find(({ epoch, position }, at) => {
       const before = log.earlier.filter(({ number }) => number < placeOf(position).segment)

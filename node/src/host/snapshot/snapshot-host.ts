@@ -61,7 +61,11 @@ export class SnapshotHost {
     const { retention } = chain.snapshots
     const dueEpoch = () => (retention.files.at(-1)?.epoch ?? 0) + 1
     const pace = new SnapshotPace(
-      () => this.#join !== null || retention.isOwing || isHalfOver(dueEpoch(), chain.replica),
+      () =>
+        this.#join !== null ||
+        retention.isOwing ||
+        retention.isShort ||
+        isHalfOver(dueEpoch(), chain.replica),
     )
     this.#offers = new SuccessorOffers({ ...chain, retention })
     this.#inheritance = setup.genesis.predecessor === undefined ? null : new InheritanceFiles(setup)
@@ -103,7 +107,7 @@ export class SnapshotHost {
   /** Right after each executed block. */
   onExecuted(proposal: Proposal): void {
     const { retention } = this.#chain.snapshots
-    retention.onExecuted(proposal, this.#chain.ledger)
+    retention.onExecuted(proposal)
     if (proposal.body.mark?.kind === 'end') this.work()
     if (!retention.isHoldingCheckpoint) this.#checkpointer.consider()
   }
@@ -155,7 +159,10 @@ export class SnapshotHost {
     const { self, size, epoch } = replica.parameters
     const timeoutMs = Math.max(TIMEOUT_MIN_MS, TIMEOUT_DELAYS * genesis.protocol.networkDelayMs)
     const epochMin = hasState ? epoch + 1 : index.first.epoch
-    const why = hasState ? `the peers have pruned epoch ${epoch}` : 'no state here fits the log'
+    const lacking = snapshots.retention.isShort
+      ? 'there is no space for the rest of'
+      : 'the peers have pruned'
+    const why = hasState ? `${lacking} epoch ${epoch}` : 'no state here fits the log'
     const isResharded = genesis.predecessor !== undefined && genesis.snapshots === undefined
     const isStandby = isResharded && epochMin === 0
     if (isStandby) this.#standBy()

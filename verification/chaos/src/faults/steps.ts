@@ -20,6 +20,8 @@ export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation'
 }
 
+const PRESSURE_METRIC = 'shardnet_log_disk_pressure'
+const EXHAUSTED = 3
 const SMALL_DISK_BYTES = 512 * 1_048_576
 
 /**
@@ -174,16 +176,31 @@ async function fillDisk(step: Step, { testnet, disks }: StepContext): Promise<St
   disks.mount(dataDirectory, SMALL_DISK_BYTES)
   await release()
   await testnet.untilInSync(seat)
+  const { restarts, httpAddress } = await testnet.validator(seat)
   disks.fill(dataDirectory)
+  // A write fails, unless the validator notices first and pauses.
+  let seen = 'paused on a full disk'
   try {
-    await expectExit(testnet, seat, async () => undefined, EXIT_MESSAGES.fillDisk)
+    await testnet.until(`${seatName(seat)} ends or pauses`, async () => {
+      const now = await testnet.validator(seat)
+      if (now.restarts === restarts)
+        return (await testnet.metric(httpAddress, PRESSURE_METRIC)) === EXHAUSTED
+      mustHaveEndedWith(seat, now.lastEnd, EXIT_MESSAGES.fillDisk)
+      seen = 'stopped on a full disk'
+      return true
+    })
   } finally {
     disks.clear(dataDirectory)
   }
   const startedMs = performance.now()
   await testnet.untilInSync(seat)
   const inSyncMs = performance.now() - startedMs
-  return { victims: [seat], hasFired: true, seen: 'stopped on a full disk', inSyncMs }
+  return {
+    victims: [seat],
+    hasFired: true,
+    seen,
+    inSyncMs,
+  }
 }
 
 async function failSync(step: Step, { testnet }: StepContext): Promise<StepOutcome> {
@@ -217,6 +234,10 @@ async function expectExit(
     last = now.lastEnd
     return now.restarts > restarts
   })
+  mustHaveEndedWith(seat, last, exitMessage)
+}
+
+function mustHaveEndedWith(seat: Seat, last: string | null, exitMessage: RegExp): void {
   if (!exitMessage.test(last ?? ''))
     throw new InvariantViolation(
       `${seatName(seat)} ended with ${JSON.stringify(last)}, not ${exitMessage}`,

@@ -239,7 +239,7 @@ export class RecordingClient {
     if (code === 'NONCE_USED' || code === 'NONCE_TAKEN') return this.#onTaken(row, false)
     const pending = this.#byRow.get(row)
     // Answered, and asked again when it is overdue.
-    if (code === 'NONCE_AHEAD' || code === 'OUTBOX_FULL' || code === 'NOT_VOTING') return
+    if (['NONCE_AHEAD', 'OUTBOX_FULL', 'NOT_VOTING', 'DISK_LOW'].includes(code)) return
     if (pending === undefined) return
     if (pending.state === 'done') return
     this.refusals.push(`${code} for ${pending.signed.id.slice(0, 16)}`)

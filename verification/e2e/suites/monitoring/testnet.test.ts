@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { after, afterEach, before, describe, test } from 'node:test'
 import { SEGMENT_FULL_BYTES } from '@shardnet/protocol/log'
 import { canMount, SmallDisks } from '@shardnet/chaos/small-disk'
+import { DEFAULT_PROTOCOL, diskReserveOf } from '@shardnet/node/config'
 import { waitUntil } from '../../cluster/process/wait-until.ts'
 import {
   boardQueries,
@@ -98,9 +99,9 @@ describe('a real Prometheus on a real testnet', () => {
     const { dataDirectory } = await testnet.validator(0, 1)
     const log = join(dataDirectory, 'log')
     const usedBytes = await bytesIn(log)
-    // 82 % of what the log may take are used from the start, and it grows. A start after a kill
-    // writes the last segment again.
-    const diskBytes = Math.ceil((usedBytes * 1.22 + SEGMENT_FULL_BYTES) / 4_096) * 4_096
+    // At least 82 % of what the log may take are used from the start, and it grows.
+    const keptBytes = SEGMENT_FULL_BYTES + diskReserveOf(DEFAULT_PROTOCOL).low
+    const diskBytes = Math.ceil((usedBytes * 1.22 + keptBytes) / 4_096) * 4_096
     disks.mount(log, diskBytes)
     await testnet.fault('clear')
     await isDrawn('Restarts')

@@ -86,7 +86,7 @@ export const EPOCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'epochs: the log removed before the snapshot is renamed',
     focus: { faults: ['crash of all at an edge'] },
-    edits: { 'pruned-first': ['this.#files.at(-SNAPSHOTS_KEPT)', 'index.parts.at(-1)'] },
+    edits: { 'pruned-first': ['this.#files.at(-snapshots)', 'index.parts.at(-1)'] },
   },
   {
     name: 'epochs: one snapshot is kept',

@@ -1,3 +1,4 @@
+import type { DiskReserve } from '@shardnet/node/config'
 import type { EpochLimits } from '@shardnet/protocol/consensus'
 import type { Random } from '@shardnet/protocol/primitives'
 
@@ -5,6 +6,8 @@ import type { Random } from '@shardnet/protocol/primitives'
 export interface EpochPlan extends EpochLimits {
   /** Parts of the log that stay, unless the snapshots need more. */
   readonly partsMax: number
+  /** Small disks: the budget of each seat, read at every start. */
+  readonly disks?: { readonly bytesMax: readonly number[]; readonly reserve: DiskReserve }
   /** Of a piece of a snapshot. */
   readonly pieceBytes: number
   /**

@@ -85,7 +85,6 @@ interface Append {
   readonly after: (() => void)[]
 }
 
-export const DISK_BYTES_MAX = 1_000_000_000
 const NOTHING = new Uint8Array(0)
 
 /**
@@ -99,6 +98,7 @@ export class MachineLog {
   #waiting: Append[] = []
   /** The newest one that is not on the medium; null when all are. */
   #lastAppend: Append | null = null
+  #waitingBytes = 0
   #isWriting = false
   #hasFailed = false
 
@@ -134,14 +134,20 @@ export class MachineLog {
     }
     if (ports.edge('recovery read')) return null
     if (!makeRepair(options, ports, step.value)) return null
-    const limits = { folder: name, networkId, diskBytesMax: DISK_BYTES_MAX, segmentBytesMax }
-    return new MachineLog(options, ports, new LogTail({ ...limits, checksum: crc32 }, step.value))
+    const limits = { networkId, segmentBytesMax, checksum: crc32 }
+    return new MachineLog(options, ports, new LogTail(limits, step.value))
+  }
+
+  /** Bytes that were appended and are not on the medium yet. */
+  get bytesWaiting(): number {
+    return this.#waitingBytes
   }
 
   append(records: readonly Uint8Array[], beginsSegment: boolean, done: Append['done']): void {
     if (this.#hasFailed) return
     let bytes = 0
     for (const record of records) bytes += recordBytes(record)
+    this.#waitingBytes += bytes
     this.#lastAppend = { records, bytes, beginsSegment, done, after: [] }
     this.#waiting.push(this.#lastAppend)
     if (this.#isWriting) return
@@ -199,6 +205,7 @@ export class MachineLog {
     this.#afterSync(segment, () => {
       if (this.#ports.edge('group synced')) return
       this.tail.synced(planned)
+      for (const { bytes } of group) this.#waitingBytes -= bytes
       this.#isWriting = this.#waiting.length > 0
       if (this.#isWriting) this.#ports.later(0, () => this.#writeGroup())
       if (!this.#isWriting) this.#lastAppend = null

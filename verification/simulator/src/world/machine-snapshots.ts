@@ -2,7 +2,6 @@ import { Retention, type DiskStep } from '@shardnet/node/parts'
 import { SnapshotError, StateServer, type SnapshotDraft } from '@shardnet/protocol/snapshot'
 import type { PeerMessage, Proposal } from '@shardnet/protocol/wire'
 import { DiskError, NEW_SEGMENT } from './disk.ts'
-import { DISK_BYTES_MAX } from './machine-log.ts'
 import type { FolderEvent, MachineHost } from './machine-watch.ts'
 import type { OpenedFolder } from './open-folder.ts'
 
@@ -17,6 +16,7 @@ export const STEP_EDGES = {
   removeSegment: 'segment removed',
 } as const
 
+const DISK_BYTES_MAX = 1_000_000_000
 const RETRY_MS = 1_000
 
 type Steps = ReturnType<Retention['steps']>
@@ -36,9 +36,11 @@ export class MachineSnapshots {
   #joined: { readonly epoch: number; readonly done: () => void } | null = null
 
   constructor(machine: MachineHost, opened: OpenedFolder) {
-    const { context, index, log } = opened
-    const { partsMax } = machine.world.plan.epochs
-    const options = { context, index, log: log.tail, diskBytesMax: DISK_BYTES_MAX, partsMax }
+    const { context, index, ledger, log } = opened
+    const { partsMax, disks } = machine.world.plan.epochs
+    const diskBytesMax = disks?.bytesMax[machine.seat.validator] ?? DISK_BYTES_MAX
+    const limits = { diskBytesMax, partsMax, pruneBytes: disks?.reserve.prune ?? 0 }
+    const options = { context, index, ledger, log: log.tail, ...limits }
     this.retention = new Retention(options, machine.folder.files())
     this.#machine = machine
     this.#opened = opened
@@ -46,7 +48,7 @@ export class MachineSnapshots {
   }
 
   onExecuted(proposal: Proposal): void {
-    this.retention.onExecuted(proposal, this.#opened.ledger)
+    this.retention.onExecuted(proposal)
     if (proposal.body.mark?.kind === 'end') this.work()
   }
 
@@ -100,7 +102,7 @@ export class MachineSnapshots {
 
   #take(step: DiskStep, steps: Steps): void {
     const machine = this.#machine
-    if (step.kind === 'overBudget') throw new RangeError('a simulated disk has no budget')
+    if (step.kind === 'overBudget') throw new RangeError('the reserve has no space for a snapshot')
     try {
       this.#carryOut(step)
     } catch (error) {

@@ -24,6 +24,7 @@ import {
 import {
   BodyCache,
   type ChainIndex,
+  type DiskGuard,
   findAnswer,
   RelayPusher,
   type RootsHistory,
@@ -33,6 +34,7 @@ import { checkBatch } from './batch-check.ts'
 import { BlockQueue } from './block-queue.ts'
 import { ClientApi } from './client-api.ts'
 import { Frame } from './frame.ts'
+import { startDiskGuard } from './machine-guard.ts'
 import { MachineInheritance } from './machine-inheritance.ts'
 import { MachineJoin } from './machine-join.ts'
 import { MachineSnapshots } from './machine-snapshots.ts'
@@ -66,6 +68,7 @@ export class ValidatorProcess {
   readonly bodies = new BodyCache<Uint8Array>(BODY_BYTES_MAX)
   readonly bundles = new BodyCache<ImportBundle>(BODY_BYTES_MAX)
   readonly snapshots: MachineSnapshots
+  diskGuard: DiskGuard | null = null
   readonly #opened: OpenedFolder
   readonly #blocks: BlockQueue
   readonly #timers = new Map<TimerName, number>()
@@ -134,6 +137,8 @@ export class ValidatorProcess {
     // How long a validator rests between blocks follows from what they cost it: no two agree.
     const pace = new Random(this.machine.world.plan.seed, `pace of ${this.machine.name}`)
     this.feed({ kind: 'paced', stretch: pace.between(1, STRETCH_MAX) })
+    const join = () => this.#join ?? this.#fetchState(this.replica.parameters.epoch + 1)
+    this.diskGuard = startDiskGuard(this, this.#opened.log, join)
   }
 
   onFrame(from: Seat, frame: Frame): void {
@@ -145,6 +150,7 @@ export class ValidatorProcess {
     if (from.shard === shard) return this.#onMessage(from.validator, message)
     if (message.kind !== 'import' || message.bundle.header.shard !== from.shard) return
     this.relay.onBundle(message.bundle)
+    if (this.diskGuard?.state === 'exhausted') return
     this.feed({ kind: 'foreignImport', from: from.validator, bundle: message.bundle })
   }
 
@@ -187,7 +193,8 @@ export class ValidatorProcess {
     if (message.kind === 'fetchState') this.#reply(from, () => this.snapshots.answer(message.bytes))
     else if (message.kind === 'state')
       this.machine.guarded(() => this.#join?.onAnswer(from, message.bytes))
-    else this.feed({ kind: 'message', from, message })
+    else if (this.diskGuard?.admits(from, message) !== false)
+      this.feed({ kind: 'message', from, message })
   }
 
   /** A young successor has no snapshot yet, and an older one may have no predecessor any more. */
@@ -268,7 +275,8 @@ export class ValidatorProcess {
   #persist({ id, records }: EffectOf<'persist'>): void {
     const { machine } = this
     const isStart = records[0]?.kind === 'epochStart'
-    this.#opened.log.append(records.map(encodeLogRecord), isStart, (positions) => {
+    const encoded = records.map(encodeLogRecord)
+    this.#opened.log.append(encoded, isStart, (positions) => {
       if (machine.process !== this) return
       for (const [at, record] of records.entries())
         this.#onLogged(record, must(positions[at], 'a record has a position'))
@@ -277,6 +285,7 @@ export class ValidatorProcess {
       if (isStart) machine.guarded(() => this.snapshots.work())
       this.feed({ kind: 'persisted', id })
     })
+    this.diskGuard?.onAppended(encoded)
   }
 
   /** What is on disk can be served, and will be executed soon. */
