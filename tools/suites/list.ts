@@ -77,7 +77,11 @@ export const slowSuites: readonly Suite[] = [
     exhaustive: 'npm run chaos -- --scenario deals',
   },
   { name: 'hostile-clients', command: 'npm run chaos -- --scenario hostile-clients' },
-  { name: 'hostile-member', command: 'npm run chaos -- --scenario hostile-member' },
+  {
+    name: 'hostile-member',
+    command: 'npm run chaos -- --scenario hostile-member',
+    exhaustive: 'npm run chaos -- --scenario hostile-member --for 630s',
+  },
   {
     name: 'slow-links',
     command: 'npm run chaos -- --scenario slow-links --seed 1',

@@ -15,6 +15,7 @@ export {
   type BlockBody,
   type BlockHeader,
   EMPTY_BODY,
+  IMPORTS_PER_BLOCK_MAX,
   EXECUTION_LAG_MAX,
   type ImportReference,
   isSameRoots,

@@ -29,7 +29,7 @@ const EPILOGUE = `
 Scenarios:
   faults           2 shards of 4; a seeded schedule injects process, network and disk faults
   hostile-clients  1 shard of 4; clients flood it with bad signatures, deep JSON and connections
-  hostile-member   1 shard of 4; one validator is Byzantine and sends forged blocks and floods
+  hostile-member   1 shard of 4; one validator is Byzantine and attacks the smallest disks
   epochs           2 shards of 4; logs are pruned, and validators lose their disks and rejoin
   deals            3 shards of 4; all are killed, and one shard is paused past the deals' deadlines
   slow-links       1 shard of 4; long transactions nearly fill links of 50 ms and 20 Mbit/s

@@ -9,6 +9,7 @@ const FACTS: AttackFacts = {
   commit: 'unknown',
   perSecond: { before: 100, during: 50, after: 140 },
   attacker: { cores: 0.5, done: { 'idle connections': 4_096, 'messages of deep JSON': 12 } },
+  disk: null,
   checked: null,
   violations: [],
   folder: null,
@@ -42,6 +43,12 @@ test('a validator that ended is a violation, however much was committed', () => 
   const result = checkAttack({ ...FACTS, violations: ['attack-g1-shard-0-1 exited by itself: x'] })
   assert.equal(exitCodeOf(result), 1)
   assert.match(attackText(result), /VIOLATION by hostile-clients:\n {2}attack-g1-shard-0-1 exited/)
+})
+
+test('an honest validator above its disk budget is a violation', () => {
+  const codeWith = (bytes: number) =>
+    exitCodeOf(checkAttack({ ...FACTS, disk: { bytes, bytesMax: 100 } }))
+  assert.deepEqual([codeWith(100), codeWith(101)], [0, 1])
 })
 
 test('an attacker that was idle, did not do all of it or took more than its half core proves nothing', () => {

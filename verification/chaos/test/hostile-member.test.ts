@@ -1,8 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { createGenesis, createRootSecret, networkIdOf, NodeConfig } from '@shardnet/node/config'
-import { bytesOfHash, decodeWith, domainHash, ZERO_HASH } from '@shardnet/protocol/primitives'
 import {
+  createGenesis,
+  createRootSecret,
+  formRulesOf,
+  networkIdOf,
+  NodeConfig,
+} from '@shardnet/node/config'
+import { bytesOfHash, decodeWith, domainHash, must, ZERO_HASH } from '@shardnet/protocol/primitives'
+import {
+  batchDigestOf,
   blockHashOf,
   type Certificate,
   encodePeerMessage,
@@ -10,7 +17,8 @@ import {
   type Proposal,
   readPeerMessage,
 } from '@shardnet/protocol/wire'
-import { createCrypto } from '@shardnet/node/parts'
+import { checkBatchFormat, createCrypto } from '@shardnet/node/parts'
+import { Forger } from '../src/attack/forger.ts'
 import { HostileMember, type Network, takeOver } from '../src/attack/hostile-member.ts'
 
 const SELF = 3
@@ -96,7 +104,7 @@ function armedMember() {
   network.onFrame(() => undefined)
   const frame = encodePeerMessage({ kind: 'proposal', proposal: proposalOf(8) })
   void network.handler?.({ shard: 0, validator: 0 }, 'consensus', frame)
-  return { member, network, crypto: createCrypto(own), peerKey: own.peerKey }
+  return { member, network, crypto: createCrypto(own), peerKey: own.peerKey, setup }
 }
 
 test('a member passes on the messages of its validator until the attack begins', () => {
@@ -106,34 +114,81 @@ test('a member passes on the messages of its validator until the attack begins',
   assert.deepEqual(network.sent, [message])
 })
 
-test('three of four of its proposals are forged, with a valid signature', () => {
+/** Its validator sends a message to all three peers; returns what they get. */
+function broadcast(network: MemoryNetwork, message: PeerMessage, purpose = 'consensus') {
+  for (const validator of [0, 1, 2])
+    network.send({ shard: 0, validator }, purpose, encodePeerMessage(message))
+  return network.sent.splice(0)
+}
+
+function proposalsIn(network: MemoryNetwork, view: number): Proposal[] {
+  const sent = broadcast(network, { kind: 'proposal', proposal: proposalOf(view) })
+  return sent.flatMap((each) => (each.kind === 'proposal' ? each.proposal : []))
+}
+
+/** What the member answers when a peer asks for the first bundle of its block. */
+function firstBundleOf(network: MemoryNetwork, proposal: Proposal | undefined) {
+  const digest = must(proposal?.body.imports[0], 'a bundle').digest
+  const frame = encodePeerMessage({ kind: 'fetchImport', digest })
+  void network.handler?.({ shard: 0, validator: 0 }, 'sync', frame)
+  return network.sent.pop()
+}
+
+test('its forged proposals have valid signatures, and it delivers what they falsely name', () => {
   const { member, network, crypto, peerKey } = armedMember()
   member.begin()
-  for (const view of [3, 7, 11, 15])
-    for (const validator of [0, 1]) {
-      const proposal = proposalOf(view)
-      const frame = encodePeerMessage({ kind: 'proposal', proposal })
-      network.send({ shard: 0, validator }, 'consensus', frame)
-    }
-  const proposals = network.sent.flatMap((each) => (each.kind === 'proposal' ? each.proposal : []))
-  assert.deepEqual(proposals[2], proposals[3], 'everybody is told the same')
-  const [unknown, , tooMany, , tooHigh, , honest] = proposals
-  assert(honest && unknown && tooMany && tooHigh)
-  assert.deepEqual(honest, proposalOf(15))
-  assert.equal(unknown.body.batches.length, 8)
-  assert.equal(tooMany.body.batches.length, 255)
-  assert.equal(tooHigh.header.height, 2 ** 50)
-  assert.equal(network.sent.filter(({ kind }) => kind === 'batch').length, 3 * 255)
-  for (const { header, signature } of [unknown, tooMany, tooHigh])
+  let view = -1
+  /** Lets turns pass, and returns what each peer gets in the last of them. */
+  const after = (turns: number) =>
+    must(Array.from({ length: turns }, () => proposalsIn(network, (view += 4))).at(-1), 'a turn')
+  const [second] = after(1)
+  assert.equal(firstBundleOf(network, second)?.kind, 'batch')
+  const [far, honest] = after(3)
+  assert.partialDeepStrictEqual(firstBundleOf(network, far), {
+    proposal: { header: { view: view + 2 ** 40, height: 2 ** 50 } },
+  })
+  assert.deepEqual(honest, proposalOf(view))
+  const [[unknown], [tooMany]] = [after(6), after(3)]
+  assert(second && far && unknown && tooMany)
+  const forged = [second, far, unknown, tooMany]
+  assert.deepEqual(
+    forged.map(({ body }) => body.batches.length),
+    [12, 0, 8, 255],
+  )
+  for (const { header, signature } of forged)
     assert(crypto.verifyPeer(peerKey, bytesOfHash(blockHashOf(header)), signature))
+})
+
+test('each peer gets another long batch of valid form before the short one', () => {
+  const { member, network, setup } = armedMember()
+  member.begin()
+  const sent = broadcast(network, new Forger(setup).invalidBatch(0, 1), 'data')
+  const long = sent.flatMap((each) => (each.kind === 'batch' ? each : [])).slice(0, 3)
+  const digests = new Set(long.map(({ signed }) => batchDigestOf(signed.header)))
+  assert.equal(digests.size, 3)
+  const announced = sent.flatMap((each) => (each.kind === 'batchAck' ? each.digest : []))
+  assert.deepEqual(new Set(announced), digests)
+  for (const batch of long) {
+    assert(batch.body.length > 400_000)
+    assert.notEqual(typeof checkBatchFormat(batch, formRulesOf(setup)), 'string')
+  }
 })
 
 test('everything that it does by itself reaches the others', () => {
   const { member, network } = armedMember()
-  const actions = member.begin()
-  for (const name of ['old certificates', 'false blocks', 'small messages', 'long repetitions'])
+  let nowMs = 0
+  const actions = member.begin(() => nowMs)
+  assert.equal(actions.get('small messages')?.(), 0, 'floods come later in a round')
+  nowMs = 10_000
+  for (const name of [
+    'old certificates',
+    'false blocks',
+    'small messages',
+    'long repetitions',
+    'contrary votes for views ahead',
+  ])
     assert((actions.get(name)?.() ?? 0) > 0, name)
   const kinds = new Set(network.sent.map(({ kind }) => kind))
-  for (const kind of [...SMALL, 'certificates', 'blocks', 'proposal', 'import'] as const)
+  for (const kind of [...SMALL, 'certificates', 'blocks', 'proposal', 'import', 'vote'] as const)
     assert(kinds.has(kind), kind)
 })

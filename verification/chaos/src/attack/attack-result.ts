@@ -14,6 +14,8 @@ export interface AttackFacts {
   readonly perSecond: { readonly before: number; readonly during: number; readonly after: number }
   /** The attacker's own report; null if it wrote none. */
   readonly attacker: AttackReport | null
+  /** The most that log and snapshots of an honest validator took; null with large disks. */
+  readonly disk: { readonly bytes: number; readonly bytesMax: number } | null
   readonly checked: CheckedFigures | null
   /** Violated invariants, including unexpected exits of validators. */
   readonly violations: readonly string[]
@@ -47,6 +49,9 @@ export function checkAttack(facts: AttackFacts): AttackResult {
     lost.push(
       `${after.toFixed(1)} a second after the attack and ${before.toFixed(1)} before it: it goes on`,
     )
+  const { disk } = facts
+  if (disk !== null && disk.bytes > disk.bytesMax)
+    lost.push(`an honest validator took ${disk.bytes} bytes of a budget of ${disk.bytesMax}`)
   return {
     format: 1,
     ...facts,
@@ -65,6 +70,12 @@ function missingOf(attacker: AttackReport | null): readonly string[] {
   ]
 }
 
+function diskLines({ disk }: AttackFacts): readonly string[] {
+  if (disk === null) return []
+  const [taken, budget] = [disk.bytes, disk.bytesMax].map((bytes) => (bytes / 2 ** 20).toFixed(1))
+  return [`Log and snapshots of an honest validator took at most ${taken} of ${budget} MiB.`]
+}
+
 /** The result as text for the terminal. */
 export function attackText(result: AttackResult): string {
   const { attack, attacker, perSecond, left, checked, violations, missing, folder } = result
@@ -79,6 +90,7 @@ export function attackText(result: AttackResult): string {
   return [
     `The attacker took ${attacker?.cores.toFixed(2) ?? 'no'} cores for ${done.join(', ')}.`,
     `Honest transactions committed a second: ${before.toFixed(1)} before, ${during.toFixed(1)} under attack, ${after.toFixed(1)} after it: ${(100 * left).toFixed(0)} % were left.`,
+    ...diskLines(result),
     checked === null
       ? 'Nothing was checked.'
       : `Transactions: ${checked.acknowledged} acknowledged, ${checked.foundInFiles} found in the files of ${checked.validatorsRead} validators (${checked.blocks} blocks).`,

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { DISK_BYTES_MIN } from '@shardnet/node/config'
 import { Testnet } from '@shardnet/operator/api'
 import {
   type LaunchedTestnet,
@@ -15,6 +16,7 @@ import type { Seat } from '@shardnet/protocol/wire'
 import type { ChaosOptions } from '../options.ts'
 import type { CheckedFigures } from '../result.ts'
 import { commitOfClone } from '../commit.ts'
+import { diskUseOf } from '../epochs/disk-watch.ts'
 import { ExitWatch } from '../testnet/exit-watch.ts'
 import { Workload } from '../workload/workload.ts'
 import { StuckError, ChaosTestnet } from '../testnet/chaos-testnet.ts'
@@ -24,6 +26,9 @@ import { triggerFileOf, reportOf, untilAllTried } from './attack-loop.ts'
 const VALIDATORS = 4
 const ACCOUNTS_PER_SHARD = 256
 const FIRST_HEIGHT = 20
+/** Of the measurements before and after the attack. */
+const CALM_MS_MAX = 15_000
+const DISK_POLL_MS = 100
 /** How much longer than planned an attack may last, so that every kind of attack is tried. */
 const OVERTIME_MS_MAX = 10 * 60_000
 /** The validator that `validator.ts` makes Byzantine. */
@@ -42,6 +47,7 @@ export class AttackRun {
   readonly #violations: string[] = []
   /** Validators that the checks treat as faulty. */
   readonly #faulty: readonly Seat[]
+  #diskBytes = 0
 
   constructor(
     attack: Attack,
@@ -59,7 +65,7 @@ export class AttackRun {
   /** Runs to the end. Whatever happens, no process of it is left. */
   async run(): Promise<AttackResult> {
     const launched = launchTestnet(this.#place(), {
-      document: document(),
+      document: document(this.#attack),
       isEphemeral: true,
       portsFrom: null,
     })
@@ -73,6 +79,10 @@ export class AttackRun {
         seed: this.#options.seed,
         commit: commitOfClone(),
         ...seen,
+        disk:
+          this.#attack === 'hostile-member'
+            ? { bytes: this.#diskBytes, bytesMax: DISK_BYTES_MIN }
+            : null,
         violations: this.#violations,
         folder: isClean ? null : this.#folder,
       })
@@ -104,7 +114,11 @@ export class AttackRun {
     const testnet = new ChaosTestnet(this.#place(), launched.name, this.#signal)
     const { seed, rate } = this.#options
     const load = new Workload(status, { seed, rate, faulty: this.#faulty })
-    const exits = new ExitWatch(testnet, (violation) => void this.#violations.push(violation))
+    const exits = new ExitWatch(testnet, (violation) => {
+      this.#say(violation)
+      this.#violations.push(violation)
+    })
+    const disks = setInterval(() => this.#readDisks(status), DISK_POLL_MS)
     for (const seat of this.#faulty)
       exits.expect({ ...seat, killsOfEach: Infinity, killsOfAll: Infinity, exitMessage: /^/ })
     load.start()
@@ -118,6 +132,7 @@ export class AttackRun {
       await launched.stop()
       return { ...measured, checked: await this.#check(load, last) }
     } finally {
+      clearInterval(disks)
       exits.stop()
       load.close()
     }
@@ -128,18 +143,25 @@ export class AttackRun {
     status: TestnetStatus,
   ): Promise<Pick<AttackFacts, 'perSecond' | 'attacker'>> {
     const folder = this.#attackersFolder(status)
-    const partMs = this.#options.lengthMs / 3
-    const part = () => delay(partMs, undefined, { signal: this.#signal })
+    const { lengthMs } = this.#options
+    const calmMs = Math.min(CALM_MS_MAX, lengthMs / 3)
+    const part = (partMs = calmMs) => delay(partMs, undefined, { signal: this.#signal })
     const before = await this.#rateOf(load, 'before the attack', part)
     writeFileSync(triggerFileOf(folder), JSON.stringify(status))
     const during = await this.#rateOf(load, 'under attack', async () => {
-      await part()
-      await untilAllTried(folder, OVERTIME_MS_MAX, this.#signal)
+      await part(lengthMs - 2 * calmMs)
+      await untilAllTried(folder, this.#violations.length > 0 ? 0 : OVERTIME_MS_MAX, this.#signal)
     })
     const attacker = reportOf(folder)
     rmSync(triggerFileOf(folder))
     const after = await this.#rateOf(load, 'after the attack', part)
     return { perSecond: { before, during, after }, attacker }
+  }
+
+  #readDisks({ validators }: TestnetStatus): void {
+    for (const { validator, dataDirectory } of validators)
+      if (validator !== HOSTILE.validator)
+        this.#diskBytes = Math.max(this.#diskBytes, diskUseOf(dataDirectory).bytes)
   }
 
   /** The folder of the attacker's trigger file and report. */
@@ -188,7 +210,7 @@ export class AttackRun {
   }
 }
 
-function document(): Testnet {
+function document(attack: Attack): Testnet {
   return Testnet.parse({
     apiVersion: 'shardnet.dev/v1alpha1',
     kind: 'Testnet',
@@ -197,6 +219,9 @@ function document(): Testnet {
       shards: 1,
       validatorsPerShard: VALIDATORS,
       genesis: { accountsPerShard: ACCOUNTS_PER_SHARD },
+      ...(attack === 'hostile-member'
+        ? { storage: { size: `${DISK_BYTES_MIN / 2 ** 20}Mi` } }
+        : {}),
     },
   })
 }

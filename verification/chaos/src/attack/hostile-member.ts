@@ -1,18 +1,10 @@
 import { randomBytes } from 'node:crypto'
-import type { NodeSetup } from '@shardnet/node/config'
-import {
-  bytesOfHash,
-  type CryptoPort,
-  decodeWith,
-  type Hash,
-  hashOfBytes,
-  sha256,
-} from '@shardnet/protocol/primitives'
+import { decodeWith, type Hash, hashOfBytes } from '@shardnet/protocol/primitives'
 import {
   batchDigestOf,
   blockHashOf,
-  bodyRootOf,
   type Certificate,
+  EMPTY_BODY,
   encodePeerMessage,
   epochOf,
   OUTBOX_MESSAGE_BYTES,
@@ -22,9 +14,10 @@ import {
   stamped,
   type Seat,
 } from '@shardnet/protocol/wire'
-import { createCrypto } from '@shardnet/node/parts'
 import type { FrameHandler, PeerNetwork, Purpose } from '@shardnet/node/peers'
 import type { AttackAction } from './attack-loop.ts'
+import { FalseReferences, IMPOSSIBLE_HEIGHT } from './false-references.ts'
+import { type Batch, Forger, type MemberSetup } from './forger.ts'
 
 /** As many as one message may carry. */
 const CERTIFICATES = 12
@@ -32,39 +25,67 @@ const BLOCKS = 64
 /** An author may have so many batches under way; a block may name far more. */
 const BATCHES_ALLOWED = 8
 const BATCHES_NAMED = 255
+/** A wrong answer costs it the turn, and its short batches are to be ordered. */
+const ANSWERS_PER_WRONG_ONE = 32
 const SMALL_MESSAGES = 64
 /** A bundle from another shard may have so many messages. */
 const BUNDLE_MESSAGES = 4_096
-const IMPOSSIBLE_HEIGHT = 2 ** 50
+/** Each round begins without floods: peers do not read a member that is over its budget. */
+const ROUND_MS = 15_000
+const QUIET_MS = 10_000
+/** Peers take votes for so many turns of each member ahead. */
+const TURNS_AHEAD = 4
+
+const SECOND_BATCHES = 'second batches named as other data'
+/** What it makes of every third turn as proposer. An empty block and an honest one follow. */
+const TURNS = [
+  SECOND_BATCHES,
+  'far blocks named as bundles',
+  SECOND_BATCHES,
+  'unavailable batches',
+  'batches over the quota',
+  'impossible heights',
+] as const
+const DECOYS = 'long batches at the places of short ones'
+const ANNOUNCEMENTS = 'announcements of second batches'
 
 /** The part of the peer network that the attacker intercepts. */
 export type Network = Pick<PeerNetwork, 'onFrame' | 'send'>
-type Batch = Extract<PeerMessage, { kind: 'batch' }>
 
 /**
  * A Byzantine validator. The unchanged validator follows the chain, while this class rewrites its
  * outgoing messages, signs them with its key, and adds floods of its own.
  */
 export class HostileMember {
-  readonly #setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>
-  readonly #crypto: CryptoPort
+  readonly #setup: MemberSetup
+  readonly #forger: Forger
+  readonly #references: FalseReferences
   readonly #peers: readonly Seat[]
   readonly #changes = new Map<string, number>()
-  /** Forged proposals by the hash of the honest ones, so that all peers get the same forgery. */
-  readonly #forged = new Map<Hash, PeerMessage>()
+  /** The highest sequence of each author that a block of this epoch has named. */
+  readonly #named: number[]
+  /** What each peer gets in the place of the newest honest proposal, also when that is repeated. */
+  #forged: { readonly hash: Hash; readonly proposals: readonly Proposal[] } | null = null
+  #turns = 0
+  #handler: FrameHandler | null = null
   #network: Network | null = null
   #send: Network['send'] | null = null
   #isAttacking = false
+  #answers = 0
   #oldest: Certificate | null = null
   #proposal: Proposal | null = null
   #vote: Uint8Array | null = null
   #sequence = 0
+  #view = 0
+  #votedView = 0
   #epoch = 0
 
-  constructor(setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>) {
-    const { config, genesis, keys } = setup
+  constructor(setup: MemberSetup) {
+    const { config, genesis } = setup
     this.#setup = setup
-    this.#crypto = createCrypto(keys)
+    this.#forger = new Forger(setup)
+    this.#references = new FalseReferences(this.#forger)
+    this.#named = Array.from({ length: genesis.validatorsPerShard }, () => 0)
     this.#peers = Array.from({ length: genesis.validatorsPerShard }, (_, validator) => ({
       shard: config.shard,
       validator,
@@ -72,19 +93,21 @@ export class HostileMember {
   }
 
   /** Starts the attack, and returns its actions by name. */
-  begin(): ReadonlyMap<string, AttackAction> {
+  begin(nowMs = () => performance.now()): ReadonlyMap<string, AttackAction> {
     this.#isAttacking = true
+    const sinceMs = nowMs()
+    const flood = (action: AttackAction) => () =>
+      (nowMs() - sinceMs) % ROUND_MS < QUIET_MS ? 0 : action()
     return new Map<string, AttackAction>([
-      ['old certificates', () => this.#toAll(this.#oldCertificates(), CERTIFICATES)],
-      ['false blocks', () => this.#toAll(this.#falseBlocks(), BLOCKS)],
-      ['small messages', () => this.#smallMessages()],
-      ['long repetitions', () => this.#longRepetitions()],
-      ...[
-        'unavailable batches',
-        'batches over the quota',
-        'impossible heights',
-        'wrong answers',
-      ].map((name): [string, AttackAction] => [name, () => this.#takeCount(name)]),
+      ['old certificates', flood(() => this.#toAll(this.#oldCertificates(), CERTIFICATES))],
+      ['false blocks', flood(() => this.#toAll(this.#falseBlocks(), BLOCKS))],
+      ['small messages', flood(() => this.#smallMessages())],
+      ['long repetitions', flood(() => this.#longRepetitions())],
+      ['contrary votes for views ahead', () => this.#contraryVotes()],
+      ...[...TURNS, DECOYS, ANNOUNCEMENTS, 'wrong answers'].map((name): [string, AttackAction] => [
+        name,
+        () => this.#takeCount(name),
+      ]),
     ])
   }
 
@@ -94,46 +117,79 @@ export class HostileMember {
   }
 
   /** Stands between the validator and its network. */
-  onNetwork(network: Network, send: Network['send']): void {
+  onNetwork(network: Network, send: Network['send'], handler: FrameHandler): void {
+    this.#handler = handler
     this.#network = network
     this.#send = send
   }
 
-  /** Remembers what can be used against others. */
-  hear(frame: Uint8Array): void {
+  /** Remembers what can be used against others, and answers requests for what it made up. */
+  hear(from: Seat, frame: Uint8Array): void {
     const message = messageIn(frame)
+    const answer = message && this.#references.answerTo(message)
+    if (answer !== null) this.#sendTo(from, 'sync', encodePeerMessage(answer))
     if (message?.kind !== 'proposal') return
     const { proposal } = message
     this.#oldest ??= proposal.commitCertificate
     if (proposal.parentCertificate !== null) this.#proposal = proposal
+    this.#noteNamed(proposal)
   }
 
   /** What goes out in the place of what the validator wanted to send; null for nothing. */
   instead({ validator }: Seat, purpose: Purpose, frame: Uint8Array): Uint8Array | null {
     const message = messageIn(frame)
     if (message !== null) this.#follow(epochOf(message) ?? 0)
-    if (message?.kind === 'vote') this.#vote = frame
-    const { validator: self } = this.#setup.config
-    const isOwnBatch = message?.kind === 'batch' && message.signed.header.author === self
-    if (isOwnBatch && epochOf(message) === this.#epoch)
-      this.#sequence = Math.max(this.#sequence, message.signed.header.sequence)
+    if (message?.kind === 'vote') [this.#vote, this.#view] = [frame, message.vote.view]
+    if (message?.kind === 'batch') this.#onBatch(message)
+    if (message?.kind === 'proposal' && !this.#isAttacking) this.#noteNamed(message.proposal)
     if (!this.#isAttacking) return frame
-    if (message?.kind === 'batch') {
-      // One of the others has to ask for it.
-      if (purpose === 'data') return validator === this.#peers[0]?.validator ? null : frame
+    const at = this.#peers.findIndex((peer) => peer.validator === validator)
+    // One of the others has to ask for it.
+    if (message?.kind === 'batch' && at === 0) {
+      if (purpose === 'data') return null
+      if (this.#answers++ % ANSWERS_PER_WRONG_ONE !== BATCHES_ALLOWED) return frame
       this.#count('wrong answers')
       return encodePeerMessage({ ...message, body: message.body.toReversed() })
     }
-    if (message?.kind === 'proposal' && message.proposal.header.proposer === self)
-      return encodePeerMessage(this.#forgedFrom(message.proposal))
-    return frame
+    if (message?.kind !== 'proposal') return frame
+    if (message.proposal.header.proposer !== this.#setup.config.validator) return frame
+    const proposal = this.#forgedFrom(message.proposal)[at]
+    return proposal === undefined ? frame : encodePeerMessage({ kind: 'proposal', proposal })
+  }
+
+  #noteNamed({ header, body }: Proposal): void {
+    if (header.epoch !== this.#epoch) return
+    for (const { author, sequence } of body.batches)
+      this.#named[author] = Math.max(sequence, this.#named[author] ?? 0)
+  }
+
+  /**
+   * Before a new batch of its validator, each peer gets another long one for that place, and the
+   * announcement of its neighbour's. The validator is told that all have the short one, so that it
+   * names that in its turn.
+   */
+  #onBatch({ signed: { header } }: Batch): void {
+    const { author, epoch, sequence } = header
+    const isOwn = author === this.#setup.config.validator && epoch === this.#epoch
+    if (!isOwn || sequence <= this.#sequence) return
+    this.#sequence = sequence
+    if (!this.#isAttacking) return
+    const ackOf = (digest: Hash) => this.#encode({ kind: 'batchAck', author, sequence, digest })
+    const decoys = this.#peers.map((peer) => ({ peer, ...this.#forger.longBatch(epoch, sequence) }))
+    for (const [at, { peer, message }] of decoys.entries()) {
+      const other = decoys.at(at - 1)?.digest
+      if (other !== undefined) this.#count(ANNOUNCEMENTS, this.#sendTo(peer, 'data', ackOf(other)))
+      this.#count(DECOYS, this.#sendTo(peer, 'data', encodePeerMessage(message())))
+      void this.#handler?.(peer, 'consensus', ackOf(batchDigestOf(header)))
+    }
   }
 
   /** Follows the epoch, because peers drop messages of an earlier one unread. */
   #follow(epoch: number): void {
     if (epoch <= this.#epoch) return
     this.#epoch = epoch
-    this.#sequence = 0
+    this.#sequence = this.#votedView = 0
+    this.#named.fill(0)
     this.#oldest = null
   }
 
@@ -141,25 +197,39 @@ export class HostileMember {
     return encodePeerMessage(stamped(message, this.#epoch))
   }
 
-  /**
-   * Every fourth proposal is honest, because peers stop waiting for a proposer that always fails.
-   */
-  #forgedFrom(proposal: Proposal): PeerMessage {
-    const { header, body } = proposal
-    const hash = blockHashOf(header)
-    const known = this.#forged.get(hash)
-    if (known !== undefined) return known
-    const turn = this.#forged.size % 4
-    let forged: Proposal = proposal
-    if (turn === 0) forged = this.#naming(proposal, BATCHES_ALLOWED)
-    if (turn === 1) forged = this.#naming(proposal, BATCHES_NAMED)
-    if (turn === 2) {
-      forged = this.#signed(proposal, { ...header, height: IMPOSSIBLE_HEIGHT }, body)
-      this.#count('impossible heights')
+  /** One for each peer; none where the honest one goes out. */
+  #forgedFrom(honest: Proposal): readonly Proposal[] {
+    const hash = blockHashOf(honest.header)
+    if (honest.header.view < this.#view) return []
+    if (this.#forged?.hash !== hash) this.#forged = { hash, proposals: this.#forge(honest) }
+    return this.#forged.proposals
+  }
+
+  #forge(honest: Proposal): readonly Proposal[] {
+    const forAll = (proposal: Proposal) => this.#peers.map(() => proposal)
+    if (honest.body.mark !== undefined) return []
+    const at = this.#turns++
+    // Peers stop waiting for a proposer that always fails.
+    if (at % 3 === 1) return forAll(this.#forger.proposal(honest, EMPTY_BODY))
+    const turn = at % 3 === 0 ? (TURNS[(at / 3) % TURNS.length] ?? null) : null
+    if (turn !== null) this.#count(turn)
+    switch (turn) {
+      case SECOND_BATCHES:
+        // Other batches for each peer: what a quorum has logged would get ordered.
+        return this.#peers.map(() => this.#references.secondBatches(honest, this.#named))
+      case 'unavailable batches':
+        return forAll(this.#naming(honest, BATCHES_ALLOWED))
+      case 'batches over the quota':
+        return forAll(this.#naming(honest, BATCHES_NAMED))
+      case 'impossible heights':
+        return forAll(this.#forger.proposal(honest, honest.body, { height: IMPOSSIBLE_HEIGHT }))
+      case 'far blocks named as bundles':
+        this.#noteNamed(honest)
+        return [this.#references.farBlocks(honest, this.#named.length)]
+      case null:
+        this.#noteNamed(honest)
+        return []
     }
-    const message: PeerMessage = { kind: 'proposal', proposal: forged }
-    this.#forged.set(hash, message)
-    return message
   }
 
   /**
@@ -170,41 +240,24 @@ export class HostileMember {
     const { validator: author } = this.#setup.config
     const isSent = count > BATCHES_ALLOWED
     const batches = Array.from({ length: count }, (_, index) => {
-      const batch = this.#batch(this.#sequence + 1 + index)
+      const batch = this.#forger.invalidBatch(this.#epoch, this.#sequence + 1 + index)
       if (isSent) this.#toAll(encodePeerMessage(batch), 1)
       const { header } = batch.signed
-      return {
-        author,
-        sequence: header.sequence,
-        length: header.length,
-        digest: batchDigestOf(header),
-      }
+      const { sequence, length } = header
+      return { author, sequence, length, digest: batchDigestOf(header) }
     })
-    this.#count(isSent ? 'batches over the quota' : 'unavailable batches', count)
-    const body = { imports: [], batches }
-    return this.#signed(proposal, { ...proposal.header, bodyRoot: bodyRootOf(body) }, body)
+    return this.#forger.proposal(proposal, { imports: [], batches })
   }
 
-  #signed(proposal: Proposal, header: Proposal['header'], body: Proposal['body']): Proposal {
-    const signature = this.#crypto.signPeer(bytesOfHash(blockHashOf(header)))
-    return { ...proposal, header, body, signature }
-  }
-
-  #batch(sequence: number): Batch {
-    const { config, networkId } = this.#setup
-    const body = randomBytes(200)
-    const header = {
-      networkId,
-      shard: config.shard,
-      epoch: this.#epoch,
-      author: config.validator,
-      sequence,
-      count: 1,
-      length: body.length,
-      bodyHash: hashOfBytes(sha256(body)),
-    }
-    const signature = this.#crypto.signPeer(bytesOfHash(batchDigestOf(header)))
-    return { kind: 'batch', signed: { header, signature }, body }
+  /** Each pair is evidence, and two signatures to check. */
+  #contraryVotes(): number {
+    const last = this.#view + TURNS_AHEAD * this.#named.length
+    let sent = 0
+    for (let view = Math.max(this.#view, this.#votedView) + 1; view <= last; view++)
+      for (const vote of this.#forger.contraryVotes(this.#epoch, view))
+        sent += this.#toAll(this.#encode({ kind: 'vote', vote }), 1)
+    this.#votedView = Math.max(this.#votedView, last)
+    return sent
   }
 
   #oldCertificates(): Uint8Array | null {
@@ -294,11 +347,14 @@ export class HostileMember {
 
   /** Returns how many things reached the others' queues. */
   #toAll(frame: Uint8Array | null, things: number): number {
-    const network = this.#network
-    const send = this.#send
-    if (frame === null || network === null || send === null) return 0
-    const taken = this.#peers.filter((peer) => Reflect.apply(send, network, [peer, 'sync', frame]))
-    return taken.length * things
+    if (frame === null) return 0
+    return things * this.#peers.reduce((sum, peer) => sum + this.#sendTo(peer, 'sync', frame), 0)
+  }
+
+  /** 1 if the frame reached the peer's queue, else 0. */
+  #sendTo(peer: Seat, purpose: Purpose, frame: Uint8Array): number {
+    if (this.#network === null || this.#send === null) return 0
+    return Number(Reflect.apply(this.#send, this.#network, [peer, purpose, frame]))
   }
 
   #count(name: string, count = 1): void {
@@ -321,9 +377,9 @@ function messageIn(frame: Uint8Array): PeerMessage | null {
 export function takeOver(prototype: Network, member: HostileMember): void {
   const { onFrame, send } = prototype
   prototype.onFrame = function (this: Network, handler: FrameHandler): void {
-    member.onNetwork(this, send)
+    member.onNetwork(this, send, handler)
     const hearing: FrameHandler = (from, purpose, frame) => {
-      if (purpose === 'consensus') member.hear(frame)
+      if (purpose !== 'data') member.hear(from, frame)
       return handler(from, purpose, frame)
     }
     Reflect.apply(onFrame, this, [hearing])

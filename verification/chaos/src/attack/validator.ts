@@ -2,6 +2,7 @@
 // validator of shard 0 Byzantine.
 import { dirname } from 'node:path'
 import { loadNodeSetup } from '@shardnet/node/config'
+import { Replica } from '@shardnet/protocol/consensus'
 
 const [command, configFile] = process.argv.slice(2)
 
@@ -14,6 +15,8 @@ async function armHostile(file: string): Promise<void> {
     import('./hostile-member.ts'),
     import('./attack-loop.ts'),
   ])
+  // An honest replica stops signing when a certificate shows it one of the forged votes.
+  Object.defineProperty(Replica.prototype, 'canVote', { get: () => true })
   const member = new HostileMember(setup)
   takeOver(PeerNetwork.prototype, member)
   void runAttackLoop(dirname(file), async () => member.begin()).then(() => member.end())

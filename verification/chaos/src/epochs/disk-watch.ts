@@ -8,7 +8,7 @@ const POLL_EVERY_MS = 100
  */
 const BYTES_MAX = 16 * 1_048_576
 
-/** A validator's log and snapshots, right after a removal. */
+/** A validator's log and snapshots. */
 export interface DiskUse {
   readonly files: number
   readonly bytes: number
@@ -30,17 +30,25 @@ export class DiskWatch {
   }
 
   #poll(folder: string): void {
-    const segments = readdirSync(join(folder, 'log')).filter((name) => name.endsWith('.log'))
-    const first = Math.min(...segments.map((name) => Number.parseInt(name, 10)))
+    const first = Math.min(...segmentsIn(folder).map((name) => Number.parseInt(name, 10)))
     if (first === this.#first) return
     this.#first = first
-    const paths = [
-      ...segments.map((name) => join(folder, 'log', name)),
-      ...readdirSync(join(folder, 'snapshot')).map((name) => join(folder, 'snapshot', name)),
-    ]
-    const sizes = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.size ?? 0)
-    this.removals.push({ files: paths.length, bytes: sizes.reduce((sum, size) => sum + size, 0) })
+    this.removals.push(diskUseOf(folder))
   }
+}
+
+function segmentsIn(dataDirectory: string): string[] {
+  return readdirSync(join(dataDirectory, 'log')).filter((name) => name.endsWith('.log'))
+}
+
+/** What the log and the snapshots of a data folder take now. */
+export function diskUseOf(folder: string): DiskUse {
+  const paths = [
+    ...segmentsIn(folder).map((name) => join(folder, 'log', name)),
+    ...readdirSync(join(folder, 'snapshot')).map((name) => join(folder, 'snapshot', name)),
+  ]
+  const sizes = paths.map((path) => statSync(path, { throwIfNoEntry: false })?.size ?? 0)
+  return { files: paths.length, bytes: sizes.reduce((sum, size) => sum + size, 0) }
 }
 
 /** Why disk use was not flat from the first removal on; empty when it was. */
