@@ -32,7 +32,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   INSUFFICIENT: `the accounts have too little money; ${MONEY}`,
   REFUSED: `the first payers of these deals have too little money; ${MONEY}`,
   TIMED_OUT:
-    'the second deposit of these deals came too late, or its payer had too little money, or newer deals filled the table of escrows',
+    'the second deposit of these deals came too late, its payer had too little money, or newer deals displaced them',
   expired: TOO_LATE,
   EXPIRED: TOO_LATE,
   BUSY: NO_ROOM,

@@ -67,7 +67,8 @@ export function onRoundOverdue(replica: Replica): void {
 
 /**
  * An author sends its batches in order. So an earlier one that is neither here nor arriving in
- * chunks was lost, and is requested from the members that acknowledged it.
+ * chunks was lost, and is requested from the members that acknowledged it. Where they name several
+ * batches for its place somebody lies, and the tick's stricter rule decides.
  */
 export function wantOvertaken(replica: Replica, later: BatchEntry): void {
   if (!isAllToAll(replica) || later.bodyFrom !== later.author) return
@@ -76,10 +77,12 @@ export function wantOvertaken(replica: Replica, later: BatchEntry): void {
   const { author } = later
   for (let sequence = later.sequence - 1; sequence > ordered; sequence--) {
     if (batches.digestsAt(author, sequence).length > 0) continue
-    for (const { lane, place, digest, members } of batchAcks.announced()) {
-      if (lane !== author || place !== sequence) continue
-      if (!chunks.unfinished().some((one) => one.digest === digest))
-        replica.hints.want({ kind: 'acknowledged', author, sequence, digest }, members)
-    }
+    const [only, other] = batchAcks
+      .announced()
+      .filter(({ lane, place }) => lane === author && place === sequence)
+    if (only === undefined || other !== undefined) continue
+    const { digest, members } = only
+    if (!chunks.unfinished().some((one) => one.digest === digest))
+      replica.hints.want({ kind: 'acknowledged', author, sequence, digest }, members)
   }
 }
