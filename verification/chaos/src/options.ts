@@ -54,7 +54,7 @@ export function parseOptions(words: readonly string[]): ChaosOptions {
     .option('--epochs <n>', 'minimum length of the scenario epochs', integerIn(1, 100_000), 1)
     .option(
       '--rate <n>',
-      'transactions per second over all shards (default: 120; 400 in an attack; 90 in slow-links)',
+      'transactions per second over all shards (default: 120; 400 in an attack; 95 in slow-links)',
       integerIn(1, 2_000),
     )
     .option('--json <file>', 'also write the result as JSON; - is standard output')
@@ -71,7 +71,7 @@ export function parseOptions(words: readonly string[]): ChaosOptions {
     seed: flags.seed ?? Math.floor(Math.random() * SEED_MAX),
     lengthMs: flags.for ?? (isAttack || isSlowLinks ? 45_000 : 180_000),
     json: flags.json ?? null,
-    rate: flags.rate ?? (isAttack ? 400 : isSlowLinks ? 90 : 120),
+    rate: flags.rate ?? (isAttack ? 400 : isSlowLinks ? 95 : 120),
   }
 }
 

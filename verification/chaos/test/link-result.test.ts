@@ -12,6 +12,7 @@ test('slow links are clean only when they were full, useful and never stood', ()
     violations: [],
     missing: [
       'the uplink of validator 1 carried 30 %',
+      'the uplinks carried 60 % on average',
       'committed payloads need only 30 % of the uplinks',
     ],
   })

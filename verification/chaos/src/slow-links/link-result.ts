@@ -10,7 +10,9 @@ export interface LinkFacts {
   readonly reconnections: number
 }
 
-const UPLINK_SHARE_MIN = 0.8
+const MEAN_SHARE_MIN = 0.8
+/** The client draws its validators at random, so their uplinks differ in a short run. */
+const UPLINK_SHARE_MIN = 0.7
 /** Full links that commit less than this are full of repetitions. */
 const COMMITTED_SHARE_MIN = 0.5
 
@@ -22,6 +24,8 @@ export function checkLinks(facts: LinkFacts): { violations: string[]; missing: s
       ? [`the uplink of validator ${validator} carried ${percent(share)}`]
       : [],
   )
+  const mean = uplinkShares.reduce((sum, share) => sum + share, 0) / uplinkShares.length
+  if (mean < MEAN_SHARE_MIN) missing.push(`the uplinks carried ${percent(mean)} on average`)
   const violations: string[] = []
   if (stalledStreams > 0) violations.push(`${stalledStreams} streams stalled`)
   if (reconnections > 0) violations.push(`${reconnections} connections were opened anew`)

@@ -16,7 +16,7 @@ const VALIDATORS = 4
 const LINK = { delayMs: 50, bitsPerSecond: 20e6 }
 const PAYLOAD_BYTES = 32_768
 /** A few blocks' worth, so that a slow moment does not turn the load into an overload. */
-const PENDING_MAX = 240
+const PENDING_MAX = 480
 const WARM_UP_TRANSACTIONS = 200
 const STALLS_METRIC = 'shardnet_network_stalled_streams_total'
 
@@ -24,7 +24,13 @@ const document = Testnet.parse({
   apiVersion: 'shardnet.dev/v1alpha1',
   kind: 'Testnet',
   metadata: { name: 'slow-links' },
-  spec: { shards: 1, validatorsPerShard: VALIDATORS, genesis: { accountsPerShard: 256 } },
+  spec: {
+    shards: 1,
+    validatorsPerShard: VALIDATORS,
+    genesis: { accountsPerShard: 256 },
+    // On full links a vote waits behind batches, far longer than the links' delay.
+    protocol: { networkDelayMs: 1_000, viewTimeoutMs: 8_000 },
+  },
 })
 
 interface Run extends ChaosOptions {
