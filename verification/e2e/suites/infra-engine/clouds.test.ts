@@ -16,6 +16,18 @@ const EXAMPLE = join(import.meta.dirname, '../../../../infra/Pulumi.example.yaml
 const NAMES = ['aws-us-east-1', 'gcp-europe-west4', 'azure-westeurope'] as const
 const POOL = 'gcp:container/nodePool:NodePool::gcp-europe-west4-floor'
 const NETWORK = 'aws:ec2/vpc:Vpc::aws-us-east-1-network'
+/** What the EBS driver would make for the claim of Prometheus, whose release waits for its pod. */
+const METRICS_VOLUME = {
+  apiVersion: 'v1',
+  kind: 'PersistentVolume',
+  metadata: { name: 'metrics' },
+  spec: {
+    storageClassName: 'shardnet',
+    capacity: { storage: '1Ti' },
+    accessModes: ['ReadWriteOnce'],
+    hostPath: { path: '/metrics' },
+  },
+}
 
 /**
  * The example stack under the real engine. The clouds are recorded: they answer as the real ones do
@@ -45,6 +57,7 @@ describe('infra/ on three recorded clouds', () => {
     // A cloud's pools label their machines; the hub's operator runs on those of a pool of its own.
     const [hub] = fixture.clusters as readonly [Cluster]
     await hub.mustRun('kubectl', ['label', 'nodes', '--all', 'shardnet.dev/pool=hub'])
+    await hub.mustRun('kubectl', ['apply', '--filename', '-'], JSON.stringify(METRICS_VOLUME))
     stack = await PulumiStack.init(fixture.project, 'mine')
     const example = parse(await readFile(EXAMPLE, 'utf8')) as {
       readonly config: Readonly<Record<string, unknown>>
