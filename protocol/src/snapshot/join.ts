@@ -171,6 +171,7 @@ export class Join {
   /** Decides what is fetched, and whether a complete snapshot is new enough to end the join. */
   #arrange(nowMs: number): void {
     const { size, accepts } = this.#options
+    // mutant: old-snapshot
     const isOfAnyAge = accepts !== undefined
     const isWithheld = nowMs - this.#newestGrewAtMs >= this.#patienceMs
     const epochMin = isOfAnyAge || isWithheld ? 0 : this.#newestEpoch - 1

@@ -170,7 +170,7 @@ export class FetchQueue {
     const wants = this.#byDigest.get(reference.digest)
     if (wants === undefined) return undefined
     const claim = claimOf(reference)
-    // mutant: bare-hash
+    // mutant: bare-hash, block-by-hash
     return wants.find((want) => want.claim === claim)
   }
 

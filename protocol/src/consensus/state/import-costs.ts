@@ -43,7 +43,7 @@ export class ImportCosts {
     const share = Math.min(1, FULL_SOURCES_MAX / (committees.length - 1))
     this.#fetched = bucketsOf(share)
     // Everybody checks what any of our members offers, so together they offer one budget's worth.
-    // mutant: unshared-offers
+    // mutant: unshared-offers, unlimited-offers
     this.#offered = bucketsOf(share / size)
   }
 

@@ -1,4 +1,5 @@
 import type { Seat } from '@shardnet/protocol/wire'
+import { Composer } from '../composer/composer.ts'
 import type { Actor } from '../world/actor.ts'
 import { Random } from '@shardnet/protocol/primitives'
 import type { Predecessor } from '../world/predecessor.ts'
@@ -13,7 +14,7 @@ const AUDIENCE_MS_MAX = 6_000
 
 /**
  * Builds the simulated testnet of a plan. If the plan has Byzantine validators, up to f seats of
- * each shard get twins or forgers.
+ * each shard get twins, forgers or composers.
  * @param print receives every line of the trace; null for none.
  * @param predecessor the world whose ledger this one inherits.
  * @example
@@ -32,14 +33,14 @@ export function createWorld(
   // A wiped validator counts in f, and should meet Byzantine validators too.
   const count = faultyMax > 1 && plan.faults.has('wipe') ? faultyMax - 1 : faultyMax
   const adversaries = Array.from({ length: plan.shards }, (_, shard): Adversary[] => {
-    const create = plan.byzantine === 'twins' ? twinsOf(audienceMs) : forgerOf
+    const create = plan.byzantine === 'twins' ? twinsOf(audienceMs) : loneOf
     return random.sample(seats, count).map((validator) => ({ seat: { shard, validator }, create }))
   })
   return new World(plan, print, adversaries.flat(), predecessor)
 }
 
-function forgerOf(world: World, seat: Seat): Actor {
-  return new Forger(seat, world)
+function loneOf(world: World, seat: Seat): Actor {
+  return world.plan.byzantine === 'forgers' ? new Forger(seat, world) : new Composer(seat, world)
 }
 
 /**

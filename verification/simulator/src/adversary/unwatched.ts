@@ -5,6 +5,7 @@ export const UNWATCHED: MachineWatch = {
   onBoot: () => {},
   onServed: () => {},
   onUnreadable: () => {},
+  onReceived: () => {},
   onStepped: () => {},
   onSent: () => {},
   onDurable: () => {},

@@ -1,4 +1,4 @@
-import type { Input, ServeRequest } from '@shardnet/protocol/consensus'
+import type { ServeRequest } from '@shardnet/protocol/consensus'
 import type { Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
 import {
@@ -8,6 +8,8 @@ import {
   type Seat,
 } from '@shardnet/protocol/wire'
 import { type CommitEffect } from '@shardnet/node/parts'
+import { Meters } from '../meters/meters.ts'
+import type { Step } from '../meters/step.ts'
 import type { ClientTransfer } from '../world/client-transfer.ts'
 import type { Frame } from '../world/frame.ts'
 import type { Machine } from '../world/machine.ts'
@@ -50,6 +52,7 @@ export class Checkers implements MachineWatch {
   readonly clients: ClientHistory
   readonly deals: DealOutcomes
   readonly drains: Drains
+  readonly meters: Meters
   /** By shard and epoch: every snapshot that a world which reshards ever had. */
   readonly archive: readonly Map<number, Uint8Array>[]
   readonly #predecessor: Predecessor | null
@@ -83,6 +86,7 @@ export class Checkers implements MachineWatch {
     this.agreement = new Agreement(verdict, shards)
     this.reExecution = new ReExecution(verdict, this.#facts, genesis, predecessor?.replays)
     this.drains = new Drains(verdict, world, this.reExecution.replays, predecessor)
+    this.meters = new Meters(verdict, plan, isHonest)
     this.blame = new Blame(verdict, shards)
     this.clients = new ClientHistory(verdict, shards)
     this.deals = new DealOutcomes(verdict, world)
@@ -117,6 +121,7 @@ export class Checkers implements MachineWatch {
 
   onBoot(machine: Machine, restored: Restored): void {
     this.agreement.onBoot(machine)
+    this.meters.onBoot(machine, restored.records)
     for (const part of this.logs.onRecovered(machine, restored.records)) this.#take(machine, part)
     this.folders.onBoot(machine, restored.hasState)
     if (restored.hasState) this.reExecution.onRestored(machine, restored)
@@ -126,6 +131,8 @@ export class Checkers implements MachineWatch {
     if (!this.verdict.isClean) return
     const { world, seat, folder } = machine
     if (event.kind === 'inherited') return this.#onInherited(machine, event.ledger)
+    this.meters.onFolder(machine, event)
+    if (event.kind === 'joining' || event.kind === 'fetched') return
     this.folders.take(machine, event)
     if (event.kind === 'saved' && world.plan.reshard && !this.archive[seat.shard]?.has(event.epoch))
       this.archive[seat.shard]?.set(
@@ -150,8 +157,14 @@ export class Checkers implements MachineWatch {
     this.verdict.check(this.rotten.has(machine), 'I4 log', () => `${machine.name}: ${message}`)
   }
 
+  onReceived(machine: Machine, from: number, message: PeerMessage): void {
+    this.meters.onReceived(machine, from, message)
+  }
+
   /** I15: votes wait for the thread, so no input of anybody may take it for long. */
-  onStepped(machine: Machine, input: Input, costMs: number): void {
+  onStepped(machine: Machine, step: Step): void {
+    const { input, costMs } = step
+    this.meters.onStepped(machine, step)
     this.verdict.check(costMs <= STEP_MS_MAX, 'I15 step', () => {
       const what = input.kind === 'message' ? `${input.message.kind} of ${input.from}` : input.kind
       return `${machine.name} checks and signs for ${Math.round(costMs)} ms in one step: ${what}`
@@ -181,6 +194,7 @@ export class Checkers implements MachineWatch {
   onDurable(machine: Machine, records: readonly LogRecord[]): void {
     if (records.some(({ kind }) => kind === 'vote')) this.folders.onVote(machine)
     const [first] = records
+    this.meters.onDurable(machine, records)
     if (first?.kind === 'epochStart') this.logs.onHandover(machine, first.link.header, records)
     for (const part of splitByEpoch(records, this.logs.epochOf(machine))) this.#take(machine, part)
   }
@@ -200,6 +214,7 @@ export class Checkers implements MachineWatch {
   onCommit(machine: Machine, effect: CommitEffect): void {
     const { shard } = machine.seat
     const isNew = this.agreement.onCommit(machine, effect)
+    this.meters.onCommit(machine, effect)
     // Behind a fork the new heights are of two chains.
     if (isNew && this.verdict.isClean) this.#epochs[shard]?.onFinal(effect)
     for (const validator of machine.process?.replica.votes.suspects ?? []) {
@@ -230,12 +245,9 @@ export class Checkers implements MachineWatch {
 
   onStopped(machine: Machine, reason: StopReason): void {
     if (reason.kind === 'disk') {
-      const isExpected = reason.code !== 'damaged' || this.rotten.has(machine)
-      return this.verdict.check(
-        isExpected,
-        'I4 log',
-        () => `${machine.name} stops: ${reason.message}`,
-      )
+      const invariant = reason.code === 'damaged' ? 'I4 log' : 'I25 disk'
+      const message = () => `${machine.name} stops: ${reason.message}`
+      return this.verdict.check(this.#isInjected(machine, reason.code), invariant, message)
     }
     if (reason.kind === 'halt')
       return this.verdict.report('I10 halt', `${machine.name} halts: ${reason.reason}`)
@@ -248,6 +260,13 @@ export class Checkers implements MachineWatch {
       'own assertion',
       `${machine.name}: ${reason.error.message} (${where ?? ''})`,
     )
+  }
+
+  /** Only a fault of its disk excuses a stop. A budget that the product accepted does not. */
+  #isInjected(machine: Machine, code: string): boolean {
+    if (code === 'damaged') return this.rotten.has(machine)
+    if (code === 'diskFull') return machine.disk.isFull || machine.folder.snapshots.isFull
+    return code === 'sync'
   }
 
   #onAccused(machine: Machine, validator: number): void {

@@ -7,6 +7,8 @@ import { crashKind, type MachineFaults } from './machine-faults.ts'
 
 const POLL_MS = 250
 const COPY_AGE_MEAN_MS = 3_000
+/** Epochs that a long absence lasts beyond the pruning of its own. */
+const EPOCHS_MISSED = 4
 
 /** Faults after which a machine needs a snapshot, its own or that of its peers. */
 export class FolderFaults {
@@ -111,7 +113,10 @@ export class FolderFaults {
     const { machines, counts, later } = this.#targets
     const peers = machines[machine.seat.shard] ?? []
     if (!peers.every(({ process }) => process?.replica.canVote)) return
-    const epoch = machine.process?.replica.parameters.epoch ?? 0
+    const own = machine.process?.replica.parameters.epoch ?? 0
+    // Old snapshots are only worth offering to a member that has missed several.
+    const isLong = this.#targets.plan.byzantine === 'composers' && random.chance(0.5)
+    const epoch = own + (isLong ? EPOCHS_MISSED : 0)
     machine.crash(crashKind(random))
     const poll = (): void => {
       if (machine.state !== 'off') return

@@ -1,4 +1,5 @@
 import { CONSENSUS_MUTANTS } from './consensus-mutants.ts'
+import { COST_MUTANTS } from './cost-mutants.ts'
 import { DEAL_MUTANTS } from './deal-mutants.ts'
 import { EPOCH_MUTANTS } from './epoch-mutants.ts'
 import { EXECUTION_MUTANTS } from './execution-mutants.ts'
@@ -12,6 +13,7 @@ import { STANDSTILL_MUTANTS } from './standstill-mutants.ts'
 /** All seeded bugs. */
 export const MUTANTS: readonly Mutant[] = [
   ...CONSENSUS_MUTANTS,
+  ...COST_MUTANTS,
   ...DEAL_MUTANTS,
   ...EPOCH_MUTANTS,
   ...EXECUTION_MUTANTS,

@@ -12,6 +12,7 @@ const missed = mutateOnLoad(mutant.edits)
 const { drawWorldPlan } = await import('../world/world-plan.ts')
 const { drawFocusedPlan } = await import('../world/focused-plan.ts')
 const { createWorld } = await import('../adversary/byzantine-world.ts')
+const { SCENARIOS } = await import('../composer/scenarios.ts')
 const { drawDirectedWorld } = await import('../reshard/generation-plans.ts')
 const { runGenerations } = await import('../reshard/generations.ts')
 const { drawTwinsPlan } = await import('../twins/twins-plan.ts')
@@ -36,6 +37,7 @@ function inTwins(seed: number): Violation | null {
 
 function inTestnets(seed: number): Violation | null {
   if (mutant.reshard) return runGenerations(drawDirectedWorld(seed, mutant.reshard)).violation
+  if (mutant.scenario) return createWorld(SCENARIOS[mutant.scenario](seed)).run().violation
   if (mutant.focus) return createWorld(drawFocusedPlan(seed, mutant.focus)).run().violation
   return createWorld(drawWorldPlan(seed, mutant.changes)).run().violation ?? inTwins(seed)
 }

@@ -1,3 +1,4 @@
+import type { ScenarioName } from '../composer/scenarios.ts'
 import type { ReshardFocus } from '../reshard/generation-plans.ts'
 import { NO_EPOCHS } from '../world/epoch-plan.ts'
 import type { Focus } from '../world/focused-plan.ts'
@@ -26,6 +27,8 @@ export interface Mutant {
   readonly focus?: Focus
   /** Or in a resharding that goes this way. */
   readonly reshard?: ReshardFocus
+  /** Or beside composers with these habits. */
+  readonly scenario?: ScenarioName
   /** Or in drawn worlds with these changes. */
   readonly changes?: PlanChanges
   /** Takes hundreds of seeds, so `--quick` leaves it out. */

@@ -11,10 +11,14 @@ const SIGN_VOTE_MS = 0.9
 const VERIFY_PEER_MS = 0.3
 const SIGN_PEER_MS = 0.1
 
+/** Ed25519 checks that the check of an aggregate signature counts as. */
+export const AGGREGATE_CHECKS = 10
+
 /** Wraps a `CryptoPort` and adds up the CPU time that its calls would take in a real process. */
 export class ChargedCrypto implements CryptoPort {
   readonly #port: CryptoPort
   #chargedMs = 0
+  #checks = 0
 
   constructor(port: CryptoPort) {
     this.#port = port
@@ -25,6 +29,11 @@ export class ChargedCrypto implements CryptoPort {
     const chargedMs = this.#chargedMs
     this.#chargedMs = 0
     return chargedMs
+  }
+
+  /** Signatures verified so far, in Ed25519 checks. */
+  get checks(): number {
+    return this.#checks
   }
 
   /** Other work of the same step. */
@@ -43,6 +52,7 @@ export class ChargedCrypto implements CryptoPort {
     signature: Uint8Array,
   ): boolean {
     this.#chargedMs += VERIFY_AGGREGATE_MS + blsKeys.length * ADD_KEY_MS
+    this.#checks += AGGREGATE_CHECKS
     return this.#port.verifyAggregate(blsKeys, preimage, signature)
   }
 
@@ -58,6 +68,7 @@ export class ChargedCrypto implements CryptoPort {
 
   verifyPeer(peerKey: string, message: Uint8Array, signature: Uint8Array): boolean {
     this.#chargedMs += VERIFY_PEER_MS
+    this.#checks++
     return this.#port.verifyPeer(peerKey, message, signature)
   }
 }

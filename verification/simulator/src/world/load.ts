@@ -102,6 +102,8 @@ export class Load {
    * how many were handed in.
    */
   payAtAll(shard: number, machines: readonly Machine[], height: number): number {
+    const payees = this.#accountsOf((shard + 1) % this.#plan.shards)
+    if (this.#accountsOf(shard).length === 0 || payees.length === 0) return 0
     const up = machines.filter(({ isUp }) => isUp)
     for (const machine of up)
       machine.submit(Array.from({ length: PAID_AT_ONCE }, () => this.#pay(shard, height)))
@@ -110,13 +112,12 @@ export class Load {
   }
 
   #pay(shard: number, height: number): ClientTransfer {
-    const { accountsPerShard, shards } = this.#plan
-    const index = this.#random.below(accountsPerShard)
+    const index = this.#random.below(this.#accountsOf(shard).length)
     const payer = this.#accountOf(shard, index)
     const ofShard = must(this.#nonces[shard], 'the shard exists')
     const nonce = must(ofShard[index], 'an account has a nonce')
     ofShard[index] = nonce + 1
-    const { address } = this.#accountOf((shard + 1) % shards, this.#random.below(accountsPerShard))
+    const { address } = this.#random.pick(this.#accountsOf((shard + 1) % this.#plan.shards))
     const payees = Array.from({ length: PAYEES }, () => ({ address, amount: 1 }))
     const validUntil = height + VALID_HEIGHTS
     const header = this.#headerOf(payer, { nonce, validUntil })

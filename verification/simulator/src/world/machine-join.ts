@@ -14,9 +14,9 @@ interface JoinPorts {
 
 /** Fetches a snapshot from peers, as `JoinHost` does. */
 export class MachineJoin {
+  readonly join: Join
   readonly #machine: MachineHost
   readonly #ports: JoinPorts
-  readonly #join: Join
   #isFetched = false
 
   constructor(machine: MachineHost, ports: JoinPorts) {
@@ -24,24 +24,26 @@ export class MachineJoin {
     const seats = { self: machine.seat.validator, size: machine.world.plan.size }
     this.#machine = machine
     this.#ports = ports
-    this.#join = new Join({ ...context, ...seats, epochMin, timeoutMs: TIMEOUT_MS })
+    this.join = new Join({ ...context, ...seats, epochMin, timeoutMs: TIMEOUT_MS })
     machine.world.trace.line(() => `${machine.name} fetches a state from epoch ${epochMin} on`)
+    machine.ports.watch.onFolder(machine, { kind: 'joining' })
     if (machine.folder.pieces.length > 0) machine.world.counts.add('join resumed')
-    for (const piece of machine.folder.pieces) this.#join.restore(piece)
+    for (const piece of machine.folder.pieces) this.join.restore(piece)
     this.#tick()
   }
 
   onAnswer(from: number, bytes: Uint8Array): void {
     if (this.#isFetched) return
     const machine = this.#machine
-    const piece = this.#join.onAnswer(from, bytes, machine.monotonicMs())
+    const piece = this.join.onAnswer(from, bytes, machine.monotonicMs())
     if (piece !== null) {
       machine.folder.pieces.push(piece)
       if (machine.edge('join piece')) return
     }
-    const { draft } = this.#join
+    const { draft } = this.join
     if (draft === null) return this.#request()
     this.#isFetched = true
+    machine.ports.watch.onFolder(machine, { kind: 'fetched', epoch: draft.epoch })
     this.#ports.save(draft)
   }
 
@@ -52,7 +54,7 @@ export class MachineJoin {
   }
 
   #request(): void {
-    for (const { to, bytes } of this.#join.requests(this.#machine.monotonicMs()))
+    for (const { to, bytes } of this.join.requests(this.#machine.monotonicMs()))
       this.#ports.send(to, { kind: 'fetchState', bytes })
   }
 }

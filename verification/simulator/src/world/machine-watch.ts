@@ -1,9 +1,10 @@
-import type { ExecutedRoots, Input, ServeRequest } from '@shardnet/protocol/consensus'
+import type { ExecutedRoots, ServeRequest } from '@shardnet/protocol/consensus'
 import type { CommittedBlock, ExecutedBlock, Ledger } from '@shardnet/protocol/ledger'
 import type { LogError } from '@shardnet/protocol/log'
 import type { LogRecord, PeerMessage, Seat } from '@shardnet/protocol/wire'
 import type { CommitEffect, CommitNotice } from '@shardnet/node/parts'
 import type { FaultCounts } from '../faults/fault-counts.ts'
+import type { Step } from '../meters/step.ts'
 import type { ClientTransfer } from './client-transfer.ts'
 import type { Disk } from './disk.ts'
 import type { EventQueue } from '@shardnet/protocol/memory'
@@ -48,6 +49,9 @@ export type FolderEvent =
   /** The disk refused a snapshot. */
   | { readonly kind: 'leftOut' }
   | { readonly kind: 'unreadable'; readonly epoch: number; readonly message: string }
+  /** It begins to fetch a snapshot from peers, and has all of one. */
+  | { readonly kind: 'joining' }
+  | { readonly kind: 'fetched'; readonly epoch: number }
   /** It continues its log behind a snapshot from peers. */
   | { readonly kind: 'joined' }
   | { readonly kind: 'checkpoint'; readonly height: number }
@@ -124,11 +128,10 @@ export interface MachineWatch {
   onServed(machine: MachineHost, request: ServeRequest, answer: PeerMessage | null): void
   /** The machine found a record of its log damaged when somebody asked for it, and goes on. */
   onUnreadable(machine: MachineHost, error: LogError): void
-  /**
-   * One step of the replica took so many milliseconds for signatures; steps without any are not
-   * told.
-   */
-  onStepped(machine: MachineHost, input: Input, costMs: number): void
+  /** The process reads a message of a member of its shard. */
+  onReceived(machine: MachineHost, from: number, message: PeerMessage): void
+  /** The replica has taken a step, whose effects have not run yet. */
+  onStepped(machine: MachineHost, step: Step): void
   /** Records that a sync has just made durable, in order. */
   onDurable(machine: MachineHost, records: readonly LogRecord[]): void
   onFolder(machine: MachineHost, event: FolderEvent): void

@@ -66,6 +66,11 @@ export class Network {
     }
   }
 
+  /** Past all faults of the network, as an adversary that controls it would send. */
+  sendAfter(delayMs: number, from: Seat, to: Seat, frame: Frame): void {
+    this.#queue.at(delayMs, () => this.#deliver(from, to, frame))
+  }
+
   /** Faults of one link do not add up: the worst of them acts. */
   impose(fault: LinkFault): void {
     for (const [from, to] of fault.links) {

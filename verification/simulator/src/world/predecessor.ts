@@ -1,6 +1,7 @@
 import type { Replay } from '@shardnet/audit'
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Committee, Seat } from '@shardnet/protocol/wire'
+import type { Pool } from '../composer/pool.ts'
 import type { ClientMemory, SimulatedAccount } from './client-transfer.ts'
 
 /** What a world that has decided leaves to the world of its successor. */
@@ -11,6 +12,8 @@ export interface Predecessor {
   /** By shard: the audit's execution of its blocks. Only checkers read them. */
   readonly replays: readonly Replay[]
   readonly clients: ClientMemory
+  /** What its composers had met. */
+  readonly pool: Pool
   /** Payer and nonce of each transaction that took effect in any earlier generation. */
   readonly usedNonces: ReadonlySet<string>
   /** What one of its validators answers to a `fetchState` of `asker`; null if nothing. */

@@ -11,6 +11,7 @@ import type { Ledger } from '@shardnet/protocol/ledger'
 import { LogError } from '@shardnet/protocol/log'
 import { must, Random } from '@shardnet/protocol/primitives'
 import { isForwardFrame } from '@shardnet/protocol/routing'
+import type { Join } from '@shardnet/protocol/snapshot'
 import {
   encodeLogRecord,
   encodePeerMessage,
@@ -119,6 +120,11 @@ export class ValidatorProcess {
     return isSuccessor && this.#opened.source === 'peers' && this.index.first.epoch === 0
   }
 
+  /** Null unless it fetches a state. */
+  get join(): Join | null {
+    return this.#join?.join ?? null
+  }
+
   /** Calls back when the log proves durably what is executed now. */
   whenLogged(done: () => void): void {
     this.#opened.log.synced(done)
@@ -190,6 +196,7 @@ export class ValidatorProcess {
   }
 
   #onMessage(from: number, message: PeerMessage): void {
+    this.machine.ports.watch.onReceived(this.machine, from, message)
     if (message.kind === 'fetchState') this.#reply(from, () => this.snapshots.answer(message.bytes))
     else if (message.kind === 'state')
       this.machine.guarded(() => this.#join?.onAnswer(from, message.bytes))
@@ -223,20 +230,18 @@ export class ValidatorProcess {
   #step(input: Input): void {
     const { machine } = this
     const clock = { monotonicMs: Math.floor(machine.monotonicMs()), wallMs: machine.wallMs() }
+    const { crypto } = this.#opened
+    const before = crypto.checks
     const effects = step(this.replica, input, clock)
-    this.#charge(input)
+    // What was signed and checked keeps the thread: votes need it again, when they are on disk.
+    const costMs = crypto.takeChargedMs()
+    if (costMs > 0) machine.compute(costMs)
+    const checks = crypto.checks - before
+    machine.ports.watch.onStepped(machine, { input, effects, checks, costMs })
     for (const effect of effects) {
       if (machine.edge(effect.kind)) return
       this.#run(effect)
     }
-  }
-
-  /** What was signed and checked keeps the thread: votes need it again, when they are on disk. */
-  #charge(input: Input): void {
-    const costMs = this.#opened.crypto.takeChargedMs()
-    if (costMs === 0) return
-    this.machine.compute(costMs)
-    this.machine.ports.watch.onStepped(this.machine, input, costMs)
   }
 
   #run(effect: Effect): void {

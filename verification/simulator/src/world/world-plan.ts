@@ -1,4 +1,5 @@
 import { CODED_SIZE_MIN, type Timing, type Uplink } from '@shardnet/protocol/consensus'
+import type { Character } from '../composer/habits.ts'
 import { drawFaultPlan, type FaultPlan, type RunKind } from '../faults/fault-plan.ts'
 import { drawDealPlan, type DealPlan } from './deal-plan.ts'
 import { drawEpochPlan, type EpochPlan } from './epoch-plan.ts'
@@ -8,9 +9,9 @@ import { Random } from '@shardnet/protocol/primitives'
 
 /**
  * `twins`: each is there twice and tells two audiences different things. `forgers`: each changes
- * fields of what it sends.
+ * fields of what it sends. `composers`: each uses true objects in the wrong roles.
  */
-export type ByzantineKind = 'none' | 'twins' | 'forgers'
+export type ByzantineKind = 'none' | 'twins' | 'forgers' | 'composers'
 
 /** Everything about a world that its seed decides before it starts. */
 export interface WorldPlan {
@@ -54,6 +55,8 @@ export interface WorldPlan {
   readonly hasTableFilling: boolean
   /** The behaviour of the f Byzantine validators of each shard, if there are any. */
   readonly byzantine: ByzantineKind
+  /** Of all composers; without it each draws its own. */
+  readonly character?: Character
   /** Faults act for this long. */
   readonly faultPhaseMs: number
   /** Heights that each shard of a liveness run reaches. */
@@ -116,6 +119,8 @@ const CODED_SHARE = 0.5
 /** A batch in chunks is a message from each member to each. */
 const CODED_SIZE_MAX = 20
 const BYZANTINE_ONE_IN = 6
+/** Of the other worlds. */
+const COMPOSERS_ONE_IN = 8
 const SILENT_SHARE = 0.25
 const FROZEN_SHARE = 0.5
 const TABLE_FILLING_SHARE = 0.25
@@ -224,8 +229,8 @@ function largeShapeOf(seed: number, { shards, size }: PlanChanges): Partial<Worl
 }
 
 function drawByzantineKind(random: Random): ByzantineKind {
-  if (random.below(BYZANTINE_ONE_IN) > 0) return 'none'
-  return random.pick(['twins', 'forgers', 'forgers'])
+  if (random.below(BYZANTINE_ONE_IN) === 0) return random.pick(['twins', 'forgers', 'forgers'])
+  return random.below(COMPOSERS_ONE_IN) === 0 ? 'composers' : 'none'
 }
 
 function drawTiming(random: Random): Timing {

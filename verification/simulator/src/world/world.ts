@@ -1,11 +1,11 @@
 import { isStopped, type Seat, seatName } from '@shardnet/protocol/wire'
 import { withRepeatedMessages } from '../adversary/repeating-relay.ts'
-import { checkBounds } from '../checkers/bounds.ts'
 import { Checkers } from '../checkers/checkers.ts'
 import { currentObligations, firstUnmet, type Obligations } from '../checkers/liveness.ts'
 import { rogueKeyAccepted } from '../checkers/rogue-key.ts'
 import { FullTables, fullTablesOf } from '../checkers/full-tables.ts'
 import { Verdict, type Violation } from '../checkers/verdict.ts'
+import { Pool } from '../composer/pool.ts'
 import { FaultCounts } from '../faults/fault-counts.ts'
 import type { FaultTargets } from '../faults/fault-targets.ts'
 import { freezeMachines } from '../faults/freeze.ts'
@@ -85,6 +85,8 @@ export class World {
   readonly faultyMax: number
   /** Null unless the plan has a successor. */
   readonly resharding: Resharding | null
+  /** What its composers have met. */
+  readonly pool: Pool
   readonly #link: PredecessorLink | null
   readonly #intruder: Intruder | null
   readonly #actors: (Actor | null)[]
@@ -104,6 +106,7 @@ export class World {
     this.plan = plan
     this.trace = new Trace(print)
     this.genesis = createGenesis(plan, predecessor)
+    this.pool = new Pool(predecessor?.pool ?? null)
     this.faultyMax = Math.trunc((plan.size - 1) / 3)
     this.#verdict = new Verdict(() => this.queue.nowMs)
     this.#actors = Array.from({ length: plan.shards * plan.size }, () => null)
@@ -162,6 +165,12 @@ export class World {
     return this.#load.memory()
   }
 
+  /** Clients pay many payees in another shard at each honest validator; returns how many paid. */
+  payAtAll(shard: number): number {
+    const height = this.checkers.agreement.heightOf(shard)
+    return this.#load.payAtAll(shard, this.machines[shard] ?? [], height)
+  }
+
   askPredecessor(asker: string, to: Seat, request: Uint8Array) {
     return this.#link?.ask(asker, to, request) ?? null
   }
@@ -193,8 +202,11 @@ export class World {
       Array.from({ length: size }, (_, validator) => ({ shard, validator }))
         .filter((seat) => !this.#adversarySeats.has(seatName(seat)))
         .map((seat) => {
-          const send = (to: Seat, frame: Frame) => this.send(seat, to, frame)
-          const machine = new Machine(seat, this, { send, watch: this.checkers })
+          const send = (to: Seat, frame: Frame): void => {
+            this.checkers.meters.onSent(machine, to, frame)
+            this.send(seat, to, frame)
+          }
+          const machine: Machine = new Machine(seat, this, { send, watch: this.checkers })
           machine.initialise()
           this.#seat(machine)
           return machine
@@ -256,8 +268,7 @@ export class World {
     while (this.#goesOn() && this.queue.runNext(endMs)) {
       if (this.queue.nowMs < checkAtMs) continue
       checkAtMs = this.queue.nowMs + CHECK_EVERY_MS
-      if (this.plan.byzantine !== 'none')
-        for (const machine of this.machines.flat()) checkBounds(this.#verdict, machine)
+      this.checkers.meters.onTime(this.queue.nowMs)
       if (isReached()) return true
     }
     return isReached()
@@ -318,13 +329,8 @@ export class World {
         for (const table of process ? fullTablesOf(process.replica, seat.validator) : [])
           this.counts.add(`table full: ${table}`)
     const tables = new FullTables(checkers, machines)
-    const handed = machines.map((ofShard, shard) =>
-      this.#load.payAtAll(shard, ofShard, checkers.agreement.heightOf(shard)),
-    )
-    tables.begin(
-      handed.reduce((sum, count) => sum + count, 0),
-      queue.nowMs,
-    )
+    const handed = machines.reduce((sum, _, shard) => sum + this.payAtAll(shard), 0)
+    tables.begin(handed, queue.nowMs)
     this.#runUntil(queue.nowMs + RECOVERY_MS_MAX, () => {
       return tables.firstOpen() === null || tables.isLate(queue.nowMs)
     })

@@ -1,0 +1,41 @@
+import { drawFocusedPlan } from '../world/focused-plan.ts'
+import { NO_EPOCHS } from '../world/epoch-plan.ts'
+import type { WorldPlan } from '../world/world-plan.ts'
+import type { Audience, Character, Habit } from './habits.ts'
+
+const QUIET: Character = { habits: [], answers: 'true', snapshots: 'oldest', payments: 0 }
+
+/** Worlds that drawn seeds seldom reach: they need a long outbox, or a long absence. */
+export const SCENARIOS = {
+  'other bundles for each member': (seed: number) =>
+    withOutbox(seed, 2, { ...slicesFor('dealt'), count: 512 }),
+  'long bundles for one member, then for all': (seed: number) =>
+    withOutbox(seed, 12, { ...slicesFor('one, then all'), count: 24, longShare: 1 }),
+  'old snapshots': (seed: number): WorldPlan => {
+    const plan = drawFocusedPlan(seed, { faults: ['long absence'], byzantine: 'composers' })
+    return { ...plan, epochs: { ...plan.epochs, epochBlocks: 1 }, character: QUIET }
+  },
+} as const
+
+export type ScenarioName = keyof typeof SCENARIOS
+
+function slicesFor(audience: Audience): Habit {
+  const roles = new Map([['push', audience] as const])
+  const shape = { count: 1, hasVariants: false, longShare: 0 }
+  return { subject: 'bundle out', reach: 'next', roles, rate: 1, ...shape }
+}
+
+function withOutbox(seed: number, payments: number, habit: Habit): WorldPlan {
+  const plan = drawFocusedPlan(seed, { faults: [], byzantine: 'composers' })
+  return {
+    ...plan,
+    kind: 'safety',
+    shards: 2,
+    epochs: NO_EPOCHS,
+    balance: 1_000_000,
+    outboxWindow: 16_384,
+    batchBytesMax: 65_536,
+    faultPhaseMs: 3_000,
+    character: { ...QUIET, habits: [habit], payments },
+  }
+}

@@ -1,0 +1,107 @@
+import { recordBytes } from '@shardnet/protocol/log'
+import type { Hash } from '@shardnet/protocol/primitives'
+import {
+  batchDigestOf,
+  encodeLogRecord,
+  importDigestOf,
+  type BlockBody,
+  type LogRecord,
+} from '@shardnet/protocol/wire'
+import type { WorldPlan } from '../world/world-plan.ts'
+
+/** The figures of docs/reference/resource-limits.md#disk. */
+const BATCHES_PER_AUTHOR = 8
+const BATCH_OVERHEAD_BYTES = 256
+const BLOCK_BYTES = 4 * 2 ** 20 + 128 * 1_024
+const VIEW_BYTES = 4_096
+const VIEW_BYTES_PER_MEMBER = 512
+const EVIDENCE_BYTES_PER_MEMBER = 25 * 1_024
+
+/** A logged batch or bundle. Only a batch has an author. */
+interface Body {
+  readonly digest: Hash
+  readonly bytes: number
+  readonly author: number | null
+}
+
+/** I25 for the part of one epoch in one log: every byte is ordered, or within an allowance. */
+export class DiskMeter {
+  readonly #plan: WorldPlan
+  /** What the shard's final blocks name. */
+  readonly #ordered: ReadonlySet<Hash>
+  /** One copy of each of these is paid for by being ordered. */
+  readonly #paid = new Set<Hash>()
+  /** The proposer of the first logged block that names a body. */
+  readonly #proposers = new Map<Hash, number>()
+  #unordered: Body[] = []
+  #baseView = 0
+  #view = 0
+  #viewBytes = 0
+  #evidenceBytes = 0
+
+  constructor(plan: WorldPlan, ordered: ReadonlySet<Hash>) {
+    this.#plan = plan
+    this.#ordered = ordered
+  }
+
+  take(record: LogRecord): void {
+    const bytes = recordBytes(encodeLogRecord(record))
+    if (record.kind === 'batch') {
+      const { header } = record.signed
+      this.#unordered.push({ digest: batchDigestOf(header), bytes, author: header.author })
+    } else if (record.kind === 'import')
+      this.#unordered.push({ digest: importDigestOf(record.bundle), bytes, author: null })
+    else if (record.kind === 'evidence') this.#evidenceBytes += bytes
+    else this.#viewBytes += bytes
+    if (record.kind === 'epochStart') this.#baseView = record.link.header.view
+    this.#view = Math.max(this.#view, viewOf(record))
+    if (record.kind !== 'proposal') return
+    for (const digest of digestsOf(record.proposal.body))
+      if (!this.#proposers.has(digest)) this.#proposers.set(digest, record.proposal.header.proposer)
+  }
+
+  /** What is beyond its limit; null when nothing is. */
+  excess(): string | null {
+    const { size } = this.#plan
+    const views = this.#view - this.#baseView + 1
+    if (this.#viewBytes > views * (VIEW_BYTES + size * VIEW_BYTES_PER_MEMBER))
+      return `${this.#viewBytes} bytes of blocks, votes and certificates for ${views} views`
+    if (this.#evidenceBytes > size * EVIDENCE_BYTES_PER_MEMBER)
+      return `${this.#evidenceBytes} bytes of evidence`
+    this.#unordered = this.#unordered.filter(({ digest }) => !this.#pay(digest))
+    const spent = new Map<string, number>()
+    for (const body of this.#unordered) {
+      const [payer, allowance] = this.#payerOf(body)
+      const bytes = (spent.get(payer) ?? 0) + body.bytes
+      if (bytes > allowance) return `${bytes} unordered bytes of ${payer}, who has ${allowance}`
+      spent.set(payer, bytes)
+    }
+    return null
+  }
+
+  #pay(digest: Hash): boolean {
+    if (!this.#ordered.has(digest) || this.#paid.has(digest)) return false
+    this.#paid.add(digest)
+    return true
+  }
+
+  #payerOf({ digest, author }: Body): readonly [payer: string, allowance: number] {
+    const { batchBytesMax } = this.#plan
+    const batchBytes = batchBytesMax + BATCH_OVERHEAD_BYTES
+    const proposer = this.#proposers.get(digest)
+    if (proposer !== undefined) return [`proposer ${proposer}`, BLOCK_BYTES + batchBytesMax]
+    return author === null ? ['nobody', 0] : [`author ${author}`, BATCHES_PER_AUTHOR * batchBytes]
+  }
+}
+
+/** Of all that a block names. */
+export function digestsOf({ imports, batches }: BlockBody): Hash[] {
+  return [...imports, ...batches].map(({ digest }) => digest)
+}
+
+function viewOf(record: LogRecord): number {
+  if (record.kind === 'vote') return record.vote.view
+  if (record.kind === 'certificate') return record.certificate.view
+  if (record.kind === 'proposal') return record.proposal.header.view
+  return record.kind === 'link' || record.kind === 'epochStart' ? record.link.header.view : 0
+}

@@ -1,0 +1,171 @@
+import { must, type Hash } from '@shardnet/protocol/primitives'
+import { seatName, type LogRecord, type PeerMessage, type Seat } from '@shardnet/protocol/wire'
+import type { CommitEffect } from '@shardnet/node/parts'
+import type { Verdict } from '../checkers/verdict.ts'
+import type { Frame } from '../world/frame.ts'
+import type { Machine } from '../world/machine.ts'
+import type { FolderEvent } from '../world/machine-watch.ts'
+import type { WorldPlan } from '../world/world-plan.ts'
+import { digestsOf, DiskMeter } from './disk-meter.ts'
+import { heapExcessOf } from './heap-meter.ts'
+import type { Step } from './step.ts'
+import { TrafficMeter } from './traffic-meter.ts'
+import { WorkMeter } from './work-meter.ts'
+
+/** Of docs/reference/resource-limits.md#joins. */
+const USELESS_JOINS_MAX = 2
+/** A walk takes as long as a simulated second, so the machines take turns. */
+const WALK_PAUSE_MS = 10_000
+const WALK_PAUSE_UNDER_ATTACK_MS = 2_000
+
+/** The meters of one process. That of the disk reads the log anew at each start. */
+interface Metered {
+  disk: DiskMeter
+  work: WorkMeter | null
+  readonly traffic: TrafficMeter
+  /** While it joins: the oldest epoch that an honest log had at the beginning. */
+  usefulEpoch: number
+}
+
+interface Shard {
+  readonly machines: Set<Machine>
+  readonly ordered: Set<Hash>
+  view: number
+  height: number
+  snapshotBytes: number
+}
+
+/**
+ * Measures what honest validators spend, and holds it against the formulas of
+ * docs/reference/resource-limits.md. It watches effects, frames, records and the heap, and asks no
+ * budget of the replica what it thinks.
+ */
+export class Meters {
+  readonly #verdict: Verdict
+  readonly #plan: WorldPlan
+  readonly #isHonest: (seat: Seat) => boolean
+  readonly #shards: readonly Shard[]
+  readonly #metered = new Map<Machine, Metered>()
+  readonly #uselessJoins = new Map<Machine, number>()
+  #walks = 0
+  #walkedAtMs = 0
+
+  constructor(verdict: Verdict, plan: WorldPlan, isHonest: (seat: Seat) => boolean) {
+    this.#verdict = verdict
+    this.#plan = plan
+    this.#isHonest = isHonest
+    this.#shards = Array.from({ length: plan.shards }, () => {
+      return { machines: new Set(), ordered: new Set(), view: 0, height: 0, snapshotBytes: 0 }
+    })
+  }
+
+  onBoot(machine: Machine, records: readonly LogRecord[]): void {
+    this.#shardOf(machine).machines.add(machine)
+    const traffic = new TrafficMeter(this.#plan, machine.seat.validator)
+    this.#metered.set(machine, { disk: this.#diskOf(machine), work: null, traffic, usefulEpoch: 0 })
+    const start = records.findLastIndex(({ kind }) => kind === 'epochStart')
+    this.onDurable(machine, records.slice(Math.max(0, start)))
+  }
+
+  onDurable(machine: Machine, records: readonly LogRecord[]): void {
+    const metered = this.#of(machine)
+    for (const record of records) {
+      if (record.kind === 'epochStart') metered.disk = this.#diskOf(machine)
+      metered.disk.take(record)
+    }
+    this.#report('I25 disk', machine, 'logs in one epoch', metered.disk.excess())
+  }
+
+  onStepped(machine: Machine, step: Step): void {
+    const metered = this.#of(machine)
+    const { replica } = must(machine.process, 'a process steps')
+    const { input, effects } = step
+    metered.work ??= new WorkMeter(replica, this.#isHonest, this.#shardOf(machine).ordered)
+    this.#report('I26 work', machine, 'checks', metered.work.take(step))
+    if (input.kind === 'batchChecked' && input.verdict === 'unchecked')
+      metered.traffic.onUnchecked(input.digest)
+    for (const effect of effects) {
+      if (effect.kind !== 'note') continue
+      const { note } = effect
+      if (note.kind === 'enteredView') metered.traffic.onView(machine.monotonicMs())
+      if (note.kind !== 'refused' || note.code !== 'overBudget') continue
+      const sender =
+        input.kind === 'foreignImport'
+          ? { shard: input.bundle.header.shard, validator: input.from }
+          : { shard: machine.seat.shard, validator: note.from }
+      const excess = `a ${note.message} of ${seatName(sender)}, which is honest`
+      if (this.#isHonest(sender)) this.#report('I28 throttled', machine, 'ignores', excess)
+    }
+  }
+
+  onReceived(machine: Machine, from: number, message: PeerMessage): void {
+    if (this.#isHonest({ shard: machine.seat.shard, validator: from }))
+      this.#of(machine).traffic.onReceived(from, message)
+  }
+
+  onSent(machine: Machine, to: Seat, frame: Frame): void {
+    if (to.shard !== machine.seat.shard || !this.#isHonest(to)) return
+    const decoded = frame.decode()
+    if (decoded.kind === 'malformed') return
+    const { traffic } = this.#of(machine)
+    const nowMs = machine.monotonicMs()
+    const excess = traffic.onSent(to.validator, decoded.value, frame.bytes.length, nowMs)
+    if (excess !== null) this.#verdict.report('I27 traffic', `${machine.name} ${excess}`)
+  }
+
+  onCommit(machine: Machine, { proposal: { header, body } }: CommitEffect): void {
+    const shard = this.#shardOf(machine)
+    shard.view = Math.max(shard.view, header.view)
+    shard.height = Math.max(shard.height, header.height)
+    for (const digest of digestsOf(body)) {
+      shard.ordered.add(digest)
+      this.#of(machine).work?.onOrdered(digest)
+    }
+    this.#uselessJoins.delete(machine)
+  }
+
+  onFolder(machine: Machine, event: FolderEvent): void {
+    const shard = this.#shardOf(machine)
+    if (event.kind === 'saved') shard.snapshotBytes = Math.max(shard.snapshotBytes, event.bytes)
+    if (event.kind === 'joining') {
+      const peers = [...shard.machines].filter((other) => other !== machine)
+      const epochs = peers.map(({ process }) => process?.index.first.epoch ?? 0)
+      this.#of(machine).usefulEpoch = Math.min(...epochs)
+    }
+    if (event.kind !== 'fetched' || event.epoch >= this.#of(machine).usefulEpoch) return
+    const joins = (this.#uselessJoins.get(machine) ?? 0) + 1
+    this.#uselessJoins.set(machine, joins)
+    const excess = `${joins} snapshots in a row whose epochs honest members had pruned`
+    if (joins > USELESS_JOINS_MAX) this.#report('I29 joins', machine, 'fetches', excess)
+  }
+
+  /** Walks the heap of the next machine when that is due; one that joins goes first. */
+  onTime(nowMs: number): void {
+    const pauseMs = this.#plan.byzantine === 'none' ? WALK_PAUSE_MS : WALK_PAUSE_UNDER_ATTACK_MS
+    if (nowMs < this.#walkedAtMs + pauseMs) return
+    const up = [...this.#metered.keys()].filter(({ isUp }) => isUp)
+    const machine = up.find(({ process }) => process?.join) ?? up[this.#walks++ % up.length]
+    if (!machine?.process) return
+    this.#walkedAtMs = nowMs
+    const excess = heapExcessOf(machine.process, this.#shardOf(machine))
+    this.#report('I12 bounded', machine, 'keeps', excess)
+  }
+
+  /** The formulas promise nothing beside more than f Byzantine validators. */
+  #report(invariant: string, { name }: Machine, verb: string, excess: string | null): void {
+    if (excess !== null && this.#plan.kind !== 'fork')
+      this.#verdict.report(invariant, `${name} ${verb} ${excess}`)
+  }
+
+  #diskOf(machine: Machine): DiskMeter {
+    return new DiskMeter(this.#plan, this.#shardOf(machine).ordered)
+  }
+
+  #of(machine: Machine): Metered {
+    return must(this.#metered.get(machine), 'the machine has started')
+  }
+
+  #shardOf({ seat }: Machine): Shard {
+    return must(this.#shards[seat.shard], 'the shard exists')
+  }
+}

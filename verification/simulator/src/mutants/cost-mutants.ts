@@ -1,0 +1,61 @@
+import { ONE_EPOCH, type Mutant } from './mutant.ts'
+
+const COMPOSERS = { ...ONE_EPOCH, kind: 'safety', byzantine: 'composers' } as const
+
+/** Bugs with which one member costs the others more than its limits. Only the meters see them. */
+export const COST_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'cost: a batch is logged for its hash in any reference',
+    changes: COMPOSERS,
+    edits: {
+      'bare-hash': ['want.claim === claim', "$& || reference.kind === 'batch'"],
+      'logged-when-named': ['entry.hold()', 'replica.logBatch(entry)'],
+    },
+  },
+  {
+    name: 'cost: nobody pays for batches that others replace',
+    changes: COMPOSERS,
+    edits: { 'unpaid-author-1': '', 'unpaid-author-2': '', 'unpaid-proposer': '' },
+  },
+  {
+    name: 'cost: a block is kept for its hash in any reference',
+    changes: COMPOSERS,
+    edits: {
+      'block-by-hash': ['want.claim === claim', "$& || reference.kind === 'proposal'"],
+    },
+  },
+  {
+    name: 'cost: each member passes on a whole budget of bundles',
+    scenario: 'other bundles for each member',
+    edits: {
+      'unshared-offers': ['share / size', '1_000'],
+      'obsolete-bundle': [
+        'isObsolete(ordering, range)',
+        'count > 0 ? first + count <= next : isObsolete(ordering, range)',
+      ],
+    },
+  },
+  {
+    name: 'cost: an answer that comes second is a debt',
+    scenario: 'long bundles for one member, then for all',
+    edits: { 'charged-answer': [' - expected', ''], 'unlimited-offers': ['share / size', 'share'] },
+  },
+  {
+    name: 'cost: a join takes the first snapshot, however old',
+    scenario: 'old snapshots',
+    edits: { 'old-snapshot': 'const isOfAnyAge = true' },
+  },
+  {
+    name: 'cost: the checks of an accepted vote are free',
+    changes: COMPOSERS,
+    edits: { 'checked-again': '', 'unpaid-acceptance': 'if (code !== null) $&' },
+  },
+  {
+    name: 'cost: a refused batch is requested again',
+    changes: COMPOSERS,
+    edits: {
+      'wanted-refused-1': ['checkPlace(replica, reference) === null', 'true'],
+      'wanted-refused-2': '',
+    },
+  },
+]
