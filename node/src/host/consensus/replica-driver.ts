@@ -57,9 +57,10 @@ export class ReplicaDriver {
     this.#pace = new Pace(timing.blockIntervalMs, faultyMax)
   }
 
-  /** Batches of our own that may still be made. */
+  /** Batches of our own that may still be made. The replica has not seen those that wait here. */
   get capacity(): number {
-    return this.#isStopped ? 0 : ownBatchCapacity(this.replica)
+    const waiting = this.#inputs.filter(({ kind }) => kind === 'packed').length
+    return this.#isStopped ? 0 : Math.max(0, ownBatchCapacity(this.replica) - waiting)
   }
 
   /** False for a member whose frames of this kind cost too much of late: they are not even read. */

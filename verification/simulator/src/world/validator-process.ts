@@ -76,6 +76,8 @@ export class ValidatorProcess {
   #inputs: Input[] = []
   #isStepping = false
   #checks = 0
+  /** Batches among the inputs that wait: the replica does not count them yet. */
+  #packed = 0
   /** The replica rests while the state is fetched. */
   #join: MachineJoin | null = null
 
@@ -92,7 +94,7 @@ export class ValidatorProcess {
     this.#blocks = new BlockQueue(this)
     this.api = new ClientApi(
       {
-        capacity: () => (this.#join === null ? ownBatchCapacity(this.replica) : 0),
+        capacity: () => (this.#join === null ? ownBatchCapacity(this.replica) - this.#packed : 0),
         pack: (input) => this.feed({ ...input, uplink: plan.uplink ?? null }),
         acknowledged: (transfers) => machine.ports.watch.onAcknowledged(machine, transfers),
       },
@@ -163,12 +165,14 @@ export class ValidatorProcess {
   /** Takes an input; inputs that arise while one is stepped wait their turn. */
   feed(input: Input): void {
     this.#inputs.push(input)
+    if (input.kind === 'packed') this.#packed++
     if (this.#isStepping) return
     this.#isStepping = true
     try {
       // The list grows while it is read.
       for (const next of this.#inputs) {
         if (this.machine.process !== this || this.#join !== null) return
+        if (next.kind === 'packed') this.#packed--
         this.#step(next)
       }
     } catch (error) {
