@@ -113,7 +113,10 @@ export class Folders {
       this.#report(machine, 'has no state that fits its log')
   }
 
-  take(machine: Machine, event: Exclude<FolderEvent, { kind: 'inherited' | 'joining' | 'fetched' }>): void {
+  take(
+    machine: Machine,
+    event: Exclude<FolderEvent, { kind: 'inherited' | 'joining' | 'fetched' }>,
+  ): void {
     const history = this.#historyOf(machine)
     const { counts } = machine.world
     switch (event.kind) {

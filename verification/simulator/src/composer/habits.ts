@@ -5,7 +5,7 @@ import type { Random } from '@shardnet/protocol/primitives'
  * are slices of an outbox: of its own shard, or of a colleague's towards its own. `heard` is any
  * message that any composer has met, in any shard, epoch or generation.
  */
-export type Subject = 'batch' | 'block' | 'vote' | 'bundle out' | 'bundle in' | 'heard'
+type Subject = 'batch' | 'block' | 'vote' | 'bundle out' | 'bundle in' | 'heard'
 
 /**
  * What becomes of the objects. `name` puts them into the composer's own block as what they are,

@@ -14,7 +14,7 @@ export interface PooledSnapshot {
 }
 
 /** A committed header, and the ledger that has the outboxes which it proves. */
-export interface Outboxes {
+interface Outboxes {
   readonly header: BlockHeader
   readonly certificate: Certificate
   readonly ledger: Ledger

@@ -5,12 +5,20 @@ import type { Audience, Character, Habit } from './habits.ts'
 
 const QUIET: Character = { habits: [], answers: 'true', snapshots: 'oldest', payments: 0 }
 
-/** Worlds that drawn seeds seldom reach: they need a long outbox, or a long absence. */
+/** Worlds that drawn seeds seldom reach: they need a long outbox, epoch or absence. */
 export const SCENARIOS = {
   'other bundles for each member': (seed: number) =>
     withOutbox(seed, 2, { ...slicesFor('dealt'), count: 512 }),
   'long bundles for one member, then for all': (seed: number) =>
     withOutbox(seed, 12, { ...slicesFor('one, then all'), count: 24, longShare: 1 }),
+  'other batches for each member, then one of them': (seed: number): WorldPlan => {
+    const plan = drawFocusedPlan(seed, { faults: [], byzantine: 'composers' })
+    const roles = new Map([['push', 'dealt'] as const, ['name', 'all'] as const])
+    const shape = { count: 2, hasVariants: true, longShare: 1 }
+    const habit: Habit = { subject: 'batch', reach: 'next', roles, rate: 1, ...shape }
+    const character = { ...QUIET, habits: [habit] }
+    return { ...plan, epochs: NO_EPOCHS, batchBytesMax: 4_096, faultPhaseMs: 5_000, character }
+  },
   'old snapshots': (seed: number): WorldPlan => {
     const plan = drawFocusedPlan(seed, { faults: ['long absence'], byzantine: 'composers' })
     return { ...plan, epochs: { ...plan.epochs, epochBlocks: 1 }, character: QUIET }

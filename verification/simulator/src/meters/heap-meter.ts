@@ -18,7 +18,7 @@ const JOIN_BYTES_PER_MEMBER = 16 * 1_024
 const JOIN_STATES = 4
 
 /** What the other validators of the shard know, and this one may not know yet. */
-export interface ShardFacts {
+interface ShardFacts {
   /** Of the newest final block. */
   readonly view: number
   readonly height: number
@@ -63,7 +63,8 @@ function readingsOf(replica: Replica, facts: ShardFacts): readonly Reading[] {
   return [
     ['undecided blocks', undecided, 2 * Math.max(0, replica.view - finalView) + ahead],
     ['blocks', blocks.length, BLOCKS_KEPT + 2 * open + ahead],
-    ['views of votes', voted.size, openViews + ahead - 1],
+    // The newest vote of each other member stays, whatever its view, for the check of its log.
+    ['views of votes', voted.size, openViews + ahead - 1 + (size - 1)],
     ['batches', batches.length, size * BATCHES_PER_AUTHOR * (2 + open)],
     ['bundles', bundles.length, waiting + open * BUNDLES_PER_BLOCK],
     ['acknowledgements of one member', acknowledged, ANNOUNCED_PER_MEMBER],

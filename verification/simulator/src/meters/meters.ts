@@ -14,8 +14,8 @@ import { WorkMeter } from './work-meter.ts'
 
 /** Of docs/reference/resource-limits.md#joins. */
 const USELESS_JOINS_MAX = 2
-/** A walk takes as long as a simulated second, so the machines take turns. */
-const WALK_PAUSE_MS = 10_000
+/** Walks are expensive, so the machines take turns. */
+const WALK_PAUSE_MS = 25_000
 const WALK_PAUSE_UNDER_ATTACK_MS = 2_000
 
 /** The meters of one process. That of the disk reads the log anew at each start. */

@@ -14,7 +14,7 @@ export const COST_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'cost: nobody pays for batches that others replace',
-    changes: COMPOSERS,
+    scenario: 'other batches for each member, then one of them',
     edits: { 'unpaid-author-1': '', 'unpaid-author-2': '', 'unpaid-proposer': '' },
   },
   {
