@@ -40,21 +40,24 @@ export class MachineJoin {
       machine.folder.pieces.push(piece)
       if (machine.edge('join piece')) return
     }
-    const { draft } = this.join
-    if (draft === null) return this.#request()
-    this.#isFetched = true
-    machine.ports.watch.onFolder(machine, { kind: 'fetched', epoch: draft.epoch })
-    this.#ports.save(draft)
+    this.#advance()
   }
 
   #tick(): void {
     if (this.#isFetched) return
-    this.#request()
+    this.#advance()
     this.#machine.later(TICK_MS, () => this.#machine.guarded(() => this.#tick()))
   }
 
-  #request(): void {
-    for (const { to, bytes } of this.join.requests(this.#machine.monotonicMs()))
+  /** Time alone may end a join, when it has waited long enough for silent peers. */
+  #advance(): void {
+    const machine = this.#machine
+    for (const { to, bytes } of this.join.requests(machine.monotonicMs()))
       this.#ports.send(to, { kind: 'fetchState', bytes })
+    const { draft } = this.join
+    if (draft === null) return
+    this.#isFetched = true
+    machine.ports.watch.onFolder(machine, { kind: 'fetched', epoch: draft.epoch })
+    this.#ports.save(draft)
   }
 }
