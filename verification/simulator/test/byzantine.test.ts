@@ -107,9 +107,8 @@ test('forgers fill each table of the honest, and honest entries get through', ()
   })
   assert.deepEqual([...new Set(full)].sort(), [
     'table full: announcements',
-    'table full: batches',
     'table full: bundles',
-    'table full: hints',
+    'table full: evidence',
     'table full: proposals',
     'table full: votes',
     'table full: wants of a proposal',

@@ -4,7 +4,6 @@ import type { Machine } from '../world/machine.ts'
 import type { Checkers } from './checkers.ts'
 
 /** What one member may fill at another one, as the protocol says it. */
-const WANTS_MAX = 4_096
 const BATCHES_MAX = 8
 const DIGESTS_PER_PLACE = 4
 /**
@@ -66,13 +65,12 @@ export class FullTables {
  * member may have.
  */
 export function fullTablesOf(replica: Replica, member: number): string[] {
-  const { view, parameters, batches, hints, batchAcks } = replica
+  const { view, parameters, batchAcks, evidence } = replica
   const next = view + ((member - (view % parameters.size) + parameters.size) % parameters.size)
-  const last = replica.blocks.get(replica.tip.hash)?.ordering?.lastSequence[member] ?? 0
   const full: Readonly<Record<string, boolean>> = {
     announcements: batchAcks.mostOfMember >= BATCHES_MAX * DIGESTS_PER_PLACE,
-    batches: batches.digestsAt(member, last + BATCHES_MAX).length > 0,
-    hints: hints.size >= Math.floor(WANTS_MAX / parameters.size / 2),
+    // Its votes and proposals are evidence, after which its batches and hints are not taken.
+    evidence: evidence.isFaulty(member),
     proposals: replica.tree.ofView.has(next + parameters.size),
     votes: replica.votes.of(view + parameters.size, 'skip').has(member),
   }
