@@ -12,6 +12,11 @@ export interface LongTests {
 
 export const longTests = [
   {
+    name: 'audit',
+    paths: ['audit/test/*-corruption.test.ts', 'audit/test/*.property.test.ts'],
+    startsTestnets: false,
+  },
+  {
     name: 'cli',
     paths: ['cli/test/*.test.ts', 'verification/bench/test/command.test.ts'],
     startsTestnets: true,

@@ -12,6 +12,11 @@ export interface Suite {
 /** Of cli/test: what a first user types, and the launcher. */
 const CLI_SHORT = ['launch', 'npx', 'testnet', 'fault'].map((name) => `cli/test/${name}.test.ts`)
 
+const longSuites = longTests.map(({ name, paths }): Suite => {
+  const command = `npm test -- ${paths.join(' ')}`
+  return { name, command, exhaustive: `${command} --exhaustive` }
+})
+
 /**
  * What every change has to pass, quickest failure first. It compiles nothing, and has to end within
  * 30 minutes on a new machine with two slow cores.
@@ -21,6 +26,7 @@ export const fixedSuites: readonly Suite[] = [
   { name: 'generated', command: 'npm run generate -- --check' },
   { name: 'test', command: 'npm test', exhaustive: 'npm test -- --exhaustive' },
   { name: 'start', command: 'npm start -- --rate 50 --duration 10s' },
+  ...longSuites.filter(({ name }) => name === 'audit'),
   { name: 'seeds-short', command: 'npm run sim -- --seeds 200' },
   { name: 'reshard-seeds-short', command: 'npm run sim -- --reshard --seeds 40 --first 21' },
   { name: 'infra-mocks', command: 'npm run test:infra' },
@@ -39,10 +45,7 @@ function ofToday(count: number): string {
 
 /** What runs by name, with `--all`, and every night. CONTRIBUTING.md has a table of them. */
 export const slowSuites: readonly Suite[] = [
-  ...longTests.map(({ name, paths }) => {
-    const command = `npm test -- ${paths.join(' ')}`
-    return { name, command, exhaustive: `${command} --exhaustive` }
-  }),
+  ...longSuites.filter(({ name }) => name !== 'audit'),
   {
     name: 'seeds',
     command: 'npm run sim -- --seeds 2000',
