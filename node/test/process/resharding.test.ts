@@ -237,11 +237,12 @@ test('without the predecessor a late validator joins, a killed one starts, a wip
 })
 
 /** Makes the older of two snapshots so long that the default budget has no room for a third. */
-async function useUpBudget({ dataDirectory }: TestValidator): Promise<void> {
+async function useUpBudget({ dataDirectory }: TestValidator): Promise<string> {
   const folder = join(dataDirectory, 'snapshot')
   const [older = ''] = (await readdir(folder)).toSorted()
   // One snapshot of 20,000 accounts stays, and half as much for the log.
   await truncate(join(folder, older), 8 * 2 ** 30 - 1.5 * 64 * 2 * ACCOUNTS)
+  return older
 }
 
 test('a used-up disk budget holds no drain up, and a kill before the first block loses nothing', async () => {
@@ -259,9 +260,9 @@ test('a used-up disk budget holds no drain up, and a kill before the first block
     while (!isTwo(await snapshots())) await delay(25, undefined, { signal })
     await old.stop(full)
   } while (!isTwo(await snapshots()))
-  await useUpBudget(full)
+  const huge = await useUpBudget(full)
   await old.start(full)
-  while (!old.logOf(full).includes('does not fit')) await delay(25, undefined, { signal })
+  while ((await snapshots()).includes(huge)) await delay(25, undefined, { signal })
   assert.equal(await send(old, 0, requestOf(1)), 'OK')
 
   const book = formatAddressBook([{ shard: 0, validator: 3, address: full.http }])

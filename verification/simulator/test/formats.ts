@@ -41,7 +41,7 @@ interface Format {
 
 /** Enough of each kind to splice, few enough to stay in the processor's cache. */
 const PER_KIND = 40
-const MESSAGE_KINDS = 23
+const MESSAGE_KINDS = 25
 const EVENT_PARTS = ['batches', 'credits', 'reads', 'decisions']
 const SEEDS_MAX = 300
 
@@ -172,7 +172,8 @@ function ownRecords(random: Random): LogRecord[] {
       second,
     } as const
   })
-  return [{ kind: 'activation', networkId: hash(), shard: 1, validator: 2, epoch: 0 }, ...evidence]
+  const activation = { networkId: hash(), shard: 1, validator: 2, epoch: 0 }
+  return [{ kind: 'activation', ...activation }, { kind: 'deactivation' }, ...evidence]
 }
 
 function recordsOf(message: PeerMessage): LogRecord[] {
