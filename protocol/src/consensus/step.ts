@@ -289,6 +289,8 @@ function answerWithBlock(
   entry: BlockEntry,
   proposal: Proposal,
 ): void {
+  // The hash of our own can be guessed, and a crash would make us forget what we have signed.
+  if (proposal.header.proposer === replica.parameters.self && entry.isBeingLogged) return
   if (entry.answers.take(replica.nowMs, 2 * replica.parameters.timing.networkDelayMs, to))
     replica.send([to], 'sync', { kind: 'proposal', proposal })
 }

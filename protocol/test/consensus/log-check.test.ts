@@ -163,3 +163,18 @@ test('only an own signature that the log lacks stops a validator', () => {
     assert.deepEqual([canVote, logCheck.isPending], [!stops, false], name)
   }
 })
+
+test('a member that guesses the hash of a proposal does not get it before it is on disk', () => {
+  const cluster = clusterOf(4)
+  const machine = cluster.machine(2)
+  const proposed = () => machine.replica.own.of(2)?.proposed ?? null
+  while (proposed() === null) assert.ok(cluster.queue.runNext(10_000))
+  const hash = must(proposed(), 'a proposal')
+  // Only the time in its header is not known in advance.
+  cluster.feed(2, { kind: 'message', from: 3, message: { kind: 'fetchProposal', hash } })
+  machine.kill()
+  cluster.run(20)
+  machine.boot(false)
+  cluster.run(100)
+  assert.ok(machine.replica.canVote)
+})

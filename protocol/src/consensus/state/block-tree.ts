@@ -60,6 +60,10 @@ export class BlockEntry implements BlockFacts {
     return this.#certificate
   }
 
+  get isBeingLogged(): boolean {
+    return this.#log === 'written'
+  }
+
   /** On disk. */
   get isDurable(): boolean {
     return this.#log === 'durable'
