@@ -10,6 +10,7 @@ import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import type { Held } from '../state/held-acks.ts'
 import type { ImportEntry } from '../state/import-pool.ts'
+import type { Payer } from '../state/import-shares.ts'
 import { hasTaken, type Ordering } from '../state/ordering.ts'
 
 /** The most messages of a bundle that is sent to the members of a large committee unasked. */
@@ -31,26 +32,48 @@ export function announceBatch(replica: Replica, entry: BatchEntry): void {
  * other one offers that only if it waits too long.
  */
 export function announceImport(replica: Replica, entry: ImportEntry): void {
-  const { bundle, range } = entry
-  const { isLarge, timing } = replica.parameters
-  const isSmall = isLarge && bundle !== null && range.count <= PUSHED_MESSAGES_MAX
-  const isSpread = (!isSmall || hasTurnToPush(replica, entry)) && mayOffer(replica, entry)
-  const isPushed =
-    isSpread && isSmall && replica.imports.pushes.take(replica.nowMs, 4 * timing.networkDelayMs)
+  const { bundle } = entry
+  const pauseMs = 4 * replica.parameters.timing.networkDelayMs
+  const isSpread = spreadsAtOnce(replica, entry) && mayOffer(replica, entry)
+  const isSmall = bundle !== null && isPushable(replica, entry)
+  const isPushed = isSpread && isSmall && replica.imports.pushes.take(replica.nowMs, pauseMs)
   entry.announcements.take(replica.nowMs, 0)
   if (isPushed) replica.send('all', 'data', { kind: 'import', bundle })
   announce(replica, entry, isSpread && !isPushed)
 }
 
 /**
+ * A relay sent a bundle that is here. Whoever gave it to us first may have given it to nobody else,
+ * or may be a relay that keeps its budget used up.
+ */
+export function onRelayedAgain(replica: Replica, entry: ImportEntry, relay: Payer): void {
+  if (entry.relay === null) {
+    entry.onSentBy(relay)
+    announceImport(replica, entry)
+  } else if (!entry.isOffered && mayOffer(replica, entry, relay) && spreadsAtOnce(replica, entry))
+    announceImport(replica, entry)
+}
+
+function isPushable({ parameters }: Replica, { bundle, range }: ImportEntry): boolean {
+  return parameters.isLarge && bundle !== null && range.count <= PUSHED_MESSAGES_MAX
+}
+
+function spreadsAtOnce(replica: Replica, entry: ImportEntry): boolean {
+  return !isPushable(replica, entry) || hasTurnToPush(replica, entry)
+}
+
+/**
  * Whether we offer a bundle to all members. A Byzantine relay can give each of us other valid
  * bundles, so what we offer for it is limited to a share of its budget.
  */
-function mayOffer({ importCosts, nowMs, parameters }: Replica, entry: ImportEntry): boolean {
-  const { relay, range } = entry
+function mayOffer(replica: Replica, entry: ImportEntry, relay = entry.relay): boolean {
   if (relay === null || entry.isOffered) return entry.isOffered
-  if (parameters.testing?.isLean || importCosts.tryOffer(range, relay, nowMs)) entry.onOffered()
-  return entry.isOffered
+  if (!replica.parameters.testing?.isLean) {
+    if (!replica.importCosts.tryOffer(entry.range, relay, replica.nowMs)) return false
+    entry.onCharged(relay)
+  }
+  entry.onOffered()
+  return true
 }
 
 /**

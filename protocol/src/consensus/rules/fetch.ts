@@ -15,6 +15,13 @@ import { acceptCertificate } from './certificate.ts'
 import { askForRange, holdersOfCommitted, newestCommitted } from './finalize.ts'
 
 /**
+ * Requests to one member for a bundle that it offered. A relay can displace the bundle there, and
+ * the member pays for each request: f relays with 1/n of a budget each must not use up a whole one.
+ * A member that still has the bundle offers it again.
+ */
+const REQUESTS_PER_OFFER_MAX = 3
+
+/**
  * Sends the requests that are due; called on every tick and at the end of a step that wants
  * something new.
  */
@@ -36,17 +43,22 @@ function ask(replica: Replica, { reference, member }: Request): void {
 
 /** Only what we would still take is requested, and a bundle only within its holder's budget. */
 function askOnHint(replica: Replica, request: Request): void {
-  const { reference, member, isRetry } = request
-  const { importCosts, nowMs } = replica
+  const { reference, member, isRetry, turns } = request
+  const { hints, importCosts, nowMs } = replica
   // mutant: wanted-refused-2
   if (reference.kind === 'acknowledged' && checkPlace(replica, reference) !== null)
-    return replica.hints.forget(reference)
-  if (reference.kind === 'import') {
-    if (isObsolete(replica.finalOrdering, reference)) return replica.hints.forget(reference)
-    if (isRetry && importCosts.isOver(reference.source, `member ${member}`, nowMs)) return
-    if (isRetry) importCosts.chargeFetched(reference, `member ${member}`, nowMs)
+    return hints.forget(reference)
+  if (reference.kind !== 'import') return ask(replica, request)
+  if (isObsolete(replica.finalOrdering, reference)) return hints.forget(reference)
+  if (!isRetry) return ask(replica, request)
+  if (turns > REQUESTS_PER_OFFER_MAX) return hints.excludeHolder(reference.digest, member)
+  // A large committee has two honest offers of a bundle, and f silent ones may stand before them.
+  const others = replica.parameters.isLarge ? hints.takeUnasked(reference) : []
+  for (const holder of [member, ...others]) {
+    if (importCosts.isOver(reference.source, `member ${holder}`, nowMs)) continue
+    importCosts.chargeFetched(reference, `member ${holder}`, nowMs)
+    ask(replica, { ...request, member: holder })
   }
-  ask(replica, request)
 }
 
 /** A member that sent a wrong answer is not asked for that item again. Returns the violation. */

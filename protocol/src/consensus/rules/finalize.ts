@@ -180,9 +180,8 @@ function deliver(replica: Replica, entry: BlockEntry): void {
 
 /** A bundle that was ordered is nobody's cost. */
 function refundImport({ imports, importCosts, nowMs }: Replica, digest: Hash): void {
-  const { range, payer, relay, isOffered } = must(imports.get(digest), 'a delivered bundle is here')
-  if (payer !== null && payer !== relay) importCosts.refund(range, payer, nowMs)
-  if (relay !== null && isOffered) importCosts.refund(range, relay, nowMs)
+  const { range, charged } = must(imports.get(digest), 'a delivered bundle is here')
+  for (const payer of charged) importCosts.refund(range, payer, nowMs)
 }
 
 /** Keeps the last delivered blocks and every block that may still become final. */

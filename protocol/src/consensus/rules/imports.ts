@@ -18,7 +18,7 @@ import {
   NOTHING_NEW,
   type NothingNew,
 } from '../violation.ts'
-import { announceImport, PUSHED_MESSAGES_MAX } from './announce.ts'
+import { announceImport, onRelayedAgain, PUSHED_MESSAGES_MAX } from './announce.ts'
 import { excludeHolder } from './fetch.ts'
 import { trustOf } from '../parameters.ts'
 
@@ -50,11 +50,7 @@ export function onForeignImport(
   if (replica.imports.isSilenced(range.source, from, replica.nowMs)) return 'silenced'
   const alike = replica.imports.alikeOf(range, bundle.header)
   if (alike !== null) {
-    // Who gave it to us first may have given it to nobody else.
-    if (alike.relay === null) {
-      alike.onSentBy(payer)
-      announceImport(replica, alike)
-    }
+    onRelayedAgain(replica, alike, payer)
     return null
   }
   const code = takeChecked(replica, bundle, payer)
@@ -81,16 +77,21 @@ export function onImport(
   const payer: Payer = `member ${from}`
   const admission = checkAdmission(replica, reference, payer)
   // A request is charged when it is made.
-  if (!replica.hints.isWanted(reference)) {
+  const isOffered = replica.hints.isWanted(reference)
+  if (!isOffered) {
     const isPushed = replica.parameters.isLarge && bundle.count <= PUSHED_MESSAGES_MAX
     if (!isPushed) return admission === 'old' ? NOTHING_NEW : 'notAsked'
     if ((admission ?? checkBudget(replica, reference, payer)) !== null) return NOTHING_NEW
     chargeFetched(replica, reference, payer)
   }
-  if (admission === null)
-    return excludingSender(replica, bundle, from, takeChecked(replica, bundle, payer))
-  replica.hints.settle(digest)
-  return NOTHING_NEW
+  if (admission !== null) {
+    replica.hints.settle(digest)
+    return NOTHING_NEW
+  }
+  const code = takeChecked(replica, bundle, payer)
+  if (!isOffered && !replica.parameters.testing?.isLean)
+    replica.imports.get(digest)?.onCharged(payer)
+  return excludingSender(replica, bundle, from, code)
 }
 
 /**
@@ -164,6 +165,9 @@ function takeChecked(
     entry,
     must(replica.finalOrdering.inNext[entry.range.source], 'a source is a shard'),
   )
+  // Whoever brought it, these members paid for our requests.
+  for (const member of replica.hints.askedFor({ ...range, kind: 'import' }))
+    entry.onCharged(`member ${member}`)
   replica.fetches.settle(digest)
   replica.hints.settle(digest)
   // mutant: logged-on-arrival

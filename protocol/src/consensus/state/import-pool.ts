@@ -20,6 +20,8 @@ interface Arrival {
   readonly holders: readonly number[]
 }
 
+const NOBODY: readonly Payer[] = []
+
 /** What a block says of a bundle that it names; one object for all who get the same bundle. */
 export const referenceOf = memoize((bundle: ImportBundle): ImportReference => {
   const { source, first, count, acknowledged } = importRangeOf(bundle)
@@ -51,6 +53,7 @@ export class ImportEntry {
   #bundle: ImportBundle | null
   #relay: Payer | null
   #isOffered = false
+  #charged: readonly Payer[] = NOBODY
 
   constructor(bundle: ImportBundle, { payer, view, holders }: Arrival) {
     this.range = referenceOf(bundle)
@@ -76,13 +79,22 @@ export class ImportEntry {
     this.#relay = relay
   }
 
-  /** True once its relay is charged for our offering it to all members. */
+  /** True once a relay is charged for our offering it to all members. */
   get isOffered(): boolean {
     return this.#isOffered
   }
 
   onOffered(): void {
     this.#isOffered = true
+  }
+
+  /** Whose budgets get its cost back when it is ordered. */
+  get charged(): readonly Payer[] {
+    return this.#charged
+  }
+
+  onCharged(payer: Payer): void {
+    if (!this.#charged.includes(payer)) this.#charged = [...this.#charged, payer]
   }
 
   /** Null once it is on our disk. */
