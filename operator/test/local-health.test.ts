@@ -32,7 +32,7 @@ function healthy(): Observation {
   })
   const answer: ValidatorAnswer = {
     ...{ committedHeight: 9, blockAtMs: NOW - 900, epoch: 3, votesFromEpoch: 3 },
-    ...{ notReady: null, accounts: 4, drain: null, standby: null },
+    ...{ disk: 'ample', notReady: null, accounts: 4, drain: null, standby: null },
   }
   const status: TestnetStatus = {
     ...{ name: 't', state: 'running', createdAtMs: LAUNCH, folder: '', supervisor: null },
@@ -95,6 +95,7 @@ const paused = (...seats: number[]) => [
 const cut = (...seats: number[]) => fault(seats, { action: 'partition' })
 const observing = (...seats: number[]) => say(seats, { votesFromEpoch: 4, notReady: 'observing' })
 const imported = say(SHARD_0, { votesFromEpoch: null, notReady: 'observing', blockAtMs: null })
+const low = (...seats: number[]) => say(seats, { disk: 'low' })
 const standing = say(SHARD_0, { blockAtMs: NOW - 60_000 })
 const relaunched = [withStatus({ createdAtMs: NOW - 500 }), are(SEATS, { upAtMs: NOW - 100 })]
 
@@ -125,6 +126,16 @@ const cases: readonly (readonly [string, readonly Change[], string, RegExp])[] =
     [looping(0), ...paused(1)],
     'Unavailable: FaultActive 6 crashLooping',
     /5 times.*Fault f1/,
+  ],
+  ['one short of space', [low(0)], 'Degraded: DiskLow 8 ready', /disk space by v0\. If that lasts/],
+  ['two short of space', [low(0, 1)], 'Unavailable: DiskLow 8 ready', /orders no.*by v0, v1\./],
+  ['one short, one dead', [low(0), dead(1)], 'Unavailable: DiskLow 7 ready', /v1 ended.*by v0\./],
+  ['one short, one frozen', [low(0), say([1], null)], 'Unknown: NoAnswer 7 ready', /Too few/],
+  [
+    'two exhausted',
+    [say([0, 1], { disk: 'exhausted', notReady: 'disk' })],
+    'Unavailable: QuorumMissing 6 notReady',
+    /raise spec\.storage\.size/,
   ],
   ['all ready, no block', [standing], 'Unavailable: NotCommitting 8 ready', /no block for 60 s/],
   [

@@ -142,7 +142,7 @@ async function keep(
       await launched.detach()
       isDetached = true
       say(`It keeps running. To stop it: ${commandsFor(status.name).down}`)
-      return isDone ? exitCode.passed : exitCode.failed
+      return isDone && seen.commits === true ? exitCode.passed : exitCode.failed
     }
     say('Ctrl-C ends it; its data stays.')
     await watch(launched, status, { signal: interrupt.signal, say, monitor })

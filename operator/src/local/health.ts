@@ -8,7 +8,14 @@ import type { TestnetStatus, ValidatorStatus } from './testnet-status.ts'
 /** What a validator answered just now. */
 export type ValidatorAnswer = Pick<
   RpcReply<'shardnet_status'>,
-  'committedHeight' | 'epoch' | 'votesFromEpoch' | 'notReady' | 'accounts' | 'drain' | 'standby'
+  | 'committedHeight'
+  | 'epoch'
+  | 'votesFromEpoch'
+  | 'disk'
+  | 'notReady'
+  | 'accounts'
+  | 'drain'
+  | 'standby'
 > & {
   /** The time in its newest block; null if it showed none. */
   readonly blockAtMs: number | null
@@ -50,6 +57,7 @@ export interface Health {
     | 'FaultActive'
     | 'QuorumMissing'
     | 'NotCommitting'
+    | 'DiskLow'
     | 'ValidatorsNotReady'
     | 'Resharding'
     | 'ReshardingStalled'
@@ -183,7 +191,9 @@ function shardFinding(
   const blockAtMs = Math.max(0, ...said.map((each) => each.blockAtMs ?? 0))
   const hasCommitted = blockAtMs >= status.createdAtMs
   const isRecent = hasCommitted && nowMs - blockAtMs <= stallMsOf(status)
-  if (isRecent && ready >= quorum) return drainFinding(shard, said)
+  // One that is short of space votes for empty blocks, and acknowledges no batch.
+  const withSpace = readyAmong(seen, members).filter((each) => !isShortOfSpace(seen, each))
+  if (isRecent && largestSide(withSpace, status.faults) >= quorum) return drainFinding(shard, said)
   const isHit = status.faults.some(({ targets }) => members.some((m) => targets.includes(m.name)))
   const cause = inState('crashLooping').length > 0 ? 'ValidatorFails' : isHit ? 'FaultActive' : null
   if (cause === null && !hasCommitted && isStarting(seen, members)) {
@@ -191,9 +201,11 @@ function shardFinding(
     return { state: 'Starting', reason: null, message, commits: false }
   }
   const unavailable = (reason: Finding['reason'], text: string): Finding => {
-    const message = [text, ...validatorSentences(seen, members)].join(' ')
-    return { state: 'Unavailable', reason, message, commits: false }
+    const message = [text, ...validatorSentences(seen, members), ...diskSentences(seen, members)]
+    return { state: 'Unavailable', reason, message: message.join(' '), commits: false }
   }
+  if (isRecent && ready >= quorum && withSpace.length + inState('unknown').length < quorum)
+    return unavailable('DiskLow', `Shard ${shard} makes blocks, but orders no transactions.`)
   if (ready + inState('unknown').length < quorum) {
     const text = `Shard ${shard} has ${ready} of the ${quorum} ready and connected validators that it needs to commit.`
     // Waiting cures it if the others make a quorum when they are back.
@@ -263,6 +275,7 @@ function committingFinding(seen: Observation): Finding {
   const message = [
     `Every shard commits, with ${ready} of ${validators.length} validators ready.`,
     ...validatorSentences(seen, validators),
+    ...diskSentences(seen, validators),
     ...(problem === null ? [] : [problem]),
     ...reshardingSentences(seen),
   ].join(' ')
@@ -276,11 +289,27 @@ function committingFinding(seen: Observation): Finding {
   if (resharding !== null) return { state: 'Resharding', reason: null, message, commits: true }
   if (faults.length > 0) return degraded('FaultActive')
   if (ready < validators.length) return degraded('ValidatorsNotReady')
+  if (validators.some((each) => isShortOfSpace(seen, each))) return degraded('DiskLow')
   return { state: 'Available', reason: null, message, commits: true }
 }
 
 function readyAmong(seen: Observation, validators: readonly ValidatorStatus[]) {
   return validators.filter((each) => validatorHealth(seen, each) === 'ready')
+}
+
+function isShortOfSpace({ answers }: Observation, { name }: ValidatorStatus): boolean {
+  return (answers.get(name)?.disk ?? 'ample') !== 'ample'
+}
+
+function diskSentences(seen: Observation, members: readonly ValidatorStatus[]): string[] {
+  const names = members.filter((each) => isShortOfSpace(seen, each)).map(({ name }) => name)
+  if (names.length === 0) return []
+  const { protocol } = seen.status.network ?? seen.status.document.spec
+  const when = protocol.epochBlocks === 0 ? 'Without epochs nothing is pruned' : 'If that lasts'
+  return [
+    `Transactions are refused for lack of disk space by ${namesText(names)}.`,
+    `${when}: free space on the file system, or raise spec.storage.size and restart the validators.`,
+  ]
 }
 
 function reshardingSentences({ status: { resharding } }: Observation): readonly string[] {
@@ -310,8 +339,11 @@ function validatorSentences(seen: Observation, members: readonly ValidatorStatus
 }
 
 function faultSentence({ id, fault, targets, endsAtMs }: FaultStatus, nowMs: number): string {
-  const whom = targets.length > NAMES_MAX ? `${targets.length} validators` : targets.join(', ')
-  return `Fault ${id} (${faultText(fault)}) hits ${whom} and ends in ${secondsText(endsAtMs - nowMs)}.`
+  return `Fault ${id} (${faultText(fault)}) hits ${namesText(targets)} and ends in ${secondsText(endsAtMs - nowMs)}.`
+}
+
+function namesText(names: readonly string[]): string {
+  return names.length > NAMES_MAX ? `${names.length} validators` : names.join(', ')
 }
 
 function secondsText(milliseconds: number): string {

@@ -221,7 +221,8 @@ export class LaunchedTestnet {
   }
 
   /**
-   * Waits until every shard has committed a block since the launch.
+   * Waits until every shard has committed a block since the launch. One that is short of disk
+   * space orders nothing in it, which the result says.
    * @throws {LocalError} when a shard cannot, or does not within minutes, with the reason.
    */
   async waitUntilCommitting(signal: AbortSignal): Promise<ObservedStatus> {
@@ -232,7 +233,7 @@ export class LaunchedTestnet {
       if (status === null) continue
       const seen = await observeStatus(status)
       const nowMs = performance.now()
-      if (seen.commits === true) {
+      if (seen.commits === true || seen.reason === 'DiskLow') {
         limitMs = Math.min(limitMs, nowMs + STRAGGLERS_MS)
         if (seen.reason !== 'ValidatorsNotReady' || nowMs >= limitMs) return seen
       } else if (isStalled(seen) || (nowMs >= limitMs && seen.state !== 'Resharding')) {

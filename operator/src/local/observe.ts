@@ -87,12 +87,12 @@ function described(seen: Observation): ObservedStatus {
   const withAnswer = (validator: ValidatorStatus): ObservedValidator => {
     const answer = seen.answers.get(validator.name)
     const { epoch = null, votesFromEpoch = null, notReady = null, blockAtMs = null } = answer ?? {}
-    const { accounts = null, drain = null, standby = null } = answer ?? {}
+    const { disk = null, accounts = null, drain = null, standby = null } = answer ?? {}
     return {
       ...validator,
       state: validatorHealth(seen, validator),
       height: standby === null ? (answer?.committedHeight ?? null) : null,
-      ...{ blockAtMs, epoch, votesFromEpoch, notReady, accounts, drain, standby },
+      ...{ blockAtMs, epoch, votesFromEpoch, disk, notReady, accounts, drain, standby },
     }
   }
   return {
