@@ -19,6 +19,8 @@ const FINAL_REFUSALS: ReadonlySet<string> = new Set([
   'BAD_SIGNATURE',
   'RESERVED_KEY',
 ])
+/** Refusals that are about the validator, and may last longer than the caller waits. */
+const VALIDATOR_REFUSALS: ReadonlySet<string> = new Set(['DISK_LOW', 'NOT_VOTING'])
 const ROUND_PAUSE_MS = 1_000
 
 /** One signed transaction on its way. */
@@ -39,21 +41,24 @@ export type FinalStatus =
 type Notify = (status: 'accepted' | 'paused') => void
 
 /** Hands the same bytes to one validator after the other, until f + 1 agree on how they ended. */
-export function deliver(context: Context, copy: Copy, notify: Notify): Promise<FinalStatus> {
-  return within(context, (signal) =>
-    Promise.race([submit(copy, notify, signal), watch({ ...context, signal }, copy, notify)]),
+export async function deliver(context: Context, copy: Copy, notify: Notify): Promise<FinalStatus> {
+  const ending = await within(context, (signal) =>
+    Promise.race([submit, watch].map((task) => task({ ...context, signal }, copy, notify))),
   )
+  context.progress.refusal = undefined
+  return ending
 }
 
 /** Goes on for ever unless f + 1 refuse: one that accepts may be cut off, or lie. */
 async function submit(
+  { signal, progress }: Context,
   { survey, bytes }: Copy,
   notify: Notify,
-  signal: AbortSignal,
 ): Promise<FinalStatus> {
   const { needed, genesis } = survey.network
   const params = { transaction: hexOf(bytes) }
   const refusals = new Map<Validator, string>()
+  const unable = new Map<Validator, string>()
   const offer = async (validator: Validator, patience: Promise<void>): Promise<void> => {
     try {
       await validator.call('shardnet_sendTransaction', params, { signal })
@@ -61,8 +66,11 @@ async function submit(
       if (!(error instanceof RpcCallError)) throw error
       const code = errorCodeOf(error) ?? ''
       if (FINAL_REFUSALS.has(code)) refusals.set(validator, code)
+      if (VALIDATOR_REFUSALS.has(code)) unable.set(validator, code)
+      else unable.delete(validator)
       return
     }
+    unable.delete(validator)
     signal.throwIfAborted()
     notify('accepted')
     await patience
@@ -75,6 +83,7 @@ async function submit(
       await Promise.race([offer(validator, patience), patience])
       signal.throwIfAborted()
       validator.passedOverAtMs = performance.now()
+      progress.refusal = agreeing(unable.values(), needed)?.[0]
       const [reason] = agreeing(refusals.values(), needed) ?? []
       if (reason !== undefined) return { kind: 'refused', reason }
     }

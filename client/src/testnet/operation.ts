@@ -15,6 +15,8 @@ export interface CallOptions {
 export interface Progress {
   /** Completes "waited for". */
   waitsFor: string
+  /** Why f + 1 validators do not take the transaction for now. */
+  refusal?: string | undefined
   transaction: TransactionState | null
   deal: DealState | null
 }
@@ -39,11 +41,16 @@ export async function operate<T>(
   })
 }
 
-function failureOf(cause: unknown, signal: AbortSignal, { waitsFor }: Progress): ClientError {
+function failureOf(
+  cause: unknown,
+  signal: AbortSignal,
+  { waitsFor, refusal }: Progress,
+): ClientError {
   if (cause instanceof ClientError) return cause
   if (!signal.aborted) return new ClientError('internal', String(cause), { cause })
   const isTimeout = signal.reason instanceof DOMException && signal.reason.name === 'TimeoutError'
-  const message = `${isTimeout ? 'timed out' : 'aborted'} while waiting for ${waitsFor}`
+  const why = refusal === undefined ? '' : ` (validators refuse it for now with ${refusal})`
+  const message = `${isTimeout ? 'timed out' : 'aborted'} while waiting for ${waitsFor}${why}`
   return new ClientError(isTimeout ? 'timeout' : 'aborted', message, { cause: signal.reason })
 }
 

@@ -299,3 +299,22 @@ test('a wrong input names its field, and nothing is sent', async () => {
   await assert.rejects(network.connect([1], { networkId: ZERO_HASH }), { code: 'wrongNetwork' })
   await assert.rejects(connect('nobody:1', { fetch: network.fetch }), { code: 'unreachable' })
 })
+
+test('a wait that ends names what f + 1 validators refuse with for now, and not what one does', async () => {
+  const messages = []
+  for (const short of [1, 2]) {
+    const { network, testnet, order } = await open()
+    const abort = new AbortController()
+    let offers = 0
+    network.conductOf = () => ({
+      answer: (method, params, honest) => {
+        if (method !== 'shardnet_sendTransaction') return honest(method, params)
+        if (++offers === 4) abort.abort()
+        throw new Refusal({ code: offers <= short ? 'DISK_LOW' : 'BUSY' })
+      },
+    })
+    const { message } = await errorOf(testnet.transfer(order, { ...PATIENT, signal: abort.signal }))
+    messages.push(message.includes('(validators refuse it for now with DISK_LOW)'))
+  }
+  assert.deepEqual(messages, [false, true])
+})
