@@ -36,6 +36,7 @@ const GOOD: Evidence = {
   sent: 100,
   failures: [],
   lost: 0,
+  refusals: {},
   unobserved: 0,
   unseen: [],
   isWindowUnseen: false,
@@ -185,6 +186,14 @@ const table: readonly (readonly [string, Partial<Evidence>, Verdict['kind']])[] 
     'failed',
   ],
 ]
+
+test('lost transactions are told with the refusals that may explain them', () => {
+  const refusals = { NONCE_USED: 25, DISK_LOW: 2_400 }
+  assert.deepEqual(verdictOf({ ...GOOD, lost: 3, refusals }).reasons.slice(1), [
+    'Refusals by validators that were short of disk space (DISK_LOW): 2,400',
+  ])
+  assert.equal(verdictOf({ ...GOOD, refusals }).kind, 'passed')
+})
 
 for (const [name, change, expected] of table) {
   test(`verdict: ${name} is ${expected}`, () => {

@@ -10,6 +10,8 @@ const OVERLOAD_SHARE_MIN = 0.8
 /** Least part of what is offered that commits again after an overload. */
 const AFTER_SHARE_MIN = 0.95
 const SHARDS_TOLD_MAX = 3
+/** These are about the validator, so a transaction is offered again until it counts as lost. */
+const VALIDATOR_REFUSALS = { DISK_LOW: 'were short of disk space', NOT_VOTING: 'did not vote' }
 
 /** A criterion, with the sentences that a verdict says of it when it is not met. */
 export interface Check extends CriterionOutcome {
@@ -61,14 +63,20 @@ function failedCheck({ failures, sent, unobserved, criteria }: Evidence): Check 
   return { ...check, outcome: isKnown ? 'met' : 'unknown', reasons: told('unclear') }
 }
 
-function lostCheck({ lost, unobserved, sent, criteria: { lostMax } }: Evidence): Check {
+function lostCheck({ lost, refusals, unobserved, sent, criteria: { lostMax } }: Evidence): Check {
   const unknown = unobserved > 0 ? `, and ${countText(unobserved)} not observed` : ''
   const measured = `${countText(lost)}${unknown}`
   const check = { name: 'lost', expected: `at most ${lostMax}`, measured } as const
   if (lost > lostMax) {
     const allowed = lostMax === 0 ? '' : `, and criteria.lostMax allows ${countText(lostMax)}`
     const reason = `${countText(lost)} lost (the validators answered, and reported no outcome in the whole time that a run waits)${allowed}`
-    return { ...check, outcome: 'missed', reasons: [reason] }
+    const causes = Object.entries(VALIDATOR_REFUSALS).flatMap(([code, why]) => {
+      const count = refusals[code] ?? 0
+      return count === 0
+        ? []
+        : [`Refusals by validators that ${why} (${code}): ${countText(count)}`]
+    })
+    return { ...check, outcome: 'missed', reasons: [reason, ...causes] }
   }
   return { ...check, outcome: sent > 0 && unobserved === 0 ? 'met' : 'unknown', reasons: [] }
 }

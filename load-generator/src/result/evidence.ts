@@ -20,6 +20,8 @@ export interface Evidence {
   readonly sent: number
   readonly failures: readonly Failure[]
   readonly lost: number
+  /** Single refusals by their code, whatever became of the transaction. */
+  readonly refusals: LoadResult['admission']['refusalsByCode']
   readonly unobserved: number
   readonly unseen: LoadResult['unseen']
   /** A shard was not observed in the window, and no fault or restart says why. */
@@ -62,6 +64,7 @@ export function evidenceOf(result: LoadResult): Evidence {
     sent: counts.sent,
     failures: failuresOf(result),
     lost: counts.lost,
+    refusals: result.admission.refusalsByCode,
     unobserved: counts.unobserved,
     unseen,
     isWindowUnseen: stages.some(({ window }) => isUnseenIn(window, result)),
