@@ -1338,7 +1338,7 @@ spec:
                     retention: Delete
                   properties:
                     size:
-                      description: Volume size of each validator. A validator stops cleanly before its disk is full.
+                      description: Volume size of each validator. One that is short of space refuses transactions.
                       default: 10Gi
                       maxLength: 20
                       x-kubernetes-int-or-string: true

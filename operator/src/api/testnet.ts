@@ -70,7 +70,7 @@ export const Placement = z.strictObject({
 const Storage = z.strictObject({
   size: quantity()
     .default('10Gi')
-    .describe('Volume size of each validator. A validator stops cleanly before its disk is full.'),
+    .describe('Volume size of each validator. One that is short of space refuses transactions.'),
   className: objectName('StorageClass')
     .optional()
     .describe('StorageClass of the volumes; by default that of the cluster.'),
