@@ -44,7 +44,8 @@ export class ShardScraper {
     const reading = { atMs, of: await readingsOf(names, shard, key.split('/')[0] ?? '') }
     const of = new Map(names.map((name) => [name, reading.of.get(name)?.height ?? null]))
     const stalledMs = stalledAfterMs(shard.network.protocol, shard.network.validatorsPerShard)
-    const heights = { atMs, of, ready: set.ready }
+    const lowOnDisk = names.filter((name) => reading.of.get(name)?.isDiskLow)
+    const heights = { atMs, of, lowOnDisk, ready: set.ready }
     const commits = commitWatchAfter(known?.commits ?? null, heights, stalledMs)
     const rounds = (known?.rounds ?? 0) + 1
     const pauseMs =

@@ -9,6 +9,8 @@ export interface Scrape {
   /** In its state; absent if it does not say. */
   readonly accounts?: number
   readonly epochStartHeight?: number
+  /** Present while it refuses transactions for lack of disk space. */
+  readonly isDiskLow?: true
   /** Batches committed within each bound, in seconds: cumulative, ascending. */
   readonly orderSeconds: readonly { readonly bound: number; readonly count: number }[]
 }
@@ -39,7 +41,12 @@ export function validatorFiguresOf(text: string): Scrape | null {
     const value = metrics.samples(catalogue[field].name)[0]?.value ?? -1
     return Number.isSafeInteger(value) && value >= 0 ? { [field]: value } : {}
   }
-  return { height, results, orderSeconds, ...count('accounts'), ...count('epochStartHeight') }
+  // The lean profile has no pressure, but its budget is what the log takes once no space is left.
+  const used = metrics.total(catalogue.logUsed.name)
+  const budget = metrics.total(catalogue.logBudget.name)
+  const disk = budget > 0 && used >= budget ? ({ isDiskLow: true } as const) : {}
+  const counts = { ...count('accounts'), ...count('epochStartHeight') }
+  return { height, results, orderSeconds, ...counts, ...disk }
 }
 
 function bodyOf(host: string, port: number): Promise<string> {

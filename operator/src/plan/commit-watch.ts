@@ -6,6 +6,8 @@ export interface Heights {
   readonly atMs: number
   /** By name; null for one that was asked and did not answer. */
   readonly of: ReadonlyMap<string, number | null>
+  /** Those that refuse transactions for lack of disk space. They may still commit empty blocks. */
+  readonly lowOnDisk?: readonly string[]
   /** Ready pods of the set at that time. */
   readonly ready: number
 }
@@ -25,12 +27,12 @@ export interface CommitWatch {
   readonly hasRisen: boolean
   /** The most pods that were ready while it rose between the last two answers; else null. */
   readonly roseWithReady: number | null
-  /** Validators that did not answer, or were behind, the last time. */
+  /** Validators that did not answer, were behind or were low on disk, the last time. */
   readonly suspects: ReadonlyMap<string, Suspicion>
 }
 
 interface Suspicion {
-  readonly reason: 'NoAnswer' | 'ValidatorsBehind'
+  readonly reason: 'NoAnswer' | 'ValidatorsBehind' | 'DiskLow'
   /** Once can be a busy machine. */
   readonly isRepeated: boolean
 }
@@ -93,8 +95,9 @@ function suspectsAfter(before: CommitWatch | null, now: Heights): CommitWatch['s
   const earlier = before?.answered?.height ?? 0
   return new Map(
     [...now.of].flatMap(([name, height]) => {
-      if (height !== null && height >= earlier) return []
-      const reason = height === null ? 'NoAnswer' : 'ValidatorsBehind'
+      const isLow = now.lowOnDisk?.includes(name) === true
+      if (height !== null && height >= earlier && !isLow) return []
+      const reason = height === null ? 'NoAnswer' : isLow ? 'DiskLow' : 'ValidatorsBehind'
       // When pods came or went in between, it may have been one of those.
       const isRepeated = before?.suspects.has(name) === true && before.last.ready === now.ready
       return [[name, { reason, isRepeated }] as const]

@@ -6,6 +6,7 @@ export interface Reading {
   readonly results: number
   readonly accounts?: number
   readonly epochStartHeight?: number
+  readonly isDiskLow?: true
   readonly orderSeconds: readonly { readonly bound: number; readonly count: number }[]
 }
 

@@ -12,6 +12,7 @@ export const SYMPTOMS = [
   'NotCommitting',
   'NoAnswer',
   'ValidatorsNotReady',
+  'DiskLow',
   'ValidatorsBehind',
 ] as const
 
@@ -109,7 +110,11 @@ export function shardProblem(
 
 function suspectsProblem({ commits }: ShardSnapshot): Cause | null {
   const suspects = [...(commits?.suspects ?? [])].filter(([, { isRepeated }]) => isRepeated)
-  const texts = { NoAnswer: 'Ready, but not answering', ValidatorsBehind: 'Ready, but behind' }
+  const texts = {
+    DiskLow: 'Refusing transactions until they have disk space (raise spec.storage.size)',
+    NoAnswer: 'Ready, but not answering',
+    ValidatorsBehind: 'Ready, but behind',
+  }
   for (const [reason, text] of Object.entries(texts)) {
     const names = suspects.filter(([, each]) => each.reason === reason).map(([name]) => name)
     const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''

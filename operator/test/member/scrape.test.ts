@@ -29,3 +29,11 @@ test('what is no validator has no figures, and does not stop anybody', async (co
   server.closeAllConnections()
   assert.equal(await scrapeValidator('127.0.0.1', port), null)
 })
+
+test('a validator whose log takes its whole budget is low on disk', () => {
+  const isLow = (used: number, budget: number) =>
+    validatorFiguresOf(
+      `${catalogue.height.name} 7\n${catalogue.logUsed.name} ${used}\n${catalogue.logBudget.name} ${budget}\n`,
+    )?.isDiskLow
+  assert.deepEqual([isLow(9, 9), isLow(8, 9), isLow(0, 0)], [true, undefined, undefined])
+})

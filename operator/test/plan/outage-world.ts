@@ -33,6 +33,7 @@ export interface Situation {
   readonly podProblem?: PodProblem['reason'] | undefined
   readonly recovery?: RecoveryPhase['reason'] | undefined
   readonly isRollingOut?: boolean
+  readonly isLowOnDisk?: boolean
   readonly hasFault?: boolean
   /** Clusters whose operator is away, and whose API server is. */
   readonly withoutOperator?: readonly string[]
@@ -97,7 +98,7 @@ export class OutageWorld {
     const before = this.shards.get(plan) ?? {}
     const watch = commitWatchAfter(
       this.#watches.get(plan) ?? null,
-      { atMs: this.#nowMs, of, ready },
+      { atMs: this.#nowMs, of, ready, lowOnDisk: situation.isLowOnDisk ? [...of.keys()] : [] },
       stalledAfterMs(plan.network.protocol, 4),
     )
     this.#watches.set(plan, watch)

@@ -43,6 +43,7 @@ const TABLE: readonly Row[] = [
   ],
   [{ validators: ['dead'] }, 'Degraded: NoAnswer', 'TTFTF', 'Degraded', /demo-g1-shard-1-0\.$/],
   [{ validators: ['cutOff'] }, 'Degraded: ValidatorsBehind', 'TTFTF', 'Degraded'],
+  [{ isLowOnDisk: true }, 'Degraded: DiskLow', 'TTFTF', 'Degraded', /Refusing transactions/],
   [{ validators: ['down', 'down'] }, 'Unavailable: QuorumMissing', 'FFTTF', 'Unavailable'],
   [{ validators: ['dead', 'dead'] }, 'Unavailable: NotCommitting', 'TFFTF', 'Unavailable'],
   [
