@@ -11,7 +11,7 @@ import { onChunk } from './rules/chunks.ts'
 import { tryCommitVotes } from './rules/commit.ts'
 import { onRoundOverdue } from './rules/early-repair.ts'
 import { enterView, noticeWork } from './rules/enter-view.ts'
-import { askForMissing, onCertificates, serveCertificates } from './rules/fetch.ts'
+import { askForMissing, onCertificates, serveCertificates, serveHeld } from './rules/fetch.ts'
 import { connectCommitted, deliverCommitted } from './rules/finalize.ts'
 import {
   onForeignImport,
@@ -282,7 +282,6 @@ function serve(replica: Replica, to: number, message: FetchMessage): RequestViol
   }
 }
 
-/** The block is far longer than the request, so that a member gets it once in a while. */
 function answerWithBlock(
   replica: Replica,
   to: number,
@@ -291,8 +290,7 @@ function answerWithBlock(
 ): void {
   // The hash of our own can be guessed, and a crash would make us forget what we have signed.
   if (proposal.header.proposer === replica.parameters.self && entry.isBeingLogged) return
-  if (entry.answers.take(replica.nowMs, 2 * replica.parameters.timing.networkDelayMs, to))
-    replica.send([to], 'sync', { kind: 'proposal', proposal })
+  serveHeld(replica, to, entry.answers, { kind: 'proposal', proposal })
 }
 
 function onDurable(replica: Replica, after: AfterPersist): void {

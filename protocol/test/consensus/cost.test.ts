@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { Replica } from '../../src/consensus/replica.ts'
+import { step } from '../../src/consensus/step.ts'
 import { domainHash, ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
 import { blockHashOf } from '../../src/wire/block.ts'
-import type { PeerMessage } from '../../src/wire/peer-message.ts'
+import { importDigestOf } from '../../src/wire/import-bundle.ts'
+import { encodePeerMessage, type PeerMessage } from '../../src/wire/peer-message.ts'
 import type { Proposal } from '../../src/wire/proposal.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
@@ -186,4 +189,42 @@ test('a block is sent to a member that asks for it once in a while', () => {
     feed(ask, 2).some((effect) => effect.kind === 'send'),
     'another member is answered',
   )
+})
+
+/** The bytes that a member gets for repeating its requests every 10 ms for 20 s. */
+function bytesAnswered(replica: Replica, from: number, requests: readonly PeerMessage[]): number {
+  let bytes = 0
+  for (let ms = 0; ms < 20_000; ms += 10) {
+    const clock = { ...CLOCK, monotonicMs: CLOCK.monotonicMs + ms }
+    for (const message of requests)
+      for (const effect of step(replica, { kind: 'message', from, message }, clock))
+        if (effect.kind === 'send') bytes += encodePeerMessage(effect.message).length
+  }
+  return bytes
+}
+
+test('a waiting bundle or a page of certificates is repeated within a budget of bytes', () => {
+  const cluster = new Cluster(4, 60, [NEIGHBOUR])
+  const { replica, feed } = voter(cluster, 0)
+  const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 2_100)
+  const bundles = [10, 1_050].map((first) => neighbour.bundle({ first, count: 1_024 }))
+  for (const bundle of bundles) step(replica, { kind: 'foreignImport', from: 0, bundle }, CLOCK)
+  const [waiting, other] = bundles.map(
+    (bundle) => ({ kind: 'fetchImport', digest: importDigestOf(bundle) }) as const,
+  )
+  assert(waiting && other)
+  const forge = new Forge(cluster)
+  for (let view = 1; view <= 12; view++)
+    feed({ kind: 'certificate', certificate: forge.certificate([1, 2, 3], 'skip', view) }, 1)
+  const page = { kind: 'fetchCertificates', first: 1, last: 12 } as const
+  const budget = 1024 * 1024 + 20 * 128 * 1024
+  for (const [from, requests] of [[2, [waiting]] as const, [3, [page, page, page]] as const]) {
+    const bytes = bytesAnswered(replica, from, requests)
+    // The first answer is free, and the last one may exceed the budget.
+    assert(bytes > 0.9 * budget && bytes < budget + 2 * 100_000, `${bytes} bytes`)
+  }
+  for (let count = 0; count < 100; count++) feed(page, 3)
+  assert.equal(feed(page, 3).length, 0)
+  assert.equal(feed(other, 3).length, 1, 'what a member has not had yet is free')
+  assert.equal(feed(page, 1).length, 1, 'another member is answered')
 })

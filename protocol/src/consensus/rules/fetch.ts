@@ -9,6 +9,7 @@ import { CERTIFICATES_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-me
 import type { Replica } from '../replica.ts'
 import type { Reference, Request } from '../state/fetch-queue.ts'
 import { isObsolete } from '../state/ordering.ts'
+import type { RateLimit } from '../state/rate-limit.ts'
 import type { Violation } from '../violation.ts'
 import { checkPlace } from './batch-quota.ts'
 import { acceptCertificate } from './certificate.ts'
@@ -131,7 +132,20 @@ export function serveCertificates(
     if (prepare !== undefined && prepare !== tip) found.push(prepare)
   }
   const certificates = found.slice(0, CERTIFICATES_PER_REPLY_MAX)
-  if (certificates.length > 0) replica.send([from], 'sync', { kind: 'certificates', certificates })
+  const page = { kind: 'certificates', certificates } as const
+  if (certificates.length > 0 && replica.budgets.takeAnswer(from, page, replica.nowMs))
+    replica.send([from], 'sync', page)
+}
+
+/**
+ * Sends a block or bundle from memory. It is far longer than the request, so a member gets it again
+ * only after a pause, and within its budget for answers.
+ */
+export function serveHeld(replica: Replica, to: number, sent: RateLimit, held: PeerMessage): void {
+  const { budgets, nowMs, parameters } = replica
+  const isRepeated = sent.has(to)
+  if (!sent.take(nowMs, 2 * parameters.timing.networkDelayMs, to)) return
+  if (!isRepeated || budgets.takeAnswer(to, held, nowMs)) replica.send([to], 'sync', held)
 }
 
 /**

@@ -19,7 +19,7 @@ import {
   type NothingNew,
 } from '../violation.ts'
 import { announceImport, onRelayedAgain, PUSHED_MESSAGES_MAX } from './announce.ts'
-import { excludeHolder } from './fetch.ts'
+import { excludeHolder, serveHeld } from './fetch.ts'
 import { trustOf } from '../parameters.ts'
 
 /**
@@ -229,7 +229,6 @@ export function onOffer(replica: Replica, from: number, offered: ImportReference
 export function sendHeldImport(replica: Replica, to: number, digest: Hash): boolean {
   const entry = replica.imports.get(digest)
   if (entry === undefined || entry.bundle === null) return false
-  if (entry.answers.take(replica.nowMs, 2 * replica.parameters.timing.networkDelayMs, to))
-    replica.send([to], 'sync', { kind: 'import', bundle: entry.bundle })
+  serveHeld(replica, to, entry.answers, { kind: 'import', bundle: entry.bundle })
   return true
 }

@@ -1,7 +1,11 @@
 import { BATCHES_PER_BLOCK_MAX, IMPORTS_PER_BLOCK_MAX } from '../../wire/block.ts'
 import { MESSAGES_PER_BUNDLE_MAX } from '../../wire/import-bundle.ts'
 import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
-import { BLOCKS_PER_REPLY_MAX, type PeerMessage } from '../../wire/peer-message.ts'
+import {
+  BLOCKS_PER_REPLY_MAX,
+  encodePeerMessage,
+  type PeerMessage,
+} from '../../wire/peer-message.ts'
 import type { Reference } from './fetch-queue.ts'
 import { LeakyBuckets } from './leaky-buckets.ts'
 import type { SignatureChecks } from './signature-checks.ts'
@@ -18,6 +22,8 @@ export const BYTES_PER_COST = 8_192
 const REFERENCES_PER_COST = 128
 /** The answers to as many requests as leave at once, all for full bundles. */
 const EXPECTED_MAX = 64 * bundleCostOf(MESSAGES_PER_BUNDLE_MAX)
+/** Bytes of certificates and repeated answers that one member gets from our memory. */
+const ANSWERS = { perSecond: 128 * 1024, burst: 1024 * 1024 }
 
 /** What caused a cost. Nobody honest sends what cannot be decoded, so that stops every kind. */
 type Cause = PeerMessage['kind'] | 'undecodable'
@@ -53,6 +59,8 @@ function answerCostOf(request: Reference | { readonly kind: 'blocks' }): number 
 export class PeerBudgets {
   readonly #checks: SignatureChecks
   readonly #buckets: LeakyBuckets<number>
+  /** Apart from the others, because an honest member behind a bad link does ask again and again. */
+  readonly #answers = new LeakyBuckets<number>(ANSWERS)
   /** By member: what filled its bucket since that was empty. */
   readonly #causes = new Map<number, Set<Cause>>()
   /** By member: the cost of reading what we requested of it. */
@@ -69,6 +77,13 @@ export class PeerBudgets {
     const causes = this.#causes.get(member)
     if (causes === undefined || !this.#buckets.isOver(member, nowMs)) return false
     return causes.has(kind) || causes.has('undecodable') || kind === 'undecodable'
+  }
+
+  /** True when the member may have this answer; then its bytes are charged. */
+  takeAnswer(member: number, answer: PeerMessage, nowMs: number): boolean {
+    if (this.#answers.isOver(member, nowMs)) return false
+    this.#answers.add(member, encodePeerMessage(answer).length, nowMs)
+    return true
   }
 
   /** We sent a request: however late its answer comes, reading it is not the member's debt. */

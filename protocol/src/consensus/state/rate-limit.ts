@@ -13,6 +13,11 @@ export class RateLimit {
     return true
   }
 
+  /** True once it has been done for this member. */
+  has(member: number): boolean {
+    return this.#memberMs?.has(member) ?? false
+  }
+
   /** It is due at once. */
   reset(): void {
     this.#allMs = null
