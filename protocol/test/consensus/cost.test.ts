@@ -2,10 +2,15 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Replica } from '../../src/consensus/replica.ts'
 import { step } from '../../src/consensus/step.ts'
+import { decodeWith } from '../../src/primitives/byte-reader.ts'
 import { domainHash, ZERO_HASH, type Hash } from '../../src/primitives/hash.ts'
 import { blockHashOf } from '../../src/wire/block.ts'
 import { importDigestOf } from '../../src/wire/import-bundle.ts'
-import { encodePeerMessage, type PeerMessage } from '../../src/wire/peer-message.ts'
+import {
+  readPeerMessage,
+  encodePeerMessage,
+  type PeerMessage,
+} from '../../src/wire/peer-message.ts'
 import type { Proposal } from '../../src/wire/proposal.ts'
 import { Cluster } from './cluster.ts'
 import { Forge } from './forge.ts'
@@ -120,6 +125,16 @@ test('no step of a validator that catches up checks more than votes can wait for
     assert(mostChecks <= CHECKS_MAX, `${mostChecks} checks in one step`)
 })
 
+test('a page with more certificates than votes can wait for is not read', () => {
+  const certificate = new Forge(new Cluster(4, 62)).certificate([1, 2, 3], 'skip', 1)
+  const isRead = (length: number): boolean => {
+    const certificates = Array.from({ length }, () => certificate)
+    const bytes = encodePeerMessage({ kind: 'certificates', certificates })
+    return decodeWith(bytes, readPeerMessage).kind !== 'malformed'
+  }
+  assert.deepEqual([isRead(1), isRead(CHECKS_MAX + 1)], [true, false])
+})
+
 test('old certificates are looked up, not searched for', () => {
   const cluster = new Cluster(4, 57)
   const forge = new Forge(cluster)
@@ -227,4 +242,39 @@ test('a waiting bundle or a page of certificates is repeated within a budget of 
   assert.equal(feed(page, 3).length, 0)
   assert.equal(feed(other, 3).length, 1, 'what a member has not had yet is free')
   assert.equal(feed(page, 1).length, 1, 'another member is answered')
+})
+
+test('blocks are repeated within a budget too, and repeated bundles use up none of it', () => {
+  const cluster = new Cluster(4, 61, [NEIGHBOUR])
+  const { replica, feed } = voter(cluster, 0)
+  const forge = new Forge(cluster)
+  const neighbour = new Neighbour(cluster.optionsOf(0).networkId, 4_200)
+  const bundle = neighbour.bundle({ first: 10, count: 4_096 })
+  step(replica, { kind: 'foreignImport', from: 0, bundle }, CLOCK)
+  const batches = Array.from({ length: 256 }, (_, at) => {
+    return { author: BYZANTINE, sequence: at + 1, length: 80, digest: numbered(at) }
+  })
+  const requests = [3, 7, 11, 15].map((view): PeerMessage => {
+    const proposal = forge.proposal(view, {}, { body: { imports: [], batches } })
+    feed({ kind: 'proposal', proposal }, BYZANTINE)
+    return { kind: 'fetchProposal', hash: blockHashOf(proposal.header) }
+  })
+  feed({ kind: 'certificate', certificate: forge.certificate([1, 2, 3], 'skip', 1) }, 1)
+  const budget = 1024 * 1024 + 20 * 128 * 1024
+  const bytes = bytesAnswered(replica, BYZANTINE, requests)
+  assert(bytes > 0.9 * budget && bytes < budget + 100_000, `${bytes} bytes`)
+  // A member on a lossy link asks for the bundle again and again, and needs the rest meanwhile.
+  const needed: readonly PeerMessage[] = [
+    ...requests.slice(0, 1),
+    { kind: 'fetchCertificates', first: 1, last: 1 },
+  ]
+  for (let ms = 20_000; ms < 30_000; ms += 400) {
+    const clock = { ...CLOCK, monotonicMs: CLOCK.monotonicMs + ms }
+    const ask = (message: PeerMessage) =>
+      step(replica, { kind: 'message', from: 2, message }, clock).filter(
+        (effect) => effect.kind === 'send',
+      )
+    ask({ kind: 'fetchImport', digest: importDigestOf(bundle) })
+    assert.equal(needed.flatMap(ask).length, 2, `after ${ms} ms`)
+  }
 })

@@ -22,7 +22,7 @@ export const BYTES_PER_COST = 8_192
 const REFERENCES_PER_COST = 128
 /** The answers to as many requests as leave at once, all for full bundles. */
 const EXPECTED_MAX = 64 * bundleCostOf(MESSAGES_PER_BUNDLE_MAX)
-/** Bytes of certificates and repeated answers that one member gets from our memory. */
+/** Bytes that one member gets from our memory: each of pages, repeated blocks, repeated bundles. */
 const ANSWERS = { perSecond: 128 * 1024, burst: 1024 * 1024 }
 
 /** What caused a cost. Nobody honest sends what cannot be decoded, so that stops every kind. */
@@ -60,7 +60,7 @@ export class PeerBudgets {
   readonly #checks: SignatureChecks
   readonly #buckets: LeakyBuckets<number>
   /** Apart from the others, because an honest member behind a bad link does ask again and again. */
-  readonly #answers = new LeakyBuckets<number>(ANSWERS)
+  readonly #answers = new LeakyBuckets<`${number} ${PeerMessage['kind']}`>(ANSWERS)
   /** By member: what filled its bucket since that was empty. */
   readonly #causes = new Map<number, Set<Cause>>()
   /** By member: the cost of reading what we requested of it. */
@@ -79,10 +79,14 @@ export class PeerBudgets {
     return causes.has(kind) || causes.has('undecodable') || kind === 'undecodable'
   }
 
-  /** True when the member may have this answer; then its bytes are charged. */
+  /**
+   * True when the member may have this answer; then its bytes are charged. Each kind has a budget
+   * of its own, because one full bundle would hold up blocks and certificates for three seconds.
+   */
   takeAnswer(member: number, answer: PeerMessage, nowMs: number): boolean {
-    if (this.#answers.isOver(member, nowMs)) return false
-    this.#answers.add(member, encodePeerMessage(answer).length, nowMs)
+    const key = `${member} ${answer.kind}` as const
+    if (this.#answers.isOver(key, nowMs)) return false
+    this.#answers.add(key, encodePeerMessage(answer).length, nowMs)
     return true
   }
 
