@@ -27,6 +27,11 @@ import { versionProblems } from '../tidy/version.ts'
 
 const file = (path: string, text = ''): SourceFile => ({ path, text })
 
+test('no package runs a script at its installation', () => {
+  for (const path of ['.npmrc', 'infra/.npmrc'])
+    assert.match(readFileSync(join(projectRoot, path), 'utf8'), /^ignore-scripts=true$/m, path)
+})
+
 describe('the project is tidy', () => {
   const files = readSourceFiles(projectRoot)
   const lock: Lock = JSON.parse(readFileSync(join(projectRoot, 'package-lock.json'), 'utf8'))
@@ -275,6 +280,7 @@ describe('the rules fire on planted sources', () => {
         'node_modules/tool': {
           version: '1.0.0',
           resolved: 'file:tool.tgz',
+          integrity: 'sha512-a',
           optionalDependencies: {
             'tool-linux': '1.0.0',
             'tool-darwin': '1.0.0',
@@ -282,13 +288,14 @@ describe('the rules fire on planted sources', () => {
           },
         },
         'node_modules/tool-linux': { version: '1.0.0' },
-        'node_modules/tool/node_modules/tool-nested': { version: '1.0.0' },
+        'node_modules/tool/node_modules/tool-nested': { version: '1.0.0', integrity: 'sha512-b' },
       },
     }
     assert.deepEqual(lockProblems(planted), [
       './package.json: tool "^1.0.0" is not an exact version',
       'package-lock.json: node_modules/tool has a download address; see .npmrc',
       'package-lock.json: tool-darwin, optional for node_modules/tool, is missing',
+      'package-lock.json: node_modules/tool-linux has no SHA-512 digest',
     ])
   })
 })

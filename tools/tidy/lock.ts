@@ -6,6 +6,7 @@ export interface Lock {
 interface LockedPackage {
   readonly version?: string
   readonly resolved?: string
+  readonly integrity?: string
   readonly link?: boolean
   readonly dependencies?: Readonly<Record<string, string>>
   readonly devDependencies?: Readonly<Record<string, string>>
@@ -22,13 +23,19 @@ export function lockProblems(lock: Lock): readonly string[] {
   return entries.flatMap(([place, entry]) => [
     ...addressProblems(place, entry),
     ...platformProblems(place, entry, lock),
-    ...(place.includes('node_modules/') ? [] : pinProblems(place, entry)),
+    ...(place.includes('node_modules/') ? digestProblems(place, entry) : pinProblems(place, entry)),
   ])
 }
 
 function addressProblems(place: string, entry: LockedPackage): readonly string[] {
   if (entry.resolved === undefined || entry.link === true) return []
   return [`package-lock.json: ${place} has a download address; see .npmrc`]
+}
+
+/** Without a digest, `npm ci` installs whatever the registry serves under that version. */
+function digestProblems(place: string, entry: LockedPackage): readonly string[] {
+  if (entry.link === true || entry.integrity?.startsWith('sha512-') === true) return []
+  return [`package-lock.json: ${place} has no SHA-512 digest`]
 }
 
 /**
