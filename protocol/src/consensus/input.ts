@@ -6,8 +6,8 @@ import type { PeerMessage } from '../wire/peer-message.ts'
 /**
  * The replica's timers: the view's deadline, the tick that repeats messages, their early
  * repetition, a delayed proposal, the next part of a range of blocks under check, the next wait in
- * the tree of votes, the next message of collected acknowledgements, and the next step of the check
- * of its log.
+ * the tree of votes, the next message of collected acknowledgements, the offers of bundles that
+ * were put off, and the next step of the check of its log.
  */
 export type TimerName =
   | 'view'
@@ -17,6 +17,7 @@ export type TimerName =
   | 'range'
   | 'tree'
   | 'acks'
+  | 'offers'
   | 'logCheck'
 
 /**

@@ -89,6 +89,8 @@ export interface ReplicaParameters extends ReplicaOptions {
   readonly size: number
   readonly faultyMax: number
   readonly quorum: number
+  /** True up to `SMALL_SIZE_MAX` members. */
+  readonly isSmall: boolean
   /** True above `ALL_TO_ALL_SIZE_MAX` members. */
   readonly isLarge: boolean
   /** Whether PREPARE and COMMIT go through heads. */
@@ -119,6 +121,7 @@ export const deriveParameters = memoize((options: ReplicaOptions): ReplicaParame
     size,
     faultyMax: faultyMaxOf(size),
     quorum: quorumOf(size),
+    isSmall: size <= SMALL_SIZE_MAX,
     isLarge: size > ALL_TO_ALL_SIZE_MAX,
     hasTree,
     fallbackMs: hasTree ? fallbackMsOf(networkDelayMs, viewTimeoutMs) : 0,
@@ -151,8 +154,13 @@ export function trustOf({ networkId, committees, crypto }: ReplicaOptions): Trus
 }
 
 /**
- * Up to this committee size votes and acknowledgements go to everybody. A committee above it is
- * large: they go to proposers, so that messages grow with its size and not with the square.
+ * Up to this committee size votes and acknowledgements always go to everybody, at once, which saves
+ * a hop. Above it they go to proposers, so that messages grow with the size and not with its square.
+ */
+const SMALL_SIZE_MAX = 6
+/**
+ * Up to this size a committee goes back to sending them to everybody while a member is away. A
+ * committee above it is large.
  */
 export const ALL_TO_ALL_SIZE_MAX = 16
 /** Unordered batches that an author may have under way. */

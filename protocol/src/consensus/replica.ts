@@ -15,6 +15,7 @@ import { Announcements } from './state/announcements.ts'
 import { AuthorStanding } from './state/author-standing.ts'
 import { BallotBox, OwnBallots } from './state/ballots.ts'
 import { type BatchEntry, BatchPool } from './state/batch-pool.ts'
+import { BatchTransit } from './state/batch-transit.ts'
 import { type BlockEntry, BlockTree } from './state/block-tree.ts'
 import { CatchUp } from './state/catch-up.ts'
 import { CertificateStore } from './state/certificate-store.ts'
@@ -149,6 +150,10 @@ export class Replica {
     return this.#epoch.importAcks
   }
 
+  get transit(): BatchTransit {
+    return this.#epoch.transit
+  }
+
   get diskShares(): DiskShares {
     return this.#epoch.diskShares
   }
@@ -212,6 +217,15 @@ export class Replica {
 
   get canVote(): boolean {
     return this.own.canVote
+  }
+
+  /**
+   * Whether our votes and acknowledgements go to everybody, and not only to proposers. While a
+   * member is away a quorum has few to spare, and only those who hear all can repair a loss early.
+   */
+  get isAllToAll(): boolean {
+    const { isSmall, isLarge } = this.parameters
+    return isSmall || (!isLarge && this.proposerStats.hasAbsent)
   }
 
   /** True once the replica has seen proof of a safety violation; it then ignores all input. */
@@ -315,6 +329,7 @@ function createEpochParts(parameters: ReplicaParameters, carried: Partial<Orderi
     chunks: new ChunkAssembler(),
     batchAcks: new Announcements(),
     importAcks: new Announcements(),
+    transit: new BatchTransit(),
     diskShares: new DiskShares(parameters),
     heldAcks: new HeldAcks(),
     fetches: new FetchQueue(),

@@ -3,7 +3,7 @@ import type { Proposal } from '../wire/proposal.ts'
 import type { Effect } from './effect.ts'
 import type { Clock, Input } from './input.ts'
 import type { Replica } from './replica.ts'
-import { announceAgain, announceToNextProposer } from './rules/announce.ts'
+import { announceAgain, announceToNextProposer, onOffersDue } from './rules/announce.ts'
 import { onTick, resend } from './rules/anti-entropy.ts'
 import { onBatch, onBatchAck, onBatchChecked, onBatchDurable, onPacked } from './rules/batches.ts'
 import { acceptCertificate } from './rules/certificate.ts'
@@ -100,6 +100,7 @@ function handle(replica: Replica, input: Input): void {
       if (input.name === 'range') return checkRange(replica)
       if (input.name === 'tree') return onTreeTimer(replica)
       if (input.name === 'acks') return replica.heldAcks.onDue()
+      if (input.name === 'offers') return onOffersDue(replica)
       replica.pacemaker.onProposalDue()
       return
     case 'paced':
@@ -131,7 +132,7 @@ function start(replica: Replica): void {
     for (const vote of [...own.durable.values()]) onOwnVoteDurable(replica, vote)
   }
   resend(replica)
-  announceAgain(replica)
+  announceAgain(replica, 'start')
 }
 
 /** Handles a message, and charges its work to the sender whatever the verdict. */

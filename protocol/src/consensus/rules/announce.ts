@@ -20,10 +20,17 @@ export const PUSHED_MESSAGES_MAX = 64
  * block before is seen, so the second is there in time, and a third would come too late.
  */
 const HOLD_PER_INTERVAL = 2 / 3
+/** What is overdue for so many views has been left out by a proposer that had time to hear of it. */
+const PASSED_OVER_VIEWS = 2
+/**
+ * The first receivers that offer a bundle at once, as seats after its first message's number. The
+ * relay gives it to them through two different senders.
+ */
+const OFFERING_SEATS = [0, 2]
 
 /** Announces a batch of another author that has just reached our disk. */
 export function announceBatch(replica: Replica, entry: BatchEntry): void {
-  announce(replica, entry, false)
+  acknowledge(replica, entry)
 }
 
 /**
@@ -37,9 +44,29 @@ export function announceImport(replica: Replica, entry: ImportEntry): void {
   const isSpread = spreadsAtOnce(replica, entry) && mayOffer(replica, entry)
   const isSmall = bundle !== null && isPushable(replica, entry)
   const isPushed = isSpread && isSmall && replica.imports.pushes.take(replica.nowMs, pauseMs)
-  entry.announcements.take(replica.nowMs, 0)
+  entry.announcements.begin(replica.nowMs)
   if (isPushed) replica.send('all', 'data', { kind: 'import', bundle })
-  announce(replica, entry, isSpread && !isPushed)
+  if (!isSpread || isPushed) return acknowledge(replica, entry)
+  if (hasTurnToOffer(replica, entry)) return offer(replica, entry)
+  acknowledge(replica, entry)
+  if (replica.heldAcks.putOffOffer(entry))
+    replica.setTimer('offers', replica.parameters.timing.networkDelayMs)
+}
+
+/** Up to 16 members, two thirds of them are first receivers, and two offers are enough. */
+function hasTurnToOffer({ parameters, isAllToAll }: Replica, { range }: ImportEntry): boolean {
+  const { isLarge, self, size } = parameters
+  return isLarge || isAllToAll || OFFERING_SEATS.some((at) => (range.first + at) % size === self)
+}
+
+/** Offers the bundles that still wait, unless two other members have done so meanwhile. */
+export function onOffersDue(replica: Replica): void {
+  const named = proposedOrdering(replica) ?? replica.finalOrdering
+  for (const entry of replica.heldAcks.takeOffers()) {
+    const isWaiting = replica.imports.get(entry.range.digest) === entry
+    if (isWaiting && !hasTaken(named, entry.range) && entry.holderCount <= OFFERING_SEATS.length)
+      offer(replica, entry)
+  }
 }
 
 /**
@@ -87,40 +114,57 @@ function hasTurnToPush({ parameters: { self, size } }: Replica, { range }: Impor
 
 /**
  * Acknowledgements may be lost, and a restarted member has forgotten those of others: what waits
- * too long is announced again. Without it, batches that were logged before `kill -9` of all would
- * never be named. In a large committee the member that brought a batch or a bundle announces it to
- * all, so that those without it fetch it.
+ * too long is announced again, in one message. Without it, batches that were logged before
+ * `kill -9` of all would never be named. The member that brought a batch or a bundle announces it
+ * to all, so that those without it fetch it, but not while the shard is merely late: that would
+ * make it later.
  */
-export function announceAgain(replica: Replica): void {
-  const { isLarge, self, timing } = replica.parameters
+export function announceAgain(replica: Replica, reason: 'start' | 'tick'): void {
+  const { parameters, nowMs, view } = replica
+  const { isSmall, isLarge, self, timing } = parameters
   // Few members hear of it in a large committee, but each new proposer does.
   const blocksMs = isLarge ? 2 * timing.blockIntervalMs * replica.pacemaker.stretch : 0
+  const isStuck = reason === 'start' || replica.isAllToAll || isProposerIdle(replica)
+  const toAll: Held[] = []
   for (const entry of waitingOf(replica)) {
-    if (!entry.announcements.take(replica.nowMs, 4 * timing.networkDelayMs + blocksMs)) continue
-    announce(replica, entry, 'range' in entry ? mayOffer(replica, entry) : entry.author === self)
+    const { announcements } = entry
+    if (!announcements.take(nowMs, 4 * timing.networkDelayMs + blocksMs, view)) continue
+    const isSpread = isStuck || announcements.viewsOverdue(view) >= PASSED_OVER_VIEWS
+    if (isSpread && 'range' in entry && mayOffer(replica, entry)) offer(replica, entry)
+    else if (isSmall || (isSpread && 'author' in entry && entry.author === self))
+      toAll.push(entry)
+    else acknowledge(replica, entry)
   }
+  sendAcks(replica, 'all', toAll)
+}
+
+/** The last block is final and the next one has not come, which a late shard does not look like. */
+function isProposerIdle({ tip, view, tree }: Replica): boolean {
+  return tip.view === view - 1 && !tree.ofView.has(view)
 }
 
 /**
- * In a large committee: announces to each proposer in turn what the block before its own leaves
- * out. This leaves before our vote on that block, so it is there when the turn begins. What comes
- * later is collected: a proposer could not read a message for each batch, bundle and member.
+ * Above six members: announces to each proposer in turn what the block before its own leaves out.
+ * This leaves before our vote on that block, so it is there when the turn begins. What comes later
+ * is collected: a proposer could not read a message for each batch, bundle and member.
  */
 export function announceToNextProposer(replica: Replica): void {
   const { heldAcks, pacemaker, nowMs } = replica
-  const { isLarge, self, size, timing } = replica.parameters
-  if (!isLarge) return
+  const { isSmall, self, size, timing } = replica.parameters
+  if (isSmall) return
   const view = nextViewOf(replica)
   if (pacemaker.announceFor(view)) heldAcks.restart(waitingOf(replica))
   if (heldAcks.isEmpty || nowMs < heldAcks.dueAtMs) return
   const holdMs = Math.floor(HOLD_PER_INTERVAL * timing.blockIntervalMs * pacemaker.stretch)
   const entries = heldAcks.take(nowMs + holdMs)
   const proposer = proposerOf(view, size)
-  if (proposer === self) return
-  for (let first = 0; first < entries.length; first += ACKS_PER_MESSAGE_MAX) {
-    const part = entries.slice(first, first + ACKS_PER_MESSAGE_MAX)
-    replica.send([proposer], 'consensus', acksOf(part))
-  }
+  if (replica.isAllToAll) sendAcks(replica, 'all', entries)
+  else if (proposer !== self) sendAcks(replica, [proposer], entries)
+}
+
+function sendAcks(replica: Replica, to: 'all' | readonly number[], entries: readonly Held[]): void {
+  for (let first = 0; first < entries.length; first += ACKS_PER_MESSAGE_MAX)
+    replica.send(to, 'consensus', acksOf(entries.slice(first, first + ACKS_PER_MESSAGE_MAX)))
 }
 
 function acksOf(entries: readonly Held[]): PeerMessage {
@@ -134,22 +178,21 @@ function nextViewOf({ view, tree }: Replica): number {
   return tree.ofView.has(view) ? view + 1 : view
 }
 
-/**
- * An offer goes to all members. So does an acknowledgement, except in a large committee, where it
- * goes to the next proposer that can still name the entry.
- */
-function announce(replica: Replica, entry: Held, isOffer: boolean): void {
-  if (isOffer || !replica.parameters.isLarge)
-    return replica.send('all', 'consensus', messageOf(entry, isOffer))
-  const { heldAcks, nowMs } = replica
+function offer(replica: Replica, { range }: ImportEntry): void {
+  replica.send('all', 'consensus', { kind: 'importAck', reference: range })
+}
+
+/** Up to six members at once and to all; above, with the next message of collected ones. */
+function acknowledge(replica: Replica, entry: Held): void {
+  const { heldAcks, nowMs, parameters } = replica
+  if (parameters.isSmall) return replica.send('all', 'consensus', ackOf(entry))
   if (heldAcks.isEmpty && nowMs < heldAcks.dueAtMs)
     replica.setTimer('acks', heldAcks.dueAtMs - nowMs)
   heldAcks.add(entry)
 }
 
-function messageOf(entry: Held, isOffer: boolean): PeerMessage {
-  if ('author' in entry) return { kind: 'batchAck', ...batchAckOf(entry) }
-  return isOffer ? { kind: 'importAck', reference: entry.range } : acksOf([entry])
+function ackOf(entry: Held): PeerMessage {
+  return 'author' in entry ? { kind: 'batchAck', ...batchAckOf(entry) } : acksOf([entry])
 }
 
 function batchAckOf({ author, sequence, digest }: BatchEntry): BatchAck {
@@ -159,7 +202,7 @@ function batchAckOf({ author, sequence, digest }: BatchEntry): BatchAck {
 /** The batches on our disk and the bundles that a next block could take. */
 function* waitingOf(replica: Replica): Generator<Held> {
   const final = replica.finalOrdering
-  const named = replica.parameters.isLarge ? (proposedOrdering(replica) ?? final) : null
+  const named = replica.parameters.isSmall ? null : (proposedOrdering(replica) ?? final)
   // mutant: silent-batches
   for (const entry of replica.batches.entries()) {
     const isNamed =

@@ -63,7 +63,7 @@ function resendAfterMs({ parameters: { timing, isLarge } }: Replica): number {
 export function onTick(replica: Replica): void {
   abandonStalled(replica)
   wantAnnounced(replica)
-  announceAgain(replica)
+  announceAgain(replica, 'tick')
   askForMissing(replica)
   const waitedMs = replica.nowMs - replica.pacemaker.enteredAtMs
   if (waitedMs >= resendAfterMs(replica) + replica.parameters.fallbackMs) {

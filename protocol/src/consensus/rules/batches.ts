@@ -57,6 +57,7 @@ export function onBatch(
   const violation =
     checkBatchHeader(replica, signed.header) ?? (body.length === length ? null : 'wrongLength')
   if (violation !== null) return excludeHolder(replica, digest, from, violation)
+  if (from === author) replica.transit.onArrived(author, sequence, replica.nowMs)
   const isKnown = replica.batches.get(digest) !== undefined
   if (!isKnown) {
     const reference = { kind: 'batch', author, sequence, length, digest } as const
@@ -158,7 +159,7 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
   const { self } = replica.parameters
   entry.onDurable(entry.author === self)
   replica.batchAcks.add(entry.author, entry.sequence, digest, self)
-  entry.announcements.take(replica.nowMs, 0)
+  entry.announcements.begin(replica.nowMs)
   replica.load.count(entry.signed.header.length, entry.author === self, replica.nowMs)
   if (entry.author === self && entry.bodyFrom === self) {
     sendOwnBatch(replica, entry)
@@ -186,8 +187,8 @@ export function onBatchAck(
 /**
  * Requests batches that never arrived and that we would take, from members that announced them:
  * when their author is one of these (an author can only spoil its own sequence), or when there are
- * f + 1 of them, one of whom is honest. A batch that got a chunk within 4Δ is still on its way.
- * Called on the tick.
+ * f + 1 of them, one of whom is honest. A batch that got a chunk within 4Δ is still on its way,
+ * and so is one that is no later than its author's last. Called on the tick.
  */
 export function wantAnnounced(replica: Replica): void {
   const { faultyMax, timing } = replica.parameters
@@ -199,7 +200,9 @@ export function wantAnnounced(replica: Replica): void {
     if (!isLikely || replica.batches.get(digest) !== undefined || onTheWay.has(digest)) continue
     const reference = { kind: 'acknowledged', author, sequence, digest } as const
     // mutant: wanted-refused-1
-    if (checkPlace(replica, reference) === null) replica.hints.want(reference, members)
+    if (checkPlace(replica, reference) !== null) continue
+    if (replica.transit.isOverdue(author, sequence, replica.nowMs, 2 * timing.viewTimeoutMs))
+      replica.hints.want(reference, members)
   }
 }
 

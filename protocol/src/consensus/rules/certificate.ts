@@ -223,10 +223,13 @@ function sendToNextProposer(replica: Replica, certificate: Certificate): void {
   replica.send([next], 'consensus', { kind: 'certificate', certificate })
 }
 
-/** In a large committee only two collectors get the votes, so they send the certificate to all. */
+/**
+ * Above six members two collectors may be the only ones that get the votes, so they send the
+ * certificate to all. They cannot know whether each voter sends to everybody.
+ */
 function shareAsCollector(replica: Replica, certificate: Certificate): void {
-  const { size, self, isLarge, hasTree } = replica.parameters
-  if (!isLarge || hasTree || certificate.kind === 'skip') return
+  const { size, self, isSmall, hasTree } = replica.parameters
+  if (isSmall || hasTree || certificate.kind === 'skip') return
   if (collectorsOf(certificate.view, size).includes(self))
     replica.send('all', 'consensus', { kind: 'certificate', certificate })
 }

@@ -1,7 +1,7 @@
 /**
  * The early part of R7. With f members dead every quorum needs all others, so each lost message
  * stops a view or an author, and the tick would come many blocks later. Only committees in which
- * everybody hears every vote and acknowledgement can tell what is missing.
+ * everybody then hears every vote and acknowledgement can tell what is missing.
  */
 import type { Vote } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
@@ -13,14 +13,14 @@ const USUAL_ROUNDS = 3
 /** Early repetitions in one view; after them only the tick repeats. */
 const REPEATS_MAX = 5
 
-function isAllToAll({ parameters }: Replica): boolean {
+function repairsEarly({ parameters }: Replica): boolean {
   return !parameters.isLarge && !parameters.hasTree
 }
 
 /** Our vote has left. From now on its certificate should come within a round. */
 export function watchRound(replica: Replica, vote: Vote): void {
   const { rounds } = replica.pacemaker
-  if (!isAllToAll(replica)) return
+  if (!repairsEarly(replica)) return
   if (vote.view === replica.view) rounds.begin(replica.nowMs)
   if (vote.view === replica.view || !rounds.isOpen) planRepeat(replica)
 }
@@ -71,7 +71,7 @@ export function onRoundOverdue(replica: Replica): void {
  * batches for its place somebody lies, and the tick's stricter rule decides.
  */
 export function wantOvertaken(replica: Replica, later: BatchEntry): void {
-  if (!isAllToAll(replica) || later.bodyFrom !== later.author) return
+  if (!repairsEarly(replica) || later.bodyFrom !== later.author) return
   const { batches, batchAcks, chunks, finalOrdering } = replica
   const ordered = finalOrdering.lastSequence[later.author] ?? 0
   const { author } = later

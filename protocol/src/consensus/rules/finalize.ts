@@ -171,6 +171,7 @@ function deliver(replica: Replica, entry: BlockEntry): void {
   replica.emit({ kind: 'commit', hash: entry.hash, proposal, certificate: entry.certificate })
   replica.batches.dropThrough(ordering.lastSequence)
   replica.batchAcks.dropThrough(ordering.lastSequence)
+  replica.transit.dropThrough(ordering.lastSequence)
   replica.chunks.dropThrough(ordering.lastSequence)
   for (const { digest } of entry.body.imports) refundImport(replica, digest)
   replica.imports.dropObsolete(ordering)

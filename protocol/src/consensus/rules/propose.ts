@@ -107,8 +107,8 @@ function draftOn(replica: Replica, parent: BlockEntry, ordering: Ordering): Draf
 }
 
 /**
- * Whether we would have something to order if the current view were ours. A member of a large
- * committee hears no acknowledgements, so it knows only of results that no header shows yet.
+ * Whether we would have something to order if the current view were ours. A member that hears no
+ * acknowledgements knows only of results that no header shows yet.
  */
 export function knowsOfWork(replica: Replica): boolean {
   const highest = highestCertified(replica)
@@ -116,7 +116,7 @@ export function knowsOfWork(replica: Replica): boolean {
   const parent = certificate && replica.blocks.get(certificate.value)
   if (!parent?.ordering || replica.nowMs < workDueAtMs(replica, parent, parent.ordering))
     return false
-  if (!replica.parameters.isLarge) return draftOn(replica, parent, parent.ordering).hasWork
+  if (replica.isAllToAll) return draftOn(replica, parent, parent.ordering).hasWork
   const { contentHeight, epoch } = parent.ordering
   const shownMax = Math.min(contentHeight, replica.execution.height, replica.tip.height)
   return epoch.kind === 'open' && shownMax > parent.executed.height

@@ -1,6 +1,6 @@
 /**
  * Sends and counts the votes of R2, R3 and R4. As in Simplex (Chan and Pass, TCC 2023) they go to
- * all members; in a large committee PREPARE and COMMIT go to two collectors instead.
+ * all members; above six members PREPARE and COMMIT mostly go to two collectors instead.
  * Coq (verification/proof/Rules.v): `durable_before_it_counts`.
  */
 import type { VoteEvidence } from '../../wire/log-record.ts'
@@ -34,8 +34,8 @@ export function onOwnVoteDurable(replica: Replica, vote: Vote): void {
 }
 
 function recipientsOf(replica: Replica, vote: Vote): 'all' | number[] {
-  const { size, self, isLarge } = replica.parameters
-  if (!isLarge || vote.kind === 'skip') return 'all'
+  const { size, self } = replica.parameters
+  if (replica.isAllToAll || vote.kind === 'skip') return 'all'
   const collectors = new Set(collectorsOf(vote.view, size))
   collectors.delete(self)
   return [...collectors]

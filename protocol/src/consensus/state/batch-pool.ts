@@ -2,7 +2,7 @@ import { must } from '../../primitives/errors.ts'
 import type { Hash } from '../../primitives/hash.ts'
 import type { SignedBatchHeader } from '../../wire/batch.ts'
 import type { BatchReference } from '../../wire/block.ts'
-import { RateLimit } from './rate-limit.ts'
+import { Repeats } from './repeats.ts'
 
 /**
  * Where a batch is on its way: under check, valid but with nobody to pay for its space on our disk,
@@ -18,7 +18,7 @@ export class BatchEntry {
   readonly digest: Hash
   readonly signed: SignedBatchHeader
   /** When it was announced last. */
-  readonly announcements = new RateLimit()
+  readonly announcements = new Repeats()
   #status: BatchStatus = 'checking'
   #body: Uint8Array | null = null
   #bodyFrom: number

@@ -4,9 +4,10 @@ import type { ImportEntry } from './import-pool.ts'
 /** A batch on our disk, or a checked bundle. */
 export type Held = BatchEntry | ImportEntry
 
-/** In a large committee: what the next message to the next proposer will acknowledge. */
+/** Above six members: what the next message will acknowledge, and the offers that are put off. */
 export class HeldAcks {
   readonly #entries = new Set<Held>()
+  readonly #offers = new Set<ImportEntry>()
   #dueAtMs = 0
 
   get isEmpty(): boolean {
@@ -20,6 +21,19 @@ export class HeldAcks {
 
   add(entry: Held): void {
     this.#entries.add(entry)
+  }
+
+  /** True when it is the first, and needs a timer. */
+  putOffOffer(entry: ImportEntry): boolean {
+    const isFirst = this.#offers.size === 0
+    this.#offers.add(entry)
+    return isFirst
+  }
+
+  takeOffers(): readonly ImportEntry[] {
+    const offers = [...this.#offers]
+    this.#offers.clear()
+    return offers
   }
 
   /** The timer decides: it may fire a millisecond before the clock shows its time. */

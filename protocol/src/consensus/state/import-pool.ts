@@ -11,6 +11,7 @@ import {
 import { importDigestOf, importRangeOf, type ImportBundle } from '../../wire/import-bundle.ts'
 import { compareUse, ImportShares, type Claim, type Payer } from './import-shares.ts'
 import { RateLimit } from './rate-limit.ts'
+import { Repeats } from './repeats.ts'
 import { type ImportOrder, isObsolete, type Ordering } from './ordering.ts'
 
 /** How a bundle came; `holders` are different members. */
@@ -44,7 +45,7 @@ export class ImportEntry {
   /** View in which it came. */
   readonly view: number
   /** When it was announced last. */
-  readonly announcements = new RateLimit()
+  readonly announcements = new Repeats()
   /** When a member was sent the bytes from memory. */
   readonly answers = new RateLimit()
   /** A list until another member announces it: few members of a large committee hear of that. */

@@ -29,6 +29,7 @@ export class ProposerStats {
   readonly #faultyMax: number
   #workSinceMs: number | null = null
   #usualMs: number | null = null
+  #absent = 0
 
   constructor(size: number, faultyMax: number) {
     this.#size = size
@@ -60,7 +61,13 @@ export class ProposerStats {
     const turns = this.#of(view)
     if (view < turns.endedView || (isSkipped && view === turns.endedView)) return
     turns.endedView = view
+    this.#absent += Number(isSkipped) - Number(turns.consecutiveTimeouts > 0)
     turns.consecutiveTimeouts = isSkipped ? turns.consecutiveTimeouts + 1 : 0
+  }
+
+  /** Whether the last turn of some member was skipped. */
+  get hasAbsent(): boolean {
+    return this.#absent > 0
   }
 
   /** Adds a turn to what its proposer's turns take. */

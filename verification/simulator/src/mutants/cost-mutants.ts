@@ -54,7 +54,7 @@ export const COST_MUTANTS: readonly Mutant[] = [
     name: 'cost: a refused batch is requested again',
     changes: COMPOSERS,
     edits: {
-      'wanted-refused-1': ['checkPlace(replica, reference) === null', 'true'],
+      'wanted-refused-1': '',
       'wanted-refused-2': '',
     },
   },

@@ -1,0 +1,38 @@
+import { UNORDERED_BATCHES_MAX } from '../parameters.ts'
+
+/** A missing batch is waited for so many times as long as its author's last one was. */
+const LAGS = 2
+
+/**
+ * How far each author's batches are behind their acknowledgements, which are short and overtake
+ * them on a full link. To fetch what is still on its way would fill that link further. An author
+ * can only make us wait for its own batches.
+ */
+export class BatchTransit {
+  /** By author, then sequence: since when a batch of the quota is known to be missing. */
+  readonly #missingSinceMs = new Map<number, Map<number, number>>()
+  readonly #lagMs = new Map<number, number>()
+
+  /** Notes a missing batch; true when it has been missing for longer than a full link explains. */
+  isOverdue(author: number, sequence: number, nowMs: number, waitMaxMs: number): boolean {
+    const missing = this.#missingSinceMs.get(author) ?? new Map<number, number>()
+    const sinceMs = missing.get(sequence) ?? nowMs
+    this.#missingSinceMs.set(author, missing.set(sequence, sinceMs))
+    return nowMs - sinceMs >= Math.min(waitMaxMs, LAGS * (this.#lagMs.get(author) ?? 0))
+  }
+
+  /** A batch has come from its author. */
+  onArrived(author: number, sequence: number, nowMs: number): void {
+    const sinceMs = this.#missingSinceMs.get(author)?.get(sequence)
+    if (sinceMs === undefined) this.#lagMs.delete(author)
+    else this.#lagMs.set(author, nowMs - sinceMs)
+  }
+
+  /** Forgets old sequences. A batch may arrive after a final block has ordered it. */
+  dropThrough(last: readonly number[]): void {
+    for (const [author, missing] of this.#missingSinceMs) {
+      for (const sequence of missing.keys())
+        if (sequence + UNORDERED_BATCHES_MAX <= (last[author] ?? 0)) missing.delete(sequence)
+    }
+  }
+}
