@@ -62,7 +62,7 @@ for (const [state, delayMaxMs] of Object.entries(DELAYS_MS)) {
         return perBlock()
       })
       t.diagnostic(`${counts.map((count) => count.toFixed(1)).join(', ')} at ${SIZES.join(', ')}`)
-      for (const count of counts) assert(count <= 16, counts.join())
+      for (const count of counts) assert(count <= (delayMaxMs > 100 ? 12 : 5), counts.join())
     })
   }
 }
