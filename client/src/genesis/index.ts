@@ -9,7 +9,7 @@ export {
   PEER_KEY_BYTES,
 } from './genesis-document.ts'
 export { balanceOf, committeeOf, committeesOf, GENESIS_EPOCH, networkIdOf } from './network-id.ts'
-export { EPOCH_BYTES_MIN, ProtocolParameters } from './protocol-parameters.ts'
+export { EPOCH_BYTES_MIN, ProtocolParameters, sleepMsOf } from './protocol-parameters.ts'
 export {
   hexText,
   SeatNumber,

@@ -67,3 +67,22 @@ export const ProtocolParameters = z
   .readonly()
 /** Timing, size limits, epoch length and routing, on which all validators must agree. */
 export type ProtocolParameters = z.infer<typeof ProtocolParameters>
+
+/**
+ * The longest that a sleeping shard goes without a block when the proposer is down too. Status and
+ * conditions report a shard after 13 and 15 s, so they need not know of sleep.
+ */
+const BLOCK_GAP_MS_MAX = 11_000
+/** Whoever sets a shorter idle interval or shorter epochs wants blocks to pass without load. */
+const SLEEPS_FROM = { idleBlockIntervalMs: 1_000, epochBlocks: 1_000 }
+
+/**
+ * Milliseconds by which a shard puts off an empty block while nobody waits for one: 8,000 with the
+ * defaults, and 0 for a network that never sleeps.
+ */
+export function sleepMsOf(protocol: ProtocolParameters): number {
+  const { idleBlockIntervalMs, viewTimeoutMs, epochBlocks } = protocol
+  if (idleBlockIntervalMs < SLEEPS_FROM.idleBlockIntervalMs) return 0
+  if (epochBlocks > 0 && epochBlocks < SLEEPS_FROM.epochBlocks) return 0
+  return Math.max(0, BLOCK_GAP_MS_MAX - viewTimeoutMs - idleBlockIntervalMs)
+}

@@ -1,5 +1,6 @@
 import type { Hash } from '@shardnet/protocol/primitives'
 import type { Trust } from '@shardnet/protocol/wire'
+import { sleepMsOf } from '../genesis/protocol-parameters.ts'
 import { invalid, type ProofProblem } from '../proofs/commit-proof.ts'
 import {
   type ProofSource,
@@ -8,7 +9,7 @@ import {
   verifyTransaction,
 } from '../proofs/light-client.ts'
 import { RpcCallError } from '../rpc/rpc-client.ts'
-import { firstOf, shuffled } from '../waiting.ts'
+import { firstOf, pause, shuffled } from '../waiting.ts'
 import { ClientError } from './client-error.ts'
 import type { Network } from './network.ts'
 import { type Context, locate, poll } from './poll.ts'
@@ -49,13 +50,20 @@ export async function proveState<Fact, Value extends AccountState | Uint8Array |
   const { network } = agreed ?? context.connection
   const shard = network.shardOf(key)
   const floor = agreed?.height ?? network.floorOf(shard)
-  return proveIn(context, { network, shard }, async (source) => {
+  const prove = async (source: ProofSource) => {
     const proved = await prover.verify(key, network.trust, { ...source, ageMsMax })
     if (proved.kind === 'invalid') throw new Unproved(proved)
     const isSame = agreed !== null && textOf(prover.valueOf(proved)) === textOf(agreed.value)
     if (isSame || proved.header.executed.height >= floor) return proved
     throw new Unproved(invalid('tooOld', 'the validator is behind its shard'))
-  }).catch(bestOf<Fact>)
+  }
+  const attempt = () => proveIn(context, { network, shard }, prove).catch(bestOf<Fact>)
+  const first = await attempt()
+  const { protocol } = network.genesis
+  if (first.kind === 'proved' || first.code !== 'tooOld' || sleepMsOf(protocol) === 0) return first
+  // The question has woken a shard that slept, and its next block is due within this time.
+  await pause(protocol.idleBlockIntervalMs + 6 * protocol.networkDelayMs, context.signal)
+  return attempt()
 }
 
 /** An id does not show its shard, so without one all are asked. */

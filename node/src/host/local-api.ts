@@ -1,4 +1,4 @@
-import { type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
+import { isNextBlockAwaited, type Replica, votingEpochOf } from '@shardnet/protocol/consensus'
 import { refusalCode } from '@shardnet/client/rpc'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
@@ -33,6 +33,8 @@ export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
   readonly chain: Pick<OpenedChain, 'hasState' | 'inherited' | 'snapshots'>
   readonly snapshots: SnapshotHost
   readonly disk: DiskGuard
+  /** Tells the replica that a client waits for the next block. */
+  awaitBlock(): void
 }
 
 /** Heights that a validator may lag behind its own committed tip and still call itself ready. */
@@ -90,6 +92,12 @@ export class LocalApi implements ValidatorApi {
     }
   }
 
+  keepAwake(): void {
+    const { replica } = this.#parts
+    // Anybody may ask as often as they like, and one input for each view is enough.
+    if (!isNextBlockAwaited(replica)) this.#parts.awaitBlock()
+  }
+
   joining(): string | null {
     const standby = this.#standby()
     return standby === null ? this.#parts.snapshots.joining : `standby: ${standby.waitsFor}`
@@ -105,6 +113,7 @@ export class LocalApi implements ValidatorApi {
 
   submit(submission: Submission): SubmitAnswer {
     const { replica, snapshots, transactions, disk } = this.#parts
+    this.keepAwake()
     const isVoting = replica.canVote && snapshots.joining === null
     if (isVoting && disk.state === 'ample') return transactions.submit(submission)
     // Not `busy`, after which a client comes back: this may last for an epoch.
@@ -117,6 +126,7 @@ export class LocalApi implements ValidatorApi {
 
   live(): LiveReading {
     const { identity, ledger, live } = this.#parts
+    this.keepAwake()
     const others = Array.from({ length: identity.shards }, (_, shard) => shard).filter(
       (shard) => shard !== identity.shard,
     )
@@ -139,12 +149,21 @@ export class LocalApi implements ValidatorApi {
   }
 
   subscribeCommits(listener: (notice: CommitNotice) => void): Unsubscribe {
+    this.keepAwake()
     return this.#parts.ring.subscribe(listener)
   }
 
   subscribePrepared(listener: (notice: PreparedNotice) => void): Unsubscribe {
+    this.keepAwake()
     this.#preparedListeners.add(listener)
     return () => void this.#preparedListeners.delete(listener)
+  }
+
+  /** A block is executed. Subscribers and waiting transactions need the next one too. */
+  onExecuted(): void {
+    const { ring, transactions } = this.#parts
+    if (ring.hasListeners || this.#preparedListeners.size + transactions.pending > 0)
+      this.keepAwake()
   }
 
   /** A block got its prepare certificate. */

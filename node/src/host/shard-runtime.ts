@@ -134,6 +134,7 @@ export class ShardRuntime {
       snapshots: this.#snapshots,
       disk: this.#disk.guard,
       transactions: this.#transactions,
+      awaitBlock: () => this.#driver.feed({ kind: 'awaited' }),
     })
   }
 
@@ -309,6 +310,7 @@ export class ShardRuntime {
     this.#logDrain()
     this.#snapshots.onExecuted(proposal)
     if (!this.#isRunning) return this.#chain.noteExecuted(executed.height, executed.roots)
+    this.api.onExecuted()
     this.#driver.feed(executedInputOf(executed))
     this.#live.onExecuted(execution)
     this.#relay.onExecuted(execution)

@@ -56,7 +56,7 @@ const HEADER_AGES = 33
 /** Turns what happens in a validator into its metrics: the only place that names them. */
 export class ValidatorMetrics {
   readonly metrics: Metrics<NodeCatalogue>
-  readonly #stopProcess: () => void
+  readonly #switchProbe: (isOn: boolean) => void
   readonly #self: number
   readonly #headerAges = new MedianWindow(HEADER_AGES)
   readonly #outboxAges: OutboxAges
@@ -69,13 +69,13 @@ export class ValidatorMetrics {
       profile: profileOf(config, genesis),
       constantLabels: { shard: String(config.shard), validator: String(config.validator) },
     })
-    this.#stopProcess = watchProcess(this.metrics)
+    this.#switchProbe = watchProcess(this.metrics)
     const kernel = liveKernel().name === 'webassembly' ? 'webassembly' : 'native'
     this.metrics.handles.signatureKernel.set(1, { kernel })
   }
 
   close(): void {
-    this.#stopProcess()
+    this.#switchProbe(false)
   }
 
   /** The runtime that scrapes read from now on. */
@@ -158,7 +158,10 @@ export class ValidatorMetrics {
   onNote(note: Note, logger: Logger): void {
     const { handles } = this.metrics
     switch (note.kind) {
+      case 'sleep':
+        return this.#switchProbe(!note.isAsleep)
       case 'enteredView':
+        this.#switchProbe(true)
         return handles.viewsEntered.inc({ reason: note.reason })
       case 'skipped':
         logger.info({ view: note.view, proposer: note.proposer }, 'view skipped')

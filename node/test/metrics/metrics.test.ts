@@ -98,9 +98,9 @@ test('two registries do not share anything', async () => {
 
 test('process metrics are read at the scrape', async () => {
   const metrics = createMetrics(catalogue)
-  const stop = watchProcess(metrics)
+  const switchProbe = watchProcess(metrics)
   const text = await metrics.render()
-  stop()
+  switchProbe(false)
   const rss = Number(/^shardnet_process_resident_bytes (\d+)$/m.exec(text)?.[1])
   assert.ok(rss > 10_000_000)
   assert.match(text, /^shardnet_process_cpu_seconds_total\{mode="user"\} 0\.\d+|[1-9]/m)

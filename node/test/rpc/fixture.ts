@@ -145,6 +145,8 @@ export class FakeApi implements ValidatorApi {
     return this.ring.at(height)
   }
 
+  keepAwake(): void {}
+
   subscribeCommits(listener: (notice: CommitNotice) => void) {
     return this.ring.subscribe(listener)
   }

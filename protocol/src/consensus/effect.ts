@@ -97,6 +97,8 @@ export type Note =
     }
   /** What became of a batch in chunks: our own, or one of another author. */
   | { readonly kind: 'coded'; readonly outcome: 'sent' | 'decoded' | 'abandoned' }
+  /** The current view begins later, or that wait is over. */
+  | { readonly kind: 'sleep'; readonly isAsleep: boolean }
   | { readonly kind: 'evidence'; readonly validator: number; readonly view: number }
   /** Our key signed something that is missing from our log: this replica signs nothing any more. */
   | { readonly kind: 'signedElsewhere' }

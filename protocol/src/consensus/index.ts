@@ -32,6 +32,7 @@ export {
 } from './parameters.ts'
 export { type ExecutedRoots, Recovery } from './recovery.ts'
 export { Replica } from './replica.ts'
+export { isNextBlockAwaited } from './rules/sleep.ts'
 export { step } from './step.ts'
 export { ProposerStats } from './state/proposer-stats.ts'
 export { votingEpochOf } from './rules/rejoin.ts'

@@ -71,6 +71,8 @@ export type Input =
    * more.
    */
   | { readonly kind: 'paced'; readonly stretch: number }
+  /** A client waits for the next block, so the shard does not sleep before it. */
+  | { readonly kind: 'awaited' }
   | { readonly kind: 'disk'; readonly level: DiskLevel }
   /** The persist with this id, and all before it, are on disk. */
   | { readonly kind: 'persisted'; readonly id: number }
@@ -94,6 +96,8 @@ export type Input =
       readonly kind: 'executed'
       readonly height: number
       readonly roots: Roots
+      /** Escrows are open, whose deadlines count blocks. */
+      readonly hasDeadlines?: boolean
       /** What came of each batch; only honest proposers' choices depend on it. */
       readonly batches?: readonly ExecutedBatch[]
     }

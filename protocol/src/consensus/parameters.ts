@@ -24,6 +24,8 @@ export interface Timing {
   readonly viewTimeoutMs: number
   /** A proposer without work makes an empty block after this long. */
   readonly idleBlockIntervalMs: number
+  /** How much later a view begins while nobody waits for a block; absent or 0: at once. */
+  readonly sleepMs?: number
   /** Least pause between two proposals with work: each block costs every validator two pairings. */
   readonly blockIntervalMs: number
   /** Assumed bound of one network delay. */

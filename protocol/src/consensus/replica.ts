@@ -33,6 +33,7 @@ import { LogCheck } from './state/log-check.ts'
 import { Pacemaker } from './state/pacemaker.ts'
 import { VoteAggregator } from './state/vote-aggregator.ts'
 import { SignatureChecks } from './state/signature-checks.ts'
+import { Sleep } from './state/sleep.ts'
 import { type AfterPersist, StepOutput } from './state/step-output.ts'
 import { ProposerStats } from './state/proposer-stats.ts'
 import { UplinkLoad } from './state/uplink-load.ts'
@@ -64,6 +65,7 @@ export class Replica {
   readonly load = new UplinkLoad()
   readonly logCheck = new LogCheck()
   readonly pacemaker = new Pacemaker()
+  readonly sleep = new Sleep()
   readonly proposerStats: ProposerStats
   /** All signatures are checked here: `parameters.crypto`. */
   readonly checks: SignatureChecks

@@ -1,7 +1,7 @@
 import { type PeerMessage, epochOf } from '../wire/peer-message.ts'
 import type { Proposal } from '../wire/proposal.ts'
 import type { Effect } from './effect.ts'
-import type { Clock, Input } from './input.ts'
+import type { Clock, Input, TimerName } from './input.ts'
 import type { Replica } from './replica.ts'
 import { announceAgain, announceToNextProposer, onOffersDue } from './rules/announce.ts'
 import { onTick, resend } from './rules/anti-entropy.ts'
@@ -34,6 +34,7 @@ import { knowsOfWork, tryPropose } from './rules/propose.ts'
 import { checkRange, onBlocks } from './rules/range-sync.ts'
 import { onProposal } from './rules/receive-proposal.ts'
 import { onViewDeadline } from './rules/skip.ts'
+import { onAwaited, onAwake, trySleep, wakeAllAtStart, wakeProposer } from './rules/sleep.ts'
 import { onTreeTimer } from './rules/tree-up.ts'
 import { onOwnVoteDurable, onVote } from './rules/votes.ts'
 import type { BlockEntry } from './state/block-tree.ts'
@@ -80,6 +81,8 @@ function handle(replica: Replica, input: Input): void {
       const cost = 1 + input.bytes / BYTES_PER_COST
       return replica.budgets.add(input.from, input.kind, cost, replica.nowMs)
     }
+    case 'awaited':
+      return onAwaited(replica)
     case 'disk':
       return replica.setDiskLevel(input.level)
     case 'foreignImport':
@@ -90,18 +93,7 @@ function handle(replica: Replica, input: Input): void {
         onForeignImport(replica, input.from, input.bundle),
       )
     case 'timer':
-      if (!replica.output.isCurrent(input.name, input.sequence)) return
-      if (input.name === 'logCheck') return onLogCheckTimer(replica)
-      // `start` sets both again.
-      if (replica.logCheck.isPending && (input.name === 'view' || input.name === 'tick')) return
-      if (input.name === 'view') return onViewDeadline(replica)
-      if (input.name === 'tick') return onTick(replica)
-      if (input.name === 'repeat') return onRoundOverdue(replica)
-      if (input.name === 'range') return checkRange(replica)
-      if (input.name === 'tree') return onTreeTimer(replica)
-      if (input.name === 'acks') return replica.heldAcks.onDue()
-      if (input.name === 'offers') return onOffersDue(replica)
-      replica.pacemaker.onProposalDue()
+      if (replica.output.isCurrent(input.name, input.sequence)) onTimer(replica, input.name)
       return
     case 'paced':
       replica.pacemaker.setStretch(input.stretch)
@@ -116,9 +108,27 @@ function handle(replica: Replica, input: Input): void {
       return onPacked(replica, input)
     case 'executed':
       replica.execution.add(input.height, input.roots)
+      if (input.hasDeadlines === true) onAwaited(replica)
       for (const batch of input.batches ?? []) replica.standing.note(batch)
       return
   }
+}
+
+function onTimer(replica: Replica, name: TimerName): void {
+  if (name === 'logCheck') return onLogCheckTimer(replica)
+  // `start` sets both again.
+  if (replica.logCheck.isPending && (name === 'view' || name === 'tick')) return
+  if (name === 'view') return onViewDeadline(replica)
+  if (name === 'tick') {
+    wakeProposer(replica)
+    return onTick(replica)
+  }
+  if (name === 'repeat') return onRoundOverdue(replica)
+  if (name === 'range') return checkRange(replica)
+  if (name === 'tree') return onTreeTimer(replica)
+  if (name === 'acks') return replica.heldAcks.onDue()
+  if (name === 'offers') return onOffersDue(replica)
+  replica.pacemaker.onProposalDue()
 }
 
 /**
@@ -133,6 +143,7 @@ function start(replica: Replica): void {
   }
   resend(replica)
   announceAgain(replica, 'start')
+  wakeAllAtStart(replica)
 }
 
 /** Handles a message, and charges its work to the sender whatever the verdict. */
@@ -179,6 +190,8 @@ function onMessage(
     case 'epochOpen':
       onEpochOpen(replica, from, message.nonce)
       return null
+    case 'awake':
+      return onAwake(replica, from, message.view)
     case 'askLastSigned':
       answerLastSigned(replica, from, message.nonce)
       return null
@@ -324,6 +337,7 @@ function progress(replica: Replica): void {
   if (maySign && replica.handover.link === null) {
     tryCommitVotes(replica)
     if (replica.proposerStats.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
+    trySleep(replica)
     tryPropose(replica)
     tryPrepare(replica)
     announceToNextProposer(replica)

@@ -35,4 +35,6 @@ export interface ExecutedBlock {
   readonly resultLeaves: readonly Hash[]
   /** Transactions by result code; the index is the code. */
   readonly resultCounts: readonly number[]
+  /** Escrows that are open after the block. */
+  readonly escrowCount: number
 }

@@ -187,6 +187,7 @@ export class Ledger {
       event,
       resultLeaves,
       resultCounts,
+      escrowCount: this.#escrows.count,
     }
   }
 

@@ -107,7 +107,12 @@ export class SeatFinder {
     return this.#flush()
   }
 
-  /** To be called a few times a second. */
+  /** Whether `onTick` has anything to wait for. */
+  get isBusy(): boolean {
+    return this.#lookups.size + this.#waiting.size + this.#greetings.size > 0
+  }
+
+  /** To be called a few times a second while it is busy. */
   onTick(nowMs: number): FinderEffect[] {
     for (const lookup of this.#lookups.values())
       if (nowMs >= (lookup.latest?.deadlineMs ?? 0)) this.#askNext(lookup, nowMs)

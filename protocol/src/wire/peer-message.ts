@@ -101,6 +101,8 @@ type MessageBody =
   /** Asks after a start what the sender has signed in any epoch; the answer has the nonce. */
   | { readonly kind: 'askLastSigned'; readonly nonce: number }
   | ({ readonly kind: 'lastSigned'; readonly nonce: number } & LastSigned)
+  /** The sender does not sleep in this view, and waits for its block. */
+  | { readonly kind: 'awake'; readonly view: number }
   /** A request for a part of a snapshot, and its answer. Consensus does not read them. */
   | { readonly kind: 'fetchState'; readonly bytes: Uint8Array }
   | { readonly kind: 'state'; readonly bytes: Uint8Array }
@@ -161,6 +163,7 @@ const TAGS = {
   acks: 36,
   askLastSigned: 37,
   lastSigned: 38,
+  awake: 45,
 } as const satisfies Record<PeerMessage['kind'], number>
 
 export const PEER_FORMAT_VERSION = 3
@@ -215,6 +218,8 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
       return void writer.u64(message.first).u64(message.last)
     case 'certificates':
       return void writer.list(message.certificates, writeCertificate)
+    case 'awake':
+      return void writer.u64(message.view)
     case 'fetchBlocks':
       return void writer.u64(message.fromHeight)
     case 'fetchLink':
@@ -313,6 +318,7 @@ const READERS = new Map<number, MessageReader>([
       certificate: readCertificate(from),
     }),
   ],
+  [TAGS.awake, (from) => ({ kind: 'awake', view: from.u64() })],
   [TAGS.fetchLink, () => ({ kind: 'fetchLink' })],
   [TAGS.link, (from) => ({ kind: 'link', link: readEpochLink(from) })],
   [TAGS.gone, () => ({ kind: 'gone' })],

@@ -12,8 +12,8 @@ const FRAME_BYTES_MIN = 16 * 1_024
 /** When more bytes than this wait, the validator does not read: it gets nothing more for now. */
 const BUFFERED_BYTES_MAX = 4 * 1_024 * 1_024
 /**
- * A running validator sends something at least once a second: an idle shard makes a block that
- * often.
+ * A running validator sends something at least once a second: an idle shard with a subscriber
+ * makes a block that often.
  */
 const SILENT_MS = 3_000
 /** A validator that leaves so many probes unanswered does not answer. */

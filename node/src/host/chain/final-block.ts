@@ -91,6 +91,7 @@ export function executedInputOf({
   height,
   roots,
   event,
+  escrowCount,
 }: ExecutedBlock): Extract<Input, { kind: 'executed' }> {
   const isIdle = (code: number) => code !== resultCode.stopped && isWithoutTrace(code)
   const batches = event.batches.map(({ author, results }) => ({
@@ -98,5 +99,5 @@ export function executedInputOf({
     count: results.length,
     idleCount: isStopped(roots.drain) ? 0 : results.filter(isIdle).length,
   }))
-  return { kind: 'executed', height, roots, batches }
+  return { kind: 'executed', height, roots, batches, hasDeadlines: escrowCount > 0 }
 }

@@ -1,5 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { crc32 } from 'node:zlib'
+import { sleepMsOf } from '@shardnet/client/genesis'
 import { Recovery, trustOf, type Replica, type ReplicaOptions } from '@shardnet/protocol/consensus'
 import { LogError, REMEDY } from '@shardnet/protocol/log'
 import { must } from '@shardnet/protocol/primitives'
@@ -147,7 +148,7 @@ function replicaOptionsOf(
     genesisRoots,
     isSuccessor: genesis.predecessor !== undefined,
     batchBytesMax: genesis.protocol.batchBytesMax,
-    timing: genesis.protocol,
+    timing: { ...genesis.protocol, sleepMs: sleepMsOf(genesis.protocol) },
     epochLimits: genesis.protocol,
     crypto: withProvenKeys(createCrypto(keys), provenKeys),
     coder: erasureCoder,

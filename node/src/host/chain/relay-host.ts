@@ -13,11 +13,13 @@ const TICK_MS = 250
 /** Connects the cross-shard relay to the peer network and a timer. */
 export class RelayHost {
   readonly #pusher: RelayPusher
+  readonly #hasOtherShards: boolean
   #timer: NodeJS.Timeout | null = null
 
   constructor(ledger: Ledger, finder: FinderHost, setup: NodeSetup) {
     const { committees, protocol } = setup.genesis
     const committeeSizes = committees.map(({ members }) => members.length)
+    this.#hasOtherShards = committees.length > 1
     const seat = { validator: setup.config.validator, committeeSizes }
     const ports: RelayPorts = {
       nowMs: () => performance.now(),
@@ -29,7 +31,7 @@ export class RelayHost {
 
   start(): void {
     this.#pusher.start()
-    this.#timer = setInterval(() => this.#pusher.tick(), TICK_MS)
+    if (this.#hasOtherShards) this.#timer = setInterval(() => this.#pusher.tick(), TICK_MS)
   }
 
   stop(): void {

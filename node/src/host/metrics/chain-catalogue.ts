@@ -70,6 +70,7 @@ const consensus = {
         'epochOpen',
         'askLastSigned',
         'lastSigned',
+        'awake',
         'fetchState',
         'state',
         'partial',

@@ -4,9 +4,17 @@ import type { Metrics } from './create-metrics.ts'
 
 const EVENT_LOOP_RESOLUTION_MS = 20
 
-/** Feeds the process metrics at every scrape. Returns the stop function of the event-loop probe. */
-export function watchProcess({ handles, onScrape }: Metrics<NodeCatalogue>): () => void {
+/**
+ * Feeds the process metrics at every scrape. Returns the switch of the event-loop probe, which is
+ * on at first, and wakes the process 50 times a second.
+ */
+export function watchProcess({
+  handles,
+  onScrape,
+}: Metrics<NodeCatalogue>): (isOn: boolean) => void {
   const delay = monitorEventLoopDelay({ resolution: EVENT_LOOP_RESOLUTION_MS })
+  const delaySeconds = () => (Number.isFinite(delay.mean) ? delay.percentile(99) / 1e9 : 0)
+  let earlierSeconds = 0
   delay.enable()
   // Not the start of the process: after a join the validator and its counters begin anew in it.
   handles.startTimeSeconds.set(Date.now() / 1000)
@@ -18,8 +26,15 @@ export function watchProcess({ handles, onScrape }: Metrics<NodeCatalogue>): () 
     handles.residentBytes.set(memory.rss)
     handles.heapBytes.set(memory.heapUsed)
     handles.externalBytes.set(memory.external)
-    handles.eventLoopDelaySeconds.set(Number.isFinite(delay.mean) ? delay.percentile(99) / 1e9 : 0)
+    handles.eventLoopDelaySeconds.set(Math.max(earlierSeconds, delaySeconds()))
+    earlierSeconds = 0
     delay.reset()
   })
-  return () => void delay.disable()
+  return (isOn) => {
+    if (isOn) return void delay.enable()
+    delay.disable()
+    // Without a reset the probe would take the time that it was off for a delay.
+    earlierSeconds = Math.max(earlierSeconds, delaySeconds())
+    delay.reset()
+  }
 }

@@ -14,6 +14,7 @@ export class FinderHost {
   readonly #network: PeerNetwork
   readonly #finder: SeatFinder
   #timer: NodeJS.Timeout | null = null
+  #isRunning = false
 
   constructor(network: PeerNetwork, options: RoutingOptions, networkDelayMs: number) {
     const timeoutMs = Math.max(TIMEOUT_MIN_MS, TIMEOUT_DELAYS * networkDelayMs)
@@ -26,17 +27,20 @@ export class FinderHost {
   /** After the network has started, with the book that it has. */
   start(book: readonly PeerAddress[]): void {
     this.#finder.setBook(book, Date.now())
-    this.#timer = setInterval(() => this.#run(this.#finder.onTick(performance.now())), TICK_MS)
+    this.#isRunning = true
+    this.#planTick()
   }
 
   stop(): void {
-    if (this.#timer !== null) clearInterval(this.#timer)
+    this.#isRunning = false
+    if (this.#timer !== null) clearTimeout(this.#timer)
   }
 
   /** Replaces the book, of the network too. */
   updateAddressBook(book: readonly PeerAddress[]): void {
     this.#network.updateAddressBook(book)
     this.#finder.setBook(book, Date.now())
+    this.#planTick()
   }
 
   /** Queues a frame for a seat, which is searched for while the frame waits. */
@@ -57,5 +61,14 @@ export class FinderHost {
       if (effect.kind === 'send') this.#network.send(effect.to, 'crossshard', effect.frame)
       if (effect.kind === 'address') this.#network.learnAddress(effect.seat, effect.address)
     }
+    this.#planTick()
+  }
+
+  #planTick(): void {
+    if (!this.#isRunning || !this.#finder.isBusy) return
+    this.#timer ??= setTimeout(() => {
+      this.#timer = null
+      this.#run(this.#finder.onTick(performance.now()))
+    }, TICK_MS)
   }
 }

@@ -41,7 +41,8 @@ export class Connections {
   readonly #places: FairSlots<HttpClient>
   readonly #hangUp: (socket: Socket) => void
   readonly #bufferBytesMax: number
-  readonly #timer: NodeJS.Timeout
+  /** Runs while there is a connection. */
+  #timer: NodeJS.Timeout | undefined
 
   /** @param hangUp closes a connection that has to go. */
   constructor(limits: RpcLimits, hangUp: (socket: Socket) => void) {
@@ -50,8 +51,6 @@ export class Connections {
     this.#bufferBytesMax = limits.bufferBytesMax
     const httpMax = Math.max(1, connectionsMax - subscribersMax - streamsMax)
     this.#places = new FairSlots(httpMax, ({ socket }) => hangUp(socket))
-    this.#timer = setInterval(() => this.#boundBuffers(), BUFFERS_CHECK_MS)
-    this.#timer.unref()
   }
 
   /** Connections without a WebSocket. */
@@ -62,10 +61,12 @@ export class Connections {
   open(socket: Socket): void {
     const client = new HttpClient(socket)
     this.#clients.set(socket, client)
+    this.#timer ??= setInterval(() => this.#boundBuffers(), BUFFERS_CHECK_MS).unref()
     this.#places.take(client, client.owner)
     socket.once('close', () => {
       this.#clients.delete(socket)
       this.#places.leave(client)
+      if (this.#clients.size === 0) this.stop()
     })
   }
 
@@ -88,6 +89,7 @@ export class Connections {
 
   stop(): void {
     clearInterval(this.#timer)
+    this.#timer = undefined
   }
 
   /**

@@ -125,6 +125,7 @@ function lookup<M extends LookupMethod>(
       if (!client.isOpen) return fault(rpcErrorCode.internal, 'the connection is closed')
       const joining = WITHOUT_STATE.has(name) ? null : api.joining()
       if (joining !== null) return fault(rpcErrorCode.joining, `${joining}; ask another validator`)
+      api.keepAwake()
       try {
         const found = find(params)
         if (!(found instanceof Promise)) return ok(found)

@@ -131,8 +131,7 @@ export function announceAgain(replica: Replica, reason: 'start' | 'tick'): void 
     if (!announcements.take(nowMs, 4 * timing.networkDelayMs + blocksMs, view)) continue
     const isSpread = isStuck || announcements.viewsOverdue(view) >= PASSED_OVER_VIEWS
     if (isSpread && 'range' in entry && mayOffer(replica, entry)) offer(replica, entry)
-    else if (isSmall || (isSpread && 'author' in entry && entry.author === self))
-      toAll.push(entry)
+    else if (isSmall || (isSpread && 'author' in entry && entry.author === self)) toAll.push(entry)
     else acknowledge(replica, entry)
   }
   sendAcks(replica, 'all', toAll)
@@ -174,7 +173,7 @@ function acksOf(entries: readonly Held[]): PeerMessage {
 }
 
 /** The first view whose proposal we have not seen. */
-function nextViewOf({ view, tree }: Replica): number {
+export function nextViewOf({ view, tree }: Replica): number {
   return tree.ofView.has(view) ? view + 1 : view
 }
 

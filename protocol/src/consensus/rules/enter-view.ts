@@ -28,6 +28,7 @@ export function enterView(
   reason: 'start' | 'prepare' | 'skip' | 'commit',
 ): void {
   if (view < replica.view || (view === replica.view && reason !== 'start')) return
+  const hasSlept = replica.sleep.stateIn(replica.view) === 'asleep'
   replica.pacemaker.enter(view, replica.nowMs)
   if (reason === 'skip') replica.pacemaker.forgetAnnounced()
   replica.proposerStats.begin()
@@ -38,9 +39,21 @@ export function enterView(
   replica.setTimer('view', viewTimeoutOf(replica) * (reason === 'start' ? START_TIMEOUTS : 1))
   // A tick that is not late runs on: views of a busy shard are shorter, and nobody would ever ask
   // for what was lost.
-  if (reason !== 'start' && replica.pacemaker.ticks === 0) return
+  if (reason !== 'start' && !hasSlept && replica.pacemaker.ticks === 0) return
   replica.pacemaker.restartTicks()
   replica.setTimer('tick', tickDelayOf(replica))
+}
+
+/**
+ * Moves the time from which this view's timers count: ahead for a sleep, back to now at its end. A
+ * sleep that nothing ends has no tick before the proposal is due.
+ */
+export function beginViewAt(replica: Replica, atMs: number): void {
+  const aheadMs = atMs - replica.nowMs
+  const idleMs = aheadMs > 0 ? replica.parameters.timing.idleBlockIntervalMs : 0
+  replica.pacemaker.beginAt(atMs)
+  replica.setTimer('view', Math.max(0, aheadMs + viewTimeoutOf(replica)))
+  replica.setTimer('tick', Math.max(0, aheadMs + idleMs + tickDelayOf(replica)))
 }
 
 /**

@@ -48,6 +48,10 @@ export class Announcements {
     if (said.length > PLACES_MAX) said.pop()
   }
 
+  get isEmpty(): boolean {
+    return this.#lanes.size === 0
+  }
+
   /** A member does not have a digest that it announced. */
   excludeHolder(digest: Hash, member: number): void {
     for (const members of this.#lanes.values())

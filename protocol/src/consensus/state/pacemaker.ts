@@ -18,7 +18,7 @@ export class Pacemaker {
     return this.#view
   }
 
-  /** Monotonic time at which the current view was entered. */
+  /** Monotonic time from which the current view's timers count; ahead of now during a sleep. */
   get enteredAtMs(): number {
     return this.#enteredAtMs
   }
@@ -44,6 +44,11 @@ export class Pacemaker {
     this.#enteredAtMs = nowMs
     this.rounds.end(nowMs)
     this.#proposeAtMs = 0
+  }
+
+  beginAt(atMs: number): void {
+    this.#enteredAtMs = atMs
+    this.#ticks = 0
   }
 
   /** The log was read: the replica goes on in this view. */

@@ -61,6 +61,7 @@ export function drawOfEpochs(random: Random): PeerMessage {
     { kind: 'askEpochOpen', nonce },
     { kind: 'epochOpen', nonce },
     { kind: 'askLastSigned', nonce },
+    { kind: 'awake', view: nonce % AHEAD_MAX },
     // For any snapshot.
     { kind: 'fetchState', bytes: new Uint8Array(9) },
   ])

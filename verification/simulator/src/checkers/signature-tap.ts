@@ -102,6 +102,7 @@ export class SignatureTap {
       }
       case 'link':
         return this.#show({ ...seat, epoch: message.link.header.epoch }, message.link.certificate)
+      case 'awake':
       case 'fetchLink':
       case 'gone':
       case 'askEpochOpen':

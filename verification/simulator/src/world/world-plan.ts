@@ -177,7 +177,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     kind,
     shards,
     size,
-    timing: drawTiming(random),
+    timing: { ...drawTiming(random), sleepMs: new Random(seed, 'sleep').pick([0, 2_000]) },
     epochs,
     accountsPerShard: random.pick([2, 3, 6, 12]),
     accountsSpare: new Random(seed, 'accounts').pick([1, 4, 1_000]),

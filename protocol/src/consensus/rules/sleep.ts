@@ -1,0 +1,102 @@
+/**
+ * A shard in which nobody waits for anything begins its views later, and so makes fewer empty
+ * blocks. It only moves timers, so Coq has no rule for it. See docs/explanation/consensus.md.
+ */
+import { proposerOf } from '../../wire/committee.ts'
+import { isStopped } from '../../wire/drain.ts'
+import type { Replica } from '../replica.ts'
+import type { BlockEntry } from '../state/block-tree.ts'
+import { nextViewOf } from './announce.ts'
+import { answerBehind } from './anti-entropy.ts'
+import { beginViewAt } from './enter-view.ts'
+
+/** A member that starts enters its first views later than the others, and would wake later. */
+const START_VIEWS = 2
+
+/** Falls asleep, wakes or stays awake, as the state after an input demands. */
+export function trySleep(replica: Replica): void {
+  const { sleep, pacemaker, view, tip, nowMs } = replica
+  const { sleepMs = 0 } = replica.parameters.timing
+  const state = sleep.stateIn(view)
+  if (sleepMs === 0 || state === 'awake') return
+  if (state === null && !mayOthersSleep(replica)) return
+  if (replica.tree.ofView.has(view) || isBlockAwaited(replica)) {
+    sleep.decide(view, 'awake')
+    if (pacemaker.enteredAtMs > nowMs) beginViewAt(replica, nowMs)
+    if (state === 'asleep') replica.emit({ kind: 'note', note: { kind: 'sleep', isAsleep: false } })
+    wakeProposer(replica)
+  } else if (state === null && tip.view === view - 1 && replica.execution.height === tip.height) {
+    sleep.decide(view, 'asleep')
+    beginViewAt(replica, pacemaker.enteredAtMs + sleepMs)
+    replica.emit({ kind: 'note', note: { kind: 'sleep', isAsleep: true } })
+  }
+}
+
+/**
+ * Whoever is awake says so to the proposer, on every tick too. Else its deadline would pass while
+ * the proposer sleeps, and a member that wakes only some could cost an honest one its turn.
+ */
+export function wakeProposer(replica: Replica): void {
+  const { view, parameters, sleep } = replica
+  const proposer = proposerOf(view, parameters.size)
+  if (!parameters.timing.sleepMs || proposer === parameters.self) return
+  if (sleep.stateIn(view) !== 'asleep' && mayOthersSleep(replica))
+    replica.send([proposer], 'consensus', { kind: 'awake', view })
+}
+
+/** The others may sleep on far ahead of us, and would tell us nothing until their next block. */
+export function wakeAllAtStart(replica: Replica): void {
+  const { view, parameters } = replica
+  if (!parameters.timing.sleepMs) return
+  replica.sleep.awaitThrough(view + START_VIEWS)
+  if (view > 1) replica.send('all', 'consensus', { kind: 'awake', view })
+}
+
+/** A member is awake in a view. One that names the view before ours may just be late. */
+export function onAwake(replica: Replica, from: number, view: number): null {
+  if (view < replica.view) answerBehind(replica, from)
+  if (view !== replica.view - 1)
+    replica.sleep.awaitThrough(view > replica.view ? replica.view + 1 : replica.view)
+  return null
+}
+
+/** A client or a deadline waits for the next block that we have not seen. */
+export function onAwaited(replica: Replica): void {
+  replica.sleep.awaitThrough(nextViewOf(replica))
+}
+
+/** True when the input `awaited` would change nothing. */
+export function isNextBlockAwaited(replica: Replica): boolean {
+  return replica.sleep.isAwaited(nextViewOf(replica))
+}
+
+/** What all members see alike: no proposal yet, and two blocks in a row that leave nothing to do. */
+function mayOthersSleep({ view, tree, certificates, blocks }: Replica): boolean {
+  if (tree.ofView.has(view)) return false
+  const certificate = certificates.forParent(view - 1)
+  const last = certificate && blocks.get(certificate.value)
+  const header = last?.proposal?.header
+  return header !== undefined && isQuiet(last) && isQuiet(blocks.get(header.parentHash))
+}
+
+/** Its header shows the results of all that was ordered. */
+function isQuiet(block: BlockEntry | undefined): boolean {
+  if (block?.ordering?.epoch.kind !== 'open') return false
+  return block.ordering.contentHeight <= block.executed.height
+}
+
+/** What only we may know. An observer and a full disk wait for the end of the epoch. */
+function isBlockAwaited(replica: Replica): boolean {
+  const { view, votes, execution, batches, imports, fetches, hints } = replica
+  return (
+    replica.sleep.isAwaited(view) ||
+    !replica.canVote ||
+    replica.diskLevel !== 'ample' ||
+    replica.proposerStats.workSinceMs !== null ||
+    batches.size + imports.size + fetches.size + hints.size > 0 ||
+    !replica.batchAcks.isEmpty ||
+    replica.chunks.unfinished().length > 0 ||
+    votes.of(view, 'skip').size + votes.of(view, 'prepare').size > 0 ||
+    isStopped(execution.roots.get(execution.height)?.drain)
+  )
+}
