@@ -17,7 +17,8 @@ test('members that are low on disk take no batches, and end their epoch at the p
 test('one member that is low on disk logs only what is final', () => {
   const cluster = new Cluster(4, 72)
   cluster.feed(0, { kind: 'disk', level: 'low' })
-  cluster.tamper = (_, __, message) => (message.kind === 'batchAck' ? [] : [message])
+  cluster.tamper = (_, __, message) =>
+    ['batchAck', 'acks'].includes(message.kind) ? [] : [message]
   assert(cluster.pack(1, 'waits'))
   cluster.run(2_000)
   assert.deepEqual([batchesOf(cluster, 0), batchesOf(cluster, 2)], [0, 1])

@@ -140,7 +140,7 @@ test('a proposer that names other batches for one place each time, to each membe
     }
     // The Byzantine member's own machine, which only makes its proposals here, must not find out
     // what is signed in its name.
-    if (to === BYZANTINE && message.kind === 'batchAck') return []
+    if (to === BYZANTINE && ['batchAck', 'acks'].includes(message.kind)) return []
     if (message.kind !== 'proposal' || message.proposal.header.proposer !== BYZANTINE)
       return [message]
     const name = `${message.proposal.header.view} ${to}`

@@ -171,7 +171,7 @@ test('a member that is late with blocks that order nothing, though there is work
   const { tamper } = cluster
   // Who never hears that others have a batch names none.
   cluster.tamper = (from, to, message) =>
-    to === 3 && message.kind === 'batchAck' ? [] : tamper(from, to, message)
+    to === 3 && ['batchAck', 'acks'].includes(message.kind) ? [] : tamper(from, to, message)
   load(cluster, 8_000)
   const made = load(cluster, 5_000)
   assert(made >= 35, `${made} blocks`)
