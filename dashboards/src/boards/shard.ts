@@ -146,6 +146,17 @@ export const shardBoard: Board = {
         ),
         plot(
           {
+            title: 'Validators in the process',
+            description: validator.processValidators.help,
+            unit: 'none',
+          },
+          {
+            expression: raw(validator.processValidators),
+            legend: 'g{{generation}} shard {{shard}} {{instance}}',
+          },
+        ),
+        plot(
+          {
             title: 'Event loop delay',
             description: validator.eventLoopDelaySeconds.help,
             unit: 's',

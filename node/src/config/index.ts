@@ -71,7 +71,18 @@ export {
   type PeerAddress,
 } from './node-config.ts'
 export { programFile } from './program-file.ts'
-export { validatorEnvironment, validatorNodeFlags } from './node-flags.ts'
+export {
+  denseEnvironment,
+  denseNodeFlags,
+  validatorEnvironment,
+  validatorNodeFlags,
+} from './node-flags.ts'
+export {
+  type DenseOrder,
+  DenseReport,
+  START_GATE_VARIABLE,
+  ValidatorReport,
+} from './supervision.ts'
 export { formRulesOf, loadNodeSetup, type NodeSetup } from './node-setup.ts'
 export { writeFileDurably } from './files.ts'
 export { DISK_FAULTS, FAULT_ACTIONS, type FaultName } from './fault-names.ts'

@@ -17,3 +17,15 @@ export const validatorEnvironment: Readonly<Record<string, string>> = {
     'glibc.malloc.trim_threshold=1048576',
   ].join(':'),
 }
+
+/**
+ * Node's flags for a process with many validators. A frame lives until all of them have had their
+ * turn, which a young generation of 2 MiB does not outlast.
+ */
+export const denseNodeFlags: readonly string[] = ['--max-semi-space-size=16']
+
+/** Each validator syncs its own log: with Node's four threads they would wait for each other. */
+export const denseEnvironment: Readonly<Record<string, string>> = {
+  ...validatorEnvironment,
+  UV_THREADPOOL_SIZE: '16',
+}

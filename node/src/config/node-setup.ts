@@ -48,7 +48,7 @@ export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
   ]
   if (problems.length > 0) throw new ConfigError(configFile, problems)
   const networkId = networkIdOf(genesis)
-  const provenKeys = new ProvenKeys(genesis, networkId, config.genesisFile)
+  const provenKeys = provenKeysOf(genesis, networkId, config.genesisFile)
   provenKeys.checkAtStart(config.shard)
   return {
     config,
@@ -62,6 +62,15 @@ export async function loadNodeSetup(configFile: string): Promise<NodeSetup> {
     },
     ...(await loadAddressBook(config.peersFile)),
   }
+}
+
+/** Of the latest genesis file: a process that loads many validators checks its proofs once. */
+let latest: { genesis: Genesis; file: string; keys: ProvenKeys } | null = null
+
+function provenKeysOf(genesis: Genesis, networkId: Hash, file: string): ProvenKeys {
+  if (latest?.genesis !== genesis || latest.file !== file)
+    latest = { genesis, file, keys: new ProvenKeys(genesis, networkId, file) }
+  return latest.keys
 }
 
 function seatProblems({ shard, validator }: NodeConfig, genesis: Genesis): Problem[] {

@@ -39,7 +39,10 @@ export class ProvenKeys {
   checkAtStart(shard: number): void {
     const { committees, shards, validatorsPerShard } = this.#genesis
     const isSmall = shards * validatorsPerShard <= SEATS_AT_START_MAX
-    this.#check(committees.filter((committee) => isSmall || committee.shard === shard))
+    const due = committees
+      .filter((committee) => isSmall || committee.shard === shard)
+      .filter(({ members }) => !members.every(({ blsKey }) => this.#proven.has(blsKey)))
+    if (due.length > 0) this.#check(due)
   }
 
   /**

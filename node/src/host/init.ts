@@ -1,5 +1,5 @@
 import { GENESIS_EPOCH } from '@shardnet/client/genesis'
-import { loadNodeSetup } from '../config/node-setup.ts'
+import { loadNodeSetup, type NodeSetup } from '../config/node-setup.ts'
 import { encodeLogRecord } from '@shardnet/protocol/wire'
 import { dataFoldersOf } from './data-folders.ts'
 import { WriteAheadLog } from './log/write-ahead-log.ts'
@@ -12,24 +12,35 @@ import { WriteAheadLog } from './log/write-ahead-log.ts'
  * @throws ConfigError or LogError.
  */
 export async function initialise(configFiles: readonly string[]): Promise<void> {
+  const checked = new Set<string>()
+  const setups: NodeSetup[] = []
   for (const file of configFiles) {
-    const { config, genesis, networkId, loadAccounts } = await loadNodeSetup(file)
+    const setup = await loadNodeSetup(file)
+    const table = `${setup.networkId} ${setup.config.accountsFile}`
     // No validator is activated that could not start.
-    if (genesis.predecessor === undefined) await loadAccounts()
-    const { log, recovered } = await WriteAheadLog.open({
-      directory: dataFoldersOf(config.dataDirectory).log,
-      networkId,
-    })
-    let records = 0
-    for await (const record of recovered) if (record.bytes.length > 0) records++
-    const activation = {
-      kind: 'activation',
-      networkId,
-      shard: config.shard,
-      validator: config.validator,
-      epoch: GENESIS_EPOCH,
-    } as const
-    if (records === 0) await log.append([encodeLogRecord(activation)])
-    await log.close()
+    if (setup.genesis.predecessor === undefined && !checked.has(table)) await setup.loadAccounts()
+    checked.add(table)
+    setups.push(setup)
   }
+  // Together, so that their syncs overlap; and all have ended before a failure is reported.
+  for (const outcome of await Promise.allSettled(setups.map(activate)))
+    if (outcome.status === 'rejected') throw outcome.reason
+}
+
+async function activate({ config, networkId }: NodeSetup): Promise<void> {
+  const { log, recovered } = await WriteAheadLog.open({
+    directory: dataFoldersOf(config.dataDirectory).log,
+    networkId,
+  })
+  let records = 0
+  for await (const record of recovered) if (record.bytes.length > 0) records++
+  const activation = {
+    kind: 'activation',
+    networkId,
+    shard: config.shard,
+    validator: config.validator,
+    epoch: GENESIS_EPOCH,
+  } as const
+  if (records === 0) await log.append([encodeLogRecord(activation)])
+  await log.close()
 }

@@ -3,7 +3,7 @@ import { refusalCode } from '@shardnet/client/rpc'
 import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
 import type { LiveStats } from './live/live-stats.ts'
-import type { PeerNetwork } from './network/peer-network.ts'
+import type { Transport } from './network/transport.ts'
 import { drainView } from './resharding/drain-status.ts'
 import { CachedValue } from './shares/cached-value.ts'
 import { type LookupSources, lookupsOf, lowestResultHeightOf } from './rpc/lookups.ts'
@@ -27,7 +27,7 @@ import type { SnapshotHost } from './snapshot/snapshot-host.ts'
 /** The parts that the API reads from. */
 export interface LocalApiParts extends Omit<LookupSources, 'status' | 'peers'> {
   readonly replica: Replica
-  readonly network: PeerNetwork
+  readonly network: Transport
   readonly live: LiveStats
   readonly transactions: AdmissionQueue
   readonly chain: Pick<OpenedChain, 'hasState' | 'inherited' | 'snapshots'>

@@ -1,38 +1,15 @@
-import { ConfigError } from '../config/problems.ts'
-import { LogError } from '@shardnet/protocol/log'
-import { Defect } from '@shardnet/protocol/primitives'
-import { AdminError } from './admin/admin-error.ts'
-import { HaltError } from './consensus/halt-error.ts'
-import { NetworkError } from './network/network-error.ts'
-import { RpcError } from './rpc/rpc-error.ts'
-import { StateFolderError } from './state-store/state-folder-error.ts'
+import { exitCode, lastWordsOf } from './last-words.ts'
 
 const USAGE = `usage: main.ts run CONFIG        run one validator until it is asked to stop
+       main.ts dense COUNT       run so many validators in one process, as a supervisor orders
        main.ts init CONFIG...    write the activation records of new validators, once
        main.ts book CONFIG       print its address book, cut down to its shard and its contacts
        main.ts pod               run the validator that this pod of a cluster is
        main.ts prepare           load everything and end: fills Node's compile cache
 `
-const exitCode = { ok: 0, failed: 1, badInput: 2, platform: 3, halted: 4 } as const
 
 /** How long the last words may take to leave. */
 const LAST_WORDS_MS = 500
-
-/** One clear sentence for what the world did; a defect of ours keeps its stack. */
-function sentenceOf(error: unknown): { readonly text: string; readonly code: number } {
-  if (error instanceof ConfigError) return { text: error.message, code: exitCode.badInput }
-  const isPlatform = [LogError, NetworkError, RpcError, AdminError, StateFolderError].some(
-    (kind) => error instanceof kind,
-  )
-  if (isPlatform && error instanceof Error) return { text: error.message, code: exitCode.platform }
-  if (error instanceof HaltError)
-    return { text: `stopped for safety: ${error.message}`, code: exitCode.halted }
-  if (error instanceof Defect) return { text: error.stack ?? error.message, code: exitCode.failed }
-  return {
-    text: error instanceof Error ? (error.stack ?? error.message) : String(error),
-    code: exitCode.failed,
-  }
-}
 
 let isDying = false
 
@@ -40,9 +17,8 @@ let isDying = false
 function die(error: unknown): void {
   if (isDying) return
   isDying = true
-  const { text, code } = sentenceOf(error)
+  const { text, message, code } = lastWordsOf(error)
   process.stderr.write(`${text}\n`)
-  const [message = text] = text.split('\n')
   process.exitCode = code
   const end = (): never => process.exit(code)
   if (process.connected && process.send !== undefined)
@@ -70,6 +46,10 @@ try {
     const { run } = await import('./run.ts')
     await run(first, stopped, die)
     process.exit(exitCode.ok)
+  } else if (command === 'dense' && /^[1-9]\d*$/.test(files.join(' ')) && process.connected) {
+    const { runDense } = await import('./dense/run-dense.ts')
+    await runDense(Number(first), stopped, die)
+    process.exit(exitCode.ok)
   } else if (command === 'book' && first !== undefined && files.length === 1) {
     const { smallBookOf } = await import('./small-book.ts')
     process.stdout.write(await smallBookOf(first), () => process.exit(exitCode.ok))
@@ -78,7 +58,7 @@ try {
     await runPod(stopped, die)
     process.exit(exitCode.ok)
   } else if (command === 'prepare' && files.length === 0) {
-    await Promise.all([import('./run.ts'), import('./init.ts')])
+    await Promise.all([import('./run.ts'), import('./dense/run-dense.ts'), import('./init.ts')])
     process.exit(exitCode.ok)
   } else if (command === 'init' && files.length > 0) {
     const { initialise } = await import('./init.ts')

@@ -13,8 +13,9 @@ import { HeldFrames } from './held-frames.ts'
 import { FinderHost } from './network/finder-host.ts'
 import type { LinkShaper } from './network/link-shaper.ts'
 import { parseHostPort } from './network/peer-address.ts'
-import { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
+import type { Transport } from './network/transport.ts'
+import type { ProcessResources } from './process-resources.ts'
 import { routingOptionsOf } from './routing-options.ts'
 
 /** Where the frames of peers go; `from` is a seat in the sender's committee. */
@@ -36,7 +37,7 @@ export interface FramePorts {
 
 /** A validator's peer network, and its search for the addresses of other validators. */
 export interface Peers {
-  readonly network: PeerNetwork
+  readonly network: Transport
   readonly finder: FinderHost
 }
 
@@ -44,9 +45,10 @@ export interface Peers {
 export function createNetwork(
   setup: Omit<NodeSetup, 'provenKeys' | 'loadAccounts'>,
   shaper: LinkShaper,
+  createTransport: ProcessResources['createTransport'],
 ): Peers {
   const { config, genesis, networkId, keys, peers } = setup
-  const network = new PeerNetwork({
+  const network = createTransport({
     self: { shard: config.shard, validator: config.validator },
     peerSeed: keys.peerSeed.reveal(),
     networkId,

@@ -27,14 +27,15 @@ import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
 import { LiveStats } from './live/live-stats.ts'
 import { LocalApi } from './local-api.ts'
 import type { FinderHost } from './network/finder-host.ts'
-import type { PeerNetwork } from './network/peer-network.ts'
 import type { Purpose } from './network/purpose.ts'
 import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
+import type { Transport } from './network/transport.ts'
 import { watchUplink } from './network/watch-uplink.ts'
+import type { ProcessResources } from './process-resources.ts'
 import { logDrain } from './resharding/drain-status.ts'
 import { CommitRing, RING_RULES } from './rpc/commit-ring.ts'
 import type { ValidatorIdentity } from './rpc/validator-api.ts'
-import type { SignaturePool } from './signatures/signature-pool.ts'
+import type { SignatureChecks } from './signatures/signature-pool.ts'
 import type { ValidatorMetrics, WatchedShard } from './validator-metrics.ts'
 import type { FramePorts } from './peer-frames.ts'
 import { DiskHost } from './snapshot/disk-host.ts'
@@ -46,10 +47,11 @@ const BODY_BYTES_MAX = 8 * 1_048_576
 /** What the process lends to a {@link ShardRuntime}, which neither starts nor stops any of it. */
 export interface ProcessServices {
   readonly identity: ValidatorIdentity
-  readonly network: PeerNetwork
+  readonly network: Transport
   readonly finder: FinderHost
   readonly shaper: RuleLinkShaper
-  readonly signatures: SignaturePool
+  readonly signatures: SignatureChecks
+  readonly resources: Pick<ProcessResources, 'shareChecks'>
   readonly metrics: ValidatorMetrics
   readonly logger: Logger
   readonly onFatal: (error: unknown) => void
@@ -143,9 +145,14 @@ export class ShardRuntime {
    * @throws LogError or StateFolderError, with one sentence for the operator.
    */
   static async open(setup: NodeSetup, services: ProcessServices): Promise<ShardRuntime> {
-    const { metrics, logger } = services
+    const { metrics, logger, resources } = services
     const warn = (sentence: string) => logger.warn(sentence)
-    const chain = await openChain(setup, (group) => metrics.onSync(group), warn)
+    const chain = await openChain(
+      setup,
+      (group) => metrics.onSync(group),
+      warn,
+      resources.shareChecks,
+    )
     return new ShardRuntime(setup, services, chain)
   }
 
@@ -206,6 +213,11 @@ export class ShardRuntime {
   stopConsensus(): void {
     this.#driver.stop()
     this.#disk.stop()
+  }
+
+  /** Nothing more is logged, and so no checkpoint is saved either. */
+  abandonFiles(): void {
+    this.#chain.log.abandon()
   }
 
   /** Finishes the block that is being executed, saves a checkpoint and closes the data folder. */

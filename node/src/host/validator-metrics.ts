@@ -18,20 +18,20 @@ import type { GroupSynced } from './log/write-ahead-log.ts'
 import { catalogue, type NodeCatalogue } from './metrics/catalogue.ts'
 import { createMetrics, type Metrics } from './metrics/create-metrics.ts'
 import { MedianWindow } from './metrics/median-window.ts'
-import { watchProcess } from './metrics/process-metrics.ts'
+import { type ProcessUse, watchProcess } from './metrics/process-metrics.ts'
 import { watchNetwork } from './network/network-metrics.ts'
-import type { PeerNetwork } from './network/peer-network.ts'
+import type { Transport } from './network/transport.ts'
 import type { RuleLinkShaper } from './network/rule-link-shaper.ts'
 import { liveKernel } from './signatures/kernel.ts'
 import { processLanes } from './signatures/lanes-switch.ts'
-import type { SignaturePool } from './signatures/signature-pool.ts'
+import type { SignatureChecks } from './signatures/signature-pool.ts'
 import { DISK_STATES, type DiskGuard } from './snapshot/disk-guard.ts'
 
 /** The parts of the process that are read at every scrape. */
 interface WatchedProcess {
-  readonly network: PeerNetwork
+  readonly network: Transport
   readonly shaper: RuleLinkShaper
-  readonly signatures: SignaturePool
+  readonly signatures: SignatureChecks
 }
 
 /** The parts of a shard runtime that are read at every scrape. */
@@ -62,14 +62,14 @@ export class ValidatorMetrics {
   readonly #outboxAges: OutboxAges
   #watched: WatchedShard | null = null
 
-  constructor({ config, genesis }: NodeSetup) {
+  constructor({ config, genesis }: NodeSetup, use: ProcessUse) {
     this.#self = config.validator
     this.#outboxAges = new OutboxAges(genesis.shards)
     this.metrics = createMetrics(catalogue, {
       profile: profileOf(config, genesis),
       constantLabels: { shard: String(config.shard), validator: String(config.validator) },
     })
-    this.#switchProbe = watchProcess(this.metrics)
+    this.#switchProbe = watchProcess(this.metrics, use)
     const kernel = liveKernel().name === 'webassembly' ? 'webassembly' : 'native'
     this.metrics.handles.signatureKernel.set(1, { kernel })
   }

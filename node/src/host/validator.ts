@@ -7,19 +7,18 @@ import { CommitteeCalls } from './rpc/committee-calls.ts'
 import { FaultApi } from './admin/fault-api.ts'
 import { parseHostPort } from './network/peer-address.ts'
 import { createNetwork, routeFrames, type FramePorts } from './peer-frames.ts'
+import type { ProcessResources } from './process-resources.ts'
 import { DataExport } from './rpc/data-export.ts'
 import { RpcServer } from './rpc/rpc-server.ts'
 import type { ValidatorIdentity } from './rpc/validator-api.ts'
 import { ShardRuntime, type ProcessServices } from './shard-runtime.ts'
 import { liveKernel } from './signatures/kernel.ts'
-import { SignaturePool } from './signatures/signature-pool.ts'
 import { ValidatorMetrics } from './validator-metrics.ts'
-
-const SIGNATURE_JOBS_MAX = 1_024
 
 /** What the program around a validator provides. */
 export interface ValidatorContext {
   readonly logger: Logger
+  readonly resources: ProcessResources
   /** The validator cannot go on. It may be called several times; the first call counts. */
   readonly onFatal: (error: unknown) => void
 }
@@ -77,22 +76,20 @@ export class Validator {
   }
 
   /**
-   * Opens the data folder, executes what the log holds, joins the network and serves clients.
-   * @throws LogError, StateFolderError, NetworkError, RpcError, AdminError or ConfigError, each
-   * with one sentence for the operator.
+   * Opens the data folder.
+   * @throws LogError, StateFolderError or ConfigError, each with one sentence for the operator.
    */
-  static async start(setup: NodeSetup, context: ValidatorContext): Promise<Validator> {
-    const metrics = new ValidatorMetrics(setup)
-    const faults = await FaultApi.open(setup, context.logger)
+  static async open(setup: NodeSetup, context: ValidatorContext): Promise<Validator> {
+    const { resources } = context
+    const faults = await FaultApi.open(setup, context.logger, resources.pause)
+    const metrics = new ValidatorMetrics(setup, resources.use)
     const services: ProcessServices = {
       ...context,
-      ...createNetwork(setup, faults.shaper),
+      ...createNetwork(setup, faults.shaper, resources.createTransport),
       identity: identityOf(setup),
       shaper: faults.shaper,
       metrics,
-      signatures: SignaturePool.start({
-        workers: 1,
-        jobsMax: SIGNATURE_JOBS_MAX,
+      signatures: resources.openSignatures({
         onAnswered: (seconds) => metrics.onSignaturesAnswered(seconds),
         onLanesOff: (defect) =>
           context.logger.error(
@@ -101,10 +98,12 @@ export class Validator {
           ),
       }),
     }
-    const shard = await ShardRuntime.open(setup, services)
-    const validator = new Validator(setup, services, faults, shard)
-    await validator.#start(setup.peers)
-    return validator
+    try {
+      return new Validator(setup, services, faults, await ShardRuntime.open(setup, services))
+    } catch (error) {
+      metrics.close()
+      throw error
+    }
   }
 
   /** Where clients and peers find it, each as `host:port`. */
@@ -124,6 +123,16 @@ export class Validator {
     if (this.#isRunning) this.#services.finder.updateAddressBook(book.peers)
   }
 
+  /** While they are paused, clients can connect, and get no answer. */
+  pauseClients(isPaused: boolean): void {
+    this.#rpc.setPaused(isPaused)
+  }
+
+  /** Leaves the data folder as `kill -9` would now: `stop` then only frees ports and files. */
+  abandonFiles(): void {
+    this.#shard.abandonFiles()
+  }
+
   /** Shuts down in order. `kill -9` is as safe; this only makes the next start quicker. */
   async stop(): Promise<void> {
     const { network, finder, signatures, metrics } = this.#services
@@ -140,11 +149,17 @@ export class Validator {
     metrics.close()
   }
 
-  async #start(peers: NodeSetup['peers']): Promise<void> {
+  /**
+   * Executes what the log holds, joins the network and serves clients.
+   * @param awaitPeers is awaited before it joins the network.
+   * @throws LogError, NetworkError, RpcError or AdminError, each with one sentence for the operator.
+   */
+  async start(awaitPeers: () => Promise<unknown>): Promise<void> {
     const { network, finder } = this.#services
     await this.#shard.catchUp()
+    await awaitPeers()
     await network.start()
-    finder.start(peers)
+    finder.start(this.#setup.peers)
     this.#isRunning = true
     this.#startShard()
     await this.#rpc.start()

@@ -16,6 +16,7 @@ import { createGenesis } from '../../src/config/genesis.ts'
 import { NodeConfig, type PeerAddress } from '../../src/config/node-config.ts'
 import { Secret } from '../../src/config/secret.ts'
 import { nullLinkShaper } from '../../src/host/network/link-shaper.ts'
+import { PeerNetwork } from '../../src/host/network/peer-network.ts'
 import { createNetwork, routeFrames } from '../../src/host/peer-frames.ts'
 import { routingOptionsOf } from '../../src/host/routing-options.ts'
 import { fixedBundle } from '../wire/support/shard-vectors.ts'
@@ -62,7 +63,11 @@ function setupOf(seat: Seat) {
 async function start(seat: Seat) {
   const events = new EventEmitter()
   const forwarder = new Forwarder(routingOptionsOf(setupOf(seat)))
-  const { network, finder } = createNetwork(setupOf(seat), nullLinkShaper)
+  const { network, finder } = createNetwork(
+    setupOf(seat),
+    nullLinkShaper,
+    (options) => new PeerNetwork(options),
+  )
   routeFrames({ network, finder }, setupOf(seat), {
     isStandby: () => false,
     isHeard: () => true,

@@ -21,6 +21,13 @@ export interface AdminServerOptions {
   /** False in a process that waits for its holds to end. */
   readonly isRunning: boolean
   readonly logger: Logger
+  /** Carries out `POST /v1/pause`; `blockThread` by default. */
+  readonly pause?: ((forMs: number) => void) | undefined
+}
+
+/** Stops this thread, and with it the replica, the network and every server. */
+function blockThread(forMs: number): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, forMs)
 }
 
 /** A rule with thousands of peers is still below this. */
@@ -144,10 +151,7 @@ export class AdminServer {
     return { status: 200, body: { isRunning } }
   }
 
-  /**
-   * Stops this thread, and with it the replica, the network and every server, as a machine that
-   * hangs would.
-   */
+  /** Makes the validator stand still, as on a machine that hangs. */
   async #pause(request: IncomingMessage): Promise<Reply> {
     const body = await readJson(request)
     if (body.kind === 'bad') return body.reply
@@ -156,7 +160,7 @@ export class AdminServer {
     const { forMs } = order.data
     this.#options.logger.warn({ forMs }, 'paused')
     // After the answer has left; the end needs nobody's help.
-    setTimeout(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, forMs), 20)
+    setTimeout(this.#options.pause ?? blockThread, 20, forMs)
     return { status: 202, body: { forMs } }
   }
 

@@ -39,8 +39,12 @@ export class FaultApi {
    * Restores the rules that an earlier process was given, before the first frame leaves.
    * @throws ConfigError when the token cannot be used.
    */
-  static async open(setup: Setup, logger: Logger): Promise<FaultApi> {
-    return FaultApi.#open(setup, logger, { holds: await holdsOf(setup), isRunning: true })
+  static async open(
+    setup: Setup,
+    logger: Logger,
+    pause?: AdminServerOptions['pause'],
+  ): Promise<FaultApi> {
+    return FaultApi.#open(setup, logger, { holds: await holdsOf(setup), isRunning: true, pause })
   }
 
   /**
@@ -51,11 +55,12 @@ export class FaultApi {
     setup: Setup,
     logger: Logger,
     stopped: Promise<string>,
+    pause?: AdminServerOptions['pause'],
   ): Promise<boolean> {
     const holds = await holdsOf(setup)
     if (setup.config.admin === undefined || holds.restMs === 0) return true
     logger.warn({ forMs: holds.restMs }, 'a fault keeps this validator down')
-    const api = await FaultApi.#open(setup, logger, { holds, isRunning: false })
+    const api = await FaultApi.#open(setup, logger, { holds, isRunning: false, pause })
     await api.start()
     const reason = await Promise.race([stopped, holds.ended()])
     // The answer to a release leaves first.
@@ -67,7 +72,7 @@ export class FaultApi {
   static async #open(
     { config }: Setup,
     logger: Logger,
-    held: Pick<AdminServerOptions, 'holds' | 'isRunning'>,
+    held: Pick<AdminServerOptions, 'holds' | 'isRunning' | 'pause'>,
   ): Promise<FaultApi> {
     const shaper = new RuleLinkShaper((rule) => logger.warn({ rule }, 'link rule over'))
     if (config.admin === undefined) return new FaultApi(shaper, null, null)

@@ -19,7 +19,7 @@ import {
 } from '@shardnet/protocol/wire'
 import { rowHashing } from '../row-hashing.ts'
 import type { Submission, SubmitAnswer, SubmitListener } from '../rpc/validator-api.ts'
-import type { SignaturePool } from '../signatures/signature-pool.ts'
+import type { SignatureChecks } from '../signatures/signature-pool.ts'
 import { AdmissionLimit } from './admission-limit.ts'
 import type { CheckCapacity } from './check-queue.ts'
 import { isOwnerRequest, OwnerRequests } from './owner-requests.ts'
@@ -38,7 +38,7 @@ const LEAD_MS = 100
 
 /** What the admission queue needs from the rest of the validator. */
 export interface AdmissionPorts {
-  readonly pool: SignaturePool
+  readonly pool: SignatureChecks
   /** Hands a checked body to the replica. */
   pack(packed: { readonly body: Uint8Array; readonly bodyHash: Hash; readonly count: number }): void
   /** Batches of ours that may still be under way. */

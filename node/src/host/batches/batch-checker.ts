@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import type { BatchVerdict, Effect } from '@shardnet/protocol/consensus'
 import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import { arenaOf, type FormRules } from '@shardnet/protocol/wire'
-import type { SignaturePool } from '../signatures/signature-pool.ts'
+import type { SignatureChecks } from '../signatures/signature-pool.ts'
 import { rowsOfBatch } from './batch-rows.ts'
 
 /**
@@ -39,13 +39,13 @@ export function checkBatchFormat(
  * comes again under a new header, and at saturation these are seconds of work.
  */
 export class BatchChecker {
-  readonly #pool: SignaturePool
+  readonly #pool: SignatureChecks
   readonly #prefix: Uint8Array
   readonly #rules: FormRules
   /** By the hash that the header claims, oldest first. Only `valid` proves that claim. */
   readonly #checks = new Map<Hash, Promise<BatchCheck>>()
 
-  constructor(pool: SignaturePool, networkId: Hash, rules: FormRules) {
+  constructor(pool: SignatureChecks, networkId: Hash, rules: FormRules) {
     this.#pool = pool
     this.#prefix = bytesOfHash(networkId)
     this.#rules = rules

@@ -4,7 +4,7 @@ import { type Arena, arenaOf } from '@shardnet/protocol/wire'
 import { refusalCode } from '@shardnet/client/rpc'
 import { releaseBytes } from '../release-bytes.ts'
 import { ROW_WORDS, type SignatureJob } from '../signatures/signature-job.ts'
-import type { SignaturePool } from '../signatures/signature-pool.ts'
+import type { SignatureChecks } from '../signatures/signature-pool.ts'
 import { writeRow } from './batch-rows.ts'
 import { CheckQueue } from './check-queue.ts'
 import { byteLengthOf, copyRuns, countOf, sliceOf, type Unchecked } from './unchecked.ts'
@@ -28,7 +28,7 @@ const CHECK_MS = 20
 
 /** Where transactions go from a check. */
 export interface SignatureCheckPorts {
-  readonly pool: SignaturePool
+  readonly pool: SignatureChecks
   /** Transactions that may come out of the check now. */
   capacity(): number
   /** Milliseconds until transactions leave for the next block. */

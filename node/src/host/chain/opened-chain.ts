@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib'
 import { sleepMsOf } from '@shardnet/client/genesis'
 import { Recovery, trustOf, type Replica, type ReplicaOptions } from '@shardnet/protocol/consensus'
 import { LogError, REMEDY } from '@shardnet/protocol/log'
-import { must } from '@shardnet/protocol/primitives'
+import { type CryptoPort, must } from '@shardnet/protocol/primitives'
 import { encodeLogRecord, type EpochStart, type Roots } from '@shardnet/protocol/wire'
 import { committeesOf, GENESIS_EPOCH } from '@shardnet/client/genesis'
 import { type DiskReserve, diskReserveOf } from '../../config/disk-budget.ts'
@@ -57,6 +57,7 @@ export async function openChain(
   setup: NodeSetup,
   onSync: (group: GroupSynced) => void,
   warn: (sentence: string) => void,
+  shareChecks = (crypto: CryptoPort) => crypto,
 ): Promise<OpenedChain> {
   const { config, networkId } = setup
   const { diskBytesMax, shard } = config
@@ -66,8 +67,11 @@ export async function openChain(
   // A wrong table of accounts leaves no folder behind; an inheritance is read under the log's lock.
   const funded = isSuccessor ? null : await loadFundedState(setup)
   const opened = await openLog({ directory: folders.log, networkId, onSync }, folder)
+  // In the dense mode the process outlives a failure, and the next start needs the locks.
+  await using onFailure = new AsyncDisposableStack()
+  onFailure.defer(() => opened.log.close().catch(() => {}))
   const first = funded ?? (await loadInheritedState(setup, warn))
-  const options = replicaOptionsOf(setup, first.roots)
+  const options = replicaOptionsOf(setup, first.roots, shareChecks(createCrypto(setup.keys)))
   const recovery = new Recovery(options, [])
   const { index, summary, join } = await replayLog(opened, recovery, folders.log)
   const context = {
@@ -82,6 +86,7 @@ export async function openChain(
   if (files.length > 0) first.drop()
   const genesis = () => first.take()
   const state = await openState({ index, store, folder, context, genesis, isSuccessor, join, warn })
+  onFailure.defer(() => state.store.close())
   // The functions made here live on.
   first.drop()
   const { log } = opened
@@ -95,6 +100,7 @@ export async function openChain(
     noteExecuted(height, roots)
   const snapshots = { context, folder, retention, log }
   const [replica, { inherited }] = [recovery.finish(), first]
+  onFailure.move()
   return { ...state, log, index, snapshots, reserve, replica, inherited, noteExecuted, summary }
 }
 
@@ -136,8 +142,9 @@ async function replayLog({ log, recovered }: OpenedLog, recovery: Recovery, fold
 }
 
 function replicaOptionsOf(
-  { config, genesis, networkId, keys, provenKeys }: NodeSetup,
+  { config, genesis, networkId, provenKeys }: NodeSetup,
   genesisRoots: Roots,
+  crypto: CryptoPort,
 ): ReplicaOptions {
   return {
     networkId,
@@ -150,7 +157,7 @@ function replicaOptionsOf(
     batchBytesMax: genesis.protocol.batchBytesMax,
     timing: { ...genesis.protocol, sleepMs: sleepMsOf(genesis.protocol) },
     epochLimits: genesis.protocol,
-    crypto: withProvenKeys(createCrypto(keys), provenKeys),
+    crypto: withProvenKeys(crypto, provenKeys),
     coder: erasureCoder,
   }
 }

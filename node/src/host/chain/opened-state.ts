@@ -48,9 +48,22 @@ export interface StateOptions {
  * @throws LogError for a snapshot of another network, shard or format, which stays as it is.
  */
 export async function openState(options: StateOptions): Promise<OpenedState> {
-  const { index, context } = options
   const files = await options.folder.open()
   const store = await StateStore.open(options.store).catch(nullIfDamaged)
+  try {
+    return await restoreState(store, files, options)
+  } catch (error) {
+    await store?.close()
+    throw error
+  }
+}
+
+async function restoreState(
+  store: StateStore | null,
+  files: readonly SnapshotFile[],
+  options: StateOptions,
+): Promise<OpenedState> {
+  const { index, context } = options
   const aheadBy = (store?.height ?? 0) - index.height
   if (aheadBy > 0)
     options.warn(
@@ -63,7 +76,10 @@ export async function openState(options: StateOptions): Promise<OpenedState> {
   }
   const filled = async (ledger: Ledger): Promise<OpenedState> => {
     const state = await anew(ledger)
-    await state.store.fill(ledger.height, ledger.allEntries())
+    await state.store.fill(ledger.height, ledger.allEntries()).catch(async (error: unknown) => {
+      await state.store.close()
+      throw error
+    })
     return state
   }
   for (const source of stateSourcesOf(index, store?.height ?? null, files)) {

@@ -216,6 +216,17 @@ export class WriteAheadLog {
     }
   }
 
+  /**
+   * Ends writing as the death of the process would: a group that is being written may reach the
+   * disk, those that wait do not, and `close` leaves no mark. `append` and `synced` reject.
+   */
+  abandon(): void {
+    const error = new LogError('closed', 'The log was abandoned.')
+    this.#fail(error, [])
+    this.#lastAppend = Promise.reject(error)
+    this.#lastAppend.catch(() => {})
+  }
+
   #markEnd(): Promise<void> {
     const { files, folder } = this.#folder
     return writeShutdownMark(files, folder, this.#tail.mark())

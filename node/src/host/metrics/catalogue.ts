@@ -209,6 +209,12 @@ const rpc = {
 } as const satisfies MetricCatalogue
 
 const processMetrics = {
+  processValidators: {
+    kind: 'gauge',
+    name: 'shardnet_process_validators',
+    isLean: true,
+    help: 'Validators in the process: 1, except in the dense mode, where each reports an equal part of its memory and processor time.',
+  },
   residentBytes: {
     kind: 'gauge',
     name: 'shardnet_process_resident_bytes',

@@ -4,14 +4,32 @@ import type { Metrics } from './create-metrics.ts'
 
 const EVENT_LOOP_RESOLUTION_MS = 20
 
+/** What one validator uses of its process: all of it, or in the dense mode an equal part. */
+export interface ProcessUse {
+  /** That run in the process. */
+  validators(): number
+  cpuSeconds(): { readonly user: number; readonly system: number }
+  /** In bytes. */
+  memory(): Pick<NodeJS.MemoryUsage, 'rss' | 'heapUsed' | 'external'>
+}
+
+export const wholeProcess: ProcessUse = {
+  validators: () => 1,
+  cpuSeconds: () => {
+    const { user, system } = process.cpuUsage()
+    return { user: user / 1e6, system: system / 1e6 }
+  },
+  memory: () => process.memoryUsage(),
+}
+
 /**
  * Feeds the process metrics at every scrape. Returns the switch of the event-loop probe, which is
  * on at first, and wakes the process 50 times a second.
  */
-export function watchProcess({
-  handles,
-  onScrape,
-}: Metrics<NodeCatalogue>): (isOn: boolean) => void {
+export function watchProcess(
+  { handles, onScrape }: Metrics<NodeCatalogue>,
+  use = wholeProcess,
+): (isOn: boolean) => void {
   const delay = monitorEventLoopDelay({ resolution: EVENT_LOOP_RESOLUTION_MS })
   const delaySeconds = () => (Number.isFinite(delay.mean) ? delay.percentile(99) / 1e9 : 0)
   let earlierSeconds = 0
@@ -19,10 +37,11 @@ export function watchProcess({
   // Not the start of the process: after a join the validator and its counters begin anew in it.
   handles.startTimeSeconds.set(Date.now() / 1000)
   onScrape(() => {
-    const { user, system } = process.cpuUsage()
-    handles.cpuSeconds.total(user / 1e6, { mode: 'user' })
-    handles.cpuSeconds.total(system / 1e6, { mode: 'system' })
-    const memory = process.memoryUsage()
+    handles.processValidators.set(use.validators())
+    const { user, system } = use.cpuSeconds()
+    handles.cpuSeconds.total(user, { mode: 'user' })
+    handles.cpuSeconds.total(system, { mode: 'system' })
+    const memory = use.memory()
     handles.residentBytes.set(memory.rss)
     handles.heapBytes.set(memory.heapUsed)
     handles.externalBytes.set(memory.external)

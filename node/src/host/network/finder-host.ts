@@ -2,7 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { type FinderEffect, type RoutingOptions, SeatFinder } from '@shardnet/protocol/routing'
 import type { Seat } from '@shardnet/protocol/wire'
 import type { PeerAddress } from './peer-address.ts'
-import type { PeerNetwork } from './peer-network.ts'
+import type { Transport } from './transport.ts'
 
 const TICK_MS = 250
 /** A new connection, its handshake, a stream and the question take five round trips. */
@@ -11,12 +11,12 @@ const TIMEOUT_MIN_MS = 1_000
 
 /** Connects address discovery (`SeatFinder`) to the peer network and a timer. */
 export class FinderHost {
-  readonly #network: PeerNetwork
+  readonly #network: Transport
   readonly #finder: SeatFinder
   #timer: NodeJS.Timeout | null = null
   #isRunning = false
 
-  constructor(network: PeerNetwork, options: RoutingOptions, networkDelayMs: number) {
+  constructor(network: Transport, options: RoutingOptions, networkDelayMs: number) {
     const timeoutMs = Math.max(TIMEOUT_MIN_MS, TIMEOUT_DELAYS * networkDelayMs)
     this.#network = network
     this.#finder = new SeatFinder({ ...options, timeoutMs })

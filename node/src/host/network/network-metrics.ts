@@ -1,12 +1,12 @@
 import type { NodeCatalogue } from '../metrics/catalogue.ts'
 import type { Metrics } from '../metrics/create-metrics.ts'
-import type { PeerNetwork } from './peer-network.ts'
+import type { Transport } from './transport.ts'
 import { PURPOSES } from './purpose.ts'
 import type { RuleLinkShaper } from './rule-link-shaper.ts'
 
 /** Copies the running totals of the network and its shaper into the metrics at every scrape. */
 export function watchNetwork(
-  network: PeerNetwork,
+  network: Transport,
   shaper: RuleLinkShaper,
   { handles, onScrape }: Metrics<NodeCatalogue>,
 ): void {

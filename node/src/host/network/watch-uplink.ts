@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { CODED_SIZE_MIN, type Uplink } from '@shardnet/protocol/consensus'
-import type { PeerNetwork } from './peer-network.ts'
+import type { Transport } from './transport.ts'
 import { PURPOSES } from './purpose.ts'
 import type { RuleLinkShaper } from './rule-link-shaper.ts'
 import { UplinkMeter } from './uplink-meter.ts'
@@ -14,7 +14,7 @@ const SAMPLES_AFTER_BATCH = 20
  * the queues until that batch has left. A committee that never codes samples nothing.
  */
 export function watchUplink(
-  network: PeerNetwork,
+  network: Transport,
   shaper: RuleLinkShaper,
   { shard, size }: { readonly shard: number; readonly size: number },
 ): () => Uplink | null {

@@ -111,6 +111,11 @@ export class RpcServer {
     this.#webSockets = this.#createWebSockets()
   }
 
+  /** While it is paused, it accepts connections, and begins no answer and no notice. */
+  setPaused(isPaused: boolean): void {
+    for (const turns of [this.#messages, this.#lookups, this.#notices]) turns.setPaused(isPaused)
+  }
+
   /** Hangs up on everybody and closes the port. */
   async stop(): Promise<void> {
     this.#webSockets.stop()

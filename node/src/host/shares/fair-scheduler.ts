@@ -36,6 +36,7 @@ export class FairScheduler {
   #stretchMs = 0
   #added = 0
   #isRunning = false
+  #isPaused = false
   #rest: NodeJS.Timeout | null = null
 
   /** @param atOnceMax pieces that may be under way, which bounds what they hold in memory. */
@@ -88,10 +89,16 @@ export class FairScheduler {
     }
   }
 
+  /** While it is paused, no client has a turn. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused
+    this.#next()
+  }
+
   #next(): void {
     if (this.#isRunning) return
     if (this.#added >= SWEEP_EVERY) this.#sweep()
-    if (this.#rest !== null) return
+    if (this.#rest !== null || this.#isPaused) return
     this.#isRunning = true
     while (this.#underWay < this.#atOnceMax && this.#stretchMs < STRETCH_MS) {
       const next = this.#queue.next(performance.now())

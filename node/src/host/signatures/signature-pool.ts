@@ -37,6 +37,12 @@ export type SignaturePoolOptions = {
   readonly onLanesOff?: (defect: LanesDefect) => void
 }
 
+/** The `jobsMax` of one validator. */
+export const SIGNATURE_JOBS_MAX = 1_024
+
+/** A {@link SignaturePool} as one validator uses it; in the dense mode others use it too. */
+export type SignatureChecks = Pick<SignaturePool, 'verify' | 'warmUp' | 'cpuSeconds' | 'close'>
+
 /** What waits in a worker's port is checked together with what is there when its turn comes. */
 const JOBS_PER_WORKER = 32
 

@@ -1,0 +1,155 @@
+import { appendFileSync, closeSync, openSync } from 'node:fs'
+import { pino } from 'pino'
+import type { DenseOrder, DenseReport } from '../../config/supervision.ts'
+import { lastWordsOf } from '../last-words.ts'
+import type { ProcessResources } from '../process-resources.ts'
+import { loggerOptionsOf, runValidator, STOP_MAX_MS } from '../run-validator.ts'
+import type { SignaturePool } from '../signatures/signature-pool.ts'
+import type { Validator } from '../validator.ts'
+import { MemoryNetwork, type Switchboard } from './memory-network.ts'
+import type { ProcessShare, ProcessShares } from './process-shares.ts'
+import type { SharedChecks } from './shared-checks.ts'
+
+/** What the validators of a dense process have in common. */
+export interface Commons {
+  readonly switchboard: Switchboard
+  readonly checks: SharedChecks
+  readonly pool: Pick<SignaturePool, 'warmUp'>
+  readonly shares: ProcessShares
+  /** Ends the process, and all validators in it. */
+  readonly die: (error: unknown) => void
+}
+
+type StartOrder = Extract<DenseOrder, { kind: 'start' }>
+
+/**
+ * One validator of a dense process, from one start to its end. It does for the validator what the
+ * operating system does for a process: it pauses and kills it, and frees what it held.
+ */
+export class DenseSeat {
+  readonly #commons: Commons
+  readonly #order: StartOrder
+  readonly #tell: (report: DenseReport['report']) => void
+  readonly #stopped = Promise.withResolvers<string>()
+  readonly #begun = Promise.withResolvers<void>()
+  /** Who keeps it paused: the supervisor, or an order to its admin API. */
+  readonly #pauses = new Set<unknown>()
+  #log: number | null = null
+  #network: MemoryNetwork | null = null
+  #validator: Validator | null = null
+  #state: 'running' | 'killed' | 'ended' = 'running'
+  #deadline: NodeJS.Timeout | undefined
+
+  constructor(commons: Commons, order: StartOrder, tell: (report: DenseReport['report']) => void) {
+    this.#commons = commons
+    this.#order = order
+    this.#tell = tell
+  }
+
+  /** Resolves when the validator has ended, and its ports and files are free. */
+  async run(): Promise<void> {
+    const share = this.#commons.shares.join()
+    try {
+      this.#log = openSync(this.#order.logFile, 'a')
+      await runValidator(this.#order.configFile, {
+        resources: this.#resourcesOf(share),
+        stopped: this.#stopped.promise,
+        die: (error) => this.fail(error),
+        createLogger: (config) =>
+          pino(loggerOptionsOf(config), { write: (line) => this.#write(line) }),
+        awaitPeers: () => {
+          this.#tell({ kind: 'prepared' })
+          return Promise.race([this.#begun.promise, this.#stopped.promise])
+        },
+        onReady: () => this.#state === 'running' && this.#tell({ kind: 'ready' }),
+        onCreated: (validator) => {
+          this.#validator = validator
+          this.#enforce()
+        },
+      })
+    } catch (error) {
+      this.fail(error)
+      // It was left half started or half stopped. Whatever it still holds, the next start reports.
+      await this.#validator?.stop().catch(() => {})
+    }
+    clearTimeout(this.#deadline)
+    this.#state = 'ended'
+    share.leave()
+    if (this.#log !== null) closeSync(this.#log)
+    this.#tell({ kind: 'ended' })
+  }
+
+  obey(kind: Exclude<DenseOrder['kind'], 'start'>): void {
+    if (kind === 'begin') this.#begun.resolve()
+    else if (kind === 'stop') this.#stopped.resolve('its supervisor asked')
+    else if (kind === 'kill') this.#kill()
+    else this.#setPaused('supervisor', kind === 'pause')
+  }
+
+  /** Reports why this validator cannot go on, and ends it alone. */
+  fail(error: unknown): void {
+    if (this.#state !== 'running') return
+    const { text, message } = lastWordsOf(error)
+    this.#write(`${text}\n`)
+    this.#tell({ kind: 'failed', message })
+    this.#kill()
+  }
+
+  #kill(): void {
+    if (this.#state !== 'running') return
+    this.#state = 'killed'
+    this.#enforce()
+    this.#stopped.resolve('killed')
+    const text = `the validator of ${this.#order.configFile} did not end within ${STOP_MAX_MS} ms`
+    this.#deadline = setTimeout(() => this.#commons.die(new Error(text)), STOP_MAX_MS)
+  }
+
+  #setPaused(by: unknown, isPaused: boolean): void {
+    if (isPaused) this.#pauses.add(by)
+    else this.#pauses.delete(by)
+    if (this.#state === 'running') this.#enforce()
+  }
+
+  /** An order may have come before there was a validator to obey it. */
+  #enforce(): void {
+    const isKilled = this.#state !== 'running'
+    const isSilent = isKilled || this.#pauses.size > 0
+    this.#network?.setPaused(isSilent)
+    this.#validator?.pauseClients(isSilent)
+    if (isKilled) this.#validator?.abandonFiles()
+  }
+
+  /** As with a process, a killed validator logs nothing more, and a full disk does not end it. */
+  #write(line: string): void {
+    try {
+      if (this.#state === 'running') appendFileSync(this.#log ?? process.stderr.fd, line)
+    } catch {
+      // The validator's own files tell of the disk.
+    }
+  }
+
+  #resourcesOf(share: ProcessShare): ProcessResources {
+    const { switchboard, checks, pool } = this.#commons
+    return {
+      createTransport: (options) => {
+        // After a join: nothing may hold the old ledger while the next one is read.
+        this.#validator = null
+        return (this.#network = new MemoryNetwork(options, switchboard))
+      },
+      openSignatures: ({ onAnswered }) => ({
+        verify: (job) => checks.verify(job, onAnswered),
+        warmUp: () => pool.warmUp(),
+        get cpuSeconds() {
+          return share.signatureSeconds()
+        },
+        close: async () => {},
+      }),
+      shareChecks: (crypto) => checks.portOf(crypto),
+      use: share,
+      pause: (forMs) => {
+        const timer = setTimeout(() => this.#setPaused(timer, false), forMs).unref()
+        this.#setPaused(timer, true)
+      },
+    }
+  }
+}

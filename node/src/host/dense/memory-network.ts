@@ -1,0 +1,230 @@
+import { AsyncResource } from 'node:async_hooks'
+import { must, mustHold } from '@shardnet/protocol/primitives'
+import { FRAME_BYTES_MAX, type Seat, seatName } from '@shardnet/protocol/wire'
+import { KnownAddresses } from '../network/known-addresses.ts'
+import { type LinkShaper, nullLinkShaper } from '../network/link-shaper.ts'
+import type { HostPort, PeerAddress } from '../network/peer-address.ts'
+import type { FrameHandler, PeerNetworkOptions, PeerStatus } from '../network/peer-network.ts'
+import { type Purpose, purposeRules } from '../network/purpose.ts'
+import { newTraffic } from '../network/traffic.ts'
+import type { Transport } from '../network/transport.ts'
+
+/** Of one channel in one turn of the event loop: a backlog must not hold up all validators. */
+const FRAMES_PER_TURN = 64
+
+/** The frames of one purpose from one validator to another, within the bounds of that purpose. */
+interface Channel {
+  readonly sender: MemoryNetwork
+  readonly to: string
+  readonly purpose: Purpose
+  readonly frames: Uint8Array[]
+  bytes: number
+  /** Of frames whose handler has not finished. */
+  handlingBytes: number
+}
+
+/** The started networks of one process, by network id and seat. */
+export type Switchboard = Map<string, MemoryNetwork>
+
+/**
+ * One validator's links to the others of its process. As over libp2p, frames pass the shapers of
+ * both ends, keep their order within a purpose, and wait in the sender's bounded queues while the
+ * receiver is down or behind. A frame is handled in a later turn of the event loop, and in the
+ * asynchronous context that made the receiver.
+ */
+export class MemoryNetwork implements Transport {
+  readonly addresses: KnownAddresses
+  readonly traffic = newTraffic()
+  readonly refusedConnections = 0
+  readonly #options: PeerNetworkOptions
+  readonly #switchboard: Switchboard
+  readonly #name: string
+  readonly #shaper: LinkShaper
+  readonly #outbound = new Map<string, Map<Purpose, Channel>>()
+  /** Channels to us that may have a frame. */
+  readonly #due = new Set<Channel>()
+  readonly #planTurn = AsyncResource.bind(() => void setImmediate(() => this.#turn()))
+  #handler: FrameHandler | null = null
+  #isRunning = false
+  #isPaused = false
+
+  constructor(options: PeerNetworkOptions, switchboard: Switchboard) {
+    this.#options = options
+    this.#switchboard = switchboard
+    this.#name = this.#nameOf(options.self)
+    this.#shaper = options.shaper ?? nullLinkShaper
+    this.addresses = new KnownAddresses(options.addressBook)
+  }
+
+  /** As configured; the port is not bound. */
+  get listenAddress(): HostPort {
+    return this.#options.listen
+  }
+
+  onFrame(handler: FrameHandler): void {
+    this.#handler = handler
+  }
+
+  async start(): Promise<void> {
+    mustHold(!this.#switchboard.has(this.#name), 'a seat runs once in a process')
+    this.#switchboard.set(this.#name, this)
+    this.#isRunning = true
+    this.#collect()
+  }
+
+  /** What was not delivered is lost. */
+  async stop(): Promise<void> {
+    if (this.#isRunning) this.#switchboard.delete(this.#name)
+    this.#isRunning = false
+    this.#outbound.clear()
+  }
+
+  /** While it is paused, no frame leaves and none arrives. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused
+    if (isPaused) return
+    this.#collect()
+    for (const channels of this.#outbound.values())
+      for (const channel of channels.values()) this.#announce(channel)
+  }
+
+  send(to: Seat, purpose: Purpose, frame: Uint8Array): boolean {
+    const bytes = frame.length
+    mustHold(bytes > 0 && bytes <= FRAME_BYTES_MAX, `a frame of ${bytes} bytes`)
+    if (!this.#isRunning || !this.#isPeer(to)) return false
+    const deliver = (): void => void this.#queue(to, purpose, frame)
+    const verdict = this.#shaper.shape({ direction: 'outbound', peer: to, purpose, bytes, deliver })
+    if (verdict === 'pass') return this.#queue(to, purpose, frame)
+    if (verdict === 'drop') this.traffic[purpose].framesShaped++
+    if (verdict === 'refuse') this.traffic[purpose].framesDropped++
+    return verdict !== 'refuse'
+  }
+
+  updateAddressBook(addressBook: readonly PeerAddress[]): void {
+    this.addresses.setBook(addressBook)
+  }
+
+  learnAddress(seat: Seat, address: string): void {
+    this.addresses.setSigned(seat, address)
+  }
+
+  /** Every other validator of the network; those that run count as connected. */
+  peers(): PeerStatus[] {
+    return this.#options.committees
+      .flatMap(({ shard, members }) => members.map((_, validator) => ({ shard, validator })))
+      .filter((seat) => this.#isPeer(seat))
+      .map((seat) => {
+        const name = this.#nameOf(seat)
+        let queuedBytes = 0
+        for (const { bytes } of this.#outbound.get(name)?.values() ?? []) queuedBytes += bytes
+        const link = { isConnected: this.#switchboard.has(name), direction: null, lastError: null }
+        return { ...seat, address: this.addresses.of(seat), queuedBytes, ...link }
+      })
+  }
+
+  #nameOf(seat: Seat): string {
+    return `${seatName(seat)} ${this.#options.networkId}`
+  }
+
+  #isPeer({ shard, validator }: Seat): boolean {
+    const { self, committees } = this.#options
+    const isSelf = shard === self.shard && validator === self.validator
+    return !isSelf && committees[shard]?.members[validator] !== undefined
+  }
+
+  #queue(to: Seat, purpose: Purpose, frame: Uint8Array): boolean {
+    if (!this.#isRunning) return false
+    const channel = this.#channelTo(this.#nameOf(to), purpose)
+    const { queueBytesMax, whenFull } = purposeRules[purpose]
+    const isFull = (): boolean => channel.bytes + frame.length > queueBytesMax
+    const mayDrop = (): boolean => whenFull === 'dropOldest' && channel.frames.length > 0
+    while (isFull() && mayDrop()) {
+      takeOldest(channel)
+      this.traffic[purpose].framesDropped++
+    }
+    if (isFull()) {
+      this.traffic[purpose].framesDropped++
+      return false
+    }
+    channel.frames.push(frame)
+    channel.bytes += frame.length
+    this.#announce(channel)
+    return true
+  }
+
+  #channelTo(to: string, purpose: Purpose): Channel {
+    const known = this.#outbound.get(to)?.get(purpose)
+    if (known !== undefined) return known
+    const channel = { sender: this, to, purpose, frames: [], bytes: 0, handlingBytes: 0 }
+    this.#outbound.set(to, new Map(this.#outbound.get(to)).set(purpose, channel))
+    return channel
+  }
+
+  /** Looks for what the others have kept for us. */
+  #collect(): void {
+    for (const other of this.#switchboard.values())
+      for (const channel of other.#outbound.get(this.#name)?.values() ?? []) this.#announce(channel)
+  }
+
+  /** Tells the receiver of a channel, if it runs, that there may be a frame. */
+  #announce(channel: Channel): void {
+    const receiver = this.#switchboard.get(channel.to)
+    if (receiver === undefined || channel.frames.length === 0) return
+    if (receiver.#due.size === 0) receiver.#planTurn()
+    receiver.#due.add(channel)
+  }
+
+  #turn(): void {
+    const due = [...this.#due]
+    this.#due.clear()
+    for (const channel of due) {
+      for (let count = 0; count < FRAMES_PER_TURN && this.#takes(channel); count++)
+        this.#take(channel)
+      if (this.#takes(channel)) this.#announce(channel)
+    }
+  }
+
+  #takes({ sender, frames, purpose, handlingBytes }: Channel): boolean {
+    const isOpen = this.#isRunning && !this.#isPaused && sender.#isRunning && !sender.#isPaused
+    return isOpen && frames.length > 0 && handlingBytes <= purposeRules[purpose].handlingBytesMax
+  }
+
+  #take(channel: Channel): void {
+    const { sender, purpose } = channel
+    // The handler owns its array, and the sender gave the same one to many.
+    const frame = new Uint8Array(takeOldest(channel))
+    const bytes = frame.length
+    sender.traffic[purpose].framesSent++
+    sender.traffic[purpose].bytesSent += bytes
+    this.traffic[purpose].framesReceived++
+    this.traffic[purpose].bytesReceived += bytes
+    const pending = this.#receive(sender.#options.self, purpose, frame)
+    if (pending === undefined) return
+    channel.handlingBytes += bytes
+    // A handler that fails is our own mistake: its rejection stays unhandled, and ends the validator.
+    void pending.finally(() => {
+      channel.handlingBytes -= bytes
+      this.#announce(channel)
+    })
+  }
+
+  /** A delayed frame counts as in work, so that a slow link holds its sender back. */
+  #receive(peer: Seat, purpose: Purpose, frame: Uint8Array): void | Promise<void> {
+    const handler = must(this.#handler, 'onFrame is set before start')
+    let release: (() => void) | null = null
+    const deliver = (): void => release?.()
+    const bytes = frame.length
+    const verdict = this.#shaper.shape({ direction: 'inbound', peer, purpose, bytes, deliver })
+    if (verdict === 'pass') return handler(peer, purpose, frame)
+    if (verdict === 'later')
+      return new Promise((resolve) => (release = () => resolve(handler(peer, purpose, frame))))
+    this.traffic[purpose].framesShaped++
+    return undefined
+  }
+}
+
+function takeOldest(channel: Channel): Uint8Array {
+  const frame = must(channel.frames.shift(), 'the channel has a frame')
+  channel.bytes -= frame.length
+  return frame
+}

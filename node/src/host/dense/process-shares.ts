@@ -1,0 +1,67 @@
+import type { ProcessUse } from '../metrics/process-metrics.ts'
+import type { SignatureChecks } from '../signatures/signature-pool.ts'
+
+/** Processor time in seconds. */
+interface Times {
+  readonly user: number
+  readonly system: number
+  /** Of the signature workers; a part of the other two. */
+  readonly signatures: number
+}
+
+/** One validator's part of what its process uses, from its start on. */
+export interface ProcessShare extends ProcessUse {
+  signatureSeconds(): number
+  /** The validator has ended. */
+  leave(): void
+}
+
+/**
+ * Divides what a process uses equally among the validators that run in it at the time, so that the
+ * sum of their metrics is that of the process.
+ */
+export class ProcessShares {
+  readonly #whole: ProcessUse
+  readonly #signatures: Pick<SignatureChecks, 'cpuSeconds'>
+  #validators = 0
+  /** Of the process, when they were last divided. */
+  #divided: Times = { user: 0, system: 0, signatures: 0 }
+  /** What a validator that ran all the time has had until then. */
+  #each: Times = this.#divided
+
+  constructor(whole: ProcessUse, signatures: Pick<SignatureChecks, 'cpuSeconds'>) {
+    this.#whole = whole
+    this.#signatures = signatures
+  }
+
+  join(): ProcessShare {
+    const first = this.#divide()
+    this.#validators++
+    return {
+      validators: () => this.#validators,
+      cpuSeconds: () => {
+        const { user, system } = this.#divide()
+        return { user: user - first.user, system: system - first.system }
+      },
+      signatureSeconds: () => this.#divide().signatures - first.signatures,
+      memory: () => {
+        const { rss, heapUsed, external } = this.#whole.memory()
+        const part = (bytes: number) => Math.round(bytes / Math.max(1, this.#validators))
+        return { rss: part(rss), heapUsed: part(heapUsed), external: part(external) }
+      },
+      leave: () => {
+        this.#divide()
+        this.#validators--
+      },
+    }
+  }
+
+  #divide(): Times {
+    const now = { ...this.#whole.cpuSeconds(), signatures: this.#signatures.cpuSeconds }
+    const grown = (kind: keyof Times): number =>
+      this.#each[kind] + (now[kind] - this.#divided[kind]) / Math.max(1, this.#validators)
+    this.#each = { user: grown('user'), system: grown('system'), signatures: grown('signatures') }
+    this.#divided = now
+    return this.#each
+  }
+}

@@ -1,0 +1,71 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
+import type { DenseOrder, DenseReport } from '../../config/supervision.ts'
+import { createCryptoVerifier } from '../crypto/crypto.ts'
+import { wholeProcess } from '../metrics/process-metrics.ts'
+import { SIGNATURE_JOBS_MAX, SignaturePool } from '../signatures/signature-pool.ts'
+import { type Commons, DenseSeat } from './dense-seat.ts'
+import { ProcessShares } from './process-shares.ts'
+import { SharedChecks } from './shared-checks.ts'
+
+/** Follows a validator's timers, promises and sockets, so that an uncaught error has an owner. */
+const owner = new AsyncLocalStorage<DenseSeat>()
+
+/**
+ * Runs the validators that the supervisor orders over the IPC channel, all in this process, until
+ * `stopped` resolves and they have stopped.
+ * @param validators how many there will be.
+ * @param die ends the process; an error that is one validator's ends only that one.
+ */
+export async function runDense(
+  validators: number,
+  stopped: Promise<string>,
+  die: (error: unknown) => void,
+): Promise<void> {
+  const commons = createCommons(validators, die)
+  const seats = new Map<number, { readonly seat: DenseSeat; readonly ended: Promise<void> }>()
+  const onUncaught = (error: unknown): void => {
+    const seat = owner.getStore()
+    if (seat === undefined) die(error)
+    else seat.fail(error)
+  }
+  for (const event of ['uncaughtException', 'unhandledRejection'] as const)
+    process.off(event, die).on(event, onUncaught)
+  const onOrder = (order: DenseOrder): void => {
+    const { id } = order
+    if (order.kind !== 'start') {
+      const seat = seats.get(id)?.seat
+      return seat && owner.run(seat, () => seat.obey(order.kind))
+    }
+    const seat = new DenseSeat(commons, order, (report) => tell({ id, report }))
+    const ended = owner.run(seat, () => seat.run()).then(() => void seats.delete(id), die)
+    seats.set(id, { seat, ended })
+  }
+  process.on('message', onOrder)
+  await stopped
+  process.off('message', onOrder)
+  for (const id of seats.keys()) onOrder({ kind: 'stop', id })
+  await Promise.all([...seats.values()].map(({ ended }) => ended))
+}
+
+function tell(report: DenseReport): void {
+  // An error means that the supervisor is gone, which `stopped` tells.
+  if (process.connected) process.send?.(report, () => {})
+}
+
+function createCommons(validators: number, die: (error: unknown) => void): Commons {
+  const pool = SignaturePool.start({
+    workers: 1,
+    jobsMax: validators * SIGNATURE_JOBS_MAX,
+    onLanesOff: (defect) =>
+      console.error('the vector arithmetic of the signature kernel was switched off', defect),
+  })
+  // A pool that has crashed stays so: only a new process helps.
+  const verify: SignaturePool['verify'] = (job) =>
+    pool.verify(job).catch((error: unknown) => {
+      die(error)
+      throw error
+    })
+  const checks = new SharedChecks(createCryptoVerifier(), { verify })
+  const shares = new ProcessShares(wholeProcess, pool)
+  return { switchboard: new Map(), checks, pool, shares, die }
+}

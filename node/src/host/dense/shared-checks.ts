@@ -1,0 +1,103 @@
+import { createHash } from 'node:crypto'
+import { performance } from 'node:perf_hooks'
+import type { CryptoPort } from '@shardnet/protocol/primitives'
+import type { CryptoVerifier } from '../crypto/crypto.ts'
+import type { SignatureJob } from '../signatures/signature-job.ts'
+import type { SignaturePool } from '../signatures/signature-pool.ts'
+
+/** Validators ask the same within a few blocks. An answer that was forgotten is computed again. */
+const ANSWERS_MAX = 4_096
+
+type Verdicts = Awaited<ReturnType<SignaturePool['verify']>>
+
+/**
+ * Checks of signatures that the validators of one process make once. Each is a pure function, and
+ * its answer is kept under the SHA-256 of all of its arguments, so every validator gets what it
+ * would have computed. Nothing that is signed with a validator's own key is shared.
+ */
+export class SharedChecks {
+  readonly #verifier: CryptoVerifier
+  readonly #pool: Pick<SignaturePool, 'verify'>
+  readonly #votes = new Answers<boolean>()
+  readonly #sums = new Answers<Uint8Array | null>()
+  readonly #peers = new Answers<boolean>()
+  readonly #batches = new Answers<Promise<Verdicts>>()
+
+  constructor(verifier: CryptoVerifier, pool: Pick<SignaturePool, 'verify'>) {
+    this.#verifier = verifier
+    this.#pool = pool
+  }
+
+  /** A port that signs as `own` does, and takes its verdicts from here. */
+  portOf(own: CryptoPort): CryptoPort {
+    const verifier = this.#verifier
+    return {
+      ...own,
+      verifyAggregate: (blsKeys, preimage, signature) =>
+        this.#votes.to([JSON.stringify(blsKeys), preimage, signature], () =>
+          verifier.verifyAggregate(blsKeys, preimage, signature),
+        ),
+      aggregate: (signatures) => {
+        const sum = this.#sums.to(signatures, () => verifier.aggregate(signatures))
+        return sum && new Uint8Array(sum)
+      },
+      verifyPeer: (peerKey, message, signature) =>
+        this.#peers.to([JSON.stringify(peerKey), message, signature], () =>
+          verifier.verifyPeer(peerKey, message, signature),
+        ),
+    }
+  }
+
+  /**
+   * As `SignaturePool.verify`. Batches of members are checked once; a client's transactions reach
+   * one validator, and are not remembered.
+   * @param onAnswered is called with the seconds that the answer took.
+   */
+  async verify(job: SignatureJob, onAnswered?: (seconds: number) => void): Promise<Verdicts> {
+    const startMs = performance.now()
+    const question = [job.prefix, job.bytes, job.rows]
+    const ask = () => this.#pool.verify(job)
+    const key = job.verdict === 'all' ? keyOf(question) : null
+    const verdicts = await (key === null ? ask() : this.#batches.under(key, ask))
+    if (verdicts !== 'full') {
+      onAnswered?.((performance.now() - startMs) / 1000)
+      return new Uint8Array(verdicts)
+    }
+    // A lack of capacity says nothing about the batch.
+    if (key !== null) this.#batches.forget(key)
+    return verdicts
+  }
+}
+
+type Question = readonly (string | NodeJS.ArrayBufferView)[]
+
+/** The latest answers to one kind of question. */
+class Answers<Answer> {
+  /** Oldest first. */
+  readonly #known = new Map<string, Answer>()
+
+  to(question: Question, compute: () => Answer): Answer {
+    return this.under(keyOf(question), compute)
+  }
+
+  under(key: string, compute: () => Answer): Answer {
+    const known = this.#known.get(key)
+    if (known !== undefined) return known
+    const answer = compute()
+    this.#known.set(key, answer)
+    if (this.#known.size > ANSWERS_MAX) this.forget(this.#known.keys().next().value ?? key)
+    return answer
+  }
+
+  forget(key: string): void {
+    this.#known.delete(key)
+  }
+}
+
+/** The lengths come first, so that no byte can pass for one of the next part. */
+function keyOf(question: Question): string {
+  const lengths = question.map((part) => Buffer.byteLength(part))
+  const hash = createHash('sha256').update(JSON.stringify(lengths))
+  for (const part of question) hash.update(part)
+  return hash.digest('base64')
+}

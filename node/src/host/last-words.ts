@@ -1,0 +1,38 @@
+import { LogError } from '@shardnet/protocol/log'
+import { ConfigError } from '../config/problems.ts'
+import { AdminError } from './admin/admin-error.ts'
+import { HaltError } from './consensus/halt-error.ts'
+import { NetworkError } from './network/network-error.ts'
+import { RpcError } from './rpc/rpc-error.ts'
+import { StateFolderError } from './state-store/state-folder-error.ts'
+
+export const exitCode = { ok: 0, failed: 1, badInput: 2, platform: 3, halted: 4 } as const
+
+/** Why a validator ends. */
+export interface LastWords {
+  /** One clear sentence for what the world did; a defect of ours keeps its stack. */
+  readonly text: string
+  /** The first line of `text`. */
+  readonly message: string
+  readonly code: number
+}
+
+export function lastWordsOf(error: unknown): LastWords {
+  const { text, code } = sentenceOf(error)
+  const [message = text] = text.split('\n')
+  return { text, message, code }
+}
+
+function sentenceOf(error: unknown): Omit<LastWords, 'message'> {
+  if (error instanceof ConfigError) return { text: error.message, code: exitCode.badInput }
+  const isPlatform = [LogError, NetworkError, RpcError, AdminError, StateFolderError].some(
+    (kind) => error instanceof kind,
+  )
+  if (isPlatform && error instanceof Error) return { text: error.message, code: exitCode.platform }
+  if (error instanceof HaltError)
+    return { text: `stopped for safety: ${error.message}`, code: exitCode.halted }
+  return {
+    text: error instanceof Error ? (error.stack ?? error.message) : String(error),
+    code: exitCode.failed,
+  }
+}
