@@ -38,7 +38,14 @@ function healthy(): Observation {
     ...{ name: 't', state: 'running', createdAtMs: LAUNCH, folder: '', supervisor: null },
     ...{ document, network: planTestnet(document, NOTHING_OBSERVED).network, networkId: '' },
     ...{ genesisFile: '', accountsFile: '', validators, handover: null, otherValidators: [] },
-    ...{ generations: [], resharding: null, steps: [], faults: [], problem: null },
+    ...{
+      mode: 'processes',
+      generations: [],
+      resharding: null,
+      steps: [],
+      faults: [],
+      problem: null,
+    },
   }
   const answers = new Map(SEATS.map((seat) => [nameOf(seat), answer]))
   return { status, supervisor: 'answers', answers, nowMs: NOW }

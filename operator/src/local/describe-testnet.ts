@@ -34,6 +34,7 @@ export function describeTestnet(testnet: PlannedTestnet) {
   const validatorsIn = ({ sets }: Generation) => sets.flatMap((set) => set.status())
   return {
     name: state.document.metadata.name,
+    mode: state.mode,
     folder: folder.root,
     createdAtMs: state.createdAtMs,
     document: state.document,

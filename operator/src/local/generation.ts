@@ -1,13 +1,19 @@
 import { compareDrains, drainTimeoutMs } from '../plan/drain.ts'
 import type { ObservedGeneration, ObservedShard } from '../plan/observed.ts'
+import { DenseRunner } from './dense-runner.ts'
 import { DrainDriver, provedOf } from './drain-driver.ts'
+import type { Mode } from './mode.ts'
 import { hasOwnerKey } from './root-secret.ts'
+import { StartGate } from './start-gate.ts'
+import type { Starter } from './supervised-run.ts'
 import { generationFiles } from './testnet-folder.ts'
 import type { GenerationState, Handover, SetState } from './testnet-state.ts'
+import { processRunner } from './validator-process.ts'
 import { type SetContext, ValidatorSet } from './validator-set.ts'
 
 /** What a generation needs of its backend. */
 export interface GenerationContext extends SetContext {
+  readonly mode: Mode
   /** Makes the testnet's state durable. */
   readonly save: () => void
 }
@@ -15,12 +21,15 @@ export interface GenerationContext extends SetContext {
 /** One generation on this machine: its sets of validators, and its drain. */
 export class Generation {
   readonly state: GenerationState
-  readonly #context: GenerationContext
+  readonly #context: GenerationContext & Starter
   readonly #sets = new WeakMap<SetState, ValidatorSet>()
   readonly #driver: DrainDriver
 
   constructor(context: GenerationContext, state: GenerationState) {
-    this.#context = context
+    const { mode, program } = context
+    const validators = state.network.shards * state.network.validatorsPerShard
+    const runner = mode === 'dense' ? new DenseRunner(program, validators) : processRunner(program)
+    this.#context = { ...context, runner, gate: new StartGate() }
     this.state = state
     this.#driver = new DrainDriver({
       genesisFile: generationFiles(context.folder, state.network).genesisFile,

@@ -6,6 +6,7 @@ export { isStalled } from './health.ts'
 export { type LaunchedTestnet, type LaunchOptions, launchTestnet, throwIfFailed } from './launch.ts'
 export { LocalError } from './local-error.ts'
 export type { LocalPlace } from './local-place.ts'
+export type { Mode } from './mode.ts'
 export {
   type ObservedStatus,
   type ObservedValidator,

@@ -1,6 +1,7 @@
 import { originFileOf, programFile } from '@shardnet/node/config'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, writeFileSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
 import { z } from 'zod'
 import type { Testnet } from '../api/testnet.ts'
@@ -10,6 +11,7 @@ import { askSupervisor } from './control.ts'
 import { CRASH_LOOP_DEATHS, isStalled, stallMsOf } from './health.ts'
 import { LocalError } from './local-error.ts'
 import type { LocalPlace } from './local-place.ts'
+import { type Mode, modeBySize } from './mode.ts'
 import { type ObservedStatus, observeStatus } from './observe.ts'
 import { removeOwn } from './own-files.ts'
 import { identityOf, isRunning, type ProcessIdentity, waitForEnd } from './process-identity.ts'
@@ -42,6 +44,11 @@ export interface LaunchOptions {
   readonly isEphemeral: boolean
   /** First port to use, or null for free ones. */
   readonly portsFrom: number | null
+  /**
+   * How its validators run; `processes` by default. `bySize` is the mode that a resumed testnet had
+   * at this size, and otherwise the one that suits this machine.
+   */
+  readonly mode?: Mode | 'bySize' | undefined
   /** For a new testnet only: the checked snapshots that it begins with, exported and by shard. */
   readonly origin?: (Origin & { readonly files: readonly Uint8Array[] }) | undefined
 }
@@ -80,7 +87,9 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
     )
   }
   try {
-    saveState(folder.stateFile, preparedState(folder, options))
+    const known = loadState(folder.stateFile)
+    const mode = modeOf(known, options)
+    saveState(folder.stateFile, { ...preparedState(folder, known, options), mode })
     return startSupervisor(place, folder)
   } catch (error) {
     releaseClaim(folder.root)
@@ -88,9 +97,20 @@ export function launchTestnet(place: LocalPlace, options: LaunchOptions): Launch
   }
 }
 
-function preparedState(folder: TestnetFolder, options: LaunchOptions): TestnetState {
+function modeOf(known: TestnetState | null, options: LaunchOptions): Mode {
+  const { document, isEphemeral, mode = 'processes' } = options
+  if (mode !== 'bySize') return mode
+  const sizeOf = ({ spec }: Testnet) => spec.shards * spec.validatorsPerShard
+  const isResumed = known !== null && !isEphemeral && sizeOf(known.document) === sizeOf(document)
+  return isResumed ? known.mode : modeBySize(sizeOf(document), availableParallelism())
+}
+
+function preparedState(
+  folder: TestnetFolder,
+  known: TestnetState | null,
+  options: LaunchOptions,
+): TestnetState {
   const { document, isEphemeral, portsFrom } = options
-  const known = loadState(folder.stateFile)
   if (known !== null && options.origin !== undefined) {
     const message = `Testnet ${folder.name} exists, and snapshots begin a new one: take another --name, or resume this one (${commandsFor(folder.name).up}).`
     throw new LocalError('unsupported', message)

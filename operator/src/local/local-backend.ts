@@ -56,7 +56,10 @@ export class LocalBackend {
     return this.#state.generations.map((state) => {
       const generation =
         this.#generations.get(state) ??
-        new Generation({ ...this.#options, save: () => this.#save() }, state)
+        new Generation(
+          { ...this.#options, mode: this.#state.mode, save: () => this.#save() },
+          state,
+        )
       this.#generations.set(state, generation)
       return generation
     })
@@ -116,6 +119,8 @@ export class LocalBackend {
     const plans = sets.map((set) => ({ set, plan: set.planAt(nowMs) }))
     const steps = plans.flatMap(({ set, plan }) => plan.actions.map((action) => ({ set, action })))
     const activations = steps.filter(({ action }) => action.kind === 'initialiseValidator')
+    // A dense process loads its code meanwhile.
+    if (!this.#isStopping) for (const { set } of activations) set.warmUp()
     if (activations.length > 0)
       await this.#initialise(
         activations.map(({ set, action }) => ({ set, seat: action.validator })),

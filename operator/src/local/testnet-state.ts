@@ -7,6 +7,7 @@ import { NetworkOfShard, Shard } from '../api/shard.ts'
 import { Testnet } from '../api/testnet.ts'
 import { isUnsettled } from '../plan/drain.ts'
 import { LocalError } from './local-error.ts'
+import { Mode } from './mode.ts'
 import { ProcessIdentity } from './process-identity.ts'
 
 const Port = z.int().min(1).max(65_535)
@@ -92,6 +93,8 @@ const TestnetState = z.strictObject({
   origin: Origin.optional(),
   /** Made by `start`: its data may go when the next run needs the name. */
   isEphemeral: z.boolean(),
+  /** Of its latest launch. */
+  mode: Mode.default('processes'),
   /** First port when somebody chose, else null. */
   portsFrom: Port.nullable(),
   /** Milliseconds since 1970. */
@@ -175,10 +178,11 @@ export function saveState(file: string, state: TestnetState): void {
   }
 }
 
-/** Every process that the state remembers, whether it runs or not. */
+/** Every process that the state remembers, once, whether it runs or not. */
 export function processesIn(state: TestnetState): readonly ProcessIdentity[] {
-  return state.generations
+  const all = state.generations
     .flatMap((generation) => generation.sets)
     .flatMap((set) => set.validators)
     .flatMap(({ process }) => (process === null ? [] : [process]))
+  return [...new Map(all.map((each) => [`${each.pid} ${each.startTime}`, each])).values()]
 }

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { Testnet } from '../api/testnet.ts'
 import { NetworkOfShard } from '../api/shard.ts'
 import { FaultStatus } from './fault-status.ts'
+import { Mode } from './mode.ts'
 import { ProcessIdentity } from './process-identity.ts'
 import { Handover } from './testnet-state.ts'
 
@@ -17,6 +18,7 @@ const ValidatorStatus = z.strictObject({
    * `paused`, `down`: by a fault.
    */
   state: z.enum(['starting', 'standby', 'running', 'waiting', 'stopped', 'paused', 'down']),
+  /** In the dense mode the same for all validators of a generation. */
   pid: z.number().nullable(),
   /** `host:port` */
   httpAddress: z.string(),
@@ -73,6 +75,8 @@ export const TestnetStatus = z.strictObject({
   name: z.string(),
   /** Of its processes. `running`: all take clients; `ending`: being taken down. */
   state: z.enum(['starting', 'running', 'resharding', 'ending', 'stopped']),
+  /** Of its latest launch. */
+  mode: Mode,
   folder: z.string(),
   /** Of its latest launch, in milliseconds since 1970; `ttl` counts from then. */
   createdAtMs: z.number(),

@@ -4,12 +4,17 @@ import type { ShardPlan } from '../plan/shard-plan.ts'
 import { afterDeath, type BackOff, NO_DEATHS } from './back-off.ts'
 import { LOCAL_HOST } from './ports.ts'
 import { LocalError } from './local-error.ts'
-import { endProcesses, type ProcessIdentity, signal } from './process-identity.ts'
+import type { ProcessIdentity } from './process-identity.ts'
 import { StatusProbe, type ValidatorReport } from './status-probe.ts'
+import {
+  type Starter,
+  startValidator,
+  type SupervisedRun,
+  type ValidatorEnd,
+} from './supervised-run.ts'
 import { type TestnetFolder, validatorFiles } from './testnet-folder.ts'
 import type { SetState, ValidatorState } from './testnet-state.ts'
 import type { ValidatorStatus } from './testnet-status.ts'
-import { startValidator, type ValidatorEnd, type ValidatorProcess } from './validator-process.ts'
 
 /** What a set needs of its supervisor. */
 export interface SetContext {
@@ -22,7 +27,7 @@ export interface SetContext {
 
 interface SupervisedValidator {
   readonly state: ValidatorState
-  process: ValidatorProcess | null
+  process: SupervisedRun | null
   /** Of that process. */
   probe: StatusProbe | null
   backOff: BackOff
@@ -32,20 +37,18 @@ interface SupervisedValidator {
   readonly heldBy: Map<string, number>
   /** Faults that keep its process stopped. */
   readonly pausedBy: Set<string>
-  /** Process that a fault killed. */
-  killedBy: number | null
+  /** Whether a fault has killed that process. */
+  isKilled: boolean
 }
-
-const END_GRACE_MS = 10_000
 
 /** The validators of one set on this machine: what a StatefulSet is in a cluster. */
 export class ValidatorSet {
   readonly state: SetState
-  readonly #context: SetContext
+  readonly #context: SetContext & Starter
   readonly #seats: readonly SupervisedValidator[]
   #isStopping = false
 
-  constructor(context: SetContext, state: SetState) {
+  constructor(context: SetContext & Starter, state: SetState) {
     this.#context = context
     this.state = state
     this.#seats = state.validators.map((each) => {
@@ -58,7 +61,7 @@ export class ValidatorSet {
         lastEnd: null,
         heldBy: new Map(),
         pausedBy: new Set(),
-        killedBy: null,
+        isKilled: false,
       }
     })
   }
@@ -143,15 +146,19 @@ export class ValidatorSet {
       if (!report?.standby || report.votesFromEpoch === 0 || process === null) continue
       if (state.isActivated) console.log(`${this.plan.name}-${state.validator} has lost its disk`)
       state.isActivated = false
-      signal(process.identity, 'SIGKILL')
+      process.kill()
     }
+  }
+
+  /** Its validators will be started soon. */
+  warmUp(): void {
+    this.#context.runner.warmUp()
   }
 
   /** Starts one validator; it is remembered in the state, which the caller saves at once. */
   start(validator: number): void {
     const seat = this.#seatOf(validator)
-    const { configFile, logFile } = this.filesOf(validator)
-    const process = startValidator(this.#context.program, configFile, logFile, {
+    const process = startValidator(this.#context, this.filesOf(validator), {
       onReady: this.#context.onChange,
       onEnd: (end) => this.#onEnd(seat, end),
     })
@@ -160,7 +167,8 @@ export class ValidatorSet {
   }
 
   #onEnd(seat: SupervisedValidator, end: ValidatorEnd): void {
-    const isByFault = seat.killedBy === seat.process?.identity.pid
+    const isByFault = seat.isKilled
+    seat.isKilled = false
     seat.process = null
     seat.probe = null
     seat.pausedBy.clear()
@@ -187,19 +195,18 @@ export class ValidatorSet {
   }
 
   /**
-   * Ends a validator with SIGKILL and keeps it down for so long; then it is started like any other.
+   * Kills a validator and keeps it down for so long; then it is started like any other.
    */
   kill(by: string, validator: number, downForMs: number): void {
     const seat = this.#seatOf(validator)
     if (downForMs > 0) seat.heldBy.set(by, performance.now() + downForMs)
-    const identity = seat.process?.identity
-    if (identity === undefined) {
+    if (seat.process === null) {
       if (downForMs === 0)
         throw new LocalError('notRunning', `${this.plan.name}-${validator} is down.`)
       return
     }
-    seat.killedBy = identity.pid
-    signal(identity, 'SIGKILL')
+    seat.isKilled = true
+    seat.process.kill()
   }
 
   /** Lets a validator start that a kill keeps down. */
@@ -214,28 +221,24 @@ export class ValidatorSet {
    */
   pause(by: string, validator: number): ProcessIdentity {
     const seat = this.#seatOf(validator)
-    const identity = seat.process?.identity
-    if (identity === undefined || !signal(identity, 'SIGSTOP'))
+    if (seat.process === null || !seat.process.pause())
       throw new LocalError('notRunning', `${this.plan.name}-${validator} is down.`)
     seat.pausedBy.add(by)
-    return identity
+    return seat.process.identity
   }
 
   /** Takes one pause back; the process goes on when no other keeps it stopped. */
   resume(by: string, validator: number): void {
     const seat = this.#seatOf(validator)
     const wasPaused = seat.pausedBy.delete(by)
-    if (wasPaused && seat.pausedBy.size === 0 && seat.process !== null)
-      signal(seat.process.identity, 'SIGCONT')
+    if (wasPaused && seat.pausedBy.size === 0) seat.process?.resume()
   }
 
   /** Ends all of its processes, in good order where they let us. */
   async stop(): Promise<void> {
     this.#isStopping = true
-    const running = this.#seats.flatMap(({ process }) =>
-      process === null ? [] : [process.identity],
-    )
-    await endProcesses(running, END_GRACE_MS)
+    await Promise.all(this.#seats.flatMap(({ process }) => process?.stop() ?? []))
+    await this.#context.runner.release()
   }
 
   status(): readonly ValidatorStatus[] {

@@ -1,0 +1,53 @@
+/** How long those that are prepared wait for the next one, which may have a long log to read. */
+const PATIENCE_MS = 3_000
+
+/** One validator's place at the gate. */
+export interface GatePass {
+  /** It waits; `begin` is called once, when it may go on. */
+  onPrepared(begin: () => void): void
+  /** It has ended, or is ready without having waited. */
+  leave(): void
+}
+
+/**
+ * Lets validators that start at the same time join the network together. The first of them would
+ * otherwise dial ports that are not bound, and skip the views of proposers that are still loading.
+ */
+export class StartGate {
+  readonly #preparing = new Set<GatePass>()
+  readonly #waiting = new Map<GatePass, () => void>()
+  #timer: NodeJS.Timeout | undefined
+
+  /** A validator is being started. */
+  enter(): GatePass {
+    const pass: GatePass = {
+      onPrepared: (begin) => {
+        this.#waiting.set(pass, begin)
+        this.#arrived(pass)
+        if (this.#waiting.size === 0) return
+        clearTimeout(this.#timer)
+        this.#timer = setTimeout(() => this.#open(), PATIENCE_MS).unref()
+      },
+      leave: () => {
+        this.#waiting.delete(pass)
+        this.#arrived(pass)
+      },
+    }
+    this.#preparing.add(pass)
+    return pass
+  }
+
+  #arrived(pass: GatePass): void {
+    this.#preparing.delete(pass)
+    if (this.#preparing.size === 0) this.#open()
+  }
+
+  /** Nobody waits a second time for one that was late. */
+  #open(): void {
+    clearTimeout(this.#timer)
+    const waiting = [...this.#waiting.values()]
+    this.#waiting.clear()
+    this.#preparing.clear()
+    for (const begin of waiting) begin()
+  }
+}

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { modeBySize } from '../src/local/mode.ts'
+import { StartGate } from '../src/local/start-gate.ts'
+
+test('a testnet is dense above 12 validators and 4 a core', () => {
+  assert.deepEqual([modeBySize(12, 1), modeBySize(32, 8)], ['processes', 'processes'])
+  assert.deepEqual([modeBySize(13, 2), modeBySize(33, 8)], ['dense', 'dense'])
+})
+
+test('validators begin when the last one is prepared or has ended, and a later one at once', () => {
+  const gate = new StartGate()
+  const begun: string[] = []
+  const [a, b, c] = [gate.enter(), gate.enter(), gate.enter()]
+  a.onPrepared(() => begun.push('a'))
+  b.onPrepared(() => begun.push('b'))
+  assert.equal(begun.length, 0)
+  c.leave()
+  gate.enter().onPrepared(() => begun.push('c again'))
+  assert.deepEqual(begun, ['a', 'b', 'c again'])
+})
+
+test('one that hangs keeps the others back for three seconds, and only once', ({ mock }) => {
+  mock.timers.enable({ apis: ['setTimeout'] })
+  const gate = new StartGate()
+  let begun = 0
+  gate.enter()
+  gate.enter().onPrepared(() => begun++)
+  mock.timers.tick(2_999)
+  assert.equal(begun, 0)
+  mock.timers.tick(1)
+  gate.enter().onPrepared(() => begun++)
+  assert.equal(begun, 2)
+})
