@@ -28,6 +28,14 @@ export function withTestnetFlags(command: Command): Command {
     .option('--validators <N>', 'validators of each shard')
 }
 
+/** Declares how the validators of a testnet on this machine run. */
+export function withModeFlag(command: Command): Command {
+  return command.option(
+    '--mode <MODE>',
+    'processes: one for each validator; dense: one for all (default: dense above 12 validators and 4 a core)',
+  )
+}
+
 /** Declares what a change that needs another network does. */
 export function withReshardFlag(command: Command): Command {
   return command.option(

@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { withLoadFlags, withOutputFlags, withTestnetFlags } from '../command.ts'
+import { withLoadFlags, withModeFlag, withOutputFlags, withTestnetFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { type DocumentFlags, readRun } from '../flags.ts'
 import { bytesText, shardsText } from '../view/format.ts'
@@ -9,8 +9,10 @@ import { textStream, placeProblemsOf, writeJson } from '../output.ts'
 import { softwareVersion } from '../place.ts'
 import { folderBytes } from '../folder-size.ts'
 import { portsFromOf } from '../ports-from.ts'
+import { parseMode } from '../typed-mode.ts'
 
 interface StartFlags extends DocumentFlags, PriceFlags {
+  readonly mode?: string
   readonly out?: string
   readonly json?: string
   readonly portsFrom?: string
@@ -22,7 +24,7 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
     .command('start')
     .argument('[FILE]', 'YAML file with a Testnet and optionally a LoadTest')
     .description('run a testnet under load, check it and report on it')
-  withOutputFlags(withLoadFlags(withTestnetFlags(command)))
+  withOutputFlags(withLoadFlags(withModeFlag(withTestnetFlags(command))))
     .option('--ports-from <N>', 'first port to use (default: free ones)')
     .action(async (file: string | undefined, flags: StartFlags) => end(await start(file, flags)))
 }
@@ -30,6 +32,7 @@ export function addStart(program: Command, end: (code: ExitCode) => void): void 
 async function start(file: string | undefined, flags: StartFlags): Promise<ExitCode> {
   const stream = textStream(flags.json)
   const { port, problems } = portsFromOf(flags.portsFrom)
+  const mode = parseMode(flags.mode, problems)
   const documents = readRun(file, flags, [...problems, ...placeProblemsOf(flags)])
   const { testnet, loadTest } = documents
   const prices = pricesOf(flags)
@@ -49,6 +52,7 @@ async function start(file: string | undefined, flags: StartFlags): Promise<ExitC
     prices,
     isNamed: flags.name !== undefined || file !== undefined,
     portsFrom: port,
+    mode,
     startMs: 0,
     command: commandText(process.argv.slice(2)),
     reportFolder: files.folder,

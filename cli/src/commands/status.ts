@@ -22,6 +22,7 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
   const { testnetName } = await import('../testnet-name.ts')
   const { tableText } = await import('../view/format.ts')
   const { generationLines } = await import('../view/resharding-text.ts')
+  const { modeLines } = await import('../view/mode-text.ts')
   const { writeJson } = await import('../output.ts')
   const place = localPlace()
   const found = await observeTestnet(place, testnetName(place, typed, name))
@@ -39,7 +40,13 @@ async function status(typed: string | undefined, { name, json }: StatusFlags): P
     each.lastEnd ?? '',
   ])
   const head = `Testnet ${found.name}: ${found.summary}, network ${found.networkId ?? 'not made yet'}`
-  const lines = [head, found.message, ...generationLines(found), `Data ${found.folder}`]
+  const lines = [
+    head,
+    found.message,
+    ...generationLines(found),
+    ...modeLines(found),
+    `Data ${found.folder}`,
+  ]
   process.stdout.write(`${lines.join('\n')}\n\n`)
   const titles = ['VALIDATOR', 'STATE', 'HEIGHT', 'EPOCH', 'RESTARTS', 'PROCESS', 'RPC', 'LAST END']
   process.stdout.write(`${tableText([titles, ...rows])}\n`)

@@ -1,17 +1,19 @@
 import type { Command } from 'commander'
 import { DEFAULT_NAME, type Testnet } from '@shardnet/operator/api'
 import type { LaunchedTestnet, ObservedStatus, TestnetStatus } from '@shardnet/operator/local'
-import { jsonOption, withReshardFlag, withTestnetFlags } from '../command.ts'
+import { jsonOption, withModeFlag, withReshardFlag, withTestnetFlags } from '../command.ts'
 import { type ExitCode, exitCode } from '../exit-code.ts'
 import { readChange, readRun } from '../flags.ts'
 import { placeProblemsOf, textStream, writeJson } from '../output.ts'
 import { portsFromOf } from '../ports-from.ts'
+import { parseMode } from '../typed-mode.ts'
 import { flagProblem, InputError } from '../input-error.ts'
 import type { ChangeOutcome } from '../run/follow-change.ts'
 import type { Monitor } from '../run/monitor.ts'
 import type { OriginFlags } from '../run/origin.ts'
 
 interface UpFlags extends OriginFlags {
+  readonly mode?: string
   readonly detach?: boolean
   readonly monitor?: boolean
   readonly portsFrom?: string
@@ -27,7 +29,7 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
       'YAML file with a Testnet, or a testnet to resume (default: the testnet as it is, or a new one)',
     )
     .description('launch a testnet and keep it running, or change the one that runs')
-  withReshardFlag(withTestnetFlags(command))
+  withReshardFlag(withModeFlag(withTestnetFlags(command)))
     .option('--detach', 'return when every shard commits, and leave it running')
     .option('--snapshot <FILE...>', 'a new testnet begins with these, one exported from each shard')
     .option('--genesis <HASH>', 'with --snapshot: the network id that they are checked against')
@@ -39,6 +41,7 @@ export function addUp(program: Command, end: (code: ExitCode) => void): void {
 
 async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const { port, problems } = portsFromOf(flags.portsFrom)
+  const mode = parseMode(flags.mode, problems)
   if (flags.monitor === true && flags.detach === true)
     problems.push(flagProblem('--monitor', 'no --detach: it ends with this command', '--detach'))
   problems.push(...placeProblemsOf(flags))
@@ -55,12 +58,13 @@ async function up(file: string | undefined, flags: UpFlags): Promise<ExitCode> {
   const place = localPlace()
   if (seeded === null && isSupervised(place, testnet.metadata.name)) {
     const { changeTestnet } = await import('../run/change-testnet.ts')
-    return changeTestnet(testnet, flags)
+    return changeTestnet(testnet, { json: flags.json, mode })
   }
   const launched = launchTestnet(place, {
     document: testnet,
     isEphemeral: false,
     portsFrom: port,
+    mode,
     origin: seeded?.origin,
   })
   if (seeded !== null) textStream(flags.json).write(`${seeded.summary}\n`)

@@ -3,6 +3,7 @@ import {
   applyTo,
   commandsFor,
   LocalError,
+  type Mode,
   observeStatus,
   statusOf,
   type TestnetStatus,
@@ -10,7 +11,7 @@ import {
 import { changesNetwork, discardsLedger } from '@shardnet/operator/plan'
 import { totalmem } from 'node:os'
 import { type ExitCode, exitCode } from '../exit-code.ts'
-import { InputError } from '../input-error.ts'
+import { flagProblem, InputError } from '../input-error.ts'
 import { textStream, writeJson } from '../output.ts'
 import { localPlace } from '../place.ts'
 import { bytesText } from '../view/format.ts'
@@ -19,9 +20,14 @@ import { followChange, stoppedError } from './follow-change.ts'
 import { isInterruption, watchInterrupts } from './interrupt.ts'
 import { VALIDATOR_BYTES_MIN } from './machine-checks.ts'
 
+/** Of a validator in the dense mode, at least. */
+const DENSE_VALIDATOR_BYTES_MIN = 8_000_000
+
 /** How a change is made and told. */
 export interface ChangeOptions {
   readonly json?: string | undefined
+  /** Must be the one that the testnet runs in. */
+  readonly mode?: Mode | 'bySize'
   readonly drainTimeoutMs?: number | null
 }
 
@@ -36,6 +42,7 @@ export async function changeTestnet(testnet: Testnet, options: ChangeOptions): P
   const stream = textStream(json)
   const say = (text: string) => void stream.write(`${text}\n`)
   const before = await statusOf(localPlace(), name)
+  mustKeepMode(before, options)
   if (changesNetwork(before.document, testnet)) mustFitInMemory(before, testnet)
   const interrupt = watchInterrupts(
     () => say(`The change goes on; see: ${commandsFor(name).status}`),
@@ -81,10 +88,17 @@ function headlineOf({ name, network, document }: TestnetStatus, testnet: Testnet
     : `Resharding testnet ${name}, ${change}.`
 }
 
+function mustKeepMode({ name, mode }: TestnetStatus, { mode: wanted }: ChangeOptions): void {
+  if (wanted === undefined || wanted === 'bySize' || wanted === mode) return
+  const expected = `${mode} while testnet ${name} runs (first: ${commandsFor(name).down})`
+  throw new InputError([flagProblem('--mode', expected, wanted)])
+}
+
 /** The system would end processes to make room, those that have the ledger among them. */
-function mustFitInMemory({ validators }: TestnetStatus, { spec }: Testnet): void {
+function mustFitInMemory({ validators, mode }: TestnetStatus, { spec }: Testnet): void {
   const wanted = spec.shards * spec.validatorsPerShard
-  const room = Math.floor(totalmem() / VALIDATOR_BYTES_MIN) - validators.length
+  const eachBytes = mode === 'dense' ? DENSE_VALIDATOR_BYTES_MIN : VALIDATOR_BYTES_MIN
+  const room = Math.floor(totalmem() / eachBytes) - validators.length
   if (wanted <= Math.max(room, validators.length)) return
   throw new InputError([
     `shards x validators: expected at most ${room} validators, which ${bytesText(totalmem())} of memory hold beside the ${validators.length} that serve, got ${wanted}`,

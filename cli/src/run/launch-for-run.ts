@@ -2,6 +2,7 @@ import type { RunDocuments } from '@shardnet/operator/api'
 import {
   isSupervised,
   type LaunchedTestnet,
+  type LaunchOptions,
   launchTestnet,
   LocalError,
   type LocalPlace,
@@ -12,6 +13,7 @@ export interface RunLaunch {
   readonly documents: RunDocuments
   readonly isNamed: boolean
   readonly portsFrom: number | null
+  readonly mode: LaunchOptions['mode']
 }
 
 const RUNS_MAX = 100
@@ -23,7 +25,7 @@ const RUNS_MAX = 100
  */
 export function launchForRun(
   place: LocalPlace,
-  { documents, isNamed, portsFrom }: RunLaunch,
+  { documents, isNamed, portsFrom, mode }: RunLaunch,
 ): LaunchedTestnet {
   const { testnet } = documents
   const base = testnet.metadata.name
@@ -33,7 +35,7 @@ export function launchForRun(
     const isLast = isNamed || turn === RUNS_MAX
     if (!isLast && isSupervised(place, name)) continue
     try {
-      return launchTestnet(place, { document, isEphemeral: true, portsFrom })
+      return launchTestnet(place, { document, isEphemeral: true, portsFrom, mode })
     } catch (error) {
       // Another launcher took the name meanwhile, or it is a testnet with data to keep.
       if (isLast || !(error instanceof LocalError && error.code === 'alreadyRunning')) throw error

@@ -6,12 +6,13 @@ import { openRunView } from '../view/run-view.ts'
 import type { PlannedCell } from './matrix-plan.ts'
 import { mustBeReplaceable, writeReportFile } from './report-files.ts'
 import { reportFilesFor, reportFilesIn, writeReport } from './results.ts'
-import { startRun } from './start-run.ts'
+import { type StartRequest, startRun } from './start-run.ts'
 
 /** What a matrix is told. */
 export interface MatrixRequest {
   readonly testnet: Testnet
   readonly isNamed: boolean
+  readonly mode: StartRequest['mode']
   readonly cells: readonly PlannedCell[]
   readonly folder: string
   readonly command: string
@@ -47,6 +48,7 @@ export async function runMatrix(request: MatrixRequest): Promise<DoneMatrix> {
       documents: { testnet: request.testnet, loadTest },
       isNamed: request.isNamed,
       portsFrom: null,
+      mode: request.mode,
       startMs: performance.now(),
       command: `${command}   # ${words}`,
       reportFolder: files.folder,

@@ -24,11 +24,22 @@ export async function diff(
     problems.push(
       `--tolerance: expected a share such as 2%, got ${JSON.stringify(flags.tolerance)}`,
     )
+  problems.push(...modeProblems([...before, ...after]))
   if (problems.length > 0) throw new InputError(problems)
   const comparison = compare(before, after, Number(share) / 100)
   if (flags.json !== undefined) writeJson(flags.json, comparison)
   textStream(flags.json).write(`${comparisonText(comparison)}\n`)
   return comparison.outcome === 'worse' ? exitCode.failed : exitCode.passed
+}
+
+/** A difference between the modes would pass for one between the runs. */
+function modeProblems(runs: Parameters<typeof compare>[0]): readonly string[] {
+  const dense = runs.find(({ result }) => result.configuration.mode === 'dense')
+  const other = runs.find(({ result }) => result.configuration.mode !== 'dense')
+  if (dense === undefined || other === undefined) return []
+  return [
+    `A and B: expected runs of one mode, got ${dense.name}, which is dense, and ${other.name}, which is not: repeat one side with --mode`,
+  ]
 }
 
 const OUTCOME_WORDS = {

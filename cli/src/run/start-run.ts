@@ -1,7 +1,12 @@
 import type { LoadProgress, LoadResult } from '@shardnet/load-generator'
 import type { RunPrices } from '@shardnet/load-generator/cost'
 import type { RunDocuments } from '@shardnet/operator/api'
-import { type LaunchedTestnet, statusOf, type TestnetStatus } from '@shardnet/operator/local'
+import {
+  type LaunchedTestnet,
+  type LaunchOptions,
+  statusOf,
+  type TestnetStatus,
+} from '@shardnet/operator/local'
 import { localPlace } from '../place.ts'
 import { addressLines } from '../view/addresses.ts'
 import type { RunView } from '../view/run-view.ts'
@@ -25,6 +30,7 @@ export interface StartRequest {
   /** Whether the name was chosen; a default name gives way to a run that has it already. */
   readonly isNamed: boolean
   readonly portsFrom: number | null
+  readonly mode: LaunchOptions['mode']
   /** When the run began, on the clock that begins with the process. */
   readonly startMs: number
   /** What to type to do this again. */

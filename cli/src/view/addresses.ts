@@ -2,6 +2,7 @@ import type { TestnetStatus } from '@shardnet/operator/local'
 import { fundedAccount } from '../run/funded-account.ts'
 import { upNetworkOf } from '../run/load-network.ts'
 import { tableText } from './format.ts'
+import { modeLines } from './mode-text.ts'
 import { layoutText } from './resharding-text.ts'
 
 /**
@@ -24,6 +25,7 @@ export async function addressLines(
   return [
     '',
     `Testnet ${status.name}: ${layoutText(network)}`,
+    ...modeLines(status).map((line) => `  ${line}`),
     `  Genesis hash (network id) ${networkId}`,
     tableText([['', 'Live page and RPC', 'Metrics'], ...rows]),
     `  Funded account 0/0: address ${hex(account.address)}`,

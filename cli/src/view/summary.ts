@@ -4,6 +4,7 @@ import {
   failuresOf,
   failureText,
   layoutText,
+  modeSentences,
   pauseText,
   SAFETY_NOTE,
   scenarioText,
@@ -42,6 +43,7 @@ export function summaryText(result: LoadResult, stream: NodeJS.WriteStream): str
   const { counts, latency, verdict, safety } = result
   const isStaged = (result.resharding?.stages.length ?? 1) > 1
   const all = [
+    ...modeSentences(result.configuration).map((text, index) => [index === 0 ? 'Mode' : '', text]),
     ...stageRows(result),
     [
       'Offered',

@@ -25,6 +25,8 @@ const NAMES: Readonly<Record<ResourceKind, string>> = {
 /** The measurements from which the bottleneck is found. */
 export interface BottleneckFacts {
   readonly resources: Resources | null
+  /** The validators share one main thread and one signature worker. */
+  readonly isDense?: boolean
   /** Largest lateness that 99 % of the sends stayed below, and the limit for it. */
   readonly latenessP99Ms: number | null
   readonly latenessLimitMs: number
@@ -40,10 +42,11 @@ type Load = Bottleneck['loads'][number]
  * its doing; then the one furthest above its limit; the processor before what suffers from it.
  */
 export function bottleneckOf(facts: BottleneckFacts): Bottleneck {
-  const { resources } = facts
-  const loads = [generatorLoad(facts), ...(resources === null ? [] : loadsOf(resources))].toSorted(
-    (a, b) => fullness(b) - fullness(a),
-  )
+  const { resources, isDense = false } = facts
+  const loads = [
+    generatorLoad(facts),
+    ...(resources === null ? [] : loadsOf(resources, isDense)),
+  ].toSorted((a, b) => fullness(b) - fullness(a))
   const generator = loads.find(({ kind }) => kind === 'generator')
   if (generator !== undefined && fullness(generator) > 1) return named(generator, loads)
   if (resources === null || resources.validators === 0) {
@@ -88,18 +91,19 @@ function generatorLoad(facts: BottleneckFacts): Load {
   return { kind: 'generator', load, limit: LIMITS.generator, text }
 }
 
-function loadsOf(resources: Resources): Load[] {
+function loadsOf(resources: Resources, isDense: boolean): Load[] {
   const seconds = (resources.toMs - resources.fromMs) / 1_000
   const { validators } = resources
   if (seconds <= 0 || validators === 0) return []
+  const workerLoad = resources.signatureSeconds / (seconds * (isDense ? 1 : validators))
   return [
     cpuLoad(resources, seconds),
-    eventLoopLoad(resources),
+    isDense ? sharedThreadLoad(resources, seconds) : eventLoopLoad(resources),
     {
       kind: 'signatures',
-      load: resources.signatureSeconds / (seconds * validators),
+      load: workerLoad,
       limit: LIMITS.signatures,
-      text: `signature workers were busy ${percent(resources.signatureSeconds / (seconds * validators))} of the time`,
+      text: `signature workers were busy ${percent(workerLoad)} of the time`,
     },
     networkLoad(resources),
     {
@@ -129,6 +133,13 @@ function eventLoopLoad({ eventLoopDelayP99Ms }: Resources): Load {
     eventLoopDelayP99Ms === null
       ? 'not measured'
       : `1 % of the turns of a main thread came ${time(eventLoopDelayP99Ms)} late or later`
+  return { kind: 'eventLoop', load, limit: LIMITS.eventLoop, text }
+}
+
+/** The process counts its helper threads too, so this is an upper bound. */
+function sharedThreadLoad({ cpuSeconds, signatureSeconds }: Resources, seconds: number): Load {
+  const load = Math.max(0, cpuSeconds - signatureSeconds) / seconds
+  const text = `all validators share it in the dense mode, and their process used ${load.toFixed(2)} cores beside its signature worker`
   return { kind: 'eventLoop', load, limit: LIMITS.eventLoop, text }
 }
 

@@ -258,6 +258,7 @@ function warningsOf(before: readonly NamedResult[], after: readonly NamedResult[
   differing('size', ({ configuration }) => [configuration.shards, configuration.validatorsPerShard])
   differing('workload', ({ configuration: { workload } }) => ({ ...workload, seed: 0 }))
   differing('kind: some are simulated', ({ simulated = false }) => simulated)
+  differing('mode: some are dense', ({ configuration }) => configuration.mode === 'dense')
   differing('arrivals', ({ configuration }) => configuration.arrivals)
   return warnings
 }

@@ -1,5 +1,6 @@
 import { durationText } from '../duration.ts'
 import { failuresOf, failureText } from '../result/failures.ts'
+import { modeSentences } from '../result/mode.ts'
 import type { LoadResult } from '../result/result.ts'
 import { countText, percentText, rateText, timeText } from './figures.ts'
 import { markup, type Markup } from './markup.ts'
@@ -150,6 +151,7 @@ export function configurationSection(result: LoadResult): Markup {
   const rows: Row[] = [
     ['Shards', countText(configuration.shards)],
     ['Validators per shard', countText(configuration.validatorsPerShard)],
+    ['Mode', modeSentences(configuration).join(' ') || 'not known'],
     ['Accounts per shard', countText(configuration.accountsPerShard)],
     ['Workload', workload.profile],
     ...Object.entries(workload.settings).map(([name, value]): Row => [name, textOf(value)]),

@@ -1,4 +1,5 @@
 import type { Resharding } from '../result/resharding-shape.ts'
+import { modeSentences } from '../result/mode.ts'
 import { layoutText } from '../result/resharding-text.ts'
 import type { LoadResult } from '../result/result.ts'
 import type { CriterionOutcome } from '../result/verdict-shape.ts'
@@ -38,9 +39,13 @@ export function verdictSection(result: LoadResult): Markup {
     const items = sentences.map((sentence) => markup`<li>${sentence}</li>`)
     return items.length > 0 ? markup`<ul class="${name}">${items}</ul>` : markup``
   }
-  const notes = verdict.notes.map((note) => `Note: ${note}`)
+  const isDense = result.configuration.mode === 'dense'
+  const notes = [
+    ...(isDense ? [`Mode ${modeSentences(result.configuration).join(' ')}`] : []),
+    ...verdict.notes.map((note) => `Note: ${note}`),
+  ]
   return markup`<header>
-    <p class="eyebrow">shardnet load report${result.simulated ? ' · simulated, not measured' : ''}</p>
+    <p class="eyebrow">shardnet load report${result.simulated ? ' · simulated, not measured' : ''}${isDense ? ' · dense mode' : ''}</p>
     <h1>${result.name}</h1>
     <p class="quiet">${subtitleOf(result)}</p>
     <div class="verdict ${verdict.kind}">

@@ -14,6 +14,8 @@ export interface ValidatorReading {
   readonly validator: number
   /** Distinguishes a validator from the process that was started in its place. */
   readonly startTimeSeconds: number
+  /** Validators in its process: more than 1 in the dense mode, and 0 if it does not say. */
+  readonly processValidators: number
   readonly cpuSeconds: number
   /** 99th percentile since the reading before. */
   readonly eventLoopDelaySeconds: number
@@ -65,6 +67,7 @@ export function readingOf(
     shard: seat.shard,
     validator: seat.validator,
     startTimeSeconds: total(catalogue.startTimeSeconds),
+    processValidators: total(catalogue.processValidators),
     cpuSeconds: total(catalogue.cpuSeconds),
     eventLoopDelaySeconds: total(catalogue.eventLoopDelaySeconds),
     signatureChecks: total(catalogue.signaturesChecked),

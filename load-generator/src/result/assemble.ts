@@ -8,6 +8,7 @@ import { adherenceOf, type ScheduleAdherence } from '../analysis/generator-limit
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { NetworkFacts } from '../network.ts'
 import type { Reading } from '../resources/reading.ts'
+import { modeOf } from './mode.ts'
 import { RESULT_FORMAT, type LoadResult, type SafetyCheck } from './result.ts'
 import type { ResultFact } from './shapes.ts'
 import type { Resharding, Stage } from './resharding-shape.ts'
@@ -113,7 +114,7 @@ export function assembleResult(
     shards: stage.shards,
     series,
     marks: epochMarksOfStages(stages, readings, series),
-    configuration: configurationOf(request, stage),
+    configuration: { ...configurationOf(request, stage), ...modeOf(readings) },
   }
   return withMarks(result, [...pauseMarksOf(resharding), ...unseenMarksOf(result)])
 }

@@ -17,6 +17,13 @@ export const Configuration = z.strictObject({
   shards: count,
   validatorsPerShard: count,
   accountsPerShard: count.describe('Accounts of the genesis; on average after a resharding.'),
+  mode: z
+    .enum(['processes', 'dense'])
+    .optional()
+    .describe(
+      'Dense: many validators ran in one process, so processor time, memory and latency are not those of real validators. Absent where no metrics of validators could be read.',
+    ),
+  shared: z.array(z.string()).optional().describe('What the validators shared in that mode.'),
   workload: z.strictObject({
     profile: z.string(),
     fee: count,

@@ -18,6 +18,7 @@ import type { Tally } from '../counting/tally.ts'
 import type { LoadRunEnd } from '../engine/send-loop.ts'
 import type { NetworkFacts } from '../network.ts'
 import { readingsOfStage, type Reading } from '../resources/reading.ts'
+import { modeOf } from './mode.ts'
 import type { Pause, Stage } from './resharding-shape.ts'
 import type { ResultMark } from './series-shape.ts'
 import type { SteadyState } from './steady-state-shape.ts'
@@ -98,6 +99,7 @@ export function analyseStage(run: CountedRun, index: number): AnalysedStage {
     resources,
     bottleneck: bottleneckOf({
       resources,
+      isDense: modeOf(run.readings).mode === 'dense',
       latenessP99Ms: adherence.latenessP99Ms,
       latenessLimitMs: LATENESS_P99_MAX_MS,
       unsentShare: adherence.unsentShare,

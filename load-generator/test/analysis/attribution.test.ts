@@ -11,7 +11,13 @@ import { parseMetrics } from '@shardnet/node/metrics'
 import { Bottleneck, type Resources } from '../../src/result/resources-shape.ts'
 import { resourcesSection } from '../example-sections.ts'
 
-const HELD = { latenessP99Ms: 2, latenessLimitMs: 100, unsentShare: 0, unsentLimit: 0.01 }
+const HELD = {
+  isDense: false,
+  latenessP99Ms: 2,
+  latenessLimitMs: 100,
+  unsentShare: 0,
+  unsentLimit: 0.01,
+}
 const seconds = (resourcesSection.toMs - resourcesSection.fromMs) / 1_000
 
 const table: readonly (readonly [string, Partial<Resources>, Partial<typeof HELD>, string])[] = [
@@ -32,6 +38,18 @@ const table: readonly (readonly [string, Partial<Resources>, Partial<typeof HELD
   ],
   ['signature workers never rest', { signatureSeconds: 8 * seconds * 0.95 }, {}, 'signatures'],
   ['a main thread is late', { eventLoopDelayP99Ms: 900 }, {}, 'eventLoop'],
+  [
+    'the one thread of a dense run is full',
+    { cpuSeconds: 1.2 * seconds, signatureSeconds: 0 },
+    { isDense: true },
+    'eventLoop',
+  ],
+  [
+    'its one worker is full',
+    { cpuSeconds: seconds, signatureSeconds: 0.9 * seconds },
+    { isDense: true },
+    'signatures',
+  ],
   ['disks are waited for', { fsyncSeconds: 8 * seconds * 0.8 }, {}, 'disk'],
   ['queues to peers are long', { networkQueuedBytesMax: 9e6 }, {}, 'network'],
   ['frames are dropped', { networkDroppedFrames: 3 }, {}, 'network'],

@@ -135,11 +135,12 @@ test('what makes sides incomparable is said', () => {
   const other: LoadResult = {
     ...run.result,
     verdict: { ...run.result.verdict, kind: 'notSteady' },
-    configuration: { ...run.result.configuration, shards: 9 },
+    configuration: { ...run.result.configuration, shards: 9, mode: 'dense' },
   }
   const { warnings } = compare([run], [{ name: 'other', result: other }])
   assert.match(warnings.join('\n'), /other: its verdict is notSteady/)
   assert.match(warnings.join('\n'), /The runs differ in size/)
+  assert.match(warnings.join('\n'), /The runs differ in mode/)
 })
 
 test('facts that are not the same in all runs are listed with the values of each side', () => {

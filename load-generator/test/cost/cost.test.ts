@@ -148,6 +148,7 @@ test('measured egress follows what validators say they sent, by purpose', () => 
   const reading = (shard: number, validator: number, bytes: number): ValidatorReading => ({
     shard,
     validator,
+    processValidators: 1,
     startTimeSeconds: 1,
     epoch: 0,
     epochStartHeight: 0,

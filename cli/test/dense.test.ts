@@ -1,0 +1,112 @@
+import assert from 'node:assert/strict'
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test, type TestContext } from 'node:test'
+import { setTimeout as delay } from 'node:timers/promises'
+import { LoadResult } from '@shardnet/load-generator'
+import { type ObservedValidator, observeTestnet } from '@shardnet/operator/local'
+import { must } from '@shardnet/protocol/primitives'
+import { runMeasured, Workplace } from './shardnet.ts'
+
+/** A dense testnet of four validators, and what a test does with it. */
+async function denseTestnet(context: TestContext) {
+  const place = await Workplace.create(context)
+  const run = async (line: string): Promise<string> => {
+    const { code, output, errors } = await place.run(line.split(' '))
+    assert.equal(code, 0, `${line}: ${output}${errors}`)
+    return output
+  }
+  const local = { home: join(place.home, 'testnets'), cacheFolder: '', program: '' }
+  /** Waits until validator 3 and the lowest height of the others are so. */
+  const until = async (holds: (last: ObservedValidator, height: number) => boolean) => {
+    for (const signal = AbortSignal.timeout(600_000); ; await delay(300, null, { signal })) {
+      const { validators } = await observeTestnet(local, 'local')
+      const last = must(validators[3], 'there are four')
+      const height = Math.min(...validators.slice(0, 3).map((each) => each.height ?? 0))
+      if (holds(last, height)) return { last, height, validators }
+    }
+  }
+  /** Waits for a block above that height, which a transfer asks for. */
+  const goesOn = async (from: number) => {
+    await run('send --from 0/0 --to 0/1 --amount 1 --timeout 10m')
+    return until((_, height) => height > from)
+  }
+  assert.match(await run('up --detach --shards 1 --mode dense'), /Dense mode/)
+  return { place, run, until, goesOn }
+}
+
+test('one validator of a dense process is killed, paused, cut off or fails, and the others go on', async (context) => {
+  const { place, run, until, goesOn } = await denseTestnet(context)
+  const first = await until((last) => last.height !== null)
+  const { pid, dataDirectory, httpAddress, logFile } = first.last
+  assert.deepEqual(new Set(first.validators.map((each) => each.pid)), new Set([pid]))
+  const status = (ms: number) =>
+    fetch(`http://${httpAddress}/metrics`, { signal: AbortSignal.timeout(ms) })
+
+  await run('fault kill --validator 3 --for 10m')
+  const killed = await until((last) => last.pid === null)
+  assert.match(killed.last.lastEnd ?? '', /^killed/)
+  assert.equal(existsSync(join(dataDirectory, 'log', 'closed')), false, 'it ended in good order')
+  await assert.rejects(status(600_000), /fetch failed/)
+  const without = await goesOn(killed.height)
+
+  // Two failures of its own: one before its files are open, and one after its log is locked.
+  const [halted, snapshots] = [join(dataDirectory, 'halted'), join(dataDirectory, 'snapshot')]
+  writeFileSync(halted, 'by this test\n')
+  await run('fault clear')
+  await until((last) => /stopped for safety: .*by this test/.test(last.lastEnd ?? ''))
+  assert.match(readFileSync(logFile, 'utf8'), /by this test/)
+  rmSync(snapshots, { recursive: true, force: true })
+  writeFileSync(snapshots, '')
+  rmSync(halted)
+  await until((last) => /snapshot/.test(last.lastEnd ?? ''))
+  rmSync(snapshots)
+  await until((last) => (last.height ?? 0) >= without.height)
+
+  await run('fault pause --validator 3 --for 10m')
+  const paused = await until((last) => last.state === 'paused')
+  const asked = status(600_000).then((answer) => answer.text())
+  const meanwhile = await goesOn(paused.height)
+  assert.equal(await Promise.race([asked, delay(0, 'no answer')]), 'no answer')
+  await run('fault clear')
+  assert.match(await asked, /shardnet_process_validators\{[^}]*\} 4/)
+  await until((last) => (last.height ?? 0) >= meanwhile.height)
+
+  await run('fault partition --validator 3 --for 10m')
+  const cut = await goesOn((await goesOn(meanwhile.height)).height)
+  assert.ok((cut.last.height ?? Infinity) < cut.height)
+  await run('fault clear')
+  const healed = await until((last) => (last.height ?? 0) >= cut.height)
+  for (const other of healed.validators.slice(0, 3))
+    assert.deepEqual([other.pid, other.restarts], [pid, 0])
+
+  process.kill(must(pid, 'it runs'), 'SIGKILL')
+  const again = await until((last) => last.pid !== pid && last.height !== null)
+  assert.match(again.last.lastEnd ?? '', /the dense process ended with signal SIGKILL/)
+  await goesOn(healed.height)
+
+  const refused = await place.run('up --detach --mode processes'.split(' '))
+  assert.match(`${refused.code} ${refused.errors}`, /^2 .*--mode: expected dense while/)
+  await run('scale 2')
+  assert.match(await run('logs 1/2'), /ledger inherited/)
+  assert.match(await run('down'), /\b2 processes/)
+  await run('check')
+  assert.doesNotMatch(await run('up --detach --mode processes'), /Dense mode/)
+})
+
+test('summary, result and report of a dense run say so, and it is compared with no other mode', async (context) => {
+  const place = await Workplace.create(context)
+  const { output, errors } = await runMeasured(5, (seconds) =>
+    place.run(`start --shards 2 --mode dense --rate 20 --duration ${seconds}s --out a`.split(' ')),
+  )
+  assert.match(output, /^Mode +dense: the validators share one process/m, errors)
+  const read = (name: string) => readFileSync(join(place.home, 'a', name), 'utf8')
+  assert.match(read('report.html'), /not those of real validators/)
+  const result = LoadResult.parse(JSON.parse(read('result.json')))
+  assert.deepEqual([result.configuration.mode, result.safety.kind], ['dense', 'passed'])
+  assert.ok(result.counts.committedCrossShard > 0)
+  const configuration = { ...result.configuration, mode: 'processes', shared: [] }
+  writeFileSync(join(place.home, 'b.json'), JSON.stringify({ ...result, configuration }))
+  const diff = await place.run(['report', 'diff', 'a', 'b.json'])
+  assert.match(`${diff.code} ${diff.errors}`, /^2 .*expected runs of one mode/)
+})

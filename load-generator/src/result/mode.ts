@@ -1,0 +1,30 @@
+import type { Reading } from '../resources/reading.ts'
+import type { LoadResult } from './result.ts'
+
+type ModeFields = Pick<LoadResult['configuration'], 'mode' | 'shared'>
+
+/** What the validators of a dense process have in common. */
+const SHARED = [
+  'one process and its main thread',
+  'checks of signatures, each made once',
+  'frames in memory, without libp2p',
+]
+
+/** How the validators ran, by their own metrics; nothing where none could be read. */
+export function modeOf(readings: readonly Reading[]): ModeFields {
+  const counts = readings
+    .flatMap(({ validators }) => validators)
+    .map((reading) => reading?.processValidators ?? 0)
+  if (counts.some((count) => count > 1)) return { mode: 'dense', shared: [...SHARED] }
+  return counts.includes(1) ? { mode: 'processes', shared: [] } : {}
+}
+
+/** The mode of a run and what follows from it, in sentences; none where it is not known. */
+export function modeSentences({ mode, shared = [] }: ModeFields): readonly string[] {
+  if (mode === undefined) return []
+  if (mode === 'processes') return ['processes: each validator has its own.']
+  return [
+    `dense: the validators share ${shared.join('; ')}.`,
+    'Processor time, memory and latency are not those of real validators.',
+  ]
+}
