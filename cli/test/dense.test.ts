@@ -88,9 +88,8 @@ test('one validator of a dense process is killed, paused, cut off or fails, and 
   const refused = await place.run('up --detach --mode processes'.split(' '))
   assert.match(`${refused.code} ${refused.errors}`, /^2 .*--mode: expected dense while/)
   await run('scale 2')
-  assert.match(await run('logs 1/2'), /ledger inherited/)
-  assert.match(await run('down'), /\b2 processes/)
-  await run('check')
+  assert.match(await run('logs 1/2 --lines 1000'), /ledger inherited/)
+  assert.match(await run('down --check'), /\b2 processes/)
   assert.doesNotMatch(await run('up --detach --mode processes'), /Dense mode/)
 })
 
