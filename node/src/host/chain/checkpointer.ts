@@ -6,6 +6,8 @@ import type { OpenedChain } from './opened-chain.ts'
 
 const PAUSE_MS = 5_000
 const BLOCKS_MAX = 512
+/** The blocks of a sleeping shard are further apart than the pause, and not worth a save each. */
+const BLOCKS_MIN = 4
 
 /**
  * Saves the executed state now and then, so that a restart executes only the last seconds
@@ -43,7 +45,8 @@ export class Checkpointer {
     const { height } = this.#ledger
     const isDue =
       performance.now() - this.#savedAtMs >= PAUSE_MS || height - this.#savedHeight >= BLOCKS_MAX
-    if (this.#saving === null && isDue && height > this.#savedHeight) this.#saving = this.#save()
+    if (this.#saving === null && isDue && height - this.#savedHeight >= BLOCKS_MIN)
+      this.#saving = this.#save()
   }
 
   /** The last save of an orderly end, unless a restart has to execute an epoch end again. */

@@ -1,3 +1,4 @@
+import { clearTimeout, setTimeout } from 'node:timers'
 import { yamux } from '@libp2p/yamux'
 import type { MessageStream, StreamMuxer, StreamMuxerFactory } from '@libp2p/interface'
 import { mustHold } from '@shardnet/protocol/primitives'
@@ -13,6 +14,9 @@ const TYPE_DATA = 0
 export const STREAM_WINDOW_BYTES_MAX = 2_097_152
 const STREAM_WINDOW_BYTES_MIN = 262_144
 const STREAMS_MAX = 16
+const PING_INTERVAL_MS = 10_000
+/** A ping may take so many intervals, also where it waits behind a backlog. */
+const PING_INTERVALS_MAX = 1.5
 /** A frame of the largest window fits into 33 encrypted messages. */
 export const FRAME_PIECES_MAX = 1_024
 /**
@@ -26,16 +30,18 @@ interface MuxerInside {
   readonly streams: readonly { readonly streamId: number }[]
   onData(bytes: Uint8Array | Iterable<Uint8Array>): void
   sendFrame(header: FrameHeader, data?: unknown): boolean
+  ping(options?: unknown): Promise<number>
 }
 
 /**
  * Yamux that refuses a data frame longer than any window before it is buffered: the muxer itself
  * gathers a whole frame first and checks the window afterwards, so that one header could make it
  * hold 4 GiB. It bounds the pieces of a frame and the unsent bytes too, and sends fewer window
- * updates.
+ * updates. A connection whose peer does not answer a ping is aborted.
  */
-export function boundedYamux(): () => StreamMuxerFactory {
+export function boundedYamux(pingIntervalMs = PING_INTERVAL_MS): () => StreamMuxerFactory {
   const inner = yamux({
+    keepAliveInterval: pingIntervalMs,
     maxInboundStreams: STREAMS_MAX,
     maxOutboundStreams: STREAMS_MAX,
     streamOptions: {
@@ -56,6 +62,7 @@ export function boundedYamux(): () => StreamMuxerFactory {
         const inside = insideOf(muxer)
         guard(inside)
         spare(inside)
+        limitPings(inside, connection, PING_INTERVALS_MAX * pingIntervalMs)
         return muxer
       },
     }
@@ -64,7 +71,7 @@ export function boundedYamux(): () => StreamMuxerFactory {
 
 function insideOf(muxer: StreamMuxer): MuxerInside {
   const inside = muxer as unknown as MuxerInside
-  for (const name of ['onData', 'sendFrame'] as const)
+  for (const name of ['onData', 'sendFrame', 'ping'] as const)
     mustHold(typeof inside[name] === 'function', `a yamux muxer has ${name}`)
   return inside
 }
@@ -77,6 +84,19 @@ function spare(muxer: MuxerInside): void {
     const stream = muxer.streams.find(({ streamId }) => streamId === header.streamID)
     const next = stream === undefined ? header : updates.next(header, stream)
     return next === null || send(next, data)
+  }
+}
+
+/**
+ * The muxer pings, and would wait for ever. libp2p's own monitor opens a stream for each ping, which
+ * costs an idle validator half as much as its blocks.
+ */
+function limitPings(muxer: MuxerInside, connection: MessageStream, limitMs: number): void {
+  const ping = muxer.ping.bind(muxer)
+  muxer.ping = (options) => {
+    const abort = () => connection.abort(new Error('a ping was not answered'))
+    const timer = setTimeout(abort, limitMs).unref()
+    return ping(options).finally(() => clearTimeout(timer))
   }
 }
 

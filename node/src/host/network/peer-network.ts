@@ -37,6 +37,8 @@ export interface PeerNetworkOptions {
   readonly foreignLimits?: ForeignLimits
   /** How long a queue may stand before its connection is probed. */
   readonly stallMs?: number
+  /** Between two pings of a connection. */
+  readonly pingIntervalMs?: number
 }
 
 /**
@@ -51,8 +53,6 @@ export interface PeerStatus extends Seat, LinkStatus {
   readonly address: string | null
 }
 
-const PING_INTERVAL_MS = 10_000
-const PING_TIMEOUT_MS = 15_000
 const STALL_MS = 2_000
 /** What libp2p allows by default. */
 const DIALS_WAITING_MIN = 500
@@ -226,7 +226,7 @@ export class PeerNetwork {
           this.#peersMax,
         ),
       ],
-      streamMuxers: [boundedYamux()],
+      streamMuxers: [boundedYamux(this.#options.pingIntervalMs)],
       connectionGater: createConnectionGater(this.#directory, () => this.#refusedConnections++),
       connectionManager: {
         maxConnections: connectionsMax,
@@ -237,10 +237,8 @@ export class PeerNetwork {
         maxIncomingPendingConnections: 2 * HANDSHAKES_MAX,
         reconnectRetries: 0,
       },
-      connectionMonitor: {
-        pingInterval: PING_INTERVAL_MS,
-        pingTimeout: { minTimeout: PING_TIMEOUT_MS },
-      },
+      // The muxer pings.
+      connectionMonitor: { enabled: false },
     })
   }
 

@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks'
 import type { Logger } from 'pino'
 import type { Input } from '@shardnet/protocol/consensus'
 import type { OpenedChain } from '../chain/opened-chain.ts'
@@ -20,6 +21,7 @@ interface DiskHostPorts extends Pick<DiskGuardParts, 'prune' | 'join'> {
 export class DiskHost {
   readonly guard: DiskGuard
   readonly #log: OpenedChain['log']
+  readonly #replica: OpenedChain['replica']
   #timer: NodeJS.Timeout | undefined
 
   constructor({ log, replica, snapshots, reserve }: OpenedChain, ports: DiskHostPorts) {
@@ -29,6 +31,7 @@ export class DiskHost {
         ? 'without epochs nothing is pruned: raise diskBytesMax, or free space on the file system'
         : 'if the end of the epoch does not help, raise diskBytesMax or free space on the file system'
     this.#log = log
+    this.#replica = replica
     this.guard = new DiskGuard({
       ...ports,
       reserve,
@@ -54,10 +57,23 @@ export class DiskHost {
   /** After the replica's start. */
   start(): void {
     this.guard.check()
-    this.#timer = setInterval(() => this.guard.tick(), DISK_TICK_MS)
+    this.#planTick()
   }
 
   stop(): void {
-    clearInterval(this.#timer)
+    clearTimeout(this.#timer)
+  }
+
+  /** A shard that sleeps writes nothing, and what it writes after waking is checked by itself. */
+  #planTick(): void {
+    const sleepMs = this.#replica.pacemaker.enteredAtMs - performance.now()
+    this.#timer = setTimeout(
+      () => {
+        // First, because a tick may stop this host.
+        this.#planTick()
+        this.guard.tick()
+      },
+      DISK_TICK_MS + Math.max(0, sleepMs),
+    )
   }
 }
