@@ -11,6 +11,7 @@ export {
   type Arrivals,
   type Phase,
 } from './workload/arrivals.ts'
+export { ArrivalClock } from './workload/arrival-clock.ts'
 export { CriteriaSpec, criteriaOf, type Criteria } from './result/criteria.ts'
 export {
   discoverNetwork,

@@ -1,25 +1,15 @@
-import { InputError, PROJECT_ROOT, tableText } from '@shardnet/cli'
+import { PROJECT_ROOT, tableText } from '@shardnet/cli'
 import { must } from '@shardnet/protocol/primitives'
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { z } from 'zod'
 import { BenchError } from './bench-error.ts'
 import { benchHome, VALIDATORS } from './bench-testnet.ts'
 import type { AgainstCommand } from './flags.ts'
-import { git } from './git.ts'
 import { inOrderOf } from './peers/round.ts'
-import { cellText, spreadText } from './result-text.ts'
-
-/** A source tree, and the folder for its testnets and results. */
-interface Side {
-  readonly tree: string
-  readonly home: string
-  readonly signal: AbortSignal
-}
+import { cellText, spreadText } from './cell-text.ts'
+import { type Baseline, launch, modeFlagsOf, type Side } from './source-tree.ts'
+import { OTHERS_SHARE_MAX } from './window.ts'
 
 /** What one side measured, by the label of each figure. */
 type Measurement = Readonly<Record<string, number>>
@@ -41,31 +31,25 @@ const StartJson = z.object({
   resources: z.object({ fromMs: z.number(), toMs: z.number(), cpuSeconds: z.number() }),
 })
 
-/** Above this share of the CPU, other processes are mentioned beside a run. */
-const OTHERS_SHARE_MAX = 0.1
-
 /**
  * Measures a commit and the working tree in interleaved pairs, each through its own launcher, and
- * prints the comparison after every pair. The commit is cloned into a temporary folder.
- * @throws {InputError} for an unknown commit; {BenchError} when a run of either side fails.
+ * prints the comparison after every pair.
+ * @throws {BenchError} when a run of either side fails.
  */
 export async function compareWithCommit(
-  { commit, bench, pairs: count, rate }: AgainstCommand,
+  { bench, pairs: count, rate }: AgainstCommand,
+  { tree, commit }: Baseline,
   signal: AbortSignal,
   log: (line: string) => void,
 ): Promise<void> {
-  const hash = resolveCommit(commit)
   // The testnets of both sides lie on the same disk, wherever the clone is.
   const home = await mkdtemp(join((await benchHome()).place.home, 'against-'))
-  const clone = await mkdtemp(join(tmpdir(), 'shardnet-commit-'))
   const sides = {
-    theirs: { tree: clone, home, signal },
+    theirs: { tree, home, signal },
     ours: { tree: PROJECT_ROOT, home, signal },
   }
   try {
     log(`installing ${commit}`)
-    git('clone', '--quiet', '--no-checkout', PROJECT_ROOT, clone)
-    git('-C', clone, 'checkout', '--quiet', '--detach', hash)
     // The launcher installs packages and bundles the programs in its first run.
     for (const side of Object.values(sides)) await launch(side, ['--version'])
     const pairs: Pair[] = []
@@ -80,40 +64,8 @@ export async function compareWithCommit(
       process.stdout.write(`${comparisonText(commit, pairs)}\n\n`)
     }
   } finally {
-    for (const folder of [clone, home]) await rm(folder, { recursive: true, force: true })
+    await rm(home, { recursive: true, force: true })
   }
-}
-
-function resolveCommit(commit: string): string {
-  try {
-    return git('rev-parse', '--verify', '--quiet', `${commit}^{commit}`)
-  } catch {
-    throw new InputError([`--against: expected a commit of this repository, got ${commit}`])
-  }
-}
-
-/** Runs the launcher of a side until it exits, and returns all that it printed. */
-async function launch({ tree, home, signal }: Side, args: readonly string[]): Promise<string> {
-  signal.throwIfAborted()
-  const child = spawn(process.execPath, [join(tree, 'cli', 'launch.cjs'), ...args], {
-    cwd: tree,
-    env: { ...process.env, SHARDNET_HOME: home },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  })
-  // Not spawn's own `signal`: the child has to stop its testnet before its folder is removed.
-  const stop = (): void => void child.kill('SIGTERM')
-  signal.addEventListener('abort', stop)
-  const [output, errors] = await Promise.all([
-    text(child.stdout),
-    text(child.stderr),
-    once(child, 'close'),
-  ])
-  signal.removeEventListener('abort', stop)
-  signal.throwIfAborted()
-  const printed = errors + output
-  // `start` exits with 1 when a load misses its criteria, which still leaves a latency to compare.
-  if (child.exitCode === 0 || (child.exitCode === 1 && args[0] === 'start')) return printed
-  throw new BenchError(`${args.join(' ')} failed in ${tree}:\n${printed.slice(-2_000)}`)
 }
 
 async function saturationOf(side: Side, log: (line: string) => void): Promise<Measurement> {
@@ -133,7 +85,8 @@ async function latencyOf(side: Side, rate: number): Promise<Measurement> {
   // Each version gets an empty home, and so never meets the testnet of the other.
   const home = await mkdtemp(join(side.home, 'run-'))
   const load = `--shards 1 --validators ${VALIDATORS} --rate ${rate} --duration 30s`.split(' ')
-  const printed = await launch({ ...side, home }, ['start', ...load, '--out', home])
+  const mode = await modeFlagsOf(side, 'processes')
+  const printed = await launch({ ...side, home }, ['start', ...load, ...mode, '--out', home])
   const run = StartJson.safeParse(JSON.parse(await readFile(join(home, 'result.json'), 'utf8')))
   if (!run.success) throw new BenchError(`no latency in ${side.tree}:\n${printed.slice(-2_000)}`)
   const { latency, resources } = run.data

@@ -4,6 +4,7 @@ import type { Figures } from './figures.ts'
 import { measureGenerator } from './generator-bench.ts'
 import { measureLargeStart } from './large-start-bench.ts'
 import { measureLatency } from './latency-bench.ts'
+import { measureLight, measureLightCurve } from './light/light-bench.ts'
 import { measureMicro, measureSignatures } from './micro-bench.ts'
 import { measurePackages } from './packages-bench.ts'
 import { measurePeers } from './peers/peers-bench.ts'
@@ -20,6 +21,8 @@ export const benchNames = [
   'saturation',
   'latency',
   'peers',
+  'light',
+  'light-curve',
   'curves',
   'reshard',
   'soak',
@@ -39,6 +42,8 @@ interface Bench {
   readonly needs?: BenchName
   /** The options that it reads. */
   readonly options?: readonly (keyof BenchOptions)[]
+  /** Repetitions where `--repeat` is not given; otherwise one. */
+  readonly repeat?: number
   readonly measure: (context: BenchContext) => Promise<Figures>
 }
 
@@ -60,6 +65,18 @@ export const benches: Readonly<Record<BenchName, Bench>> = {
     summary: 'peak throughput beside CometBFT (3 minutes; needs Go)',
     options: ['warmUpMs', 'windowMs'],
     measure: measurePeers,
+  },
+  light: {
+    summary: 'light load beside CometBFT and a baseline (6 minutes a pair; needs Go)',
+    options: ['warmUpMs', 'windowMs', 'rows', 'against'],
+    repeat: 3,
+    measure: measureLight,
+  },
+  'light-curve': {
+    summary: 'latency over the offered rate, beside the same (6 minutes a pair; needs Go)',
+    options: ['warmUpMs', 'windowMs', 'rates', 'against'],
+    repeat: 3,
+    measure: measureLightCurve,
   },
   curves: {
     summary: 'peak throughput by shards, validators and accounts (15 minutes)',

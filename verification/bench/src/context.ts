@@ -1,4 +1,6 @@
 import type { Figures } from './figures.ts'
+import type { LightRowName } from './light/rows.ts'
+import type { Baseline } from './source-tree.ts'
 import type { Tables } from './tables.ts'
 import type { Timing } from './window.ts'
 
@@ -12,6 +14,11 @@ export interface TestnetSize {
 /** Settings from the command line; each bench has its own defaults for those that are missing. */
 export interface BenchOptions extends Partial<Timing> {
   readonly points?: readonly TestnetSize[]
+  readonly rows?: readonly LightRowName[]
+  /** Transactions a second, rising. */
+  readonly rates?: readonly number[]
+  /** A commit, or the folder of a checkout. */
+  readonly against?: string
 }
 
 /** What the runner passes to a bench. A bench returns its figures, and reports the rest here. */
@@ -20,6 +27,8 @@ export interface BenchContext {
   /** From 1 to the number of `--repeat`. */
   readonly repetition: number
   readonly options: BenchOptions
+  /** What `against` names. */
+  readonly baseline: Baseline | null
   /** Prints a line of progress. */
   readonly log: (line: string) => void
   /** Adds a setting or a property of the machine to the facts of the result. */

@@ -1,9 +1,10 @@
 import { InputError, tableText } from '@shardnet/cli'
 import { SHARDS_MAX, VALIDATORS_PER_SHARD_MAX } from '@shardnet/node/config'
-import { Command, InvalidArgumentError, Option } from 'commander'
+import { Command, InvalidArgumentError } from 'commander'
 import { defaultSize } from './bench-testnet.ts'
 import { type BenchName, benches, benchNames, defaultBenches } from './benches.ts'
 import type { BenchOptions, TestnetSize } from './context.ts'
+import { type LightRowName, lightRowNames, lightRows } from './light/rows.ts'
 
 /** A command line that measures this tree. */
 export interface MeasureCommand {
@@ -33,6 +34,8 @@ interface Flags {
   readonly warmUp?: number
   readonly window?: number
   readonly points?: readonly TestnetSize[]
+  readonly rows?: readonly LightRowName[]
+  readonly rates?: readonly number[]
   readonly against?: string
   readonly rate?: number
 }
@@ -40,7 +43,15 @@ interface Flags {
 /** Of `curves` and `peers`, which hold all transactions of a run in memory. */
 const SIGNED_SECONDS_MAX = 120
 const ACCOUNTS_MAX = 1_000_000
-const FLAG_OF = { warmUpMs: '--warm-up', windowMs: '--window', points: '--points' } as const
+const RATE_MAX = 1_000_000
+const FLAG_OF = {
+  warmUpMs: '--warm-up',
+  windowMs: '--window',
+  points: '--points',
+  rows: '--rows',
+  rates: '--rates',
+  against: '--against',
+} as const satisfies Record<keyof BenchOptions, string>
 
 /**
  * Parses the arguments of `npm run bench`.
@@ -51,56 +62,76 @@ export function parseCommand(args: readonly string[]): MeasureCommand | AgainstC
   const program = createProgram().parse(args, { from: 'user' })
   const flags = program.opts<Flags>()
   const names = program.args.map(parseName)
+  const hasBaseline = names.length > 0 && names.every((name) => reads(name, 'against'))
   if (flags.rate !== undefined && (flags.against === undefined || !names.includes('latency')))
     throw new InputError(['--rate: expected only with latency --against COMMIT'])
-  if (flags.against === undefined)
+  if (flags.against === undefined || hasBaseline)
     return measureCommand(names.length > 0 ? names : defaultBenches, flags)
   const [bench = 'saturation'] = names
   if (names.length > 1 || (bench !== 'saturation' && bench !== 'latency'))
-    throw new InputError([`--against: expected saturation or latency, got ${names.join(' ')}`])
-  const { against: commit, repeat: pairs = 3, rate = 100 } = flags
+    throw new InputError([
+      `--against: expected saturation or latency alone, or light and light-curve, got ${names.join(' ')}`,
+    ])
+  const { against: commit, repeat: pairs = 3, rate = 100, ...others } = flags
+  const clashes = program.options.filter((option) => option.attributeName() in others)
+  if (clashes.length > 0)
+    throw new InputError(
+      clashes.map(({ long }) => `${long}: expected none with ${bench} --against`),
+    )
   return { kind: 'against', commit, bench, pairs, rate }
+}
+
+function reads(name: BenchName, option: keyof BenchOptions): boolean {
+  return benches[name].options?.includes(option) ?? false
 }
 
 function createProgram(): Command {
   const list = tableText(benchNames.map((name) => [`  ${name}`, benches[name].summary]))
+  const rows = tableText(lightRowNames.map((name) => [`  ${name}`, lightRows[name].label]))
   return new Command('npm run bench --')
     .description('Measures shardnet on this machine; see docs/how-to/benchmark.md.')
     .argument('[NAME...]', `benches (default: ${defaultBenches.join(' ')})`)
-    .option('--repeat <N>', 'repetitions (default: 1; 3 with --against)', wholeUpTo(100))
+    .option(
+      '--repeat <N>',
+      'repetitions (default: 1; 3 for light and with --against)',
+      wholeUpTo(100),
+    )
     .option('--json <FILE>', 'also write the result to FILE; - is standard output', parseFile)
     .option('--record', 'save the named benches for docs/reference/benchmarks.md')
-    .option('--warm-up <SECONDS>', 'peers, curves: unmeasured load', wholeUpTo(SIGNED_SECONDS_MAX))
-    .option('--window <SECONDS>', 'peers, curves, soak: measured load', wholeUpTo(86_400))
-    .option('--points <LIST>', 'curves: SHARDSxVALIDATORS[xACCOUNTS], with commas', parsePoints)
-    .addOption(
-      new Option('--against <COMMIT>', 'compare saturation or latency with a commit').conflicts([
-        'json',
-        'record',
-        'warmUp',
-        'window',
-        'points',
-      ]),
+    .option(
+      '--warm-up <SECONDS>',
+      'peers, light, curves: unmeasured load',
+      wholeUpTo(SIGNED_SECONDS_MAX),
     )
-    .option('--rate <N>', 'latency --against: transactions/s (default: 100)', wholeUpTo(1_000_000))
+    .option('--window <SECONDS>', 'peers, light, curves, soak: measured load', wholeUpTo(86_400))
+    .option('--points <LIST>', 'curves: SHARDSxVALIDATORS[xACCOUNTS], with commas', parsePoints)
+    .option('--rows <LIST>', 'light: only these rows, with commas', parseRows)
+    .option('--rates <LIST>', 'light-curve: transactions/s, with commas', parseRates)
+    .option('--against <COMMIT>', 'saturation, latency, light: compare with a commit or a checkout')
+    .option('--rate <N>', 'latency --against: transactions/s (default: 100)', wholeUpTo(RATE_MAX))
     .option('--operator', 'test the operator at scale instead; see --operator --help')
     .helpOption('--help', 'print this help')
-    .addHelpText('after', `\nBenches:\n${list}`)
+    .addHelpText('after', `\nBenches:\n${list}\n\nRows of light:\n${rows}`)
     .configureOutput({ outputError: () => undefined })
     .showSuggestionAfterError(false)
     .exitOverride()
 }
 
 function measureCommand(names: readonly BenchName[], flags: Flags): MeasureCommand {
-  const { repeat = 1, json, record, warmUp, window, points } = flags
+  const { json, record, warmUp, window, points, rows, rates, against } = flags
+  const repeat = flags.repeat ?? Math.max(...names.map((name) => benches[name].repeat ?? 1))
   const options: BenchOptions = {
     ...(warmUp === undefined ? {} : { warmUpMs: 1_000 * warmUp }),
     ...(window === undefined ? {} : { windowMs: 1_000 * window }),
     ...(points === undefined ? {} : { points }),
+    ...(rows === undefined ? {} : { rows }),
+    ...(rates === undefined ? {} : { rates }),
+    ...(against === undefined ? {} : { against }),
   }
   // A flag that no named bench reads would be ignored silently.
-  const problems = (['warmUpMs', 'windowMs', 'points'] as const).flatMap((option) => {
-    const readers = benchNames.filter((name) => benches[name].options?.includes(option))
+  // The keys of a constant object are what its type says.
+  const problems = (Object.keys(FLAG_OF) as (keyof BenchOptions)[]).flatMap((option) => {
+    const readers = benchNames.filter((name) => reads(name, option))
     return options[option] === undefined || readers.some((name) => names.includes(name))
       ? []
       : [`${FLAG_OF[option]}: expected only with ${readers.join(' or ')}`]
@@ -112,6 +143,8 @@ function measureCommand(names: readonly BenchName[], flags: Flags): MeasureComma
     )
   if (record && names.includes('profile'))
     problems.push('--record: expected benches with a table on the page, got profile')
+  if (record && rows !== undefined)
+    problems.push('--record: expected all rows, because it replaces the table, got --rows')
   if (problems.length > 0) throw new InputError(problems)
   return { kind: 'measure', names, repeat, options, json, isRecorded: record === true }
 }
@@ -121,16 +154,15 @@ export function commandLineOf(name: BenchName, { repeat, options }: MeasureComma
   const flags = (benches[name].options ?? []).flatMap((option) => {
     const value = options[option]
     if (value === undefined) return []
-    const text = typeof value === 'number' ? value / 1_000 : value.map(pointText).join(',')
-    return [`${FLAG_OF[option]} ${text}`]
+    if (typeof value === 'object') return [`${FLAG_OF[option]} ${value.map(itemText).join(',')}`]
+    return [`${FLAG_OF[option]} ${typeof value === 'number' ? value / 1_000 : value}`]
   })
-  return ['npm run bench --', name, ...flags, ...(repeat > 1 ? [`--repeat ${repeat}`] : [])].join(
-    ' ',
-  )
+  if (repeat !== (benches[name].repeat ?? 1)) flags.push(`--repeat ${repeat}`)
+  return ['npm run bench --', name, ...flags].join(' ')
 }
 
-function pointText({ shards, validators, accounts }: TestnetSize): string {
-  return `${shards}x${validators}x${accounts}`
+function itemText(item: TestnetSize | string | number): string {
+  return typeof item === 'object' ? `${item.shards}x${item.validators}x${item.accounts}` : `${item}`
 }
 
 function parseName(text: string): BenchName {
@@ -150,6 +182,18 @@ function wholeUpTo(max: number): (text: string) => number {
 function parseFile(text: string): string {
   if (text !== '' && !text.startsWith('--')) return text
   throw new InvalidArgumentError('Expected the name of a file, or -.')
+}
+
+function parseRows(list: string): readonly LightRowName[] {
+  return list.split(',').map((text) => {
+    const name = lightRowNames.find((each) => each === text)
+    if (name !== undefined) return name
+    throw new InvalidArgumentError(`Expected some of ${lightRowNames.join(',')}.`)
+  })
+}
+
+function parseRates(list: string): readonly number[] {
+  return [...new Set(list.split(',').map(wholeUpTo(RATE_MAX)))].sort((a, b) => a - b)
 }
 
 function parsePoints(list: string): readonly TestnetSize[] {

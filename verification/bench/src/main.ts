@@ -10,10 +10,11 @@ import {
   writeJson,
 } from '@shardnet/cli'
 import { compareWithCommit } from './against.ts'
-import { type MeasureCommand, parseCommand } from './flags.ts'
+import { type AgainstCommand, type MeasureCommand, parseCommand } from './flags.ts'
 import { committedHead, record } from './record.ts'
 import { resultText } from './result-text.ts'
 import { runBenches } from './run-benches.ts'
+import { type Baseline, withBaseline } from './source-tree.ts'
 
 /** The operator's scale test needs Kubernetes, so it lives in e2e and parses its own flags. */
 const SCALE = join(import.meta.dirname, '..', '..', 'e2e', 'scale', 'main.ts')
@@ -31,17 +32,33 @@ async function runScaleTest(args: readonly string[]): Promise<number> {
   return typeof code === 'number' ? code : exitCode.failed
 }
 
-async function measure(command: MeasureCommand, signal: AbortSignal): Promise<number> {
+async function measure(
+  command: MeasureCommand,
+  baseline: Baseline | null,
+  signal: AbortSignal,
+): Promise<number> {
   // Before the run, so that nobody waits for figures that cannot be recorded.
   const commit = command.isRecorded ? committedHead() : null
-  const result = await runBenches({ ...command, signal, log })
+  const result = await runBenches({ ...command, baseline, signal, log })
   textStream(command.json).write(resultText(result))
   if (command.json !== undefined) writeJson(command.json, result)
   if (commit !== null) {
-    for (const file of record(command, result, commit)) log(`Recorded ${file}`)
+    // The page names the baseline by its commit: a branch moves, and a folder is this machine's.
+    const options = { ...command.options, ...(baseline && { against: baseline.commit }) }
+    for (const file of record({ ...command, options }, result, commit)) log(`Recorded ${file}`)
     log('Run `npm run generate` to update docs/reference/benchmarks.md.')
   }
   return result.problems.length === 0 ? exitCode.passed : exitCode.failed
+}
+
+async function run(command: MeasureCommand | AgainstCommand, signal: AbortSignal): Promise<number> {
+  if (command.kind === 'against') {
+    await withBaseline(command.commit, (other) => compareWithCommit(command, other, signal, log))
+    return exitCode.passed
+  }
+  const { against } = command.options
+  if (against === undefined) return measure(command, null, signal)
+  return withBaseline(against, (baseline) => measure(command, baseline, signal))
 }
 
 async function main(args: readonly string[]): Promise<number> {
@@ -52,9 +69,7 @@ async function main(args: readonly string[]): Promise<number> {
     () => process.exit(exitCode.interrupted),
   )
   try {
-    if (command.kind === 'measure') return await measure(command, interrupt.signal)
-    await compareWithCommit(command, interrupt.signal, log)
-    return exitCode.passed
+    return await run(command, interrupt.signal)
   } catch (error) {
     if (isInterruption(error, interrupt.signal)) return exitCode.interrupted
     throw error

@@ -23,20 +23,31 @@ const LIMITS = `## Limits
 
 /** docs/reference/benchmarks.md; a section without a recording has no table. */
 export function benchmarksPage(load: (name: string) => Recording | null): string {
-  const parts = sections.flatMap(({ name, heading, text }) => {
+  const parts = sections.flatMap(({ name, heading, text, details }) => {
     const recording = load(name)
     const body =
       recording === null
         ? [`Not recorded; run \`npm run bench -- ${name}\`.`]
-        : paragraphsOf(recording)
-    return [`## ${heading}`, text.replaceAll(/\s+/g, ' '), ...body]
+        : paragraphsOf(name, recording)
+    const list = details?.map((item) => `- ${oneLine(item)}`).join('\n')
+    return [`## ${heading}`, oneLine(text), ...body, ...(list === undefined ? [] : [list])]
   })
   return `${[INTRODUCTION, ...parts, LIMITS].join('\n\n')}\n`
 }
 
-function paragraphsOf(recording: Recording): readonly string[] {
-  const { command, commit, date, machine, columns, rows, notes } = recording
+/** The file of a section's plot, from the folder `docs`. */
+export function plotPathOf(name: string): string {
+  return `pictures/${name}.svg`
+}
+
+function oneLine(text: string): string {
+  return text.replaceAll(/\s+/g, ' ')
+}
+
+function paragraphsOf(name: string, recording: Recording): readonly string[] {
+  const { command, commit, date, machine, columns, rows, curves, notes } = recording
   const lines = [columns, columns.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`)
   const source = `\`${command}\` at \`${commit}\`, ${date}, ${machine}.`
-  return [lines.join('\n'), [source, ...notes].join(' ')]
+  const plot = `![The p50 of each system over the offered rate, as in the table](../${plotPathOf(name)})`
+  return [...(curves === undefined ? [] : [plot]), lines.join('\n'), [source, ...notes].join(' ')]
 }

@@ -6,12 +6,10 @@ import type { BenchName } from './benches.ts'
 import { figureDefinitions } from './figures.ts'
 import { commandLineOf, type MeasureCommand } from './flags.ts'
 import { git } from './git.ts'
-import { type Recording, recordingFile } from './recording.ts'
-import { type Cell, cellText, spreadText } from './result-text.ts'
-import { type FigureColumns, sections, type TableColumns } from './sections.ts'
+import { type Recording, recordingFile, type Summary } from './recording.ts'
+import { type Cell, cellText, spreadText } from './cell-text.ts'
+import { type FigureColumns, sections, type Shown, type TableColumns } from './sections.ts'
 import { titleOf } from './tables.ts'
-
-type Table = Pick<Recording, 'columns' | 'rows'>
 
 /**
  * The short hash of HEAD.
@@ -45,7 +43,7 @@ export function recordingOf(
   )
   const fact = (wanted: string, prefix = ''): string[] =>
     result.facts.filter((each) => each.name === wanted).map(({ value }) => prefix + value)
-  const peer = name === 'peers' ? fact('CometBFT', 'CometBFT ') : []
+  const peer = ['peers', 'light', 'light-curve'].includes(name) ? fact('CometBFT', 'CometBFT ') : []
   const kernel = ['signatures', 'saturation'].includes(name)
     ? fact('signature kernel', 'kernel ')
     : []
@@ -54,12 +52,17 @@ export function recordingOf(
   return {
     date: result.startedAt.slice(0, 10),
     machine: machine.flat().join(', '),
-    ...('figures' in shown ? figureTable(shown, result) : groupedTable(shown, result)),
+    ...summaryOf(shown, result),
     notes: problems.map((problem) => `Unreliable${problem.slice(name.length)}.`),
   }
 }
 
-function figureTable({ figures }: FigureColumns, result: BenchResult): Table {
+function summaryOf(shown: Shown, result: BenchResult): Summary {
+  if (typeof shown === 'function') return shown(result.tables)
+  return 'figures' in shown ? figureTable(shown, result) : groupedTable(shown, result)
+}
+
+function figureTable({ figures }: FigureColumns, result: BenchResult): Summary {
   const rows = figures.flatMap((name) => {
     // A machine without vector arithmetic has no figures to compare with `native-portable`.
     const values = result.figures[name]?.values
@@ -71,7 +74,7 @@ function figureTable({ figures }: FigureColumns, result: BenchResult): Table {
 }
 
 /** Rows that agree in the key columns are repetitions, and become one row. */
-function groupedTable({ table, keys, values }: TableColumns, result: BenchResult): Table {
+function groupedTable({ table, keys, values }: TableColumns, result: BenchResult): Summary {
   const all: readonly Readonly<Record<string, Cell>>[] = result.tables[table]
   const groups = Map.groupBy(all, (row) => keys.map((key) => cellText(row[key] ?? null)).join('|'))
   const rows = [...groups].map(([key, group]) => [

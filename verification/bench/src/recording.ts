@@ -2,6 +2,13 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 
+/** The line of one system in a plot of latency over the offered rate. */
+const Curve = z.strictObject({
+  name: z.string(),
+  points: z.array(z.strictObject({ rate: z.number().positive(), p50Ms: z.number().positive() })),
+})
+export type Curve = z.infer<typeof Curve>
+
 /**
  * A file of `results/`: one table of docs/reference/benchmarks.md and where it comes from.
  * `--record` writes those of the runner's benches. The others take hours and are entered by hand.
@@ -15,6 +22,8 @@ export const Recording = z
     machine: z.string(),
     columns: z.array(z.string()),
     rows: z.array(z.array(z.string())),
+    /** Plotted above the table. */
+    curves: z.array(Curve).optional(),
     /** Sentences below the table. */
     notes: z.array(z.string()),
   })
@@ -22,6 +31,9 @@ export const Recording = z
     error: 'every row has a cell for each column',
   })
 export type Recording = z.infer<typeof Recording>
+
+/** What a section shows of a result. */
+export type Summary = Pick<Recording, 'columns' | 'rows' | 'curves'>
 
 export function recordingFile(name: string): string {
   return join(import.meta.dirname, '..', 'results', `${name}.json`)

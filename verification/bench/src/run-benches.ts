@@ -4,6 +4,7 @@ import { benchDocument } from './bench-testnet.ts'
 import { type BenchName, benches, withNeeds } from './benches.ts'
 import type { BenchOptions } from './context.ts'
 import type { Figures } from './figures.ts'
+import type { Baseline } from './source-tree.ts'
 import { emptyTables } from './tables.ts'
 
 /** What to measure. */
@@ -11,6 +12,7 @@ export interface BenchRequest {
   readonly names: readonly BenchName[]
   readonly repeat: number
   readonly options: BenchOptions
+  readonly baseline: Baseline | null
   readonly signal: AbortSignal
   readonly log: (line: string) => void
 }
@@ -20,7 +22,7 @@ export interface BenchRequest {
  * disturbance of the machine does not hit all repetitions of one bench.
  */
 export async function runBenches(request: BenchRequest): Promise<BenchResult> {
-  const { repeat, options, signal, log } = request
+  const { repeat, options, baseline, signal, log } = request
   const startedAt = new Date().toISOString()
   const names = withNeeds(request.names)
   const facts = new Map(
@@ -38,6 +40,7 @@ export async function runBenches(request: BenchRequest): Promise<BenchResult> {
         signal,
         repetition,
         options,
+        baseline,
         tables,
         log,
         note: (fact, value) => facts.set(fact, value),

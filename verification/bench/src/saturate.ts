@@ -5,7 +5,14 @@ import { benchDocument, type BenchTestnet, VALIDATORS, withBenchTestnet } from '
 import type { BenchContext, TestnetSize } from './context.ts'
 import { benchCriteria, benchWorkload, longRetryPauses } from './load-settings.ts'
 import { pssMegabytesOf } from './process-readings.ts'
-import { commitsIn, type Cost, costOf, type Sample, takeSample, type Timing } from './window.ts'
+import {
+  commitsIn,
+  costOf,
+  type Sample,
+  type Saturation,
+  takeSample,
+  type Timing,
+} from './window.ts'
 
 /** What transactions are signed for at first, with four validators in a shard. */
 const EXPECTED_PER_SECOND = 12_000
@@ -16,11 +23,6 @@ const NONCES = 55
 const START_MS_MAX = 120_000
 /** Keys of accounts are derived at the first start, and each validator hashes its state. */
 const START_MS_PER_ACCOUNT = 0.2
-
-/** Throughput and CPU time of a saturated network in the window, and its memory after it. */
-export interface Saturation extends Cost {
-  readonly memoryMegabytes: number
-}
 
 /** One run at saturation, with the metrics of its validators before and after. */
 export interface SaturatedRun {

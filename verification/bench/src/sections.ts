@@ -1,5 +1,7 @@
 import type { FigureName } from './figures.ts'
-import type { Row, TableName } from './tables.ts'
+import { curveSummary, lightSummary } from './light/summaries.ts'
+import type { Summary } from './recording.ts'
+import type { PlainTable, Row, Tables } from './tables.ts'
 
 /** Single figures, a row each. */
 export interface FigureColumns {
@@ -8,12 +10,15 @@ export interface FigureColumns {
 
 /** Columns of one of the result's tables; `keys` identify a row over repetitions. */
 export type TableColumns = {
-  [Name in TableName]: {
+  [Name in PlainTable]: {
     readonly table: Name
     readonly keys: readonly (keyof Row<Name> & string)[]
     readonly values: readonly (keyof Row<Name> & string)[]
   }
-}[TableName]
+}[PlainTable]
+
+/** What `--record` takes from a result. */
+export type Shown = FigureColumns | TableColumns | ((tables: Tables) => Summary)
 
 /** A section of docs/reference/benchmarks.md. */
 interface Section {
@@ -22,8 +27,9 @@ interface Section {
   readonly heading: string
   /** What is measured, in two sentences. */
   readonly text: string
-  /** What `--record` takes from a result. */
-  readonly shown?: FigureColumns | TableColumns
+  readonly shown?: Shown
+  /** A list below the table. */
+  readonly details?: readonly string[]
 }
 
 export const sections: readonly Section[] = [
@@ -64,6 +70,44 @@ export const sections: readonly Section[] = [
       keys: ['system'],
       values: ['committedPerSecond', 'cpuMicroseconds', 'memoryMegabytes', 'ratio'],
     },
+  },
+  {
+    name: 'light',
+    heading: 'Light load',
+    text: `One shard gets 100 transactions a second, in turns with CometBFT and with a baseline, which
+      is the earlier version of shardnet that \`--against\` names. Cells have a figure for each pair
+      of runs, and "other" is the system that the target names.`,
+    shown: lightSummary,
+    details: [
+      `**Configuration.** shardnet has its defaults. "CometBFT, defaults" is what
+      \`cometbft testnet\` writes, with a \`timeout_commit\` of 1 s. "CometBFT, tuned" has 10 ms
+      with 4 validators and 200 ms with 16, gossip and flush intervals of 10 ms, a larger mempool,
+      faster links, no recheck and no indexer. Other settings may be faster on another machine.`,
+      `**Processes.** Latency and cores are compared between separate processes. The rows "dense"
+      have many validators of shardnet in one process, which CometBFT does not offer: they show
+      what a testnet costs on one machine, not what a validator needs.`,
+      `**Work.** CometBFT's \`kvstore\` checks no signatures of transactions and has no Merkle root.
+      shardnet checks the signature of each transfer and signs votes with BLS. Both encrypt their
+      links and sync their votes to disk.`,
+      `**Latency** runs from the scheduled sending of Poisson arrivals, the same for both. It ends
+      when one node of CometBFT announces the executed block, and when f + 1 validators of shardnet
+      have confirmed it.`,
+      `**First block** is the time until all validators answer and a block is committed. For
+      shardnet it runs from the start of \`shardnet up\`, and includes the launcher, the keys and a
+      genesis of 10,000 accounts. For CometBFT it runs from the start of the nodes, whose keys and
+      configuration are written before.`,
+      `**No figure.** A system did not keep up if it committed less than 99 % of the transactions,
+      or if its p50 grew between the second and the last quarter of the load by half, and by a tenth
+      of the time between them.`,
+    ],
+  },
+  {
+    name: 'light-curve',
+    heading: 'Latency over the offered rate',
+    text: `Four validators of each system, as separate processes with the settings of
+      [Light load](#light-load), get rising rates until they do not keep up, where a line ends.
+      Figures are the p50 in ms; shardnet's load generator signs on the same cores as it sends.`,
+    shown: curveSummary,
   },
   {
     name: 'curves',

@@ -18,6 +18,25 @@ const saturated = {
   othersShare: numberOrNull('others', OTHERS),
 }
 
+const pair = number('pair', 'From 1; the runs of a pair stand in the order in which they ran.')
+
+/** One system under an open loop. A figure is null where it was not or could not be measured. */
+const lightRun = z.strictObject({
+  pair,
+  system: text('system', 'shardnet, baseline, or CometBFT with its settings.'),
+  testnet: text('testnet', 'The validators and how they run.'),
+  offeredPerSecond: numberOrNull('offered/s', '0 when idle; null where the bench gave no load.'),
+  firstBlockSeconds: numberOrNull('first block s', 'Until all answer and a block is committed.'),
+  p50Ms: numberOrNull('p50 ms', 'Median time from the scheduled sending to the confirmation.'),
+  p99Ms: numberOrNull('p99 ms', 'The 99th percentile of that time.'),
+  cores: numberOrNull('cores', 'CPU usage of all validators.'),
+  memoryMegabytes: numberOrNull('MB', MEMORY),
+  othersShare: numberOrNull('others', OTHERS),
+  problem: text('', 'That it did not start, did not keep up or failed; otherwise empty.'),
+})
+
+const figureOrReason = z.union([z.number(), z.string()])
+
 /** The row of each table that a bench fills; the title of a field heads its column. */
 export const rowShapes = {
   latency: z.strictObject({
@@ -35,6 +54,20 @@ export const rowShapes = {
     ...saturated,
     ratio: numberOrNull('ratio', 'Rate of shardnet in this round over the rate of this row.'),
   }),
+  light: z.strictObject({
+    pair,
+    row: text('row', 'Its name for --rows.'),
+    label: text('figure', 'What is measured, with the unit.'),
+    figure: figureOrReason.describe('Of shardnet, or why there is none.'),
+    referenceFigure: figureOrReason
+      .nullable()
+      .describe('The same of the system that the target names; null if it names none.'),
+    ratio: numberOrNull('ratio', 'The first figure over the second.'),
+    target: text('target', 'The bound, in words.'),
+    isMet: z.boolean().nullable().describe('Null where the other system has no figure.'),
+  }),
+  lightRuns: lightRun,
+  lightCurve: lightRun,
   curves: z.strictObject({
     shards: number('shards', 'All on this machine; transfers stay inside their shard.'),
     validators: number('validators', 'Of each shard.'),
@@ -70,12 +103,17 @@ export const rowShapes = {
 }
 
 export type TableName = keyof typeof rowShapes
+/** Those that are printed row by row. */
+export type PlainTable = Exclude<TableName, 'light'>
 export type Row<Name extends TableName> = z.infer<(typeof rowShapes)[Name]>
 
 /** The rows of all tables; a table is empty when its bench did not run. */
 export const Tables = z.strictObject({
   latency: z.array(rowShapes.latency),
   peers: z.array(rowShapes.peers),
+  light: z.array(rowShapes.light),
+  lightRuns: z.array(rowShapes.lightRuns),
+  lightCurve: z.array(rowShapes.lightCurve),
   curves: z.array(rowShapes.curves),
   reshard: z.array(rowShapes.reshard),
   soak: z.array(rowShapes.soak),
@@ -85,7 +123,17 @@ export const Tables = z.strictObject({
 export type Tables = z.infer<typeof Tables>
 
 export function emptyTables(): Tables {
-  return { latency: [], peers: [], curves: [], reshard: [], soak: [], threads: [], waits: [] }
+  const light = { light: [], lightRuns: [], lightCurve: [] }
+  return {
+    latency: [],
+    peers: [],
+    ...light,
+    curves: [],
+    reshard: [],
+    soak: [],
+    threads: [],
+    waits: [],
+  }
 }
 
 /** The heading of a column. */

@@ -1,6 +1,9 @@
 import { availableParallelism } from 'node:os'
 import { cpuMicrosecondsOf, machineMicroseconds } from './process-readings.ts'
 
+/** Where other processes took more of the machine, a figure says more about them than about us. */
+export const OTHERS_SHARE_MAX = 0.1
+
 /** How long a load runs before it is measured, and how long it is measured then. */
 export interface Timing {
   readonly warmUpMs: number
@@ -28,6 +31,11 @@ export interface Cost {
   readonly processorShare: number
   /** Share that other processes took. */
   readonly othersShare: number
+}
+
+/** Throughput and CPU time of a saturated network in the window, and its memory after it. */
+export interface Saturation extends Cost {
+  readonly memoryMegabytes: number
 }
 
 /** Reads the CPU time of these validators, of this process and of the machine, now. */

@@ -72,7 +72,7 @@ test('a point that does not fit the memory has its reason in the table, and the 
   const ignore = (): void => undefined
   await measureCurves({
     ...{ signal: new AbortController().signal, repetition: 1, options: { points }, tables },
-    ...{ log: ignore, note: ignore, earlier: {} },
+    ...{ log: ignore, note: ignore, earlier: {}, baseline: null },
     warn: (problem) => problems.push(problem),
   })
   assert.equal(problems.length, 2)

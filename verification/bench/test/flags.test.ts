@@ -57,7 +57,7 @@ test('a comparison with a commit is of saturation or latency, and refuses flags 
   assert.deepEqual(parse('--rate=900 latency --against main'), latency)
   assert.throws(() => parse('soak --against main'), /--against: expected saturation or latency/)
   assert.throws(() => parse('--against main --rate 5'), /--rate: expected only with latency/)
-  assert.throws(() => parse('--against main --record'), /cannot be used with option '--record'/)
+  assert.throws(() => parse('--against main --record'), /--record: expected none with saturation/)
 })
 
 test('a bench brings along those that it needs, in the order in which they run', () => {

@@ -6,11 +6,13 @@ import { fileURLToPath } from 'node:url'
 import { TRANSFER_BYTES } from '../src/load-settings.ts'
 import {
   parseAcceptedCount,
+  parseBlockEvent,
   parseMempoolCount,
   parseStatus,
+  parseTransactions,
   withBlocks,
 } from '../src/peers/cometbft-answers.ts'
-import { kvTransactionOf } from '../src/peers/cometbft-load.ts'
+import { kvNumberOf, kvTransactionOf } from '../src/peers/cometbft-load.ts'
 import {
   defaultTuning,
   fastTuning,
@@ -22,7 +24,7 @@ import { rowsText } from '../src/result-text.ts'
 
 /**
  * Answers of CometBFT 0.38.19 with a mempool of two: to three transactions in one request, and to
- * the calls after it.
+ * the calls after it. The last three are from a subscription, and the part of a block that is read.
  */
 const recorded = JSON.parse(
   readFileSync(new URL('fixtures/cometbft-answers.json', import.meta.url), 'utf8'),
@@ -51,6 +53,14 @@ test('status and mempool are read, and an error or another form is never taken f
   const chain = { height: 1, committed: 0 }
   assert.throws(() => withBlocks(chain, recorded['ahead']), /refused a call: min height 100/)
   assert.throws(() => parseMempoolCount(recorded['status']), { name: 'BenchError' })
+})
+
+test('an event gives the size of a block, and the block the numbers of its transactions', () => {
+  assert.equal(parseBlockEvent(recorded['subscribed']), null)
+  assert.deepEqual(parseBlockEvent(recorded['blockEvent']), { height: 9, transactions: 1 })
+  assert.throws(() => parseBlockEvent(recorded['ahead']), /refused a call/)
+  assert.deepEqual(parseTransactions(recorded['block']), [kvTransactionOf(0)])
+  assert.equal(kvNumberOf(kvTransactionOf(123_456)), 123_456)
 })
 
 test('transactions for CometBFT are as long as ours, differ, and set one key each', () => {
@@ -109,5 +119,5 @@ test('without Go the bench ends with 2 and names what is missing', () => {
     env: { ...process.env, PATH: '/nowhere' },
   })
   assert.equal(status, 2, stderr)
-  assert.match(stderr, /peers: expected Go 1\.26 or newer/)
+  assert.match(stderr, /CometBFT: expected Go 1\.26 or newer/)
 })

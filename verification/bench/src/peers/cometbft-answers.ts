@@ -15,6 +15,12 @@ const Blockchain = z.object({
   block_metas: z.array(z.object({ header: z.object({ height: Count }), num_txs: Count })),
 })
 
+const BlockEvent = z.object({
+  data: z.object({ value: z.object({ height: Count, num_txs: Count }) }).optional(),
+})
+
+const Block = z.object({ block: z.object({ data: z.object({ txs: z.array(z.string()) }) }) })
+
 const Submitted = z.union([z.object({ result: z.object({ hash: z.string() }) }), Failure])
 
 /** The newest block that was read, and the transactions of all blocks up to it. */
@@ -32,6 +38,20 @@ export function parseStatus(answer: unknown): { version: string; height: number 
 /** Reads an answer to `num_unconfirmed_txs`: the transactions in a node's mempool. */
 export function parseMempoolCount(answer: unknown): number {
   return resultOf(z.object({ total: Count }), answer).total
+}
+
+/**
+ * Reads an event `NewBlockEvents`, which a node sends when it has executed and stored a block. Null
+ * for the answer to `subscribe`, which may come after the first event.
+ */
+export function parseBlockEvent(answer: unknown): { height: number; transactions: number } | null {
+  const block = resultOf(BlockEvent, answer).data?.value
+  return block === undefined ? null : { height: block.height, transactions: block.num_txs }
+}
+
+/** Reads the transactions of an answer to `block`. */
+export function parseTransactions(answer: unknown): Buffer[] {
+  return resultOf(Block, answer).block.data.txs.map((text) => Buffer.from(text, 'base64'))
 }
 
 /**

@@ -26,6 +26,11 @@ export function kvTransactionOf(number: number): Buffer {
   return Buffer.from(`${number % KEYS}=${number}`.padEnd(TRANSFER_BYTES, '.'))
 }
 
+/** The number of a transaction of `kvTransactionOf`. */
+export function kvNumberOf(transaction: Buffer): number {
+  return Number(/=(\d+)/.exec(transaction.toString('latin1'))?.[1])
+}
+
 /**
  * A closed loop on CometBFT: what a block commits is replaced at once, in equal parts at all nodes.
  * Transactions count when they stand in a committed block.

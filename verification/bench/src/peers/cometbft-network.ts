@@ -1,6 +1,6 @@
 import { findFreePorts, LOCAL_HOST } from '@shardnet/operator/local'
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
+import { once, setMaxListeners } from 'node:events'
 import { rmSync } from 'node:fs'
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
@@ -10,7 +10,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { InputError, PROJECT_ROOT } from '@shardnet/cli'
 import { BenchError } from '../bench-error.ts'
-import { benchHome, VALIDATORS } from '../bench-testnet.ts'
+import { benchHome } from '../bench-testnet.ts'
 import { parseStatus } from './cometbft-answers.ts'
 import {
   localSettingsOf,
@@ -23,9 +23,19 @@ const START_MS_MAX = 60_000
 const POLL_EVERY_MS = 100
 const LOG_CHARACTERS_KEPT = 2_000
 
-/** Four validators of CometBFT on loopback that have committed a block. */
+/** What to start. */
+export interface CometbftPlan {
+  readonly program: string
+  readonly validators: number
+  readonly settings: Settings
+  readonly signal: AbortSignal
+}
+
+/** Validators of CometBFT on loopback that have committed a block. */
 export interface CometbftNetwork {
   readonly version: string
+  /** From the start of the processes until all answer and one has a block. */
+  readonly firstBlockSeconds: number
   readonly pids: readonly number[]
   readonly rpcAddresses: readonly string[]
 }
@@ -38,7 +48,7 @@ export interface CometbftNetwork {
 export async function buildCometbft(signal: AbortSignal): Promise<string> {
   if (spawnSync('go', ['version']).status !== 0)
     throw new InputError([
-      'peers: expected Go 1.26 or newer on the PATH, to build CometBFT (https://go.dev/dl)',
+      'CometBFT: expected Go 1.26 or newer on the PATH, to build it (https://go.dev/dl)',
     ])
   const builder = join(PROJECT_ROOT, 'verification', 'e2e', 'cluster', 'build', 'main.ts')
   // In a process group of its own, so that the compilers can be ended with it.
@@ -63,9 +73,10 @@ export async function buildCometbft(signal: AbortSignal): Promise<string> {
  * @throws {BenchError} when it makes no block within a minute, or a node ends.
  */
 export async function withCometbft<Result>(
-  { program, settings, signal }: { program: string; settings: Settings; signal: AbortSignal },
+  plan: CometbftPlan,
   work: (network: CometbftNetwork, signal: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
+  const { program, signal } = plan
   const folder = await mkdtemp(join((await benchHome()).place.home, 'bench-cometbft-'))
   const nodes: RunningNode[] = []
   const over = new AbortController()
@@ -75,13 +86,21 @@ export async function withCometbft<Result>(
   }
   process.once('exit', remove)
   try {
-    const prepared = await prepare(program, folder, settings)
+    const prepared = await prepare(plan, folder)
+    const startMs = performance.now()
     nodes.push(...prepared.map(({ home }) => startNode(program, home)))
     const rpcAddresses = prepared.map(({ rpcAddress }) => rpcAddress)
     const pids = nodes.flatMap(({ child }) => child.pid ?? [])
     const either = AbortSignal.any([signal, over.signal])
+    setMaxListeners(0, either) // Each node is waited for.
     const measured = Promise.all(rpcAddresses.map((each) => firstBlockAt(each, either))).then(
-      ([version = '']) => work({ version, pids, rpcAddresses }, either),
+      (starts) => {
+        const blockMs = Math.min(...starts.map((each) => each.blockMs))
+        const upMs = Math.max(blockMs, ...starts.map((each) => each.answeredMs))
+        const firstBlockSeconds = (upMs - startMs) / 1_000
+        const version = starts[0]?.version ?? ''
+        return work({ version, firstBlockSeconds, pids, rpcAddresses }, either)
+      },
     )
     return await Promise.race([measured, ...nodes.map(failureOf)])
   } catch (error) {
@@ -114,14 +133,14 @@ export function callOf(method: string, params: object = {}): string {
 }
 
 /** Writes keys, genesis and configuration of the nodes below a folder. */
-async function prepare(program: string, folder: string, settings: Settings) {
+async function prepare({ program, validators, settings }: CometbftPlan, folder: string) {
   // Every command also writes a configuration into its home, so that is never the user's.
   const run = async (home: string, ...words: string[]): Promise<string> =>
     (await promisify(execFile)(program, [...words, '--home', home], { env: {} })).stdout.trim()
-  await run(folder, 'testnet', '--v', String(VALIDATORS), '--o', folder)
-  const ports = await findFreePorts(2 * VALIDATORS, folder, new Set())
+  await run(folder, 'testnet', '--v', String(validators), '--o', folder)
+  const ports = await findFreePorts(2 * validators, folder, new Set())
   const nodes: (NodeAddress & { readonly home: string })[] = []
-  for (let index = 0; index < VALIDATORS; index++) {
+  for (let index = 0; index < validators; index++) {
     const home = join(folder, `node${index}`)
     nodes.push({
       home,
@@ -157,14 +176,19 @@ async function failureOf({ closed }: RunningNode): Promise<never> {
   throw new BenchError(`A node of CometBFT ended. The end of its log:\n${await closed}`)
 }
 
-/** Waits until a node has a block; resolves with its version. */
-async function firstBlockAt(address: string, signal: AbortSignal): Promise<string> {
+/** Waits until a node has a block; resolves with its version, and when it was seen to answer. */
+async function firstBlockAt(address: string, signal: AbortSignal) {
   const deadlineMs = performance.now() + START_MS_MAX
+  let answeredMs: number | null = null
   while (performance.now() < deadlineMs) {
     // It does not listen at first.
     const answer = await post(address, callOf('status'), signal).catch(() => null)
     const status = answer === null ? null : parseStatus(answer)
-    if (status !== null && status.height > 0) return status.version
+    if (status !== null) {
+      const nowMs = performance.now()
+      answeredMs ??= nowMs
+      if (status.height > 0) return { version: status.version, answeredMs, blockMs: nowMs }
+    }
     await delay(POLL_EVERY_MS, undefined, { signal })
   }
   throw new BenchError(`CometBFT made no block within ${START_MS_MAX / 1_000} s`)

@@ -47,6 +47,13 @@ export const noGossipTuning: Tuning = {
   settings: { ...fastTuning.settings, 'mempool.broadcast': false },
 }
 
+/** Settings in one line, for the facts of a result. */
+export function settingsText(settings: Settings): string {
+  return Object.entries(settings)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(' ')
+}
+
 /** `host:port` of one node's two servers, and its identity among peers. */
 export interface NodeAddress {
   readonly id: string

@@ -1,21 +1,25 @@
 import type { Scrape } from '@shardnet/node/metrics'
-import { benchHome, defaultSize, mustBeLinux } from '../bench-testnet.ts'
+import { benchHome, defaultSize, mustBeLinux, VALIDATORS } from '../bench-testnet.ts'
 import type { BenchContext } from '../context.ts'
 import type { Figures } from '../figures.ts'
 import { TRANSFER_BYTES } from '../load-settings.ts'
 import { pssMegabytesOf } from '../process-readings.ts'
-import { saturate, type Saturation, saturationOf } from '../saturate.ts'
+import { saturate, saturationOf } from '../saturate.ts'
 import { checkCounts } from '../saturation-bench.ts'
-import type { Timing } from '../window.ts'
+import { OTHERS_SHARE_MAX, type Saturation, type Timing } from '../window.ts'
 import { CometbftLoad } from './cometbft-load.ts'
 import { buildCometbft, withCometbft } from './cometbft-network.ts'
-import { defaultTuning, fastTuning, noGossipTuning, type Tuning } from './cometbft-settings.ts'
+import {
+  defaultTuning,
+  fastTuning,
+  noGossipTuning,
+  settingsText,
+  type Tuning,
+} from './cometbft-settings.ts'
 import { inOrderOf, OUR_SYSTEM, rowsOfRound } from './round.ts'
 
 /** V8 compiles for about ten seconds of load. */
 const TIMING: Timing = { warmUpMs: 10_000, windowMs: 15_000 }
-/** Where other processes took more of the machine, a ratio says more about them than about us. */
-const OTHERS_SHARE_MAX = 0.1
 /** Where less of the machine was busy, a system waited for something else than a processor. */
 const BUSY_SHARE_MIN = 0.85
 
@@ -92,10 +96,10 @@ function measureCometbft(
   tuning: Tuning,
 ): Promise<Saturation> {
   const { name, settings, inFlightMax } = tuning
-  return withCometbft({ program, settings, signal }, async (network, untilEnd) => {
-    const values = Object.entries(settings).map(([key, value]) => `${key}=${value}`)
+  const plan = { program, validators: VALIDATORS, settings, signal }
+  return withCometbft(plan, async (network, untilEnd) => {
     note('CometBFT', network.version)
-    note(name, `${inFlightMax} in flight; ${values.join(' ')}`)
+    note(name, `${inFlightMax} in flight; ${settingsText(settings)}`)
     const load = new CometbftLoad(network, tuning, untilEnd)
     const samples = await load.run(timing.warmUpMs + timing.windowMs)
     return saturationOf(samples, timing, pssMegabytesOf(network.pids).mean)

@@ -1,6 +1,6 @@
 import { must } from '@shardnet/protocol/primitives'
-import type { Saturation } from '../saturate.ts'
 import type { Row } from '../tables.ts'
+import type { Saturation } from '../window.ts'
 
 export const OUR_SYSTEM = 'shardnet'
 

@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { commandLineOf, parseCommand } from '../src/flags.ts'
+import { latencyPlot } from '../src/light/plot.ts'
+import { backlogOf, type Reading, UNMEASURED, usageOf } from '../src/light/reading.ts'
+import { judge, type LightRowName, lightRowNames, planRuns } from '../src/light/rows.ts'
+import { curveSummary, lightSummary } from '../src/light/summaries.ts'
+import { benchmarksPage } from '../src/page.ts'
+import { type Flight, outcomeOfFlights } from '../src/peers/cometbft-open-load.ts'
+import { Recording } from '../src/recording.ts'
+import { emptyTables, Tables } from '../src/tables.ts'
+
+const FOR_MS = 10_000
+const BEHIND = 'did not keep up: 5 of 9 transactions were committed'
+
+/** A transaction every 10 ms. */
+function outcomeWith(latencyAt: (dueMs: number) => number | null) {
+  const flights = Array.from({ length: FOR_MS / 10 }, (_, index): Flight => {
+    const [dueMs, latencyMs] = [10 * index, latencyAt(10 * index)]
+    return { dueMs, sentMs: dueMs + 3, committedMs: latencyMs === null ? null : dueMs + latencyMs }
+  })
+  return outcomeOfFlights(flights, 1e6, FOR_MS)
+}
+
+test('latency counts from the schedule, and leaves out the beginning of a load', () => {
+  const outcome = outcomeWith((dueMs) => (dueMs < 2_000 ? 900 : dueMs < 9_800 ? 40 : 70))
+  assert.deepEqual(outcome.latency, { p50Ms: 40, p99Ms: 70 })
+  assert.deepEqual(outcome.window, { fromMs: 1_002_000, toMs: 1_010_000 })
+  assert.equal(outcome.latenessP99Ms, 3)
+})
+
+test('a system keeps up however slow it is, unless it drops transactions or its backlog grows', () => {
+  const backlogWith = (latencyAt: (dueMs: number) => number | null) =>
+    backlogOf(outcomeWith(latencyAt), FOR_MS)
+  for (const steady of [() => 3_000, (dueMs: number) => (dueMs < 5_000 ? 20 : 60)])
+    assert.equal(backlogWith(steady), null)
+  assert.match(backlogWith((dueMs) => 50 + dueMs / 5) ?? '', /p50 grew from 799 to 1799 ms/)
+  assert.match(backlogWith((dueMs) => (dueMs % 500 === 0 ? null : 5)) ?? '', /980 of 1000/)
+  assert.match(backlogWith(() => null) ?? '', /0 of 1000/)
+})
+
+test('the generator counts neither for the validators nor for other processes', () => {
+  const at = (seconds: number) => ({
+    ...{ elapsedMs: 1e3 * seconds, committed: 0, validatorsMicroseconds: 0.5e6 * seconds },
+    ...{ loadMicroseconds: 0.125e6 * seconds, machineMicroseconds: 1.375e6 * seconds },
+  })
+  assert.deepEqual(usageOf([at(3), at(7)], 0.25, 2), { cores: 0.5, othersShare: 0.25 })
+  assert.deepEqual(usageOf([at(3)], 0), { cores: null, othersShare: null })
+})
+
+test('rows share runs, a start alone gets no load, and a baseline runs only if there is one', () => {
+  const planOf = (names: readonly LightRowName[], hasBaseline: boolean) =>
+    planRuns(names, hasBaseline).map(({ key, rates }) => `${key}: ${rates.join()}`)
+  assert.deepEqual(planOf(['first-block', 'sixteen', 'dense-first-block'], true), [
+    'baseline, 16 processes: ',
+    'shardnet, 16 processes: 100',
+    'CometBFT, tuned, 16 processes: 100',
+    'CometBFT, defaults, 16 processes: ',
+    'shardnet, 16 dense: ',
+  ])
+  assert.deepEqual(planOf(['idle', 'dead'], false), [
+    'shardnet, 4 processes, idle: 0',
+    'shardnet, 4 processes, one dead: 100',
+  ])
+  assert.ok(planOf(lightRowNames, false).includes('CometBFT, defaults, 16 processes: 100'))
+})
+
+test('the table has each pair, and a missing figure never meets a target', () => {
+  const pairOf = (own: Partial<Reading>, other: Partial<Reading>) =>
+    new Map([
+      ['shardnet, 4 processes', { ...UNMEASURED, ...own }],
+      ['CometBFT, tuned, 4 processes', { ...UNMEASURED, ...other }],
+      ['shardnet, 64 dense', { ...UNMEASURED, ...own }],
+      ['shardnet, npm start', { ...UNMEASURED, p50Ms: 120 }],
+    ])
+  const pairs = [
+    pairOf({ p50Ms: 40 }, { p50Ms: 80 }),
+    pairOf({ p50Ms: 480 }, { p50Ms: 80 }),
+    pairOf({ problem: 'did not start' }, { p50Ms: 80 }),
+    pairOf({ p50Ms: 40 }, { problem: BEHIND }),
+  ]
+  const light = pairs.flatMap((readings, pair) =>
+    (['four', 'dense-64', 'start'] as const).map((name) => ({ pair, ...judge(name, readings) })),
+  )
+  const { rows } = lightSummary(Tables.parse({ ...emptyTables(), light }))
+  assert.deepEqual(
+    rows.map((row) => row.slice(1).join(' | ')),
+    [
+      '40 / 480 / did not start / 40 | 80 / 80 / 80 / did not keep up | 0.5 / 6 / – / – | ≤ 0.5 × CometBFT, tuned | 1 of 4, 1 unknown',
+      '40 / 480 / did not start / 40 | – | – | ≤ 400 | 2 of 4',
+      '120 / 120 / 120 / 120 | no baseline given | – | ≤ 0.5 × baseline | unknown',
+    ],
+  )
+})
+
+function curvePoints(system: string, pairs: readonly (readonly (number | null)[])[]) {
+  return pairs.flatMap((p50sMs, pair) =>
+    p50sMs.map((p50Ms, index) => ({
+      ...{ ...UNMEASURED, pair, system, testnet: '4 processes', p50Ms },
+      ...{ offeredPerSecond: 100 * 10 ** index, problem: p50Ms === null ? BEHIND : '' },
+    })),
+  )
+}
+
+test('a curve ends where most pairs did not keep up, and is compared pair by pair', () => {
+  const own = curvePoints('shardnet', [
+    [30, 90, 500],
+    [50, 300, null],
+  ])
+  const baseline = curvePoints('baseline', [
+    [180, null],
+    [200, 250, 900],
+  ])
+  const summary = curveSummary({ ...emptyTables(), lightCurve: [...own, ...baseline] })
+  assert.deepEqual(summary.rows, [
+    ['100', '40 (30–50)', '190 (180–200)', '2 of 2'],
+    ['1,000', '195 (90–300)', '250; did not keep up in 1 of 2', '1 of 2'],
+    ['10,000', '500; did not keep up in 1 of 2', '900; did not keep up in 1 of 2', '1 of 2'],
+  ])
+  assert.deepEqual(
+    summary.curves?.map(({ points }) => points.map(({ p50Ms }) => p50Ms)),
+    [[40, 195], [190]],
+  )
+  const alone = curveSummary({ ...emptyTables(), lightCurve: own })
+  assert.equal(alone.rows[0]?.at(-1), 'no baseline given')
+
+  const source = { command: '', commit: 'abc1234', date: '2030-01-02', machine: '', notes: [] }
+  const recording = Recording.parse({ ...source, ...summary })
+  const page = benchmarksPage((name) => (name === 'light-curve' ? recording : null))
+  assert.match(page, /!\[.*\]\(\.\.\/pictures\/light-curve\.svg\)/)
+  const bare = benchmarksPage(() => null)
+  assert.doesNotMatch(bare, /\.svg/)
+})
+
+test('the plot is logarithmic on both axes, and takes a system without points', () => {
+  const points = [100, 1_000, 10_000].map((rate) => ({ rate, p50Ms: rate / 10 }))
+  const plot = latencyPlot([{ name: 'shardnet', points }])
+  assert.match(plot, /<polyline points="72,384 400,218 728,52"/)
+  assert.doesNotMatch(latencyPlot([{ name: 'baseline', points: [] }]), /NaN|Infinity/)
+})
+
+test('light has three pairs, takes rows and a baseline, and records only the whole table', () => {
+  const parse = (line: string) => parseCommand(line.split(' '))
+  const command = parse('light light-curve --rows four,idle --rates 500,100 --against main')
+  assert.ok(command.kind === 'measure')
+  assert.equal(command.repeat, 3)
+  const line = commandLineOf('light', { ...command, repeat: 1 })
+  assert.equal(line, 'npm run bench -- light --rows four,idle --against main --repeat 1')
+  assert.match(commandLineOf('light-curve', command), / --rates 100,500 --against main$/)
+  assert.throws(() => parse('light --rows five'), /--rows.*Expected some of idle,four/)
+  assert.throws(() => parse('light --rates 100'), /--rates: expected only with light-curve/)
+  assert.throws(() => parse('light --rows four --record'), /--record: expected all rows/)
+  assert.throws(() => parse('light peers --against main'), /--against: expected/)
+})
