@@ -53,16 +53,23 @@ export function nativeTrustOf(genesis: Genesis): Trust {
   return createTrust(genesis, new BlsVerifier())
 }
 
-/** Sum of the signatures; null when there is none, or one is no point of the group or zero. */
+/**
+ * Sum of the signatures; null when there is none, or one is no point of the curve. Their subgroup
+ * is not checked, which would take most of the time: `verifyAggregate` checks that of the sum.
+ */
 export function aggregateSignatures(signatures: readonly Uint8Array[]): Uint8Array | null {
-  if (signatures.length === 0) return null
-  const points: blst.Signature[] = []
-  for (const signature of signatures) {
-    const point = signatureOf(signature)
-    if (point === null) return null
-    points.push(point)
+  if (signatures.length === 0 || !signatures.every(isCompressed)) return null
+  try {
+    return blst.aggregateSerializedSignatures([...signatures], false).toBytes()
+  } catch {
+    // The binding throws on every encoding that is no point.
+    return null
   }
-  return blst.aggregateSignatures(points).toBytes()
+}
+
+/** The binding would also take the uncompressed form: a second encoding of one value. */
+function isCompressed(signature: Uint8Array): boolean {
+  return signature.length === BLS_SIGNATURE_BYTES
 }
 
 function publicKeyOf(blsKey: string): blst.PublicKey | null {
@@ -75,8 +82,7 @@ function publicKeyOf(blsKey: string): blst.PublicKey | null {
 }
 
 function signatureOf(bytes: Uint8Array): blst.Signature | null {
-  // The binding would also take the uncompressed form: a second encoding of one value.
-  if (bytes.length !== BLS_SIGNATURE_BYTES) return null
+  if (!isCompressed(bytes)) return null
   try {
     return blst.Signature.fromBytes(bytes, true, true)
   } catch {

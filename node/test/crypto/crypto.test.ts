@@ -138,8 +138,9 @@ test('bytes that are no signature are refused: random, short, uncompressed, zero
   ]
   for (const [name, bytes] of invalid) {
     assert.equal(port.verifyAggregate(keysOf([0, 1, 2]), preimage, bytes), false, name)
-    assert.equal(port.aggregate([bytes]), null, name)
-    assert.equal(port.aggregate([good, bytes]), null, name)
+    const isPoint = name === 'zero point' || name === 'no subgroup'
+    assert.equal(port.aggregate([bytes]) !== null, isPoint, name)
+    assert.equal(port.aggregate([good, bytes]) !== null, isPoint, name)
   }
   assert.equal(port.aggregate([]), null)
   fc.assert(
@@ -174,6 +175,30 @@ test('keys that are none are refused: zero, outside of the subgroup, another len
 function pointOutsideOfG1(): Uint8Array {
   return pointOutside(48, (bytes) => G1.fromBytes(bytes))
 }
+
+test('a vote that is zero or outside of the subgroup spoils exactly the sums that have it', () => {
+  const [outside, zero] = [pointOutsideOfG2(), G2.ZERO.toBytes(true)]
+  const moved = port.aggregate([aggregateOf([3]), outside])
+  assert.ok(moved !== null)
+  for (const bad of [moved, outside, zero]) {
+    const votes = [aggregateOf([0]), aggregateOf([1]), aggregateOf([2]), bad]
+    // What `badSignersOf` asks on its way to the sender.
+    for (const signers of [[0, 1, 2, 3], [0, 1], [2, 3], [2], [3]]) {
+      const sum: Uint8Array | null = port.aggregate(votes.filter((_, at) => signers.includes(at)))
+      assert.ok(sum !== null)
+      assert.equal(port.verifyAggregate(keysOf(signers), preimage, sum), !signers.includes(3))
+    }
+  }
+})
+
+test('parts outside of the subgroup that cancel leave the bytes of the honest sum', () => {
+  const outside = pointOutsideOfG2()
+  const negative = outside.map((byte, at) => (at === 0 ? byte ^ 0x20 : byte))
+  const first = port.aggregate([aggregateOf([0]), outside])
+  const second = port.aggregate([aggregateOf([1]), negative])
+  assert.ok(first !== null && second !== null)
+  assert.deepEqual(port.aggregate([first, second, aggregateOf([2])]), aggregateOf([0, 1, 2]))
+})
 
 function pointOutsideOfG2(): Uint8Array {
   return pointOutside(96, (bytes) => G2.fromBytes(bytes))

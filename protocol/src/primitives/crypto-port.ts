@@ -14,7 +14,10 @@ export interface CryptoPort {
    * subgroup and identity checked.
    */
   verifyAggregate(blsKeys: readonly string[], preimage: Uint8Array, signature: Uint8Array): boolean
-  /** Sum of signatures that decode; null when one of them is no point of the group. */
+  /**
+   * Sum of signatures; null when one of them is no point of the curve. It may be zero or outside of
+   * the subgroup, so it counts only after `verifyAggregate`.
+   */
   aggregate(signatures: readonly Uint8Array[]): Uint8Array | null
   /** ed25519 signature (64 bytes) by this validator's peer key. */
   signPeer(message: Uint8Array): Uint8Array
