@@ -151,14 +151,13 @@ export class Validator {
 
   /**
    * Executes what the log holds, joins the network and serves clients.
-   * @param awaitPeers is awaited before it joins the network.
+   * @param awaitPeers is awaited with the p2p port bound, before it joins the network.
    * @throws LogError, NetworkError, RpcError or AdminError, each with one sentence for the operator.
    */
   async start(awaitPeers: () => Promise<unknown>): Promise<void> {
     const { network, finder } = this.#services
     await this.#shard.catchUp()
-    await awaitPeers()
-    await network.start()
+    await network.start(awaitPeers)
     finder.start(this.#setup.peers)
     this.#isRunning = true
     this.#startShard()

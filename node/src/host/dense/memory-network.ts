@@ -65,7 +65,8 @@ export class MemoryNetwork implements Transport {
     this.#handler = handler
   }
 
-  async start(): Promise<void> {
+  async start(awaitPeers?: () => Promise<unknown>): Promise<void> {
+    if (awaitPeers !== undefined) await awaitPeers()
     mustHold(!this.#switchboard.has(this.#name), 'a seat runs once in a process')
     this.#switchboard.set(this.#name, this)
     this.#isRunning = true

@@ -5,6 +5,14 @@ import type { CommitteeDirectory } from './committee-directory.ts'
 /** Inbound connections whose other end has not authenticated yet. */
 export const HANDSHAKES_MAX = 512
 
+/** What {@link createConnectionGater} makes. */
+export interface SeatGater extends ConnectionGater {
+  /** Until this is called, inbound connections wait before their handshake. */
+  readonly open: () => void
+  /** Whether an inbound connection has not authenticated yet. */
+  readonly hasHandshakes: () => boolean
+}
+
 /**
  * A libp2p connection gater that admits only the validators of the genesis. Unauthenticated peers
  * cannot keep a validator out: a new connection evicts one of the host that has most.
@@ -13,7 +21,8 @@ export const HANDSHAKES_MAX = 512
 export function createConnectionGater(
   directory: CommitteeDirectory,
   onUnknownKey: () => void,
-): ConnectionGater {
+): SeatGater {
+  const opened = Promise.withResolvers<void>()
   const handshakes = new FairSlots<MultiaddrConnection>(HANDSHAKES_MAX, (connection) =>
     connection.abort(new Error('others wait to be heard')),
   )
@@ -23,11 +32,14 @@ export function createConnectionGater(
     return true
   }
   return {
+    open: () => opened.resolve(),
+    hasHandshakes: () => handshakes.size > 0,
     denyDialPeer: (peerId) => directory.seatOf(peerId) === null,
     denyDialMultiaddr: () => false,
-    denyInboundConnection: (connection) => {
+    denyInboundConnection: async (connection) => {
       handshakes.take(connection, ownerOf(hostOf(connection)))
       connection.addEventListener('close', () => handshakes.leave(connection), { once: true })
+      await opened.promise
       return false
     },
     denyInboundEncryptedConnection: (peerId, connection) => {

@@ -1,7 +1,17 @@
 import { Buffer } from 'node:buffer'
-import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
+import {
+  createCipheriv,
+  createDecipheriv,
+  createPrivateKey,
+  createPublicKey,
+  createSecretKey,
+  diffieHellman,
+  type KeyObject,
+  randomBytes,
+} from 'node:crypto'
 import { asCrypto, defaultCrypto } from '@libp2p/noise/crypto'
 import type { ICryptoInterface } from '@libp2p/noise'
+import { must } from '@shardnet/protocol/primitives'
 import { releaseBytes } from '../release-bytes.ts'
 
 const CIPHER = 'chacha20-poly1305'
@@ -29,11 +39,32 @@ function keyObjectOf(key: Uint8Array): KeyObject {
   return known
 }
 
+/** The library reads both keys of each exchange from DER, which takes longer than the exchange. */
+const X25519 = { kty: 'OKP', crv: 'X25519' } as const
+const exchangeKeys = new WeakMap<object, KeyObject>()
+
 /**
- * ChaCha20-Poly1305 by whichever kept implementation is faster at the size.
+ * ChaCha20-Poly1305 by whichever kept implementation is faster at the size, and X25519 with each
+ * own key imported once.
  */
 export const fastNoiseCrypto: ICryptoInterface = {
   ...defaultCrypto,
+  generateX25519KeyPair() {
+    // Any 32 bytes are a secret (RFC 7748); Node derives `x` from it.
+    const privateKey = randomBytes(32)
+    const d = privateKey.toString('base64url')
+    const own = createPrivateKey({ format: 'jwk', key: { ...X25519, d, x: '' } })
+    exchangeKeys.set(privateKey, own)
+    const x = must(own.export({ format: 'jwk' }).x, 'a private key has a public one')
+    return { privateKey, publicKey: Buffer.from(x, 'base64url') }
+  },
+  generateX25519SharedKey(own, other) {
+    const privateKey = exchangeKeys.get(own)
+    if (privateKey === undefined) return defaultCrypto.generateX25519SharedKey(own, other)
+    const x = Buffer.from(other.subarray()).toString('base64url')
+    const publicKey = createPublicKey({ format: 'jwk', key: { ...X25519, x } })
+    return diffieHellman({ privateKey, publicKey })
+  },
   chaCha20Poly1305Encrypt(plaintext: Bytes, nonce, additional, key) {
     if (plaintext.byteLength < NATIVE_FROM_BYTES) {
       return asCrypto.chaCha20Poly1305Encrypt(plaintext, nonce, additional, key)

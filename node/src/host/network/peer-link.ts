@@ -1,5 +1,4 @@
 import type { Connection, Stream } from '@libp2p/interface'
-import { setTimeout as planTimeout, clearTimeout } from 'node:timers'
 import { stackless } from '../stackless.ts'
 import { Backoff } from './backoff.ts'
 import { describeError } from './network-error.ts'
@@ -15,6 +14,11 @@ const BACKOFF = { firstMs: 50, maxMs: 3000, settledMs: 2000 }
  * with two connections.
  */
 const YIELD_MS = 500
+/**
+ * How often it waits that long again at its start, while inbound handshakes are under way. Anybody
+ * can begin one, so this has a bound.
+ */
+const YIELDS_AT_START_MAX = 8
 const STREAM_OPEN_MS = 10_000
 /**
  * An honest peer dials only when it holds no connection, so one older than its dial by this much is
@@ -26,10 +30,12 @@ const CROSSED_DIALS_MS = 5000
 export interface PeerLinkContext {
   readonly member: Member
   readonly traffic: Traffic
-  /** Connect without being asked, and keep all streams open. */
+  /** Connect without being asked, and keep the stream of votes open. */
   readonly isEager: boolean
   /** This side dials first. */
   readonly dialsFirst: boolean
+  /** Whether somebody who has not authenticated yet is connecting to us. */
+  readonly isCalled: () => boolean
   /** Null while no address is known. */
   readonly dial: (signal: AbortSignal) => Promise<Connection> | null
   readonly stallMs: number
@@ -45,7 +51,7 @@ export interface LinkStatus {
 
 /**
  * Keeps one peer reachable: a connection in either direction, and one outbound stream per purpose
- * on it. Tries until it is stopped.
+ * on it, opened by its first frame. Tries until it is stopped.
  */
 export class PeerLink {
   readonly #context: PeerLinkContext
@@ -54,6 +60,7 @@ export class PeerLink {
   readonly #channels: ReadonlyMap<Purpose, OutboundChannel>
   #connections: Connection[] = []
   #isRunning = false
+  #yieldsLeft = YIELDS_AT_START_MAX
   #isBusy = false
   #dialing: AbortController | null = null
   #timer: NodeJS.Timeout | null = null
@@ -123,6 +130,7 @@ export class PeerLink {
       if (isDead || isSecondOfItsKind) older.abort(new Error('the peer connected anew'))
     }
     this.#connections.push(connection)
+    this.#yieldsLeft = 0
     // The peer came to us while we were still trying an address of it.
     if (connection.direction === 'inbound') stackless(() => this.#dialing?.abort())
     this.#cancelTimer()
@@ -191,6 +199,11 @@ export class PeerLink {
   }
 
   #connect(): Promise<void> | null {
+    if (!this.#context.dialsFirst && this.#yieldsLeft-- > 0 && this.#context.isCalled()) {
+      this.#planAdvance(YIELD_MS)
+      return null
+    }
+    this.#yieldsLeft = 0
     this.#dialing = new AbortController()
     const dialing = this.#context.dial(this.#dialing.signal)
     if (dialing === null) this.#lastError = 'no address known'
@@ -209,7 +222,8 @@ export class PeerLink {
 
   #wantedChannel(): OutboundChannel | null {
     for (const channel of this.#channels.values()) {
-      const isWanted = this.#context.isEager || channel.queuedBytes > 0
+      const isKept = this.#context.isEager && channel.purpose === 'consensus'
+      const isWanted = isKept || channel.queuedBytes > 0
       if (isWanted && !channel.hasStream && !this.#failed.has(channel.purpose)) return channel
     }
     return null
@@ -220,7 +234,7 @@ export class PeerLink {
     const yieldMs = this.#context.dialsFirst ? 0 : YIELD_MS
     const delayMs =
       extraMs > 0 ? extraMs : yieldMs + this.#backoff.nextDelayMs(Date.now(), Math.random())
-    this.#timer = planTimeout(() => {
+    this.#timer = setTimeout(() => {
       this.#timer = null
       this.#failed.clear()
       this.#advance()

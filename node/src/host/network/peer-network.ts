@@ -8,7 +8,7 @@ import { must, mustHold, joinBytes, bytesOfHash, type Hash } from '@shardnet/pro
 import { type Committee, FRAME_BYTES_MAX, type Seat, seatName } from '@shardnet/protocol/wire'
 import { boundedYamux } from './bounded-yamux.ts'
 import { CommitteeDirectory } from './committee-directory.ts'
-import { createConnectionGater, HANDSHAKES_MAX } from './connection-gater.ts'
+import { createConnectionGater, HANDSHAKES_MAX, type SeatGater } from './connection-gater.ts'
 import { FOREIGN_LIMITS, ForeignLinkSlots, type ForeignLimits } from './foreign-link-slots.ts'
 import { InboundChannel } from './inbound-channel.ts'
 import { KnownAddresses } from './known-addresses.ts'
@@ -56,6 +56,7 @@ export interface PeerStatus extends Seat, LinkStatus {
 const STALL_MS = 2_000
 /** What libp2p allows by default. */
 const DIALS_WAITING_MIN = 500
+const NO_RECORD = { addresses: [], protocols: [], metadata: new Map(), tags: new Map() }
 
 /**
  * One validator's connections to the others, over libp2p (TCP, Noise, yamux): authenticated,
@@ -75,6 +76,7 @@ export class PeerNetwork {
   readonly #places: ForeignLinkSlots | null
   /** Validators that may be connected at once, ourselves included. */
   readonly #peersMax: number
+  readonly #gater: SeatGater
   #isRunning = false
   #libp2p: Libp2p | null = null
   #handler: FrameHandler | null = null
@@ -84,6 +86,7 @@ export class PeerNetwork {
     this.#options = options
     this.#shaper = options.shaper ?? nullLinkShaper
     this.#directory = new CommitteeDirectory(options.committees)
+    this.#gater = createConnectionGater(this.#directory, () => this.#refusedConnections++)
     this.addresses = new KnownAddresses(options.addressBook)
     const limits = options.foreignLimits ?? FOREIGN_LIMITS
     const { size } = this.#directory
@@ -114,11 +117,17 @@ export class PeerNetwork {
     this.#handler = handler
   }
 
-  /** @throws NetworkError when our key has no seat or the port cannot be bound. */
-  async start(): Promise<void> {
+  /**
+   * Binds the port. Dials, and the handshakes of those who call, wait for `awaitPeers`.
+   * @throws NetworkError when our key has no seat or the port cannot be bound.
+   */
+  async start(awaitPeers?: () => Promise<unknown>): Promise<void> {
     mustHold(this.#libp2p === null && this.#handler !== null, 'set onFrame, then start once')
     const libp2p = await this.#createNode()
     this.#libp2p = libp2p
+    // libp2p would decode and encode its record of a peer for every dial and stream, and keep it
+    // for ever. Nothing reads it: the addresses are ours.
+    libp2p.peerStore.merge = async (id) => ({ ...NO_RECORD, id })
     for (const purpose of PURPOSES) {
       const accept = (stream: Stream, connection: Connection): void =>
         this.#onStream(purpose, stream, connection)
@@ -136,10 +145,12 @@ export class PeerNetwork {
       this.#linkOf(detail.remotePeer)?.onConnectionClose(detail),
     )
     await this.#listen(libp2p)
+    await awaitPeers?.()
     this.#isRunning = true
     for (const seat of this.#directory.seats((shard) => !this.#isOnDemand(shard))) {
       if (!isSame(seat, this.#options.self)) this.#addLink(seat)
     }
+    this.#gater.open()
   }
 
   /** Closes every connection and the port. A stopped network stays stopped. */
@@ -227,7 +238,7 @@ export class PeerNetwork {
         ),
       ],
       streamMuxers: [boundedYamux(this.#options.pingIntervalMs)],
-      connectionGater: createConnectionGater(this.#directory, () => this.#refusedConnections++),
+      connectionGater: this.#gater,
       connectionManager: {
         maxConnections: connectionsMax,
         // Each link may be dialling.
@@ -295,8 +306,8 @@ export class PeerNetwork {
       )
     const isEager = seat.shard === self.shard
     const dialsFirst = !isEager || self.validator < seat.validator
-    const traffic = this.#traffic
-    const link = new PeerLink({ member, traffic, isEager, dialsFirst, dial, stallMs })
+    const [traffic, isCalled] = [this.#traffic, this.#gater.hasHandshakes]
+    const link = new PeerLink({ member, traffic, isEager, dialsFirst, isCalled, dial, stallMs })
     this.#links.set(seatName(seat), link)
     link.start()
     return link
@@ -308,8 +319,6 @@ export class PeerNetwork {
     this.#links.delete(name)
     this.#inbound.delete(`${name} crossshard`)
     link.stop()
-    // A failure leaves a few hundred bytes, until the same peer is removed again.
-    this.#libp2p?.peerStore.delete(link.member.peerId).catch(() => {})
   }
 
   #linkOf(peerId: PeerId): PeerLink | undefined {

@@ -62,7 +62,8 @@ export function askWhoSpeaks(replica: Replica, member: number): void {
 function ask(replica: Replica, members: readonly number[]): void {
   const { logCheck, nonce, parameters } = replica
   const to = members.filter((one) => one !== parameters.self && !logCheck.answered.has(one))
-  if (nonce !== null && to.length > 0) replica.send(to, 'sync', { kind: 'askLastSigned', nonce })
+  if (nonce !== null && to.length > 0)
+    replica.send(to, 'consensus', { kind: 'askLastSigned', nonce })
 }
 
 /** Every running member answers, also before its own check has ended: all may start at once. */
