@@ -136,6 +136,10 @@ const leanHttp: Plugin = {
  */
 const UNCALLED = [
   { by: '/@kubernetes/client-node/', filter: /^undici$/ },
+  {
+    by: '/prom-client/index.js',
+    filter: /^\.\/lib\/(?:pushgateway|defaultMetrics|cluster|worker)$/,
+  },
   { by: '/hdr-histogram-js/', filter: /^\.\/HistogramLogWriter$/ },
 ]
 

@@ -1,8 +1,11 @@
 import { build, type Plugin } from 'esbuild'
 import { readFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { isBuiltin } from 'node:module'
+import { dirname, join, relative } from 'node:path'
 import { projectRoot } from '../run.ts'
-import { bundledName, forNode, plugins } from './bundler.ts'
+import { bundledName, forNode, plugins, UNBUNDLED } from './bundler.ts'
+
+const VALIDATOR = 'node/src/host/main.ts'
 
 /** The command line, and the programs and workers that it starts. */
 export const PROGRAMS = [
@@ -11,7 +14,7 @@ export const PROGRAMS = [
   'operator/src/local/main.ts',
   'operator/src/hub/genesis-worker.ts',
   'operator/src/hub/committee-worker.ts',
-  'node/src/host/main.ts',
+  VALIDATOR,
   'node/src/host/signatures/signature-worker.ts',
   'load-generator/src/drivers/shardnet/signing-worker.ts',
 ] as const
@@ -21,7 +24,7 @@ const UNMAPPED = `//# sourceMappingURL=data:application/json;base64,${btoa('{"ve
 
 /**
  * Stack traces name the sources, also of what fails while it loads. Tinypool finds the tasks of a
- * worker in the default export.
+ * worker in the default export; a script can have none.
  */
 const mapped: Plugin = {
   name: 'mapped',
@@ -31,7 +34,8 @@ const mapped: Plugin = {
       resolveDir: projectRoot,
       contents:
         "import './tools/programs/traces.ts'\n" +
-        `export default await import(${JSON.stringify(path.replace('program:', './'))})`,
+        (path.endsWith(VALIDATOR) ? '' : 'export default ') +
+        `await import(${JSON.stringify(path.replace('program:', './'))})`,
     }))
   },
 }
@@ -51,23 +55,85 @@ const ownMapped: Plugin = {
   },
 }
 
+/** Modules of Node that packages load for functions which a validator does not call. */
+const LOADED_ON_USE = /^(?:node:)?(?:https|tls)$/
+
+/** A script has no `import`: what is not bundled comes from the `require` that it is given. */
+const required: Plugin = {
+  name: 'required',
+  setup(building) {
+    building.onResolve({ filter: /^[^./]/ }, ({ path, kind, namespace }) => {
+      if (namespace === 'required') return { path, external: true }
+      const isOutside =
+        isBuiltin(path) || UNBUNDLED.some((name) => `${path}/`.startsWith(`${name}/`))
+      const isWrapped = kind === 'require-call' ? LOADED_ON_USE.test(path) : isOutside
+      return isWrapped ? { path, namespace: 'required', suffix: `?${kind}` } : undefined
+    })
+    building.onLoad({ filter: /.*/, namespace: 'required' }, ({ path, suffix }) => {
+      const module = `require(${JSON.stringify(path)})`
+      const onUse = `new Proxy({}, { get: (_, name) => ${module}[name] })`
+      return { contents: `module.exports = ${suffix === '?require-call' ? onUse : module}` }
+    })
+  },
+}
+
 /**
- * Bundles `PROGRAMS` with shared parts, and writes nothing.
+ * Bundles `PROGRAMS`, and writes nothing. They share their parts, but for the validator: it starts
+ * many times at once, so it is one script, whose bytecode `runScript` keeps.
  * @param folder where the bundles will lie: they find other files by their paths from there.
  */
-export function bundleLocalPrograms(folder: string, more: readonly Plugin[] = []) {
-  // All code lies in the folder itself, and what is in folders below only loads it.
-  const urlOf = (path: string): string =>
-    `new URL(${JSON.stringify(relative(folder, path))}, import.meta.url).href`
+export async function bundleLocalPrograms(folder: string, more: readonly Plugin[] = []) {
+  const [modules, script] = await Promise.all([
+    bundleModules(folder, more),
+    bundleValidator(folder, more),
+  ])
+  const path = script.outputFiles.find((file) => file.path.endsWith('.js'))?.path
+  if (path === undefined) throw new Error(`no script was made of ${VALIDATOR}`)
+  const outfile = join(folder, bundledName(VALIDATOR))
+  const url = `new URL(${JSON.stringify(relative(dirname(outfile), path))}, import.meta.url)`
+  const contents = `import { runScript } from './script-loader.ts'
+    await runScript(${url}, process.argv[2])`
+  const stdin = { contents, resolveDir: import.meta.dirname }
+  const loader = await build({ ...forNode, banner: {}, stdin, outfile })
+  return {
+    outputFiles: [...modules.outputFiles, ...script.outputFiles, ...loader.outputFiles],
+    metafile: {
+      inputs: { ...modules.metafile.inputs, ...script.metafile.inputs },
+      outputs: { ...modules.metafile.outputs, ...script.metafile.outputs },
+    },
+  }
+}
+
+function bundleModules(folder: string, more: readonly Plugin[]) {
   return build({
-    ...forNode,
-    entryPoints: PROGRAMS.map((path) => ({
+    ...optionsOf(folder, more),
+    entryPoints: PROGRAMS.filter((path) => path !== VALIDATOR).map((path) => ({
       in: `program:${path}`,
       out: path.replace(/\.ts$/, ''),
     })),
-    outdir: folder,
     splitting: true,
-    sourcemap: 'linked',
+  })
+}
+
+function bundleValidator(folder: string, more: readonly Plugin[]) {
+  return build({
+    ...optionsOf(folder, [...more, required]),
+    entryPoints: [{ in: `program:${VALIDATOR}`, out: 'validator' }],
+    entryNames: '[name]-[hash]',
+    banner: { js: "(async function (require, urlOfScript) { 'use strict';" },
+    footer: { js: '})' },
+    define: { 'import.meta.url': 'urlOfScript' },
+  })
+}
+
+function optionsOf(folder: string, more: readonly Plugin[]) {
+  // All code lies in the folder itself, and what is in folders below only loads it.
+  const urlOf = (path: string): string =>
+    `new URL(${JSON.stringify(relative(folder, path))}, import.meta.url).href`
+  return {
+    ...forNode,
+    outdir: folder,
+    sourcemap: 'linked' as const,
     sourcesContent: false,
     minifyWhitespace: true,
     plugins: [
@@ -79,5 +145,5 @@ export function bundleLocalPrograms(folder: string, more: readonly Plugin[] = []
         program: (path) => urlOf(join(folder, bundledName(path))),
       }),
     ],
-  })
+  }
 }

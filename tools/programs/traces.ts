@@ -7,8 +7,21 @@ import { fileURLToPath } from 'node:url'
  * every line of a bundle while it loads, a fifth of the time that a validator's takes. Here a map
  * is read when somebody looks at a trace.
  */
-Error.prepareStackTrace = (error, frames) =>
-  [headOf(error), ...frames.map((frame) => `    at ${placed(frame)}`)].join('\n')
+Error.prepareStackTrace = (error, frames) => {
+  const places = frames.map(isOfSocket(error) ? String : placed)
+  return [headOf(error), ...places.map((place) => `    at ${place}`)].join('\n')
+}
+
+/**
+ * Node looks at the trace of every error that ends a socket, and any peer can cause one. A map
+ * takes longer to read than ten handshakes.
+ */
+function isOfSocket({ code }: Error & { readonly code?: unknown }): boolean {
+  return typeof code === 'string' && SOCKET_CODES.test(code)
+}
+
+const SOCKET_CODES =
+  /^(?:ABORT_ERR|E(?:CONN|HOST|NET|AI_)\w+|EPIPE|ETIMEDOUT|ENOTFOUND|ERR_(?:STREAM|SOCKET)_\w+)$/
 
 /** Held weakly: the map of a validator takes 14 MB, and a process may live on after one trace. */
 const maps = new Map<string, WeakRef<SourceMap>>()

@@ -18,6 +18,8 @@ export function fail(path: Nothing): void {
   new URL(String(path))
 }
 try { fail({ of: 'any use' }) } catch (error) { console.log((error as Error).stack) }
+function hangUp(): Error { return Object.assign(new Error('gone'), { code: 'ECONNRESET' }) }
+console.log(hangUp().stack)
 `,
     )
     await build({
@@ -34,6 +36,7 @@ try { fail({ of: 'any use' }) } catch (error) { console.log((error as Error).sta
     })
     assert.match(stdout, /^TypeError \[ERR_INVALID_URL\]: Invalid URL\n/)
     assert.match(stdout, /at fail \(file:.*\/broken\.ts:4:3\)/)
+    assert.match(stdout, /at hangUp \(file:.*\/broken\.mjs:/, 'no map is read for a socket')
   } finally {
     rmSync(folder, { recursive: true })
   }

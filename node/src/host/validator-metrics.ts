@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel'
 import type { Logger } from 'pino'
 import type { NodeSetup } from '../config/node-setup.ts'
 import { profileOf } from './metrics/profile.ts'
@@ -26,6 +27,9 @@ import { liveKernel } from './signatures/kernel.ts'
 import { processLanes } from './signatures/lanes-switch.ts'
 import type { SignatureChecks } from './signatures/signature-pool.ts'
 import { DISK_STATES, type DiskGuard } from './snapshot/disk-guard.ts'
+
+/** Tells the loader of a bundle that the code of a start has run (tools/programs). */
+const EXECUTED = channel('shardnet:executed')
 
 /** The parts of the process that are read at every scrape. */
 interface WatchedProcess {
@@ -224,6 +228,7 @@ export class ValidatorMetrics {
   onExecuted({ executed, imports, seconds }: Execution): void {
     const { handles } = this.metrics
     this.#afterBlock(executed)
+    EXECUTED.publish(null)
     handles.executeSeconds.observe(seconds)
     for (const [code, count] of executed.resultCounts.entries()) {
       if (count > 0) handles.results.add(count, { result: resultNameOf(code) })
