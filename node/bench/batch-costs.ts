@@ -98,6 +98,8 @@ async function admittingCostOf(pool: SignaturePool, body: Uint8Array): Promise<C
           if (queue.pending === 0) round.resolve()
         }),
       capacity: () => 1,
+      sendParcel: () => undefined,
+      parcelCapacity: () => 0,
       blockDueAtMs: () => 0,
       drain: () => undefined,
       executedHeight: () => 0,

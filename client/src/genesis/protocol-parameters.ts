@@ -16,8 +16,8 @@ export const ProtocolParameters = z
       .default(1_000)
       .describe('A shard without work makes one empty block in this time.'),
     blockIntervalMs: milliseconds(0, 60_000)
-      .default(50)
-      .describe('Least pause between proposals of a busy shard.'),
+      .default(10)
+      .describe('Least pause between proposals; validators lengthen it by what blocks cost them.'),
     batchBytesMax: z
       .int()
       .min(1_024)

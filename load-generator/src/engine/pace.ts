@@ -5,6 +5,8 @@ import { PartClock, type SchedulePart } from '../workload/schedule-part.ts'
 
 /** When the transactions of a run are due, and when its sending ends. */
 export interface Pace extends DueArrivals {
+  /** When the next transaction is due; infinite where no schedule says so. */
+  nextMs(): number
   /** Nothing more will be sent. */
   isOver(nowMs: number): boolean
   /** Takes all that is overdue; nothing where no schedule says when a transaction is due. */
@@ -30,6 +32,7 @@ function paceOf(clock: Clock, arrivals: Arrivals, isOver: (nowMs: number) => boo
   const endMs = scheduleMs(arrivals)
   return {
     take: (nowMs) => (clock.nextMs <= nowMs ? takeFinite(clock) : NOTHING_DUE),
+    nextMs: () => clock.nextMs,
     isOver: (nowMs) => isOver(nowMs) || nowMs > endMs + OVERDUE_MS,
     takeOverdue(nowMs) {
       const missed: number[] = []
@@ -59,6 +62,7 @@ export function saturationPace(count: number, forMsMax: number): Pace {
       left -= 1
       return nowMs
     },
+    nextMs: () => Number.POSITIVE_INFINITY,
     isOver: (nowMs) => left === 0 || nowMs >= forMsMax,
     takeOverdue: () => [],
   }

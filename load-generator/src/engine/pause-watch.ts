@@ -51,6 +51,12 @@ export class PauseWatch implements NetworkChanges, DueArrivals {
     return this.#waiting.length - this.#taken
   }
 
+  /** When the schedule's next arrival is due; infinite while arrivals are held here. */
+  get nextMs(): number {
+    const isHolding = this.isPaused || this.#isStopped || this.waiting > 0
+    return isHolding ? Number.POSITIVE_INFINITY : this.#parts.pace.nextMs()
+  }
+
   /** The length of all pauses up to now. */
   pausedMs(nowMs: number): number {
     return this.#endedPausesMs + nowMs - (this.#parts.tally.pauses.open?.stoppedMs ?? nowMs)

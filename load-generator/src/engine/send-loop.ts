@@ -9,10 +9,12 @@ import type { PauseWatch } from './pause-watch.ts'
 import type { RunClock } from './run-clock.ts'
 
 /**
- * A tick's length is the lateness that is accepted for sending in frames; latency includes it.
+ * The longest tick, and so the lateness that is accepted for sending in frames; latency includes it.
  * Each tick wakes the generator, and each frame a validator, which costs more than a transaction.
  */
 const TICK_MS = 10
+/** Below so many transactions a second ticks may be shorter in proportion, to meet an arrival. */
+const FULL_TICK_RATE = 1_500
 const SWEEP_MS = 100
 const PROGRESS_MS = 250
 /** An interrupted run waits no longer than this for final statuses. */
@@ -158,17 +160,24 @@ export class SendLoop {
 
   /** Ticks until `step` returns true, and sweeps now and then. */
   async #loop(step: () => boolean): Promise<void> {
-    const { clock } = this.#parts
+    const { clock, tally, pace } = this.#parts
     let sweptMs = Number.NEGATIVE_INFINITY
+    let sentBefore = tally.sent
+    let shortestMs = TICK_MS
     for (;;) {
       const tickMs = clock.nowMs()
       const isOver = step()
       if (tickMs - sweptMs >= SWEEP_MS || isOver) {
         this.#sweep()
+        const rate = ((tally.sent - sentBefore) * 1_000) / (tickMs - sweptMs)
+        shortestMs = TICK_MS * Math.min(1, rate / FULL_TICK_RATE)
+        sentBefore = tally.sent
         sweptMs = tickMs
       }
       if (isOver) return
-      await pauseUntil(tickMs + TICK_MS - clock.nowMs())
+      // An arrival that is overdue waits for something else than the clock.
+      const dueMs = pace.nextMs > tickMs ? Math.ceil(pace.nextMs - tickMs) : TICK_MS
+      await pauseUntil(tickMs + Math.min(TICK_MS, Math.max(shortestMs, dueMs)) - clock.nowMs())
     }
   }
 

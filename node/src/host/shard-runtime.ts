@@ -23,6 +23,7 @@ import { PeerAnswers } from './chain/peer-answers.ts'
 import { ReceiptCache } from './chain/receipt-cache.ts'
 import { RelayHost } from './chain/relay-host.ts'
 import { blockDueAtMs, secondsSinceArrival } from './consensus/arrival.ts'
+import { createProcessorBudget } from './consensus/processor-budget.ts'
 import { ReplicaDriver, type DriverPorts } from './consensus/replica-driver.ts'
 import { LiveStats } from './live/live-stats.ts'
 import { LocalApi } from './local-api.ts'
@@ -117,7 +118,7 @@ export class ShardRuntime {
     })
     this.#logDrain = logDrain(ledger, services.logger)
     this.#relay = new RelayHost(ledger, services.finder, setup)
-    this.#driver = new ReplicaDriver(replica, this.#driverPorts())
+    this.#driver = new ReplicaDriver(replica, this.#driverPorts(), createProcessorBudget(setup))
     this.#transactions = this.#createAdmissionQueue()
     this.frames = this.#framePorts()
     this.api = new LocalApi({
@@ -245,6 +246,8 @@ export class ShardRuntime {
           this.#driver.feed({ kind: 'packed', ...packed, uplink: uplink() })
         },
         capacity: () => this.#driver.capacity,
+        sendParcel: (parcel) => this.#driver.feed({ kind: 'parcel', ...parcel }),
+        parcelCapacity: () => this.#driver.parcelCapacity,
         blockDueAtMs: () => blockDueAtMs(this.#chain.replica),
         executedHeight: () => this.#chain.ledger.height,
         drain: () => this.#chain.ledger.roots.drain,
@@ -262,7 +265,8 @@ export class ShardRuntime {
       append: (records, beginsSegment) => this.#disk.append(records, beginsSegment),
       logged: (record, position) => this.#onLogged(record, position),
       send: (to, purpose, frame) => this.#send(to, purpose, frame),
-      checkBatch: (effect) => void this.#checkBatch(effect),
+      check: (effect) => void this.#check(effect),
+      parcelEnded: (effect) => this.#transactions.onParcelEnded(effect),
       commit: (effect) => this.#onCommitted(effect),
       prepared: ({ header, hash }) => {
         metrics.onPrepared(header, hash)
@@ -326,10 +330,9 @@ export class ShardRuntime {
     this.#driver.feed(executedInputOf(executed))
     this.#live.onExecuted(execution)
     this.#relay.onExecuted(execution)
-    const { validator } = this.#setup.config
-    for (const [at, { author, results }] of executed.event.batches.entries()) {
+    for (const [at, { results }] of executed.event.batches.entries()) {
       const digest = proposal.body.batches[at]?.digest
-      if (author !== validator || digest === undefined) continue
+      if (digest === undefined) continue
       const ageMs = this.#transactions.onBatchExecuted(digest, results)
       if (ageMs === null) continue
       metrics.onOwnBatchOrdered(ageMs)
@@ -378,12 +381,12 @@ export class ShardRuntime {
     })
   }
 
-  /** Checks the batch of another author, and gives the replica the verdict. */
-  async #checkBatch(effect: Parameters<DriverPorts['checkBatch']>[0]): Promise<void> {
+  /** Checks another member's batch or parcel, and gives the replica the verdict. */
+  async #check(effect: Parameters<DriverPorts['check']>[0]): Promise<void> {
     try {
-      const { verdict, signatures } = await this.#checker.check(effect)
-      if (verdict !== 'unchecked') this.#services.metrics.onBatchChecked(verdict, signatures)
-      this.#driver.feed({ kind: 'batchChecked', digest: effect.digest, verdict })
+      const answer = await this.#checker.answer(effect)
+      this.#services.metrics.onChecked(answer)
+      this.#driver.feed(answer.input)
     } catch (error) {
       if (this.#isRunning) this.#services.onFatal(error)
     }

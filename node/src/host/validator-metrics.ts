@@ -10,7 +10,9 @@ import {
   decisionNameOf,
   resultNameOf,
 } from '@shardnet/protocol/wire'
-import type { AdmissionObserver, AdmissionQueue } from './batches/admission-queue.ts'
+import type { AdmissionObserver } from './batches/admission-ports.ts'
+import type { CheckAnswer } from './batches/batch-checker.ts'
+import type { AdmissionQueue } from './batches/admission-queue.ts'
 import type { Execution } from './chain/block-executor.ts'
 import type { OpenedChain } from './chain/opened-chain.ts'
 import { OutboxAges } from './chain/outbox-ages.ts'
@@ -175,6 +177,8 @@ export class ValidatorMetrics {
         return handles.refusedMessages.inc({ message: note.message })
       case 'coded':
         return handles.batchesCoded.inc({ outcome: note.outcome })
+      case 'packedParcels':
+        return this.onPacked(note.count)
       case 'evidence':
         logger.warn({ validator: note.validator, view: note.view }, 'evidence of misbehaviour')
         return handles.evidence.inc()
@@ -201,9 +205,10 @@ export class ValidatorMetrics {
     this.metrics.handles.proposals.inc({ content: isEmpty ? 'empty' : 'full' })
   }
 
-  onBatchChecked(verdict: BatchVerdict, signatures: number): void {
-    const { handles } = this.metrics
-    handles.batchesReceived.inc({ verdict })
+  /** The host has checked another member's batch or parcel. */
+  onChecked({ input: { kind, verdict }, signatures }: CheckAnswer): void {
+    if (verdict === 'unchecked') return
+    if (kind === 'batchChecked') this.metrics.handles.batchesReceived.inc({ verdict })
     this.#onSignatures(signatures, verdict === 'badSignature' ? 1 : 0)
   }
 

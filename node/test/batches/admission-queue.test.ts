@@ -11,7 +11,8 @@ import {
   resultCode,
   SIGNATURE_BYTES,
 } from '@shardnet/protocol/wire'
-import { type AdmissionPorts, AdmissionQueue } from '../../src/host/batches/admission-queue.ts'
+import type { AdmissionPorts } from '../../src/host/batches/admission-ports.ts'
+import { AdmissionQueue } from '../../src/host/batches/admission-queue.ts'
 import { SignaturePool } from '../../src/host/signatures/signature-pool.ts'
 
 const NETWORK_ID = domainHash('test/admission', Uint8Array.of(1))
@@ -78,6 +79,8 @@ function openQueue(ports: Partial<AdmissionPorts> = {}, batchBytesMax = 524_288)
       pool,
       pack: () => setImmediate(() => queue.onBatchLogged(digestOf(++sequence), null)),
       capacity: () => 8,
+      sendParcel: () => undefined,
+      parcelCapacity: () => 0,
       blockDueAtMs: () => 0,
       drain: () => undefined,
       executedHeight: () => 0,

@@ -65,6 +65,8 @@ class Shard {
         this.queue.onBatchLogged(digestOf(this.bodies.push(body)), null)
       },
       capacity: () => this.capacity,
+      sendParcel: () => undefined,
+      parcelCapacity: () => 0,
       blockDueAtMs: () => -Infinity,
       drain: () => this.drain,
       executedHeight: () => 0,

@@ -14,11 +14,24 @@ test('the pause is that of the genesis while blocks are cheap, and grows with wh
     const pace = new Pace(intervalMs, 1)
     for (let block = 0; block < 200; block++) {
       for (let member = 0; member < 4; member++) pace.spend(member, costMs / 4)
-      pace.onBlock()
+      pace.onBlock(0)
     }
     return pace.stretch.toFixed(1)
   })
   assert.deepEqual(stretches, ['1.0', '3.8', '6.0', '1.5', '1.0'])
+})
+
+test('at light load the pause follows the processor budget, between the genesis and the usual pause', () => {
+  const pausesMs = [2, 30, 5_000].map((spentMs) => {
+    const pace = new Pace(10, 1)
+    for (let block = 0; block < 200; block++) {
+      for (let member = 0; member < 4; member++) pace.spend(member, 2)
+      // Now and then a block follows a rest, or a collection of garbage.
+      pace.onBlock(block % 5 === 0 ? 60_000 : spentMs)
+    }
+    return Math.round(10 * pace.lightStretch)
+  })
+  assert.deepEqual(pausesMs, [10, 30, 128])
 })
 
 test('no f members make the pause longer, whatever they send', () => {
@@ -26,7 +39,7 @@ test('no f members make the pause longer, whatever they send', () => {
     const pace = new Pace(50, 2)
     for (let block = 0; block < 200; block++) {
       for (let member = 0; member < 7; member++) pace.spend(member, member < 2 ? floodMs : 1)
-      pace.onBlock()
+      pace.onBlock(0)
     }
     return pace.stretch
   }

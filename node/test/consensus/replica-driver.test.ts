@@ -33,22 +33,27 @@ function createVoter(): Replica {
 test('batches that are packed during a step stay within the window of their author', (t) => {
   const batch = { kind: 'packed', body: new Uint8Array(64), bodyHash: ZERO_HASH, count: 1 } as const
   let waiting = 3 * UNORDERED_BATCHES_MAX
-  const driver: ReplicaDriver = new ReplicaDriver(createVoter(), {
-    append: () => new Promise(() => {}),
-    logged: ignore,
-    send: ignore,
-    checkBatch: ignore,
-    commit: ignore,
-    prepared: ignore,
-    serve: ignore,
-    batchLogged: ignore,
-    needState: ignore,
-    note: () => {
-      for (; waiting > 0 && driver.capacity > 0; waiting--) driver.feed(batch)
+  const driver: ReplicaDriver = new ReplicaDriver(
+    createVoter(),
+    {
+      append: () => new Promise(() => {}),
+      logged: ignore,
+      send: ignore,
+      check: ignore,
+      parcelEnded: ignore,
+      commit: ignore,
+      prepared: ignore,
+      serve: ignore,
+      batchLogged: ignore,
+      needState: ignore,
+      note: () => {
+        for (; waiting > 0 && driver.capacity > 0; waiting--) driver.feed(batch)
+      },
+      stepped: ignore,
+      fatal: (error) => assert.ifError(error),
     },
-    stepped: ignore,
-    fatal: (error) => assert.ifError(error),
-  })
+    { takeSpentMs: () => 0 },
+  )
   t.after(() => driver.stop())
   driver.feed({ kind: 'start', nonce: 1, isLogNewest: true })
   assert.equal(driver.replica.batches.size, UNORDERED_BATCHES_MAX)

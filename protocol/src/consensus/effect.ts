@@ -35,6 +35,26 @@ export type Effect =
       readonly digest: Hash
       readonly body: Uint8Array
     }
+  /** Check the form and the signatures of a member's transactions; answer with `parcelChecked`. */
+  | {
+      readonly kind: 'checkParcel'
+      readonly check: number
+      readonly from: number
+      readonly count: number
+      readonly body: Uint8Array
+    }
+  /**
+   * Our parcel is in a final block, whose `commit` follows: its transactions may be acknowledged.
+   * They are in the batch of this digest, from transaction `index` on.
+   */
+  | {
+      readonly kind: 'parcelOrdered'
+      readonly id: number
+      readonly digest: Hash
+      readonly index: number
+    }
+  /** No proposer ordered our parcel in time: its transactions have to go into a batch of ours. */
+  | { readonly kind: 'parcelReturned'; readonly id: number }
   /** Replaces the timer of that name; the input carries the same sequence. */
   | {
       readonly kind: 'setTimer'
@@ -97,6 +117,8 @@ export type Note =
     }
   /** What became of a batch in chunks: our own, or one of another author. */
   | { readonly kind: 'coded'; readonly outcome: 'sent' | 'decoded' | 'abandoned' }
+  /** We made a batch of so many transactions from parcels. */
+  | { readonly kind: 'packedParcels'; readonly count: number }
   /** The current view begins later, or that wait is over. */
   | { readonly kind: 'sleep'; readonly isAsleep: boolean }
   | { readonly kind: 'evidence'; readonly validator: number; readonly view: number }

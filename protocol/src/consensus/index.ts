@@ -1,6 +1,7 @@
 export { CODED_SIZE_MIN, chunkCodeOf, chunkIndexOf, encodeChunks } from './chunk-code.ts'
 export { chooseBatches } from './rules/choose-batches.ts'
 export { ownBatchCapacity } from './rules/batches.ts'
+export { parcelCapacity } from './rules/send-parcel.ts'
 export { isBodyFull } from './rules/propose.ts'
 export { type Effect, type Note, type Purpose, type ServeRequest } from './effect.ts'
 export { type Claim, ImportShares, type Payer, bundleBytesOf } from './state/import-shares.ts'
@@ -25,6 +26,7 @@ export {
   type ReplicaParameters,
   type Timing,
   type EpochLimits,
+  BUSY_PAUSE_MS_MIN,
   UNORDERED_BATCHES_MAX,
   deriveParameters,
   parametersAfter,

@@ -7,7 +7,7 @@ import type { PeerMessage } from '../wire/peer-message.ts'
  * The replica's timers: the view's deadline, the tick that repeats messages, their early
  * repetition, a delayed proposal, the next part of a range of blocks under check, the next wait in
  * the tree of votes, the next message of collected acknowledgements, the offers of bundles that
- * were put off, and the next step of the check of its log.
+ * were put off, the next step of the check of its log, and the return of the oldest parcel.
  */
 export type TimerName =
   | 'view'
@@ -19,6 +19,7 @@ export type TimerName =
   | 'acks'
   | 'offers'
   | 'logCheck'
+  | 'parcel'
 
 /**
  * Verdict on bytes that the host checked off the consensus thread: a pure function of the bytes and
@@ -90,6 +91,24 @@ export type Input =
       readonly count: number
       /** Without it the batch is sent whole. */
       readonly uplink?: Uplink | null
+    }
+  /**
+   * Checked client transactions for the direct path, within `parcelCapacity`. The host numbers
+   * them, and gets `parcelOrdered` or `parcelReturned` once for each number.
+   */
+  | {
+      readonly kind: 'parcel'
+      readonly id: number
+      readonly body: Uint8Array
+      readonly count: number
+    }
+  /** The answer to `checkParcel`, with its fields. */
+  | {
+      readonly kind: 'parcelChecked'
+      readonly check: number
+      readonly from: number
+      readonly count: number
+      readonly verdict: BatchVerdict | 'unchecked'
     }
   /** The ledger executed the committed block of this height. */
   | {

@@ -12,6 +12,7 @@ import {
   quorumOf,
   committeeAt,
 } from '../wire/committee.ts'
+import { PARCEL_BYTES_MAX } from '../wire/peer-message.ts'
 import { SKIPS_PER_PROPOSAL_MAX } from '../wire/proposal.ts'
 import type { Trust } from '../wire/check-commit.ts'
 import { fallbackMsOf, isTreeFaster } from './vote-tree.ts'
@@ -146,6 +147,16 @@ export function parametersAfter(before: ReplicaParameters, end: BlockHeader): Re
   return { ...before, epoch, committee, context, base }
 }
 
+/** Longest batch that a proposer makes of parcels, in bytes. */
+export function directBytesOf({ batchBytesMax }: Pick<ReplicaOptions, 'batchBytesMax'>): number {
+  return Math.min(batchBytesMax, PARCEL_BYTES_MAX)
+}
+
+/** Bytes of one member's parcels that a proposer takes for a view: f members cannot fill it. */
+export function memberShareOf(parameters: ReplicaParameters): number {
+  return Math.floor(directBytesOf(parameters) / (parameters.faultyMax + 1))
+}
+
 /** What a replica needs to verify commit certificates of any shard and epoch. */
 export function trustOf({ networkId, committees, crypto }: ReplicaOptions): Trust {
   return {
@@ -165,6 +176,8 @@ const SMALL_SIZE_MAX = 6
  * committee above it is large.
  */
 export const ALL_TO_ALL_SIZE_MAX = 16
+/** Shortest pause between blocks when the load is not light: more would only have smaller batches. */
+export const BUSY_PAUSE_MS_MIN = 50
 /** Unordered batches that an author may have under way. */
 export const UNORDERED_BATCHES_MAX = 8
 /** A voter refuses a block whose time is further ahead of its own clock. */

@@ -20,6 +20,7 @@ import { type BlockEntry, BlockTree } from './state/block-tree.ts'
 import { CatchUp } from './state/catch-up.ts'
 import { CertificateStore } from './state/certificate-store.ts'
 import { ChunkAssembler } from './state/chunk-assembler.ts'
+import { DirectPath } from './state/direct-path.ts'
 import { DiskShares } from './state/disk-shares.ts'
 import { ImportCosts } from './state/import-costs.ts'
 import { PeerBudgets } from './state/peer-budgets.ts'
@@ -62,6 +63,7 @@ export class Replica {
   readonly imports = new ImportPool()
   readonly importCosts: ImportCosts
   readonly standing = new AuthorStanding()
+  readonly direct = new DirectPath()
   readonly load = new UplinkLoad()
   readonly logCheck = new LogCheck()
   readonly pacemaker = new Pacemaker()

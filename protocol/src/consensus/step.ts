@@ -32,7 +32,9 @@ import { onPartial } from './rules/partials.ts'
 import { tryPrepare } from './rules/prepare.ts'
 import { knowsOfWork, tryPropose } from './rules/propose.ts'
 import { checkRange, onBlocks } from './rules/range-sync.ts'
+import { chosenByAuthors, onParcel, onParcelChecked } from './rules/receive-parcel.ts'
 import { onProposal } from './rules/receive-proposal.ts'
+import { followParcels, onOwnParcel, onParcelTimer } from './rules/send-parcel.ts'
 import { onViewDeadline } from './rules/skip.ts'
 import { onAwaited, onAwake, trySleep, wakeAllAtStart, wakeProposer } from './rules/sleep.ts'
 import { onTreeTimer } from './rules/tree-up.ts'
@@ -105,11 +107,15 @@ function handle(replica: Replica, input: Input): void {
       return onBatchChecked(replica, input.digest, input.verdict)
     case 'packed':
       replica.load.setUplink(input.uplink ?? null)
-      return onPacked(replica, input)
+      return void onPacked(replica, input)
+    case 'parcel':
+      return onOwnParcel(replica, input)
+    case 'parcelChecked':
+      return onParcelChecked(replica, input, input.verdict)
     case 'executed':
       replica.execution.add(input.height, input.roots)
       if (input.hasDeadlines === true) onAwaited(replica)
-      for (const batch of input.batches ?? []) replica.standing.note(batch)
+      for (const batch of chosenByAuthors(replica, input)) replica.standing.note(batch)
       return
   }
 }
@@ -126,6 +132,7 @@ function onTimer(replica: Replica, name: TimerName): void {
   if (name === 'repeat') return onRoundOverdue(replica)
   if (name === 'range') return checkRange(replica)
   if (name === 'tree') return onTreeTimer(replica)
+  if (name === 'parcel') return onParcelTimer(replica)
   if (name === 'acks') return replica.heldAcks.onDue()
   if (name === 'offers') return onOffersDue(replica)
   replica.pacemaker.onProposalDue()
@@ -214,6 +221,8 @@ function onMessage(
       return onBatch(replica, from, message.signed, message.body)
     case 'chunk':
       return onChunk(replica, from, message.chunk)
+    case 'parcel':
+      return onParcel(replica, from, message)
     case 'batchAck':
       return onBatchAck(replica, from, message)
     case 'acks':
@@ -337,9 +346,12 @@ function progress(replica: Replica): void {
   if (maySign && replica.handover.link === null) {
     tryCommitVotes(replica)
     if (replica.proposerStats.workSinceMs === null && knowsOfWork(replica)) noticeWork(replica)
+    followParcels(replica)
     trySleep(replica)
     tryPropose(replica)
     tryPrepare(replica)
+    // Again, so that what this block left out is on its way before our vote is.
+    followParcels(replica)
     announceToNextProposer(replica)
     askWhetherOpen(replica)
   }

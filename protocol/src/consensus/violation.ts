@@ -68,6 +68,9 @@ export type BatchViolation =
 /** Why a batch that no block names is not logged, whatever its bytes are. */
 export type PlaceViolation = 'outOfWindow' | 'faultyAuthor' | 'secondBatch' | 'noSpace'
 
+/** Why a proposer refuses a parcel before its transactions are checked. */
+export type ParcelViolation = 'wrongProposer' | 'wrongSize'
+
 /** Why a chunk of an erasure-coded batch is dropped. */
 export type ChunkViolation =
   | BatchHeaderViolation

@@ -57,7 +57,7 @@ export abstract class MemoryReplica {
   /** Records are on the disk; returns them as a restart will read them. */
   protected abstract onDurable(records: readonly LogRecord[]): readonly LogRecord[]
 
-  protected verdictOf(_effect: EffectOf<'checkBatch'>): BatchVerdict {
+  protected verdictOf(_effect: EffectOf<'checkBatch' | 'checkParcel'>): BatchVerdict {
     return 'valid'
   }
 
@@ -118,6 +118,12 @@ export abstract class MemoryReplica {
         const verdict = this.verdictOf(effect)
         return this.#later(CHECK_MS, { kind: 'batchChecked', digest: effect.digest, verdict })
       }
+      case 'checkParcel':
+        return this.#later(CHECK_MS, {
+          ...effect,
+          kind: 'parcelChecked',
+          verdict: this.verdictOf(effect),
+        })
       case 'setTimer': {
         const { name, sequence, delayMs } = effect
         return this.#later(delayMs, { kind: 'timer', name, sequence })
@@ -134,6 +140,8 @@ export abstract class MemoryReplica {
       case 'note':
       case 'prepared':
       case 'batchLogged':
+      case 'parcelOrdered':
+      case 'parcelReturned':
         return
     }
   }

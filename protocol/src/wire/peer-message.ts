@@ -43,6 +43,16 @@ export interface BatchAck {
   readonly digest: Hash
 }
 
+/** Longest batch that a proposer makes of parcels, and so the longest parcel. */
+export const PARCEL_BYTES_MAX = 65_536
+
+/** Checked client transactions, back to back, for the proposer of a view. */
+export interface Parcel {
+  readonly view: number
+  readonly count: number
+  readonly body: Uint8Array
+}
+
 /** One validator's signed vote. `executedHeight` is a hint outside the signature. */
 export interface Vote {
   readonly kind: VoteKind
@@ -67,6 +77,7 @@ type MessageBody =
   | { readonly kind: 'batch'; readonly signed: SignedBatchHeader; readonly body: Uint8Array }
   /** From the author to its carrier, and from there to all. */
   | { readonly kind: 'chunk'; readonly chunk: Chunk }
+  | ({ readonly kind: 'parcel' } & Parcel)
   | ({ readonly kind: 'batchAck' } & BatchAck)
   /** Acknowledgements, on which nobody fetches a bundle; a large committee sends many at once. */
   | {
@@ -163,6 +174,7 @@ const TAGS = {
   acks: 36,
   askLastSigned: 37,
   lastSigned: 38,
+  parcel: 44,
   awake: 45,
 } as const satisfies Record<PeerMessage['kind'], number>
 
@@ -199,6 +211,8 @@ function writeFields(writer: ByteWriter, message: PeerMessage): void {
       return void writer.sized(message.body)
     case 'chunk':
       return writeChunk(writer, message.chunk)
+    case 'parcel':
+      return void writer.u64(message.view).u16(message.count).sized(message.body)
     case 'batchAck':
       return writeBatchAck(writer, message)
     case 'acks':
@@ -284,6 +298,15 @@ const READERS = new Map<number, MessageReader>([
     }),
   ],
   [TAGS.chunk, (from) => ({ kind: 'chunk', chunk: readChunk(from) })],
+  [
+    TAGS.parcel,
+    (from) => ({
+      kind: 'parcel',
+      view: from.u64(),
+      count: from.u16(),
+      body: from.sized(PARCEL_BYTES_MAX),
+    }),
+  ],
   [TAGS.batchAck, (from) => ({ kind: 'batchAck', ...readBatchAck(from) })],
   [
     TAGS.acks,

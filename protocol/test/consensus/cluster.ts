@@ -24,6 +24,8 @@ import type { Committee } from '../../src/wire/committee.ts'
 export class Machine extends MemoryReplica {
   halt: string | null = null
   readonly notes: string[] = []
+  /** What became of its parcels, by their numbers. */
+  readonly parcels = new Map<number, 'parcelOrdered' | 'parcelReturned'>()
   /** The most aggregate signatures that one step checked. */
   mostChecks = 0
   /** When its timer for the current view fires, by its own clock of whole milliseconds. */
@@ -60,8 +62,11 @@ export class Machine extends MemoryReplica {
     })
   }
 
-  protected override verdictOf(effect: Extract<Effect, { kind: 'checkBatch' }>): BatchVerdict {
-    if (hashOf(effect.body) !== effect.signed.header.bodyHash) return 'badBody'
+  protected override verdictOf(
+    effect: Extract<Effect, { kind: 'checkBatch' | 'checkParcel' }>,
+  ): BatchVerdict {
+    if (effect.kind === 'checkBatch' && hashOf(effect.body) !== effect.signed.header.bodyHash)
+      return 'badBody'
     return effect.body[0] === 0x21 ? 'badSignature' : 'valid'
   }
 
@@ -69,6 +74,10 @@ export class Machine extends MemoryReplica {
     if (effect.kind === 'setTimer' && effect.name === 'view')
       this.viewDeadlineMs = Math.floor(this.queue.nowMs) + effect.delayMs
     if (effect.kind === 'needState') this.notes.push(effect.kind)
+    if (effect.kind === 'parcelOrdered' || effect.kind === 'parcelReturned') {
+      assert(!this.parcels.has(effect.id), 'a parcel ends once')
+      this.parcels.set(effect.id, effect.kind)
+    }
     if (effect.kind === 'halt') this.halt = effect.reason
     if (effect.kind === 'note')
       this.notes.push(

@@ -1,3 +1,4 @@
+import { BUSY_PAUSE_MS_MIN } from '@shardnet/protocol/consensus'
 import { LOCK_FEE } from '@shardnet/protocol/wire'
 import type { LoadProblem } from '../../network.ts'
 import { expectedCount, peakRate, scheduleMs, type Arrivals } from '../../workload/arrivals.ts'
@@ -126,7 +127,7 @@ function rateProblems(
     const expected = `${rate}, or at most ${SIGNED_BYTES_MAX} bytes signed before`
     problems.push({ path: 'spec.arrivals.schedule', expected, got: `${bytes} at up to ${got}` })
   }
-  const heights = Math.ceil(scheduleMs(arrivals) / Math.max(1, blockIntervalMs))
+  const heights = Math.ceil(scheduleMs(arrivals) / Math.max(BUSY_PAUSE_MS_MIN, blockIntervalMs))
   if (heights > workload.validityHeights) {
     const expected = `at least ${heights}: at ${got} everything is signed before, and must not expire within the schedule`
     problems.push({

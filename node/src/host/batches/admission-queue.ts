@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto'
 import { performance } from 'node:perf_hooks'
 import { refusalCode, type RefusalCode } from '@shardnet/client/rpc'
+import type { Effect } from '@shardnet/protocol/consensus'
 import { PayerAddresses } from '@shardnet/protocol/ledger'
 import { bytesOfHash, type Hash } from '@shardnet/protocol/primitives'
 import {
@@ -14,19 +15,18 @@ import {
   offsetOf,
   transactionLengthAt,
   type Arena,
-  type Drain,
-  type FormRules,
 } from '@shardnet/protocol/wire'
 import { rowHashing } from '../row-hashing.ts'
 import type { Submission, SubmitAnswer, SubmitListener } from '../rpc/validator-api.ts'
-import type { SignatureChecks } from '../signatures/signature-pool.ts'
 import { AdmissionLimit } from './admission-limit.ts'
+import type { AdmissionOptions, AdmissionPorts } from './admission-ports.ts'
 import type { CheckCapacity } from './check-queue.ts'
 import { isOwnerRequest, OwnerRequests } from './owner-requests.ts'
-import { BatchPacker, type PackedBatch } from './packed-batch.ts'
+import { type Awaited, BatchPacker, type PackedBatch } from './packed-batch.ts'
 import { PendingNonces } from './pending-nonces.ts'
 import { SignatureCheck } from './signature-check.ts'
 import { isNextOf, keptOf, placesOf, type Unchecked } from './unchecked.ts'
+import { UnderWay } from './under-way.ts'
 
 /** Growth of the age at which a batch leaves, for each of our batches that is under way. */
 const AGE_GROWTH = 1.5
@@ -36,48 +36,9 @@ const AGE_GROWTH = 1.5
  */
 const LEAD_MS = 100
 
-/** What the admission queue needs from the rest of the validator. */
-export interface AdmissionPorts {
-  readonly pool: SignatureChecks
-  /** Hands a checked body to the replica. */
-  pack(packed: { readonly body: Uint8Array; readonly bodyHash: Hash; readonly count: number }): void
-  /** Batches of ours that may still be under way. */
-  capacity(): number
-  /**
-   * When the next block may be proposed, on the clock of `performance.now()`; another time for each
-   * block.
-   */
-  blockDueAtMs(): number
-  executedHeight(): number
-  /** Of the executed ledger. */
-  drain(): Drain | undefined
-  /**
-   * The state of a nonce in the executed ledger, for the payer whose address is at `offset`; null
-   * for an unknown account.
-   */
-  checkNonce(addresses: DataView, offset: number, nonce: number): 'fresh' | 'used' | 'ahead' | null
-  readonly observe: AdmissionObserver
-  /** The signatures cannot be checked any more. */
-  fatal(error: unknown): void
-}
-
-/** Counts for metrics. */
-export interface AdmissionObserver {
-  checked(valid: number, invalid: number): void
-}
-
-/** Bounds and parameters of the queue; those of the network come from the genesis. */
-export interface AdmissionOptions {
-  readonly networkId: Hash
-  readonly rules: FormRules
-  readonly batchBytesMax: number
-  readonly batchAgeMs: number
-  readonly pendingTransactionsMax: number
-}
-
 /**
  * Admits clients' transactions: it checks format, nonce and signature, then packs them into this
- * validator's batches. Every stage is bounded, and what does not fit is refused before it costs a
+ * validator's batches, or at light load into parcels. Every stage is bounded, and what does not fit is refused before it costs a
  * check.
  */
 export class AdmissionQueue {
@@ -97,10 +58,7 @@ export class AdmissionQueue {
   #ageTimer: NodeJS.Timeout | null = null
   /** Full batches that wait for the replica's capacity, in order; the owner's come first. */
   readonly #sealed: PackedBatch[] = []
-  /** Handed to the replica, not yet on disk, in order. */
-  readonly #unlogged: PackedBatch[] = []
-  /** On disk, not yet executed, by digest. */
-  readonly #logged = new Map<Hash, PackedBatch>()
+  readonly #underWay = new UnderWay()
   #isClosed = false
 
   constructor(options: AdmissionOptions, ports: AdmissionPorts) {
@@ -132,7 +90,7 @@ export class AdmissionQueue {
 
   /** Batches of ours that no executed block has ordered. */
   get batchesWaiting(): number {
-    return this.#unlogged.length + this.#logged.size
+    return this.#underWay.batchCount
   }
 
   /**
@@ -171,7 +129,8 @@ export class AdmissionQueue {
       start += length
     }
     for (const kept of keptOf(submission, taken)) queue.add(kept)
-    this.#check.start()
+    if (this.#ports.parcelCapacity() > 0) this.#check.startNow()
+    else this.#check.start()
     if (index === count) return { kind: 'taken' }
     const left = count - index
     const retryAfterMs = this.#limit.turnAway(client, left, this.pending, performance.now())
@@ -180,31 +139,39 @@ export class AdmissionQueue {
 
   /** Our next batch is on disk, or one that `replaces` a batch of an epoch that ended. */
   onBatchLogged(digest: Hash, replaces: Hash | null): void {
-    const packed = replaces === null ? this.#unlogged.shift() : this.#logged.get(replaces)
-    if (packed === undefined) return
-    this.#logged.set(digest, packed)
-    if (replaces !== null) return void this.#logged.delete(replaces)
-    for (const { listener, reference, count } of packed.awaited)
-      listener.onAcknowledged(reference, count)
+    this.#underWay.onBatchLogged(digest, replaces)
+  }
+
+  /** A final block has our parcel, or it came back and goes into our next batch. */
+  onParcelEnded(end: Extract<Effect, { kind: 'parcelOrdered' | 'parcelReturned' }>): void {
+    if (end.kind === 'parcelOrdered')
+      return this.#underWay.onParcelOrdered(end.id, end.digest, end.index)
+    const packed = this.#underWay.takeParcel(end.id)
+    this.#makeSpace(packed.body.length, performance.now())
+    this.#packer.addReturned(packed)
+    for (const awaited of packed.awaited) this.#enter(awaited)
+    // Those that come back in the same step share the batch.
+    queueMicrotask(() => this.tryPack())
   }
 
   /**
-   * A block ordered our batch: its nonces are settled; what came too early for its nonce is packed
-   * again. Returns its age.
+   * A block executed a batch: the nonces that we hold for it are settled, and what came too early
+   * for its nonce is packed again. Returns the age of what it has of ours; null if it has nothing.
    */
   onBatchExecuted(digest: Hash, results: Uint8Array): number | null {
-    const packed = this.#logged.get(digest)
-    if (packed === undefined) return null
-    this.#logged.delete(digest)
-    const arena = arenaOf(packed.body)
-    for (let index = 0, start = 0; index < packed.count; index++) {
-      if (isOwnerRequest(packed.body, start)) this.#requests.release(packed.body)
-      else if (results[index] === resultCode.ahead) this.#repack(arena, start)
-      else this.#nonces.release(arena.view, start)
-      start += transactionLengthAt(arena, start)
+    const placed = this.#underWay.takeExecuted(digest)
+    for (const { packed, index: first } of placed) {
+      const arena = arenaOf(packed.body)
+      for (let index = first, start = 0; index < first + packed.count; index++) {
+        if (isOwnerRequest(packed.body, start)) this.#requests.release(packed.body)
+        else if (results[index] === resultCode.ahead) this.#repack(arena, start)
+        else this.#nonces.release(arena.view, start)
+        start += transactionLengthAt(arena, start)
+      }
     }
+    if (placed[0] === undefined) return null
     this.tryPack()
-    return performance.now() - packed.packedAtMs
+    return performance.now() - placed[0].packed.packedAtMs
   }
 
   /**
@@ -224,6 +191,8 @@ export class AdmissionQueue {
     }
     if (this.#packer.count === 0 || this.#ports.capacity() <= 0) return
     const nowMs = performance.now()
+    if (!this.#packer.hasReturned && this.#packer.byteLength <= this.#ports.parcelCapacity())
+      return this.#handParcel(this.#packer.take(nowMs))
     const ageMs = nowMs - this.#packer.firstAtMs
     // The more of our batches are under way, the longer the next one gathers: few large ones cost
     // everybody less than many small.
@@ -324,14 +293,18 @@ export class AdmissionQueue {
       const [reference, places] = [run.reference + from, count * placesOf(length)]
       const awaited = { listener: submission.listener, reference, count, places }
       this.#packer.add(bytes.subarray(from * length, (from + count) * length), awaited, nowMs)
-      this.#checked += count
-      this.#placesChecked += places
+      this.#enter(awaited)
       from += count
     }
   }
 
   #makeSpace(bytes: number, nowMs: number): void {
     if (this.#packer.freeBytes < bytes) this.#sealed.push(this.#packer.take(nowMs))
+  }
+
+  #enter({ count, places }: Awaited): void {
+    this.#checked += count
+    this.#placesChecked += places
   }
 
   /** Frees the capacity that a batch took; returns how many of its transactions took some. */
@@ -345,8 +318,14 @@ export class AdmissionQueue {
   #hand(packed: PackedBatch): void {
     const { body, count } = packed
     this.#limit.onLeft(this.#leave(packed), performance.now())
-    this.#unlogged.push(packed)
+    this.#underWay.addBatch(packed)
     this.#ports.pack({ body, bodyHash: hash('sha256', body, 'hex') as Hash, count })
+  }
+
+  #handParcel(packed: PackedBatch): void {
+    const { body, count } = packed
+    this.#limit.onLeft(this.#leave(packed), performance.now())
+    this.#ports.sendParcel({ id: this.#underWay.addParcel(packed), body, count })
   }
 
   #repack(arena: Arena, offset: number): void {

@@ -26,6 +26,7 @@ export class BatchPacker {
   #count = 0
   #awaited: Awaited[] = []
   #firstAtMs = 0
+  #hasReturned = false
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax
@@ -41,6 +42,15 @@ export class BatchPacker {
     return this.#firstAtMs
   }
 
+  /** Whether it holds a parcel that came back, and so has to become a batch. */
+  get hasReturned(): boolean {
+    return this.#hasReturned
+  }
+
+  get byteLength(): number {
+    return this.#length
+  }
+
   get freeBytes(): number {
     return this.#bytesMax - this.#length
   }
@@ -48,12 +58,16 @@ export class BatchPacker {
   /** @param awaited null for one transaction that is packed again. */
   add(transactions: Uint8Array, awaited: Awaited | null, nowMs: number): void {
     if (this.#count === 0) this.#firstAtMs = nowMs
-    const end = this.#length + transactions.length
-    if (end > this.#body.length) this.#grow(end)
-    this.#body.set(transactions, this.#length)
-    this.#length = end
-    this.#count += awaited?.count ?? 1
+    this.#append(transactions, awaited?.count ?? 1)
     if (awaited !== null) this.#awaited.push(awaited)
+  }
+
+  /** Takes a parcel back, which is as old as it was. */
+  addReturned({ body, count, awaited, packedAtMs }: PackedBatch): void {
+    this.#firstAtMs = this.#count === 0 ? packedAtMs : Math.min(this.#firstAtMs, packedAtMs)
+    this.#append(body, count)
+    this.#awaited.push(...awaited)
+    this.#hasReturned = true
   }
 
   /** What was gathered; the packer is empty afterwards. */
@@ -67,7 +81,16 @@ export class BatchPacker {
     this.#length = 0
     this.#count = 0
     this.#awaited = []
+    this.#hasReturned = false
     return packed
+  }
+
+  #append(transactions: Uint8Array, count: number): void {
+    const end = this.#length + transactions.length
+    if (end > this.#body.length) this.#grow(end)
+    this.#body.set(transactions, this.#length)
+    this.#length = end
+    this.#count += count
   }
 
   #grow(needed: number): void {

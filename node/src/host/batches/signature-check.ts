@@ -73,9 +73,15 @@ export class SignatureCheck {
     const gatherMs = isEnough ? GATHER_MS : Math.max(GATHER_MS, this.#ports.neededInMs() - CHECK_MS)
     this.#timer = setTimeout(() => {
       this.#timer = null
-      this.#begin()
+      this.#begin(false)
       this.start()
     }, gatherMs)
+  }
+
+  /** The same without waiting for more, for the direct path. */
+  startNow(): void {
+    if (!this.#isClosed && this.queue.waiting > 0) this.#begin(true)
+    this.start()
   }
 
   close(): void {
@@ -83,9 +89,9 @@ export class SignatureCheck {
     if (this.#timer !== null) clearTimeout(this.#timer)
   }
 
-  #begin(): void {
+  #begin(isUrgent: boolean): void {
     const capacity = this.#ports.capacity() - this.queue.checking
-    void this.#check(this.queue.takeKnown(Math.min(ROWS_PER_JOB_MAX, capacity)))
+    void this.#check(this.queue.takeKnown(Math.min(ROWS_PER_JOB_MAX, capacity)), isUrgent)
     if (!this.#isCheckingUnauthenticated) void this.#checkUnauthenticated()
   }
 
@@ -93,15 +99,15 @@ export class SignatureCheck {
     this.#isCheckingUnauthenticated = true
     // One job beyond the capacity: known clients cannot keep new ones out, and memory is bounded.
     const countMax = UNAUTHENTICATED_ROWS_PER_JOB_MAX + Math.min(0, this.#ports.capacity())
-    await this.#check(this.queue.takeUnauthenticated(countMax, performance.now()))
+    await this.#check(this.queue.takeUnauthenticated(countMax, performance.now()), false)
     this.#isCheckingUnauthenticated = false
   }
 
-  async #check(runs: readonly Unchecked[]): Promise<void> {
+  async #check(runs: readonly Unchecked[], isUrgent: boolean): Promise<void> {
     if (runs.length === 0) return
     try {
       const job = jobOf(this.#prefix, runs)
-      const verdicts = await this.#verdictsOf(job)
+      const verdicts = await this.#verdictsOf(job, isUrgent)
       if (verdicts !== null) this.#settle(runs, verdicts, arenaOf(job.bytes))
       releaseBytes(job.bytes)
     } catch (error) {
@@ -113,9 +119,10 @@ export class SignatureCheck {
    * Waits for capacity: accepted transactions are always checked, and their number is bounded. Null
    * when nobody needs the answer any more.
    */
-  async #verdictsOf(job: SignatureJob): Promise<Uint8Array | null> {
+  async #verdictsOf(job: SignatureJob, isUrgent: boolean): Promise<Uint8Array | null> {
     while (!this.#isClosed) {
-      const verdicts = await this.#ports.pool.verify(job)
+      const { pool } = this.#ports
+      const verdicts = await (isUrgent ? pool.verifySoon(job) : pool.verify(job))
       if (verdicts !== 'full') return this.#isClosed ? null : verdicts
       await pause(GATHER_MS)
     }

@@ -1,7 +1,9 @@
-import type { Input } from '@shardnet/protocol/consensus'
+import { BUSY_PAUSE_MS_MIN, type Input } from '@shardnet/protocol/consensus'
 
 /** The pause between blocks is so many times what one of them costs. */
 const REST_PER_COST = 16
+/** At light load the pause is the median of what so many blocks took of the processor budget. */
+const SAMPLED_BLOCKS = 15
 /** Longest pause that costs lead to: above it the latency would be that of the pauses. */
 const PAUSE_MS_MAX = 300
 /**
@@ -25,6 +27,7 @@ export class Pace {
   readonly #blockIntervalMs: number
   readonly #faultyMax: number
   readonly #members = new Map<number, Spending>()
+  readonly #spentMs: number[] = []
 
   constructor(blockIntervalMs: number, faultyMax: number) {
     this.#blockIntervalMs = blockIntervalMs
@@ -41,8 +44,9 @@ export class Pace {
     spending.sinceBlockMs += ms
   }
 
-  /** A block is final. */
-  onBlock(): void {
+  /** A block is final; the processor budget takes `spentMs` to earn what was used since the last. */
+  onBlock(spentMs: number): void {
+    if (this.#spentMs.push(spentMs) > SAMPLED_BLOCKS) this.#spentMs.shift()
     for (const spending of this.#members.values()) {
       spending.perBlockMs += (spending.sinceBlockMs - spending.perBlockMs) * NEWEST
       spending.sinceBlockMs = 0
@@ -61,7 +65,20 @@ export class Pace {
 
   /** The shard's block interval as a multiple of the genesis', 1 or more. */
   get stretch(): number {
-    const pauseMs = Math.min(this.#costMs * REST_PER_COST, PAUSE_MS_MAX)
+    const pauseMs = Math.max(BUSY_PAUSE_MS_MIN, this.#costMs * REST_PER_COST)
+    return this.#stretchOf(Math.min(pauseMs, PAUSE_MS_MAX))
+  }
+
+  /**
+   * The same at light load, where latency is bought with processor time up to a budget. That time
+   * includes what clients and faulty members cause, so the pause is never longer than the usual one.
+   */
+  get lightStretch(): number {
+    const sorted = this.#spentMs.toSorted((a, b) => a - b)
+    return Math.min(this.stretch, this.#stretchOf(sorted[sorted.length >> 1] ?? 0))
+  }
+
+  #stretchOf(pauseMs: number): number {
     return Math.max(1, pauseMs / Math.max(1, this.#blockIntervalMs))
   }
 }

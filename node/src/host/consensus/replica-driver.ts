@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks'
 import { must } from '@shardnet/protocol/primitives'
 import {
   ownBatchCapacity,
+  parcelCapacity,
   type Effect,
   type Note,
   type Input,
@@ -19,6 +20,7 @@ import {
 import { releaseBytes } from '../release-bytes.ts'
 import { HaltError } from './halt-error.ts'
 import { isOfBlock, Pace } from './pace.ts'
+import type { ProcessorBudget } from './processor-budget.ts'
 
 type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
 
@@ -28,7 +30,8 @@ export interface DriverPorts {
   /** A record is on disk at a position. */
   logged(record: LogRecord, position: number): void
   send(to: EffectOf<'send'>['to'], purpose: EffectOf<'send'>['purpose'], frame: Uint8Array): void
-  checkBatch(effect: EffectOf<'checkBatch'>): void
+  check(effect: EffectOf<'checkBatch' | 'checkParcel'>): void
+  parcelEnded(effect: EffectOf<'parcelOrdered' | 'parcelReturned'>): void
   commit(effect: EffectOf<'commit'>): void
   prepared(effect: EffectOf<'prepared'>): void
   serve(effect: EffectOf<'serve'>): void
@@ -45,22 +48,30 @@ export class ReplicaDriver {
   readonly replica: Replica
   readonly #ports: DriverPorts
   readonly #pace: Pace
+  readonly #budget: ProcessorBudget
   readonly #timers = new Map<TimerName, NodeJS.Timeout>()
   readonly #inputs: Input[] = []
   #isStepping = false
   #isStopped = false
 
-  constructor(replica: Replica, ports: DriverPorts) {
+  constructor(replica: Replica, ports: DriverPorts, budget: ProcessorBudget) {
     this.replica = replica
     this.#ports = ports
+    this.#budget = budget
     const { timing, faultyMax } = replica.parameters
     this.#pace = new Pace(timing.blockIntervalMs, faultyMax)
   }
 
   /** Batches of our own that may still be made. The replica has not seen those that wait here. */
   get capacity(): number {
-    const waiting = this.#inputs.filter(({ kind }) => kind === 'packed').length
+    const waiting = this.#inputs.filter(({ kind }) => kind === 'packed' || kind === 'parcel').length
     return this.#isStopped ? 0 : Math.max(0, ownBatchCapacity(this.replica) - waiting)
+  }
+
+  /** Bytes that may take the direct path now. */
+  get parcelCapacity(): number {
+    if (this.capacity === 0 || this.#inputs.some(({ kind }) => kind === 'parcel')) return 0
+    return parcelCapacity(this.replica, Math.floor(performance.now()))
   }
 
   /** False for a member whose frames of this kind cost too much of late: they are not even read. */
@@ -121,12 +132,15 @@ export class ReplicaDriver {
       case 'send':
         return ports.send(effect.to, effect.purpose, encodePeerMessage(effect.message))
       case 'checkBatch':
-        return ports.checkBatch(effect)
+      case 'checkParcel':
+        return ports.check(effect)
+      case 'parcelOrdered':
+      case 'parcelReturned':
+        return ports.parcelEnded(effect)
       case 'setTimer':
         return this.#setTimer(effect)
       case 'commit':
-        this.#pace.onBlock()
-        this.feed({ kind: 'paced', stretch: this.#pace.stretch })
+        this.#setPace()
         return ports.commit(effect)
       case 'prepared':
         return ports.prepared(effect)
@@ -141,6 +155,14 @@ export class ReplicaDriver {
       case 'halt':
         return this.#stopWith(new HaltError(effect.reason, effect.certificates))
     }
+  }
+
+  /** After each final block. */
+  #setPace(): void {
+    const { direct, nowMs } = this.replica
+    this.#pace.onBlock(this.#budget.takeSpentMs())
+    const stretch = direct.isLight(nowMs) ? this.#pace.lightStretch : this.#pace.stretch
+    this.feed({ kind: 'paced', stretch })
   }
 
   /** Groups are synced in the order of their effects, so `persisted` inputs ascend. */

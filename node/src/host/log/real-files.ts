@@ -1,3 +1,4 @@
+import { writevSync } from 'node:fs'
 import { mkdir, open, readdir, rename, unlink, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { FilePort, OpenFile } from './file-port.ts'
@@ -5,6 +6,9 @@ import { lockFolder } from './folder-lock.ts'
 
 /** The operating system's limit on parts of one vectored write (IOV_MAX). */
 const PARTS_MAX = 1_024
+
+/** Up to here a write is a copy into the page cache, quicker than a trip to the thread pool. */
+const SMALL_WRITE_BYTES = 16_384
 
 const FLAGS = { read: 'r', write: 'r+', create: 'wx+' } as const
 
@@ -70,7 +74,10 @@ class RealFile implements OpenFile {
     let left = parts
     let done = 0
     while (left.length > 0) {
-      const { bytesWritten } = await this.#handle.writev(left, offset + done)
+      const isSmall = left.reduce((sum, { length }) => sum + length, 0) <= SMALL_WRITE_BYTES
+      const bytesWritten = isSmall
+        ? writevSync(this.#handle.fd, left, offset + done)
+        : (await this.#handle.writev(left, offset + done)).bytesWritten
       done += bytesWritten
       left = withoutFirst(left, bytesWritten)
     }

@@ -75,6 +75,7 @@ const consensus = {
         'state',
         'partial',
         'chunk',
+        'parcel',
         'foreignImport',
         'undecodable',
       ],

@@ -3,7 +3,7 @@
  * audit's tests run the same code as `host` through them.
  */
 
-export { checkBatchFormat } from '../batches/batch-checker.ts'
+export { checkBatchFormat, checkParcelFormat } from '../batches/batch-checker.ts'
 export { BodyCache } from '../chain/body-cache.ts'
 export { ChainIndex } from '../chain/chain-index.ts'
 export {

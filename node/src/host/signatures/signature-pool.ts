@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import { Worker } from 'node:worker_threads'
 import { must, mustHold } from '@shardnet/protocol/primitives'
-import { KERNEL_INPUT_BYTES_MAX, liveKernel } from './kernel.ts'
+import { KERNEL_INPUT_BYTES_MAX, liveKernel, SignatureKernel } from './kernel.ts'
 import { type LanesDefect, processLanes } from './lanes-switch.ts'
 import { ROW_WORDS, rowCount } from './signature-job.ts'
 import type { SignatureJob } from './signature-job.ts'
@@ -46,6 +46,15 @@ export type SignatureChecks = Pick<SignaturePool, 'verify' | 'warmUp' | 'cpuSeco
 /** What waits in a worker's port is checked together with what is there when its turn comes. */
 const JOBS_PER_WORKER = 32
 
+/** A job up to this size may be checked on the calling thread. */
+const SMALL_JOB = { rows: 64, bytes: 32_768 }
+/** The part of the calling thread's time that such jobs get, and how much of it at once. */
+const HERE_SHARE = 0.15
+const HERE_BURST_MS = 20
+
+/** Of the calling thread; pools of one thread share it. */
+let ownKernel: SignatureKernel | undefined
+
 type Verdicts = Uint8Array<ArrayBuffer>
 
 type Outstanding = {
@@ -81,6 +90,8 @@ export class SignaturePool {
   readonly #jobs = { each: 0, all: 0 }
   #ended: SignaturePoolError | undefined
   #drained: (() => void) | undefined
+  /** From when on the jobs that were checked on the calling thread are within their share. */
+  #paidAtMs = 0
 
   private constructor(options: SignaturePoolOptions) {
     mustHold(options.workers >= 1, 'a signature pool has at least one worker')
@@ -136,6 +147,24 @@ export class SignaturePool {
       this.#waiting.push({ job: ours, acceptedAtMs: performance.now(), resolve, reject })
       this.#hand()
     })
+  }
+
+  /**
+   * As `verify`, but a small job is checked at once on the calling thread, which takes less time
+   * than waking a worker and being woken by it. Beyond a share of that thread, workers get it.
+   */
+  verifySoon(job: SignatureJob): Promise<Verdicts | 'full'> {
+    const startMs = performance.now()
+    const isSmall = rowCount(job) <= SMALL_JOB.rows && job.bytes.length <= SMALL_JOB.bytes
+    const isAffordable = this.#paidAtMs - startMs <= HERE_BURST_MS / HERE_SHARE
+    if (!isSmall || !isAffordable || this.#ended !== undefined) return this.verify(job)
+    const kernel = (ownKernel ??= SignatureKernel.load())
+    const [verdicts] =
+      job.verdict === 'all' ? kernel.verifyTogether([job]) : [kernel.verifyRows(job)]
+    const tookMs = performance.now() - startMs
+    this.#paidAtMs = Math.max(this.#paidAtMs, startMs) + tookMs / HERE_SHARE
+    this.#onAnswered(tookMs / 1000)
+    return Promise.resolve(must(verdicts, 'a job has verdicts'))
   }
 
   /**

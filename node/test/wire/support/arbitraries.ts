@@ -215,6 +215,7 @@ const messageKinds: { readonly [K in PeerMessage['kind']]: Arbitrary<PeerMessage
     gone: fc.constant({ kind: 'gone' }),
     askEpochOpen: fc.record({ kind: fc.constant('askEpochOpen'), nonce: u64 }),
     epochOpen: fc.record({ kind: fc.constant('epochOpen'), nonce: u64 }),
+    parcel: fc.record({ kind: fc.constant('parcel'), view: u64, count: u16, body: bytesUpTo(300) }),
     awake: fc.record({ kind: fc.constant('awake'), view: u64 }),
     askLastSigned: fc.record({ kind: fc.constant('askLastSigned'), nonce: u64 }),
     lastSigned: fc.record({

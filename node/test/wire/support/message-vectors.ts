@@ -46,6 +46,7 @@ const fixedPeerMessages: readonly PeerMessage[] = [
   { kind: 'gone', epoch: 7 },
   { kind: 'askEpochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
   { kind: 'epochOpen', nonce: 2 ** 40 + 5, epoch: 9 },
+  { kind: 'parcel', view: 9, count: 1, body: Uint8Array.of(1, 2, 3) },
   { kind: 'awake', view: 9 },
   { kind: 'askLastSigned', nonce: 2 ** 40 + 5 },
   {

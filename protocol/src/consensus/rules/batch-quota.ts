@@ -13,6 +13,16 @@ export function orderedOf(replica: Replica, author: number): number {
   return must(replica.finalOrdering.lastSequence[author], 'an author is a member')
 }
 
+/** How many more batches of our own the quota allows; 0 while we may sign or log none. */
+export function ownBatchSpace(replica: Replica): number {
+  const { self } = replica.parameters
+  if (!replica.canVote || replica.logCheck.isPending || replica.diskLevel !== 'ample') return 0
+  return Math.max(
+    0,
+    orderedOf(replica, self) + UNORDERED_BATCHES_MAX - (replica.batches.ownNext - 1),
+  )
+}
+
 /**
  * The quota: true while an author may have a batch of this sequence under way. It holds for what we
  * take, for what we name, and for what a block names that we vote for; else a proposer could have

@@ -14,32 +14,27 @@ import {
 import type { VoteEvidence } from '../../wire/log-record.ts'
 import { TRANSACTION_HEADER_BYTES } from '../../wire/transaction.ts'
 import type { BatchVerdict } from '../input.ts'
-import { UNORDERED_BATCHES_MAX } from '../parameters.ts'
 import type { BatchAck } from '../../wire/peer-message.ts'
 import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 import { AGGREGATE_COST } from '../state/signature-checks.ts'
 import type { BatchHeaderViolation, BatchViolation } from '../violation.ts'
 import { announceBatch } from './announce.ts'
-import { checkPlace, isInWindow, orderedOf } from './batch-quota.ts'
+import { checkPlace, isInWindow, orderedOf, ownBatchSpace } from './batch-quota.ts'
 import { isPeerSignatureValid } from './check-signature.ts'
 import { wantOvertaken } from './early-repair.ts'
 import { recordEvidence } from './evidence.ts'
 import { excludeHolder } from './fetch.ts'
 import { sendOwnBatch } from './send-batch.ts'
+import { findParcels } from './send-parcel.ts'
 import { stopSigning } from './sign.ts'
 
 /**
- * How many more batches of our own may be under way: without capacity the admission queue packs no
- * body.
+ * How many more batches the host may pack: without capacity the admission queue packs no body. While
+ * parcels are about, one place stays free for the batch that any step may make of them.
  */
 export function ownBatchCapacity(replica: Replica): number {
-  const { self } = replica.parameters
-  if (!replica.canVote || replica.logCheck.isPending || replica.diskLevel !== 'ample') return 0
-  return Math.max(
-    0,
-    orderedOf(replica, self) + UNORDERED_BATCHES_MAX - (replica.batches.ownNext - 1),
-  )
+  return Math.max(0, ownBatchSpace(replica) - (replica.direct.isEmpty ? 0 : 1))
 }
 
 /**
@@ -136,6 +131,7 @@ export function onBatchChecked(
     )
   }
   for (const queue of [replica.fetches, replica.hints]) queue.settle(digest)
+  if (verdict === 'valid') findParcels(replica, entry)
   if (verdict === 'valid' && checkPlace(replica, entry) === null) {
     replica.diskShares.chargeAuthor(entry.reference)
     return replica.logBatch(entry)
@@ -163,9 +159,18 @@ export function onBatchDurable(replica: Replica, digest: Hash): void {
   replica.load.count(entry.signed.header.length, entry.author === self, replica.nowMs)
   if (entry.author === self && entry.bodyFrom === self) {
     sendOwnBatch(replica, entry)
-    replica.emit({ kind: 'batchLogged', digest, replaces: entry.replaces })
-  } else announceBatch(replica, entry)
+    if (!entry.isDirect) replica.emit({ kind: 'batchLogged', digest, replaces: entry.replaces })
+  } else if (!isProposedByAuthor(replica, entry)) announceBatch(replica, entry)
   wantOvertaken(replica, entry)
+}
+
+/** Our vote says more than an acknowledgement. Should the view fail, the tick announces it. */
+function isProposedByAuthor({ tree, blocks }: Replica, { author, digest }: BatchEntry): boolean {
+  return tree.ofView.values().some((hash) => {
+    const proposal = blocks.get(hash)?.proposal
+    if (proposal?.header.proposer !== author) return false
+    return proposal.body.batches.some((batch) => batch.digest === digest)
+  })
 }
 
 /**
@@ -212,7 +217,7 @@ export function wantAnnounced(replica: Replica): void {
 export function onPacked(
   replica: Replica,
   packed: { readonly body: Uint8Array; readonly bodyHash: Hash; readonly count: number },
-): void {
+): BatchEntry {
   const { networkId, shard, epoch, self } = replica.parameters
   const header: BatchHeader = {
     networkId,
@@ -227,6 +232,8 @@ export function onPacked(
   const entry = replica.batches.ensure(batchDigestOf(header), signBatch(replica, header))
   entry.receive(packed.body, self)
   replica.logBatch(entry)
+  findParcels(replica, entry)
+  return entry
 }
 
 export function signBatch({ parameters }: Replica, header: BatchHeader): SignedBatchHeader {

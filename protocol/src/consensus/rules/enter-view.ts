@@ -33,6 +33,7 @@ export function enterView(
   if (reason === 'skip') replica.pacemaker.forgetAnnounced()
   replica.proposerStats.begin()
   replica.fetches.forgetNamed()
+  replica.direct.dropHeldBelow(view)
   // The block of the view that we leave may be prepared, and then needs its batches.
   replica.batches.dropUnloggedBelow(view - 1)
   replica.emit({ kind: 'note', note: { kind: 'enteredView', view, reason } })

@@ -22,6 +22,7 @@ import { acceptCertificate } from './certificate.ts'
 import { enterView } from './enter-view.ts'
 import { adoptLink } from './finalize.ts'
 import { votingEpochOf } from './rejoin.ts'
+import { findParcels } from './send-parcel.ts'
 
 /** A link from a peer counts as the commit certificate of the epoch end. */
 export function onEpochLink(replica: Replica, link: EpochLink): LinkRejection | NothingNew | null {
@@ -83,6 +84,7 @@ export function tryHandOver(replica: Replica): void {
     else {
       const entry = replica.batches.ensure(batchDigestOf(record.signed.header), record.signed)
       entry.renew(must(unordered[replica.batches.takeOwnNext() - 1], 'one record for each batch'))
+      findParcels(replica, entry)
       // mutant: late-renewal
       replica.logBatch(entry)
     }

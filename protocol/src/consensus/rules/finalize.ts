@@ -13,6 +13,7 @@ import { RANGE_SYNC_GAP, RECENT_BLOCKS, RECENT_BLOCKS_OF_LEAN } from '../paramet
 import type { Replica } from '../replica.ts'
 import type { BlockEntry } from '../state/block-tree.ts'
 import { missingOf, orderingOf, wantMissing } from './block-body.ts'
+import { settleParcels } from './send-parcel.ts'
 import type { EpochLink } from '../../wire/epoch-link.ts'
 
 /**
@@ -168,6 +169,7 @@ function wantUndelivered(replica: Replica): void {
 function deliver(replica: Replica, entry: BlockEntry): void {
   const proposal = must(entry.proposal, 'only the base has no proposal')
   const ordering = must(orderingOf(replica, entry), 'a final block has its ordering')
+  settleParcels(replica, entry.body)
   replica.emit({ kind: 'commit', hash: entry.hash, proposal, certificate: entry.certificate })
   replica.batches.dropThrough(ordering.lastSequence)
   replica.batchAcks.dropThrough(ordering.lastSequence)

@@ -142,7 +142,7 @@ function finalAncestorHeight(replica: Replica, entry: BlockEntry): number | null
 }
 
 /**
- * Every named batch is checked and on our disk, every named import checked and here; what never
+ * Every named batch is checked and in our log, every named import checked and here; what never
  * came is asked of the proposer, whose word alone it stands on: it is wanted as long as the view
  * lasts, within its author's quota and the proposer's allowance. What no author pays for stays in
  * memory until all has come.
@@ -162,7 +162,10 @@ function checkBody(replica: Replica, entry: BlockEntry, proposal: Proposal): Ver
   }
   const space = checkSpace(replica, proposal)
   if (space !== 'valid') return space
-  const missing = missingOf(replica, body)
+  // What is being written lies in front of the vote in the one log, so both may share a sync.
+  const missing = missingOf(replica, body).filter(
+    ({ kind, digest }) => kind !== 'batch' || replica.batches.get(digest)?.status !== 'logging',
+  )
   if (missing.length === 0) return 'valid'
   const holders = header.proposer === replica.parameters.self ? [] : [header.proposer]
   for (const item of missing)
@@ -170,8 +173,7 @@ function checkBody(replica: Replica, entry: BlockEntry, proposal: Proposal): Ver
   const statuses = missing.map(({ kind, digest }) =>
     kind === 'batch' ? replica.batches.get(digest)?.status : undefined,
   )
-  const areChecked = statuses.every((status) => status === 'held' || status === 'logging')
-  if (areChecked && statuses.includes('held')) replica.logBlock(entry)
+  if (statuses.every((status) => status === 'held')) replica.logBlock(entry)
   return 'wait'
 }
 

@@ -30,6 +30,7 @@ import { ImportOrder, type Ordering } from '../state/ordering.ts'
 import { orderingOf } from './block-body.ts'
 import { chooseBatches } from './choose-batches.ts'
 import { askForCertificates, missingSkips } from './fetch.ts'
+import { hasParcels, packParcels } from './receive-parcel.ts'
 import { closingBodyOf } from '../state/epoch-progress.ts'
 
 /** From this many skips in a row on, honest proposals are empty: an empty block fits any timer. */
@@ -63,7 +64,7 @@ export function tryPropose(replica: Replica): void {
   const isPressed = replica.diskLevel !== 'ample' && replica.parameters.epochLimits.epochBlocks > 0
   // The first block is proposed at once: it shows that the committee is up.
   const earliestMs =
-    parent.height === 0 || draft.hasWork || isPressed
+    parent.height === 0 || draft.hasWork || isPressed || hasParcels(replica)
       ? Math.max(pacedMs, workDueAtMs(replica, parent, ordering))
       : idleMs
   if (replica.nowMs >= earliestMs) propose(replica, draft)
@@ -204,6 +205,12 @@ function chooseExecuted(
     : parent.executed
 }
 
+function mayOrder(replica: Replica, parent: BlockEntry, executedHeight: number): boolean {
+  if (replica.pacemaker.skipsInRow >= EMPTY_FROM_SKIPS || replica.diskLevel !== 'ample')
+    return false
+  return parent.height + 1 - executedHeight <= EXECUTION_LAG_MAX
+}
+
 /** Imports first, up to half of the block; then the authors' acknowledged batches. */
 function chooseBody(
   replica: Replica,
@@ -211,9 +218,7 @@ function chooseBody(
   ordering: Ordering,
   executedHeight: number,
 ): BlockBody {
-  if (replica.pacemaker.skipsInRow >= EMPTY_FROM_SKIPS) return EMPTY_BODY
-  if (replica.diskLevel !== 'ample') return EMPTY_BODY
-  if (parent.height + 1 - executedHeight > EXECUTION_LAG_MAX) return EMPTY_BODY
+  if (!mayOrder(replica, parent, executedHeight)) return EMPTY_BODY
   // mutant: executed-inbox-1
   const { imports, bytes } = chooseImports(replica, ordering)
   const batches = chooseBatches(replica, ordering, BLOCK_BYTES_TARGET - bytes)
@@ -252,9 +257,25 @@ function chooseImports(
   return { imports: imports.sort((a, b) => a.source - b.source), bytes }
 }
 
+/**
+ * The body of a draft with the batch of this view's parcels. Nobody has acknowledged that batch,
+ * which puts only our own view at risk. Where it cannot be named, it waits as any other does.
+ */
+function withParcels(replica: Replica, { parent, body, executed }: Draft): BlockBody {
+  const batch = packParcels(replica)?.reference
+  if (batch === undefined || body.mark !== undefined || isBodyFull(body)) return body
+  if (!mayOrder(replica, parent, executed.height)) return body
+  const ordering = must(parent.ordering, 'a parent is ordered')
+  const last = body.batches.findLast(({ author }) => author === batch.author)?.sequence
+  if ((last ?? ordering.lastSequence[batch.author]) !== batch.sequence - 1) return body
+  return replica.diskShares.fitting(batch.author, { ...body, batches: [...body.batches, batch] })
+}
+
 /** Signs and writes down the proposal; it is sent when it is on disk. */
-function propose(replica: Replica, { parent, body, executed }: Draft): void {
+function propose(replica: Replica, draft: Draft): void {
   const { parameters, view } = replica
+  const { parent, executed } = draft
+  const body = withParcels(replica, draft)
   const header: BlockHeader = {
     context: parameters.context,
     shard: parameters.shard,

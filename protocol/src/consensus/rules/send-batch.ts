@@ -7,7 +7,9 @@ import type { Replica } from '../replica.ts'
 import type { BatchEntry } from '../state/batch-pool.ts'
 
 /** Sends a batch of our own that is on our disk: whole to all, or a chunk to each carrier. */
-export function sendOwnBatch(replica: Replica, { signed, body }: BatchEntry): void {
+export function sendOwnBatch(replica: Replica, { signed, body, isDirect }: BatchEntry): void {
+  // On the stream of the proposal that follows, so that no member finds it missing.
+  if (isDirect) return replica.send('all', 'consensus', { kind: 'batch', signed, body })
   const { coder, crypto, self, timing } = replica.parameters
   const code = chunkCodeOf(replica.parameters, body.length)
   if (!coder || !code || !replica.load.areChunksFaster(code, body.length, timing.networkDelayMs))

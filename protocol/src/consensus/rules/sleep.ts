@@ -94,6 +94,7 @@ function isBlockAwaited(replica: Replica): boolean {
     replica.diskLevel !== 'ample' ||
     replica.proposerStats.workSinceMs !== null ||
     batches.size + imports.size + fetches.size + hints.size > 0 ||
+    !replica.direct.isEmpty ||
     !replica.batchAcks.isEmpty ||
     replica.chunks.unfinished().length > 0 ||
     votes.of(view, 'skip').size + votes.of(view, 'prepare').size > 0 ||

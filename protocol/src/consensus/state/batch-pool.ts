@@ -23,6 +23,7 @@ export class BatchEntry {
   #body: Uint8Array | null = null
   #bodyFrom: number
   #replaces: Hash | null = null
+  #isDirect = false
 
   constructor(digest: Hash, signed: SignedBatchHeader) {
     this.digest = digest
@@ -69,9 +70,19 @@ export class BatchEntry {
     return this.#replaces
   }
 
+  /** Whether we made it of parcels: the host did not pack it, and waits for no answer. */
+  get isDirect(): boolean {
+    return this.#isDirect
+  }
+
+  markDirect(): void {
+    this.#isDirect = true
+  }
+
   /** Takes the place of a batch of ours that the last epoch did not order. */
   renew(earlier: BatchEntry): void {
     this.#body = earlier.body
+    this.#isDirect = earlier.isDirect
     this.#replaces = earlier.status === 'durable' ? earlier.digest : earlier.replaces
   }
 

@@ -239,8 +239,8 @@ export class Checkers implements MachineWatch {
     this.clients.take(shard, execution)
   }
 
-  onAcknowledged(machine: Machine, transfers: readonly ClientTransfer[]): void {
-    this.clients.onAcknowledged(machine, transfers)
+  onAcknowledged(machine: Machine, transfers: readonly ClientTransfer[], isFinal: boolean): void {
+    this.clients.onAcknowledged(machine, transfers, isFinal)
   }
 
   onStopped(machine: Machine, reason: StopReason): void {

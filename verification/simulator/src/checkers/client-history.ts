@@ -18,6 +18,7 @@ export class ClientHistory {
    * clients send some to several.
    */
   readonly #open = new Map<string, Machine[]>()
+  readonly #ordered = new Set<string>()
   readonly #effective = new Set<string>()
   readonly #notices: CommitNotice[][]
   acknowledged = 0
@@ -30,9 +31,12 @@ export class ClientHistory {
     this.#notices = Array.from({ length: shards }, () => [])
   }
 
-  onAcknowledged(machine: Machine, transfers: readonly ClientTransfer[]): void {
+  /** @param isFinal the validator says that a final block has them, which may be executed already. */
+  onAcknowledged(machine: Machine, transfers: readonly ClientTransfer[], isFinal: boolean): void {
     this.acknowledged += transfers.length
-    for (const { tag } of transfers) this.#open.set(tag, [...(this.#open.get(tag) ?? []), machine])
+    for (const { tag } of transfers)
+      if (!isFinal || !this.#ordered.has(tag))
+        this.#open.set(tag, [...(this.#open.get(tag) ?? []), machine])
   }
 
   /** An acknowledgement rests on one disk. */
@@ -53,6 +57,7 @@ export class ClientHistory {
       for (let index = 0; index < count; index++) {
         const tag = hexOf(tags.subarray(index * TAG_BYTES, (index + 1) * TAG_BYTES))
         this.#open.delete(tag)
+        this.#ordered.add(tag)
         this.#settle(tag, resultNameOf(results[index] ?? 0))
       }
     }

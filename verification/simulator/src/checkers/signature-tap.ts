@@ -111,6 +111,7 @@ export class SignatureTap {
       case 'lastSigned':
       case 'fetchState':
       case 'state':
+      case 'parcel':
       case 'batchAck':
       case 'acks':
       case 'import':

@@ -226,6 +226,9 @@ export class Member {
         throw this.#violation('asks for a snapshot, though no epoch has ended')
       case 'prepared':
       case 'batchLogged':
+      case 'checkParcel':
+      case 'parcelOrdered':
+      case 'parcelReturned':
         return
     }
   }

@@ -1,5 +1,5 @@
 import { DEFAULT_PROTOCOL } from '@shardnet/node/config'
-import type { Timing } from '@shardnet/protocol/consensus'
+import { BUSY_PAUSE_MS_MIN, type Timing } from '@shardnet/protocol/consensus'
 import { MACHINE_TYPES } from './costs.ts'
 
 /** What a user may choose of a large-scale simulation. Times are simulated milliseconds. */
@@ -60,7 +60,7 @@ export function planLargeScale(choices: LargeScaleChoices): LargeScalePlan {
   const machine = MACHINE_TYPES[choices.machine ?? 't3.micro']
   const delayMs = choices.delayMs ?? (sharedCores === null ? DELAY_MS : 0)
   const ofSize = isSmall ? 0 : Math.round(size * BLOCK_INTERVAL_PER_MEMBER_MS)
-  const intervalMs = choices.blockIntervalMs ?? Math.max(DEFAULT_PROTOCOL.blockIntervalMs, ofSize)
+  const intervalMs = choices.blockIntervalMs ?? Math.max(BUSY_PAUSE_MS_MIN, ofSize)
   return {
     shards,
     size,

@@ -77,6 +77,8 @@ function describeFields(message: PeerMessage): string {
       return `${message.proposals.length} blocks`
     case 'link':
       return `link of epoch ${message.link.header.epoch} at height ${message.link.header.height}`
+    case 'parcel':
+      return `parcel of ${message.count} for view ${message.view}`
     case 'awake':
       return `awake in view ${message.view}`
     case 'fetchLink':

@@ -138,6 +138,6 @@ export interface MachineWatch {
   onCommit(machine: MachineHost, effect: CommitEffect): void
   onExecuted(machine: MachineHost, execution: MachineExecution): void
   /** The machine told its clients that it has these, durably. */
-  onAcknowledged(machine: MachineHost, transfers: readonly ClientTransfer[]): void
+  onAcknowledged(machine: MachineHost, transfers: readonly ClientTransfer[], isFinal: boolean): void
   onStopped(machine: MachineHost, reason: StopReason): void
 }

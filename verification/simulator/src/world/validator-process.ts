@@ -1,5 +1,6 @@
 import {
   ownBatchCapacity,
+  parcelCapacity,
   step,
   type Effect,
   type Input,
@@ -31,7 +32,7 @@ import {
   type RootsHistory,
   type Lookup,
 } from '@shardnet/node/parts'
-import { checkBatch } from './batch-check.ts'
+import { MachineChecker } from './batch-check.ts'
 import { BlockQueue } from './block-queue.ts'
 import { ClientApi } from './client-api.ts'
 import { Frame } from './frame.ts'
@@ -46,9 +47,6 @@ type EffectOf<K extends Effect['kind']> = Extract<Effect, { kind: K }>
 
 const BODY_BYTES_MAX = 65_536
 const RELAY_TICK_MS = 250
-const CHECK_MEAN_MS = 0.5
-/** Batches under check at a time; of one more nothing is known. */
-const CHECKS_MAX = 2
 const SERVE_MEAN_MS = 0.5
 const NOTHING = new Uint8Array(0)
 /** The longest rest between blocks, as `pace.ts` of the host allows it, in those of the genesis. */
@@ -72,11 +70,11 @@ export class ValidatorProcess {
   diskGuard: DiskGuard | null = null
   readonly #opened: OpenedFolder
   readonly #blocks: BlockQueue
+  readonly #checker: MachineChecker
   readonly #timers = new Map<TimerName, number>()
   #inputs: Input[] = []
   #isStepping = false
-  #checks = 0
-  /** Batches among the inputs that wait: the replica does not count them yet. */
+  /** Batches and parcels among the inputs that wait: the replica does not count them yet. */
   #packed = 0
   /** The replica rests while the state is fetched. */
   #join: MachineJoin | null = null
@@ -92,11 +90,17 @@ export class ValidatorProcess {
     this.index = opened.index
     this.roots = opened.roots
     this.#blocks = new BlockQueue(this)
+    this.#checker = new MachineChecker(machine, (input) => this.feed(input))
     this.api = new ClientApi(
       {
         capacity: () => (this.#join === null ? ownBatchCapacity(this.replica) - this.#packed : 0),
         pack: (input) => this.feed({ ...input, uplink: plan.uplink ?? null }),
-        acknowledged: (transfers) => machine.ports.watch.onAcknowledged(machine, transfers),
+        parcelCapacity: () =>
+          plan.isDirect && this.#packed === 0
+            ? parcelCapacity(this.replica, Math.floor(machine.monotonicMs()))
+            : 0,
+        sendParcel: (input) => this.feed(input),
+        acknowledged: (...answer) => machine.ports.watch.onAcknowledged(machine, ...answer),
       },
       plan.batchBytesMax,
     )
@@ -165,14 +169,14 @@ export class ValidatorProcess {
   /** Takes an input; inputs that arise while one is stepped wait their turn. */
   feed(input: Input): void {
     this.#inputs.push(input)
-    if (input.kind === 'packed') this.#packed++
+    if (input.kind === 'packed' || input.kind === 'parcel') this.#packed++
     if (this.#isStepping) return
     this.#isStepping = true
     try {
       // The list grows while it is read.
       for (const next of this.#inputs) {
         if (this.machine.process !== this || this.#join !== null) return
-        if (next.kind === 'packed') this.#packed--
+        if (next.kind === 'packed' || next.kind === 'parcel') this.#packed--
         this.#step(next)
       }
     } catch (error) {
@@ -256,7 +260,14 @@ export class ValidatorProcess {
       case 'send':
         return this.#send(effect)
       case 'checkBatch':
-        return this.#checkBatch(effect)
+      case 'checkParcel':
+        return this.#checker.check(effect)
+      case 'parcelOrdered':
+      case 'parcelReturned':
+        machine.world.counts.add(
+          effect.kind === 'parcelOrdered' ? 'parcel ordered' : 'parcel returned',
+        )
+        return this.api.onParcelEnded(effect)
       case 'setTimer':
         return this.#setTimer(effect)
       case 'commit':
@@ -331,25 +342,6 @@ export class ValidatorProcess {
 
   #frameOf(bytes: Uint8Array): Frame {
     return new Frame(bytes, !this.machine.world.plan.isDecodingApart)
-  }
-
-  /** Off the consensus thread, where there is capacity for so many. */
-  #checkBatch(effect: EffectOf<'checkBatch'>): void {
-    const { machine } = this
-    const { digest } = effect
-    if (this.#checks === CHECKS_MAX) {
-      machine.world.counts.add('no capacity for a check')
-      return machine.later(0, () =>
-        this.feed({ kind: 'batchChecked', digest, verdict: 'unchecked' }),
-      )
-    }
-    this.#checks++
-    const delayMs = machine.random.exponential(CHECK_MEAN_MS) * machine.slowness
-    machine.later(delayMs, () => {
-      this.#checks--
-      const verdict = checkBatch(effect, machine.world.genesis, machine.seat.shard)
-      this.feed({ kind: 'batchChecked', digest, verdict })
-    })
   }
 
   #setTimer({ name, sequence, delayMs }: EffectOf<'setTimer'>): void {

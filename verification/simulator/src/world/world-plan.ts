@@ -26,6 +26,8 @@ export interface WorldPlan {
   readonly isForwarding?: boolean
   /** What hosts report of their uplinks; with it, bodies may be coded however short they are. */
   readonly uplink?: Uplink
+  /** Hosts take the direct path where their replicas offer it, as real ones do; else never. */
+  readonly isDirect: boolean
   readonly timing: Timing
   readonly epochs: EpochPlan
   readonly accountsPerShard: number
@@ -100,6 +102,7 @@ export interface PlanChanges {
   readonly deals?: DealPlan
   readonly byzantine?: ByzantineKind
   readonly isFrozen?: boolean
+  readonly isDirect?: boolean
   readonly hasTableFilling?: boolean
   readonly shards?: number
   readonly size?: number
@@ -121,6 +124,8 @@ const CODED_SIZE_MAX = 20
 const BYZANTINE_ONE_IN = 6
 /** Of the other worlds. */
 const COMPOSERS_ONE_IN = 8
+/** The load of a world is always light: the others stand for the batches of a heavy one. */
+const DIRECT_SHARE = 0.6
 const SILENT_SHARE = 0.25
 const FROZEN_SHARE = 0.5
 const TABLE_FILLING_SHARE = 0.25
@@ -177,6 +182,7 @@ export function drawWorldPlan(seed: number, changes: PlanChanges = {}): WorldPla
     kind,
     shards,
     size,
+    isDirect: new Random(seed, 'direct path').chance(DIRECT_SHARE),
     timing: { ...drawTiming(random), sleepMs: new Random(seed, 'sleep').pick([0, 2_000]) },
     epochs,
     accountsPerShard: random.pick([2, 3, 6, 12]),

@@ -1,0 +1,50 @@
+import type { Hash } from '@shardnet/protocol/primitives'
+import type { Drain, FormRules } from '@shardnet/protocol/wire'
+import type { SignatureChecks } from '../signatures/signature-pool.ts'
+
+/** What the admission queue needs from the rest of the validator. */
+export interface AdmissionPorts {
+  readonly pool: SignatureChecks
+  /** Hands a checked body to the replica. */
+  pack(packed: { readonly body: Uint8Array; readonly bodyHash: Hash; readonly count: number }): void
+  /** Batches of ours that may still be under way. */
+  capacity(): number
+  /** Hands checked transactions to the replica for the direct path. */
+  sendParcel(parcel: {
+    readonly id: number
+    readonly body: Uint8Array
+    readonly count: number
+  }): void
+  /** Bytes that may take the direct path now. */
+  parcelCapacity(): number
+  /**
+   * When the next block may be proposed, on the clock of `performance.now()`; another time for each
+   * block.
+   */
+  blockDueAtMs(): number
+  executedHeight(): number
+  /** Of the executed ledger. */
+  drain(): Drain | undefined
+  /**
+   * The state of a nonce in the executed ledger, for the payer whose address is at `offset`; null
+   * for an unknown account.
+   */
+  checkNonce(addresses: DataView, offset: number, nonce: number): 'fresh' | 'used' | 'ahead' | null
+  readonly observe: AdmissionObserver
+  /** The signatures cannot be checked any more. */
+  fatal(error: unknown): void
+}
+
+/** Counts for metrics. */
+export interface AdmissionObserver {
+  checked(valid: number, invalid: number): void
+}
+
+/** Bounds and parameters of the queue; those of the network come from the genesis. */
+export interface AdmissionOptions {
+  readonly networkId: Hash
+  readonly rules: FormRules
+  readonly batchBytesMax: number
+  readonly batchAgeMs: number
+  readonly pendingTransactionsMax: number
+}

@@ -1,0 +1,107 @@
+/**
+ * The direct path at a proposer: it checks the parcels for its turn, and makes one batch of them
+ * that leaves with its proposal. See docs/explanation/consensus.md.
+ */
+import { joinBytes } from '../../primitives/bytes.ts'
+import { hashOfBytes, sha256 } from '../../primitives/hash.ts'
+import { proposerOf } from '../../wire/committee.ts'
+import type { Parcel } from '../../wire/peer-message.ts'
+import { TRANSACTION_HEADER_BYTES } from '../../wire/transaction.ts'
+import type { BatchVerdict, ExecutedBatch, Input } from '../input.ts'
+import { directBytesOf, memberShareOf } from '../parameters.ts'
+import type { Replica } from '../replica.ts'
+import type { BatchEntry } from '../state/batch-pool.ts'
+import { AGGREGATE_COST } from '../state/signature-checks.ts'
+import { NOTHING_NEW, type NothingNew, type ParcelViolation } from '../violation.ts'
+import { ownBatchSpace } from './batch-quota.ts'
+import { onPacked } from './batches.ts'
+
+/** Views beyond one round for which parcels are taken: their sender may be a little ahead. */
+const VIEWS_AHEAD = 2
+
+/**
+ * A member's parcel for a turn of ours. Each member has a share of the turn; what is late or beyond
+ * it is dropped unread, and its sender notices that from our proposal.
+ */
+export function onParcel(
+  replica: Replica,
+  from: number,
+  { view, count, body }: Parcel,
+): ParcelViolation | NothingNew | null {
+  const { direct, parameters } = replica
+  if (proposerOf(view, parameters.size) !== parameters.self) return 'wrongProposer'
+  if (count < 1 || count * TRANSACTION_HEADER_BYTES > body.length) return 'wrongSize'
+  if (view < replica.view || view > replica.view + parameters.size + VIEWS_AHEAD) return NOTHING_NEW
+  if (replica.tree.ofView.has(view) || ownBatchSpace(replica) === 0) return NOTHING_NEW
+  let [ofMember, ofAll] = [body.length, body.length]
+  for (const held of direct.heldFor(view)) {
+    ofAll += held.body.length
+    if (held.from === from) ofMember += held.body.length
+  }
+  // mutant: endless-parcels
+  if (ofMember > memberShareOf(parameters) || ofAll > directBytesOf(parameters)) return NOTHING_NEW
+  // A view would keep the whole frame in memory.
+  const copy = new Uint8Array(body)
+  const check = direct.hold({ view, count, body: copy, from, isChecked: false })
+  replica.emit({ kind: 'checkParcel', check, from, count, body: copy })
+  return null
+}
+
+/**
+ * The host's verdict. A valid parcel is paid for by being ordered, as a batch is. An honest member
+ * checks what it sends, so an invalid one is charged to its sender, even when our turn is over.
+ */
+export function onParcelChecked(
+  replica: Replica,
+  { check, from, count }: { readonly check: number; readonly from: number; readonly count: number },
+  verdict: BatchVerdict | 'unchecked',
+): void {
+  const parcel = replica.direct.held.get(check)
+  // mutant: unchecked-parcel
+  if (verdict !== 'valid') replica.direct.held.delete(check)
+  else if (parcel !== undefined) parcel.isChecked = true
+  if (verdict === 'valid' || verdict === 'unchecked') return
+  // mutant: unpaid-parcel
+  replica.budgets.add(from, 'parcel', AGGREGATE_COST + count, replica.nowMs)
+  replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'parcel', code: verdict } })
+}
+
+/** Whether a proposal of ours in this view would bring a batch of parcels. */
+export function hasParcels(replica: Replica): boolean {
+  const { direct, view } = replica
+  if (direct.held.size === 0 || ownBatchSpace(replica) === 0) return false
+  return direct.heldFor(view).some(({ isChecked }) => isChecked)
+}
+
+/** Makes our next batch of the parcels of this view, and logs it; null when there are none. */
+export function packParcels(replica: Replica): BatchEntry | null {
+  if (!hasParcels(replica)) return null
+  const bodies: Uint8Array[] = []
+  let [count, left] = [0, directBytesOf(replica.parameters)]
+  for (const parcel of replica.direct.heldFor(replica.view)) {
+    if (!parcel.isChecked || parcel.body.length > left) continue
+    bodies.push(parcel.body)
+    count += parcel.count
+    left -= parcel.body.length
+  }
+  replica.direct.dropHeldBelow(replica.view + 1)
+  const body = joinBytes(bodies)
+  const entry = onPacked(replica, { body, bodyHash: hashOfBytes(sha256(body)), count })
+  entry.markDirect()
+  replica.emit({ kind: 'note', note: { kind: 'packedParcels', count } })
+  return entry
+}
+
+/**
+ * The executed batches that count for their authors' standing. A short one of the proposer at the
+ * end of its block does not: it may be of parcels, whose transactions others have chosen.
+ */
+export function chosenByAuthors(
+  { final, parameters }: Replica,
+  { height, batches = [] }: Extract<Input, { kind: 'executed' }>,
+): readonly ExecutedBatch[] {
+  const [view, last] = [final.recent.get(height)?.view, batches.at(-1)]
+  if (view === undefined || last?.author !== proposerOf(view, parameters.size)) return batches
+  const isShort = last.count * TRANSACTION_HEADER_BYTES <= directBytesOf(parameters)
+  return isShort ? batches.slice(0, -1) : batches
+}

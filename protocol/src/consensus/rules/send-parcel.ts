@@ -1,0 +1,160 @@
+/**
+ * The direct path at the validator that a client talks to. At light load it sends transactions to
+ * the next proposer as a parcel, instead of making a batch that waits for acknowledgements. It keeps
+ * the parcel until a final block has it, or returns it to the host for a batch of its own. This is
+ * the project's own policy, on which no vote depends. See docs/explanation/consensus.md.
+ */
+import { equalBytes } from '../../primitives/bytes.ts'
+import { must } from '../../primitives/errors.ts'
+import type { BlockBody } from '../../wire/block.ts'
+import { proposerOf } from '../../wire/committee.ts'
+import { arenaOf, transactionLengthAt } from '../../wire/transaction.ts'
+import type { Input } from '../input.ts'
+import { directBytesOf, memberShareOf, UNORDERED_BATCHES_MAX } from '../parameters.ts'
+import type { Replica } from '../replica.ts'
+import type { BatchEntry } from '../state/batch-pool.ts'
+import { OwnParcel } from '../state/direct-path.ts'
+import { ownBatchSpace } from './batch-quota.ts'
+import { isShardLive } from './enter-view.ts'
+
+/** Above so many members, one proposer's copies of a batch take longer than acknowledgements. */
+const DIRECT_SIZE_MAX = 128
+/** Proposers that get a parcel before it is returned. */
+const ATTEMPTS_MAX = 3
+/** A parcel is returned after this part of the view timeout, and `PATIENCE_TURNS` usual turns. */
+const PATIENCE_SHARE = 1 / 4
+const PATIENCE_TURNS = 4
+/** But after this part at the latest: clients wait for one view timeout. */
+const PATIENCE_SHARE_MAX = 3 / 4
+/** All our parcels together have at most so many times a member's share of one view. */
+const SHARES_MAX = 4
+
+/**
+ * Bytes of transactions that the host may hand over as a parcel now; 0 while they have to go into
+ * batches, as they do under heavy load, with slow blocks, or while batches of ours pile up.
+ */
+export function parcelCapacity(replica: Replica, nowMs: number): number {
+  const { direct, parameters } = replica
+  const { blockIntervalMs, viewTimeoutMs } = parameters.timing
+  if (parameters.size > DIRECT_SIZE_MAX || !direct.isLight(nowMs) || !isShardLive(replica)) return 0
+  if (blockIntervalMs * PATIENCE_TURNS > viewTimeoutMs / 2) return 0
+  if (ownBatchSpace(replica) <= UNORDERED_BATCHES_MAX / 2) return 0
+  const share = memberShareOf(parameters)
+  let [unplaced, all] = [0, 0]
+  for (const { body, places } of direct.own.values()) {
+    all += body.length
+    if (places.size === 0) unplaced += body.length
+  }
+  return Math.max(0, Math.min(share - unplaced, SHARES_MAX * share - all))
+}
+
+/** Checked transactions of our clients take the direct path. */
+export function onOwnParcel(replica: Replica, input: Extract<Input, { kind: 'parcel' }>): void {
+  const parcel = new OwnParcel(input.id, input, replica.nowMs)
+  replica.direct.own.set(parcel.id, parcel)
+  sendParcel(replica, parcel)
+  if (replica.direct.takeTimer()) replica.setTimer('parcel', patienceOf(replica))
+}
+
+function sendParcel(replica: Replica, { body, count, views }: OwnParcel): void {
+  const { self, size } = replica.parameters
+  // Who was late twice is far from the proposers, and aims one view further.
+  const lead = views.length === ATTEMPTS_MAX - 1 ? 1 : 0
+  const view = nextTurnOf(replica, Math.max(replica.view, (views.at(-1) ?? 0) + 1 + lead))
+  const proposer = proposerOf(view, size)
+  views.push(view)
+  if (proposer === self) replica.direct.hold({ view, count, body, from: self, isChecked: true })
+  else replica.send([proposer], 'consensus', { kind: 'parcel', view, count, body })
+}
+
+/** The first view from `first` on whose proposal we have not seen and whose proposer we trust. */
+function nextTurnOf(replica: Replica, first: number): number {
+  const { proposerStats, tree, parameters } = replica
+  for (let view = first; view < first + parameters.size; view++) {
+    if (tree.ofView.has(view) || proposerStats.isGivenUp(view)) continue
+    // Without work no view ends soon, so the proposer of this one is the best that there is.
+    const isOnlyHope = view === replica.view && proposerStats.workSinceMs === null
+    if (isOnlyHope || !proposerStats.isSuspected(view, Infinity)) return view
+  }
+  return first
+}
+
+/** Sends the parcels that a proposer left out to the next one, or returns them. */
+export function followParcels(replica: Replica): void {
+  for (const parcel of replica.direct.own.values()) {
+    const view = must(parcel.views.at(-1), 'a parcel was sent')
+    if (parcel.places.size > 0 || !isTurnOver(replica, view)) continue
+    if (parcel.views.length < ATTEMPTS_MAX) sendParcel(replica, parcel)
+    else returnParcel(replica, parcel)
+  }
+}
+
+/** Whether we have seen all that the proposer of a view has made of its parcels. */
+function isTurnOver(replica: Replica, view: number): boolean {
+  const isOver =
+    (replica.own.of(view)?.prepare ?? null) !== null ||
+    replica.certificates.of('skip').has(view) ||
+    (view <= replica.tip.view && replica.final.undelivered.length === 0)
+  if (!isOver) return false
+  const proposer = proposerOf(view, replica.parameters.size)
+  return ![...replica.batches.entries()].some(
+    (one) => one.author === proposer && one.status === 'checking',
+  )
+}
+
+/** A batch has a valid body, which may have parcels that we sent to its author. */
+export function findParcels(replica: Replica, { author, digest, body }: BatchEntry): void {
+  const { direct, parameters } = replica
+  if (direct.own.size === 0 || body.length > directBytesOf(parameters)) return
+  const sent = [...direct.own.values()].filter(({ views }) =>
+    views.some((view) => proposerOf(view, parameters.size) === author),
+  )
+  const arena = arenaOf(body)
+  const lengthAt = (offset: number) => transactionLengthAt(arena, offset) || body.length
+  // Only where a transaction begins: the same bytes within a payload would not be executed.
+  for (let at = 0, index = 0; sent.length > 0 && at < body.length; at += lengthAt(at), index++)
+    for (const parcel of sent)
+      if (equalBytes(parcel.body, body.subarray(at, at + parcel.body.length)))
+        parcel.places.set(author, { digest, index })
+}
+
+/**
+ * A block goes to the ledger. Only now may clients hear that its parcels are accepted: nobody but
+ * its author signs a batch anew that an epoch left out, and that author may be faulty.
+ */
+export function settleParcels(replica: Replica, body: BlockBody): void {
+  replica.direct.onFinal(body, replica.nowMs)
+  for (const { id, places } of replica.direct.own.values()) {
+    // mutant: parcel-before-final
+    const batch = body.batches.find(({ author, digest }) => places.get(author)?.digest === digest)
+    const place = batch && places.get(batch.author)
+    if (place === undefined) continue
+    replica.direct.own.delete(id)
+    replica.emit({ kind: 'parcelOrdered', id, ...place })
+  }
+}
+
+/** Returns the parcels that have waited too long, wherever they are. */
+export function onParcelTimer(replica: Replica): void {
+  const { direct, nowMs } = replica
+  const patienceMs = patienceOf(replica)
+  direct.onTimer()
+  for (const parcel of direct.own.values()) {
+    const leftMs = parcel.sinceMs + patienceMs - nowMs
+    if (leftMs <= 0) returnParcel(replica, parcel)
+    else if (direct.takeTimer()) replica.setTimer('parcel', leftMs)
+  }
+}
+
+function returnParcel(replica: Replica, { id, body }: OwnParcel): void {
+  const { own, held } = replica.direct
+  own.delete(id)
+  for (const [check, parcel] of held) if (parcel.body === body) held.delete(check)
+  replica.emit({ kind: 'parcelReturned', id })
+}
+
+function patienceOf({ parameters: { timing }, pacemaker, proposerStats }: Replica): number {
+  const turnMs = Math.max(timing.blockIntervalMs * pacemaker.stretch, proposerStats.usualMs ?? 0)
+  const patienceMs = timing.viewTimeoutMs * PATIENCE_SHARE + PATIENCE_TURNS * turnMs
+  return Math.ceil(Math.min(patienceMs, timing.viewTimeoutMs * PATIENCE_SHARE_MAX))
+}

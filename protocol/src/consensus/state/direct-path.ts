@@ -1,0 +1,107 @@
+import type { Hash } from '../../primitives/hash.ts'
+import type { BlockBody } from '../../wire/block.ts'
+import { OUTBOX_MESSAGE_BYTES } from '../../wire/outbox-message.ts'
+import type { Parcel } from '../../wire/peer-message.ts'
+
+/** Ordered bytes a second up to which a load is light: about 1,200 transfers. */
+const LIGHT_BYTES_PER_SECOND = 200_000
+/** A load that was not light has to fall to this part of the limit. */
+const LIGHT_AGAIN_SHARE = 0.75
+/** Over how long the ordered bytes are averaged. */
+const AVERAGED_MS = 1_000
+
+/** Where a parcel stands in a proposer's batch: `index` counts the transactions before it. */
+export interface ParcelPlace {
+  readonly digest: Hash
+  readonly index: number
+}
+
+/** A parcel of our clients, from the host's input until it is final or returned. */
+export class OwnParcel {
+  readonly id: number
+  readonly body: Uint8Array
+  readonly count: number
+  readonly sinceMs: number
+  /** The views whose proposers got it, in order. */
+  readonly views: number[] = []
+  /** By author: its newest batch that has the parcel. */
+  readonly places = new Map<number, ParcelPlace>()
+
+  constructor(id: number, { body, count }: Omit<Parcel, 'view'>, nowMs: number) {
+    this.id = id
+    this.body = body
+    this.count = count
+    this.sinceMs = nowMs
+  }
+}
+
+/** A parcel that waits for a proposal of ours. */
+export interface HeldParcel extends Parcel {
+  readonly from: number
+  isChecked: boolean
+}
+
+/**
+ * The state of the direct path: the parcels that we sent, those that we hold as a proposer, and the
+ * load of the shard. It is in memory only, because no client has an answer for any of it.
+ */
+export class DirectPath {
+  /** By the host's number, oldest first. */
+  readonly own = new Map<number, OwnParcel>()
+  /** By the number of their check, in the order of arrival. */
+  readonly held = new Map<number, HeldParcel>()
+  #nextCheck = 1
+  #isTimerSet = false
+  #orderedBytes = 0
+  #orderedAtMs = 0
+  #wasLight = true
+
+  get isEmpty(): boolean {
+    return this.own.size === 0 && this.held.size === 0
+  }
+
+  /** Returns the number of its check. */
+  hold(parcel: HeldParcel): number {
+    this.held.set(this.#nextCheck, parcel)
+    return this.#nextCheck++
+  }
+
+  heldFor(view: number): HeldParcel[] {
+    return [...this.held.values()].filter((parcel) => parcel.view === view)
+  }
+
+  dropHeldBelow(view: number): void {
+    for (const [check, parcel] of this.held) if (parcel.view < view) this.held.delete(check)
+  }
+
+  /** True when the timer of the oldest parcel has to be set; now it counts as set. */
+  takeTimer(): boolean {
+    if (this.#isTimerSet) return false
+    this.#isTimerSet = true
+    return true
+  }
+
+  onTimer(): void {
+    this.#isTimerSet = false
+  }
+
+  /** A final block adds to the load. */
+  onFinal({ batches, imports }: BlockBody, nowMs: number): void {
+    this.#wasLight = this.isLight(nowMs)
+    this.#orderedBytes = this.#orderedBytesAt(nowMs)
+    this.#orderedAtMs = nowMs
+    for (const { length } of batches) this.#orderedBytes += length
+    for (const { count } of imports) this.#orderedBytes += count * OUTBOX_MESSAGE_BYTES
+    this.#wasLight = this.isLight(nowMs)
+  }
+
+  /** Whether final blocks have ordered so little of late that the direct path is the faster one. */
+  isLight(nowMs: number): boolean {
+    const perSecond = (this.#orderedBytesAt(nowMs) * 1_000) / AVERAGED_MS
+    return perSecond <= LIGHT_BYTES_PER_SECOND * (this.#wasLight ? 1 : LIGHT_AGAIN_SHARE)
+  }
+
+  #orderedBytesAt(nowMs: number): number {
+    return this.#orderedBytes * Math.exp((this.#orderedAtMs - nowMs) / AVERAGED_MS)
+  }
+}

@@ -1,0 +1,154 @@
+import assert from 'node:assert/strict'
+import { createHash } from 'node:crypto'
+import { test } from 'node:test'
+import { memberShareOf } from '../../src/consensus/parameters.ts'
+import { parcelCapacity } from '../../src/consensus/rules/send-parcel.ts'
+import { joinBytes } from '../../src/primitives/bytes.ts'
+import { type Hash, ZERO_HASH } from '../../src/primitives/hash.ts'
+import { proposerOf } from '../../src/wire/committee.ts'
+import { encodeTransfer } from '../../src/wire/transaction.ts'
+import { Cluster } from './cluster.ts'
+
+function transfer(nonce: number, payload: Uint8Array = new Uint8Array(0)): Uint8Array {
+  const key = new Uint8Array(32)
+  const header = { networkId: ZERO_HASH, payerSlot: 0, payerKey: key, nonce, validUntil: 9, fee: 1 }
+  return encodeTransfer({ ...header, payees: [{ address: key, amount: 1 }], payload })
+}
+
+function started(size = 4, epochBlocks = 0): Cluster {
+  const cluster = new Cluster(size, 3, [], { epochBlocks, epochBytes: 2 ** 30 })
+  cluster.run(200)
+  return cluster
+}
+
+/** Runs until the parcel of one transfer has ended; says how, and after how long. */
+function deliver(cluster: Cluster, entry: number, id: number): { end: string; ms: number } {
+  const sinceMs = cluster.nowMs
+  const { parcels } = cluster.machine(entry)
+  cluster.feed(entry, { kind: 'parcel', id, body: transfer(id), count: 1 })
+  while (!parcels.has(id) && cluster.nowMs < sinceMs + 2_000) cluster.run(1)
+  return { end: parcels.get(id) ?? 'none', ms: cluster.nowMs - sinceMs }
+}
+
+/** A view whose proposal is still to come, and its proposer. */
+function nextTurn(cluster: Cluster): { view: number; proposer: number } {
+  const { view } = cluster.machine(0).replica
+  return { view, proposer: proposerOf(view, cluster.machines.length) }
+}
+
+for (const size of [1, 4, 20])
+  test(`parcels of ${size} members are ordered once each`, () => {
+    const cluster = started(size)
+    for (let id = 0; id < 12; id++) {
+      const { end, ms } = deliver(cluster, id % size, id)
+      assert.equal(end, 'parcelOrdered')
+      assert(ms < 80, `${ms} ms`)
+    }
+    cluster.run(50)
+    const batches = cluster.machine(0).disk.filter((record) => record.kind === 'batch')
+    assert(batches.length === 12 && batches.every(({ signed }) => signed.header.count === 1))
+    cluster.checkAgreement()
+  })
+
+test('a proposer logs batch, block and PREPARE as one group', () => {
+  const cluster = started()
+  const { proposer } = nextTurn(cluster)
+  const { disk } = cluster.machine(proposer)
+  const before = disk.length
+  cluster.feed(proposer, { kind: 'parcel', id: 1, body: transfer(1), count: 1 })
+  while (disk.length === before) cluster.queue.runNext(Infinity)
+  assert.deepEqual(
+    disk.slice(before).map(({ kind }) => kind),
+    ['batch', 'proposal', 'vote'],
+  )
+})
+
+test('a parcel that a proposer leaves out goes to the next one', () => {
+  const cluster = started()
+  const { proposer } = nextTurn(cluster)
+  cluster.tamper = (_, to, message) =>
+    to === proposer && message.kind === 'parcel' ? [] : [message]
+  cluster.pack(proposer, 'other work')
+  const { end, ms } = deliver(cluster, (proposer + 2) % 4, 1)
+  assert.equal(end, 'parcelOrdered')
+  assert(ms < 150, `${ms} ms`)
+})
+
+test('a parcel comes back when its proposer is dead, and later ones pass that member over', () => {
+  const cluster = started()
+  const { proposer: dead } = nextTurn(cluster)
+  const entry = (dead + 2) % 4
+  cluster.kill(dead)
+  assert.equal(deliver(cluster, entry, 0).end, 'parcelReturned')
+  for (let at = 0; at < 80; at++) {
+    cluster.pack(entry, `${at}`)
+    cluster.run(100)
+  }
+  const times = Array.from({ length: 21 }, (_, at) => deliver(cluster, entry, at + 1))
+  const quick = times.filter(({ end, ms }) => end === 'parcelOrdered' && ms < 100)
+  assert(quick.length >= 18, JSON.stringify(times))
+})
+
+test('a parcel in a batch that no final block names is not reported as ordered', () => {
+  const cluster = started()
+  const { proposer } = nextTurn(cluster)
+  const entry = (proposer + 1) % 4
+  cluster.tamper = (from, to, message) =>
+    from !== proposer || (to === entry && message.kind === 'batch') ? [message] : []
+  cluster.connected = (from) => from !== entry || cluster.machine(entry).replica.batches.size === 0
+  assert.equal(deliver(cluster, entry, 1).end, 'parcelReturned')
+  assert.equal(cluster.machine(entry).replica.batches.size, 1)
+})
+
+test('a parcel inside the payload of another transaction is not reported as ordered', () => {
+  const cluster = started()
+  const { proposer } = nextTurn(cluster)
+  cluster.tamper = (_, __, message) => (message.kind === 'parcel' ? [] : [message])
+  const body = joinBytes([transfer(7), transfer(8, transfer(1))])
+  const bodyHash = createHash('sha256').update(body).digest('hex') as Hash
+  cluster.feed(proposer, { kind: 'packed', body, bodyHash, count: 2 })
+  const entry = (proposer + 3) % 4
+  assert.equal(deliver(cluster, entry, 1).end, 'parcelReturned')
+  assert.equal(cluster.machine(entry).replica.finalOrdering.lastSequence[proposer], 1)
+})
+
+test('every parcel ends, although epochs do', () => {
+  const cluster = started(4, 3)
+  const ends = Array.from({ length: 12 }, (_, id) => deliver(cluster, id % 4, id).end)
+  assert(!ends.includes('none') && ends.includes('parcelOrdered'), ends.join())
+  assert(cluster.machine(0).replica.parameters.epoch >= 3)
+})
+
+test('a member gets its share of a turn, and is not heard after forged parcels', () => {
+  const cluster = started()
+  const { view, proposer } = nextTurn(cluster)
+  const [later, holder] = [view + 1, (proposer + 1) % 4]
+  const { replica, notes } = cluster.machine(holder)
+  const send = (from: number, body: Uint8Array) =>
+    cluster.feed(holder, {
+      kind: 'message',
+      from,
+      message: { kind: 'parcel', view: later, count: 1, body },
+    })
+  for (let nonce = 0; nonce < 1_000; nonce++) send(proposer, transfer(nonce))
+  const share = Math.floor(memberShareOf(replica.parameters) / transfer(0).length)
+  assert.equal(replica.direct.held.size, share)
+  const forger = (holder + 1) % 4
+  for (let at = 0; at < 40; at++) {
+    send(forger, transfer(at).fill(0x21, 0, 1))
+    cluster.run(1)
+  }
+  assert.equal(replica.direct.held.size, share)
+  assert(notes.includes('refused:badSignature') && notes.includes('refused:overBudget'))
+})
+
+test('the direct path closes under heavy load, and opens again after it', () => {
+  const cluster = started()
+  const capacity = () => parcelCapacity(cluster.machine(0).replica, cluster.nowMs)
+  assert(capacity() > 0)
+  for (let at = 0; at < 6; at++) cluster.pack(1, `${at}`.padEnd(60_000))
+  cluster.run(200)
+  assert.equal(capacity(), 0)
+  cluster.run(2_000)
+  assert(capacity() > 0)
+})
