@@ -165,7 +165,7 @@ const methods = {
   shardnet_sendTransaction: {
     text:
       "Submits a signed transaction, and answers when it is **durable in this validator's " +
-      'log**, which is not yet a commit.',
+      'log**: in a batch of its own, which is not yet a commit, or at light load in a final block.',
     example: '{"transaction":"0101…"}',
     params: z.strictObject({ transaction: bytesUpTo(TRANSACTION_BYTES_MAX) }),
     result: z.lazy(() =>

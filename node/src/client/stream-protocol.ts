@@ -55,7 +55,7 @@ export type ServerFrame =
       readonly height: number
     }
   | { readonly kind: 'refused'; readonly refusals: readonly Refusal[] }
-  /** Durable in this validator's log; not yet ordered. */
+  /** Durable in this validator's log; not always ordered yet. */
   | { readonly kind: 'acknowledged'; readonly ranges: readonly ReferenceRange[] }
   /** Canonical bytes of one block's CommitEvent. */
   | { readonly kind: 'event'; readonly event: Uint8Array }

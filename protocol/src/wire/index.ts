@@ -106,6 +106,7 @@ export {
 export {
   BATCH_BYTES_MAX,
   BLOCKS_PER_REPLY_MAX,
+  type Parcel,
   FRAME_BYTES_MAX,
   type PeerMessage,
   type Vote,

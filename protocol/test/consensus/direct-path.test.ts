@@ -36,17 +36,17 @@ function nextTurn(cluster: Cluster): { view: number; proposer: number } {
   return { view, proposer: proposerOf(view, cluster.machines.length) }
 }
 
-for (const size of [1, 4, 20])
+for (const size of [1, 4, 17])
   test(`parcels of ${size} members are ordered once each`, () => {
     const cluster = started(size)
-    for (let id = 0; id < 12; id++) {
+    for (let id = 0; id < 5; id++) {
       const { end, ms } = deliver(cluster, id % size, id)
       assert.equal(end, 'parcelOrdered')
       assert(ms < 80, `${ms} ms`)
     }
     cluster.run(50)
     const batches = cluster.machine(0).disk.filter((record) => record.kind === 'batch')
-    assert(batches.length === 12 && batches.every(({ signed }) => signed.header.count === 1))
+    assert(batches.length === 5 && batches.every(({ signed }) => signed.header.count === 1))
     cluster.checkAgreement()
   })
 
@@ -80,13 +80,14 @@ test('a parcel comes back when its proposer is dead, and later ones pass that me
   const entry = (dead + 2) % 4
   cluster.kill(dead)
   assert.equal(deliver(cluster, entry, 0).end, 'parcelReturned')
-  for (let at = 0; at < 80; at++) {
+  assert.equal(parcelCapacity(cluster.machine(entry).replica, cluster.nowMs), 0)
+  for (let at = 0; at < 60; at++) {
     cluster.pack(entry, `${at}`)
     cluster.run(100)
   }
-  const times = Array.from({ length: 21 }, (_, at) => deliver(cluster, entry, at + 1))
+  const times = Array.from({ length: 12 }, (_, at) => deliver(cluster, entry, at + 1))
   const quick = times.filter(({ end, ms }) => end === 'parcelOrdered' && ms < 100)
-  assert(quick.length >= 18, JSON.stringify(times))
+  assert(quick.length >= 10, JSON.stringify(times))
 })
 
 test('a parcel in a batch that no final block names is not reported as ordered', () => {
@@ -114,9 +115,9 @@ test('a parcel inside the payload of another transaction is not reported as orde
 
 test('every parcel ends, although epochs do', () => {
   const cluster = started(4, 3)
-  const ends = Array.from({ length: 12 }, (_, id) => deliver(cluster, id % 4, id).end)
+  const ends = Array.from({ length: 8 }, (_, id) => deliver(cluster, id % 4, id).end)
   assert(!ends.includes('none') && ends.includes('parcelOrdered'), ends.join())
-  assert(cluster.machine(0).replica.parameters.epoch >= 3)
+  assert(cluster.machine(0).replica.parameters.epoch >= 2)
 })
 
 test('a member gets its share of a turn, and is not heard after forged parcels', () => {

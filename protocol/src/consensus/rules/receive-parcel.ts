@@ -57,11 +57,9 @@ export function onParcelChecked(
   verdict: BatchVerdict | 'unchecked',
 ): void {
   const parcel = replica.direct.held.get(check)
-  // mutant: unchecked-parcel
   if (verdict !== 'valid') replica.direct.held.delete(check)
   else if (parcel !== undefined) parcel.isChecked = true
   if (verdict === 'valid' || verdict === 'unchecked') return
-  // mutant: unpaid-parcel
   replica.budgets.add(from, 'parcel', AGGREGATE_COST + count, replica.nowMs)
   replica.emit({ kind: 'note', note: { kind: 'refused', from, message: 'parcel', code: verdict } })
 }

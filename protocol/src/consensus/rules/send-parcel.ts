@@ -37,7 +37,7 @@ export function parcelCapacity(replica: Replica, nowMs: number): number {
   const { direct, parameters } = replica
   const { blockIntervalMs, viewTimeoutMs } = parameters.timing
   if (parameters.size > DIRECT_SIZE_MAX || !direct.isLight(nowMs) || !isShardLive(replica)) return 0
-  if (blockIntervalMs * PATIENCE_TURNS > viewTimeoutMs / 2) return 0
+  if (blockIntervalMs * PATIENCE_TURNS > viewTimeoutMs / 2 || direct.isResting(nowMs)) return 0
   if (ownBatchSpace(replica) <= UNORDERED_BATCHES_MAX / 2) return 0
   const share = memberShareOf(parameters)
   let [unplaced, all] = [0, 0]
@@ -125,7 +125,6 @@ export function findParcels(replica: Replica, { author, digest, body }: BatchEnt
 export function settleParcels(replica: Replica, body: BlockBody): void {
   replica.direct.onFinal(body, replica.nowMs)
   for (const { id, places } of replica.direct.own.values()) {
-    // mutant: parcel-before-final
     const batch = body.batches.find(({ author, digest }) => places.get(author)?.digest === digest)
     const place = batch && places.get(batch.author)
     if (place === undefined) continue
@@ -141,8 +140,10 @@ export function onParcelTimer(replica: Replica): void {
   direct.onTimer()
   for (const parcel of direct.own.values()) {
     const leftMs = parcel.sinceMs + patienceMs - nowMs
-    if (leftMs <= 0) returnParcel(replica, parcel)
-    else if (direct.takeTimer()) replica.setTimer('parcel', leftMs)
+    if (leftMs <= 0) {
+      direct.rest(nowMs, replica.parameters.timing.viewTimeoutMs)
+      returnParcel(replica, parcel)
+    } else if (direct.takeTimer()) replica.setTimer('parcel', leftMs)
   }
 }
 

@@ -10,6 +10,11 @@ const LIGHT_AGAIN_SHARE = 0.75
 /** Over how long the ordered bytes are averaged. */
 const AVERAGED_MS = 1_000
 
+/** The first and the longest rest after a parcel has run out of time, in view timeouts. */
+const REST_TIMEOUTS = { first: 0.5, most: 16 }
+/** A rest is twice the last one if that ended less than so many view timeouts ago. */
+const RELAPSE_TIMEOUTS = 3
+
 /** Where a parcel stands in a proposer's batch: `index` counts the transactions before it. */
 export interface ParcelPlace {
   readonly digest: Hash
@@ -55,6 +60,8 @@ export class DirectPath {
   #orderedBytes = 0
   #orderedAtMs = 0
   #wasLight = true
+  #restMs = 0
+  #restsUntilMs = -Infinity
 
   get isEmpty(): boolean {
     return this.own.size === 0 && this.held.size === 0
@@ -83,6 +90,19 @@ export class DirectPath {
 
   onTimer(): void {
     this.#isTimerSet = false
+  }
+
+  /** A parcel has run out of time: we send none for a while, and for longer if that goes on. */
+  rest(nowMs: number, viewTimeoutMs: number): void {
+    if (this.isResting(nowMs)) return
+    const isRelapse = nowMs - this.#restsUntilMs < RELAPSE_TIMEOUTS * viewTimeoutMs
+    const restMs = isRelapse ? 2 * this.#restMs : REST_TIMEOUTS.first * viewTimeoutMs
+    this.#restMs = Math.min(restMs, REST_TIMEOUTS.most * viewTimeoutMs)
+    this.#restsUntilMs = nowMs + this.#restMs
+  }
+
+  isResting(nowMs: number): boolean {
+    return nowMs < this.#restsUntilMs
   }
 
   /** A final block adds to the load. */

@@ -90,6 +90,9 @@ export class Composer implements Actor {
     const decoded = frame.decode()
     if (decoded.kind === 'value') {
       this.#world.pool.hear(decoded.value, this.#random)
+      const isRepacking = this.#character.habits.some(({ subject }) => subject === 'repacked')
+      if (decoded.value.kind === 'parcel' && isRepacking)
+        return this.#maker.keepParcel(decoded.value)
       const answers = this.#answersTo(decoded.value)
       for (const answer of answers ?? []) this.#deliver([from], answer, DELAY_MS)
       if (answers !== null) return
@@ -210,7 +213,7 @@ export class Composer implements Actor {
   #keep(object: PeerMessage): PeerMessage {
     const hash = hashOf(object)
     if (hash !== null) this.#made.set(hash, object)
-    this.#spend(1, object.kind === 'batch' ? object.body.length : 0)
+    this.#spend(1, 'body' in object ? object.body.length : 0)
     return object
   }
 

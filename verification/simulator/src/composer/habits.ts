@@ -3,9 +3,19 @@ import type { Random } from '@shardnet/protocol/primitives'
 /**
  * What a habit is about. Batches, blocks and votes are the composer's own, truly signed. Bundles
  * are slices of an outbox: of its own shard, or of a colleague's towards its own. `heard` is any
- * message that any composer has met, in any shard, epoch or generation.
+ * message that any composer has met, in any shard, epoch or generation. Parcels are for the
+ * turns of others, and some have a transaction that nobody signed. `repacked` is an own batch of
+ * parcels that came for the composer's turns, which its replica then never sees.
  */
-type Subject = 'batch' | 'block' | 'vote' | 'bundle out' | 'bundle in' | 'heard'
+type Subject =
+  | 'batch'
+  | 'parcel'
+  | 'repacked'
+  | 'block'
+  | 'vote'
+  | 'bundle out'
+  | 'bundle in'
+  | 'heard'
 
 /**
  * What becomes of the objects. `name` puts them into the composer's own block as what they are,
@@ -63,7 +73,7 @@ const AUDIENCES: readonly Audience[] = [
 
 /** Every field is drawn by itself, so that no combination is preferred for what it once found. */
 export function drawCharacter(random: Random, shards: number): Character {
-  const subjects: Subject[] = ['batch', 'batch', 'block', 'vote', 'heard']
+  const subjects: Subject[] = ['batch', 'batch', 'block', 'vote', 'heard', 'parcel', 'repacked']
   if (shards > 1) subjects.push('bundle out', 'bundle out', 'bundle out', 'bundle in')
   const habits = Array.from({ length: 1 + random.below(4) }, () => drawHabit(random, subjects))
   const needsOutbox = habits.some(({ subject }) => subject === 'bundle out')
@@ -78,8 +88,9 @@ export function drawCharacter(random: Random, shards: number): Character {
 function drawHabit(random: Random, subjects: readonly Subject[]): Habit {
   const subject = random.pick(subjects)
   const drawn = ROLES.filter((role) => random.chance(ROLE_SHARES[role]))
-  // Another shard takes nothing but bundles.
-  const roles: Role[] = subject === 'bundle out' || drawn.length === 0 ? ['push'] : drawn
+  // Another shard takes nothing but bundles, and a parcel has no hash to be named by.
+  const roles: Role[] =
+    subject === 'bundle out' || subject === 'parcel' || drawn.length === 0 ? ['push'] : drawn
   return {
     subject,
     reach: random.pick(['next', 'next', 'next', 'same', 'far', 'past']),

@@ -11,6 +11,7 @@ import {
 } from '@shardnet/protocol/primitives'
 import {
   addressOf,
+  arenaOf,
   batchDigestOf,
   blockHashOf,
   bodyRootOf,
@@ -19,7 +20,9 @@ import {
   proposerOf,
   slotRangeOf,
   stamped,
+  transactionLengthAt,
   votePreimage,
+  type Parcel,
   type PeerMessage,
   type Proposal,
   type Seat,
@@ -32,6 +35,10 @@ import { misnamed } from './references.ts'
 
 const FAR = 2 ** 30
 const VOTE_KINDS = ['prepare', 'commit', 'skip'] as const
+/** Of the parcels that it makes. */
+const FORGED_SHARE = 0.2
+/** Of the parcels that came to it. */
+const KEPT_PARCELS = 4
 const LONG_PAYEES = 12
 const LONG_PAYLOAD_BYTES = 128
 /** A long slice of an outbox leaves out fewer than so many messages at its front. */
@@ -55,6 +62,7 @@ export class Maker {
   readonly #pool: Pool
   readonly #random: Random
   readonly #crypto: CryptoPort
+  readonly #parcels: Parcel[] = []
   #longTransfer: Uint8Array | null = null
 
   constructor(seat: Seat, genesis: SimulatedGenesis, pool: Pool, random: Random) {
@@ -75,6 +83,8 @@ export class Maker {
       const order = { replica, reach, index: Math.floor(serial / variants), serial, isLong }
       const made = {
         batch: () => this.#batch(order),
+        parcel: () => this.#parcel(order),
+        repacked: () => this.#repacked(order),
         block: () => this.#block(order),
         vote: () => this.#vote(order),
         'bundle out': () => this.#bundle(order, shard, other),
@@ -85,6 +95,11 @@ export class Maker {
     }
   }
 
+  /** A member's parcel came for one of its turns. */
+  keepParcel(parcel: Parcel): void {
+    if (this.#parcels.push(parcel) > KEPT_PARCELS) this.#parcels.shift()
+  }
+
   /** The proposal with what its header has to say of its body, and a true signature. */
   signed(proposal: Proposal): PeerMessage {
     const header = { ...proposal.header, bodyRoot: bodyRootOf(proposal.body) }
@@ -92,17 +107,48 @@ export class Maker {
     return { kind: 'proposal', proposal: { ...proposal, header, signature } }
   }
 
-  #batch({ replica, reach, index, isLong }: Order): PeerMessage {
-    const { networkId, shard, epoch, self, batchBytesMax } = replica.parameters
-    const ordered = must(replica.finalOrdering.lastSequence[self], 'an author is a member')
+  #batch(order: Order): PeerMessage {
+    const transfers = this.#transfers(order.isLong, order.replica.parameters.batchBytesMax)
+    return this.#batchOf(order, joinBytes(transfers), transfers.length)
+  }
+
+  #parcel({ replica, reach, index, isLong }: Order): PeerMessage {
+    const { batchBytesMax, faultyMax } = replica.parameters
+    const transfers = this.#transfers(isLong, batchBytesMax / (faultyMax + 1))
+    const body = joinBytes(transfers)
+    if (this.#random.chance(FORGED_SHARE)) body.fill(0, body.length - 8)
+    return { kind: 'parcel', view: at(replica.view, reach, index), count: transfers.length, body }
+  }
+
+  /** Some of the parcels that came, in any number of batches; the others are cut short. */
+  #repacked(order: Order): PeerMessage | null {
+    const parts: Uint8Array[] = []
+    let [count, left] = [0, order.replica.parameters.batchBytesMax]
+    for (const parcel of this.#parcels) {
+      const isWhole = this.#random.chance(0.7)
+      const length = isWhole ? parcel.body.length : transactionLengthAt(arenaOf(parcel.body), 0)
+      if (length > left) continue
+      parts.push(parcel.body.subarray(0, length))
+      count += isWhole ? parcel.count : 1
+      left -= length
+    }
+    return count === 0 ? null : this.#batchOf(order, joinBytes(parts), count)
+  }
+
+  #transfers(isLong: boolean, bytesMax: number): Uint8Array[] {
     const transfers = [this.#transfer(1, 0)]
     const long = (this.#longTransfer ??= this.#transfer(LONG_PAYEES, LONG_PAYLOAD_BYTES))
-    const room = isLong ? batchBytesMax - must(transfers[0], 'it was just made').length : 0
+    const room = isLong ? bytesMax - must(transfers[0], 'it was just made').length : 0
     for (let left = room; left >= long.length; left -= long.length) transfers.push(long)
-    const body = joinBytes(transfers)
+    return transfers
+  }
+
+  #batchOf({ replica, reach, index }: Order, body: Uint8Array, count: number): PeerMessage {
+    const { networkId, shard, epoch, self } = replica.parameters
+    const ordered = must(replica.finalOrdering.lastSequence[self], 'an author is a member')
     const place = { networkId, shard, epoch, author: self, sequence: at(ordered + 1, reach, index) }
     const bodyHash = hash('sha256', body, 'hex') as Hash
-    const header = { ...place, count: transfers.length, length: body.length, bodyHash }
+    const header = { ...place, count, length: body.length, bodyHash }
     const signature = this.#crypto.signPeer(bytesOfHash(batchDigestOf(header)))
     return { kind: 'batch', signed: { header, signature }, body }
   }

@@ -19,6 +19,18 @@ export const SCENARIOS = {
     const character = { ...QUIET, habits: [habit] }
     return { ...plan, epochs: NO_EPOCHS, batchBytesMax: 4_096, faultPhaseMs: 5_000, character }
   },
+  'parcels for every turn, and batches made of those of others': (seed: number): WorldPlan => {
+    const plan = drawFocusedPlan(seed, { faults: [], byzantine: 'composers' })
+    const shape = { reach: 'next', rate: 1, hasVariants: false, longShare: 0 } as const
+    const pushed = new Map([['push', 'all'] as const])
+    const proposed = new Map([...pushed, ['name', 'all'] as const])
+    const habits: Habit[] = [
+      { ...shape, subject: 'parcel', reach: 'same', count: 24, roles: pushed },
+      { ...shape, subject: 'repacked', count: 1, roles: proposed },
+    ]
+    const changes = { isDirect: true, epochs: NO_EPOCHS, batchBytesMax: 4_096, faultPhaseMs: 3_000 }
+    return { ...plan, ...changes, kind: 'safety', character: { ...QUIET, habits } }
+  },
   'old snapshots': (seed: number): WorldPlan => {
     const plan = drawFocusedPlan(seed, { faults: ['long absence'], byzantine: 'composers' })
     return { ...plan, epochs: { ...plan.epochs, epochBlocks: 1 }, character: QUIET }

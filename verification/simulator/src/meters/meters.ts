@@ -8,6 +8,7 @@ import type { FolderEvent } from '../world/machine-watch.ts'
 import type { WorldPlan } from '../world/world-plan.ts'
 import { digestsOf, DiskMeter } from './disk-meter.ts'
 import { heapExcessOf } from './heap-meter.ts'
+import { ParcelMeter } from './parcel-meter.ts'
 import type { Step } from './step.ts'
 import { TrafficMeter } from './traffic-meter.ts'
 import { WorkMeter } from './work-meter.ts'
@@ -22,6 +23,7 @@ const WALK_PAUSE_UNDER_ATTACK_MS = 2_000
 interface Metered {
   disk: DiskMeter
   work: WorkMeter | null
+  parcels?: ParcelMeter
   readonly traffic: TrafficMeter
   /** While it joins: the oldest epoch that an honest log had at the beginning. */
   usefulEpoch: number
@@ -82,6 +84,8 @@ export class Meters {
     const { input, effects } = step
     metered.work ??= new WorkMeter(replica, this.#isHonest, this.#shardOf(machine).ordered)
     this.#report('I26 work', machine, 'checks', metered.work.take(step))
+    metered.parcels ??= new ParcelMeter(replica)
+    this.#report('I26 work', machine, 'on the direct path', metered.parcels.take(step))
     if (input.kind === 'batchChecked' && input.verdict === 'unchecked')
       metered.traffic.onUnchecked(input.digest)
     for (const effect of effects) {

@@ -81,7 +81,8 @@ export class TrafficMeter {
   /** Returns what is beyond its limit; null when nothing is. */
   onSent(to: number, message: PeerMessage, bytes: number, nowMs: number): string | null {
     const link = this.#linkTo(to)
-    if (this.#isFirstPush(link, message)) return null
+    // Parcels have a meter of their own.
+    if (message.kind === 'parcel' || this.#isFirstPush(link, message)) return null
     if (ANSWERS.has(message.kind) && link.owed > 0) {
       link.owed--
       return null

@@ -147,7 +147,7 @@ export const CONSENSUS_MUTANTS: readonly Mutant[] = [
     edits: { 'reused-number': [' + 1', ''] },
   },
   {
-    name: 'PREPARE without the batches on disk',
+    name: 'a final block is executed before its batches are on disk',
     edits: { 'prepare-before-disk': ["!== 'durable'", "!== 'durable' && status !== 'logging'"] },
   },
   {

@@ -51,6 +51,11 @@ export const COST_MUTANTS: readonly Mutant[] = [
     edits: { 'checked-again': '', 'unpaid-acceptance': 'if (code !== null) $&' },
   },
   {
+    name: 'cost: a proposer takes any number of parcels',
+    scenario: 'parcels for every turn, and batches made of those of others',
+    edits: { 'endless-parcels': '' },
+  },
+  {
     name: 'cost: a refused batch is requested again',
     changes: COMPOSERS,
     edits: {
